@@ -519,6 +519,18 @@ groups:
           summary: "Governance has tokens for only {{ printf \"%.2f\" $value }} more payments to stakers{{ with $labels.target_chain }} (chain {{ . }}){{ end }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittostakerpayunfunded"
 
+      - alert: DittoStrategyUnlisted
+        expr: |
+          max by (job, target_chain, network, strategy) (
+            ditto_operator_unlisted_strategy * on (job, instance) group_left (target_chain, network) ditto_network_info
+            or on (job, instance) ditto_operator_unlisted_strategy
+          ) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "No staker is paid while {{ $labels.strategy }} is off EigenLayer's whitelist{{ with $labels.target_chain }} (chain {{ . }}){{ end }}"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittostrategyunlisted"
+
       # An honest operator stays silent when it must, so something is wrong with this one.
       - alert: DittoExposed
         expr: increase(ditto_operator_exposures_total[1h]) > 0

@@ -1548,6 +1548,32 @@ tests:
               runbook: docs/runbook.md#dittostakerpayunfunded
       - eval_time: 165m
         alertname: DittoStakerPayUnfunded
+  - name: 'DittoStrategyUnlisted: until its weight is zero'
+    interval: 5m
+    input_series:
+      - series: ditto_operator_unlisted_strategy{job="ditto-operator",instance="one",strategy="0x57"}
+        values: 1x12 0x12
+      - series: ditto_operator_unlisted_strategy{job="ditto-operator",instance="good",strategy="0x57"}
+        values: '0x25'
+      - *one-operator
+      - *good-operator
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: DittoStrategyUnlisted
+      - eval_time: 50m
+        alertname: DittoStrategyUnlisted
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: ditto-operator
+              target_chain: "1"
+              network: example
+              strategy: "0x57"
+            exp_annotations:
+              summary: "No staker is paid while 0x57 is off EigenLayer's whitelist (chain 1)"
+              runbook: docs/runbook.md#dittostrategyunlisted
+      - eval_time: 90m
+        alertname: DittoStrategyUnlisted
   - name: 'DittoExposed: somebody showed it on the chain'
     interval: 1m
     input_series:

@@ -9,6 +9,7 @@ use ditto_chain::Rpc;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 use ditto_settlement::tx::Account;
 use ditto_stake::Certified;
+use ditto_stake::internal::explain_error;
 use ditto_tx::Signer;
 
 use super::Report;
@@ -67,7 +68,7 @@ impl Commit {
         let what = format!("send the certified {}", message.name());
         let intent = Intent { what, to: domain.handler, value: U256::ZERO, data: due.certified.call() };
         // Fails if the contract would refuse the message, so no gas is wasted.
-        let gas = sender.estimate(&intent).await?;
+        let gas = sender.estimate(&intent).await.map_err(|error| anyhow::anyhow!(explain_error(&error)))?;
         let mined = sender.send(&intent, gas).await?;
         let (transaction, gas) = (mined.transaction_hash, mined.gas_used);
         tracing::info!(%transaction, gas, what = message.name(), "sent a certified message");

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use alloy::primitives::Address;
 use ditto_core::telemetry::status::StakeStatus;
 use ditto_stake::stakers::Funds;
 use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
@@ -16,6 +17,7 @@ const TRANSACTIONS: &str = "ditto_operator_stake_transactions_total";
 const CONVICTIONS: &str = "ditto_operator_convictions";
 const CONVICTED: &str = "ditto_operator_convicted";
 const STAKER_PAYMENTS: &str = "ditto_operator_funded_staker_payments";
+const UNLISTED: &str = "ditto_operator_unlisted_strategy";
 
 /// Describes the metrics.
 pub fn describe() {
@@ -48,13 +50,17 @@ pub fn describe() {
         Unit::Count,
         "Payments to stakers on L1 for which governance's tokens suffice. With less than one, the next is not made."
     );
+    describe_gauge!(
+        UNLISTED,
+        "1 while this weighted strategy is off EigenLayer's deposit whitelist, which stops all payments to stakers."
+    );
 }
 
 /// The values that an operator read in a round.
 #[derive(Clone, Copy, Debug)]
 pub struct Reading {
     pub l1_block: u64,
-    /// The power of this operator's stake; `None` when it is not registered on L1.
+    /// The power of this operator's stake, or 0 if it wins no seat; `None` when it is not registered on L1.
     pub power: Option<u128>,
     /// Time of the block of L1 to which the certified powers correspond, if there is one.
     pub followed: Option<u64>,
@@ -80,6 +86,7 @@ struct State {
     reading: Option<Reading>,
     convicted: Convicted,
     pays_stakers: bool,
+    unlisted: Vec<Address>,
     abstains: Option<String>,
     uncertified: u64,
 }
@@ -128,6 +135,22 @@ impl Report {
         if payments.is_some() || paid_before {
             gauge!(STAKER_PAYMENTS).set(payments.unwrap_or(f64::NAN));
         }
+    }
+
+    /// Records the strategies that stop payments to stakers.
+    pub(super) fn unlisted(&self, strategies: Vec<Address>) {
+        let mut state = self.0.lock();
+        for strategy in state.unlisted.iter().filter(|strategy| !strategies.contains(strategy)) {
+            gauge!(UNLISTED, "strategy" => strategy.to_string()).set(0.0);
+        }
+        for strategy in strategies.iter().filter(|strategy| !state.unlisted.contains(strategy)) {
+            gauge!(UNLISTED, "strategy" => strategy.to_string()).set(1.0);
+            tracing::warn!(
+                %strategy,
+                "a strategy is off EigenLayer's deposit whitelist, and no staker is paid until governance sets its weight to 0"
+            );
+        }
+        state.unlisted = strategies;
     }
 
     /// This operator signs nothing in a round.

@@ -7,6 +7,7 @@ use alloy::primitives::Address;
 use ditto_chain::Rpc;
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
 use ditto_stake::convictions::Court;
+use ditto_stake::internal::unlisted_strategies;
 use ditto_stake::rewards::Books;
 use ditto_stake::stakers::{Funds, StakerPay};
 use ditto_stake::{L1Block, ReadError};
@@ -35,6 +36,11 @@ impl Stakers {
     /// # Errors
     /// When there is no answer.
     pub async fn look(&self, books: &Books, now: BlockNumHash, block: L1Block) -> Result<Option<L1Message>, ReadError> {
+        // Only a report: the contract decides whether a payment passes.
+        match unlisted_strategies(&self.l1, self.governance, block.hash).await {
+            Ok(strategies) => self.report.unlisted(strategies),
+            Err(error) => tracing::debug!(%error, "EigenLayer's whitelist is read in a later round"),
+        }
         let rewards = (books.chain.rpc().chain(), books.rewards);
         let Some(pay) = StakerPay::find(&self.l1, self.governance, block.hash, rewards).await? else {
             self.report.funds(None);

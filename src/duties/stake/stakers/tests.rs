@@ -2,17 +2,20 @@
 #![allow(clippy::unwrap_used)]
 use std::sync::Mutex;
 
-use alloy::primitives::aliases::{U96, U160};
+use alloy::primitives::aliases::{U88, U96, U160};
 use alloy::primitives::{B256, Bytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Batcher, SetReader};
 use ditto_core::telemetry::measured;
 use ditto_protocol::clock::SlotSchedule;
-use ditto_stake::bindings::governance::AvsGovernance::{slasherCall, stakerPaymentsCall};
+use ditto_stake::bindings::governance::AvsGovernance::{Weight, slasherCall, stakerPaymentsCall, weightsCall};
 use ditto_stake::bindings::messages::MessageHandler::oblsCall;
-use ditto_stake::bindings::payments::StakerPayments::{costOfCall, dueFromCall, fundsForCall, payCall};
+use ditto_stake::bindings::payments::StakerPayments::{
+    coordinatorCall, costOfCall, dueFromCall, fundsForCall, payCall,
+};
 use ditto_stake::bindings::treasury::Rewards;
+use ditto_stake::internal::BEACON_ETHER;
 use ditto_stake::rewards::{Earned, Tree};
 use serde_json::{Value, json};
 
@@ -23,8 +26,14 @@ const TARGET: u64 = 31_337;
 const GOVERNANCE: Address = Address::repeat_byte(6);
 const PAYMENTS: Address = Address::repeat_byte(5);
 const REWARDS: Address = Address::repeat_byte(0x3e);
+const STRATEGY: Address = Address::repeat_byte(0x57);
 /// The third epoch's end.
 const CERTIFIED_UNTIL: u64 = 300;
+
+alloy::sol! {
+    function strategyManager() returns (address);
+    function strategyIsWhitelistedForDeposit(address strategy) returns (bool);
+}
 
 fn earned() -> Vec<Earned> {
     // The last one submits certificates, and is no operator.
@@ -42,6 +51,8 @@ struct Chains {
     /// L1's answer; 0: stakers are not paid.
     due: u64,
     cost: u64,
+    /// Whether EigenLayer's whitelist has the strategies.
+    is_listed: bool,
 }
 
 impl Chains {
@@ -53,7 +64,15 @@ impl Chains {
             dueFromCall::SELECTOR => self.due.abi_encode(),
             fundsForCall::SELECTOR => (U256::from(10), U256::from(4)).abi_encode_params(),
             costOfCall::SELECTOR => U256::from(self.cost).abi_encode(),
-            slasherCall::SELECTOR | oblsCall::SELECTOR => Address::repeat_byte(7).abi_encode(),
+            slasherCall::SELECTOR | oblsCall::SELECTOR | coordinatorCall::SELECTOR | strategyManagerCall::SELECTOR => {
+                Address::repeat_byte(7).abi_encode()
+            }
+            weightsCall::SELECTOR => {
+                let weight = |strategy, power: u8| Weight { strategy, perToken: U88::from(power), decimals: 18 };
+                let weights = vec![weight(STRATEGY, 1), weight(Address::repeat_byte(0x58), 0), weight(BEACON_ETHER, 1)];
+                weightsCall::abi_encode_returns(&weights)
+            }
+            strategyIsWhitelistedForDepositCall::SELECTOR => self.is_listed.abi_encode(),
             Rewards::lastCertifiedCall::SELECTOR => (3u64, 9u64, 8u64, Tree::new(&earned()).root()).abi_encode_params(),
             Rewards::epochEndCall::SELECTOR => 0u64.abi_encode(),
             Rewards::epochSecondsCall::SELECTOR => 100u32.abi_encode(),
@@ -97,8 +116,8 @@ impl Script for Chains {
 async fn l1_is_asked_to_pay_stakers_when_it_is_due_and_there_is_money() {
     let funded = || measured("ditto_operator_funded_staker_payments", &[]);
     funded(); // The recorder begins here.
-    let (l1, on_l1) = node(1, Chains { due: 0, cost: 0 });
-    let (target, _) = node(TARGET, Chains { due: 0, cost: 0 });
+    let (l1, on_l1) = node(1, Chains { due: 0, cost: 0, is_listed: true });
+    let (target, _) = node(TARGET, Chains { due: 0, cost: 0, is_listed: true });
     let obls = Address::repeat_byte(8);
     let books = Books {
         chain: Batcher::start(target.clone(), 1),
@@ -110,7 +129,7 @@ async fn l1_is_asked_to_pay_stakers_when_it_is_due_and_there_is_money() {
     let stakers = Stakers::new(l1, GOVERNANCE, obls, Report::default());
     let now = BlockNumHash { number: 10, hash: B256::ZERO };
     let block = L1Block { number: 1, hash: B256::ZERO, timestamp: 1_000 };
-    let set = |script: &Mutex<Chains>, due, cost| *script.lock().unwrap() = Chains { due, cost };
+    let set = |script: &Mutex<Chains>, due, cost| *script.lock().unwrap() = Chains { due, cost, is_listed: true };
 
     assert!(stakers.look(&books, now, block).await.unwrap().is_none(), "governance does not want it");
     set(&on_l1, CERTIFIED_UNTIL + 1, 8);
@@ -129,9 +148,16 @@ async fn l1_is_asked_to_pay_stakers_when_it_is_due_and_there_is_money() {
     set(&on_l1, CERTIFIED_UNTIL - 1, 8);
     assert_ne!(stakers.look(&books, now, block).await.unwrap().unwrap().id, call.id, "another payment");
 
+    let unlisted = |labels: &[(&str, &str)]| measured("ditto_operator_unlisted_strategy", labels);
+    on_l1.lock().unwrap().is_listed = false;
+    stakers.look(&books, now, block).await.unwrap();
+    assert_eq!(unlisted(&[("strategy", &STRATEGY.to_string())]), 1.0);
+    assert_eq!(unlisted(&[]), 1.0, "native ether and strategies without weight stop no payment");
+
     set(&on_l1, CERTIFIED_UNTIL, 20);
     assert!(stakers.look(&books, now, block).await.unwrap().is_none(), "the contract would refuse it");
     assert_eq!(funded(), 0.5);
+    assert_eq!(unlisted(&[]), 0.0);
     set(&on_l1, 0, 0);
     stakers.look(&books, now, block).await.unwrap();
     assert!(funded().is_nan(), "nothing is missing any more");
