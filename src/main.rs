@@ -151,6 +151,9 @@ enum Command {
     Stake {
         #[command(flatten)]
         source: Source,
+        /// The operator to act for, if `--keystore` or `--controller` gives its admin at EigenLayer
+        #[arg(long, global = true, value_name = "ADDRESS")]
+        operator: Option<alloy::primitives::Address>,
         #[command(subcommand)]
         what: stake::StakeCommand,
     },
@@ -321,7 +324,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
             Some(dep) => entry_point::set_active(false, &dep, source.overrides(), &options)?,
             None => keys::set_active(false, &options, &source.load()?)?,
         },
-        Command::Stake { source, what } => stake::act(&what, &source.load()?)?,
+        Command::Stake { source, operator, what } => stake::act_for(operator, &what, &source.load()?)?,
         Command::Rewards { source, options } => rewards::act(&options, &source.load()?)?,
         Command::Challenge { source, options } => challenge::act(&options, &source.load()?)?,
         Command::Arrange { source, options } => {

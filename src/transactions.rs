@@ -15,12 +15,13 @@ use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_executor::contracts::DittoEntryPoint::DittoEntryPointErrors;
 use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors;
 use ditto_stake::bindings::treasury::Rewards::RewardsErrors;
+use ditto_stake::internal::explain_revert;
 use ditto_tx::Signer;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
-use crate::membership::{Step, eigenlayer};
+use crate::membership::Step;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
 use ditto_tx::sender::{Intent, Payer, REPLACEMENT_NOTE, Sender};
 
@@ -246,7 +247,7 @@ pub(crate) fn refused(error: RpcError, contract: &str) -> anyhow::Error {
         return anyhow::Error::new(error).context("the node returns no gas estimate");
     };
     if let Some(why) =
-        eigenlayer::explain(data).or_else(|| Revert::abi_decode(data).ok().map(|revert| format!("{:?}", revert.reason)))
+        explain_revert(data).or_else(|| Revert::abi_decode(data).ok().map(|revert| format!("{:?}", revert.reason)))
     {
         return anyhow::anyhow!("{contract} would refuse it: {why}");
     }

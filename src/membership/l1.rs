@@ -6,14 +6,15 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{ContractsConfig, Request, Rpc, RpcError};
 use ditto_core::onchain_config::{Addresses, Announcement};
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
+use ditto_stake::internal::BEACON_ETHER;
 use futures::future::try_join_all;
 use serde::Deserialize;
 
-use super::eigenlayer::{self as eigen, BEACON_ETHER};
+use super::eigenlayer as eigen;
 use crate::config::OperatorConfig;
 
 /// Most sets that are searched for a former member. Few are accepted or settling at any time.
@@ -50,6 +51,8 @@ pub struct Position {
     /// Its entry in L1's OBLS.
     pub(crate) key: Option<OBLS::Member>,
     pub(crate) is_eigenlayer_operator: bool,
+    /// Blocks before a new allocation applies; `None` until EigenLayer has one for the operator.
+    pub(crate) allocation_delay: Option<u32>,
     pub(super) in_operator_set: bool,
     /// Registered through the AVSDirectory instead.
     pub(super) by_signature: bool,
@@ -65,15 +68,21 @@ pub struct Position {
 /// An operator's stake in one of the network's strategies.
 pub(crate) struct Holding {
     pub strategy: Address,
-    /// `None` for validators' ether.
+    /// The token that stakers hold; `None` for validators' ether.
     pub token: Option<Address>,
+    /// The token that the strategy keeps. Only that of EIGEN keeps another one, bEIGEN, and takes both.
+    pub underlying: Option<Address>,
     pub decimals: u8,
+    /// The power of a whole token.
+    pub weight: u128,
     /// Including those of its delegators.
     pub shares: U256,
     pub own_shares: U256,
     pub allocation: eigen::Allocation,
     /// The magnitude that stands for all shares. Slashing lowers it.
     pub max_magnitude: u64,
+    /// The part of it that no service has.
+    pub free_magnitude: u64,
 }
 
 impl L1 {
@@ -141,8 +150,7 @@ impl L1 {
     /// When the endpoint does not answer.
     pub async fn position(self, operator: Address) -> Result<Position, RpcError> {
         let weights = self.call(self.governance, AvsGovernance::weightsCall {}).await?;
-        let holdings =
-            try_join_all(weights.iter().map(|weight| self.holding(operator, weight.strategy, weight.decimals))).await?;
+        let holdings = try_join_all(weights.iter().map(|weight| self.holding(operator, weight))).await?;
         let delay = u64::from(self.call(self.delegation, eigen::minWithdrawalDelayBlocksCall {}).await?);
         let queued =
             self.call(self.delegation, eigen::getQueuedWithdrawalsCall { staker: operator }).await?.withdrawals;
@@ -157,10 +165,12 @@ impl L1 {
             .collect();
         let member = self.call(self.obls, OBLS::operatorOfCall { controller: operator }).await?.member;
         let stakes = self.call(self.governance, AvsGovernance::stakesOfCall { operators_: vec![operator] }).await?;
+        let allocation_delay = self.call(self.allocations, eigen::getAllocationDelayCall { operator }).await?;
         Ok(Position {
             controller: operator,
             key: (!member.key.is_empty()).then_some(member),
             is_eigenlayer_operator: self.call(self.delegation, eigen::isOperatorCall { operator }).await?,
+            allocation_delay: allocation_delay.isSet.then_some(allocation_delay.delay),
             in_operator_set: self
                 .call(self.allocations, eigen::isMemberOfOperatorSetCall { operator, set: self.set() })
                 .await?,
@@ -179,24 +189,35 @@ impl L1 {
         })
     }
 
-    async fn holding(&self, operator: Address, strategy: Address, decimals: u8) -> Result<Holding, RpcError> {
-        let token = if strategy == BEACON_ETHER {
+    async fn holding(&self, operator: Address, weight: &AvsGovernance::Weight) -> Result<Holding, RpcError> {
+        let strategy = weight.strategy;
+        let underlying = if strategy == BEACON_ETHER {
             None
         } else {
             Some(self.call(strategy, eigen::underlyingTokenCall {}).await?)
+        };
+        let token = match self.call(strategy, eigen::EIGENCall {}).await {
+            Ok(eigen) => Some(eigen),
+            Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => underlying,
+            Err(error) => return Err(error),
         };
         let all = eigen::getOperatorsSharesCall { operators: vec![operator], strategies: vec![strategy] };
         let own = eigen::getWithdrawableSharesCall { staker: operator, strategies: vec![strategy] };
         Ok(Holding {
             strategy,
             token,
-            decimals,
+            underlying,
+            decimals: weight.decimals,
+            weight: weight.perToken.to(),
             shares: self.call(self.delegation, all).await?.concat().pop().unwrap_or_default(),
             own_shares: self.call(self.delegation, own).await?.deposited.pop().unwrap_or_default(),
             allocation: self
                 .call(self.allocations, eigen::getAllocationCall { operator, set: self.set(), strategy })
                 .await?,
             max_magnitude: self.call(self.allocations, eigen::getMaxMagnitudeCall { operator, strategy }).await?,
+            free_magnitude: self
+                .call(self.allocations, eigen::getAllocatableMagnitudeCall { operator, strategy })
+                .await?,
         })
     }
 
@@ -229,16 +250,25 @@ impl Position {
 }
 
 impl Holding {
+    /// The token to deposit or receive, if the user has named this address.
+    pub(super) fn token_for(&self, named: Option<Address>) -> Option<Address> {
+        if named == self.underlying { self.underlying } else { self.token }
+    }
+
     /// The allocated magnitude once a pending change applies.
     pub(crate) fn future_magnitude(&self) -> u64 {
         u64::try_from(i128::from(self.allocation.magnitude).saturating_add(self.allocation.pending)).unwrap_or_default()
     }
 }
 
-async fn announced(config: &OperatorConfig) -> anyhow::Result<Addresses> {
+pub(super) fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Rpc, ContractsConfig)> {
     let target = config.network.target_chain;
     let (chain, contracts) =
         config.chains.get(&target).zip(config.contracts()).context("the target chain names no contracts")?;
-    let rpc = Rpc::new(target, chain)?;
+    Ok((Rpc::new(target, chain)?, contracts))
+}
+
+async fn announced(config: &OperatorConfig) -> anyhow::Result<Addresses> {
+    let (rpc, contracts) = target_chain(config)?;
     Ok(Announcement::at(&rpc, contracts.attestation_center, Block::latest(&rpc).await?.hash).await?.addresses())
 }

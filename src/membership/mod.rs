@@ -1,9 +1,12 @@
 //! The calls with which an operator joins and leaves a network. The commands and the devnet send them.
 
-pub(crate) mod eigenlayer;
+mod admins;
+mod allocation;
+mod eigenlayer;
 pub mod executor;
 mod l1;
 pub(crate) mod safe_message;
+mod seat;
 mod steps;
 
 use alloy::primitives::Address;
@@ -11,6 +14,7 @@ pub use ditto_chain::internal::registration;
 use ditto_protocol::bls::SecretKey;
 
 pub use self::l1::{L1, Position};
+pub(crate) use self::seat::Seat;
 pub use self::steps::Step;
 
 /// [`registration`] as a transaction.

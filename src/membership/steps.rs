@@ -10,6 +10,7 @@ use ditto_chain::{Request, RpcError};
 use ditto_protocol::bls::SecretKey;
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::payments::StakerPayments;
+use ditto_stake::internal::NOT_AN_OPERATOR;
 use ditto_tx::sender::Intent;
 use serde_json::json;
 
@@ -17,21 +18,29 @@ use super::eigenlayer as eigen;
 use super::l1::{Holding, Position};
 use super::registration;
 
-/// One transaction of the controller or the delegated signer.
+/// One transaction of the controller, its admin or the delegated signer.
 pub struct Step {
     pub intent: Intent,
     pub(crate) function: &'static str,
     /// It would revert before the previous step is mined, so it cannot be estimated in advance.
     pub(crate) needs_previous: bool,
+    /// If the operator has admins at EigenLayer, one of them must send it.
+    pub(super) needs_admin: bool,
 }
 
 pub(super) fn step<C: SolCall>(what: impl Into<String>, to: Address, call: C) -> Step {
     let intent = Intent { what: what.into(), to, value: U256::ZERO, data: call.abi_encode().into() };
-    Step { intent, function: C::SIGNATURE.split('(').next().unwrap_or_default(), needs_previous: false }
+    let function = C::SIGNATURE.split('(').next().unwrap_or_default();
+    Step { intent, function, needs_previous: false, needs_admin: false }
+}
+
+pub(super) fn admin_step(what: impl Into<String>, to: Address, call: impl SolCall) -> Step {
+    Step { needs_admin: true, ..step(what, to, call) }
 }
 
 impl Position {
     /// Registers the keys at L1's OBLS, or updates the signer there, and makes the controller an EigenLayer operator.
+    /// For one that is, a delay above zero and metadata that is not empty replace its present ones.
     ///
     /// # Errors
     /// When the controller has registered another consensus key.
@@ -61,7 +70,9 @@ impl Position {
             }
             Some(_) => {}
         }
-        if !self.is_eigenlayer_operator {
+        if self.is_eigenlayer_operator {
+            steps.extend(self.update_operator(allocation_delay, metadata));
+        } else {
             let call = eigen::registerAsOperatorCall {
                 approver: Address::ZERO,
                 allocationDelay: allocation_delay,
@@ -76,20 +87,45 @@ impl Position {
         Ok(steps)
     }
 
-    /// Deposits the controller's own tokens. `tokens` is a decimal number of whole ones.
-    ///
-    /// # Errors
-    /// When the strategy or the amount is wrong, or the endpoint does not answer.
-    pub async fn deposit(&self, strategy: Option<Address>, tokens: &str) -> anyhow::Result<Vec<Step>> {
-        let (l1, owner) = (&self.l1, self.controller);
+    fn update_operator(&self, delay: u32, metadata: &str) -> Vec<Step> {
+        let operator = self.controller;
+        let mut steps = Vec::new();
+        if delay > 0 && self.allocation_delay != Some(delay) {
+            let what = format!(
+                "set the allocation delay for all services to {delay} blocks, after EigenLayer's notice (17.5 days on \
+                 Ethereum), which a repetition restarts"
+            );
+            steps.push(admin_step(what, self.l1.allocations, eigen::setAllocationDelayCall { operator, delay }));
+        }
+        // EigenLayer only emits the URI, so there is none to compare with.
+        if !metadata.is_empty() {
+            let call = eigen::updateOperatorMetadataURICall { operator, metadata: metadata.to_owned() };
+            steps.push(admin_step(format!("publish the metadata at {metadata}"), self.l1.delegation, call));
+        }
+        steps
+    }
+
+    /// The strategy of a deposit, and its amount in the token's smallest unit.
+    pub(crate) fn parse_deposit(&self, strategy: Option<Address>, tokens: &str) -> anyhow::Result<(&Holding, U256)> {
         let [holding] = self.select(strategy)?[..] else { bail!("choose a `--strategy`: {}", self.strategies()) };
-        let token = holding.token.context("`--strategy`: validators' ether is restaked through an EigenPod")?;
         let amount = amount(tokens, holding.decimals).with_context(|| {
             format!(
                 "`--amount`: write a positive number of tokens with at most {} decimals, such as 1.5",
                 holding.decimals
             )
         })?;
+        Ok((holding, amount))
+    }
+
+    /// Deposits the controller's own tokens. `tokens` is a decimal number of whole ones.
+    ///
+    /// # Errors
+    /// When the strategy or the amount is wrong, or the endpoint does not answer.
+    pub async fn deposit(&self, strategy: Option<Address>, tokens: &str) -> anyhow::Result<Vec<Step>> {
+        let (l1, owner) = (&self.l1, self.controller);
+        let (holding, amount) = self.parse_deposit(strategy, tokens)?;
+        let token =
+            holding.token_for(strategy).context("`--strategy`: validators' ether is restaked through an EigenPod")?;
         let balance = l1.call(token, eigen::balanceOfCall { owner }).await?;
         ensure!(
             balance >= amount,
@@ -97,6 +133,12 @@ impl Position {
             format_units(balance, holding.decimals)?
         );
         let spender = l1.call(l1.delegation, eigen::strategyManagerCall {}).await?;
+        // The deposit cannot be estimated before its approval has been paid for.
+        ensure!(
+            l1.call(spender, eigen::strategyIsWhitelistedForDepositCall { strategy: holding.strategy }).await?,
+            "`--strategy`: {} is off EigenLayer's deposit whitelist, and takes no deposits",
+            holding.strategy
+        );
         let allowance = l1.call(token, eigen::allowanceCall { owner, spender }).await?;
         let mut steps = Vec::new();
         if allowance < amount {
@@ -121,22 +163,6 @@ impl Position {
         Ok(steps)
     }
 
-    /// Allocates this percentage of one strategy, or of each in which the operator has stake or an allocation.
-    ///
-    /// # Errors
-    /// When there is no such strategy.
-    pub fn allocate(&self, strategy: Option<Address>, percent: u8) -> anyhow::Result<Vec<Step>> {
-        ensure!(self.is_eigenlayer_operator, "run `ditto-operator stake register` first");
-        let mut holdings = self.select(strategy)?;
-        holdings.retain(|held| strategy.is_some() || !held.shares.is_zero() || held.future_magnitude() > 0);
-        ensure!(
-            !holdings.is_empty(),
-            "the operator has no stake: run `ditto-operator stake deposit`, or name a `--strategy`"
-        );
-        let what = format!("let the network slash {percent}% of the operator's and its delegators' stake");
-        Ok(self.modify(&what, holdings, percent).into_iter().collect())
-    }
-
     /// Joins the network's operator set.
     #[must_use]
     pub fn join(&self) -> Vec<Step> {
@@ -145,26 +171,25 @@ impl Position {
         }
         let join = eigen::Join { avs: self.l1.governance, sets: vec![self.l1.set().id], data: Bytes::new() };
         let call = eigen::registerForOperatorSetsCall { operator: self.controller, join };
-        vec![step("join the network; the allocated stake becomes slashable", self.l1.allocations, call)]
+        vec![admin_step("join the network; the allocated stake becomes slashable", self.l1.allocations, call)]
     }
 
     /// Sets the operator's share of what the network pays its stakers. `percent` is a decimal number.
-    pub(crate) async fn split(&self, percent: &str) -> anyhow::Result<Vec<Step>> {
+    pub(crate) async fn split(&self, sender: Address, percent: &str) -> anyhow::Result<Vec<Step>> {
         let split =
             basis_points(percent).context("`--percent`: write 0 to 100 with at most two decimals, such as 7.5")?;
-        ensure!(self.is_eigenlayer_operator, "run `ditto-operator stake register` first");
+        self.require_operator()?;
         let (coordinator, current) =
             self.current_split().await?.context("the network does not pay stakers, so there is nothing to split")?;
         let call = eigen::setOperatorSetSplitCall { operator: self.controller, set: self.l1.set(), split };
         // While another value is pending, EigenLayer refuses the call, and the user must hear of it.
-        let probe =
-            json!([{ "from": self.controller, "to": coordinator, "data": Bytes::from(call.abi_encode()) }, "latest"]);
+        let probe = json!([{ "from": sender, "to": coordinator, "data": Bytes::from(call.abi_encode()) }, "latest"]);
         if split == current && self.l1.rpc.ask_for::<Bytes>(Request::new("eth_call", &probe)).await.is_ok() {
             return Ok(Vec::new());
         }
         let hours = self.l1.call(coordinator, eigen::activationDelayCall {}).await?.div_ceil(3_600);
         let [new, old] = [split, current].map(|points| f64::from(points) / 100.0);
-        Ok(vec![step(
+        Ok(vec![admin_step(
             format!("keep {new}% of the stakers' pay instead of {old}%, after {hours} hours"),
             coordinator,
             call,
@@ -184,11 +209,19 @@ impl Position {
     }
 
     /// Ends the registrations and the allocations. An allocation with a pending change must wait for that.
-    pub(crate) fn leave(&self) -> Vec<Step> {
+    pub(crate) fn leave(&self) -> anyhow::Result<Vec<Step>> {
+        // An admin must not take "nothing to do" for its operator's exit.
+        if self.key.is_none() {
+            self.require_operator()?;
+        }
         let (l1, operator, mut steps) = (&self.l1, self.controller, Vec::new());
         if self.in_operator_set {
             let leave = eigen::Leave { operator, avs: l1.governance, sets: vec![l1.set().id] };
-            steps.push(step("leave the network", l1.allocations, eigen::deregisterFromOperatorSetsCall { leave }));
+            steps.push(admin_step(
+                "leave the network",
+                l1.allocations,
+                eigen::deregisterFromOperatorSetsCall { leave },
+            ));
         }
         if self.by_signature {
             steps.push(step(
@@ -202,13 +235,13 @@ impl Position {
         if self.key.is_some() {
             steps.push(step("deregister the consensus key", l1.obls, OBLS::deregisterCall {}));
         }
-        steps
+        Ok(steps)
     }
 
     /// Completes the withdrawals that are due, or else queues the controller's own tokens.
     pub(crate) fn withdraw(&self, strategy: Option<Address>) -> anyhow::Result<Vec<Step>> {
         let mut holdings = self.select(strategy)?;
-        let token = |strategy: &Address| holdings.iter().find(|held| held.strategy == *strategy)?.token;
+        let token = |queued: &Address| holdings.iter().find(|held| held.strategy == *queued)?.token_for(strategy);
         let due = self.withdrawals.iter().filter(|(_, due)| *due <= self.block_number());
         let steps: Vec<Step> = due
             .filter_map(|(withdrawal, _)| {
@@ -240,25 +273,16 @@ impl Position {
         )])
     }
 
-    fn modify(&self, what: &str, holdings: Vec<&Holding>, percent: u8) -> Option<Step> {
-        let magnitude = |held: &Holding| {
-            u64::try_from(u128::from(held.max_magnitude) * u128::from(percent) / 100).unwrap_or(u64::MAX)
-        };
-        let changed = holdings.into_iter().filter(|held| held.future_magnitude() != magnitude(held));
-        let (strategies, magnitudes): (Vec<_>, Vec<_>) = changed.map(|held| (held.strategy, magnitude(held))).unzip();
-        if strategies.is_empty() {
-            return None;
-        }
-        let what = format!("{what} in {strategies:?}");
-        let all = vec![eigen::Allocate { set: self.l1.set(), strategies, magnitudes }];
-        Some(step(what, self.l1.allocations, eigen::modifyAllocationsCall { operator: self.controller, all }))
+    pub(super) fn require_operator(&self) -> anyhow::Result<()> {
+        ensure!(self.is_eigenlayer_operator, "{}: {NOT_AN_OPERATOR}", self.controller);
+        Ok(())
     }
 
     /// The strategy with this address or token, or all.
-    fn select(&self, wanted: Option<Address>) -> anyhow::Result<Vec<&Holding>> {
+    pub(super) fn select(&self, wanted: Option<Address>) -> anyhow::Result<Vec<&Holding>> {
         ensure!(!self.holdings.is_empty(), "the network's governance has not weighted any strategy yet");
         let matches =
-            |held: &&Holding| wanted.is_none_or(|wanted| held.strategy == wanted || held.token == Some(wanted));
+            |held: &&Holding| wanted.is_none() || [Some(held.strategy), held.token, held.underlying].contains(&wanted);
         let found: Vec<_> = self.holdings.iter().filter(matches).collect();
         ensure!(!found.is_empty(), "`--strategy`: the network accepts only {}", self.strategies());
         Ok(found)

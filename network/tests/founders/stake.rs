@@ -83,6 +83,7 @@ fn a_short_deallocation_delay_is_a_warning() {
     let founder = Founder::new(560_048);
     founder.init("hoodi", founder.address);
     enable_stake_with_delay(&founder, &founder.chain, 50);
+    founder.edit("\nchain = 1\n", "\nchain = 560048\n");
     let warning = "EigenLayer releases stake after 10 min";
     assert!(founder.send("apply")["notes"].to_string().contains(warning));
     assert!(founder.run("check").to_string().contains(warning));

@@ -30,6 +30,7 @@ async fn compare(findings: &mut Findings, config: &OperatorConfig, key: B256) ->
     let signer = target.operator(target.ask(&of_key).await?).await?.map(|found| found.member.signer);
     let controller = l1.call(l1.obls, of_key).await?;
     let position = l1.position(controller).await?;
+    super::stake::counted(findings, config, &position).await;
     let mut warn = |detail: &str, fix: &str| findings.warn(SECTION, WHAT, detail, fix);
     match (signer, position.is_member()) {
         (None, true) => warn(

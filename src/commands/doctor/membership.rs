@@ -226,7 +226,8 @@ fn waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
         let fix = "`ditto-operator activate --send` has the next operator sets take it in again.";
         findings.fail(SECTION, what, "registered, and inactive: operator sets leave it out", fix);
     } else if found.member.power.is_zero() {
-        let fix = "Nothing to fix here: the network's governance gives it power. Until then it only watches.";
+        let fix = "It only watches until the network's governance gives it power. Where power follows stake, \
+                   `ditto-operator stake status` names the missing step.";
         findings.wait(SECTION, what, "registered, and without voting power yet", fix);
     } else {
         let detail = format!("registered with voting power {}: the next operator set takes it in", found.member.power);

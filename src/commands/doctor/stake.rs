@@ -6,6 +6,7 @@ use ditto_chain::{Request, Rpc, RpcError};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
 use ditto_core::internal::{Deployer, Review, noticed_on_l1};
+use ditto_core::terminal::with_causes;
 use ditto_stake::bindings::governance::AvsGovernance::slasherCall;
 use ditto_stake::bindings::handler::InternalTaskHandler::{isConvictedCall, oblsCall};
 use ditto_stake::convictions::{Conviction, challenges, convictions};
@@ -17,6 +18,7 @@ use crate::commands::leaving::clock;
 use crate::config::{OperatorConfig, StakeConfig};
 use crate::duties::stake::own_key;
 use crate::keyring::NodeKeys;
+use crate::membership::Position;
 
 const SECTION: &str = "stake";
 
@@ -150,12 +152,12 @@ fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: O
     match power(l1) {
         None | Some(0) if power(latest) > Some(0) => {
             let fix = "Wait until L1 finalizes the block, which takes about 15 minutes on Ethereum.";
-            findings.warn(SECTION, what, "its stake gives power, but is not finalized yet", fix);
+            findings.warn(SECTION, what, "its stake has power, but is not finalized yet", fix);
         }
         None => {
             let fix = "This is expected after `stake leave`. \
                        If this operator has joined there and not left, `keys.consensus` is probably the wrong key: restore the registered one. \
-                       A new operator begins with `ditto-operator stake register`.";
+                       A new operator begins with `ditto-operator stake register`, from its own address and never from an admin.";
             findings.fail(SECTION, what, "AvsGovernance knows no operator with this consensus key", fix);
         }
         Some(0) => {
@@ -163,7 +165,33 @@ fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: O
             findings.fail(SECTION, what, "registered, and its stake gives no power", fix);
         }
         Some(power) => {
-            findings.ok(SECTION, what, format!("its stake gives power {power} from the next operator set on"));
+            findings.ok(SECTION, what, format!("its stake has power {power} in the finalized block"));
+        }
+    }
+}
+
+/// Whether all of a member's stake counts, and wins it a seat.
+pub(super) async fn counted(findings: &mut Findings, config: &OperatorConfig, position: &Position) {
+    if !position.is_member() {
+        return;
+    }
+    for unallocated in position.unallocated() {
+        let fix = "Until then its delegators share in the pay, without risk and without adding to the vote.";
+        findings.warn(SECTION, "allocation", unallocated.to_string(), fix);
+    }
+    // `registration` names the causes of that.
+    if position.power == 0 {
+        return;
+    }
+    let what = "seat";
+    let seat = match position.seat(config).await {
+        Ok(seat) => seat,
+        Err(error) => return findings.skip(SECTION, what, with_causes(&error)),
+    };
+    match seat.check() {
+        Ok(()) => findings.ok(SECTION, what, format!("it has power {}, and a seat needs {}", seat.power, seat.needed)),
+        Err(no_seat) => {
+            findings.fail(SECTION, what, no_seat.to_string(), "Add stake, or run `ditto-operator stake leave`.");
         }
     }
 }
@@ -208,7 +236,8 @@ async fn power_source(findings: &mut Findings, config: &OperatorConfig, heads: &
             return Some((rpc, handler, head.hash));
         }
         Ok((source, _)) => {
-            let fix = "Leave out `[stake]` until your network's governance announces that power follows stake.";
+            let fix = "Keep `[stake]`, and join on L1. Governance switches to stake once more than two thirds of the power \
+                       have done both.";
             findings.warn(SECTION, what, format!("{source} is no InternalTaskHandler: stake gives no power yet"), fix);
         }
         Err(error) => findings.skip(SECTION, what, error.to_string()),

@@ -1,5 +1,6 @@
 //! `ditto-operator stake`: an operator's registration and stake on L1.
 
+mod next;
 mod send;
 mod status;
 
@@ -10,7 +11,7 @@ use clap::{Args, Subcommand};
 use super::keys::{ControllerOptions, load_controller};
 use crate::config::OperatorConfig;
 use crate::keyring::NodeKeys;
-use crate::membership::{L1, Position, Step};
+use crate::membership::{L1, Position, Seat, Step};
 use crate::transactions::block_on;
 
 /// Subcommands of `stake`, in the order of their use.
@@ -27,10 +28,10 @@ pub enum StakeCommand {
     },
     /// Register the configured keys on L1, and the controller at EigenLayer. Also updates a changed signer
     Register {
-        /// Blocks before a new allocation applies, in which delegators can react
+        /// Blocks before a new allocation applies, in which delegators can react. 0 keeps an existing operator's delay
         #[arg(long, value_name = "BLOCKS", default_value_t = 0)]
         allocation_delay: u32,
-        /// The operator's description for EigenLayer's site
+        /// The address of a JSON file that describes the operator on EigenLayer's site
         #[arg(long, value_name = "URL", default_value = "")]
         metadata_uri: String,
         #[command(flatten)]
@@ -46,7 +47,7 @@ pub enum StakeCommand {
     },
     /// Choose the part of the stake that gives voting power and can be slashed
     Allocate {
-        /// The part of the operator's and its delegators' stake
+        /// The part of the operator's and its delegators' stake, also in strategies that have none yet
         #[arg(long, value_parser = clap::value_parser!(u8).range(..=100))]
         percent: u8,
         #[command(flatten)]
@@ -77,58 +78,158 @@ pub struct StrategyOptions {
     controller: ControllerOptions,
 }
 
-/// Runs the command.
+/// A command's transactions, and what its user must know before sending them.
+struct Plan {
+    steps: Vec<Step>,
+    warnings: Vec<String>,
+}
+
+impl From<Vec<Step>> for Plan {
+    fn from(steps: Vec<Step>) -> Self {
+        Self { steps, warnings: Vec::new() }
+    }
+}
+
+/// Runs the command for the operator that sends it.
 ///
 /// # Errors
 /// When something is missing, or L1 would refuse a transaction.
 pub fn act(command: &StakeCommand, config: &OperatorConfig) -> anyhow::Result<()> {
+    act_for(None, command, config)
+}
+
+/// As [`act`]. With an `operator`, the sender is one of its admins at EigenLayer.
+///
+/// # Errors
+/// As [`act`], and when the sender may not act for the operator.
+pub fn act_for(operator: Option<Address>, command: &StakeCommand, config: &OperatorConfig) -> anyhow::Result<()> {
+    let runner = Runner { config, operator };
     match command {
         StakeCommand::Status { controller, json } => {
-            block_on(async { status::print(connect(config).await?, config, *controller, *json).await })
+            block_on(async { status::print(connect(config).await?, config, operator.or(*controller), *json).await })
         }
         StakeCommand::Register { allocation_delay, metadata_uri, controller } => {
             let keys = NodeKeys::open(config)?;
-            run(config, controller, async |position| {
-                position.register(&keys.consensus, keys.signer.address(), *allocation_delay, metadata_uri)
-            })
+            runner.run(controller, async |position, _| register(position, &keys, *allocation_delay, metadata_uri))
         }
-        StakeCommand::Deposit { amount, options } => {
-            run(config, &options.controller, async |position| position.deposit(options.strategy, amount).await)
-        }
-        StakeCommand::Allocate { percent, options } => {
-            run(config, &options.controller, async |position| position.allocate(options.strategy, *percent))
-        }
-        StakeCommand::Join(controller) => run(config, controller, async |position| Ok(position.join())),
+        StakeCommand::Deposit { amount, options } => runner
+            .run(&options.controller, async |position, _| deposit(position, config, options.strategy, amount).await),
+        StakeCommand::Allocate { percent, options } => runner.run(&options.controller, async |position, _| {
+            let (steps, taken) = position.allocate_available(options.strategy, *percent)?;
+            Ok(Plan { steps, warnings: taken.iter().map(ToString::to_string).collect() })
+        }),
+        StakeCommand::Join(controller) => runner.run(controller, async |position, _| Ok(join(position, config).await)),
         StakeCommand::Split { percent, controller } => {
-            run(config, controller, async |position| position.split(percent).await)
+            runner.run(controller, async |position, sender| Ok(position.split(sender, percent).await?.into()))
         }
-        StakeCommand::Leave(controller) => run(config, controller, async |position| Ok(position.leave())),
+        StakeCommand::Leave(controller) => runner.run(controller, async |position, _| Ok(position.leave()?.into())),
         StakeCommand::Withdraw(options) => {
-            run(config, &options.controller, async |position| position.withdraw(options.strategy))
+            runner.run(&options.controller, async |position, _| Ok(position.withdraw(options.strategy)?.into()))
         }
     }
 }
 
-fn run(
+fn register(position: &Position, keys: &NodeKeys, allocation_delay: u32, metadata_uri: &str) -> anyhow::Result<Plan> {
+    let steps = position.register(&keys.consensus, keys.signer.address(), allocation_delay, metadata_uri)?;
+    let mut plan = Plan::from(steps);
+    if !position.is_eigenlayer_operator {
+        plan.warnings.push(format!(
+            "{} becomes an operator and keeps the consensus key for good. Do not send this from an operator's admin",
+            position.controller
+        ));
+    }
+    // The flag's default is 0 too, and a change of the signer must not reset the delay.
+    if allocation_delay == 0
+        && let Some(present @ 1..) = position.allocation_delay
+    {
+        plan.warnings.push(format!(
+            "the allocation delay stays {present} blocks; only `AllocationManager.setAllocationDelay` sets it to 0"
+        ));
+    }
+    Ok(plan)
+}
+
+async fn deposit(
+    position: &Position,
     config: &OperatorConfig,
-    options: &ControllerOptions,
-    plan: impl AsyncFnOnce(&Position) -> anyhow::Result<Vec<Step>>,
-) -> anyhow::Result<()> {
-    let controller = load_controller(options)?;
-    block_on(async {
-        let read = async || anyhow::Ok(connect(config).await?.position(controller.address).await?);
-        let position = read().await?;
-        let steps = plan(&position).await?;
-        send::show_and_send(options, &position.l1, &controller, &steps).await?;
-        // A failed read must not make the transactions look failed.
-        if !options.sending.json
-            && (options.sending.send || steps.is_empty())
-            && let Ok(position) = read().await
-        {
-            println!("Next: {}", status::next_step(&position));
+    strategy: Option<Address>,
+    tokens: &str,
+) -> anyhow::Result<Plan> {
+    let steps = position.deposit(strategy, tokens).await?;
+    let (holding, amount) = position.parse_deposit(strategy, tokens)?;
+    let seat = known_seat(position.seat_after_deposit(config, holding, amount).await);
+    let mut plan = Plan::from(steps);
+    if let Some(Err(no_seat)) = seat.map(|seat| seat.check()) {
+        plan.warnings.push(format!("with this deposit and everything allocated, {no_seat}"));
+    }
+    Ok(plan)
+}
+
+async fn join(position: &Position, config: &OperatorConfig) -> Plan {
+    let mut plan = Plan::from(position.join());
+    if plan.steps.is_empty() || !position.is_eigenlayer_operator {
+        return plan;
+    }
+    plan.warnings.extend(position.unallocated().iter().map(ToString::to_string));
+    if let Some(Err(no_seat)) = known_seat(position.seat(config).await).map(|seat| seat.check()) {
+        plan.warnings.push(no_seat.to_string());
+    }
+    plan
+}
+
+/// Reports a failed read and goes on, because commands on L1 must work while the target chain is down.
+fn known_seat(read: anyhow::Result<Seat>) -> Option<Seat> {
+    match read {
+        Ok(seat) => Some(seat),
+        Err(error) => {
+            eprintln!("warning: cannot tell whether the stake suffices for a seat: {error:#}");
+            None
         }
-        Ok(())
-    })
+    }
+}
+
+struct Runner<'a> {
+    config: &'a OperatorConfig,
+    /// `None` if the sender is the operator.
+    operator: Option<Address>,
+}
+
+impl Runner<'_> {
+    /// Plans from the operator's position and the sender's address, and sends the steps that the sender may send.
+    fn run(
+        &self,
+        options: &ControllerOptions,
+        plan: impl AsyncFnOnce(&Position, Address) -> anyhow::Result<Plan>,
+    ) -> anyhow::Result<()> {
+        let mut sender = load_controller(options)?;
+        let operator = self.operator.unwrap_or(sender.address);
+        if operator != sender.address {
+            sender.role = "admin";
+        }
+        block_on(async {
+            let read = async || anyhow::Ok(connect(self.config).await?.position(operator).await?);
+            let position = read().await?;
+            let Plan { mut steps, mut warnings } = plan(&position, sender.address).await?;
+            if let Some(other) = position.keep_permitted(sender.address, &mut steps).await? {
+                if steps.is_empty() {
+                    return Err(other.into());
+                }
+                warnings.push(format!("a step remains after these: {other}"));
+            }
+            for warning in warnings {
+                eprintln!("warning: {warning}");
+            }
+            send::show_and_send(options, &position.l1, &sender, &steps).await?;
+            // A failed read must not make the transactions look failed.
+            if !options.sending.json
+                && (options.sending.send || steps.is_empty())
+                && let Ok(position) = read().await
+            {
+                println!("Next: {}", next::next_step(&position, known_seat(position.seat(self.config).await)));
+            }
+            Ok(())
+        })
+    }
 }
 
 async fn connect(config: &OperatorConfig) -> anyhow::Result<L1> {

@@ -41,15 +41,17 @@ pub(super) async fn show_and_send(
             );
         }
     }
-    let (cost, balance) = (U256::from(total) * U256::from(payer.fees().max), payer.balance().await?);
+    let cost = U256::from(total) * U256::from(payer.fees().max);
+    let balance = payer.balance().await?;
+    let role = caller.role;
     if !flags.json {
-        println!("  chain  {chain}\n  from   {}   {DIM}the controller{DIM:#}", caller.address);
-        println!("  cost   about {} ether; the controller has {}", format_ether(cost), format_ether(balance));
+        println!("  chain  {chain}\n  from   {}   {DIM}the {role}{DIM:#}", caller.address);
+        println!("  cost   about {} ether; the {role} has {}", format_ether(cost), format_ether(balance));
         println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}\n");
     }
     options.write_safe_file(&l1.rpc, &steps.iter().map(|step| step.intent.clone()).collect::<Vec<_>>()).await?;
     if let Some(key) = caller.key.clone().filter(|_| flags.send) {
-        ensure!(balance >= cost, "send the controller {} ether more on chain {chain}", format_ether(cost - balance));
+        ensure!(balance >= cost, "send the {role} {} ether more on chain {chain}", format_ether(cost - balance));
         let sender = view.sender(key).await?.for_command();
         ensure!(flags.yes || confirmed(flags.json)?, "nothing was sent");
         for (step, shown) in steps.iter().zip(&mut transactions) {

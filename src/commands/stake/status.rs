@@ -7,10 +7,12 @@ use anyhow::ensure;
 use ditto_chain::bindings::obls::OBLS;
 use serde_json::json;
 
+use super::known_seat;
+use super::next::next_step;
 use crate::config::OperatorConfig;
 use crate::duties::stake::own_key;
 use crate::keyring::Keys;
-use crate::membership::{L1, Position};
+use crate::membership::L1;
 
 pub(super) async fn print(
     l1: L1,
@@ -26,10 +28,14 @@ pub(super) async fn print(
     };
     ensure!(
         !controller.is_zero(),
-        "L1 does not know this consensus key: run `ditto-operator stake register`, or give `--controller ADDRESS`"
+        "L1 does not know this consensus key: give `--controller ADDRESS`, or send `ditto-operator stake register` from the \
+         operator's own address, never from an admin"
     );
     let position = l1.position(controller).await?;
-    let (chain, block, next) = (position.l1.rpc.chain(), position.block_number(), next_step(&position));
+    let seat = known_seat(position.seat(config).await);
+    let chain = position.l1.rpc.chain();
+    let block = position.block_number();
+    let next = next_step(&position, seat);
     let mut text = format!("{controller} on chain {chain}, at block {block}\n\n");
     let mut report = json!({ "controller": controller, "chain": chain, "block": block, "power": position.power.to_string(), "next": next });
     for (name, holds) in [
@@ -43,6 +49,15 @@ pub(super) async fn print(
         text += &format!("  {:<21}{}\n", name.replace('_', " "), if holds { "yes" } else { "no" });
     }
     text += &format!("  {:<21}{}\n", "power", position.power);
+    if let Some(seat) = seat {
+        report["seat_power"] = json!(seat.needed.to_string());
+        text += &format!("  {:<21}power {}\n", "a seat needs", seat.needed);
+    }
+    let admins = position.admins().await?;
+    report["admins"] = json!(admins);
+    if admins != [controller] {
+        text += &format!("  {:<21}{admins:?}\n", "admins");
+    }
     if let Some((_, points)) = position.current_split().await? {
         let percent = f64::from(points) / 100.0;
         report["split_percent"] = json!(percent);
@@ -56,11 +71,12 @@ pub(super) async fn print(
         let (shares, own) = (format_units(held.shares, held.decimals)?, format_units(held.own_shares, held.decimals)?);
         let pending = from.map(|from| format!(", {future}% from block {from}")).unwrap_or_default();
         text += &format!(
-            "\n  strategy {}\n    {shares} shares, {own} deposited by the controller\n    {now}% allocated{pending}\n",
-            held.strategy
+            "\n  strategy {}, with power {} for each token\n    {shares} shares, {own} deposited by the controller\n    {now}% allocated{pending}\n",
+            held.strategy, held.weight
         );
         strategies.push(json!({
-            "strategy": held.strategy, "token": held.token, "shares": held.shares.to_string(),
+            "strategy": held.strategy, "token": held.token, "weight": held.weight.to_string(),
+            "shares": held.shares.to_string(),
             "own_shares": held.own_shares.to_string(), "percent": now, "future_percent": future, "from_block": from,
         }));
     }
@@ -74,39 +90,4 @@ pub(super) async fn print(
         println!("{text}\nNext: {next}");
     }
     Ok(())
-}
-
-pub(super) fn next_step(position: &Position) -> String {
-    let holdings = || position.holdings.iter();
-    let rising = holdings().filter(|held| held.allocation.pending > 0).map(|held| held.allocation.effectBlock).max();
-    let wait =
-        rising.map(|block| format!("wait for the allocation to apply in block {block}, then ")).unwrap_or_default();
-    let is_allocated = holdings().any(|held| held.future_magnitude() > 0);
-    match (position.is_member(), position.key.is_some() && position.is_eigenlayer_operator) {
-        (true, true) if position.power > 0 => "nothing on L1. `ditto-operator doctor` checks the target chain.".into(),
-        (true, true) => {
-            "the stake gives no power: deposit or allocate more, unless `doctor` says that it is barred.".into()
-        }
-        (true, false) => "the key is deregistered: run `stake leave`, or `stake register` to stay.".into(),
-        (false, true) if holdings().all(|held| held.shares.is_zero()) => {
-            "`stake deposit --amount TOKENS`, or find delegators.".into()
-        }
-        (false, true) if !is_allocated => "`stake allocate --percent PERCENT`.".into(),
-        (false, true) => format!("{wait}`stake join`. If the network has a whitelist, governance must admit it first."),
-        (false, false) => {
-            let step = match position.withdrawals.iter().map(|(_, due)| due).min() {
-                _ if is_allocated => format!("{wait}`stake leave` deallocates the rest; `stake register` joins."),
-                Some(due) => format!("`stake withdraw` receives the tokens from block {due} on."),
-                None if holdings().any(|held| held.token.is_some() && !held.own_shares.is_zero()) => {
-                    "`stake withdraw` takes the controller's tokens out; `stake register` joins.".into()
-                }
-                None => "`stake register`, if you want to join.".into(),
-            };
-            if position.counted {
-                step + " Keep the operator running: a set on L1 still counts its vote."
-            } else {
-                step
-            }
-        }
-    }
 }

@@ -12,6 +12,7 @@ mod mistakes;
 mod on_chain;
 mod rewards;
 mod snapshots;
+mod stake;
 mod start;
 mod support;
 mod top;

@@ -24,13 +24,22 @@ alloy::sol! {
     function balanceOf(address owner) returns (uint256);
 }
 
-struct Network {
-    chain: Chain,
-    directory: tempfile::TempDir,
+/// The stand-ins for EigenLayer, with one weighted strategy, and the network's AvsGovernance.
+pub struct StakeContracts {
+    pub delegation: Address,
+    pub allocations: Address,
+    pub governance: Address,
+    pub strategy: Address,
+    pub token: Address,
+}
+
+pub struct Network {
+    pub chain: Chain,
+    pub directory: tempfile::TempDir,
 }
 
 impl Network {
-    async fn start() -> Self {
+    pub async fn start() -> Self {
         let mut network = Self { chain: Chain::start(1, 0).await, directory: tempfile::tempdir().unwrap() };
         network.chain.ask("evm_setAutomine", json!([true])).await;
         network.chain.contracts.registry = network.deploy("WorkflowRegistry", Vec::new()).await;
@@ -38,12 +47,12 @@ impl Network {
         network
     }
 
-    async fn deploy(&self, name: &str, arguments: Vec<u8>) -> Address {
+    pub async fn deploy(&self, name: &str, arguments: Vec<u8>) -> Address {
         let artifact = std::fs::read_to_string(format!("{}/abi/{name}.json", env!("CARGO_MANIFEST_DIR"))).unwrap();
         self.chain.create(self.chain.owner, &bytecode(&artifact), arguments).await
     }
 
-    async fn send(&self, to: Address, call: impl SolCall) {
+    pub async fn send(&self, to: Address, call: impl SolCall) {
         self.chain.send(self.chain.owner, to, call.abi_encode(), 0).await;
     }
 
@@ -55,14 +64,45 @@ impl Network {
         self.send(self.chain.contracts.attestation_center, announceCall { text }).await;
     }
 
-    async fn head(&self) -> alloy::eips::BlockNumHash {
+    pub async fn head(&self) -> alloy::eips::BlockNumHash {
         let number: U256 = serde_json::from_value(self.chain.ask("eth_blockNumber", json!([])).await).unwrap();
         self.chain.rpc.log_anchor(number.to()).await.unwrap()
     }
 
+    /// Deploys and announces stake on this chain.
+    pub async fn deploy_stake(&self, seats: u16) -> StakeContracts {
+        let owner = self.chain.owner;
+        let delegation = self.deploy("DevnetDelegationManager", 20_u32.abi_encode()).await;
+        let manager = self.deploy("DevnetAllocationManager", (delegation, 20_u32, 25_u32).abi_encode_params()).await;
+        self.send(delegation, setAllocationManagerCall { manager }).await;
+        let directory = self.deploy("DevnetAVSDirectory", delegation.abi_encode()).await;
+        let token = self.deploy("DemoToken", ("Staked", "STE").abi_encode_params()).await;
+        let strategy = self.deploy("DevnetStrategy", token.abi_encode()).await;
+        let obls = self.deploy("OBLS", (owner, 600_u64).abi_encode_params()).await;
+        let terms = (1_u64, 1_000_000_u64, seats, 0_u16, true);
+        let arguments = (owner, manager, delegation, directory, obls, "", Address::ZERO, terms);
+        let governance = self.deploy("AvsGovernance", arguments.abi_encode_params()).await;
+        self.send(governance, setWeightCall { strategy, perToken: U88::from(1_000) }).await;
+        self.announce(&format!(
+            "#: addresses = {{ l1_chain = {CHAIN}, avs_governance = '{governance}', l1_obls = '{obls}' }}"
+        ))
+        .await;
+        StakeContracts { delegation, allocations: manager, governance, strategy, token }
+    }
+
+    /// Sends a file's transactions from this address, as its Safe would.
+    pub async fn execute_safe_file(&self, safe: Address, name: &str) {
+        let batch: Value = serde_json::from_slice(&std::fs::read(self.directory.path().join(name)).unwrap()).unwrap();
+        self.chain.ask("anvil_impersonateAccount", json!([safe])).await;
+        for call in batch["transactions"].as_array().unwrap() {
+            let (to, data): (Address, Bytes) = serde_json::from_value(json!([call["to"], call["data"]])).unwrap();
+            self.chain.send(safe, to, data.into(), 0).await;
+        }
+    }
+
     /// Runs a command without a configuration file, and checks its output.
     #[track_caller]
-    fn expect(&self, arguments: &str, expected: &str) {
+    pub fn expect(&self, arguments: &str, expected: &str) {
         let center = self.chain.contracts.attestation_center.to_string();
         let own = ["state_dir=state", "keys.consensus.file=consensus", "keys.signer.file=signer", "sandbox.workers=1"];
         let ports = ["telemetry.listen=127.0.0.1:0", "p2p.listen=['/ip4/127.0.0.1/tcp/0']"];
@@ -126,22 +166,7 @@ async fn the_first_block_is_that_of_the_first_set_or_an_earlier_publication() {
 async fn an_operator_joins_leaves_and_withdraws_on_l1() {
     let network = Network::start().await;
     let owner = network.chain.owner;
-    let delegation = network.deploy("DevnetDelegationManager", 20_u32.abi_encode()).await;
-    let manager = network.deploy("DevnetAllocationManager", (delegation, 20_u32, 25_u32).abi_encode_params()).await;
-    network.send(delegation, setAllocationManagerCall { manager }).await;
-    let directory = network.deploy("DevnetAVSDirectory", delegation.abi_encode()).await;
-    let token = network.deploy("DemoToken", ("Staked", "STE").abi_encode_params()).await;
-    let strategy = network.deploy("DevnetStrategy", token.abi_encode()).await;
-    let obls = network.deploy("OBLS", (owner, 600_u64).abi_encode_params()).await;
-    let terms = (1_u64, 1_000_000_u64, 16_u16, 0_u16, true);
-    let arguments = (owner, manager, delegation, directory, obls, "", Address::ZERO, terms);
-    let governance = network.deploy("AvsGovernance", arguments.abi_encode_params()).await;
-    network.send(governance, setWeightCall { strategy, perToken: U88::from(1_000) }).await;
-    network
-        .announce(&format!(
-            "#: addresses = {{ l1_chain = {CHAIN}, avs_governance = '{governance}', l1_obls = '{obls}' }}"
-        ))
-        .await;
+    let StakeContracts { allocations: manager, governance, strategy, token, .. } = network.deploy_stake(16).await;
 
     let (key, amount) = ("33".repeat(32), U256::from(2_000_000_000_000_000_000_u64));
     let controller = key.parse::<PrivateKeySigner>().unwrap().address();
@@ -174,13 +199,7 @@ async fn an_operator_joins_leaves_and_withdraws_on_l1() {
     send("stake withdraw", "stake leave` first");
 
     network.expect(&format!("stake leave --controller {controller} --safe-file leave.json"), "Transaction Builder");
-    let batch: Value =
-        serde_json::from_slice(&std::fs::read(network.directory.path().join("leave.json")).unwrap()).unwrap();
-    network.chain.ask("anvil_impersonateAccount", json!([controller])).await;
-    for call in batch["transactions"].as_array().unwrap() {
-        let (to, data): (Address, Bytes) = serde_json::from_value(json!([call["to"], call["data"]])).unwrap();
-        network.chain.send(controller, to, data.into(), 0).await;
-    }
+    network.execute_safe_file(controller, "leave.json").await;
     send("stake leave", "nothing to do");
     send("stake join", "only after the deallocation delay");
     send("stake withdraw", "receives the tokens from block");

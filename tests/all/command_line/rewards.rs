@@ -158,6 +158,7 @@ async fn an_operator_sees_and_claims_its_earnings() {
     let before = chain.balance(CONTROLLER).await;
     let seen = output_text(&chain.operator(&["rewards", "claim"]).await);
     assert!(seen.contains("nothing was sent") && seen.contains(&rewards.to_string()), "{seen}");
+    assert!(seen.contains("more than the claim pays"), "321 wei are not worth their gas: {seen}");
     assert_eq!(chain.balance(CONTROLLER).await, before);
     let sent = chain.printed(&["rewards", "claim", "--send", "--yes", "--json"]).await;
     assert!(sent["transaction"].is_string(), "{sent}");

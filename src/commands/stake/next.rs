@@ -1,0 +1,79 @@
+//! Names an operator's next step on L1.
+
+use crate::membership::{Position, Seat};
+
+/// An admin that registered would become a second operator, and take the consensus key for good.
+const REGISTER: &str = "`stake register` joins. Only the operator's own address may send it: an admin adds \
+                        `--operator ADDRESS` to the other commands instead.";
+
+/// `seat` is `None` if it could not be read.
+pub(super) fn next_step(position: &Position, seat: Option<Seat>) -> String {
+    if position.is_member() {
+        return for_member(position, seat);
+    }
+    if position.key.is_some() && position.is_eigenlayer_operator && !position.slashable {
+        return for_candidate(position, seat);
+    }
+    let step = for_outsider(position);
+    if position.counted { step + " Keep the operator running: a set on L1 still counts its vote." } else { step }
+}
+
+fn for_member(position: &Position, seat: Option<Seat>) -> String {
+    if position.key.is_none() {
+        return format!("the key is deregistered: `stake leave` leaves, and {REGISTER}");
+    }
+    if let Some(unallocated) = position.unallocated().first() {
+        return format!("{unallocated}.");
+    }
+    if position.power == 0 {
+        return "the stake gives no power: deposit or allocate more, unless `doctor` says that it is barred.".into();
+    }
+    match seat.map(|seat| seat.check()) {
+        Some(Err(no_seat)) => format!("add stake, or run `stake leave`: {no_seat}."),
+        Some(Ok(())) | None => "nothing on L1. `ditto-operator doctor` checks the target chain.".into(),
+    }
+}
+
+/// For an operator that has registered, and has not joined.
+fn for_candidate(position: &Position, seat: Option<Seat>) -> String {
+    let needs = seat.map(|seat| format!(" A seat needs power {}.", seat.needed)).unwrap_or_default();
+    if position.holdings.iter().all(|held| held.shares.is_zero()) {
+        return format!("`stake deposit --amount TOKENS`, or find delegators.{needs}");
+    }
+    if !is_allocated(position) {
+        return format!("`stake allocate --percent PERCENT`.{needs}");
+    }
+    if let Some(Err(no_seat)) = seat.map(|seat| seat.check()) {
+        return format!("deposit or allocate more before `stake join`: {no_seat}.");
+    }
+    format!("{}`stake join`. If the network has a whitelist, governance must admit it first.", wait(position))
+}
+
+/// For an operator that has left, or has never registered.
+fn for_outsider(position: &Position) -> String {
+    if is_allocated(position) {
+        return format!("{}`stake leave` deallocates the rest; {REGISTER}", wait(position));
+    }
+    if let Some(due) = position.withdrawals.iter().map(|(_, due)| due).min() {
+        return format!("`stake withdraw` receives the tokens from block {due} on.");
+    }
+    if position.key.is_some() && position.slashable {
+        return "it has left, and cannot join until its stake is no longer slashable. From the operator's own address, \
+                `stake leave` deregisters the consensus key."
+            .into();
+    }
+    if position.holdings.iter().any(|held| held.token.is_some() && !held.own_shares.is_zero()) {
+        return format!("`stake withdraw` takes the controller's tokens out; {REGISTER}");
+    }
+    REGISTER.into()
+}
+
+fn is_allocated(position: &Position) -> bool {
+    position.holdings.iter().any(|held| held.future_magnitude() > 0)
+}
+
+fn wait(position: &Position) -> String {
+    let rising = position.holdings.iter().filter(|held| held.allocation.pending > 0);
+    let block = rising.map(|held| held.allocation.effectBlock).max();
+    block.map(|block| format!("wait for the allocation to apply in block {block}, then ")).unwrap_or_default()
+}

@@ -1,0 +1,71 @@
+//! Decides who may send an operator's transactions on L1.
+//!
+//! Once an operator has an admin at EigenLayer, only admins and their appointees may allocate, join, split and leave.
+//! The consensus key and the operator's own tokens stay with the operator's address.
+
+use alloy::primitives::{Address, FixedBytes};
+use ditto_chain::RpcError;
+
+use super::eigenlayer as eigen;
+use super::l1::Position;
+use super::steps::Step;
+
+/// A step that needs another sender.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum OtherSender {
+    #[error(
+        "only the operator's own address can {what}. Repeat the command with the key of {operator}, or with \
+         `--controller {operator}`"
+    )]
+    Operator { what: String, operator: Address },
+    #[error(
+        "only the operator's admins {admins:?} can {what}. Repeat the command with `--operator {operator}`, and give an \
+         admin's key as `--keystore`, or its address as `--controller`"
+    )]
+    Admin { what: String, operator: Address, admins: Vec<Address> },
+}
+
+impl Position {
+    /// The operator's admins at EigenLayer. Without any, that is the operator itself.
+    pub(crate) async fn admins(&self) -> Result<Vec<Address>, RpcError> {
+        self.l1.call(self.permissions().await?, eigen::getAdminsCall { account: self.controller }).await
+    }
+
+    /// Cuts off the steps from the first one that `sender` may not send, and says who may. Later steps go too, because
+    /// their order matters: a member must not lose its key before it has left.
+    pub(crate) async fn keep_permitted(
+        &self,
+        sender: Address,
+        steps: &mut Vec<Step>,
+    ) -> Result<Option<OtherSender>, RpcError> {
+        for index in 0..steps.len() {
+            if let Some(other) = self.other_sender(sender, &steps[index]).await? {
+                steps.truncate(index);
+                return Ok(Some(other));
+            }
+        }
+        Ok(None)
+    }
+
+    async fn other_sender(&self, sender: Address, step: &Step) -> Result<Option<OtherSender>, RpcError> {
+        let operator = self.controller;
+        let what = step.intent.what.clone();
+        if !step.needs_admin {
+            return Ok((sender != operator).then_some(OtherSender::Operator { what, operator }));
+        }
+        let selector = FixedBytes::from_slice(&step.intent.data[..4]);
+        let question = eigen::canCallCall { account: operator, caller: sender, target: step.intent.to, selector };
+        if self.l1.call(self.permissions().await?, question).await? {
+            return Ok(None);
+        }
+        let admins = self.admins().await?;
+        if admins == [operator] {
+            return Ok(Some(OtherSender::Operator { what, operator }));
+        }
+        Ok(Some(OtherSender::Admin { what, operator, admins }))
+    }
+
+    async fn permissions(&self) -> Result<Address, RpcError> {
+        self.l1.call(self.l1.delegation, eigen::permissionControllerCall {}).await
+    }
+}
