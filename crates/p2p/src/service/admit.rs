@@ -179,7 +179,12 @@ impl Service {
         if let (Err(refusal), Some(entry)) = (answer, self.peers.get_mut(&peer))
             && refusal != Refusal::Busy
         {
-            tracing::info!(%peer, address = %entry.address, "peer not admitted: {refusal}");
+            // An operator that waits for voting power tries again and again.
+            if refusal == Refusal::UnknownKey {
+                tracing::debug!(%peer, address = %entry.address, "peer not admitted: {refusal}");
+            } else {
+                tracing::info!(%peer, address = %entry.address, "peer not admitted: {refusal}");
+            }
             entry.deadline = entry.deadline.min(Instant::now() + GRACE);
         }
         if let Some(channel) = channel {
