@@ -21,6 +21,7 @@ const SHOP_CODE = `0x61${toHex(EVENTS, { size: 2 }).slice(2)}5b7f${keccak256(toH
 /** The first address begins with zeros. Each person gets 1,000 and as many cents as their position. */
 const staff = [toHex(0xabcdef, { size: 20 }), ...Array.from({ length: 1999 }, (_, index) => slice(keccak256(toHex(`staff ${index}`)), 12))].sort();
 const payroll = (people: string[]) => `address,amount\n${people.map((address, index) => `${address},${(1000 + index / 100).toFixed(2)}\n`).join("")}`;
+const payrollWithIds = (people: string[]) => `id,address,amount\n${people.map((address, index) => `E${index},${address},1000\n`).join("")}`;
 
 type Job = Awaited<ReturnType<typeof publish>>;
 let token: Address;
@@ -30,6 +31,7 @@ let daily: Job;
 let wages: Job;
 let paydays: Job;
 let invoices: Job;
+let moved: Job;
 let clock: typeof bank;
 let later: Awaited<ReturnType<typeof copyChain>>;
 
@@ -83,13 +85,14 @@ beforeAll(async () => {
   const cron = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
   const once = { triggers: [{ every: 1 }], count: 1 };
   const payments = { file: "staff.csv", token, decimals: 18 };
-  [salaries, orders, daily, wages, paydays, invoices] = await Promise.all([
+  [salaries, orders, daily, wages, paydays, invoices, moved] = await Promise.all([
     publish("salaries", parseEther("3000.03"), { ...once, payments }, { "staff.csv": payroll(staff) }),
     publish("orders", 4n, { triggers: [{ event }], on_failure: "skip" }, { "workflow.ts": script }),
     publish("daily", 9n, { triggers: [{ cron }], steps: [{ target: token, abi: TRANSFER, args: [shop, 1] }] }),
     publish("wages", parseEther("1000"), { ...once, payments }, { "staff.csv": payroll(staff.slice(10, 14)) }),
     publish("paydays", parseEther("9000"), { triggers: [{ cron }], payments }, { "staff.csv": payroll(staff.slice(20, 22)) }),
     publish("invoices", 1n, once, { "workflow.ts": script.replace("ctx.events", "[1, 2, 3]") }),
+    publish("moved", parseEther("9000"), { triggers: [{ cron }], payments: { ...payments, id_column: "id" } }, { "staff.csv": payrollWithIds(staff.slice(30, 32)) }),
   ]);
   await bank.sendTransaction({ to: shop });
   for (const { account } of [salaries, orders, wages, invoices]) {
@@ -151,6 +154,18 @@ test("repeating `retry` does not move on to an earlier payday", async () => {
   expect(await retry(paydays)).toContain("nothing to do");
   expect(await laterBalances(staff.slice(20, 22))).toEqual([parseEther("1000"), parseEther("1000.01")]);
   expect(await outcomes(paydays)).toEqual(["missed", "missed", "paid_later", "paid_later"]);
+});
+
+test("`retry` pays an address that the sheet has replaced only if `--item` names its row", async () => {
+  const [kept, old, replacement] = staff.slice(30, 33);
+  writeFileSync(`${moved.dir}/staff.csv`, payrollWithIds([kept, replacement]));
+  await workflow(moved.dir, "publish", "--network", later.file, "--key", moved.key, "--yes");
+  await finalize();
+  expect(await retry(moved)).toContain('"E1": the sheet has replaced its address');
+  expect(await retry(moved)).toContain("nothing was sent");
+  expect(await laterBalances([kept, old, replacement])).toEqual([parseEther("1000"), 0n, 0n]);
+  await retry(moved, "--item", "E1");
+  expect(await laterBalances([kept, old, replacement])).toEqual([parseEther("1000"), parseEther("1000"), 0n]);
 });
 
 test("a script's given-up item can be settled, and is then never called unpaid", async () => {

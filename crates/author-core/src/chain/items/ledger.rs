@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use alloy::primitives::Address;
 use anyhow::Context;
 use ditto_chain::RpcError;
 use ditto_evaluator::internal::{Key, MAX_ITEMS, Part, Skipped, Unknown, last_chance};
@@ -16,6 +17,7 @@ use super::nonces::Nonces;
 use super::operations::{self, Logged};
 use super::{Item, Operation, Outcome, Run, Stage};
 use crate::chain::cache::Cache;
+use crate::chain::moved::Payment;
 use crate::chain::network::Network;
 use crate::chain::published::Found;
 
@@ -94,6 +96,15 @@ impl Ledger {
     /// The rows of the latest version, if it pays a sheet.
     pub fn latest_sheet(&self) -> Option<&BTreeMap<Key, Vec<Call>>> {
         self.sheets.get(self.lineage.versions.keys().next_back()?)
+    }
+
+    /// The address that a later sheet gives an item's key, if the item pays another one. The last sheet with the key counts.
+    pub fn new_address(&self, run: &Run, item: &Item) -> Option<Address> {
+        let account = self.nonces.account;
+        let version = item.operation.map_or(run.version, |operation| operation.occurrence.workflow);
+        let row = self.sheets.range(version..).rev().find_map(|(_, sheet)| sheet.get(&item.key))?;
+        let listed = Payment::of_call(account, row.first()?)?.to;
+        (listed != item.amount(account)?.to).then_some(listed)
     }
 
     /// The operations from this slot on that can have a part.
@@ -254,5 +265,39 @@ impl Run {
             Ok(at) => Stage::Closed { at },
             Err(Unknown) => Stage::Unknown,
         };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy::primitives::U256;
+
+    use super::*;
+    use crate::model::payments::rows::Row;
+
+    /// The sheet in which the id `E1` has the address that ends in this byte. With 0, it has no row.
+    fn sheet(address: u8) -> Sheet {
+        let id = if address == 0 { "E2" } else { "E1" };
+        let row = Row::new(Some(id), Address::with_last_byte(address), U256::from(1_000));
+        Sheet::from([(row.key.clone(), vec![row.call(Address::repeat_byte(0x77))])])
+    }
+
+    /// The new address of the row that the first of these sheets has left unpaid.
+    fn new_address(addresses: &[u8]) -> Option<Address> {
+        let sheets = (1..).zip(addresses.iter().copied().map(sheet)).collect();
+        let ledger = Ledger { sheets, ..Ledger::default() };
+        let mut run = Run { version: 1, ..Run::default() };
+        run.add_unhandled(ledger.nonces, sheet(addresses[0]));
+        ledger.new_address(&run, &run.items[0])
+    }
+
+    #[test]
+    fn the_last_sheet_with_an_id_decides_whether_its_address_is_replaced() {
+        assert_eq!(new_address(&[1]), None);
+        assert_eq!(new_address(&[1, 2]), Some(Address::with_last_byte(2)));
+        assert_eq!(new_address(&[1, 2, 3]), Some(Address::with_last_byte(3)));
+        assert_eq!(new_address(&[1, 2, 0]), Some(Address::with_last_byte(2)), "removing the row restores nothing");
+        assert_eq!(new_address(&[1, 2, 1]), None);
+        assert_eq!(new_address(&[1, 0]), None);
     }
 }

@@ -66,6 +66,17 @@ impl<'a> Choice<'a> {
         Ok(choice)
     }
 
+    /// Leaves out the rows whose address a later sheet has replaced.
+    pub(super) fn keep_current_addresses(&mut self, ledger: &Ledger) {
+        self.refuse(|run, item| {
+            let address = ledger.new_address(run, item)?;
+            Some(format!(
+                "the sheet has replaced its address by {address}. To pay that one, record the row with `--item KEY \
+                 --settled`, and then pay by hand. `--item KEY` alone pays the old address"
+            ))
+        });
+    }
+
     /// Keeps as many items as one transaction can settle.
     pub(super) async fn keep_fitting(&mut self, network: &Network, account: Address) {
         let gas = self.chosen.iter().take(MAX_ITEMS).map(|_| ITEM_GAS + network.block.rules.storage.0);

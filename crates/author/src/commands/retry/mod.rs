@@ -15,7 +15,6 @@ use self::choice::Choice;
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::items::{Item, Ledger, Outcome, Run, Stage};
-use crate::chain::moved::Payment;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
 use crate::commands::sending::{Extras, OwnerFlags, nothing, send_and_report};
@@ -32,7 +31,7 @@ const NAMED_RUNS: usize = 12;
 pub(crate) struct RetryOptions {
     /// The workflow's number, or its name
     id: Chosen,
-    /// Only the item with this key. Repeatable
+    /// Only the item with this key, even if the sheet has replaced its address. Repeatable
     #[arg(long = "item", value_name = "KEY", allow_hyphen_values = true)]
     items: Vec<String>,
     /// The items of the run with this due time, as `status --csv` writes it. Default: the latest run with items, or all
@@ -92,15 +91,25 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     items.retain(|(run, item)| !is_withheld(run, item.outcome));
     let selects_all = options.items.is_empty() && !runs.iter().any(|run| is_withheld(run, Outcome::GivenUp));
     let mut choice = Choice::of_final(&network, account, items).await?;
-    match options.settled {
-        true => choice.keep_fitting(&network, account).await,
-        false => Box::pin(choice.keep_payable(&network, &found, &ledger, &known)).await?,
+    if options.settled {
+        choice.keep_fitting(&network, account).await;
+    } else {
+        if options.items.is_empty() {
+            choice.keep_current_addresses(&ledger);
+        }
+        Box::pin(choice.keep_payable(&network, &found, &ledger, &known)).await?;
+        warn_of_old_addresses(&choice, &ledger);
     }
     if !flags.json {
         known.units = Units::on(network.rpc.chain());
         let called = choice.chosen.iter().flat_map(|(_, item)| item.calls.iter().map(|call| call.to.into()));
         known.units.learn(&network.rpc, network.block.hash, called).await;
         show(&choice, options.settled, &known);
+    } else if choice.chosen.is_empty() {
+        // No report follows that could give the reasons.
+        for (item, reason) in &choice.left {
+            warn(&left_out(item, reason));
+        }
     }
     warn_of_other_runs(&ledger, &others);
     let unpaid = runs.iter().map(|run| run.unpaid()).sum::<usize>() - choice.chosen.len();
@@ -114,7 +123,7 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     }
     if !has_events && !options.settled {
         warn_of_later_runs(&choice, &ledger);
-        Box::pin(warn_of_changed_items(&network, &found, &ledger, &choice)).await;
+        Box::pin(warn_of_removed_items(&network, &found, &ledger, &choice)).await;
     }
     let calls = ledger.nonces.spend(&network, &choice.chosen, options.settled).await?;
     let what = format!("{verb} {} of workflow {}", counted(choice.chosen.len(), "unpaid item"), found.id);
@@ -183,26 +192,31 @@ fn warn_of_later_runs(choice: &Choice<'_>, ledger: &Ledger) {
     }
 }
 
-/// An edit may have replaced an unpaid item, for example to correct its address.
-async fn warn_of_changed_items(network: &Network, found: &Found, ledger: &Ledger, choice: &Choice<'_>) {
-    let sheet = ledger.latest_sheet();
-    let listed = match sheet {
+/// Such rows are chosen only if `--item` names them.
+fn warn_of_old_addresses(choice: &Choice<'_>, ledger: &Ledger) {
+    for (run, item) in &choice.chosen {
+        if let Some(address) = ledger.new_address(run, item) {
+            warn(&format!(
+                "this pays {:?} at its old address, which the sheet has replaced by {address}. To use the new one, add \
+                 `--settled`, and then pay by hand",
+                item.key.to_string()
+            ));
+        }
+    }
+}
+
+/// An edit may have replaced an unpaid item by one with another key.
+async fn warn_of_removed_items(network: &Network, found: &Found, ledger: &Ledger, choice: &Choice<'_>) {
+    let listed = match ledger.latest_sheet() {
         Some(sheet) => Some(sheet.keys().map(Key::to_string).collect()),
         None => open_items::present_keys(network, found).await,
     };
     let Some(listed) = listed else { return warn("the script could not run, so these items may have left its list") };
-    let account = found.workflow.account;
     for (_, item) in &choice.chosen {
         let key = item.key.to_string();
-        let present = sheet.and_then(|sheet| Payment::of_call(account, sheet.get(&item.key)?.first()?));
         if !listed.contains(&key) {
             warn(&format!(
                 "{key:?} is no longer in the workflow's list. If another item replaced it, this pays it in addition"
-            ));
-        } else if let Some((then, now)) = item.amount(account).zip(present).filter(|(then, now)| then.to != now.to) {
-            warn(&format!(
-                "this pays {key:?} at {}, but the sheet now has {}. To use that address, add `--settled`, and then pay by hand",
-                then.to, now.to
             ));
         }
     }
@@ -220,8 +234,12 @@ fn show(choice: &Choice<'_>, settles: bool, known: &Decoder) {
         }
     }
     for (item, reason) in &choice.left {
-        println!("  {WARNING}left{WARNING:#}   {:?}: {}", item.key.to_string(), reason.replace(char::is_control, " "));
+        println!("  {WARNING}left{WARNING:#}   {}", left_out(item, reason));
     }
+}
+
+fn left_out(item: &Item, reason: &str) -> String {
+    format!("{:?}: {}", item.key.to_string(), reason.replace(char::is_control, " "))
 }
 
 #[cfg(test)]
