@@ -108,6 +108,7 @@ test.each([
   ["an unused import with an effect", withEffect],
   ["a namespace", { "rates.ts": "export let rate = 1;\nexport const set = (to: number) => { rate = to; };", "workflow.ts": script('import * as rates from "./rates";', "rates.set(500), rates.rate") }],
   ["two classes of one name", { "other.ts": "class Rule {}\nexport const other = new Rule();", "workflow.ts": script('import { other } from "./other";\nclass Rule {}', "other.constructor.name, new Rule().constructor.name") }],
+  ["a key of JSON", { "X.json": '{ "abi": [1], "bytecode": "0x60" }', "workflow.ts": script('import { abi } from "./X.json";', "abi") }],
   ["two endings", { "a.js": "export const a = 1;", "a.json": '{ "a": 2 }', "workflow.ts": script('import * as a from "./a";', "Object.keys(a)") }],
 ])("a test runs the code that is published: %s", async (_, files) => {
   const { dir, code } = await build(files);
@@ -118,7 +119,7 @@ test.each([
 test("a test refuses what cannot be published, and an error names the author's file", async () => {
   const dir = directory({
     "c.json": '{ "amount": 1 }',
-    "named.ts": script('import { amount } from "./c.json";', "amount"),
+    "named.ts": script('import { missing } from "./c.json";', "missing"),
     "lib.ts": 'import { sum } from "lodash-es";\nexport const fail = () => { throw new Error(String(sum([1]))); };',
     "workflow.ts": script('import { fail } from "./lib";', "fail()"),
     "library.ts": script('import Decimal from "decimal.js";', 'new Decimal("x")'),
@@ -127,7 +128,7 @@ test("a test refuses what cannot be published, and an error names the author's f
   });
   await expect(runWorkflow(`${dir}/syntax.ts`)).rejects.toThrow("broken.ts:2: ");
   expect((await runWorkflow(`${dir}/library.ts`).catch((error) => error)).stack.split("\n").slice(1)).toEqual([expect.stringContaining(`${dir}/library.ts:2:`)]);
-  await expect(runWorkflow(`${dir}/named.ts`)).rejects.toThrow("amount");
+  await expect(runWorkflow(`${dir}/named.ts`)).rejects.toThrow("missing");
   expect((await runWorkflow(`${dir}/workflow.ts`).catch((error) => error)).stack).toMatch(new RegExp(`${dir}/lib.ts:2:[^]*${dir}/workflow.ts:2:`));
 });
 

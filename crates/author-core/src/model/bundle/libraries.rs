@@ -4,7 +4,7 @@
 //! their types, comments and lines. The libraries are wrapped in a function, so their names stay private.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 
@@ -117,10 +117,24 @@ fn reexports(own: &Module, import: &Import) -> String {
     import.names.iter().filter_map(statement).collect()
 }
 
+/// The nearest file with this path in a `node_modules`, in a directory or above it.
+fn installed(dir: &Path, file: &str) -> Option<PathBuf> {
+    dir.ancestors().map(|above| above.join(PIECE).join(file)).find(|path| system::is_file(path))
+}
+
+/// The project's esbuild, or else the one that `@ditto/workflow` depends on. pnpm installs that one beside the package's
+/// real directory.
+fn find_esbuild(dir: &Path) -> std::io::Result<Option<PathBuf>> {
+    if let Some(program) = installed(dir, ".bin/esbuild") {
+        return Ok(Some(program));
+    }
+    let Some(package) = installed(dir, "@ditto/workflow/package.json") else { return Ok(None) };
+    Ok(installed(&system::entry(&package.with_file_name(""))?.path, "esbuild/bin/esbuild"))
+}
+
 fn esbuild(dir: &Path, entry: &str) -> anyhow::Result<String> {
     let program =
-        dir.ancestors().map(|above| above.join(PIECE).join(".bin/esbuild")).find(|path| system::is_file(path));
-    let program = program.context("bundling npm libraries needs esbuild: run `npm install --save-dev esbuild`")?;
+        find_esbuild(dir)?.context("bundling npm libraries needs esbuild: run `npm install --save-dev esbuild`")?;
     let flags = FLAGS.map(str::to_owned).into_iter().chain(PROVIDED.map(|package| format!("--external:{package}")));
     let output = system::run(&program, &Vec::from_iter(flags), dir, entry);
     let output = output.with_context(|| format!("cannot run {}", program.display()))?;

@@ -1,7 +1,7 @@
 //! Joins several files into the single file that is published.
 //!
-//! Operators run one file per workflow. Its author may split it: `import { rate } from "./lib"` and `import abi
-//! from "./abi.json"` are resolved here, and the imported declarations get unique names in the published file. The
+//! Operators run one file per workflow. Its author may split it: `import { rate } from "./lib"` and `import { abi }
+//! from "./Vault.json"` are resolved here, and the imported declarations get unique names in the published file. The
 //! file stays TypeScript, line by line as written, so that everybody can read it and errors point to the author's
 //! own lines. A workflow that imports neither a local file nor one of the [`libraries`] is published unchanged.
 
@@ -103,8 +103,7 @@ fn join(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<String
 /// A module's text, with its declarations and imports renamed for the bundle.
 fn written(index: usize, module: &Module, is_entry: bool, names: &Names) -> String {
     if let Some(json) = &module.json {
-        let name = names.of(&Key::Own(index, "default".into()));
-        return format!("const {name} = {json};\n");
+        return names.json(index, module, json);
     }
     let mut edits: Vec<Edit> = module.imports.iter().map(|import| module.removal(import)).collect();
     if !is_entry {

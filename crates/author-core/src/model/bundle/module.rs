@@ -14,6 +14,7 @@ use oxc::ast::ast::{
 use oxc::parser::Parser;
 use oxc::semantic::{Semantic, SemanticBuilder};
 use oxc::span::{GetSpan, SourceType, Span};
+use serde_json::value::RawValue;
 
 /// A range of a text and its replacement.
 #[derive(Clone, Debug)]
@@ -66,6 +67,8 @@ pub(crate) struct Module {
     pub(crate) text: String,
     /// Content of a JSON file, in one line.
     pub(crate) json: Option<String>,
+    /// The values of a JSON object by their keys, which named imports can take.
+    pub(crate) fields: BTreeMap<String, Box<RawValue>>,
     pub(crate) imports: Vec<Import>,
     pub(crate) exports: BTreeMap<String, Export>,
     /// Files named in `export * from`.
@@ -155,16 +158,17 @@ impl Module {
         Ok(module)
     }
 
-    /// Parses JSON, whose only export is its content.
+    /// Parses JSON, whose default export is its content.
     pub(crate) fn json(path: &Path, text: &str) -> anyhow::Result<Self> {
         serde_json::from_str::<serde_json::Value>(text).with_context(|| format!("{} is not JSON", path.display()))?;
         if text.contains("\"__proto__\"") {
             bail!("{} has a key `__proto__`, which means something else in a script", path.display());
         }
         let json = in_one_line(text);
+        let fields = if json.starts_with('{') { serde_json::from_str(&json)? } else { BTreeMap::new() };
         let exports = BTreeMap::from([("default".to_owned(), Export::Local("default".into()))]);
         let values = BTreeSet::from(["default".to_owned()]);
-        Ok(Self { path: path.to_owned(), json: Some(json), exports, values, ..Self::default() })
+        Ok(Self { path: path.to_owned(), json: Some(json), fields, exports, values, ..Self::default() })
     }
 
     /// The local files that it imports.

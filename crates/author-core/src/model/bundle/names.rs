@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::bail;
+use serde_json::Value;
 
 use crate::model::bundle::module::{Export, Imported, Module};
 
@@ -16,6 +17,8 @@ pub(crate) enum Key {
     Own(usize, String),
     /// An object of all exports of a file.
     Everything(usize),
+    /// A key of a JSON file.
+    Field(usize, String),
     /// An export of a package.
     Package(String, String),
 }
@@ -27,6 +30,8 @@ pub(crate) struct Names {
     locals: Vec<BTreeMap<String, Key>>,
     /// Exports of packages that are used as values, not only as types.
     values: BTreeSet<Key>,
+    /// The targets of all imports, also through namespaces.
+    imported: BTreeSet<Key>,
 }
 
 impl Names {
@@ -48,13 +53,50 @@ impl Names {
                     if !is_type {
                         names.values.insert(key.clone());
                     }
+                    names.imported.insert(key.clone());
                     locals.insert(local.clone(), key);
                 }
             }
             names.locals.push(locals);
         }
+        names.add_namespace_members(modules);
         names.assign(modules);
         Ok(names)
+    }
+
+    /// A namespace imports all exports of its file. A JSON key among them may have no name in any file.
+    fn add_namespace_members(&mut self, modules: &[Module]) {
+        for index in 0..modules.len() {
+            if !self.imported.contains(&Key::Everything(index)) {
+                continue;
+            }
+            for export in all_exports(modules, index) {
+                let Ok(key) = exported(modules, index, &Imported::Name(export), "") else { continue };
+                if let Key::Field(file, _) = key
+                    && !self.imported.contains(&key)
+                {
+                    let locals = &mut self.locals[file];
+                    locals.insert(format!("{}_{}", modules[file].stem(), locals.len()), key.clone());
+                }
+                self.imported.insert(key);
+            }
+        }
+    }
+
+    /// The declarations that stand for a JSON file. If it is imported only by its keys, the others are left out.
+    pub(crate) fn json(&self, index: usize, module: &Module, content: &str) -> String {
+        let field = |key: &String| Key::Field(index, key.clone());
+        let fields = Vec::from_iter(module.fields.iter().filter(|(key, _)| self.imported.contains(&field(key))));
+        let default = Key::Own(index, "default".into());
+        let whole = self.of(&default);
+        let is_whole = fields.is_empty() || self.imported.contains(&default);
+        let mut code = if is_whole { format!("const {whole} = {content};\n") } else { String::new() };
+        for (key, value) in fields {
+            let value =
+                if is_whole { format!("{whole}[{}]", Value::from(key.as_str())) } else { value.get().to_owned() };
+            code.push_str(&format!("const {} = {value};\n", self.of(&field(key))));
+        }
+        code
     }
 
     /// The name in the bundle.
@@ -122,7 +164,7 @@ impl Names {
         // The last files choose first, so the workflow's own file keeps its names.
         let mut order: Vec<Key> = users.keys().cloned().collect();
         order.sort_by_key(|key| match key {
-            Key::Own(index, _) | Key::Everything(index) => std::cmp::Reverse(*index + 1),
+            Key::Own(index, _) | Key::Field(index, _) | Key::Everything(index) => std::cmp::Reverse(*index + 1),
             Key::Package(..) => std::cmp::Reverse(usize::MAX),
         });
         let globals: BTreeSet<&str> = modules.iter().flat_map(|module| &module.globals).map(String::as_str).collect();
@@ -134,6 +176,10 @@ impl Names {
                     (format!("{}_default", modules[*index].stem()), String::new())
                 }
                 Key::Own(index, name) => (name.clone(), modules[*index].stem()),
+                // A key need not be a valid name, but the importer's is.
+                Key::Field(index, _) => {
+                    (users.first().map_or_else(|| "field".into(), |(_, local)| local.clone()), modules[*index].stem())
+                }
                 Key::Everything(index) => (format!("{}_all", modules[*index].stem()), String::new()),
                 Key::Package(_, export) if export == "*" || export == "default" => {
                     (users.first().map_or_else(|| "all".into(), |(_, local)| local.clone()), "package".into())
@@ -166,7 +212,7 @@ fn package(source: &str, imported: &Imported) -> Key {
 fn exported(modules: &[Module], index: usize, imported: &Imported, by: &str) -> anyhow::Result<Key> {
     let module = &modules[index];
     let name = match imported {
-        // JSON has one export: its content.
+        // The namespace of a JSON file is its content.
         Imported::Everything if module.json.is_some() => "default",
         Imported::Everything => return Ok(Key::Everything(index)),
         Imported::Name(name) => name,
@@ -183,14 +229,17 @@ fn exported(modules: &[Module], index: usize, imported: &Imported, by: &str) -> 
             }
         }
         Some(Export::From(source, imported)) => through(modules, module, source, imported, by),
+        None if module.fields.contains_key(name) => Ok(Key::Field(index, name.to_owned())),
         None => {
             let through = module.stars.iter().filter(|_| name != "default").filter_map(|source| {
-                let from = module.found.get(source)?;
+                // `export *` passes on no keys of JSON, which could hide the names of published code.
+                let from = module.found.get(source).filter(|from| modules[**from].json.is_none())?;
                 exported(modules, *from, imported, by).ok()
             });
             let found = through.into_iter().next();
             let Some(found) = found else {
-                let known: Vec<String> = all_exports(modules, index).into_iter().collect();
+                let known: Vec<String> =
+                    all_exports(modules, index).into_iter().chain(module.fields.keys().cloned()).collect();
                 bail!("{by} imports `{name}` of {}, which exports {}", module.name(), known.join(", "));
             };
             Ok(found)

@@ -103,6 +103,66 @@ fn json_defaults_namespaces_and_reexports_are_resolved() {
     assert!(code.contains("[abi_default, index_default(2), index_all.two, inner]"), "{code}");
 }
 
+const ARTIFACT: &str = r#"{ "abi": [{ "type": "receive", "n": 1.0 }], "bytecode": "0x6080", "method-ids": {} }"#;
+
+/// Bundles a script with an artifact, and a file that may pass on its keys.
+fn with_artifact(script: &str, lib: &str) -> String {
+    code(&[("workflow.ts", script), ("lib.ts", lib), ("out/X.sol/X.json", ARTIFACT)])
+}
+
+#[test]
+fn a_named_import_of_json_publishes_only_its_key() {
+    let code = with_artifact("import { abi } from './out/X.sol/X.json';\nexport default { run: () => abi };\n", "");
+    let expected = "// X.json\nconst abi = [{\"type\":\"receive\",\"n\":1.0}];\n// workflow.ts\n\nexport default { run: () => abi };\n";
+    assert_eq!(code, expected);
+}
+
+#[test]
+fn a_default_import_of_json_keeps_its_published_text() {
+    let json = r#"{"abi":[{"type":"receive","n":1.0}],"bytecode":"0x6080","method-ids":{}}"#;
+    let expected = format!("// X.json\nconst X_default = {json};\n// workflow.ts\n\nexport default X_default.abi;\n");
+    for clause in ["artifact", "* as artifact"] {
+        let script = format!("import {clause} from './out/X.sol/X.json';\nexport default artifact.abi;\n");
+        assert_eq!(with_artifact(&script, ""), expected);
+    }
+    let lib = "export * from './out/X.sol/X.json';\nexport const one = 1;";
+    let code = with_artifact("import * as lib from './lib';\nexport default lib;", lib);
+    assert!(code.contains(json) && code.contains("const lib_all = { one: one };"), "{code}");
+}
+
+#[test]
+fn keys_of_json_can_be_renamed_and_passed_on() {
+    let both =
+        with_artifact("import all, { 'method-ids' as ids } from './out/X.sol/X.json';\nexport default [all, ids];", "");
+    assert!(both.contains("const ids = X_default[\"method-ids\"];"), "{both}");
+    let lib = "export { abi } from './out/X.sol/X.json';";
+    let passed_on = with_artifact("import * as lib from './lib';\nexport default lib.abi;", lib);
+    assert!(passed_on.contains("const X_1 = [") && passed_on.contains("{ abi: X_1 }"), "{passed_on}");
+    assert!(!passed_on.contains("0x6080"));
+    let script = "import { abi as a } from './a.json';\nimport { abi } from './b.json';\nexport default [a, abi];";
+    let two = code(&[("workflow.ts", script), ("a.json", r#"{"abi":1}"#), ("b.json", r#"{"abi":2}"#)]);
+    assert!(two.contains("const a = 1;") && two.contains("const abi = 2;"), "{two}");
+}
+
+#[test]
+fn the_package_s_own_esbuild_is_found_in_the_layout_of_pnpm() {
+    use std::os::unix::fs::symlink;
+
+    let directory = tempfile::tempdir().unwrap();
+    let modules = directory.path().join("node_modules");
+    let store = modules.join(".pnpm/workflow/node_modules");
+    for path in [store.join("@ditto/workflow"), modules.join("@ditto"), modules.join("units")] {
+        std::fs::create_dir_all(path).unwrap();
+    }
+    std::fs::write(store.join("@ditto/workflow/package.json"), "{}").unwrap();
+    std::fs::write(modules.join("units/index.js"), "export const one = 123456;").unwrap();
+    symlink(store.join("@ditto/workflow"), modules.join("@ditto/workflow")).unwrap();
+    symlink(concat!(env!("CARGO_MANIFEST_DIR"), "/../../node_modules/esbuild"), store.join("esbuild")).unwrap();
+    let script = directory.path().join("workflow.ts");
+    std::fs::write(&script, "import { one } from 'units';\nexport default one;").unwrap();
+    assert!(crate::model::project::source_of(&script).unwrap().code.contains("123456"));
+}
+
 #[test]
 fn unsupported_imports_are_rejected_by_name() {
     for (files, words) in [
@@ -122,6 +182,10 @@ fn unsupported_imports_are_rejected_by_name() {
         (
             &[("workflow.ts", "import a from './a.json';\nexport default a;"), ("a.json", "{ \"__proto__\": 1 }")],
             "__proto__",
+        ),
+        (
+            &[("workflow.ts", "import { abl } from './a.json';\nexport default abl;"), ("a.json", ARTIFACT)],
+            "imports `abl` of a.json, which exports default, abi, bytecode",
         ),
     ] {
         let error = format!("{:#}", bundled(files).unwrap_err());
