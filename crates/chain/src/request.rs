@@ -102,7 +102,7 @@ pub enum RpcError {
     #[error("the call reverted with {0}")]
     Reverted(Bytes),
     /// The endpoint answered with an error.
-    #[error("the endpoint of chain {chain} answered {code}: {message}")]
+    #[error("the endpoint of chain {chain} answered {code}: {message}{}", gas_cap_remedy(.message))]
     Node {
         chain: u64,
         code: i64,
@@ -134,6 +134,16 @@ pub enum RpcError {
         /// What was unexpected.
         cause: String,
     },
+}
+
+/// What to change if a node applies the gas cap of transactions (EIP-7825) to [`CALL_GAS`]. Empty for other messages.
+fn gas_cap_remedy(message: &str) -> &'static str {
+    if message.contains("(30000000) is greater than the cap") {
+        ". Every read has that much gas, so lift the node's cap. For Hardhat 3, set `networks.node` in its configuration to \
+         `{ type: \"edr-simulated\", transactionGasCap: false }`"
+    } else {
+        ""
+    }
 }
 
 impl RpcError {
@@ -191,6 +201,17 @@ mod tests {
     fn besu(reason: &str) -> Value {
         let message = format!("Transaction processing could not be completed due to an exception ({reason})");
         json!({ "code": -32000, "message": message })
+    }
+
+    #[test]
+    fn a_gas_cap_that_refuses_reads_names_its_setting() {
+        let refusal = |gas: u64| {
+            let message = format!("transaction gas limit ({gas}) is greater than the cap (16777216)");
+            error(json!({ "code": -32000, "message": message })).to_string()
+        };
+        let call_gas = u64::from_str_radix(CALL_GAS.trim_start_matches("0x"), 16).unwrap();
+        assert!(refusal(call_gas).contains("transactionGasCap: false"));
+        assert!(refusal(20_000_000).ends_with("(16777216)"), "a transaction above the cap needs another remedy");
     }
 
     #[test]

@@ -300,9 +300,10 @@ fn code(project: &Project) -> Finding {
 }
 
 fn types(project: &Project) -> Finding {
-    match typecheck::check(&project.dir) {
+    match typecheck::check(&project.dir, &project.code_path) {
         Types::Fit => Finding::new("types", Status::Ok, "tsc found no errors"),
         Types::Wrong(lines) => Finding::new("types", Status::Failed, lines.join("\n")),
+        Types::WrongInParent(lines) => Finding::new("types", Status::Warning, lines.join("\n")),
         Types::Skipped(why) => Finding::new("types", Status::Skipped, why),
     }
 }

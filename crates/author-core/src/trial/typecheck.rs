@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::system;
 
+const CONFIG: &str = "tsconfig.json";
 /// Maximum number of lines of errors that are displayed.
 const SHOWN: usize = 20;
 
@@ -15,22 +16,54 @@ pub(crate) enum Types {
     Fit,
     /// The compiler's errors.
     Wrong(Vec<String>),
+    /// The compiler's errors under a parent directory's configuration, which may be meant for other code.
+    WrongInParent(Vec<String>),
     /// Not checked, for this reason.
     Skipped(String),
 }
 
-/// Checks the types in the directory with `tsc`: the project's own, the one of a parent directory, or one in
+/// Checks the types with the nearest `tsconfig.json` and `tsc`: in the workflow's directory or above it, or else a `tsc` in
 /// `PATH`.
 #[must_use]
-pub(crate) fn check(dir: &Path) -> Types {
-    if !system::is_file(&dir.join("tsconfig.json")) {
-        return Types::Skipped("there is no tsconfig.json here".into());
-    }
-    let Some(tsc) = find(dir) else {
+pub(crate) fn check(dir: &Path, script: &Path) -> Types {
+    // The compiler runs in this directory, so no path may depend on the current one.
+    let dir = match system::entry(dir) {
+        Ok(entry) => entry.path,
+        Err(error) => return Types::Skipped(format!("{} cannot be read: {error}", dir.display())),
+    };
+    let Some(config) = dir.ancestors().map(|above| above.join(CONFIG)).find(|path| system::is_file(path)) else {
+        return Types::Skipped("there is no tsconfig.json here or in a parent directory".into());
+    };
+    let Some(tsc) = find(&dir) else {
         return Types::Skipped("there is no tsc on this machine; `npm install --save-dev typescript` brings it".into());
     };
-    let arguments = ["--noEmit", "--pretty", "false", "--project", "."].map(String::from);
-    match system::run(&tsc, &arguments, dir, "") {
+    if config == dir.join(CONFIG) {
+        return compile(&tsc, &config, &dir);
+    }
+    if leaves_out(&tsc, &config, &dir, script) {
+        return Types::Skipped(format!("{} does not include the script", config.display()));
+    }
+    match compile(&tsc, &config, &dir) {
+        Types::Wrong(mut lines) => {
+            lines.insert(0, format!("with {}:", config.display()));
+            Types::WrongInParent(lines)
+        }
+        other => other,
+    }
+}
+
+/// Whether the compiler would not look at the script. If it cannot tell, compiling shows why.
+fn leaves_out(tsc: &Path, config: &Path, dir: &Path, script: &Path) -> bool {
+    // A list of payments has no file.
+    let Ok(script) = system::entry(script) else { return true };
+    let arguments = ["--listFilesOnly".to_owned(), "--project".to_owned(), config.display().to_string()];
+    system::run(tsc, &arguments, dir, "")
+        .is_ok_and(|listed| listed.success && !listed.stdout.lines().any(|file| Path::new(file) == script.path))
+}
+
+fn compile(tsc: &Path, config: &Path, dir: &Path) -> Types {
+    let arguments = ["--noEmit", "--pretty", "false", "--project", &config.to_string_lossy()].map(String::from);
+    match system::run(tsc, &arguments, dir, "") {
         Err(error) => Types::Skipped(format!("{} cannot be run: {error}", tsc.display())),
         Ok(output) if output.success => Types::Fit,
         Ok(output) => {
@@ -50,8 +83,6 @@ pub(crate) fn check(dir: &Path) -> Types {
 }
 
 fn find(dir: &Path) -> Option<PathBuf> {
-    // The compiler runs in this directory, so its path must not depend on the current one.
-    let dir = system::entry(dir).ok()?.path;
     let local = dir.ancestors().map(|above| above.join("node_modules/.bin/tsc"));
     let global = system::program_dirs().into_iter().map(|dir| dir.join("tsc"));
     local.chain(global).find(|candidate| system::is_file(candidate))

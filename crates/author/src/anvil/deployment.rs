@@ -35,6 +35,9 @@ const ENTRY_POINT_SALT: B256 = b256!("90d8084deab30c2a37c45e8d47f49f2f7965183cb6
 const DEPOSIT_WEI: u128 = 100 * 10_u128.pow(18);
 /// The code of the factory's accounts (ERC-1167), before and after their implementation's address.
 const PROXY: [&[u8]; 2] = [&hex!("363d3d373d3d3d363d73"), &hex!("5af43d82803e903d91602b57fd5bf3")];
+/// Behaves as the deterministic deployment proxy: `CREATE2` with the call data's first word as the salt, and the rest as the
+/// code. It returns the address's 20 bytes, or reverts.
+const CREATE2_PROXY_CODE: &[u8] = &hex!("602036038060205f375f35905f34f5806016575f5ffd5b5f526014600cf3");
 
 /// In the order of their creation.
 #[derive(Clone, Copy, Debug)]
@@ -101,10 +104,13 @@ pub(super) async fn contracts(anvil: &Anvil, dir: &Path) -> anyhow::Result<Deplo
 }
 
 async fn deploy(anvil: &Anvil, dir: &Path) -> anyhow::Result<()> {
+    // Hardhat's node lacks it. Both the EntryPoint and the guards of edits are created through it.
+    if !anvil.has_code(CREATE2_PROXY).await? {
+        anvil.tell("anvil_setCode", json!([CREATE2_PROXY, Bytes::from_static(CREATE2_PROXY_CODE)])).await?;
+    }
     if !anvil.has_code(ENTRY_POINT).await? {
         let code =
             artifacts::entry_point(dir, |code| CREATE2_PROXY.create2_from_code(ENTRY_POINT_SALT, code) == ENTRY_POINT)?;
-        ensure!(anvil.has_code(CREATE2_PROXY).await?, "the chain lacks the CREATE2 deployer {CREATE2_PROXY}");
         let creation = Transaction::call(DEPLOYER, CREATE2_PROXY, [&ENTRY_POINT_SALT[..], &code].concat());
         anvil.send(creation).await.context("cannot deploy the EntryPoint")?;
     }
