@@ -132,6 +132,8 @@ fn the_manifests_schema_checks_events_conditions_and_steps() {
          type = 'contract'"
     );
     assert_eq!(problem("workflow", &manifest), None);
+    assert_eq!(problem("workflow", &manifest.replace(address, "$args.market")), None);
+    assert_eq!(problem("workflow", "triggers = [{ every = '5m' }, { every = 5 }]"), None);
     for (right, wrong) in [
         ("filter", "filters"),
         ("chainId = 1", "chainId = 'base'"),

@@ -36,6 +36,7 @@ pub mod top;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::config::duration::duration_seconds;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::doctor::listener::Listener;
     #[cfg(not(target_family = "wasm"))]

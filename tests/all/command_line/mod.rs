@@ -5,6 +5,7 @@ mod config;
 mod doctor;
 mod dry_runs;
 mod environment;
+mod imported_sheets;
 mod instances;
 mod keys;
 mod minimal_file;
@@ -15,6 +16,7 @@ mod snapshots;
 mod stake;
 mod start;
 mod support;
+mod toolchains;
 mod top;
 mod workflow;
 

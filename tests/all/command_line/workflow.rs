@@ -181,7 +181,7 @@ fn check_names_the_key_of_manifest_errors() {
     for (from, to, words) in [
         ("cron = \"*/5 * * * *\"", "cron = \"*/5 * * * 9\"", "triggers[0]"),
         ("max_fee_per_gas = \"100 gwei\"", "max_fee_per_gas = \"100 euro\"", "policy.max_fee_per_gas"),
-        ("cron = \"*/5 * * * *\"", "every = \"5m\"", "write the number of slots"),
+        ("cron = \"*/5 * * * *\"", "every = \"5 weeks\"", "triggers[0].every"),
         ("target_chain = 31337", "target_chain = \"mainnet\"", "write the chain's id: 1"),
         (
             "max_value = \"0.1 ether\"             #",

@@ -64,7 +64,9 @@ async function wait(seconds: number) {
 
 test.each(["dca", "stop-loss", "trailing-stop", "aave-rescue", "payroll", "pyth-update"])("publishes the example %s", async (name) => {
   const text = readFileSync(`examples/${name}/workflow.toml`, "utf8").replaceAll(`0x${"1".repeat(40)}`, user.account).replaceAll("chainId = 1", "chainId = 31337");
-  for (const [, target] of text.matchAll(/target = "(0x\w+)"/g)) await giveCode(target as `0x${string}`);
+  for (const [, path] of text.matchAll(/target = "\$(args\.[\w.]+)"/g)) {
+    await giveCode(path.split(".").reduce<unknown>((table, key) => Object(table)[key], parse(text)) as `0x${string}`);
+  }
   await publish({ ...parse(text), code: resolve(`examples/${name}/workflow.ts`) });
 });
 

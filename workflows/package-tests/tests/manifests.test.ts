@@ -1,15 +1,17 @@
 // Manifests that the package of 0.3 accepts. That package publishes each one, and today's must find nothing to change.
 import * as actions from "@ditto/workflow/actions";
+import { stringify } from "smol-toml";
 import { parseAbiItem } from "viem";
 import { afterAll, expect, test } from "vitest";
 import * as released from "../released/9e081520/actions/index.js";
+import { directory, workflowJson } from "./support/commands";
 import { connect, copyChain } from "./support/devnet";
 
 const chain = await copyChain();
 afterAll(chain.stop);
 const devnet = await connect(chain.file);
 const { network } = devnet;
-const { client, account } = await devnet.user("manifests");
+const { client, account, key } = await devnet.user("manifests");
 const payee = `0x${"2".repeat(40)}` as const;
 const token = `0x${"4a".repeat(20)}` as const;
 await client.setCode({ address: token, bytecode: "0x6101006000f3" });
@@ -77,6 +79,38 @@ test.for(titled(SAME))("the same workflow: %s", async ([, fields], { onTestFinis
   const { id } = await released.publishWorkflow(client, parametersOf(fields));
   const plan = await actions.preparePublish(client, parametersOf(fields));
   expect([plan.id, plan.uploads.length]).toEqual([id, 0]);
+});
+
+test("shorthands publish the same workflow as the manifest that is written out", async ({ onTestFinished }) => {
+  const snapshot = await client.snapshot();
+  onTestFinished(() => client.revert({ id: snapshot }));
+  const args = { token };
+  const signature = "Sent(address indexed from)";
+  const long = parametersOf({ args, triggers: [{ every: 30 }, { event: { signature, contractAddress: token, chainId: 31337 } }], ...allow({}) });
+  const { id } = await released.publishWorkflow(client, long);
+  const manifest: actions.ShortManifest = {
+    ...long.manifest,
+    triggers: [{ every: `${30 * network.slotSeconds}s` }, { event: { signature, contractAddress: "$args.token" } }],
+    policy: { ...long.manifest.policy, allow: [{ target: "$args.token", call: TRANSFER }] },
+  };
+  const plan = await actions.preparePublish(client, { ...long, manifest });
+  expect([plan.id, plan.uploads.length]).toEqual([id, 0]);
+});
+
+test("`run` and `publish` take the network and the account from flags, and a duration follows that network", async ({ onTestFinished }) => {
+  const snapshot = await client.snapshot();
+  onTestFinished(() => client.revert({ id: snapshot }));
+  const long = parametersOf({ triggers: [{ every: 3600 / network.slotSeconds }] });
+  const short = { name: "test", target_chain: network.chainId, triggers: [{ every: "1h" }], ...policy() };
+  const dir = directory({ "workflow.toml": stringify(short), "workflow.ts": `${long.code}` });
+  const flags = ["--network", chain.file, "--account", account];
+  expect((await workflowJson(dir, "run", ...flags)).outcome).toBe("nothing_to_do");
+  const { workflow } = await workflowJson(dir, "publish", ...flags, "--key", key);
+  const plan = await actions.preparePublish(client, long);
+  expect([plan.id, plan.calls]).toEqual([BigInt(workflow), []]);
+
+  const withoutSlots = directory({ "workflow.toml": stringify({ ...short, account, chains: devnet.tables.chains }), "workflow.ts": `${long.code}` });
+  await expect(workflowJson(withoutSlots, "publish", "--dry-run")).rejects.toThrow("slots is unknown");
 });
 
 test.for(titled(CORRECTED))("a corrected workflow: %s", async ([, fields]) => {

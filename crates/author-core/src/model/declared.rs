@@ -37,7 +37,8 @@ pub(crate) fn declared_for(manifest: &Manifest, account: Address) -> Result<Opti
         return Err(ManifestError::new("state", "only a script can use it, and there are [[steps]]: remove the key"));
     }
     if !manifest.args.is_empty() {
-        let problem = "the [[steps]] are made as they are written, nothing reads arguments: remove the table";
+        let problem = "the [[steps]] are made as they are written, nothing reads arguments: keep only those that a \
+                       \"$args.NAME\" refers to";
         return Err(ManifestError::new("args", problem));
     }
     let steps = Value::Array(with_account(&manifest.steps, account));

@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::chain::network::Network;
 use crate::model::amount::Amount;
 use crate::model::bundle::libraries;
-use crate::model::manifest::{Manifest, ManifestError};
+use crate::model::manifest::{Manifest, ManifestError, periods, shorthands};
 use crate::model::project::{self, MAX_CODE, Project};
 use crate::model::publication;
 use crate::trial::hazards::written;
@@ -75,6 +75,8 @@ fn manifest(network: &Network, mut written: Value) -> Result<Manifest, ManifestE
     let keys = keys.ok_or_else(|| ManifestError::new("manifest", "expected an object"))?;
     keys.retain(|key, _| !LOCAL_KEYS.contains(&key.as_str()));
     keys.entry("target_chain").or_insert(chain.into());
+    shorthands::expand(keys)?;
+    let durations = periods::take(keys)?;
     // A file's tables are sorted too, and the arguments are published in their order.
     written.sort_all_objects();
     let mut manifest: Manifest = super::read("", &written).map_err(|error| {
@@ -106,6 +108,7 @@ fn manifest(network: &Network, mut written: Value) -> Result<Manifest, ManifestE
     let pin_lag_seconds = network.block.rules.pin_lag;
     let target = ChainConfig { contracts: Some(network.contracts), pin_lag_seconds, ..ChainConfig::new(Vec::new()) };
     manifest.chains.insert(chain, target);
-    manifest.network = network.schedule;
+    manifest.every_seconds = durations;
+    manifest.set_network(network.schedule);
     Ok(manifest)
 }

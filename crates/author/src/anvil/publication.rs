@@ -54,7 +54,7 @@ impl Installed {
         chain.contracts = Some(deployed.contracts);
         nodes::apply(manifest, flags)?;
         manifest.chains.insert(target, chain);
-        manifest.network = Some(deployed.schedule);
+        manifest.set_network(Some(deployed.schedule));
         manifest.registry_first_block = deployed.first_block;
         let account = manifest.account.unwrap_or(TEST_ACCOUNT);
         project.set_account(account)?;

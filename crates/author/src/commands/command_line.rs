@@ -16,8 +16,10 @@ use crate::commands::items_csv::CsvFlag;
 use crate::commands::list::{self, ListOptions};
 use crate::commands::network_file::{self, SaveFlag};
 use crate::commands::retry::{self, RetryOptions};
+use crate::commands::shared::{self, NetworkFlag};
 use crate::commands::status::{self, StatusOptions};
 use crate::commands::test;
+use crate::trial::simulation::RunOptions;
 
 #[derive(Subcommand)]
 enum Added {
@@ -50,6 +52,7 @@ enum Parsed {
     Released(Box<WorkflowCommand>),
     Funds(Box<FundsCommand>),
     Import(Box<Importer>),
+    Run(Box<RunOptions>, NetworkFlag),
     Curate(Box<CurateOptions>, TrialFlags),
     Status(Box<StatusOptions>, CsvFlag, CheckFlag),
     List(Box<ListOptions>, CheckFlag),
@@ -72,6 +75,7 @@ impl AuthorCommand {
             Parsed::Released(command) => command.run().await,
             Parsed::Funds(command) => Box::pin(command.run()).await.map(|()| true),
             Parsed::Import(importer) => Box::pin(importer.run()).await,
+            Parsed::Run(options, network) => Box::pin(shared::run_with(*options, &network)).await,
             Parsed::Curate(options, trials) => Box::pin(curate::run_with(*options, &trials)).await.map(|()| true),
             Parsed::Status(options, csv, CheckFlag { check }) => {
                 Box::pin(status::run_with(&options, &csv, check)).await
@@ -92,6 +96,7 @@ impl Subcommand for AuthorCommand {
         let command = command.mut_subcommands(|released| match released.get_name() {
             "account" => FundsCommand::augment_subcommands(released),
             "import" => Importer::attach(released),
+            "run" => NetworkFlag::augment_args(released),
             "curate" => TrialFlags::augment_args(released),
             "status" => CheckFlag::augment_args(CsvFlag::augment_args(released)),
             "list" => CheckFlag::augment_args(released),
@@ -131,6 +136,9 @@ impl FromArgMatches for AuthorCommand {
             }
             Some(("import", import)) if import.subcommand().is_some() => {
                 Parsed::Import(Box::new(Importer::from_arg_matches(import)?))
+            }
+            Some(("run", run)) => {
+                Parsed::Run(Box::new(RunOptions::from_arg_matches(run)?), NetworkFlag::from_arg_matches(run)?)
             }
             Some(("curate", curate)) => Parsed::Curate(
                 Box::new(CurateOptions::from_arg_matches(curate)?),

@@ -1,4 +1,4 @@
-//! `workflow publish --network`: publishes on another network than the manifest's, such as a test network first.
+//! `--network` of `run` and `publish`: uses another network than the manifest's, such as a test network first.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -36,7 +36,8 @@ fn replace(
             manifest.target_chain
         );
     }
-    (manifest.network, manifest.registry_first_block) = (schedule, first_block);
+    manifest.set_network(schedule);
+    manifest.registry_first_block = first_block;
     manifest.chains.extend(chains);
     Ok(())
 }

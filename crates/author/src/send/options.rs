@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use alloy::primitives::U256;
+use alloy::primitives::{Address, U256};
 use clap::Args;
 
 use crate::chain::feeds::FeedFlags;
@@ -44,6 +44,9 @@ pub struct PublishOptions {
     /// Publish on the network of this file instead of the manifest's: a workflow's directory, or a node's configuration
     #[arg(long, value_name = "FILE")]
     pub network: Option<PathBuf>,
+    /// Publish for this account instead of the manifest's
+    #[arg(long, value_name = "ADDRESS")]
+    pub account: Option<Address>,
     /// Endpoint's URL for the target chain
     #[arg(long, value_name = "[CHAIN=]URL")]
     pub rpc: Vec<RpcFlag>,
@@ -98,6 +101,12 @@ pub struct PublishOptions {
 }
 
 impl PublishOptions {
+    /// The manifest's keys that the flags set.
+    pub(crate) fn settings(&self) -> Vec<(String, String)> {
+        let account = self.account.map(|account| ("account".to_owned(), format!("\"{account}\"")));
+        self.overrides.iter().cloned().chain(account).collect()
+    }
+
     /// The wei to add to a deposit of `present`.
     pub(crate) fn added_deposit(&self, present: U256) -> U256 {
         self.min_deposit.map_or(self.deposit.unwrap_or_default().0, |least| least.0.saturating_sub(present))

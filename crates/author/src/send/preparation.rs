@@ -69,7 +69,7 @@ pub(crate) struct Prepared {
 
 impl Prepared {
     pub(crate) async fn read(options: &PublishOptions) -> anyhow::Result<Self> {
-        let mut project = Project::open(&options.path, &options.overrides)?;
+        let mut project = Project::open(&options.path, &options.settings())?;
         if let Some(file) = &options.network {
             elsewhere::apply(&mut project.manifest, file, &options.rpc).await?;
         }

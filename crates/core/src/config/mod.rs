@@ -17,6 +17,7 @@
 mod announced;
 mod changes;
 mod distance;
+pub(crate) mod duration;
 mod error;
 mod layers;
 mod lints;

@@ -3,6 +3,8 @@
 
 use serde_json::Value;
 
+use super::duration::duration_seconds;
+
 /// Typographic quotation marks, as word processors and chats insert them.
 const TYPOGRAPHIC: [char; 8] =
     ['\u{201c}', '\u{201d}', '\u{201e}', '\u{201f}', '\u{2018}', '\u{2019}', '\u{ab}', '\u{bb}'];
@@ -67,13 +69,6 @@ pub(super) fn of_value(key: &str, value: &Value, message: &str) -> Option<String
 /// The chains of the presets, and their ids.
 const CHAINS: [(&str, u64); 6] =
     [("mainnet", 1), ("ethereum", 1), ("optimism", 10), ("polygon", 137), ("base", 8_453), ("arbitrum", 42_161)];
-/// Units of time as people write them after a number, in seconds.
-const TIMES: [(&[&str], u64); 4] = [
-    (&["s", "sec", "second", "seconds"], 1),
-    (&["m", "min", "minute", "minutes"], 60),
-    (&["h", "hour", "hours"], 3_600),
-    (&["d", "day", "days"], 86_400),
-];
 
 /// For a text in the place of a whole number.
 fn whole_number(key: &str, text: &str) -> Option<String> {
@@ -84,11 +79,8 @@ fn whole_number(key: &str, text: &str) -> Option<String> {
     if let Some((_, id)) = chain {
         return Some(format!("write the chain's id: {id}"));
     }
-    let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit())?);
-    let (_, length) = TIMES.iter().find(|(names, _)| names.contains(&unit.trim()))?;
-    let seconds = number.parse::<u64>().ok()?.checked_mul(*length)?;
+    let seconds = duration_seconds(text)?;
     match key {
-        _ if key.ends_with(".every") => Some("write the number of slots, or a schedule: cron = \"*/5 * * * *\"".into()),
         _ if key.ends_with("_ms") => Some(format!("write milliseconds: {}", seconds.checked_mul(1_000)?)),
         _ if key.ends_with("seconds") || key == "interval" => Some(format!("write seconds: {seconds}")),
         _ => None,

@@ -5,6 +5,9 @@ use serde_json::{Value, json};
 
 use crate::model::document::condition::NAMES;
 
+/// An address, or a manifest's reference to one.
+const ADDRESS_PATTERN: &str = r"^(0x[0-9a-fA-F]{40}|\$args\..+)$";
+
 pub(crate) fn event(_: &mut SchemaGenerator) -> Schema {
     table(&json!({
         "signature": signature("The event, with its parameters' names and `indexed`, or its item of a JSON ABI."),
@@ -75,7 +78,8 @@ fn table(properties: &Value) -> Schema {
 }
 
 fn address(description: &str) -> Value {
-    json!({ "type": "string", "pattern": "^0x[0-9a-fA-F]{40}$", "description": description })
+    let description = format!("{description} `\"$args.NAME\"` stands for an address in `[args]`.");
+    json!({ "type": "string", "pattern": ADDRESS_PATTERN, "description": description })
 }
 
 fn signature(description: &str) -> Value {
@@ -91,6 +95,6 @@ fn chain_id() -> Value {
         "type": ["integer", "string"],
         "minimum": 1,
         "pattern": "^[0-9]+$",
-        "description": "The id of the contract's chain.",
+        "description": "The id of the contract's chain. Default: `target_chain`.",
     })
 }

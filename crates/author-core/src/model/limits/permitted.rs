@@ -35,7 +35,7 @@ pub(crate) fn sentences(
             sentence::amount(grant.token, grant.allowance, units)
         )
     });
-    let entries = entries(&policy.allow)?;
+    let entries = entries(&manifest.allowed_by_author())?;
     let own = entries.iter().filter(|entry| grant.is_none() || entry.target != MANAGER);
     let daily = policy.max_fees_per_day.map(|most| format!(", and at most {most} a day")).unwrap_or_default();
     let when = urgency::when_tipped(published, manifest.target_chain);

@@ -1,8 +1,12 @@
 //! `workflow.toml`: the settings with which a workflow is published, and its author's access to the chains.
 
 mod error;
+#[cfg(test)]
+mod examples;
 mod followed;
+pub(crate) mod periods;
 mod policy;
+pub(crate) mod shorthands;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -76,6 +80,10 @@ pub struct Manifest {
     /// The triggers, which must all hold.
     #[serde(default)]
     pub triggers: Vec<TriggerTable>,
+    /// For each trigger with `every`, in order: its seconds, if it was written as a duration.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub every_seconds: Vec<Option<u64>>,
     /// Maximum number of executions. Default: unlimited.
     #[serde(default)]
     pub count: Option<u64>,
@@ -241,7 +249,9 @@ pub struct TriggerTable {
     /// Default: UTC.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
-    /// Slots between two runs.
+    /// The time between two runs: a duration such as `"90s"`, `"5m"`, `"2h"` or `"7d"`, which is rounded up to whole slots,
+    /// or a number of slots.
+    #[schemars(extend("type" = ["integer", "string"], "pattern" = "^[0-9]+ *[a-z]+$"))]
     pub every: Option<u64>,
     /// Only with `every`: runs in the slots whose number has this remainder.
     pub phase: Option<u64>,
@@ -307,14 +317,20 @@ impl Manifest {
         self.state.then_some(Store { registry, session_key })
     }
 
-    /// The allowed calls: the author's, and the one that saves this workflow's state. A follower without calls of its
-    /// own leaves that one to its curator, too.
-    #[doc(hidden)]
-    pub fn allowed(&self) -> Vec<AllowTable> {
+    /// The calls that the author allows, with the account in the place of `"$account"`.
+    pub(crate) fn allowed_by_author(&self) -> Vec<AllowTable> {
         let mut allowed = self.policy.allow.clone();
         for bound in allowed.iter_mut().flat_map(|allow| allow.bounds.values_mut()) {
             insert_account(bound, self.account.unwrap_or_default());
         }
+        allowed
+    }
+
+    /// The allowed calls: the author's, and the one that saves this workflow's state. A follower without calls of its
+    /// own leaves that one to its curator, too.
+    #[doc(hidden)]
+    pub fn allowed(&self) -> Vec<AllowTable> {
+        let mut allowed = self.allowed_by_author();
         if let Some(store) = self.store().filter(|_| self.follow.is_none() || !allowed.is_empty()) {
             // A policy that was read from the chain has it already, by its selector.
             let selector = Some(alloy::hex::encode_prefixed(saveStateCall::SELECTOR));
@@ -348,7 +364,14 @@ impl Manifest {
     /// # Errors
     /// Names the key, its source and the fix.
     pub fn load(path: &Path, overrides: &[(String, String)]) -> Result<Loaded<Self>, ConfigError> {
-        Self::layers(path, overrides)?.load()
+        let mut layers = Self::layers(path, overrides)?;
+        let values = layers.values_mut();
+        let durations = shorthands::expand(values).and_then(|()| periods::take(values));
+        let durations = durations.map_err(|error| layers.refuse(&error.key, error.problem))?;
+        let mut loaded: Loaded<Self> = layers.load()?;
+        loaded.value.every_seconds = durations;
+        loaded.value.set_network(loaded.value.network);
+        Ok(loaded)
     }
 
     #[doc(hidden)]

@@ -35,7 +35,7 @@ pub struct PolicyTable {
 #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AllowTable {
-    /// The contract that may be called.
+    /// The contract that may be called, or `"$args.NAME"` for an address in `[args]`.
     #[schemars(with = "String")]
     pub target: Address,
     /// The function: `transfer(address to, uint256 amount)`, its item of a JSON ABI, or a selector in hexadecimal.

@@ -69,6 +69,11 @@ impl<'a> Written<'a> {
         }
     }
 
+    /// Whether its one point or comma may separate either thousands or decimals.
+    pub(super) fn is_ambiguous(&self) -> bool {
+        matches!((&self.with_point, &self.with_comma), (Some(point), Some(comma)) if point != comma)
+    }
+
     /// The amount in the token's smallest unit. `mark` is the file's.
     pub(super) fn units(&self, mark: Option<Mark>, decimals: u8) -> Result<U256, Cause> {
         let number = match (&self.with_point, &self.with_comma, mark) {
@@ -152,7 +157,7 @@ fn is_negative(number: &str) -> bool {
     unsigned.is_some_and(|unsigned| is_plain(without_currency(unsigned.trim()).1))
 }
 
-fn has_exponent(number: &str) -> bool {
+pub(super) fn has_exponent(number: &str) -> bool {
     let parts = number.split_once(['e', 'E']);
     parts.is_some_and(|(mantissa, exponent)| is_plain(mantissa) && is_digits(exponent.trim_start_matches(['+', '-'])))
 }

@@ -173,17 +173,26 @@ impl<'a> Layout<'a> {
         })
     }
 
-    pub(super) fn columns(&self) -> Columns {
-        let name = |at: usize| match self.header.map_or("", |header| header.cell(at)) {
-            "" => format!("column {}", at + 1),
+    /// The columns that have no effect on the payments.
+    pub(super) fn ignored(&self) -> impl Iterator<Item = usize> {
+        self.others().filter(|at| !self.checked.contains_key(at))
+    }
+
+    pub(super) fn name(&self, column: usize) -> String {
+        match self.header.map_or("", |header| header.cell(column)) {
+            "" => format!("column {}", column + 1),
             name => name.to_owned(),
-        };
+        }
+    }
+
+    pub(super) fn columns(&self) -> Columns {
+        let name = |at: usize| self.name(at);
         Columns {
             address: name(self.address),
             amount: name(self.amount),
             id: self.id.map(name),
             checked: self.checked.keys().copied().map(name).collect(),
-            ignored: self.others().filter(|at| !self.checked.contains_key(at)).map(name).collect(),
+            ignored: self.ignored().map(name).collect(),
         }
     }
 

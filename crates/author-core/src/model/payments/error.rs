@@ -29,6 +29,18 @@ pub struct ListError {
     pub(super) mistake: Mistake,
 }
 
+/// Why a list does not have the total that its owner expects.
+#[derive(Debug, thiserror::Error)]
+pub enum TotalError {
+    #[error("the expected total cannot be read: {0}")]
+    Unreadable(String),
+    #[error(
+        "the rows add up to {actual}, and the expected total is {expected}. Look for a misread amount, or a row that \
+         should not be paid"
+    )]
+    Differs { actual: String, expected: String },
+}
+
 #[derive(Debug)]
 pub(super) struct Mistake {
     /// From 1; `None` for the file as a whole.

@@ -10,7 +10,7 @@ use crate::model::amount::Amount;
 use crate::model::attempts;
 use crate::model::erc20::transferCall;
 use crate::model::manifest::{AllowTable, BudgetTable, Manifest, selector};
-use crate::model::payments::error::ListError;
+use crate::model::payments::error::{ListError, TotalError};
 use crate::model::payments::list::List;
 use crate::model::payments::{Summary, script};
 
@@ -33,6 +33,8 @@ pub(crate) enum PaymentsError {
     NoDecimals,
     #[error(transparent)]
     List(#[from] ListError),
+    #[error("`payments.total`: {0}")]
+    Total(TotalError),
     #[error(transparent)]
     TooLong(#[from] script::TooLong),
     #[error(
@@ -60,6 +62,10 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
     let decimals = table.decimals.ok_or(PaymentsError::NoDecimals)?;
     let file = dir.join(&table.file);
     let list = List::read(file.strip_prefix(".").unwrap_or(&file), token, decimals, table.id_column.as_deref())?;
+    if let Some(total) = &table.total {
+        list.check_total(total).map_err(PaymentsError::Total)?;
+    }
+    table.warnings.clone_from(&list.review.warnings);
     let summary = list.summary();
     table.summary = Some(summary);
     table.stated = list.stated.clone();

@@ -8,10 +8,12 @@ use alloy::primitives::Address;
 use crate::model::payments::Summary;
 use crate::model::payments::amounts::{self, Mark, Written, is_digits};
 use crate::model::payments::columns::{Columns, Layout, Role};
-use crate::model::payments::error::{Cause, ListError, MAX_ID_BYTES, MAX_ROWS, Mistake};
+use crate::model::payments::error::{Cause, Cell, ListError, MAX_ID_BYTES, MAX_ROWS, Mistake, TotalError};
 use crate::model::payments::records::{self, Record};
+use crate::model::payments::review::{PaidRow, Review};
 use crate::model::payments::rows::{Row, Rows};
 use crate::model::payments::stated::Stated;
+use crate::model::tokens::decimal;
 
 /// Payments of one token.
 #[derive(Debug)]
@@ -21,6 +23,7 @@ pub struct List {
     pub(super) decimals: u8,
     pub stated: Stated,
     pub columns: Columns,
+    pub review: Review,
 }
 
 /// A row that pays something.
@@ -70,13 +73,33 @@ impl List {
         let has_commas = payments.iter().any(|payment| payment.row.cell(layout.amount).contains(','));
         let usual = ((is_airdrop || sheet.separator == b' ') && !has_commas).then_some(Mark::Point);
         let mark = amounts::common_mark(payments.iter().map(|payment| (payment.row.line, &payment.amount)))?.or(usual);
-        let rows = payments.iter().map(|payment| {
-            let units = payment.amount.units(mark, decimals).map_err(|cause| cause.at(payment.row.line))?;
-            Ok(Row::new(layout.id.map(|column| payment.row.cell(column)), payment.recipient, units))
-        });
-        let mut rows = rows.collect::<Result<Vec<_>, Mistake>>()?;
+        let mut rows = Vec::new();
+        let mut shown = Vec::new();
+        for Payment { row, recipient, amount } in &payments {
+            let units = amount.units(mark, decimals).map_err(|cause| cause.at(row.line))?;
+            let id = layout.id.map(|column| row.cell(column));
+            let ambiguous = amount.is_ambiguous().then(|| Cell::from(row.cell(layout.amount)));
+            rows.push(Row::new(id, *recipient, units));
+            shown.push(PaidRow::new(row.line, id, *recipient, decimal(units, decimals), ambiguous));
+        }
         rows.sort_unstable_by_key(|row| row.recipient);
-        Ok(Self { payments: Rows { token, rows }, decimals, stated, columns: layout.columns() })
+        let review = Review::new(&layout, &Vec::from_iter(payments.iter().map(|payment| payment.row)), shown);
+        Ok(Self { payments: Rows { token, rows }, decimals, stated, columns: layout.columns(), review })
+    }
+
+    /// Refuses the list unless it pays this total, which its owner has written in whole tokens.
+    pub fn check_total(&self, expected: &str) -> Result<(), TotalError> {
+        // The file's decimal mark must not apply, because a total that is misread like the rows would match them.
+        let units = Written::parse(expected.trim()).and_then(|amount| amount.units(None, self.decimals));
+        let units = units.map_err(|cause| TotalError::Unreadable(cause.to_string()))?;
+        let total = self.summary().total;
+        if total != units {
+            return Err(TotalError::Differs {
+                actual: decimal(total, self.decimals),
+                expected: decimal(units, self.decimals),
+            });
+        }
+        Ok(())
     }
 
     pub fn summary(&self) -> Summary {

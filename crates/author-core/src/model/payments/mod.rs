@@ -7,6 +7,7 @@ mod error;
 pub mod expansion;
 pub mod list;
 mod records;
+pub mod review;
 pub mod rows;
 pub mod script;
 pub mod stated;
@@ -35,6 +36,9 @@ pub struct PaymentsTable {
     /// Default: a row's address identifies it.
     #[serde(default)]
     pub(crate) id_column: Option<String>,
+    /// The expected sum of the amounts, in whole tokens and as text, such as `"8100.50"`. A file with another sum is refused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) total: Option<String>,
     /// Whether to publish the rows in base 64, which is a third smaller. People cannot read them on the chain.
     #[serde(default)]
     pub(crate) packed: bool,
@@ -43,6 +47,9 @@ pub struct PaymentsTable {
     pub(crate) summary: Option<Summary>,
     #[serde(skip)]
     pub(crate) stated: stated::Stated,
+    /// About the file's cells that may mean something else.
+    #[serde(skip)]
+    pub(crate) warnings: Vec<String>,
 }
 
 /// What a run pays.

@@ -86,6 +86,71 @@ fn one_amount_settles_the_others() {
     }
 }
 
+fn with_ids(text: &str) -> List {
+    List::parse(file(text).as_bytes(), TOKEN, 6, Some("id")).unwrap()
+}
+
+#[test]
+fn an_amount_that_may_have_a_thousands_separator_gets_a_warning() {
+    for (written, other, paid) in [("4.200", "950.50", "4.2"), ("4,200", "950,50", "4.2"), ("4,200", "950.50", "4200")]
+    {
+        let review = with_ids(&format!("id;to;amount\na;@A;{other}\nb;@B;{written}")).review;
+        assert_eq!(review.rows[1].amount, paid);
+        assert_eq!(review.warnings.len(), 1);
+        assert!(review.warnings[0].starts_with(&format!("line 3: \"{written}\"")), "{:?}", review.warnings);
+        assert!(review.warnings[0].contains(&format!("paid as {paid}.")), "{:?}", review.warnings);
+    }
+    for clear in ["4.20", "4.2000", "0.200", "4,200.00", "4 200", "1234.567", "1,000,000"] {
+        assert!(with_ids(&format!("id;to;amount\na;@A;950.50\nb;@B;{clear}")).review.warnings.is_empty(), "{clear}");
+    }
+    let disperse = List::parse(file("@A 4.200\n@B 7").as_bytes(), TOKEN, 6, None).unwrap();
+    assert!(disperse.review.warnings[0].starts_with("line 1: "));
+}
+
+#[test]
+fn an_id_that_is_formatted_as_a_number_gets_a_warning_and_stays() {
+    for (id, warnings) in
+        [("101.0", 1), ("101,00", 1), ("1.01E+11", 1), ("101", 0), ("1.10", 0), ("12e4", 0), ("A.0", 0)]
+    {
+        let list = with_ids(&format!("id;to;amount\n{id};@A;5"));
+        assert_eq!(list.payments.rows[0].key.to_string(), id);
+        assert_eq!(list.review.warnings.len(), warnings, "{id}");
+        assert!(list.review.warnings.iter().all(|warning| warning.starts_with("line 2: the id")));
+    }
+}
+
+#[test]
+fn many_doubtful_rows_are_counted() {
+    let rows = Vec::from_iter((0..25).map(|number| format!("{number}.0,{},5\n", recipient(number))));
+    let warnings = with_ids(&format!("id,to,amount\n{}", rows.concat())).review.warnings;
+    assert_eq!(warnings[20..], ["the same applies to the id in 5 later rows"]);
+}
+
+#[test]
+fn an_ignored_column_with_few_values_is_counted() {
+    let row = |number: usize| {
+        let active = ["no", ""].get(number).unwrap_or(&"yes");
+        format!("{number},Person {number},{},5,{active},\n", recipient(number))
+    };
+    let rows = Vec::from_iter((0..12).map(row)).concat();
+    let review = with_ids(&format!("id,name,to,amount,Active,Comment\n{rows}99,Gone,@A,0,left,")).review;
+    let shown = Vec::from_iter(review.ignored.iter().map(ToString::to_string));
+    assert_eq!(shown, [r#""Active" is "" in 1 row, "no" in 1 row, "yes" in 10 rows"#]);
+}
+
+#[test]
+fn the_expected_total_must_match() {
+    let list = with_ids("id;to;amount\na;@A;950.50\nb;@B;4200");
+    for total in ["5150.5", "5,150.50", "5.150,50", " 5 150.50 "] {
+        list.check_total(total).unwrap();
+    }
+    let refusal = |list: &List, total| list.check_total(total).unwrap_err().to_string();
+    assert!(refusal(&list, "5150.51").contains("add up to 5150.5, and the expected total is 5150.51"));
+    assert!(refusal(&list, "5k").contains("not an amount"));
+    let misread = List::parse(file("@A 4.200\n@B 3.100").as_bytes(), TOKEN, 6, None).unwrap();
+    assert!(refusal(&misread, "7.300").contains("could mean 7.3 or 7300"));
+}
+
 #[test]
 fn a_wrong_row_is_named_by_its_line() {
     for (row, cause) in [

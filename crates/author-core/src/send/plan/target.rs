@@ -9,7 +9,7 @@ use ditto_workflow::curated::Follow;
 use crate::chain::following::Following;
 use crate::chain::wallet::Wallet;
 use crate::model::limits;
-use crate::model::manifest::Manifest;
+use crate::model::manifest::{Manifest, periods};
 use crate::model::publication::{self, Beside};
 use crate::send::onchain::Wanted;
 
@@ -89,6 +89,7 @@ pub fn wanted(
     };
     let (after, until) = publication::window(manifest)?;
     let session_key = manifest.session_key(account);
+    periods::check_known(manifest)?;
     let triggers = publication::triggers(manifest)?.into_iter();
     let triggers =
         triggers.map(|trigger| WorkflowRegistry::Trigger { kind: trigger.kind, data: trigger.data.into() }).collect();

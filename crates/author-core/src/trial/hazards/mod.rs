@@ -30,7 +30,7 @@ use ditto_evaluator::internal::{Code, Diagnostic};
 use crate::model::attempts;
 use crate::model::bundle::check_nesting;
 use crate::model::decoder::Decoder;
-use crate::model::manifest::AllowTable;
+use crate::model::manifest::{AllowTable, periods};
 use crate::model::project::Project;
 
 /// One probable mistake.
@@ -75,6 +75,9 @@ pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<
     let shortfalls = attempts::shortfalls(&project.manifest).into_iter();
     found.extend(shortfalls.map(|problem| Hazard::new(Severity::Warning, Code::ManifestMistake, problem)));
     found.extend(payments::publicity(&project.manifest));
+    found.extend(payments::doubtful_rows(&project.manifest));
+    let rounded = periods::rounded(&project.manifest).into_iter();
+    found.extend(rounded.map(|problem| Hazard::new(Severity::Warning, Code::Schedule, problem)));
     if project.manifest.feeds.is_empty() && ["ctx.feed(", "ctx.pyth("].iter().any(|call| project.code.contains(call)) {
         let problem =
             "the code reads a feed, but the manifest declares none: add a table [feeds.NAME] with `signer` or `pyth`";

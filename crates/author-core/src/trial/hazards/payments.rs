@@ -27,6 +27,14 @@ pub(crate) fn publicity(manifest: &Manifest) -> Option<Hazard> {
     Some(Hazard::new(Severity::Warning, Code::ListIsPublic, problem))
 }
 
+/// Names the rows whose amount or id may mean something else.
+pub(crate) fn doubtful_rows(manifest: &Manifest) -> Vec<Hazard> {
+    let Some(table) = &manifest.payments else { return Vec::new() };
+    let file = table.file.display();
+    let hazard = |warning: &String| Hazard::new(Severity::Warning, Code::ManifestMistake, format!("{file}: {warning}"));
+    table.warnings.iter().map(hazard).collect()
+}
+
 /// What the chain says about a list's token. ERC-20 makes decimals and symbol optional.
 pub struct Token {
     address: Address,

@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::chain::nodes::DEVNET;
 use crate::model::amount::Amount;
 use crate::model::due;
-use crate::model::manifest::{AllowTable, Manifest, ManifestError};
+use crate::model::manifest::{AllowTable, Manifest, ManifestError, shorthands};
 use crate::model::units::date;
 use crate::trial::hazards::{Hazard, Severity, grants, mistyped};
 
@@ -168,7 +168,7 @@ pub(crate) fn budgets_in_ether(file: &Value) -> Vec<(String, Address, Amount)> {
             let text = entry["budget"][key].as_str().filter(|text| text.to_lowercase().contains("eth"))?;
             Some((
                 format!("policy.allow[{index}].budget.{key}"),
-                entry["target"].as_str()?.parse().ok()?,
+                shorthands::referenced(entry["target"].as_str()?, &file["args"])?.parse().ok()?,
                 text.parse().ok()?,
             ))
         })
@@ -200,6 +200,13 @@ mod tests {
         let compared = "ctx.args.owner !== ctx.account";
         assert!(warns(&checked.to_lowercase(), compared) && !warns(&checked, compared));
         assert!(!warns(&checked.to_lowercase(), "isAddressEqual(ctx.args.owner, ctx.account)"));
+    }
+
+    #[test]
+    fn a_budget_in_ether_is_found_behind_a_reference() {
+        let entry = serde_json::json!({ "target": "$args.token", "budget": { "per_day": "1 ether" } });
+        let file = serde_json::json!({ "args": { "token": STAND_IN }, "policy": { "allow": [entry] } });
+        assert_eq!(budgets_in_ether(&file)[0].1, STAND_IN);
     }
 
     #[test]

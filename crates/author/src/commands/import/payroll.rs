@@ -16,12 +16,16 @@ use crate::commands::scaffold::{self, Network};
 use crate::model::attempts::is_daily_at_most;
 use crate::model::payments::expansion::{MAX_LISTED, budget_entry};
 use crate::model::payments::list::List;
+use crate::model::tokens::decimal;
+use crate::model::units::counted;
 use crate::system;
 use crate::trial::hazards::payments::Token;
 
 const TABLE: &str = include_str!("../template/payroll.toml");
 /// The name of the file's copy.
 const COPY: &str = "payroll.csv";
+/// The width of a line's label.
+const INDENT: usize = 11;
 /// As many as operators make before they suspend a workflow.
 const ATTEMPTS: u8 = ditto_workflow::registry::REVERTS as u8;
 
@@ -50,6 +54,9 @@ pub(crate) struct PayrollFlags {
     /// The column that identifies people, so that a change of address does not pay them again. These ids become public
     #[arg(long, value_name = "COLUMN", requires = "file")]
     id_column: Option<String>,
+    /// The sum that you expect, in whole tokens. A file with another sum is refused, also after an edit
+    #[arg(long, value_name = "AMOUNT", requires = "file")]
+    total: Option<String>,
 }
 
 pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyhow::Result<()> {
@@ -62,6 +69,9 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         })?,
     };
     let list = List::read(&flags.file, flags.token, decimals, flags.id_column.as_deref())?;
+    if let Some(total) = &flags.total {
+        list.check_total(total).context("--total")?;
+    }
     let summary = list.summary();
     let directory = destination.directory(flags.name.as_deref().unwrap_or("payroll"));
     let copy = directory.join(COPY);
@@ -70,6 +80,7 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         format!("the workflow reads {}: change that copy, and publish again", copy.display()),
         format!("publishing makes the {public} and amounts public, but not the file's other columns"),
     ];
+    warnings.extend_from_slice(&list.review.warnings);
     match token {
         Ok(token) => warnings.extend(token.check(&flags.file, &list.stated)?),
         Err(error) => warnings.push(format!("only `publish` can compare the file with the token: {error:#}")),
@@ -94,6 +105,10 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         Some(column) => format!("id_column = {}", quoted(column)),
         None => "# id_column = \"id\"                  # identifies a person whose address changes".to_owned(),
     };
+    let total = match &flags.total {
+        Some(total) => format!("total = {}", quoted(total)),
+        None => "# total = \"8100.50\"                 # refuses a file with another sum".to_owned(),
+    };
     let values = [
         ("CRON", quoted(&flags.cron)),
         ("ZONE", zone),
@@ -102,6 +117,7 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         ("TOKEN", flags.token.to_string()),
         ("DECIMALS", decimals.to_string()),
         ("IDS", ids),
+        ("TOTAL", total),
         ("ENTRY", entry),
     ];
     scaffold::make_manifest(&directory, &network, destination.account, TABLE, &values)?;
@@ -111,11 +127,28 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
     keep_if_valid(&directory)?;
     let fields = json!({
         "token": flags.token, "decimals": decimals, "recipients": summary.recipients, "total": summary.total.to_string(),
-        "columns": list.columns,
+        "columns": list.columns, "rows": list.review.rows, "ignored_values": list.review.ignored,
     });
-    let does = format!("{summary}\n  columns  {}", hanging(&list.columns.to_string(), 11));
-    destination.report(&directory, &does, fields, &warnings);
+    destination.report(&directory, &overview(&list), fields, &warnings);
     Ok(())
+}
+
+/// What was read, for comparison with the sheet.
+fn overview(list: &List) -> String {
+    let summary = list.summary();
+    let total = decimal(summary.total, summary.decimals);
+    let rows = &list.review.rows;
+    let width = rows.iter().map(|row| row.amount.len()).max().unwrap_or_default();
+    let mut lines = vec![summary.to_string(), format!("  columns  {}", hanging(&list.columns.to_string(), INDENT))];
+    for row in rows {
+        let id = row.id.as_ref().map(|id| format!("  id {id:?}")).unwrap_or_default();
+        lines.push(format!("  line {:<3} {}  {:>width$}{id}", row.line, row.address, row.amount));
+    }
+    lines.push(format!("  total    {total} in {}", counted(rows.len(), "row")));
+    for column in &list.review.ignored {
+        lines.push(format!("  ignored  {}", hanging(&column.to_string(), INDENT)));
+    }
+    lines.join("\n")
 }
 
 async fn read_token(token: Address, network: &Network, destination: &Destination) -> anyhow::Result<Token> {

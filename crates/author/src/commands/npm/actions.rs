@@ -188,7 +188,7 @@ impl<'a> Action<'a> {
 
     async fn publish(&self) -> anyhow::Result<()> {
         let options = PublishOptions::from_arg_matches(self.flags)?;
-        let mut project = Project::open(&options.path, &options.overrides)?;
+        let mut project = Project::open(&options.path, &options.settings())?;
         ensure!(project.manifest.follow.is_none(), "`follow`: use `--format json` or `account end-grants`");
         let account = project
             .manifest
@@ -204,6 +204,7 @@ impl<'a> Action<'a> {
             bail!("{wrong}\n`{PROGRAM} check` shows where");
         }
         let node_url = nodes::url_for(&options.rpc, project.manifest.target_chain).map(String::from);
+        let layers = Manifest::layers(&project.manifest_path, &options.settings())?;
         let PublishOptions { key, signing, dry_run, yes, json, .. } = options;
         let flags = OwnerFlags {
             key,
@@ -213,8 +214,7 @@ impl<'a> Action<'a> {
             json,
             network: NetworkFlags { node_url, ..NetworkFlags::default() },
         };
-        let network =
-            flags.network.connect(Manifest::layers(&project.manifest_path, &options.overrides)?, String::new()).await?;
+        let network = flags.network.connect(layers, String::new()).await?;
         let mut sending = Transactions::new(&network, &flags).await?;
         // The plan tries steps itself.
         let tried = match project.declared {
