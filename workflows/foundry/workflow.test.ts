@@ -3,6 +3,7 @@ import { runOnAnvil } from "@ditto/workflow/testing";
 import { type Hex, createTestClient, getContractAddress, http, parseEther, publicActions, walletActions } from "viem";
 import { foundry } from "viem/chains";
 import { expect, onTestFinished, test, vi } from "vitest";
+// `npm test` removes this file first, because npm's `forge` exits with 0 even if the contract does not compile.
 import { abi, bytecode } from "./out/Stipend.sol/Stipend.json";
 
 vi.setConfig({ testTimeout: 240_000 });
@@ -34,7 +35,7 @@ async function setUp(ether: string) {
   await client.mine({ blocks: 1 });
   await client.setBalance({ address: recipient, value: 0n });
   // On a fork, the contract has another address than in workflow.toml.
-  const set = { "args.stipend": stipend, "policy.allow": [{ target: stipend, call: "performUpkeep(bytes)" }] };
+  const set = { "args.stipend": stipend };
   return { client, run: () => runOnAnvil(new URL(".", import.meta.url), { rpc, set }) };
 }
 

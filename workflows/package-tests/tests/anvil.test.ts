@@ -76,6 +76,13 @@ test("the example passes on a plain anvil", async () => {
   expect(await exec(example, "env", ...tools, "npm", "test")).toContain("2 passed");
 });
 
+test("the example fails if its contract does not compile, although an earlier build exists", async () => {
+  const broken = directory();
+  cpSync(example, broken, { recursive: true });
+  writeFileSync(`${broken}/src/Stipend.sol`, "contract Stipend {");
+  await expect(exec(broken, "env", ...tools, "npm", "test")).rejects.toThrow("Stipend.json");
+});
+
 test("the example passes on a fork, and leaves its origin alone", async () => {
   const { rpc, client, deployStipend } = await start();
   await deployStipend("1");
