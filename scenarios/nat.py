@@ -43,7 +43,12 @@ class Server:
         ip(f"-n {router} link add name lan type veth peer name eth0 netns {self.name}")
         ip(f"-n {router} address add {ROUTER}/24 dev lan")
         ip(f"-n {router} link set lan up")
-        for command in (f"address add {SERVER}/24 dev eth0", "link set eth0 up", "link set lo up", f"route add default via {ROUTER}"):
+        for command in (
+            f"address add {SERVER}/24 dev eth0",
+            "link set eth0 up",
+            "link set lo up",
+            f"route add default via {ROUTER}",
+        ):
             ip(f"-n {self.name} {command}")
         for index in range(EXTRA_INTERFACES):
             ip(f"-n {self.name} address add 172.{17 + index}.0.1/16 dev eth0")
