@@ -24,7 +24,7 @@ def ip(arguments: str) -> None:
 
 
 def isolate(module: str) -> None:
-    """Restarts this program, which is `module`, in its own namespaces. When it ends, the kernel removes its processes, links and mounts."""
+    """Restarts `module` in its own namespaces. When it ends, the kernel removes its processes, links and mounts."""
     if INSIDE not in os.environ:
         user = ["--map-root-user"] if os.geteuid() else []
         unshare = ["unshare", *user, "--net", "--pid", "--mount-proc", "--kill-child"]

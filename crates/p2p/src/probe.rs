@@ -47,7 +47,8 @@ impl Identity for Anonymous {
         ClaimKind::Submitter
     }
     fn consensus_key(&self) -> Vec<u8> {
-        vec![0]
+        // The zero address is an unknown key. A shorter one would be logged as a malformed claim.
+        vec![0; 20]
     }
     fn sign_binding(&self, _: [u8; 32]) -> Vec<u8> {
         Vec::new()

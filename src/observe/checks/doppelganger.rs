@@ -39,18 +39,24 @@ pub async fn watch(
 ) {
     // A mere restart costs no vote.
     let mut meets = journal.has_paused();
+    let mut remote_copy: Option<String> = None;
     loop {
-        if meets && !peers.borrow().is_empty() {
-            meets = false;
-            journal.wait_for(after(&clock, MEETING));
+        let connected = peers.borrow().clone();
+        if connected.is_empty() {
+            // Without a peer, nothing shows whether a known copy has ended.
+            meets |= remote_copy.is_some();
+        } else {
+            if std::mem::take(&mut meets) {
+                journal.wait_for(after(&clock, MEETING));
+            }
+            let copy = find(&connected, &sets, &key);
+            remote_copy = copy.map(|copy| format!("as peer {} at {}", copy.peer_id, copy.address));
         }
         let here = match *neighbour.borrow() {
             Neighbour::Process(number) => Some(format!("on this machine, as process {number}")),
             Neighbour::None | Neighbour::Unknown => None,
         };
-        let there =
-            || find(&peers.borrow(), &sets, &key).map(|twin| format!("as peer {} at {}", twin.peer_id, twin.address));
-        let met = here.or_else(there).map(|twin| {
+        let met = here.or_else(|| remote_copy.clone()).map(|twin| {
             format!(
                 "another process runs with this operator's consensus key, {twin}. With two journals, they can sign \
                  contradictions, which are slashed: end one of them. Until then, this one signs nothing"
@@ -124,6 +130,44 @@ mod tests {
         assert_eq!(opens(open(100)).await, 103);
         assert!(open(1).propose(99, B256::ZERO).await.unwrap());
         assert_eq!(opens(open(100)).await, 2, "a restart costs no vote");
+    }
+
+    /// The common peer may only have restarted.
+    #[tokio::test(start_paused = true)]
+    async fn a_known_copy_counts_until_a_peer_shows_that_it_has_ended() {
+        let directory = tempfile::tempdir().unwrap();
+        let own = ditto_testing::secret(0).public();
+        let identity = Journal::identity("test", 1, &own);
+        Journal::init(directory.path(), &identity, 0).unwrap();
+        let journal = Journal::open(directory.path(), &identity, &WriterConfig::default(), 1).unwrap();
+        let time = ditto_testing::ManualClock::at(ditto_testing::middle_of(100) + 1_000);
+        let clock = SlotClock::new(ditto_testing::network().schedule(), time);
+        let sets = AcceptedSets::new();
+        sets.replace(vec![Arc::new(ditto_testing::operator_set(&[1, 1]))]);
+        let readiness = ditto_core::telemetry::Readiness::new();
+        let aggregator = peer(Role::Aggregator([2; 20]));
+        let copy = peer(Role::Operator(ditto_testing::controller(0).into_array()));
+        let (_here, neighbour) = watch::channel(Neighbour::None);
+        let (connected, peers) = watch::channel(Arc::from([]));
+        let check = readiness.check("alone");
+        tokio::spawn(super::watch(
+            (neighbour, peers),
+            sets,
+            own,
+            journal.clone(),
+            clock,
+            check,
+            CancellationToken::new(),
+        ));
+
+        for (peers, is_alone, opens) in
+            [(vec![aggregator.clone(), copy], false, 102), (Vec::new(), false, 102), (vec![aggregator], true, 103)]
+        {
+            connected.send_replace(peers.into());
+            tokio::time::sleep(2 * CHECK_INTERVAL).await;
+            assert_eq!(readiness.is_ready(), is_alone);
+            assert_eq!(journal.opens().unwrap(), opens);
+        }
     }
 
     #[test]

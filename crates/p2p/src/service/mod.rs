@@ -211,6 +211,11 @@ fn listening_swarm(config: &P2pConfig, realm: &Realm, keypair: Keypair) -> Resul
     if !has_name_server {
         tracing::warn!("/etc/resolv.conf gives no name server, so peers with DNS names cannot be dialled");
     }
+    if config.max_peers_per_operator < 2 {
+        tracing::warn!(
+            "p2p.max_peers_per_operator is 1, so copies of an operator cannot detect each other through this node"
+        );
+    }
     // Not an error: earlier releases started like this, and the node can still dial.
     for address in config.listen.iter().filter(|address| host::is_in_use(address)) {
         tracing::warn!(
