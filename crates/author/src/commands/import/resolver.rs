@@ -10,7 +10,7 @@ use anyhow::{bail, ensure};
 use clap::Args;
 use serde_json::json;
 
-use crate::commands::import::destination::{Destination, checked_address, keep_if_valid};
+use crate::commands::import::destination::{Destination, NO_GAS_PRICE, checked_address, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::package_copy;
 use crate::commands::placeholders::quoted;
@@ -60,7 +60,8 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
     ensure!(proxy != Some(target), "`--target` is the proxy: name the contract that the proxy calls");
     let checker_data = checker_data(flags)?;
     let network = destination.network()?;
-    let warnings = look(flags, &network, destination).await?;
+    let mut warnings = look(flags, &network, destination).await?;
+    warnings.push(NO_GAS_PRICE.to_owned());
     let called = flags.function.signature();
     let entry = match proxy {
         Some(proxy) => format!(

@@ -11,6 +11,7 @@ use serde_json::json;
 
 use crate::chain::nodes::RpcFlag;
 use crate::commands::import::ImportOptions;
+use crate::commands::import::destination::NO_GAS_PRICE;
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::package_copy;
 use crate::commands::placeholders::quoted;
@@ -88,6 +89,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
         Ok(_) => {}
         Err(error) => warnings.push(format!("the contract was not checked: {error:#}")),
     }
+    warnings.push(NO_GAS_PRICE.to_owned());
     let trigger = match event {
         Some(event) => format!(
             "on_failure = \"skip\"                 # a log whose `performUpkeep` fails does not hold up the others\n\n\
