@@ -11,6 +11,7 @@ mod keys;
 mod minimal_file;
 mod mistakes;
 mod on_chain;
+mod owed_runs;
 mod rewards;
 mod snapshots;
 mod stake;

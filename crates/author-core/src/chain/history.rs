@@ -41,7 +41,7 @@ const EARLIER_TRAILERS: Slot = 256;
 
 /// A workflow with the chains that it reads, at the network's block.
 pub struct Chains<'a> {
-    network: &'a Network,
+    pub network: &'a Network,
     pub workflow: Arc<Workflow>,
     pub rules: NetworkConfig,
     /// The first slot whose pin shows the block.
@@ -146,7 +146,8 @@ impl<'a> Chains<'a> {
         self.lacks_events.load(Ordering::Relaxed)
     }
 
-    fn endpoint(&self, chain: u64) -> Result<&Rpc, Unknown> {
+    /// The endpoint of the target chain, or of one that [`Self::with_sources`] has added.
+    pub fn endpoint(&self, chain: u64) -> Result<&Rpc, Unknown> {
         self.endpoints.get(&chain).map(Arc::as_ref).ok_or(Unknown)
     }
 

@@ -4,6 +4,7 @@ pub mod account;
 mod announced;
 pub mod assets;
 pub mod block;
+pub mod block_override;
 mod block_search;
 pub mod cache;
 pub mod cost;

@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 
 use ditto_evaluator::internal::{
-    AtSlot, Decided, History, Owed, Past, Stop, Unknown, last_chance, open_slots, pace, pause_ends,
+    AtSlot, Decided, History, NotDue, Owed, Past, Stop, Unknown, last_chance, open_slots, pace, pause_ends,
 };
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::Observed;
@@ -43,30 +43,48 @@ impl Chains<'_> {
 
     /// The run that is due in the present slot. See [`Self::lacks_events`].
     pub async fn due_now(&self, past: &Past) -> Result<Option<Decided>, Unknown> {
-        let now = self.now();
+        if_due(self.decide_now(past).await)
+    }
+
+    /// The same with the reason why none is due.
+    pub async fn decide_now(&self, past: &Past) -> Result<Decided, Stop> {
+        self.decide(&self.now(), past, self.open_due_time()).await
+    }
+
+    /// The latest due time, unless it is too old for the present slot.
+    pub fn open_due_time(&self) -> Option<Slot> {
         let pace = self.pace();
-        let open = open_slots(now.edition, &self.workflow, &pace.schedule, pace.attempt_every);
-        let due_time = self.last_due_time(self.slot.saturating_sub(open), self.slot);
-        self.decide(&now, past, due_time).await
+        let open = open_slots(self.now().edition, &self.workflow, &pace.schedule, pace.attempt_every);
+        self.last_due_time(self.slot.saturating_sub(open), self.slot)
     }
 
     /// The run that could have begun by an earlier slot, and has not begun since. It may have expired.
     pub(crate) async fn due_by(&self, past: &Past, latest: Slot) -> Result<Option<Decided>, Unknown> {
-        let workflow = &self.workflow;
-        let mut ready = self.ready_from(past);
-        if workflow.is_scheduled() && self.before(ready).unfinished(workflow, past).is_some() {
-            ready = past.handled.map_or(ready, |(last, _)| last_chance(&self.rules, workflow, last.slot) + 1);
-        }
+        let ready = self.new_run_from(past);
         let Some(due_time) = self.last_due_time(0, latest).filter(|_| ready <= latest) else { return Ok(None) };
         // A due time at which the other triggers did not fire is closed.
-        let slot = due_time.max(ready);
+        if_due(self.decide_in(due_time.max(ready), past, due_time).await)
+    }
+
+    /// Decides a due time at the pins of an earlier slot.
+    pub(crate) async fn decide_in(&self, slot: Slot, past: &Past, due_time: Slot) -> Result<Decided, Stop> {
         let now = self.now();
         let mut pins = Vec::new();
-        for head in now.pins.iter().filter(|head| workflow.chains().any(|chain| chain == head.chain_id)) {
+        for head in now.pins.iter().filter(|head| self.workflow.chains().any(|chain| chain == head.chain_id)) {
             let time = now.history.pin_times(head.chain_id).at(slot);
             pins.push(now.history.block_at(*head, time).await?.ok_or(Unknown)?);
         }
         self.decide(&AtSlot { slot, pins: &pins, ..now }, past, Some(due_time)).await
+    }
+
+    /// The first slot in which a new run can begin. An unfinished run takes precedence over a schedule's due times.
+    pub(crate) fn new_run_from(&self, past: &Past) -> Slot {
+        let workflow = &self.workflow;
+        let ready = self.ready_from(past);
+        if workflow.is_scheduled() && self.before(ready).unfinished(workflow, past).is_some() {
+            return past.handled.map_or(ready, |(last, _)| last_chance(&self.rules, workflow, last.slot) + 1);
+        }
+        ready
     }
 
     /// The first slot after its publication, its last operation and any pause.
@@ -77,30 +95,25 @@ impl Chains<'_> {
         published.max(after_last.unwrap_or_default())
     }
 
-    fn pace(&self) -> Pace {
+    /// The network's times at the workflow's publication.
+    pub fn pace(&self) -> Pace {
         pace(&self.rules, &self.now().history.pin_times(self.rules.target_chain), &self.workflow)
     }
 
-    fn last_due_time(&self, first: Slot, last: Slot) -> Option<Slot> {
+    /// The workflow's last due time from `first` to `last`.
+    pub fn last_due_time(&self, first: Slot, last: Slot) -> Option<Slot> {
         let pace = self.pace();
         self.workflow.last_due_time(self.workflow.first_due_time(&pace).max(first), last, &pace.schedule)
     }
 
-    async fn decide(
-        &self,
-        at: &AtSlot<'_, Before<'_>>,
-        past: &Past,
-        due_time: Option<Slot>,
-    ) -> Result<Option<Decided>, Unknown> {
+    async fn decide(&self, at: &AtSlot<'_, Before<'_>>, past: &Past, due_time: Option<Slot>) -> Result<Decided, Stop> {
         if !self.workflow.is_serial(at.edition) {
-            let Some(due_time) = due_time.filter(|due| past.last < Some(*due)) else { return Ok(None) };
-            return Box::pin(self.decide_overlapping(at, past, due_time)).await;
+            let due_time = due_time.filter(|due| past.last < Some(*due)).ok_or(NotDue::Served)?;
+            return Ok(Box::pin(self.decide_overlapping(at, past, due_time)).await?.ok_or(NotDue::Idle)?);
         }
         match Box::pin(at.decide(&self.workflow, past, due_time)).await {
-            Ok(decided) => Ok(Some(decided)),
-            Err(Stop::Unknown | Stop::Condition) => Err(Unknown),
-            Err(Stop::NotFinal) if self.lacks_finality.load(Ordering::Relaxed) => Err(Unknown),
-            Err(Stop::NotDue(_) | Stop::NotFinal | Stop::InFlight) => Ok(None),
+            Err(Stop::NotFinal) if self.lacks_finality.load(Ordering::Relaxed) => Err(Stop::Unknown),
+            decided => decided,
         }
     }
 
@@ -129,5 +142,13 @@ impl Chains<'_> {
     /// The events that wait, whether or not the other triggers have fired. See [`Self::lacks_events`].
     pub async fn waiting(&self) -> Result<Vec<Event>, Unknown> {
         self.now().waiting_events(&self.workflow, &self.past().await?).await
+    }
+}
+
+fn if_due(decided: Result<Decided, Stop>) -> Result<Option<Decided>, Unknown> {
+    match decided {
+        Ok(decided) => Ok(Some(decided)),
+        Err(Stop::Unknown | Stop::Condition) => Err(Unknown),
+        Err(Stop::NotDue(_) | Stop::NotFinal | Stop::InFlight) => Ok(None),
     }
 }

@@ -43,6 +43,16 @@ pub(crate) fn in_groups(digits: &str) -> String {
     text
 }
 
+/// An item's key in quotes. An event without an item has the key `CHAIN:BLOCK:INDEX`, which is spelled out.
+#[must_use]
+pub(crate) fn item_key(key: &str) -> String {
+    let numbers: Result<Vec<u64>, _> = key.split(':').map(str::parse).collect();
+    match numbers.as_deref() {
+        Ok([chain, block, index]) => format!("the event {key:?} (chain {chain}, block {block}, log {index})"),
+        _ => format!("{key:?}"),
+    }
+}
+
 /// `1 read`, `2 reads`.
 #[must_use]
 pub fn counted(number: usize, thing: &str) -> String {

@@ -8,6 +8,7 @@ pub mod evaluation;
 pub mod expected;
 pub(crate) mod explain;
 pub(crate) mod failure;
+pub mod first_attempt;
 pub mod hazards;
 mod in_progress;
 pub(crate) mod location;

@@ -29,7 +29,7 @@ pub struct OverdueCheck<'a> {
 }
 
 /// Reports a run that is owed since this time. The message lacks its subject, because views name the workflow differently.
-pub(super) fn diagnostic(since: u64, has_begun: bool, causes: &[String]) -> Diagnostic {
+pub(super) fn diagnostic(network: &Network, since: u64, has_begun: bool, causes: &[String]) -> Diagnostic {
     let (lead, later) = match has_begun {
         true => (format!("has not continued its run since {}", date(since)), ""),
         false => (
@@ -38,6 +38,9 @@ pub(super) fn diagnostic(since: u64, has_begun: bool, causes: &[String]) -> Diag
         ),
     };
     let overdue = |why: &str| Code::Overdue.error(format!("{lead}: {why}")).with("since", since);
+    if causes.is_empty() && network.operator.is_some() {
+        return overdue(&format!("the chain shows no reason{later}"));
+    }
     if causes.is_empty() {
         let remedy = format!("an operator may know it (`workflow status --operator URL`){later}");
         return overdue("the chain shows no reason").command(Join::Semicolon, remedy);

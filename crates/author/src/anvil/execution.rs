@@ -8,15 +8,16 @@ use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::hook::DittoHook::handoverCall;
 use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder};
-use ditto_evaluator::internal::{Built, Code, Diagnostic, Evaluation, Join, MAX_ITEMS};
+use ditto_evaluator::internal::{Built, Code, Decided, Diagnostic, Evaluation, Join, MAX_ITEMS, Owed, Stop, Unknown};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
 
-use super::artifacts;
+use super::attempts::OnAnvil;
 use super::deployment::DEPLOYER;
 use super::node::Transaction;
 use super::publication::Installed;
+use super::{artifacts, idle};
 use crate::chain::feeds::FeedFlags;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
@@ -27,6 +28,7 @@ use crate::model::project::Project;
 use crate::model::units::digits;
 use crate::system;
 use crate::trial::ScriptRunner;
+use crate::trial::first_attempt::{Attempts, FirstAttempt, Version, closed_note, closes_due_time, first_attempt};
 use crate::trial::hazards::size;
 use crate::trial::notes::Notes;
 use crate::trial::report::{self, CallReport};
@@ -61,7 +63,7 @@ pub(crate) struct TestOptions {
 pub(crate) enum Outcome {
     #[default]
     NotDue,
-    /// It was due, and its script returned nothing.
+    /// Its last due time had nothing to do.
     NothingToDo,
     Executed,
     /// Operators would not send the run's next operation.
@@ -151,11 +153,20 @@ impl Test<'_> {
         let next = next.filter(|next| workflow.is_scheduled() && is_open(next));
         self.report.next_time = next.map(|slot| schedule.start_seconds(slot));
         self.report.time = schedule.start_seconds(*slot);
-        let Some(owed) = chains.owed().await?.filter(|_| is_open(slot)) else { return Ok(false) };
+        if !is_open(slot) {
+            self.report.diagnostics.push(idle::not_valid(&chains));
+            return Ok(false);
+        }
+        let past = chains.past().await?;
+        let version = Version { found: &found, chains: &chains, past: &past };
+        let Some(Decided { due_slot, owed, .. }) = Box::pin(self.owed_run(version, notes)).await? else {
+            return Ok(false);
+        };
 
         let project = &self.installed.project;
         let feeds = &self.options.feeds;
-        let due = DueRun { project, network: &network, found: &found, chains: &chains, owed: &owed, feeds };
+        let due =
+            DueRun { project, network: &network, found: &found, chains: &chains, slot: *slot, owed: &owed, feeds };
         let evaluated = due.evaluate::<ScriptRunner>(notes).await?;
         self.report.logs.extend_from_slice(&evaluated.run.report.logs);
         match &evaluated.evaluation {
@@ -169,10 +180,60 @@ impl Test<'_> {
                 self.report.outcome = Outcome::Refused;
                 self.report.diagnostics.extend(evaluated.problems(refusal, &self.installed.project, &self.known));
             }
-            _ if self.report.operations.is_empty() => self.report.outcome = Outcome::NothingToDo,
-            _ => {}
+            _ if !self.report.operations.is_empty() => {}
+            _ => {
+                self.report.outcome = Outcome::NothingToDo;
+                let has_events = !owed.logs.is_empty();
+                if !has_begun(&owed) && (workflow.is_scheduled() || has_events) {
+                    OnAnvil { anvil: &self.installed.anvil, notes }.close(&chains, due_slot).await?;
+                    if !workflow.is_scheduled() {
+                        self.report.diagnostics.push(closed_note(workflow, schedule.start_seconds(due_slot)));
+                    }
+                }
+            }
         }
         Ok(false)
+    }
+
+    /// The run that operators would attempt in the next slot. If there is none, the report says why.
+    async fn owed_run(&mut self, version: Version<'_>, notes: &Notes) -> anyhow::Result<Option<Decided>> {
+        let chains = version.chains;
+        let workflow = &chains.workflow;
+        let attempts = OnAnvil { anvil: &self.installed.anvil, notes };
+        let report = &mut self.report;
+        let decided = chains.decide_now(version.past).await;
+        if chains.lacks_events() {
+            return Err(Unknown.into());
+        }
+        let stop = match decided {
+            Ok(decided) if has_begun(&decided.owed) => return Ok(Some(decided)),
+            Ok(decided) => {
+                let first = first_attempt(&attempts, version, decided.due_slot, &[]).await;
+                if first.context("cannot repeat the run at its due time's own block")? != FirstAttempt::Empty {
+                    return Ok(Some(decided));
+                }
+                if report.operations.is_empty() {
+                    report.outcome = Outcome::NothingToDo;
+                }
+                report.diagnostics.push(closed_note(workflow, chains.rules.schedule().start_seconds(decided.due_slot)));
+                report.diagnostics.extend(report.next_time.map(|time| idle::slot_has_not_advanced(chains, time)));
+                return Ok(None);
+            }
+            Err(Stop::Unknown | Stop::Condition) => return Err(Unknown.into()),
+            Err(stop) => stop,
+        };
+        let last_empty = attempts.last_empty(workflow.id).await?;
+        report.diagnostics.extend(idle::missing_contracts(chains).await?);
+        report.diagnostics.extend(idle::missed_due_time(version, last_empty));
+        report.diagnostics.extend(idle::expired_events(version).await?);
+        report.diagnostics.push(idle::not_due(version, stop, report.next_time));
+        if let Stop::NotDue(why) = stop
+            && closes_due_time(workflow, why)
+            && let Some(due_slot) = chains.open_due_time().filter(|due_slot| last_empty < Some(*due_slot))
+        {
+            attempts.close(chains, due_slot).await?;
+        }
+        Ok(None)
     }
 
     /// Reports why a real network may treat an operation differently: anvil has the newest rules, and no sequencer.
@@ -228,4 +289,9 @@ impl Test<'_> {
         let Some(out) = self.unread_artifacts.take() else { return Ok(()) };
         artifacts::learn_errors(&mut self.known, &out).with_context(|| format!("cannot read {}", out.display()))
     }
+}
+
+/// Whether an earlier operation has begun the run.
+fn has_begun(owed: &Owed) -> bool {
+    owed.progress.as_ref().is_some_and(|progress| progress.first.is_some())
 }

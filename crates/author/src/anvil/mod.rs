@@ -5,7 +5,9 @@
 //! transactions are valid on the real chain. All state is on the chain, so snapshots cover it.
 
 mod artifacts;
+mod attempts;
 mod deployment;
 pub(crate) mod execution;
+mod idle;
 mod node;
 mod publication;

@@ -10,6 +10,7 @@ use ditto_workflow::registry::Workflow;
 use super::deployment::{self, DEPLOYER};
 use super::node::{Anvil, Transaction};
 use crate::chain::block::{Block, Rules};
+use crate::chain::block_override::BlockOverride;
 use crate::chain::cache::Cache;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
@@ -63,11 +64,15 @@ impl Installed {
 
     /// The network at a new block, with the newest edition's rules.
     pub(super) async fn network(&self) -> anyhow::Result<Network> {
-        let rpc = &self.anvil.rpc;
+        let mut rpc = self.anvil.rpc.clone();
+        // anvil shows the base fee to a call without a gas price, and the nodes of public chains do not.
+        if rpc.chain() != nodes::DEVNET {
+            rpc = BlockOverride::ZeroBaseFee.apply_to(rpc)?;
+        }
         let block = self.anvil.mine().await?;
-        let rules = Rules::usual(rpc.chain()).with_prices(rpc, block.hash).await;
+        let rules = Rules::usual(rpc.chain()).with_prices(&rpc, block.hash).await;
         let contracts = nodes::contracts(&self.project.manifest)?;
-        Ok(preparation::network(&self.project, rpc, contracts, Block { rules, ..block }))
+        Ok(preparation::network(&self.project, &rpc, contracts, Block { rules, ..block }))
     }
 
     /// Publishes the project or its edit, and moves the clock to where it may act.
@@ -88,7 +93,8 @@ impl Installed {
         if let Some(id) = plan.published.filter(|_| plan.is_empty() || has_ended) {
             return Ok(Publication { id, is_new: false, warnings: Vec::new() });
         }
-        warnings.extend(plan.warnings);
+        // Commands such as `cancel` do not reach a test's deployment.
+        warnings.extend(plan.warnings.into_iter().map(Diagnostic::for_dapp));
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
         for upload in plan.uploads {
             let transaction = Transaction::call(DEPLOYER, upload.intent.to, upload.intent.data);

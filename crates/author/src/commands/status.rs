@@ -375,8 +375,10 @@ fn show_findings(network: &Network, full: &FullStatus) {
 /// Points to the most important warning about a workflow that is well. `None` if a hindrance says what it waits for.
 fn while_waiting(full: &FullStatus) -> Option<String> {
     let status = &full.status;
+    let closed = full.diagnostics.iter().find(|found| found.code == Code::NothingToDo);
     let (style, text) = match &status.attempt {
         _ if !status.hindrances.is_empty() => return None,
+        _ if let Some(closed) = closed => (WARNING, closed.message.as_str()),
         _ if full.diagnostics.iter().any(|found| found.code == Code::OldState) => {
             (WARNING, "it runs only if operators keep old state: see `warning` above")
         }

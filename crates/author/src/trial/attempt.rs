@@ -12,6 +12,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
 use ditto_evaluator::internal::{Built, Code, Owed, Severity, rendered};
 use ditto_protocol::clock::Slot;
+use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
@@ -113,6 +114,8 @@ pub(super) async fn with_policy(run: ScriptRun<'_>, followed: Option<FollowedPol
     let workflow = found.for_dry_run(&network.block);
     let subject = Subject { workflow: workflow.into(), limits, owed: owed.unwrap_or_default() };
     let has_begun = subject.has_begun();
+    let has_events = !subject.owed.logs.is_empty();
+    let has_more_events = subject.owed.part;
     let published = Some(Published { sdk, subject, is_owed, at: At::Hash(network.block.hash) });
     let run = simulate_with::<ScriptRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
@@ -159,7 +162,9 @@ pub(super) async fn with_policy(run: ScriptRun<'_>, followed: Option<FollowedPol
         has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
     };
     let run_wei = report.cost.map(|cost| cost.run_wei);
-    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei, gas, is_incomplete })
+    let drops_events = has_events && (report.discards || has_more_events);
+    let is_empty = report.outcome == Outcome::NothingToDo.kind() && !drops_events;
+    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei, gas, is_incomplete, is_empty })
 }
 
 /// The published terms of a workflow that follows a curator, as a manifest's table.
@@ -197,7 +202,7 @@ async fn of_session(
 }
 
 /// The manifest that the author's directory would contain.
-fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Project> {
+pub(crate) fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Project> {
     let workflow = &found.workflow;
     let args = for_script(std::str::from_utf8(&workflow.args).unwrap_or_default());
     let args: serde_json::Value = serde_json::from_str(&args).unwrap_or_else(|_| json!({}));
@@ -207,6 +212,10 @@ fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Proj
         "name": format!("workflow {}", found.id), "account": workflow.account, "target_chain": target, "args": args,
     }))?;
     manifest.chains.clone_from(&network.chains);
+    if let Some(chain) = manifest.chains.get_mut(&target) {
+        // A file may leave out the announced lag, which selects an earlier slot's block.
+        chain.pin_lag_seconds = network.block.rules.pin_lag;
+    }
     manifest.network = network.schedule;
     let options = found.options();
     (manifest.any_event, manifest.overlap) = (options.any_event, options.overlap);

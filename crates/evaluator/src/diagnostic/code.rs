@@ -93,10 +93,14 @@ pub enum Code {
     NoSession,
     /// `valid_after` has not come yet.
     NotBegun,
+    /// `workflow test` found no due run. The message says what the workflow waits for.
+    NotDue,
     /// The vault's entry lies beyond the number that executors follow by default, so it does not run.
     NotFollowed,
     /// A part of the check was not possible, so the result of a run is unknown.
     NotTried,
+    /// The last due time had nothing to do, and operators do not repeat it. Waiting events need a later event or scheduled time.
+    NothingToDo,
     /// A condition waits longer than full nodes keep state. The value `longest_seconds` is the longest wait that works.
     OldState,
     /// The operator that was asked is not ready, has refused the last run, or saw none reach a block.

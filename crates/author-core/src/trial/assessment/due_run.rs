@@ -1,6 +1,8 @@
 //! Asks the evaluator which run is due now, and whether one was due long enough ago to be overdue.
 
-use ditto_evaluator::internal::{Decided, Owed, Unknown};
+use std::sync::Arc;
+
+use ditto_evaluator::internal::{Decided, Owed, Past, Unknown};
 use ditto_protocol::clock::Slot;
 
 use super::Scope;
@@ -9,12 +11,13 @@ use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::nodes;
 use crate::chain::published::{self, Found};
+use crate::trial::first_attempt::Version;
 
 const HOUR: u64 = 3_600;
 
 /// A run whose triggers have fired. Its script may still have nothing to do.
-#[derive(Clone, Debug)]
-pub(crate) struct DueRun {
+#[derive(Clone)]
+pub(crate) struct DueRun<'a> {
     /// Its due time, or that of its last operation if it has begun.
     pub slot: Slot,
     /// The same in Unix seconds.
@@ -27,10 +30,14 @@ pub(crate) struct DueRun {
     pub work: Option<Owed>,
     /// The renewal of its grant, if it waits for that.
     pub renewal: Option<u64>,
+    /// The due time that is open now. It is later than `slot` if a late run has had further events.
+    pub latest_slot: Slot,
+    chains: Arc<Chains<'a>>,
+    past: Past,
 }
 
-impl DueRun {
-    pub(crate) async fn of(scope: &Scope<'_>, status: &WorkflowStatus) -> Result<Option<Self>, Gap> {
+impl<'a> DueRun<'a> {
+    pub(crate) async fn of(scope: &Scope<'a>, status: &WorkflowStatus) -> Result<Option<Self>, Gap> {
         let network = scope.network;
         // Past values of feeds are not kept.
         let follows_feed = !status.found.options().feed_triggers.is_empty() && status.unfinished.is_none();
@@ -45,7 +52,7 @@ impl DueRun {
         if !chains.workflow.chains().all(is_named) {
             return Err(Gap::OtherChain);
         }
-        let chains = chains.with_sources(scope.nodes).await.ok_or(Gap::Triggers)?;
+        let chains = Arc::new(chains.with_sources(scope.nodes).await.ok_or(Gap::Triggers)?);
         let latest = network.block.timestamp.saturating_sub(scope.patience);
         let due = Self::decided(&chains, &found, latest).await?;
         if chains.lacks_events() && due.as_ref().is_none_or(|due| due.is_late != Ok(true)) {
@@ -61,8 +68,20 @@ impl DueRun {
         Ok(Some(due))
     }
 
+    pub(super) fn version<'v>(&'v self, found: &'v Found) -> Version<'v> {
+        Version { found, chains: &self.chains, past: &self.past }
+    }
+
+    /// Dates the run by its latest due time, because the earlier ones had nothing to do.
+    pub(super) fn skip_to_latest(&mut self, found: &Found) {
+        let start = self.chains.rules.schedule().start_seconds(self.latest_slot);
+        self.slot = self.latest_slot;
+        self.since = found.due_dates().seconds(start.cast_signed());
+        self.is_late = Ok(false);
+    }
+
     /// A run is late if it was due by the Unix time `latest`.
-    async fn decided(chains: &Chains<'_>, found: &Found, latest: u64) -> Result<Option<Self>, Gap> {
+    async fn decided(chains: &Arc<Chains<'a>>, found: &Found, latest: u64) -> Result<Option<Self>, Gap> {
         let workflow = &chains.workflow;
         let schedule = chains.rules.schedule();
         let latest = schedule.slot_at_ms(latest.saturating_mul(1_000)).unwrap_or_default();
@@ -77,7 +96,18 @@ impl DueRun {
             let start = schedule.start_seconds(slot);
             let since = if has_begun { start } else { found.due_dates().seconds(start.cast_signed()) };
             let work = owed.filter(|owed| has_begun || !owed.logs.is_empty()).cloned();
-            Self { slot, since, has_begun, is_open: present.is_some(), is_late, work, renewal: None }
+            Self {
+                slot,
+                since,
+                has_begun,
+                is_open: present.is_some(),
+                is_late,
+                work,
+                renewal: None,
+                latest_slot: present.as_ref().map_or(slot, |present| present.due_slot),
+                chains: chains.clone(),
+                past: past.clone(),
+            }
         };
         if has_begun {
             return Ok(past.handled.map(|(last, _)| run(last.slot, Ok(chains.ready_from(&past) <= latest))));

@@ -3,7 +3,7 @@
 use ditto_protocol::clock::Slot;
 
 use super::due_run::DueRun;
-use super::script::Attempted;
+use super::script::{Attempted, Work};
 use crate::chain::inspect::WorkflowStatus;
 
 /// A dry run without a problem is repeated after this many seconds, unless an operation or an overdue run comes first.
@@ -23,13 +23,12 @@ pub(super) struct Tried {
     pub at: u64,
     pub overdue_since: Option<u64>,
     pub attempted: Attempted,
-    /// Whether the due run had anything to do.
-    pub acts: bool,
+    pub work: Work,
 }
 
 impl Memory {
     /// Dates a run that only conditions have made due, which otherwise needs old state. It is late if it was due by `latest`.
-    pub(super) fn observe(&mut self, status: &WorkflowStatus, due: Option<&mut DueRun>, latest: u64) {
+    pub(super) fn observe(&mut self, status: &WorkflowStatus, due: Option<&mut DueRun<'_>>, latest: u64) {
         let last_operation = status.last_operation();
         if self.last_operation != last_operation {
             *self = Self { last_operation, ..Self::default() };
@@ -48,7 +47,8 @@ impl Memory {
 
     pub(super) fn recent(&self, now: u64, overdue_since: Option<u64>) -> Option<Tried> {
         let is_current = |tried: &&Tried| now < tried.at + REPEAT_SECONDS && tried.overdue_since == overdue_since;
-        let is_well = |tried: &&Tried| tried.attempted.problems.is_empty() && !(tried.acts && overdue_since.is_some());
+        let is_overdue = |tried: &Tried| tried.work == Work::Owed && overdue_since.is_some();
+        let is_well = |tried: &&Tried| tried.attempted.problems.is_empty() && !is_overdue(tried);
         self.tried.as_ref().filter(is_current).filter(is_well).cloned()
     }
 }

@@ -22,6 +22,7 @@ pub use self::gap::stalled_chain;
 pub use self::memory::Memory;
 use self::memory::Tried;
 use self::outlook::Outlook;
+use self::script::Work;
 pub use self::script::{Attempted, RunScript, ScriptRun};
 use self::steps::Steps;
 pub use self::verdict::Verdict;
@@ -36,6 +37,7 @@ use crate::chain::run_gas::RunGas;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::date;
+use crate::trial::first_attempt::closed_note;
 use crate::trial::hazards::old_state;
 use crate::trial::overdue;
 use crate::trial::summary::Summary;
@@ -107,15 +109,21 @@ pub(crate) async fn open_run(scope: &Scope<'_>, status: &WorkflowStatus) -> Resu
         return Ok(None);
     }
     let due = Box::pin(DueRun::of(&Scope { patience: 0, ..*scope }, status)).await.map_err(|gap| gap.diagnostic())?;
-    let Some(due) = due.filter(|due| due.is_open) else { return Ok(None) };
+    let Some(mut due) = due.filter(|due| due.is_open) else { return Ok(None) };
     if let Some(run) = script.filter(|_| !network.chains.is_empty())
         && let Ok(code) = published::code(network, found).await
     {
         let input = ScriptRun { network, nodes, found, code: &code, slot: None, owed: due.work.clone() };
-        if let Ok(present) = run(input.clone()).await
-            && input.acts(run, &due, &present).await == Ok(false)
-        {
-            return Ok(None);
+        if let Ok(present) = run(input.clone()).await {
+            // A new version attempts the waiting events again, whatever the old one has found.
+            let is_idle = if due.work.is_some() && !workflow.is_scheduled() {
+                !present.acts()
+            } else {
+                matches!(input.work(run, &mut due, &present).await, Ok(Work::NoCalls | Work::Closed))
+            };
+            if is_idle {
+                return Ok(None);
+            }
         }
     }
     Ok(Some(due.since))
@@ -151,10 +159,10 @@ struct Assessor<'a> {
     /// The first read that failed.
     gap: Option<Gap>,
     /// A due run that is known to act.
-    owed: Option<DueRun>,
+    owed: Option<DueRun<'a>>,
 }
 
-impl Assessor<'_> {
+impl<'a> Assessor<'a> {
     async fn check(&mut self) -> Result<(), Gap> {
         let Self { scope, status, .. } = *self;
         let network = scope.network;
@@ -178,7 +186,7 @@ impl Assessor<'_> {
         if summary.has_unknown_funds || network.block.rules.lacks_prices { Err(Gap::failed_request()) } else { Ok(()) }
     }
 
-    async fn due_run(&mut self) -> Option<DueRun> {
+    async fn due_run(&mut self) -> Option<DueRun<'a>> {
         let Self { scope, status, .. } = *self;
         let due = if status.state == State::Active { Box::pin(DueRun::of(scope, status)).await } else { Ok(None) };
         match due {
@@ -234,7 +242,12 @@ impl Assessor<'_> {
         Ok(())
     }
 
-    async fn check_script(&mut self, code: &[u8], due: Option<DueRun>, mut outlook: Outlook) -> Result<(), Gap> {
+    async fn check_script(
+        &mut self,
+        code: &[u8],
+        mut due: Option<DueRun<'a>>,
+        mut outlook: Outlook,
+    ) -> Result<(), Gap> {
         let Self { scope, status, .. } = *self;
         let Scope { network, nodes, .. } = *scope;
         let options = status.found.options();
@@ -262,19 +275,35 @@ impl Assessor<'_> {
                 let input = ScriptRun { network, nodes, found: &status.found, code, slot: None, owed };
                 let attempted = run(input.clone()).await.map_err(Gap::of_run)?;
                 let present = self.result.attempted.insert(attempted.clone()).conclusive()?;
-                let acts = match due.as_ref().filter(|due| due.has_begun || options.feeds.is_empty()) {
-                    Some(due) => input.acts(run, due, present).await?,
-                    None => false,
+                let work = match due.as_mut().filter(|due| due.has_begun || options.feeds.is_empty()) {
+                    Some(due) => input.work(run, due, present).await?,
+                    None => Work::NoCalls,
                 };
-                self.memory.tried.insert(Tried { at: now, overdue_since, attempted, acts }).clone()
+                self.memory.tried.insert(Tried { at: now, overdue_since, attempted, work }).clone()
             }
         };
-        self.owed = due.filter(|_| tried.acts);
-        if self.owed.is_none() {
-            outlook = Outlook::of(network, status, None);
+        let workflow = status.found.for_operators();
+        match (due, tried.work) {
+            (Some(due), Work::Owed) => self.owed = Some(due),
+            (Some(mut due), Work::Closed) if due.work.is_some() && !workflow.is_scheduled() => {
+                due.skip_to_latest(&status.found);
+                self.result.findings.push(closed_note(&workflow, due.since));
+                self.add_example(tried.attempted);
+                return Ok(());
+            }
+            _ => {
+                self.owed = None;
+                outlook = Outlook::of(network, status, None);
+            }
         }
         self.add_dry_run(tried.attempted, outlook);
         Ok(())
+    }
+
+    /// Keeps a dry run that predicts nothing, because no run is due.
+    fn add_example(&mut self, mut attempted: Attempted) {
+        attempted.attempt.tells = false;
+        self.result.attempted = Some(attempted);
     }
 
     fn add_dry_run(&mut self, mut attempted: Attempted, outlook: Outlook) {
@@ -313,12 +342,12 @@ impl Assessor<'_> {
     }
 
     fn conclude(self) -> Assessment {
-        let Self { status, mut result, mut gap, owed, .. } = self;
+        let Self { scope, status, mut result, mut gap, owed, .. } = self;
         let findings = status.diagnostics.iter().chain(&result.findings).chain(&result.predicted);
         if let Some(DueRun { since, has_begun, is_late, .. }) = owed {
             let overdue = is_late == Ok(true);
             let causes = rendered(findings.clone().filter(|found| found.is_error()));
-            result.overdue = overdue.then(|| overdue::diagnostic(since, has_begun, &causes));
+            result.overdue = overdue.then(|| overdue::diagnostic(scope.network, since, has_begun, &causes));
             result.verdict = Verdict::Owed { since, overdue };
             gap = gap.or(is_late.err());
         }
@@ -351,7 +380,7 @@ fn last_revert(status: &WorkflowStatus) -> Option<Diagnostic> {
     Some(Code::LastRunReverted.error(format!("its last execution reverted: {reason}")).with("due", last.due))
 }
 
-fn script_not_run(due: Option<&DueRun>) -> Diagnostic {
+fn script_not_run(due: Option<&DueRun<'_>>) -> Diagnostic {
     let Some(DueRun { since, .. }) = due.filter(|due| due.is_late == Ok(true)) else {
         return Code::ScriptNotRun.note("its script was not run, so it is unknown whether a due run would fail");
     };

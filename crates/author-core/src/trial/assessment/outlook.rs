@@ -24,7 +24,7 @@ pub(super) struct Outlook {
 }
 
 impl Outlook {
-    pub(super) fn of(network: &Network, status: &WorkflowStatus, due: Option<&DueRun>) -> Self {
+    pub(super) fn of(network: &Network, status: &WorkflowStatus, due: Option<&DueRun<'_>>) -> Self {
         let is_scheduled = status.follows_clock() && !status.ends_within(network, 0);
         let is_ahead = is_scheduled && !due.is_some_and(|due| due.has_begun || due.is_late == Ok(true));
         Self {

@@ -1,20 +1,21 @@
 //! Runs a published script for an assessment. Most due runs have nothing to do, and leave no trace on the chain.
 
 use alloy::primitives::U256;
-use ditto_chain::{Request, at};
+use anyhow::ensure;
 use ditto_evaluator::internal::{Diagnostic, Owed};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::outcome::Outcome;
 use futures::future::BoxFuture;
-use serde_json::json;
 
 use super::due_run::DueRun;
 use super::gap::Gap;
 use crate::chain::network::Network;
-use crate::chain::nodes::{self, At, RpcFlag};
-use crate::chain::published::Found;
+use crate::chain::nodes::RpcFlag;
+use crate::chain::published::{self, Found};
 use crate::chain::run_gas::RunGas;
 use crate::model::outcome::Attempt;
+use crate::trial::first_attempt::{Attempts, EarlierRun, FirstAttempt, first_attempt};
 
 /// Makes a dry run. Web pages get no code for that.
 pub type RunScript = for<'a> fn(ScriptRun<'a>) -> BoxFuture<'a, anyhow::Result<Attempted>>;
@@ -49,10 +50,23 @@ pub struct Attempted {
     pub gas: Option<RunGas>,
     /// Whether the machine or an endpoint has left a part of the result unknown.
     pub is_incomplete: bool,
+    /// Whether there would be no operation, not even one that drops events.
+    pub is_empty: bool,
+}
+
+/// What a due run has to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Work {
+    /// Its script makes calls, or fails.
+    Owed,
+    /// Its script makes no calls now.
+    NoCalls,
+    /// Its due time had nothing to do, so operators do not attempt it again.
+    Closed,
 }
 
 impl Attempted {
-    fn acts(&self) -> bool {
+    pub(super) fn acts(&self) -> bool {
         self.attempt.outcome != Outcome::NothingToDo.kind()
     }
 
@@ -67,25 +81,68 @@ impl Attempted {
 }
 
 impl ScriptRun<'_> {
-    /// Whether a due run had anything to do, given its dry run in the present.
-    pub(super) async fn acts(self, run: RunScript, due: &DueRun, present: &Attempted) -> Result<bool, Gap> {
-        let Self { network, found, .. } = self;
-        let workflow = found.for_operators();
-        // A run that had nothing to do in its slot is not attempted again. Events and conditions are.
-        let has_own_slot = due.work.is_none() && (workflow.is_scheduled() || workflow.events().next().is_some());
-        if !has_own_slot || due.is_late != Ok(true) {
-            return Ok(present.acts());
+    /// What a due run has to do, given its dry run in the present. A run whose earlier events had nothing to do is dated
+    /// by its last event.
+    pub(super) async fn work(&self, run: RunScript, due: &mut DueRun<'_>, present: &Attempted) -> Result<Work, Gap> {
+        let now = if present.acts() { Work::Owed } else { Work::NoCalls };
+        let is_late = due.is_late == Ok(true);
+        if due.has_begun {
+            return Ok(now);
         }
-        match run(Self { slot: Some(due.slot), ..self }).await {
-            Ok(then) if then.attempt.outcome != Outcome::ReadFailed.kind() => return Ok(then.acts()),
-            Ok(_) | Err(_) => {}
+        if due.work.is_none() {
+            if now == Work::NoCalls && !is_late {
+                return Ok(now);
+            }
+            return Ok(match self.first_attempt(run, due, due.slot).await? {
+                FirstAttempt::Empty => Work::Closed,
+                FirstAttempt::HadWork if is_late => Work::Owed,
+                FirstAttempt::HadWork | FirstAttempt::Undecided => now,
+            });
         }
-        // Without that state, the present decides, as it does for an operator without a record.
-        let block = nodes::block(&network.rpc, At::Time(due.since)).await.map_err(Gap::of_run)?;
-        let request = Request::new("eth_getBalance", &json!([found.workflow.account, at(block.hash)]));
-        match network.rpc.ask_for::<U256>(request).await {
-            Ok(_) => Err(Gap::failed_request()),
-            Err(_) => Ok(present.acts()),
+        if present.is_empty || self.first_attempt(run, due, due.latest_slot).await? == FirstAttempt::Empty {
+            return Ok(Work::Closed);
         }
+        if due.slot < due.latest_slot && self.first_attempt(run, due, due.slot).await? == FirstAttempt::Empty {
+            due.skip_to_latest(self.found);
+        }
+        Ok(now)
+    }
+
+    async fn first_attempt(&self, run: RunScript, due: &DueRun<'_>, slot: Slot) -> Result<FirstAttempt, Gap> {
+        let attempts = OnNetwork { input: self, run };
+        let attempt = Box::pin(first_attempt(&attempts, due.version(self.found), slot, self.nodes));
+        attempt.await.map_err(|_| Gap::failed_request())
+    }
+}
+
+/// Repeats the operators' attempts as dry runs.
+struct OnNetwork<'a> {
+    input: &'a ScriptRun<'a>,
+    run: RunScript,
+}
+
+impl Attempts for OnNetwork<'_> {
+    const CLOCK_JUMPS: bool = false;
+
+    /// Only operators have these records.
+    async fn last_empty(&self, _: WorkflowId) -> anyhow::Result<Option<Slot>> {
+        Ok(None)
+    }
+
+    async fn is_empty(&self, earlier: EarlierRun<'_>) -> anyhow::Result<bool> {
+        let EarlierRun { version, slot, owed, .. } = earlier;
+        let ScriptRun { network, nodes, .. } = *self.input;
+        let found = version.found;
+        let replaced_code;
+        let code = if found.id == self.input.found.id {
+            self.input.code
+        } else {
+            replaced_code = published::code(network, found).await?;
+            &replaced_code[..]
+        };
+        let owed = (!owed.logs.is_empty()).then(|| owed.clone());
+        let then = (self.run)(ScriptRun { network, nodes, found, code, slot: Some(slot), owed }).await?;
+        ensure!(then.attempt.outcome != Outcome::ReadFailed.kind(), "a read of the script has failed");
+        Ok(then.is_empty)
     }
 }

@@ -15,7 +15,7 @@ use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::publication;
 use crate::model::sentence::Payments;
-use crate::model::units::{counted, grouped};
+use crate::model::units::{counted, grouped, item_key};
 use crate::trial::call_check::{self, CheckedCalls, RunContext};
 use crate::trial::hazards::size;
 use crate::trial::policy_check;
@@ -348,7 +348,7 @@ fn of_run(refusal: &Refusal, has_begun: bool, skips_failures: bool, known: &Deco
         }
     };
     let waits = if has_begun { "waits" } else { "would wait" };
-    format!("{} {waits} at {key:?}: {}{remedy}", run_name(has_begun), in_words(cause, known))
+    format!("{} {waits} at {}: {}{remedy}", run_name(has_begun), item_key(&key), in_words(cause, known))
 }
 
 pub(crate) fn in_words(refusal: &Refusal, known: &Decoder) -> String {
@@ -375,6 +375,16 @@ mod tests {
     fn only_a_run_that_has_begun_waits() {
         assert!(words(true, false).starts_with("the run waits at \"a\""));
         assert!(words(false, false).starts_with("the next run would wait at \"a\""));
+    }
+
+    #[test]
+    fn an_event_is_named_as_one() {
+        let cause = Box::new(Refusal::ReturnsFalse { token: Address::ZERO });
+        let words = of_run(&Refusal::At { key: Key::new("31337:38:0"), cause }, true, false, &Decoder::standard());
+        assert!(
+            words.starts_with("the run waits at the event \"31337:38:0\" (chain 31337, block 38, log 0): "),
+            "{words}"
+        );
     }
 
     #[test]

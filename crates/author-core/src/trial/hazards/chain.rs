@@ -139,11 +139,7 @@ fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
 }
 
 /// Finds targets without code: a call to them succeeds and does nothing.
-pub(crate) async fn of_targets(
-    rpc: &Rpc,
-    block: &Block,
-    targets: impl IntoIterator<Item = Address>,
-) -> Vec<Diagnostic> {
+pub async fn of_targets(rpc: &Rpc, block: &Block, targets: impl IntoIterator<Item = Address>) -> Vec<Diagnostic> {
     let logs_ether = |target: Address| target == LOGGED_ETHER && block.rules.storage.is_dear();
     let needs_code = |target: &Address| !is_precompiled(*target) && !logs_ether(*target);
     let mut targets: Vec<Address> = targets.into_iter().filter(needs_code).collect();

@@ -10,6 +10,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::limitsOfCall;
 use ditto_evaluator::internal::{
     Code, Diagnostic, Evaluation, Evaluator, Join, Owed, Pricing, Ran, Refusal, Run, Skipped, without_script,
 };
+use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::limits::Limits;
@@ -29,6 +30,7 @@ use crate::chain::{cost, items};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::project::Project;
+use crate::model::units::item_key;
 use crate::trial::call_check::{RunContext, shortfall};
 use crate::trial::evaluation::in_words;
 use crate::trial::explain::{Explanation, Facts, explain};
@@ -36,12 +38,13 @@ use crate::trial::notes::Notes;
 use crate::trial::recorder::RecordedRun;
 use crate::trial::runner::Runner;
 
-/// A run of a published project that is due at the network's block.
+/// A run of a published project that is due in a slot, whose pin is the network's block.
 pub struct DueRun<'a> {
     pub project: &'a Project,
     pub network: &'a Network,
     pub found: &'a Found,
     pub chains: &'a Chains<'a>,
+    pub slot: Slot,
     pub owed: &'a Owed,
     pub feeds: &'a FeedFlags,
 }
@@ -60,11 +63,13 @@ pub struct Evaluated {
 impl DueRun<'_> {
     /// Runs the script, and has the evaluator build the operation.
     pub async fn evaluate<R: Runner>(&self, notes: &Notes) -> anyhow::Result<Evaluated> {
-        let Self { project, network, found, chains, owed, feeds } = *self;
+        let Self { project, network, found, chains, slot, owed, feeds } = *self;
         let Network { rpc, block, contracts, .. } = network;
-        let Chains { workflow, slot, .. } = chains;
+        let workflow = &chains.workflow;
         let manifest = &project.manifest;
-        let endpoints = nodes::connect(manifest).await?;
+        let mut endpoints = nodes::connect(manifest).await?;
+        // The network's client may override the base fee.
+        endpoints.insert(rpc.chain(), rpc.clone());
         let mut blocks = nodes::blocks(&endpoints, rpc.chain(), At::Hash(block.hash), &[]).await?;
         blocks.insert(rpc.chain(), *block);
         let pins =
@@ -72,7 +77,7 @@ impl DueRun<'_> {
         let script = Sandboxed {
             project,
             options: &RunOptions { id: found.id, feeds: feeds.clone(), ..RunOptions::default() },
-            pinned: &Pinned::new(manifest, &blocks, Some(*slot)),
+            pinned: &Pinned::new(manifest, &blocks, Some(slot)),
             pins: &pins,
             runner: &R::new(manifest, &endpoints, &pins, notes),
             handled: owed.progress.as_ref().and_then(|progress| progress.handled_keys()),
@@ -95,7 +100,7 @@ impl DueRun<'_> {
             network: &chains.rules,
             contracts: *contracts,
             pricing: Pricing {
-                slot: *slot,
+                slot,
                 edition: block.rules.edition,
                 terms: block.rules.terms,
                 timestamp: block.timestamp,
@@ -104,7 +109,7 @@ impl DueRun<'_> {
             },
             run: Run {
                 workflow,
-                occurrence: Occurrence { workflow: found.id, slot: *slot },
+                occurrence: Occurrence { workflow: found.id, slot },
                 is_declared: project.declared.is_some(),
                 owed,
             },
@@ -151,7 +156,7 @@ impl Evaluated {
                 return [vec![problem], Code::LacksFunds.warnings(lack)].concat();
             };
             let key = key.to_string();
-            return vec![problem.prefixed(&format!("the run waits at {key:?}: ")).with("key", key)];
+            return vec![problem.prefixed(&format!("the run waits at {}: ", item_key(&key))).with("key", key)];
         };
         let place = failure.line.map_or_else(|| project.code_name(), |line| project.place(line));
         let failed = Code::ScriptFails.error(format!("{place}: {}", failure.headline));
@@ -166,5 +171,7 @@ impl Evaluated {
 /// Reports an item that an operation has skipped.
 pub fn skip_warning(skipped: &Skipped, known: &Decoder) -> Diagnostic {
     let key = skipped.key.to_string();
-    Code::ItemsSkipped.warning(format!("skipped {key:?}: {}", items::reason(skipped, known))).with("key", key)
+    Code::ItemsSkipped
+        .warning(format!("skipped {}: {}", item_key(&key), items::reason(skipped, known)))
+        .with("key", key)
 }

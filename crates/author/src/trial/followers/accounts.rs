@@ -143,6 +143,7 @@ mod tests {
             run_wei: None,
             gas: None,
             is_incomplete: false,
+            is_empty: false,
         }
     }
 

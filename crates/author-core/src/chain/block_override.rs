@@ -1,0 +1,103 @@
+//! A client that overrides a field of the block in each `eth_call`.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use alloy::primitives::{B256, U64};
+use ditto_chain::internal::{Host, hosted};
+use ditto_chain::{Request, Rpc, RpcConfigError, RpcError};
+use futures::future::{BoxFuture, join_all};
+use parking_lot::Mutex;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+/// JSON-RPC's error codes.
+const REVERTED: i64 = 3;
+const INTERNAL: i64 = -32_603;
+
+/// The methods that were forwarded, because a request's method is static. Only this program's own occur.
+static METHODS: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
+
+#[derive(Clone, Copy, Debug)]
+pub enum BlockOverride {
+    /// Calls see this Unix time, and so does a request for the block.
+    Time { block: B256, time: u64 },
+    /// Calls see a base fee of 0, as they do on geth without a gas price.
+    ZeroBaseFee,
+}
+
+#[derive(Debug)]
+struct Overriding {
+    rpc: Arc<Rpc>,
+    change: BlockOverride,
+}
+
+#[derive(Deserialize)]
+struct Asked {
+    id: Value,
+    method: String,
+    #[serde(default)]
+    params: Vec<Value>,
+}
+
+impl BlockOverride {
+    /// A client that forwards its requests to `rpc`.
+    pub fn apply_to(self, rpc: Arc<Rpc>) -> Result<Arc<Rpc>, RpcConfigError> {
+        let chain = rpc.chain();
+        hosted(chain, Arc::new(Overriding { rpc, change: self })).map(Arc::new)
+    }
+
+    /// An `eth_call` with these parameters, and the override.
+    pub(super) fn call(self, mut params: Vec<Value>) -> Request {
+        // The call, its block and its state overrides come first.
+        params.resize(3, json!({}));
+        params.push(match self {
+            Self::Time { time, .. } => json!({ "time": U64::from(time) }),
+            Self::ZeroBaseFee => json!({ "baseFeePerGas": U64::ZERO }),
+        });
+        Request::new("eth_call", &params.into())
+    }
+}
+
+impl Overriding {
+    async fn reply(&self, Asked { id, method, params }: Asked) -> Value {
+        let request = match method.as_str() {
+            "eth_call" => self.change.call(params),
+            _ => Request::new(intern(method), &params.into()),
+        };
+        let error = match self.rpc.ask_for::<Value>(request).await {
+            Ok(mut result) => {
+                if let BlockOverride::Time { block, time } = self.change
+                    && result["hash"] == json!(block)
+                {
+                    result["timestamp"] = json!(U64::from(time));
+                }
+                return json!({ "jsonrpc": "2.0", "id": id, "result": result });
+            }
+            Err(RpcError::Reverted(data)) => json!({ "code": REVERTED, "message": "execution reverted", "data": data }),
+            Err(RpcError::Node { code, message, .. }) => json!({ "code": code, "message": message }),
+            Err(other) => json!({ "code": INTERNAL, "message": other.to_string() }),
+        };
+        json!({ "jsonrpc": "2.0", "id": id, "error": error })
+    }
+}
+
+impl Host for Overriding {
+    fn answer(&self, body: String) -> BoxFuture<'_, Result<Vec<u8>, String>> {
+        Box::pin(async move {
+            let batch: Vec<Asked> = serde_json::from_str(&body).map_err(|error| error.to_string())?;
+            let replies = join_all(batch.into_iter().map(|asked| self.reply(asked))).await;
+            Ok(Value::from(replies).to_string().into_bytes())
+        })
+    }
+}
+
+fn intern(method: String) -> &'static str {
+    let mut methods = METHODS.lock();
+    if let Some(known) = methods.get(method.as_str()) {
+        return known;
+    }
+    let method: &'static str = method.leak();
+    methods.insert(method);
+    method
+}
