@@ -61,6 +61,7 @@ const CASES: Record<string, Case> = {
   "overdue condition": { ...overdue, fields: { triggers: [{ onchain }], steps, count: 1 } },
   "overdue overlap": { ...overdue, fields: { triggers: [{ event }], steps, overlap: true } },
   "overdue script": { ...overdue, withoutScript: "script_not_run", fields: { triggers: always }, files: ifFunded },
+  "overdue script with an event": { ...overdue, withoutScript: "script_not_run", fields: { triggers: [{ event }] }, files: ifFunded },
   "script without funds": { ...unfunded, tokens: 0n, fields: { triggers: later }, files: script(payment) },
   "script that waits for funds": { ...unfunded, verdict: "waiting", withoutScript: "script_not_run", tokens: 10n, hasRun: true, fields: { triggers: always }, files: ifFunded },
   "payroll without funds": {
@@ -228,6 +229,13 @@ test("a workflow with a `count` is not told to set one", async () => {
   const { stdout } = await command("status", jobs["overdue condition"].id);
   expect(stdout).toContain("it makes 1 call");
   expect(stdout).not.toMatch(/again\s+and\s+again/);
+});
+
+test("an overdue run advises `--operator` only without that flag", async () => {
+  await endpoint.mine();
+  const missed = async (...flags: string[]) => JSON.parse((await command("status", jobs["overdue event"].id, "--json", ...flags)).stdout).missed;
+  expect(await missed()).toContain("--operator");
+  expect(await missed("--operator", `${operator.authors}`)).toMatch(/the chain shows no reason\. Operators retry/);
 });
 
 test("a base fee above the cap is a refusal in every view", async () => {
