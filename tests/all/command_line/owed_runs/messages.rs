@@ -127,7 +127,7 @@ async fn both_importers_say_that_checks_see_no_gas_price() {
         let output = command.current_dir(&project.directory).output().unwrap();
         let report: Value = serde_json::from_slice(&output.stdout).unwrap();
         for word in ["tx.gasprice", "block.basefee", "max_fee_per_gas"] {
-            assert!(report["doubts"].to_string().contains(word), "{report:#}");
+            assert!(report["notes"].to_string().contains(word), "{report:#}");
         }
     }
 }

@@ -15,8 +15,8 @@ use crate::model::publication;
 use crate::system::{self, PROGRAM, println};
 
 /// Other services give a check the gas price, and operators' reads have none.
-pub(super) const NO_GAS_PRICE: &str = "a check sees `tx.gasprice` and `block.basefee` as 0, so a limit on the gas price \
-    in the contract's check has no effect. Write that limit as `policy.max_fee_per_gas` in workflow.toml";
+pub(super) const NO_GAS_PRICE: &str = "A check sees `tx.gasprice` and `block.basefee` as 0, so a limit on the gas price \
+    in the contract's check has no effect. Write that limit as `policy.max_fee_per_gas` in workflow.toml.";
 
 #[derive(Args)]
 pub(crate) struct Destination {

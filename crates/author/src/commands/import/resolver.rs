@@ -8,6 +8,7 @@ use alloy::json_abi::Function;
 use alloy::primitives::{Address, Bytes, hex};
 use anyhow::{bail, ensure};
 use clap::Args;
+use ditto_core::terminal::hanging;
 use serde_json::json;
 
 use crate::commands::import::destination::{Destination, NO_GAS_PRICE, checked_address, keep_if_valid};
@@ -16,6 +17,7 @@ use crate::commands::package_copy;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::manifest::function;
+use crate::system::println;
 
 const SCRIPT: &str = include_str!("../template/resolver.ts");
 const TABLE: &str = include_str!("../template/resolver.toml");
@@ -60,8 +62,7 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
     ensure!(proxy != Some(target), "`--target` is the proxy: name the contract that the proxy calls");
     let checker_data = checker_data(flags)?;
     let network = destination.network()?;
-    let mut warnings = look(flags, &network, destination).await?;
-    warnings.push(NO_GAS_PRICE.to_owned());
+    let warnings = look(flags, &network, destination).await?;
     let called = flags.function.signature();
     let entry = match proxy {
         Some(proxy) => format!(
@@ -84,7 +85,11 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
     keep_if_valid(&directory)?;
     let through = proxy.map(|proxy| format!(" through {proxy}")).unwrap_or_default();
     let does = format!("it asks {resolver}, and calls {called} of {target}{through} when that says so");
-    destination.report(&directory, &does, json!({ "resolver": resolver, "target": target, "proxy": proxy }), &warnings);
+    let fields = json!({ "resolver": resolver, "target": target, "proxy": proxy, "notes": [NO_GAS_PRICE] });
+    destination.report(&directory, &does, fields, &warnings);
+    if !destination.json {
+        println!("\n{}", hanging(NO_GAS_PRICE, 0));
+    }
     Ok(())
 }
 

@@ -89,7 +89,6 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
         Ok(_) => {}
         Err(error) => warnings.push(format!("the contract was not checked: {error:#}")),
     }
-    warnings.push(NO_GAS_PRICE.to_owned());
     let trigger = match event {
         Some(event) => format!(
             "on_failure = \"skip\"                 # a log whose `performUpkeep` fails does not hold up the others\n\n\
@@ -120,8 +119,10 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
         bail!("--event: {}", error.problem);
     }
     if options.json {
-        let output =
-            json!({ "directory": directory, "contract": contract, "logs": event.is_some(), "doubts": warnings });
+        let output = json!({
+            "directory": directory, "contract": contract, "logs": event.is_some(), "doubts": warnings,
+            "notes": [NO_GAS_PRICE],
+        });
         println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(true);
     }
@@ -136,6 +137,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
         "{DIM}A contract that lets only Automation's forwarder or registry perform has to authorize your account: {DIM:#}\n\
          {DIM}otherwise `run` shows its revert.{DIM:#}"
     );
+    println!("\n{}", hanging(NO_GAS_PRICE, 0));
     Ok(true)
 }
 
