@@ -234,7 +234,11 @@ impl OperatorConfig {
     }
 
     /// As [`Self::load`], and reads the network's settings if the configuration names only its AttestationCenter.
-    pub(crate) fn load_named(
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    #[doc(hidden)]
+    pub fn load_named(
         file: &Path,
         overrides: &[(String, String)],
         contract: &ContractFlags,

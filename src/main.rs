@@ -280,7 +280,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
         },
         Command::Worker { source, options } => worker::run(options, || source.load())?,
         Command::Instance { what } => {
-            what.act(Role::Operator, |file| OperatorConfig::load(Some(file), &[], None).map(drop))?
+            what.act(Role::Operator, |file, contract| OperatorConfig::load_named(file, &[], contract).map(drop))?
         }
         Command::Journal { source, what } => journal::act(&source.load()?, &what)?,
         Command::Trace { source, options } => return trace::act(&options, &source.load()?),

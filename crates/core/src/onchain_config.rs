@@ -16,7 +16,7 @@ pub(crate) mod follow;
 pub(crate) mod guarded;
 mod history;
 #[cfg(not(target_family = "wasm"))]
-mod named;
+pub(crate) mod named;
 mod notice;
 pub(crate) mod origin;
 mod pages;

@@ -173,8 +173,18 @@ async fn a_further_instance_can_be_derived_from_it() {
     fs::create_dir(&keys).unwrap();
     private(&keys.join("consensus.json"), &"33".repeat(32));
     private(&keys.join("signer.json"), &"44".repeat(32));
+    server.configure(&["http://127.0.0.1:1"]);
+    let other_center = format!("0x{}", "7".repeat(40));
+    let set = format!("--set chains.{CHAIN}.contracts.attestation_center=\"{other_center}\"");
+    server.expect(&format!("instance add other {set}"), true, "operator-other.toml");
     server.expect("instance add second --keys keys", true, "operator-second.toml");
-    assert!(fs::read_to_string(server.directory.path().join("operator-second.toml")).unwrap().contains("announced"));
+
+    let center = server.chain.contracts.attestation_center.to_string();
+    for (name, center) in [("operator-other.toml", other_center), ("operator-second.toml", center)] {
+        let file: Value = toml::from_str(&fs::read_to_string(server.directory.path().join(name)).unwrap()).unwrap();
+        assert_eq!(file["chains"][CHAIN.to_string()]["contracts"], json!({ "attestation_center": center }));
+        assert!(file["network"].is_null() && file["p2p"]["bootstrap"].is_null(), "{file}");
+    }
 }
 
 #[tokio::test]

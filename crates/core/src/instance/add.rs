@@ -14,6 +14,7 @@ use super::service::read_secret;
 use crate::config::{ConfigError, Layers, Origin};
 use crate::keystore::{self, FileError};
 use crate::onchain_config::extensions::announced_changes;
+use crate::onchain_config::named::NamedNetwork;
 use crate::onchain_config::{Announcement, ContractFlags};
 
 /// Settings that two instances must not share.
@@ -81,7 +82,7 @@ impl AddOptions {
     pub(super) fn add(
         &self,
         role: Role,
-        check: impl Fn(&Path) -> Result<(), ConfigError>,
+        check: impl Fn(&Path, &ContractFlags) -> Result<(), ConfigError>,
     ) -> Result<(), InstanceError> {
         let instance = Instance { role, name: Some(self.name.clone()) };
         let source = self.config.as_deref().map(absolute).transpose()?;
@@ -102,7 +103,7 @@ impl AddOptions {
         // Again, so that they also override the ports and the state directory.
         layers.overrides(&self.set)?;
         keystore::write_new(&file, toml::to_string(&layers.tree)?.as_bytes())?;
-        if let Err(error) = check(&file) {
+        if let Err(error) = check(&file, &ContractFlags::offline()) {
             std::fs::remove_file(&file).map_err(|cause| FileError::Write { path: file, cause })?;
             return Err(error.into());
         }
@@ -110,26 +111,26 @@ impl AddOptions {
         Ok(())
     }
 
-    /// The source's settings with the new network and keys.
+    /// The source's settings with the new network and keys. Without the flags, no network is read, and a short file stays short.
     fn derive(&self, role: Role, source: &Path) -> Result<Layers, InstanceError> {
         let mut overrides = Vec::new();
         let needs_source = self.contract.contract_addr.is_none() || self.config.is_some();
         let mut layers = if needs_source || source.exists() { read(source)? } else { Layers::new() };
-        let network = self.contract.read_any(&layers, &mut overrides)?;
+        let network = self.contract.read(&mut overrides)?;
         overrides.extend(self.set.iter().cloned());
         for key in OF_ONE_INSTANCE {
             remove(&mut layers.tree, key);
         }
         self.replace_keys(&mut layers, role)?;
-        let Some((announcement, center)) = network else {
+        let Some(announcement) = network else {
             layers.overrides(&overrides)?;
             return Ok(layers);
         };
-        if network_of(&layers) != Some((announcement.chain.to_string(), format!("{center:#x}"))) {
+        if network_of(&layers) != Some((announcement.chain.to_string(), format!("{:#x}", announcement.contract))) {
             leave_network(&mut layers)?;
         }
         layers.overrides(&overrides)?;
-        join_network(&mut layers, role, &announcement)?;
+        join_network(&mut layers, role, announcement)?;
         Ok(layers)
     }
 
@@ -221,6 +222,10 @@ fn fit_among(layers: &mut Layers, role: Role, neighbours: &[Neighbour]) -> Resul
     let is_bootstrap = role == Role::Aggregator && aggregators.is_empty();
     Ports::used_by(neighbours.iter().map(|other| &other.layers)).assign(layers, is_bootstrap)?;
 
+    // In a short file, a list would replace the announced one.
+    if !layers.has("p2p.bootstrap") && NamedNetwork::find(layers)?.is_some() {
+        return Ok(());
+    }
     let mut bootstrap = addresses(layers, "p2p.bootstrap");
     for address in aggregators.iter().filter_map(|other| local_address(&other.layers)) {
         if !bootstrap.contains(&address) {

@@ -10,6 +10,7 @@ use super::layout::{CONFIG_DIR, Instance, Role, network_of, read};
 use super::migrate::migrate;
 use super::service::Service;
 use crate::config::{ConfigError, OPERATOR_FLAG_VARIABLES};
+use crate::onchain_config::ContractFlags;
 
 #[derive(Subcommand)]
 pub enum InstanceCommand {
@@ -43,7 +44,7 @@ impl InstanceCommand {
     ///
     /// # Errors
     /// Names the problem and the fix.
-    pub fn act(&self, role: Role, check: impl Fn(&Path) -> Result<(), ConfigError>) -> anyhow::Result<()> {
+    pub fn act(&self, role: Role, check: impl Fn(&Path, &ContractFlags) -> Result<(), ConfigError>) -> anyhow::Result<()> {
         match self {
             Self::Add(options) => options.add(role, check)?,
             Self::List(options) => list(role, options)?,

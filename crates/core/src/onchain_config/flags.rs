@@ -136,20 +136,6 @@ impl ContractFlags {
         Ok(Some(announcement))
     }
 
-    /// The announcement and the address of the network that the flags name, or else `layers`. It adds the flags' endpoint to
-    /// `overrides`.
-    pub(crate) fn read_any(
-        &self,
-        layers: &Layers,
-        overrides: &mut Vec<(String, String)>,
-    ) -> Result<Option<(Announcement, Address)>, ConfigError> {
-        if let Some(announcement) = self.read(overrides)? {
-            return Ok(Some((announcement.clone(), announcement.contract)));
-        }
-        let Some(named) = NamedNetwork::find(layers)? else { return Ok(None) };
-        Ok(Some((named.read(Depth::Node, None)?, named.contract)))
-    }
-
     fn depth(&self) -> Depth {
         if self.is_for_show { Depth::Show } else { Depth::Node }
     }
@@ -158,6 +144,18 @@ impl ContractFlags {
     #[doc(hidden)]
     pub fn only_for_offline_check(&mut self) {
         self.is_offline = true;
+    }
+
+    /// No flags, as after [`Self::only_for_offline_check`].
+    pub(crate) fn offline() -> Self {
+        Self {
+            node_url: None,
+            contract_addr: None,
+            announcement: OnceLock::new(),
+            is_for_show: false,
+            is_offline: true,
+            has_placeholders: AtomicBool::new(false),
+        }
     }
 
     /// Whether an offline check has found no stored settings, so that the network's values are placeholders.

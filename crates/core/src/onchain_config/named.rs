@@ -31,7 +31,7 @@ enum Unread {
 /// The target chain's table in a short configuration.
 pub(crate) struct NamedNetwork {
     chain: u64,
-    pub contract: Address,
+    contract: Address,
     endpoints: Vec<RpcUrl>,
 }
 
