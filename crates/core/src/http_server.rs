@@ -4,11 +4,16 @@
 //! reach neither its endpoints nor its peers.
 
 use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use axum::Router;
 use axum::serve::Listener;
+use hyper::Request;
+use hyper::body::Incoming;
 use hyper::server::conn::http1;
+use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use rustix::process::{Resource, getrlimit};
@@ -67,10 +72,19 @@ async fn serve_connection(
     mut is_full: watch::Receiver<bool>,
     stop: CancellationToken,
 ) {
+    let has_had_request = Arc::new(AtomicBool::new(false));
+    let service = service_fn({
+        let has_had_request = has_had_request.clone();
+        let router = TowerToHyperService::new(router);
+        move |request: Request<Incoming>| {
+            has_had_request.store(true, Ordering::Relaxed);
+            router.call(request)
+        }
+    });
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(IDLE_TIMEOUT)
-        .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router));
+        .serve_connection(TokioIo::new(stream), service);
     let mut connection = pin!(connection);
     let displaced = async {
         sleep(FIRST_REQUEST_TIMEOUT).await;
@@ -82,6 +96,10 @@ async fn serve_connection(
         biased;
         ended = connection.as_mut() => Ok(ended),
         _ = stop.run_until_cancelled(displaced) => {
+            // hyper closes a connection at once between requests, but waits for the rest of a first one.
+            if !has_had_request.load(Ordering::Relaxed) {
+                return;
+            }
             connection.as_mut().graceful_shutdown();
             timeout(CLOSE_TIMEOUT, connection).await
         }
@@ -96,7 +114,6 @@ async fn serve_connection(
 #[cfg(test)]
 mod tests {
     use std::net::SocketAddr;
-    use std::sync::Arc;
 
     use axum::routing::get;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -143,6 +160,20 @@ mod tests {
         assert_eq!(std::io::Read::read(&mut idle, &mut [0]).unwrap(), 0);
         barrier.wait().await;
         assert!(read_until_closed(busy).await.ends_with("slow answer"));
+    }
+
+    #[tokio::test]
+    async fn a_full_server_does_not_wait_for_the_rest_of_a_request() {
+        const WHOLE: &str = "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n";
+        for answered in [0, 1] {
+            let address = start(1, Router::new()).await;
+            let mut stalled = TcpStream::connect(address).await.unwrap();
+            stalled.write_all(format!("{}G", WHOLE.repeat(answered)).as_bytes()).await.unwrap();
+            // The server's own timeouts would also close it.
+            let closed = timeout(CLOSE_TIMEOUT.min(IDLE_TIMEOUT) / 2, read_until_closed(stalled)).await;
+            assert_eq!(closed.unwrap().matches("answer").count(), answered);
+            assert!(read_until_closed(request(address, "/").await).await.ends_with("answer"));
+        }
     }
 
     #[tokio::test]
