@@ -276,7 +276,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
         Command::Workflow { what: WorkflowTool::Verify(options) } => return verify(&options),
         Command::Run { source, options } => match source.entry_point()? {
             Some(target) => executor::run(&target, source.overrides(), options.auto_deactivate)?,
-            None => run::run(&options, || source.load_to_run())?,
+            None => source.run(&options)?,
         },
         Command::Worker { source, options } => worker::run(options, || source.load())?,
         Command::Instance { what } => {

@@ -9,6 +9,7 @@ mod process;
 mod stores;
 mod waiting;
 
+use std::path::Path;
 use std::sync::Arc;
 
 use ditto_chain::Clients;
@@ -89,10 +90,22 @@ impl Node {
         clock: Arc<dyn Clock>,
         interpose: Option<Interpose>,
     ) -> anyhow::Result<Self> {
+        Self::start_with(config, clients, clock, interpose, |_| {}).await
+    }
+
+    /// As [`Self::start`]. `on_open` gets the state directory once the journal has opened.
+    pub(crate) async fn start_with(
+        config: OperatorConfig,
+        clients: Clients,
+        clock: Arc<dyn Clock>,
+        interpose: Option<Interpose>,
+        on_open: impl FnOnce(&Path),
+    ) -> anyhow::Result<Self> {
         let (process, serving) = Process::begin(config, clock).await?;
         let endpoints = Endpoints::verify(&process, &clients).await?;
         let deliveries = endpoints.serve_authors(&process).await?;
         let local = Local::open(&process).await?;
+        on_open(&process.config.state_dir);
         // All checks that need the owner have passed; the remaining steps only wait.
         supervisor::up(process.readiness.clone(), process.stop.clone());
         let synced = Synced::wait(&process, &endpoints, &local).await;

@@ -234,7 +234,6 @@ fn main() -> ExitCode {
 
 fn run(source: &Source) -> anyhow::Result<ExitCode> {
     let config = source.load()?;
-    source.contract.store(&config.state_dir);
     let mut in_force = InForce::new(&config, &config.chains, log::install(&config.telemetry.log)?);
     let metrics = Metrics::install("ditto-aggregator", env!("CARGO_PKG_VERSION"))?;
     metrics.set_network(&config.network.name, config.network.target_chain);
@@ -245,7 +244,8 @@ fn run(source: &Source) -> anyhow::Result<ExitCode> {
         let stop = CancellationToken::new();
         let (mut term, mut int) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
         let mut hangup = signal(SignalKind::hangup())?;
-        let running = node::run_with_signer(config, in_force.clients(), signer, metrics, stop.clone());
+        let store = |state_dir: &Path| source.contract.store(state_dir);
+        let running = node::run_with(config, in_force.clients(), signer, metrics, stop.clone(), store);
         tokio::pin!(running);
         loop {
             tokio::select! {

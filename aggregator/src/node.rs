@@ -1,6 +1,6 @@
 //! A whole aggregator: starts and watches everything around the pipeline, and ends it in the reverse order.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -88,6 +88,22 @@ pub async fn run_with_signer(
     metrics: Metrics,
     stop: CancellationToken,
 ) -> Result<bool, StartError> {
+    run_with(config, clients, signer, metrics, stop, |_| {}).await
+}
+
+/// As [`run_with_signer`]. `on_open` gets the state directory once the ledger has opened.
+///
+/// # Errors
+/// As [`run_with_signer`].
+#[doc(hidden)]
+pub async fn run_with(
+    config: AggregatorConfig,
+    clients: Clients,
+    signer: Signer,
+    metrics: Metrics,
+    stop: CancellationToken,
+    on_open: impl FnOnce(&Path),
+) -> Result<bool, StartError> {
     let (Some((chain, contracts)), Some(domain)) = (config.target(), config.domain()) else {
         return Err(StartError::NoTarget);
     };
@@ -147,6 +163,7 @@ pub async fn run_with_signer(
         checks: Checks { ledger: ledger_check, chain: chain_check, set: set_check },
         stop: around.clone(),
     })?;
+    on_open(&config.state_dir);
 
     report.tell_funds(account.address(), readiness.check("funds"));
     if config.challenges.automatic {

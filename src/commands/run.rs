@@ -1,5 +1,6 @@
 //! `ditto-operator run`: starts the node, runs until a signal, and drains it.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use clap::Args;
@@ -31,6 +32,15 @@ pub struct RunOptions {
 /// # Errors
 /// When it cannot start or continue.
 pub fn run(options: &RunOptions, load: impl Fn() -> anyhow::Result<OperatorConfig>) -> anyhow::Result<()> {
+    run_with(options, load, |_| {})
+}
+
+/// As [`run`]. `on_open` gets the state directory once the journal has opened.
+pub(super) fn run_with(
+    options: &RunOptions,
+    load: impl Fn() -> anyhow::Result<OperatorConfig>,
+    on_open: impl FnOnce(&Path),
+) -> anyhow::Result<()> {
     let config = load()?;
     let again = || load().map_err(|error| with_causes(&error));
     let log = log::install(&config.telemetry.log)?;
@@ -51,7 +61,7 @@ pub fn run(options: &RunOptions, load: impl Fn() -> anyhow::Result<OperatorConfi
         };
         tokio::pin!(stopped);
         // Signals also stop an operator that still waits for its chain.
-        let starting = Node::start(config, in_force.clients(), Arc::new(SystemClock), None);
+        let starting = Node::start_with(config, in_force.clients(), Arc::new(SystemClock), None, on_open);
         tokio::pin!(starting);
         let mut node = loop {
             tokio::select! {

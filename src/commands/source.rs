@@ -16,6 +16,7 @@ use serde::Deserialize;
 
 use super::check;
 use super::executor::{self, ExecutorTarget};
+use super::run::{self, RunOptions};
 use crate::config::{KeysConfig, OperatorConfig};
 
 /// The default configuration file.
@@ -83,7 +84,7 @@ impl Source {
         })
     }
 
-    /// The configuration for `run`. It stores the network's settings for a start at which no endpoint answers.
+    /// The configuration for `run`.
     ///
     /// # Errors
     /// As [`Self::load`].
@@ -91,8 +92,16 @@ impl Source {
     pub fn load_to_run(&self) -> anyhow::Result<OperatorConfig> {
         let mut loaded = self.loaded()?;
         follow_announced_editions(&mut loaded.value.network, &loaded.origins);
-        self.contract.store(&loaded.value.state_dir);
         Ok(loaded.into_value())
+    }
+
+    /// Runs the operator. Once the journal has opened, it stores the network's settings for a start at which no endpoint answers.
+    ///
+    /// # Errors
+    /// As [`run::run`].
+    #[doc(hidden)]
+    pub fn run(&self, options: &RunOptions) -> anyhow::Result<()> {
+        run::run_with(options, || self.load_to_run(), |state_dir| self.contract.store(state_dir))
     }
 
     /// Runs `config check`.

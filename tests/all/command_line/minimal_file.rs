@@ -129,7 +129,14 @@ async fn it_means_what_the_flags_mean_and_outlasts_its_endpoint() {
     server.configure(&[url]);
     let (running, address) = server.start().await;
     let first = fetch::status(&format!("http://{address}").into()).await.unwrap();
+    server.logged("\"running\"").await;
     drop(running);
+    let snapshot = server.directory.path().join("state/network.json");
+    let aside = server.directory.path().join("network.json");
+    fs::rename(&snapshot, &aside).unwrap();
+    server.expect("run --set network.name=other", false, "belongs to network announced");
+    assert!(!snapshot.exists(), "a refused start stores nothing");
+    fs::rename(&aside, &snapshot).unwrap();
     server.configure(&[&dead_endpoint]);
     let (_running, address) = server.start().await;
     let second = fetch::status(&format!("http://{address}").into()).await.unwrap();
