@@ -147,6 +147,12 @@ async fn it_means_what_the_flags_mean_and_outlasts_its_endpoint() {
     let other_network =
         format!("config show --set chains.{CHAIN}.contracts.attestation_center=\"0x{}\"", "7".repeat(40));
     server.expect(&other_network, false, "those of another network");
+
+    server.chain.ask("anvil_setCode", json!([server.chain.contracts.attestation_center, "0x"])).await;
+    server.configure(&[url]);
+    server.expect("config show", false, "finds no AttestationCenter");
+    server.configure(&[url, &dead_endpoint]);
+    server.expect("config show", true, "Using those of the last start");
 }
 
 #[tokio::test]

@@ -61,7 +61,8 @@ impl NamedNetwork {
         announcement.chain == self.chain && announcement.contract == self.contract
     }
 
-    /// The settings from the first endpoint that has them, or else those of the node's last start.
+    /// The settings from the first endpoint that has them. Failing that, those of the node's last start, unless every
+    /// endpoint contradicts the file.
     pub(super) fn read(&self, depth: Depth, state_dir: Option<&Path>) -> Result<Announcement, ConfigError> {
         let ask = || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
@@ -72,9 +73,14 @@ impl NamedNetwork {
         let asked = std::thread::scope(|scope| scope.spawn(ask).join());
         let causes = match asked.unwrap_or_else(|panic| std::panic::resume_unwind(panic)) {
             Ok(announcement) => return Ok(announcement),
-            Err(causes) => causes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "),
+            Err(causes) => causes,
         };
+        let is_any_silent = causes.iter().any(|cause| matches!(cause, Unread::Endpoint(_)));
+        let causes = causes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ");
         let problem = format!("cannot read the network's settings through `chains.{}.rpc`: {causes}", self.chain);
+        if !is_any_silent {
+            return Err(ConfigError::Announcement(problem));
+        }
         match self.stored(state_dir) {
             Ok(announcement) => {
                 print_warning(&format!("{problem}. Using those of the last start"));
