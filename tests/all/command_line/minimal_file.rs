@@ -143,7 +143,8 @@ async fn it_means_what_the_flags_mean_and_outlasts_its_endpoint() {
     assert!(first.network_id.is_some() && first.network_id == second.network_id, "{first:?} {second:?}");
     server.logged("Using those of the last start").await;
     server.logged("status: not ready").await;
-    server.expect("config check --offline", true, &first.network_id.unwrap());
+    let checked = server.expect("config check --offline", true, &first.network_id.unwrap());
+    assert!(!checked.contains("by default"), "{checked}");
     let other_network =
         format!("config show --set chains.{CHAIN}.contracts.attestation_center=\"0x{}\"", "7".repeat(40));
     server.expect(&other_network, false, "those of another network");

@@ -247,7 +247,8 @@ pub struct Checked {
 }
 
 impl Compared {
-    /// The comparison for `config check`. `origin` returns the source of a key.
+    /// The comparison for `config check`. `origin` returns the source of a key. A value from the announcement needs no
+    /// confirmation.
     #[must_use]
     pub fn checked(&self, own: Shared<'_>, origin: impl Fn(&str) -> Origin) -> Checked {
         let describe = |one: &Difference, what: String| match one.key.as_str() {
@@ -255,9 +256,10 @@ impl Compared {
             key => format!("`{key}` ({}): {what}", origin(key)),
         };
         let wrong = |one| describe(one, format!("{}; {}. {}", in_words(one), consequence(one), remedy(one)));
+        let unconfirmed = self.unconfirmed.iter().filter(|one| !matches!(origin(&one.key), Origin::Contract(_)));
         let mut checked = Checked {
             wrong: self.differing.iter().map(wrong).collect(),
-            doubtful: self.unconfirmed.iter().map(|one| describe(one, describe_unconfirmed(one))).collect(),
+            doubtful: unconfirmed.map(|one| describe(one, describe_unconfirmed(one))).collect(),
             asked: "as in the network's contract".to_owned(),
         };
         match (&self.contract, &self.nodes) {
@@ -395,6 +397,8 @@ mod tests {
         let asked = |nodes| own.offline().with_nodes(own, nodes).checked(own, |_| Origin::Flag);
         let doubted = asked(OthersRules::Unknown);
         assert!(doubted.wrong.is_empty() && doubted.doubtful[0].starts_with("`network.attempts`"), "{doubted:?}");
+        let announced = own.offline().checked(own, |_| Origin::Contract(Address::ZERO));
+        assert!(announced.doubtful.is_empty(), "{announced:?}");
         let confirmed = asked(OthersRules::Same);
         assert!(confirmed.wrong.is_empty() && confirmed.doubtful.is_empty(), "{confirmed:?}");
         let wrong = asked(OthersRules::Other(rules(&[]).realm(&chains[&1])));
