@@ -12,6 +12,13 @@ pub(super) struct Cause {
     pub is_endpoint_down: bool,
 }
 
+impl Cause {
+    /// An endpoint that is down is one fault, whichever step of a slot it stops.
+    fn is_same_fault(self, other: Self) -> bool {
+        self == other || (self.is_endpoint_down && other.is_endpoint_down)
+    }
+}
+
 /// The current sequence of slots without a plan.
 #[derive(Default)]
 pub(crate) struct Outage(Mutex<Option<Ongoing>>);
@@ -26,7 +33,7 @@ impl Outage {
     pub(super) fn extend(&self, slot: Slot, cause: Cause) -> bool {
         let mut ongoing = self.0.lock();
         let first_slot = ongoing.as_ref().map_or(slot, |ongoing| ongoing.first_slot);
-        ongoing.replace(Ongoing { first_slot, cause }).is_none_or(|before| before.cause != cause)
+        ongoing.replace(Ongoing { first_slot, cause }).is_none_or(|before| !before.cause.is_same_fault(cause))
     }
 
     /// Records a slot with a plan. Returns the length of the outage that it ends, in slots.
@@ -47,7 +54,7 @@ mod tests {
         assert_eq!(outage.end(4), None);
         assert!(outage.extend(5, no_block));
         assert!(outage.extend(6, no_endpoint));
-        assert!(!outage.extend(7, no_endpoint));
+        assert!(!outage.extend(7, Cause { outcome: "behind", ..no_endpoint }));
         assert_eq!(outage.end(8), Some(3));
         assert!(outage.extend(9, no_endpoint));
     }

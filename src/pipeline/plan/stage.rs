@@ -151,7 +151,14 @@ impl Handler for Plan {
                 "planned"
             }
             Err(error @ NoPlan::Behind) => {
-                tracing::info!(slot, %error, "the slot has no plan");
+                let trouble = self.target.rpc().trouble();
+                if !self.outage.extend(slot, Cause { outcome: "behind", is_endpoint_down: trouble.is_some() }) {
+                    tracing::debug!(slot, %error, "the slot has no plan");
+                } else if let Some(trouble) = trouble {
+                    tracing::warn!(slot, error = %format_args!("{error}; {trouble}"), "the slot has no plan");
+                } else {
+                    tracing::info!(slot, %error, "the slot has no plan");
+                }
                 self.opener.record_missed(slot);
                 "no_pin"
             }
