@@ -14,6 +14,8 @@ pub(crate) enum UrlError {
     Redacted,
     #[error("write {0}:// or {0}s:// before it")]
     Scheme(&'static str),
+    #[error("write http:// or https:// before it; a WebSocket URL belongs in a chain's key `ws`")]
+    WebSocket,
     #[error("it cannot be parsed ({0}); in a password, write `@` as %40, `/` as %2F, `?` as %3F and `#` as %23")]
     Invalid(String),
     #[error(
@@ -52,6 +54,9 @@ pub(crate) fn check(url: &RpcUrl, scheme: &'static str) -> Result<(), UrlError> 
     }
     let (_, after_scheme) = text.split_once("://").ok_or(UrlError::Scheme(scheme))?;
     let parsed = Url::parse(text).map_err(|error| UrlError::Invalid(error.to_string()))?;
+    if scheme == "http" && matches!(parsed.scheme(), "ws" | "wss") {
+        return Err(UrlError::WebSocket);
+    }
     if !matches!(parsed.scheme().strip_prefix(scheme), Some("" | "s")) {
         return Err(UrlError::Scheme(scheme));
     }
@@ -87,7 +92,8 @@ mod tests {
             ("https://node.example/…", UrlError::Redacted),
             ("https://…@node.example", UrlError::Redacted),
             ("node.example:8545", UrlError::Scheme("http")),
-            ("wss://node.example", UrlError::Scheme("http")),
+            ("ftp://node.example", UrlError::Scheme("http")),
+            ("wss://node.example", UrlError::WebSocket),
             ("https://user:pa/ss@node.example", UrlError::Invalid("invalid port number".into())),
             ("https://user:p@ss/word@node.example", UrlError::Unescaped),
             ("https://user:p@ss#word@node.example", UrlError::Unescaped),

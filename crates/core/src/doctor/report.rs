@@ -8,7 +8,7 @@ use serde_json::json;
 use super::{Finding, Status};
 use crate::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
-/// Most characters of a problem's line in the summary, which should not wrap. The report above has the whole text.
+/// Most characters of a warning's line in the summary. A failure's line is not cut, because it ends with the cause.
 const SUMMARY_WIDTH: usize = 110;
 
 /// Prints the findings as JSON, or as text that ends with a summary. Returns whether nothing failed.
@@ -62,7 +62,9 @@ fn summary(findings: &[Finding]) -> Vec<String> {
     for finding in with_status(findings, Status::Fail).chain(with_status(findings, Status::Warn)) {
         let detail = finding.detail.lines().next().unwrap_or_default();
         let mut text = format!("{}, {}: {detail}", finding.section, finding.what);
-        if let Some((end, _)) = text.char_indices().nth(SUMMARY_WIDTH) {
+        if finding.status == Status::Warn
+            && let Some((end, _)) = text.char_indices().nth(SUMMARY_WIDTH)
+        {
             text.replace_range(end.., "…");
         }
         lines.push(format!("  {}  {text}", label(finding.status)));
@@ -93,7 +95,7 @@ mod tests {
     fn each_section_appears_once_and_the_summary_has_only_the_problems() {
         let mut findings = Findings::default();
         findings.warn("clock", "synchronisation", "x".repeat(200), "Run a time service.");
-        findings.fail("chains", "node 0", "it does not answer", "Start it.");
+        findings.fail("chains", "node 0", "y".repeat(200), "Start it.");
         findings.ok("clock", "slot", "it is slot 7 now");
         let findings = findings.list();
 
@@ -102,7 +104,7 @@ mod tests {
         assert_eq!(headings, ["clock", "chains"]);
         let expected = [
             "1 to fix before it can run well".to_owned(),
-            "  fail  chains, node 0: it does not answer".to_owned(),
+            format!("  fail  chains, node 0: {}", "y".repeat(200)),
             format!("  warn  clock, synchronisation: {}…", "x".repeat(86)),
         ];
         assert_eq!(plain(&summary(&findings)), expected);
