@@ -192,7 +192,9 @@ fn main() -> ExitCode {
         Command::Run(source) => run(&source),
         Command::Config { what: ConfigCommand::Check { source, offline } } => check(source, offline),
         Command::Instance { what } => {
-            let done = what.act(Role::Aggregator, |file, contract| AggregatorConfig::load_named(Some(file), &[], contract).map(drop));
+            let done = what.act(Role::Aggregator, |file, contract| {
+                AggregatorConfig::load_named(Some(file), &[], contract).map(drop)
+            });
             done.map(|()| ExitCode::SUCCESS)
         }
         Command::Doctor { source, json } => run_doctor(&source, json),

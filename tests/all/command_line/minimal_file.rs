@@ -134,7 +134,7 @@ async fn it_means_what_the_flags_mean_and_outlasts_its_endpoint() {
     let snapshot = server.directory.path().join("state/network.json");
     let aside = server.directory.path().join("network.json");
     fs::rename(&snapshot, &aside).unwrap();
-    server.expect("run --set network.name=other", false, "belongs to network announced");
+    server.expect("run --set network.name=other", false, "announced/eip155:");
     assert!(!snapshot.exists(), "a refused start stores nothing");
     fs::rename(&aside, &snapshot).unwrap();
     server.configure(&[&dead_endpoint]);

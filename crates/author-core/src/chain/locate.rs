@@ -82,7 +82,8 @@ impl NetworkFlags {
         let settings: NetworkSettings = layers.load()?.value;
         let chain = settings.target_chain.or(settings.network.as_ref().and_then(|network| network.target_chain));
         let chain =
-            chain.context("the file does not set the chain on which workflows execute: `network.target_chain`; `config show` completes a node's short file")?;
+            chain.context("the file does not set the chain on which workflows execute: `network.target_chain`. In place of a node's short \
+                 file, give `--node-url URL --contract-addr ADDRESS`")?;
         let mut table = settings.chains.get(&chain).cloned().unwrap_or_else(|| json!({}));
         if let (Some(node), Some(table)) = (&self.node_url, table.as_object_mut()) {
             table.insert("rpc".into(), json!([node]));

@@ -164,7 +164,8 @@ pub fn network(file: &Path) -> anyhow::Result<Network> {
     let mut table: toml::Table = text.parse().with_context(|| format!("{} is not TOML", file.display()))?;
     let missing = |key: &str| {
         format!(
-            "{}: `{key}` is missing; is it a node's configuration? `config show` completes a short one",
+            "{}: `{key}` is missing; a node's short file is not enough. Save the output of `ditto-operator config show --node-url \
+             URL --contract-addr ADDRESS` in another file, and write out each URL in it that contains `…`",
             file.display()
         )
     };

@@ -122,11 +122,11 @@ impl AddOptions {
             remove(&mut layers.tree, key);
         }
         self.replace_keys(&mut layers, role)?;
-        let Some(announcement) = network else {
+        let Some((announcement, center)) = network.zip(self.contract.contract_addr) else {
             layers.overrides(&overrides)?;
             return Ok(layers);
         };
-        if network_of(&layers) != Some((announcement.chain.to_string(), format!("{:#x}", announcement.contract))) {
+        if network_of(&layers) != Some((announcement.chain.to_string(), format!("{center:#x}"))) {
             leave_network(&mut layers)?;
         }
         layers.overrides(&overrides)?;

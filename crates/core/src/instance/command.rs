@@ -44,7 +44,11 @@ impl InstanceCommand {
     ///
     /// # Errors
     /// Names the problem and the fix.
-    pub fn act(&self, role: Role, check: impl Fn(&Path, &ContractFlags) -> Result<(), ConfigError>) -> anyhow::Result<()> {
+    pub fn act(
+        &self,
+        role: Role,
+        check: impl Fn(&Path, &ContractFlags) -> Result<(), ConfigError>,
+    ) -> anyhow::Result<()> {
         match self {
             Self::Add(options) => options.add(role, check)?,
             Self::List(options) => list(role, options)?,
