@@ -60,7 +60,7 @@ pub fn describe() {
 #[derive(Clone, Copy, Debug)]
 pub struct Reading {
     pub l1_block: u64,
-    /// The power of this operator's stake, or 0 if it wins no seat; `None` when it is not registered on L1.
+    /// The power of this operator's stake; `None` when it is not registered on L1.
     pub power: Option<u128>,
     /// Time of the block of L1 to which the certified powers correspond, if there is one.
     pub followed: Option<u64>,

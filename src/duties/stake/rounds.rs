@@ -11,7 +11,7 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::SlotClock;
 use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
-use ditto_stake::internal::{add_barred, jailable_keys, power_for_seat, read_registered};
+use ditto_stake::internal::{add_barred, jailable_keys, read_registered};
 use ditto_stake::{Backing, ChainState, Domain, L1Block, ReadError, finalized_at, follows};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
@@ -125,11 +125,9 @@ impl Reader {
         let at_risk = backing.at_risk(&self.l1, self.config.governance, &l1).await.map_err(ReadError::from)?;
 
         let own = own_key(&self.key);
-        let needed = power_for_seat(&l1, &chain.registrations, own);
-        let staked = l1.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power);
         self.report.read(Reading {
             l1_block: block.number,
-            power: staked.map(|power| if power < needed { 0 } else { power }),
+            power: l1.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power),
             followed: if follows(&at_risk, &chain) {
                 Some(block.timestamp)
             } else {

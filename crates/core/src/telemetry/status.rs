@@ -182,7 +182,7 @@ pub struct StakeStatus {
     /// Age of the block of L1 whose stakes the certified powers correspond to.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub followed_age_seconds: Option<u64>,
-    /// The power that this operator's stake gives it from the next set on; absent when it is not registered on L1.
+    /// The power of this operator's stake, whether or not it wins a seat; absent when it is not registered on L1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub power: Option<String>,
     /// Rounds in a row for which no quorum signed what this operator signed.

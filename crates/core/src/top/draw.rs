@@ -213,7 +213,7 @@ fn executor(executor: &ExecutorStatus) -> String {
 /// The stake and the voting power derived from it.
 fn stake(stake: &StakeStatus) -> String {
     let power = stake.power.as_deref().unwrap_or("none");
-    let mut line = format!("stake: gives power {} in the next operator set", safe(power));
+    let mut line = format!("stake: power {} on L1", safe(power));
     if let Some(age) = stake.followed_age_seconds {
         line += &format!("   powers are L1's of {} ago", span(age));
     }

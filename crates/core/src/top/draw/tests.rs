@@ -55,7 +55,7 @@ fn a_frame_shows_the_state_of_an_operator() {
         "chain 31337: block 5000, 1 s old   chain 1: no node answers   peers: 2 (the aggregator, too)",
         "workflows: 2 awake, 900 asleep, 0 queued   chain 1: changes from access lists",
         "balance: 1.500000 ether at 0x03",
-        "stake: gives power 250 in the next operator set   powers are L1's of 90 s ago   convicted   no quorum in 2 rounds   \
+        "stake: power 250 on L1   powers are L1's of 90 s ago   convicted   no quorum in 2 rounds   \
          abstains: L1: no answer",
         "earned: 0.058000 ether up to epoch 12, 0.018000 claimable   nothing in the last 2 epochs   \
          3 epochs are not certified   the contract has no ether for the next epoch",
