@@ -177,6 +177,17 @@ pub(crate) async fn carry_out(
     caller: &Caller,
     call: Call<'_>,
 ) -> anyhow::Result<()> {
+    carry_out_claim(flags, view, caller, call, None).await
+}
+
+/// As [`carry_out`], with a warning if the gas may cost more than the `claimed` wei.
+pub(crate) async fn carry_out_claim(
+    flags: &SendFlags,
+    view: &ContractView,
+    caller: &Caller,
+    call: Call<'_>,
+    claimed: Option<U256>,
+) -> anyhow::Result<()> {
     let ContractView { rpc, obls, name: contract, block } = view;
     let Call { what, name, data, next } = call;
     let intent = Intent { what: what.to_owned(), to: *obls, value: U256::ZERO, data: data.into() };
@@ -193,6 +204,13 @@ pub(crate) async fn carry_out(
     };
     let price = sender.as_ref().map_or(base_fee.saturating_mul(2), |sender| sender.fees().max.into());
     let cost = U256::from(gas).saturating_mul(U256::from(price));
+    if claimed.is_some_and(|claimed| cost > claimed) {
+        eprintln!(
+            "warning: the gas may cost {} ether, which is more than the claim pays. Earnings add up, so a later claim \
+             collects these too",
+            format_ether(cost)
+        );
+    }
     let balance: U256 = rpc.ask_for(Request::new("eth_getBalance", &json!([caller.address, "latest"]))).await?;
     let mut report = json!({
         "chain": rpc.chain(), "call": name, "from": caller.address, "to": intent.to, "value": "0", "data": intent.data,

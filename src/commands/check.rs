@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use ditto_chain::Rpc;
+use ditto_chain::{ChainConfig, Rpc};
 use ditto_core::config::Loaded;
 use ditto_core::doctor::network::{Contract, ask, id};
 use ditto_core::exposed::without_keys;
@@ -38,6 +38,15 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
                     dead.extend(all.then(|| chain.chain().to_string()));
                     silent.extend(causes.into_iter().map(|cause| format!("`chains.{}.rpc`: {cause}", chain.chain())));
                 }
+            }
+        }
+        if let Some(stake) = config.stake.as_ref().filter(|stake| !stake.rpc.is_empty()) {
+            let checked = runtime.block_on(async {
+                Rpc::new(stake.chain, &ChainConfig::new(stake.rpc.clone()))?.silent_endpoints().await
+            });
+            match checked {
+                Err(error) => silent.push(format!("`stake.rpc`: {error}")),
+                Ok((causes, _)) => silent.extend(causes.into_iter().map(|cause| format!("`stake.rpc`: {cause}"))),
             }
         }
         if let ditto_tx::Signer::Remote(remote) = &keys.signer {

@@ -15,11 +15,10 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::bindings::treasury::Rewards::{claimCall, freeCall, settledOfCall};
 use ditto_stake::rewards::{Books, Earned, Epochs, Standing, Tree};
-use ditto_tx::sender::Intent;
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
-use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out, refused};
+use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out_claim};
 use ditto_core::terminal::{BOLD, DIM};
 
 /// Options of `rewards`.
@@ -205,28 +204,7 @@ impl Account {
             data: claimCall { earned: self.earned.into(), proof }.abi_encode(),
             next: "Next: the account has it. Later earnings can be claimed when their epoch is certified.",
         };
-        self.warn_of_loss(signer.address, &call).await?;
-        carry_out(flags, &self.view, &signer, call).await
-    }
-
-    async fn warn_of_loss(&self, signer: Address, call: &Call<'_>) -> anyhow::Result<()> {
-        let intent = Intent {
-            what: call.what.to_owned(),
-            to: self.view.obls,
-            value: U256::ZERO,
-            data: call.data.clone().into(),
-        };
-        let payer = self.view.payer(signer).await;
-        let gas = payer.estimate(&intent).await.map_err(|error| refused(error, "Rewards"))?;
-        let cost = U256::from(gas) * U256::from(payer.fees().max);
-        if cost > self.claimable() {
-            eprintln!(
-                "warning: the gas may cost {} ether, which is more than the claim pays. Earnings add up, so a later claim \
-                 collects these too",
-                format_ether(cost)
-            );
-        }
-        Ok(())
+        carry_out_claim(flags, &self.view, &signer, call, Some(self.claimable())).await
     }
 }
 

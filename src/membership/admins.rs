@@ -10,6 +10,8 @@ use super::eigenlayer as eigen;
 use super::l1::Position;
 use super::steps::Step;
 
+const ACCEPT: &str = "A pending admin must first call EigenLayer's `PermissionController.acceptAdmin`";
+
 /// A step that needs another sender.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum OtherSender {
@@ -19,10 +21,15 @@ pub(crate) enum OtherSender {
     )]
     Operator { what: String, operator: Address },
     #[error(
-        "only the operator's admins {admins:?} can {what}. Repeat the command with `--operator {operator}`, and give an \
-         admin's key as `--keystore`, or its address as `--controller`"
+        "{sender} is no admin of {operator}, which has none, so it cannot {what}. {ACCEPT}. Or repeat the command with the \
+         operator's key, or with `--controller {operator}`"
     )]
-    Admin { what: String, operator: Address, admins: Vec<Address> },
+    NoAdmins { what: String, operator: Address, sender: Address },
+    #[error(
+        "{sender} is no admin of {operator}, and only the operator's admins {admins:?} can {what}. Repeat the command with \
+         `--operator {operator}`, and give an admin's key as `--keystore`, or its address as `--controller`. {ACCEPT}"
+    )]
+    Admin { what: String, operator: Address, sender: Address, admins: Vec<Address> },
 }
 
 impl Position {
@@ -60,9 +67,9 @@ impl Position {
         }
         let admins = self.admins().await?;
         if admins == [operator] {
-            return Ok(Some(OtherSender::Operator { what, operator }));
+            return Ok(Some(OtherSender::NoAdmins { what, operator, sender }));
         }
-        Ok(Some(OtherSender::Admin { what, operator, admins }))
+        Ok(Some(OtherSender::Admin { what, operator, sender, admins }))
     }
 
     async fn permissions(&self) -> Result<Address, RpcError> {

@@ -27,7 +27,6 @@ alloy::sol! {
     function getWithdrawableShares(address staker, address[] strategies) returns (uint256[] worth, uint256[] deposited);
     function getQueuedWithdrawals(address staker) returns (Withdrawal[] withdrawals, uint256[][] shares);
     function registerAsOperator(address approver, uint32 allocationDelay, string metadata);
-    function updateOperatorMetadataURI(address operator, string metadata);
     function queueWithdrawals(Queue[] all);
     function completeQueuedWithdrawal(Withdrawal withdrawal, address[] tokens, bool asTokens);
 
@@ -37,8 +36,6 @@ alloy::sol! {
     function getAllocation(address operator, OperatorSet set, address strategy) returns (Allocation);
     function getMaxMagnitude(address operator, address strategy) returns (uint64);
     function getAllocatableMagnitude(address operator, address strategy) returns (uint64);
-    function getAllocationDelay(address operator) returns (bool isSet, uint32 delay);
-    function setAllocationDelay(address operator, uint32 delay);
     function modifyAllocations(address operator, Allocate[] all);
     function registerForOperatorSets(address operator, Join join);
     function deregisterFromOperatorSets(Leave leave);

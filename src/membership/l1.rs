@@ -51,8 +51,6 @@ pub struct Position {
     /// Its entry in L1's OBLS.
     pub(crate) key: Option<OBLS::Member>,
     pub(crate) is_eigenlayer_operator: bool,
-    /// Blocks before a new allocation applies; `None` until EigenLayer has one for the operator.
-    pub(crate) allocation_delay: Option<u32>,
     pub(super) in_operator_set: bool,
     /// Registered through the AVSDirectory instead.
     pub(super) by_signature: bool,
@@ -165,12 +163,10 @@ impl L1 {
             .collect();
         let member = self.call(self.obls, OBLS::operatorOfCall { controller: operator }).await?.member;
         let stakes = self.call(self.governance, AvsGovernance::stakesOfCall { operators_: vec![operator] }).await?;
-        let allocation_delay = self.call(self.allocations, eigen::getAllocationDelayCall { operator }).await?;
         Ok(Position {
             controller: operator,
             key: (!member.key.is_empty()).then_some(member),
             is_eigenlayer_operator: self.call(self.delegation, eigen::isOperatorCall { operator }).await?,
-            allocation_delay: allocation_delay.isSet.then_some(allocation_delay.delay),
             in_operator_set: self
                 .call(self.allocations, eigen::isMemberOfOperatorSetCall { operator, set: self.set() })
                 .await?,
@@ -187,6 +183,12 @@ impl L1 {
             withdrawals,
             l1: self,
         })
+    }
+
+    /// As [`Self::position`], for the controller that has registered the consensus key with this hash.
+    pub(crate) async fn position_by_key(self, key: B256) -> Result<Position, RpcError> {
+        let controller = self.call(self.obls, OBLS::controllerOfKeyCall::new((key,))).await?;
+        self.position(controller).await
     }
 
     async fn holding(&self, operator: Address, weight: &AvsGovernance::Weight) -> Result<Holding, RpcError> {
@@ -244,6 +246,11 @@ impl Position {
         self.in_operator_set || self.by_signature
     }
 
+    /// Whether it has registered, and has yet to join.
+    pub(crate) fn is_candidate(&self) -> bool {
+        self.key.is_some() && self.is_eigenlayer_operator && !self.is_member() && !self.slashable
+    }
+
     pub(crate) fn block_number(&self) -> u64 {
         self.l1.block.number
     }
@@ -268,7 +275,7 @@ pub(super) fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Rpc, Cont
     Ok((Rpc::new(target, chain)?, contracts))
 }
 
-async fn announced(config: &OperatorConfig) -> anyhow::Result<Addresses> {
+pub(crate) async fn announced(config: &OperatorConfig) -> anyhow::Result<Addresses> {
     let (rpc, contracts) = target_chain(config)?;
     Ok(Announcement::at(&rpc, contracts.attestation_center, Block::latest(&rpc).await?.hash).await?.addresses())
 }

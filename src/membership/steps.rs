@@ -40,7 +40,6 @@ pub(super) fn admin_step(what: impl Into<String>, to: Address, call: impl SolCal
 
 impl Position {
     /// Registers the keys at L1's OBLS, or updates the signer there, and makes the controller an EigenLayer operator.
-    /// For one that is, a delay above zero and metadata that is not empty replace its present ones.
     ///
     /// # Errors
     /// When the controller has registered another consensus key.
@@ -70,9 +69,7 @@ impl Position {
             }
             Some(_) => {}
         }
-        if self.is_eigenlayer_operator {
-            steps.extend(self.update_operator(allocation_delay, metadata));
-        } else {
+        if !self.is_eigenlayer_operator {
             let call = eigen::registerAsOperatorCall {
                 approver: Address::ZERO,
                 allocationDelay: allocation_delay,
@@ -85,24 +82,6 @@ impl Position {
             ));
         }
         Ok(steps)
-    }
-
-    fn update_operator(&self, delay: u32, metadata: &str) -> Vec<Step> {
-        let operator = self.controller;
-        let mut steps = Vec::new();
-        if delay > 0 && self.allocation_delay != Some(delay) {
-            let what = format!(
-                "set the allocation delay for all services to {delay} blocks, after EigenLayer's notice (17.5 days on \
-                 Ethereum), which a repetition restarts"
-            );
-            steps.push(admin_step(what, self.l1.allocations, eigen::setAllocationDelayCall { operator, delay }));
-        }
-        // EigenLayer only emits the URI, so there is none to compare with.
-        if !metadata.is_empty() {
-            let call = eigen::updateOperatorMetadataURICall { operator, metadata: metadata.to_owned() };
-            steps.push(admin_step(format!("publish the metadata at {metadata}"), self.l1.delegation, call));
-        }
-        steps
     }
 
     /// The strategy of a deposit, and its amount in the token's smallest unit.
@@ -209,11 +188,7 @@ impl Position {
     }
 
     /// Ends the registrations and the allocations. An allocation with a pending change must wait for that.
-    pub(crate) fn leave(&self) -> anyhow::Result<Vec<Step>> {
-        // An admin must not take "nothing to do" for its operator's exit.
-        if self.key.is_none() {
-            self.require_operator()?;
-        }
+    pub(crate) fn leave(&self) -> Vec<Step> {
         let (l1, operator, mut steps) = (&self.l1, self.controller, Vec::new());
         if self.in_operator_set {
             let leave = eigen::Leave { operator, avs: l1.governance, sets: vec![l1.set().id] };
@@ -235,7 +210,7 @@ impl Position {
         if self.key.is_some() {
             steps.push(step("deregister the consensus key", l1.obls, OBLS::deregisterCall {}));
         }
-        Ok(steps)
+        steps
     }
 
     /// Completes the withdrawals that are due, or else queues the controller's own tokens.

@@ -7,6 +7,7 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_core::doctor::Findings;
 use ditto_core::terminal::with_causes;
 
+use crate::commands::stake::next_step;
 use crate::config::OperatorConfig;
 use crate::duties::stake::own_key;
 use crate::keyring::NodeKeys;
@@ -28,14 +29,17 @@ async fn compare(findings: &mut Findings, config: &OperatorConfig, key: B256) ->
     let of_key = OBLS::controllerOfKeyCall::new((key,));
     let target = ContractView::connect(config).await?;
     let signer = target.operator(target.ask(&of_key).await?).await?.map(|found| found.member.signer);
-    let controller = l1.call(l1.obls, of_key).await?;
-    let position = l1.position(controller).await?;
+    let position = l1.position_by_key(key).await?;
     super::stake::counted(findings, config, &position).await;
     let mut warn = |detail: &str, fix: &str| findings.warn(SECTION, WHAT, detail, fix);
     match (signer, position.is_member()) {
         (None, true) => warn(
             "registered on L1, but not on the target chain: it keeps its vote on L1, and its delegators' stake stays slashable",
             "To leave, run `ditto-operator stake leave`. To join, run `ditto-operator register`.",
+        ),
+        (Some(_), false) if position.is_candidate() => warn(
+            "its key is registered on both, but it has not joined on L1",
+            &format!("Next: {}", next_step(&position, config).await),
         ),
         (Some(_), false) => warn(
             "registered on the target chain, but not on L1",
@@ -48,6 +52,10 @@ async fn compare(findings: &mut Findings, config: &OperatorConfig, key: B256) ->
         (None, false) if position.counted => warn(
             "it has left both, but a set on L1 still counts its vote",
             "Keep the operator running until this warning ends.",
+        ),
+        (None, false) if position.is_candidate() => warn(
+            "its key is registered only on L1, where it has not joined",
+            "Run `ditto-operator register`, and follow `ditto-operator stake status`.",
         ),
         (None, false) => findings.ok(SECTION, WHAT, "registered on neither, and no set on L1 counts it"),
         (Some(_), true) => findings.ok(SECTION, WHAT, "registered on both, with the same signer"),

@@ -15,23 +15,33 @@ use ditto_stake::{L1Block, L1State};
 use serde_json::json;
 
 use crate::commands::leaving::clock;
+use crate::commands::stake::next_step;
 use crate::config::{OperatorConfig, StakeConfig};
 use crate::duties::stake::own_key;
 use crate::keyring::NodeKeys;
-use crate::membership::Position;
+use crate::membership::{L1, NoSeat, Position, announced};
 
 const SECTION: &str = "stake";
 
 /// Checks L1, this operator's registration there, and that stake gives power on the target chain.
 pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, heads: &Heads) {
-    let Some(stake) = &config.stake else { return };
+    let Some(stake) = &config.stake else {
+        if heads.contains_key(&config.network.target_chain) {
+            missing_table(findings, config).await;
+        }
+        return;
+    };
     let own = keys.map(|keys| own_key(&keys.consensus.public()));
     if let Some((rpc, mut l1)) = l1(findings, config, stake).await {
         if let Err(error) = add_barred(&mut l1, &rpc, stake.governance, own.into_iter().collect()).await {
             findings.skip(SECTION, "standing on L1", error.to_string());
         }
         let latest = async { read_registered(&rpc, stake.governance, L1Block::latest(&rpc).await?).await }.await;
-        registration(findings, &l1, latest.as_ref().unwrap_or(&l1), keys);
+        let next = step_to_join(config, own).await.unwrap_or_else(|error| {
+            findings.skip(SECTION, "next step on L1", with_causes(&error));
+            None
+        });
+        registration(findings, &l1, latest.as_ref().unwrap_or(&l1), keys, next.as_deref());
         match deployer(config, heads).await {
             Some(deployer) => governance(findings, &rpc, deployer, stake.governance, &l1).await,
             None => findings.skip(SECTION, "slasher", "needs the network's announcement on the target chain"),
@@ -63,6 +73,20 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Opt
             Err(error) => findings.skip(SECTION, "convictions", error.to_string()),
         }
     }
+}
+
+/// Warns if the network announces stake, which the configuration leaves out.
+async fn missing_table(findings: &mut Findings, config: &OperatorConfig) {
+    // The section "network" reports an announcement that cannot be read.
+    let Ok(addresses) = announced(config).await else { return };
+    let Some((chain, governance)) = addresses.l1_chain.zip(addresses.avs_governance) else { return };
+    let detail =
+        "the network has stake on L1, and without this table the operator certifies no operator sets or earnings";
+    let fix = format!(
+        "Add `[stake]` with `governance = \"{governance}\"`, `chain = {chain}` and that chain's endpoints in `rpc`. Then follow \
+         `ditto-operator stake status`."
+    );
+    findings.warn(SECTION, "[stake]", detail, fix);
 }
 
 async fn deployer(config: &OperatorConfig, heads: &Heads) -> Option<Deployer> {
@@ -139,8 +163,20 @@ async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfi
     }
 }
 
-/// Whether this operator is registered on L1, and its power. Only the finalized state counts.
-fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: Option<&NodeKeys>) {
+/// The next step of this key's operator, if it has registered on L1 and has not joined.
+async fn step_to_join(config: &OperatorConfig, own: Option<B256>) -> anyhow::Result<Option<String>> {
+    let Some(own) = own else { return Ok(None) };
+    let Some(l1) = L1::connect(config).await? else { return Ok(None) };
+    let position = l1.position_by_key(own).await?;
+    if !position.is_candidate() {
+        return Ok(None);
+    }
+    Ok(Some(next_step(&position, config).await))
+}
+
+/// Whether this operator is registered on L1, and its power. Only the finalized state counts. `next` is from
+/// [`step_to_join`].
+fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: Option<&NodeKeys>, next: Option<&str>) {
     let what = "registration on L1";
     let Some(keys) = keys else { return findings.skip(SECTION, what, "needs the right keys") };
     let own = own_key(&keys.consensus.public());
@@ -155,6 +191,10 @@ fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: O
             findings.warn(SECTION, what, "its stake has power, but is not finalized yet", fix);
         }
         None => {
+            if let Some(next) = next {
+                let detail = "its key is registered, but it has not joined";
+                return findings.fail(SECTION, what, detail, format!("Next: {next}"));
+            }
             let fix = "This is expected after `stake leave`. \
                        If this operator has joined there and not left, `keys.consensus` is probably the wrong key: restore the registered one. \
                        A new operator begins with `ditto-operator stake register`, from its own address and never from an admin.";
@@ -191,7 +231,11 @@ pub(super) async fn counted(findings: &mut Findings, config: &OperatorConfig, po
     match seat.check() {
         Ok(()) => findings.ok(SECTION, what, format!("it has power {}, and a seat needs {}", seat.power, seat.needed)),
         Err(no_seat) => {
-            findings.fail(SECTION, what, no_seat.to_string(), "Add stake, or run `ditto-operator stake leave`.");
+            let fix = match no_seat {
+                NoSeat::TooSmall { .. } => "Add stake, or run `ditto-operator stake leave`.",
+                NoSeat::Full { .. } => "Wait for a free seat, or run `ditto-operator stake leave`.",
+            };
+            findings.warn(SECTION, what, no_seat.to_string(), fix);
         }
     }
 }
@@ -265,7 +309,7 @@ mod tests {
         let block = L1Block { number: 1, hash: B256::ZERO, timestamp: 1 };
         let findings_for = |stakes: Vec<Stake>, barred: Vec<B256>| {
             let (mut findings, state) = (Findings::default(), L1State { block, members: 4, stakes, barred });
-            registration(&mut findings, &state, &state, Some(&keys));
+            registration(&mut findings, &state, &state, Some(&keys), None);
             let found = findings.list().remove(0);
             (found.status, found.detail)
         };
@@ -279,7 +323,7 @@ mod tests {
         let [finalized, latest] =
             [vec![], stake(own, 250)].map(|stakes| L1State { block, members: 4, stakes, barred: vec![] });
         let mut findings = Findings::default();
-        registration(&mut findings, &finalized, &latest, Some(&keys));
+        registration(&mut findings, &finalized, &latest, Some(&keys), None);
         assert_eq!(findings.list()[0].status, Status::Warn);
     }
 }

@@ -118,7 +118,8 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
         } else {
             (
                 step.intent.what.clone(),
-                "Next: governance gives the operator voting power and commits a set; `ditto-operator doctor` shows the progress.",
+                "Next: governance gives the operator voting power and commits a set; `ditto-operator doctor` shows the progress. \
+                 Where power follows stake, `ditto-operator stake status` names the next step instead.",
             )
         };
         let call = Call { what: &what, ..Call::of(&step, "OBLS.register", next) };

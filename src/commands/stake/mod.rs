@@ -5,8 +5,9 @@ mod send;
 mod status;
 
 use alloy::primitives::Address;
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use clap::{Args, Subcommand};
+use ditto_core::terminal::WARNING;
 
 use super::keys::{ControllerOptions, load_controller};
 use crate::config::OperatorConfig;
@@ -28,7 +29,7 @@ pub enum StakeCommand {
     },
     /// Register the configured keys on L1, and the controller at EigenLayer. Also updates a changed signer
     Register {
-        /// Blocks before a new allocation applies, in which delegators can react. 0 keeps an existing operator's delay
+        /// Blocks before a new allocation applies, in which delegators can react
         #[arg(long, value_name = "BLOCKS", default_value_t = 0)]
         allocation_delay: u32,
         /// The address of a JSON file that describes the operator on EigenLayer's site
@@ -122,7 +123,7 @@ pub fn act_for(operator: Option<Address>, command: &StakeCommand, config: &Opera
         StakeCommand::Split { percent, controller } => {
             runner.run(controller, async |position, sender| Ok(position.split(sender, percent).await?.into()))
         }
-        StakeCommand::Leave(controller) => runner.run(controller, async |position, _| Ok(position.leave()?.into())),
+        StakeCommand::Leave(controller) => runner.run(controller, async |position, _| Ok(leave(position))),
         StakeCommand::Withdraw(options) => {
             runner.run(&options.controller, async |position, _| Ok(position.withdraw(options.strategy)?.into()))
         }
@@ -137,14 +138,12 @@ fn register(position: &Position, keys: &NodeKeys, allocation_delay: u32, metadat
             "{} becomes an operator and keeps the consensus key for good. Do not send this from an operator's admin",
             position.controller
         ));
-    }
-    // The flag's default is 0 too, and a change of the signer must not reset the delay.
-    if allocation_delay == 0
-        && let Some(present @ 1..) = position.allocation_delay
-    {
-        plan.warnings.push(format!(
-            "the allocation delay stays {present} blocks; only `AllocationManager.setAllocationDelay` sets it to 0"
-        ));
+    } else if allocation_delay > 0 || !metadata_uri.is_empty() {
+        plan.warnings.push(
+            "`--allocation-delay` and `--metadata-uri` are ignored for an existing operator. EigenLayer's \
+             `AllocationManager.setAllocationDelay` and `DelegationManager.updateOperatorMetadataURI` change them"
+                .into(),
+        );
     }
     Ok(plan)
 }
@@ -175,6 +174,24 @@ async fn join(position: &Position, config: &OperatorConfig) -> Plan {
         plan.warnings.push(no_seat.to_string());
     }
     plan
+}
+
+fn leave(position: &Position) -> Plan {
+    let mut plan = Plan::from(position.leave());
+    // An admin must not take this for its operator's exit.
+    if position.key.is_none() && !position.is_eigenlayer_operator {
+        plan.warnings.push(format!(
+            "no operator has left, because {} is none. Nothing was sent, and any operator stays slashable. An admin must add \
+             `--operator ADDRESS`",
+            position.controller
+        ));
+    }
+    plan
+}
+
+/// The operator's next step on L1, as `stake status` names it.
+pub(super) async fn next_step(position: &Position, config: &OperatorConfig) -> String {
+    next::next_step(position, known_seat(position.seat(config).await))
 }
 
 /// Reports a failed read and goes on, because commands on L1 must work while the target chain is down.
@@ -209,6 +226,13 @@ impl Runner<'_> {
         block_on(async {
             let read = async || anyhow::Ok(connect(self.config).await?.position(operator).await?);
             let position = read().await?;
+            ensure!(
+                operator == sender.address || position.is_eigenlayer_operator,
+                "`--operator`: {operator} is not an EigenLayer operator on chain {}. Give the address of the operator for \
+                 which {} is an admin",
+                position.l1.rpc.chain(),
+                sender.address
+            );
             let Plan { mut steps, mut warnings } = plan(&position, sender.address).await?;
             if let Some(other) = position.keep_permitted(sender.address, &mut steps).await? {
                 if steps.is_empty() {
@@ -217,15 +241,15 @@ impl Runner<'_> {
                 warnings.push(format!("a step remains after these: {other}"));
             }
             for warning in warnings {
-                eprintln!("warning: {warning}");
+                anstream::eprintln!("{WARNING}warning: {warning}{WARNING:#}");
             }
-            send::show_and_send(options, &position.l1, &sender, &steps).await?;
+            send::show_and_send(options, &position, &sender, &steps).await?;
             // A failed read must not make the transactions look failed.
             if !options.sending.json
                 && (options.sending.send || steps.is_empty())
                 && let Ok(position) = read().await
             {
-                println!("Next: {}", next::next_step(&position, known_seat(position.seat(self.config).await)));
+                println!("Next: {}", next_step(&position, self.config).await);
             }
             Ok(())
         })

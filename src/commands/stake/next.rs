@@ -1,6 +1,6 @@
 //! Names an operator's next step on L1.
 
-use crate::membership::{Position, Seat};
+use crate::membership::{NoSeat, Position, Seat};
 
 /// An admin that registered would become a second operator, and take the consensus key for good.
 const REGISTER: &str = "`stake register` joins. Only the operator's own address may send it: an admin adds \
@@ -11,7 +11,7 @@ pub(super) fn next_step(position: &Position, seat: Option<Seat>) -> String {
     if position.is_member() {
         return for_member(position, seat);
     }
-    if position.key.is_some() && position.is_eigenlayer_operator && !position.slashable {
+    if position.is_candidate() {
         return for_candidate(position, seat);
     }
     let step = for_outsider(position);
@@ -29,13 +29,17 @@ fn for_member(position: &Position, seat: Option<Seat>) -> String {
         return "the stake gives no power: deposit or allocate more, unless `doctor` says that it is barred.".into();
     }
     match seat.map(|seat| seat.check()) {
-        Some(Err(no_seat)) => format!("add stake, or run `stake leave`: {no_seat}."),
+        Some(Err(no_seat @ NoSeat::TooSmall { .. })) => format!("add stake, or run `stake leave`: {no_seat}."),
+        Some(Err(no_seat @ NoSeat::Full { .. })) => format!("wait for a free seat, or run `stake leave`: {no_seat}."),
         Some(Ok(())) | None => "nothing on L1. `ditto-operator doctor` checks the target chain.".into(),
     }
 }
 
 /// For an operator that has registered, and has not joined.
 fn for_candidate(position: &Position, seat: Option<Seat>) -> String {
+    if let Some(Err(no_seat @ NoSeat::Full { .. })) = seat.map(|seat| seat.check()) {
+        return format!("wait for a free seat before `stake join`: {no_seat}.");
+    }
     let needs = seat.map(|seat| format!(" A seat needs power {}.", seat.needed)).unwrap_or_default();
     if position.holdings.iter().all(|held| held.shares.is_zero()) {
         return format!("`stake deposit --amount TOKENS`, or find delegators.{needs}");

@@ -9,7 +9,7 @@ use ditto_tx::sender::REPLACEMENT_NOTE;
 use serde_json::json;
 
 use crate::commands::keys::ControllerOptions;
-use crate::membership::{L1, Step};
+use crate::membership::{Position, Step};
 use crate::transactions::{Caller, ContractView, already, confirmed, refused};
 
 /// Gas assumed for a step that cannot be estimated yet: a deposit, with a margin.
@@ -17,13 +17,19 @@ const ASSUMED_GAS: u64 = 600_000;
 
 pub(super) async fn show_and_send(
     options: &ControllerOptions,
-    l1: &L1,
+    position: &Position,
     caller: &Caller,
     steps: &[Step],
 ) -> anyhow::Result<()> {
+    let l1 = &position.l1;
     let (flags, chain) = (&options.sending, l1.rpc.chain());
     if steps.is_empty() {
-        return already(flags, "no transaction is due", &json!({ "already": true, "transactions": [] }));
+        let message = if position.is_eigenlayer_operator {
+            "no transaction is due"
+        } else {
+            "this address is no operator, and no transaction is due from it"
+        };
+        return already(flags, message, &json!({ "already": true, "transactions": [] }));
     }
     let view = ContractView::now(l1.rpc.clone(), l1.obls).await?;
     let payer = view.payer(caller.address).await;

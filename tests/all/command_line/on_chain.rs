@@ -1,6 +1,6 @@
 //! The commands against contracts on anvil: broken announcements, the first block, and an operator's life on L1.
 
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 
 use alloy::primitives::aliases::U88;
 use alloy::primitives::{Address, Bytes, U256, keccak256};
@@ -100,17 +100,22 @@ impl Network {
         }
     }
 
-    /// Runs a command without a configuration file, and checks its output.
-    #[track_caller]
-    pub fn expect(&self, arguments: &str, expected: &str) {
+    /// Runs a command without a configuration file.
+    pub fn run(&self, arguments: &str) -> Output {
         let center = self.chain.contracts.attestation_center.to_string();
         let own = ["state_dir=state", "keys.consensus.file=consensus", "keys.signer.file=signer", "sandbox.workers=1"];
         let ports = ["telemetry.listen=127.0.0.1:0", "p2p.listen=['/ip4/127.0.0.1/tcp/0']"];
         let mut command = Command::new(BINARY);
-        command.args(arguments.split(' ')).args(["--contract-addr", &center]);
+        command.args(arguments.split_whitespace()).args(["--contract-addr", &center]);
         command.env_clear().env("DITTO_NODE_URL", &self.chain.anvil.url);
         command.args(own.into_iter().chain(ports).flat_map(|setting| ["--set", setting]));
-        let output = command.current_dir(&self.directory).stdin(Stdio::null()).output().unwrap();
+        command.current_dir(&self.directory).stdin(Stdio::null()).output().unwrap()
+    }
+
+    /// Runs a command, and checks its output.
+    #[track_caller]
+    pub fn expect(&self, arguments: &str, expected: &str) {
+        let output = self.run(arguments);
         let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         assert!(text.contains(expected), "`{arguments}` does not print {expected:?}:\n{text}");
     }

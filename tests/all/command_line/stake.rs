@@ -6,7 +6,7 @@ use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_harness::settlement::CHAIN;
 use ditto_stake::bindings::governance::AvsGovernance::{setStakerPaymentsCall, setWeightCall};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::on_chain::{Network, StakeContracts, balanceOfCall, mintCall};
 use super::support::private;
@@ -56,11 +56,16 @@ impl Staking {
         address
     }
 
-    /// Configures a new operator with ten tokens, and registers it on both chains. Returns its controller.
-    async fn operator(&self, number: u8) -> Address {
+    /// Writes an operator's keys, and returns its controller.
+    async fn configure(&self, number: u8) -> Address {
         self.key("consensus", 0x10 + number).await;
         self.key("signer", 0x20 + number).await;
-        let controller = self.key("controller", 0x30 + number).await;
+        self.key("controller", 0x30 + number).await
+    }
+
+    /// Configures a new operator with ten tokens, and registers it on both chains. Returns its controller.
+    async fn operator(&self, number: u8) -> Address {
+        let controller = self.configure(number).await;
         self.network.send(self.l1.token, mintCall { to: controller, amount: tokens(10) }).await;
         self.send("register", "done");
         self.send("stake register", "Do not send this from an operator's admin");
@@ -70,6 +75,14 @@ impl Staking {
     #[track_caller]
     fn send(&self, command: &str, expected: &str) {
         self.network.expect(&format!("{command} --keystore controller --send --yes"), expected);
+    }
+
+    /// The finding of `doctor` with this name.
+    fn finding(&self, flags: &str, what: &str) -> Value {
+        let output = self.network.run(&format!("doctor --json {flags}"));
+        let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+        let found = report["findings"].as_array().unwrap().iter().find(|finding| finding["what"] == what);
+        found.unwrap_or_else(|| panic!("no finding {what:?} in {report:#}")).clone()
     }
 
     async fn send_as(&self, sender: Address, to: Address, call: impl SolCall) {
@@ -116,6 +129,26 @@ async fn later_delegators_count_or_the_missing_step_is_named() {
 }
 
 #[tokio::test]
+async fn doctor_names_what_a_registered_operator_lacks() {
+    let staking = Staking::start(16).await;
+    staking.operator(1).await;
+    staking.network.chain.ask("anvil_mine", json!([70])).await;
+    assert_eq!(staking.finding("", "[stake]")["status"], "warn");
+    let table = format!("--set stake.governance={} --set stake.chain={CHAIN}", staking.l1.governance);
+    for what in ["registration on L1", "both chains"] {
+        let finding = staking.finding(&table, what).to_string();
+        assert!(finding.contains("has not joined") && finding.contains("Next: `stake deposit"), "{finding}");
+    }
+}
+
+#[tokio::test]
+async fn config_check_warns_of_an_l1_endpoint_on_another_chain() {
+    let Staking { network, l1 } = Staking::start(16).await;
+    let table = format!("--set stake.governance={} --set stake.rpc={}", l1.governance, network.chain.anvil.url);
+    network.expect(&format!("config check {table} --set stake.chain=1"), "warning: `stake.rpc`");
+}
+
+#[tokio::test]
 async fn a_strategy_that_other_services_have_is_left_out() {
     let staking = Staking::start(16).await;
     let Staking { network, l1 } = &staking;
@@ -157,9 +190,29 @@ async fn an_operator_hears_what_a_seat_needs_before_it_binds_its_stake() {
     staking.send("stake allocate --percent 100", "Next: deposit or allocate more before `stake join`");
     network.expect("stake join --keystore controller", too_small);
     staking.send("stake join", "Next: add stake");
+    assert_eq!(staking.finding("", "seat")["status"], "warn");
     network.expect("doctor --json", too_small);
     staking.send("stake deposit --amount 2", "Next: nothing on L1");
     network.expect("doctor --json", "it has power 7000, and a seat needs 600");
+}
+
+#[tokio::test]
+async fn more_stake_is_not_advised_if_every_seat_has_the_maximum() {
+    let staking = Staking::start(1).await;
+    let first = staking.operator(1).await;
+    let second = staking.operator(2).await;
+    // Equal power wins the seat for the lower address.
+    for (operator, number) in [(first, 1), (second, 2)] {
+        staking.configure(number).await;
+        staking.delegate(operator, staking.l1.strategy, 2_000).await;
+        staking.send("stake allocate --percent 100", "done");
+    }
+    staking.configure(if first < second { 1 } else { 2 }).await;
+    staking.send("stake join", "Next: nothing on L1");
+    staking.configure(if first < second { 2 } else { 1 }).await;
+    staking.network.expect("stake status", "Next: wait for a free seat before `stake join`");
+    staking.send("stake join", "Next: wait for a free seat, or run `stake leave`");
+    staking.network.expect("doctor --json", "Wait for a free seat");
 }
 
 #[tokio::test]
@@ -177,14 +230,21 @@ async fn an_admin_allocates_joins_splits_and_leaves_for_its_operator() {
         network.expect(&format!("stake {command} --operator {operator} --keystore admin --send --yes"), expected);
     };
     staking.send("stake deposit --amount 5", "done");
-    as_admin("allocate --percent 100", "only the operator's own address can");
+    as_admin("allocate --percent 100", &format!("{admin} is no admin of {operator}"));
+    let mistaken = format!("stake leave --operator {} --keystore admin", l1.token);
+    network.expect(&mistaken, &format!("`--operator`: {} is not an EigenLayer operator", l1.token));
 
     let permissions = staking.read(l1.delegation, permissionControllerCall {}).await;
     staking.send_as(operator, permissions, addPendingAdminCall { account: operator, admin }).await;
+    as_admin("allocate --percent 100", "A pending admin must first call");
     staking.send_as(admin, permissions, acceptAdminCall { account: operator }).await;
-    for command in ["allocate --percent 100", "join", "split --percent 5", "leave"] {
+    for command in ["allocate --percent 100", "join", "split --percent 5"] {
         network.expect(&format!("stake {command} --keystore admin --send --yes"), "admin must not register");
     }
+    let without_operator = "stake leave --keystore admin --send --yes";
+    network.expect(without_operator, "any operator stays slashable. An admin must add `--operator ADDRESS`");
+    network.expect(without_operator, "this address is no operator");
+    assert!(network.run(without_operator).status.success());
     for command in ["allocate --percent 100", "join", "split --percent 5"] {
         staking.send(&format!("stake {command}"), &format!("Repeat the command with `--operator {operator}`"));
     }
@@ -193,9 +253,9 @@ async fn an_admin_allocates_joins_splits_and_leaves_for_its_operator() {
     as_admin("join", "Next: nothing on L1");
     as_admin("split --percent 10", "nothing to do");
     as_admin("split --percent 5", "done");
-    as_admin("register --allocation-delay 7 --metadata-uri https://a.example", "done  updateOperatorMetadataURI");
-    as_admin("register --allocation-delay 7", "nothing to do");
-    as_admin("register", "the allocation delay stays 7 blocks");
+    let repeated = "stake register --allocation-delay 7 --metadata-uri https://a.example";
+    staking.send(repeated, "nothing to do");
+    staking.send(repeated, "are ignored for an existing operator");
     network.expect("stake status", &admin.to_string().to_lowercase());
 
     // The operator must not give up its key while it cannot leave.
