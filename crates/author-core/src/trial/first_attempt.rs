@@ -6,7 +6,7 @@
 use alloy::primitives::U256;
 use anyhow::Context;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::isSpentCall;
-use ditto_chain::{Request, at};
+use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_evaluator::internal::{Code, Diagnostic, History, NotDue, Owed, Past, Stop, Unknown};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
@@ -108,18 +108,24 @@ pub async fn first_attempt<A: Attempts>(
         let chains = Chains::of_any(network, &found).await?.ok_or(Unknown)?;
         let chains = chains.with_sources(nodes).await.ok_or(Unknown)?;
         let earlier = Version { found: &found, chains: &chains, past: &chains.past().await? };
-        if Box::pin(earlier.attempt(attempts, due_slot, replaced_in)).await? == FirstAttempt::Empty {
+        if Box::pin(earlier.attempt(attempts, due_slot, replaced_in, nodes)).await? == FirstAttempt::Empty {
             return Ok(FirstAttempt::Empty);
         }
         replaced_in = earlier.published_in();
     }
-    Box::pin(version.attempt(attempts, due_slot, *present)).await
+    Box::pin(version.attempt(attempts, due_slot, *present, nodes)).await
 }
 
 impl Version<'_> {
     /// This version's first attempt at a due time, if that came before the slot `end`.
-    async fn attempt<A: Attempts>(self, attempts: &A, due_slot: Slot, end: Slot) -> anyhow::Result<FirstAttempt> {
-        let Chains { network, workflow, .. } = self.chains;
+    async fn attempt<A: Attempts>(
+        self,
+        attempts: &A,
+        due_slot: Slot,
+        end: Slot,
+        nodes: &[RpcFlag],
+    ) -> anyhow::Result<FirstAttempt> {
+        let workflow = &self.chains.workflow;
         if attempts.last_empty(workflow.id).await? >= Some(due_slot) {
             return Ok(FirstAttempt::Empty);
         }
@@ -135,14 +141,33 @@ impl Version<'_> {
             return Ok(FirstAttempt::Undecided);
         }
         let repeated = self.repeat(attempts, due_slot, first..end, block).await;
-        if repeated.is_err() {
-            let request = Request::new("eth_getBalance", &json!([workflow.account, at(block.hash)]));
-            let lacks_state = network.rpc.ask_for::<U256>(request).await.is_err();
-            if lacks_state {
-                return Ok(FirstAttempt::Undecided);
-            }
+        if repeated.is_err() && self.lacks_state(block, nodes).await? {
+            return Ok(FirstAttempt::Undecided);
         }
         repeated
+    }
+
+    /// Whether a chain that the script can read has dropped its state as of the target chain's `pin`.
+    async fn lacks_state(self, pin: Block, flags: &[RpcFlag]) -> anyhow::Result<bool> {
+        let network = self.chains.network;
+        if self.refuses_state(&network.rpc, pin).await {
+            return Ok(true);
+        }
+        let others = network.chains.keys().filter(|chain| **chain != network.rpc.chain());
+        for chain in others {
+            let Some(rpc) = nodes::of_chain(&network.chains, flags, *chain) else { continue };
+            let block = nodes::block(&rpc, At::Time(pin.timestamp)).await?;
+            if self.refuses_state(&rpc, block).await {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Only a node's own refusal counts. A request without an answer says nothing about the state.
+    async fn refuses_state(self, rpc: &Rpc, block: Block) -> bool {
+        let request = Request::new("eth_getBalance", &json!([self.chains.workflow.account, at(block.hash)]));
+        matches!(rpc.ask_for::<U256>(request).await, Err(RpcError::Node { .. } | RpcError::NoBlock { .. }))
     }
 
     /// Repeats the attempt in the first of these slots that shows the last operation. `block` is the first slot's pin.

@@ -378,7 +378,6 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
     let closed = full.diagnostics.iter().find(|found| found.code == Code::NothingToDo);
     let (style, text) = match &status.attempt {
         _ if !status.hindrances.is_empty() => return None,
-        _ if let Some(closed) = closed => (WARNING, closed.message.as_str()),
         _ if full.diagnostics.iter().any(|found| found.code == Code::OldState) => {
             (WARNING, "it runs only if operators keep old state: see `warning` above")
         }
@@ -396,6 +395,7 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
             (WARNING, "if it were due now, it would fail as shown above")
         }
         _ if full.losses.is_incomplete => (WARNING, "no problem was found, but a part of its history is unknown"),
+        _ if let Some(closed) = closed => (GOOD, closed.message.as_str()),
         Some(_) => (GOOD, "nothing prevents it from running"),
         None if full.diagnostics.iter().any(|found| found.code == Code::ScriptNotRun) => {
             (GOOD, "according to the chain, nothing prevents it from running; its script was not run")

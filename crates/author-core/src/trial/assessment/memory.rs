@@ -6,7 +6,8 @@ use super::due_run::DueRun;
 use super::script::{Attempted, Work};
 use crate::chain::inspect::WorkflowStatus;
 
-/// A dry run without a problem is repeated after this many seconds, unless an operation or an overdue run comes first.
+/// A dry run without a problem is repeated after this many seconds, unless an operation, an event or an overdue run
+/// comes first.
 const REPEAT_SECONDS: u64 = 600;
 
 #[derive(Debug, Default)]
@@ -22,6 +23,8 @@ pub(super) struct Tried {
     /// The time of its block.
     pub at: u64,
     pub overdue_since: Option<u64>,
+    /// The open due time of its events, if it has any. A new event changes it.
+    pub latest_slot: Option<Slot>,
     pub attempted: Attempted,
     pub work: Work,
 }
@@ -45,8 +48,10 @@ impl Memory {
         }
     }
 
-    pub(super) fn recent(&self, now: u64, overdue_since: Option<u64>) -> Option<Tried> {
-        let is_current = |tried: &&Tried| now < tried.at + REPEAT_SECONDS && tried.overdue_since == overdue_since;
+    pub(super) fn recent(&self, now: u64, overdue_since: Option<u64>, latest_slot: Option<Slot>) -> Option<Tried> {
+        let is_current = |tried: &&Tried| {
+            now < tried.at + REPEAT_SECONDS && tried.overdue_since == overdue_since && tried.latest_slot == latest_slot
+        };
         let is_overdue = |tried: &Tried| tried.work == Work::Owed && overdue_since.is_some();
         let is_well = |tried: &&Tried| tried.attempted.problems.is_empty() && !is_overdue(tried);
         self.tried.as_ref().filter(is_current).filter(is_well).cloned()

@@ -268,7 +268,8 @@ impl<'a> Assessor<'a> {
         }
         let now = network.block.timestamp;
         let overdue_since = due.as_ref().filter(|due| due.is_late == Ok(true)).map(|due| due.since);
-        let tried = match self.memory.recent(now, overdue_since) {
+        let latest_slot = due.as_ref().filter(|due| due.work.is_some()).map(|due| due.latest_slot);
+        let tried = match self.memory.recent(now, overdue_since, latest_slot) {
             Some(tried) => tried,
             None => {
                 let owed = due.as_ref().and_then(|due| due.work.clone());
@@ -279,7 +280,7 @@ impl<'a> Assessor<'a> {
                     Some(due) => input.work(run, due, present).await?,
                     None => Work::NoCalls,
                 };
-                self.memory.tried.insert(Tried { at: now, overdue_since, attempted, work }).clone()
+                self.memory.tried.insert(Tried { at: now, overdue_since, latest_slot, attempted, work }).clone()
             }
         };
         let workflow = status.found.for_operators();

@@ -99,7 +99,7 @@ impl ScriptRun<'_> {
                 FirstAttempt::HadWork | FirstAttempt::Undecided => now,
             });
         }
-        if present.is_empty || self.first_attempt(run, due, due.latest_slot).await? == FirstAttempt::Empty {
+        if self.first_attempt(run, due, due.latest_slot).await? == FirstAttempt::Empty {
             return Ok(Work::Closed);
         }
         if due.slot < due.latest_slot && self.first_attempt(run, due, due.slot).await? == FirstAttempt::Empty {
