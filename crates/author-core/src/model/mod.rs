@@ -4,6 +4,7 @@ pub mod amount;
 pub mod attempts;
 pub mod bundle;
 pub(crate) mod calendar;
+pub mod checksum;
 pub(crate) mod crossing;
 pub mod curated_steps;
 mod declared;

@@ -8,6 +8,7 @@ use clap::Args;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::nodes::RpcFlag;
 use crate::model::amount::{Amount, with_unit};
+use crate::model::checksum::checked_address;
 
 /// The alternatives to a raw key.
 #[derive(Args, Clone, Debug, Default)]
@@ -45,7 +46,7 @@ pub struct PublishOptions {
     #[arg(long, value_name = "FILE")]
     pub network: Option<PathBuf>,
     /// Publish for this account instead of the manifest's
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = checked_address)]
     pub account: Option<Address>,
     /// Endpoint's URL for the target chain
     #[arg(long, value_name = "[CHAIN=]URL")]

@@ -116,6 +116,14 @@ async fn reads_see_the_base_fee_only_on_anvil_s_own_chain() {
     }
 }
 
+#[test]
+fn publish_refuses_a_mistyped_account() {
+    let directory = tempfile::tempdir().unwrap();
+    let arguments = ["workflow", "publish", "--dry-run", "--account", "0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046"];
+    let output = Command::new(BINARY).args(arguments).current_dir(&directory).output().unwrap();
+    assert!(String::from_utf8_lossy(&output.stderr).contains("is mistyped"), "{output:?}");
+}
+
 #[tokio::test]
 async fn both_importers_say_that_checks_see_no_gas_price() {
     let project = Project::start(ANVIL_ID).await;

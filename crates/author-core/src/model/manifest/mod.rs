@@ -253,7 +253,7 @@ pub struct TriggerTable {
     /// or a number of slots.
     #[schemars(extend("type" = ["integer", "string"], "pattern" = "^[0-9]+ *[a-z]+$"))]
     pub every: Option<u64>,
-    /// Only with `every`: runs in the slots whose number has this remainder.
+    /// Only with `every` as a number of slots: runs in the slots whose number has this remainder.
     pub phase: Option<u64>,
     /// The name of a feed that must have a new value.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -17,11 +17,17 @@ pub(crate) fn take(manifest: &mut Map<String, Value>) -> Result<Vec<Option<u64>>
     let mut durations = Vec::new();
     let Some(Value::Array(triggers)) = manifest.get_mut("triggers") else { return Ok(durations) };
     for (index, trigger) in triggers.iter_mut().enumerate() {
+        let has_phase = !trigger["phase"].is_null();
         let Some(every) = trigger.get_mut("every").filter(|every| !every.is_null()) else { continue };
         let Some(text) = every.as_str() else {
             durations.push(None);
             continue;
         };
+        if has_phase {
+            let problem = "it counts slots, whose length depends on the network: remove it, or write `every` as a number \
+                           of slots";
+            return Err(ManifestError::new(format!("triggers[{index}].phase"), problem));
+        }
         let seconds = duration_seconds(text.trim()).ok_or_else(|| {
             let problem = "write a whole number with one unit, such as \"90s\", \"5m\", \"2h\" or \"7d\", or a number of \
                            slots without quotation marks";
@@ -97,6 +103,12 @@ mod tests {
         for wrong in ["'5'", "'1.5h'", "'1h30m'", "'-5m'", "'5M'", "'99999999999999999d'"] {
             assert!(every(wrong).unwrap_err().contains("triggers[0].every"), "{wrong}");
         }
+    }
+
+    #[test]
+    fn a_phase_needs_a_number_of_slots() {
+        assert!(every("'1m'\nphase = 4").unwrap_err().contains("triggers[0].phase"));
+        assert_eq!(every("30\nphase = 4").unwrap().triggers[0].phase, Some(4));
     }
 
     #[test]

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use serde_json::{Map, Value};
 
 use super::ManifestError;
+use crate::model::checksum::mistyped;
 
 /// Begins a reference to an argument.
 const REFERENCE: &str = "$args.";
@@ -65,6 +66,10 @@ fn insert_addresses(manifest: &mut Map<String, Value>) -> Result<BTreeSet<String
                     format!("[args] has no address under {path:?}: add it there, as 0x and 40 hexadecimal digits");
                 return Err(ManifestError::new(format!("{list}[{index}].{field}"), problem));
             };
+            // It may come from a flag or a variable, which the checks of the file do not see.
+            if let Some(problem) = mistyped(address) {
+                return Err(ManifestError::new(format!("args.{path}"), problem));
+            }
             named.extend(path.split('.').next().map(str::to_owned));
             *written = address.to_owned();
         }
@@ -124,6 +129,14 @@ mod tests {
             let error = load(&manifest(reference, "")).unwrap_err();
             assert!(error.contains("triggers[0].event.contractAddress") && error.contains("no address"), "{error}");
         }
+    }
+
+    #[test]
+    fn a_reference_refuses_a_wrong_checksum() {
+        let with = |address| load(&manifest("$args.market", "").replace(&MARKET.to_string(), address));
+        with("0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96045").unwrap();
+        let error = with("0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046").unwrap_err();
+        assert!(error.contains("args.market") && error.contains("is mistyped"), "{error}");
     }
 
     #[test]

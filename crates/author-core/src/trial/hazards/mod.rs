@@ -29,6 +29,7 @@ use ditto_evaluator::internal::{Code, Diagnostic};
 
 use crate::model::attempts;
 use crate::model::bundle::check_nesting;
+pub use crate::model::checksum::mistyped;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{AllowTable, periods};
 use crate::model::project::Project;
@@ -116,17 +117,4 @@ fn beyond_curator(project: &Project) -> Option<Hazard> {
          new version from the curator can allow it"
     );
     Some(Hazard::new(Severity::Warning, Code::Policy, problem))
-}
-
-/// Reports an address with an invalid EIP-55 checksum.
-pub fn mistyped(text: &str) -> Option<String> {
-    let digits = text.strip_prefix("0x").filter(|digits| digits.len() == 40)?;
-    let mixed = digits.contains(|c: char| c.is_ascii_lowercase()) && digits.contains(|c: char| c.is_ascii_uppercase());
-    let address: alloy::primitives::Address = text.parse().ok()?;
-    (mixed && address.to_checksum(None) != text).then(|| {
-        format!(
-            "{text} is mistyped: its capitals are a checksum (EIP-55), and do not match its digits. Copy it again, or write it \
-             in lower case if you are sure"
-        )
-    })
 }

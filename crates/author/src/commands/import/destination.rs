@@ -77,11 +77,3 @@ pub(super) fn keep_if_valid(directory: &Path) -> anyhow::Result<()> {
     }
     checked
 }
-
-/// Parses an address for a flag. The manifest gets it with a valid checksum, so a wrong one must be noticed here.
-pub(super) fn checked_address(text: &str) -> Result<Address, String> {
-    match crate::trial::hazards::mistyped(text) {
-        Some(problem) => Err(problem),
-        None => text.parse().map_err(|_| "write 0x and 40 hexadecimal digits".to_owned()),
-    }
-}

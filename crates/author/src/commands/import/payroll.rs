@@ -9,11 +9,12 @@ use ditto_core::terminal::hanging;
 use serde_json::json;
 
 use crate::chain::nodes::{self, At};
-use crate::commands::import::destination::{Destination, checked_address, keep_if_valid};
+use crate::commands::import::destination::{Destination, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::attempts::is_daily_at_most;
+use crate::model::checksum::checked_address;
 use crate::model::payments::expansion::{MAX_LISTED, budget_entry};
 use crate::model::payments::list::List;
 use crate::model::tokens::decimal;

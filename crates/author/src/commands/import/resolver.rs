@@ -11,11 +11,12 @@ use clap::Args;
 use ditto_core::terminal::hanging;
 use serde_json::json;
 
-use crate::commands::import::destination::{Destination, NO_GAS_PRICE, checked_address, keep_if_valid};
+use crate::commands::import::destination::{Destination, NO_GAS_PRICE, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::package_copy;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
+use crate::model::checksum::checked_address;
 use crate::model::manifest::function;
 use crate::system::println;
 
