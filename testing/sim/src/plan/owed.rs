@@ -78,11 +78,11 @@ impl Setting {
         self.add_step(self.second(self.slots - 1), Act::Token(ORDERS, Change::Refuse(None)));
     }
 
-    /// Whether a seed with faults lets a payroll begin in time, and has enough blocks in few slots.
+    /// Whether a seed with faults lets a payroll begin in time, on a new chain with short slots.
     fn can_begin_payroll(&self) -> bool {
         let is_prompt = self.distance == Distance::default() && self.validity_slots == VALIDITY_SLOTS;
         let is_honest = self.liars.is_empty() && !self.mute;
-        !self.is_healthy && is_prompt && is_honest && self.age.seconds == 0 && self.block_seconds < self.slot_seconds
+        !self.is_healthy && is_prompt && is_honest && self.age.seconds == 0 && self.slot_seconds < 12
     }
 
     /// While a payroll waits for funds, all operators lose their index, and their endpoints have pruned its first operation.
