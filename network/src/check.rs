@@ -291,7 +291,7 @@ fn eigenlayer(planner: &mut Planner, deployment: &Deployment, findings: &mut Fin
     let remote = planner.fork(avs.chain)?.remote();
     for strategy in Handle::current().block_on(unlisted_strategies(&remote.rpc, avs.address, remote.head.hash))? {
         let detail = format!("{strategy} is off the deposit whitelist, which stops all payments to stakers");
-        findings.fail(
+        findings.warn(
             EIGENLAYER,
             "whitelist",
             detail,

@@ -72,10 +72,11 @@ fn what_eigenlayer_refuses_or_ignores_is_named() {
 
     let unlist = removeStrategiesFromDepositWhitelistCall { strategies: vec![strategy] };
     founder.chain.send(founder.address, delegation, unlist);
-    founder.refused("check --json", &format!("{strategy} is off the deposit whitelist"));
+    let warning = format!("{strategy} is off the deposit whitelist");
+    assert!(founder.run("check").to_string().contains(&warning));
     founder.edit(&format!(", \"{strategy}\" = 1000"), "");
     founder.send("apply");
-    founder.run("check");
+    assert!(!founder.run("check").to_string().contains(&warning));
 }
 
 #[test]

@@ -181,7 +181,7 @@ fn leave(position: &Position) -> Plan {
     // An admin must not take this for its operator's exit.
     if position.key.is_none() && !position.is_eigenlayer_operator {
         plan.warnings.push(format!(
-            "no operator has left, because {} is none. Nothing was sent, and any operator stays slashable. An admin must add \
+            "{} is not an operator, so nothing was sent and no operator has left. To leave as an operator's admin, add \
              `--operator ADDRESS`",
             position.controller
         ));

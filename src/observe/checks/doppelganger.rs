@@ -42,15 +42,16 @@ pub async fn watch(
     let mut remote_copy: Option<String> = None;
     loop {
         let connected = peers.borrow().clone();
-        if connected.is_empty() {
-            // Without a peer, nothing shows whether a known copy has ended.
-            meets |= remote_copy.is_some();
-        } else {
-            if std::mem::take(&mut meets) {
-                journal.wait_for(after(&clock, MEETING));
-            }
-            let copy = find(&connected, &sets, &key);
-            remote_copy = copy.map(|copy| format!("as peer {} at {}", copy.peer_id, copy.address));
+        if meets && !connected.is_empty() {
+            meets = false;
+            journal.wait_for(after(&clock, MEETING));
+        }
+        if let Some(copy) = find(&connected, &sets, &key) {
+            remote_copy = Some(format!("as peer {} at {}", copy.peer_id, copy.address));
+        } else if remote_copy.is_some() && connected.iter().any(|peer| peer.role.is_aggregator()) {
+            // Both copies dial the aggregator, so only it can show that one has ended. It may just have restarted.
+            remote_copy = None;
+            journal.wait_for(after(&clock, MEETING));
         }
         let here = match *neighbour.borrow() {
             Neighbour::Process(number) => Some(format!("on this machine, as process {number}")),
@@ -134,7 +135,7 @@ mod tests {
 
     /// The common peer may only have restarted.
     #[tokio::test(start_paused = true)]
-    async fn a_known_copy_counts_until_a_peer_shows_that_it_has_ended() {
+    async fn a_known_copy_counts_until_the_aggregator_shows_that_it_has_ended() {
         let directory = tempfile::tempdir().unwrap();
         let own = ditto_testing::secret(0).public();
         let identity = Journal::identity("test", 1, &own);
@@ -147,6 +148,7 @@ mod tests {
         let readiness = ditto_core::telemetry::Readiness::new();
         let aggregator = peer(Role::Aggregator([2; 20]));
         let copy = peer(Role::Operator(ditto_testing::controller(0).into_array()));
+        let other = peer(Role::Operator(ditto_testing::controller(1).into_array()));
         let (_here, neighbour) = watch::channel(Neighbour::None);
         let (connected, peers) = watch::channel(Arc::from([]));
         let check = readiness.check("alone");
@@ -161,7 +163,7 @@ mod tests {
         ));
 
         for (peers, is_alone, opens) in
-            [(vec![aggregator.clone(), copy], false, 102), (Vec::new(), false, 102), (vec![aggregator], true, 103)]
+            [(vec![aggregator.clone(), copy], false, 102), (vec![other], false, 102), (vec![aggregator], true, 103)]
         {
             connected.send_replace(peers.into());
             tokio::time::sleep(2 * CHECK_INTERVAL).await;

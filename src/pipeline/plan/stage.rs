@@ -150,36 +150,37 @@ impl Handler for Plan {
                 }
                 "planned"
             }
-            Err(error @ NoPlan::Behind) => {
-                let trouble = self.target.rpc().trouble();
-                if !self.outage.extend(slot, Cause { outcome: "behind", is_endpoint_down: trouble.is_some() }) {
-                    tracing::debug!(slot, %error, "the slot has no plan");
-                } else if let Some(trouble) = trouble {
-                    tracing::warn!(slot, error = %format_args!("{error}; {trouble}"), "the slot has no plan");
-                } else {
-                    tracing::info!(slot, %error, "the slot has no plan");
-                }
-                self.opener.record_missed(slot);
-                "no_pin"
-            }
-            Err(error) => {
-                self.opener.record_missed(slot);
-                let check = if matches!(error, NoPlan::Set(_)) { &self.checks.set } else { &self.checks.chain };
-                check.not_ready(error.to_string());
-                let outcome = match error {
-                    NoPlan::NoPin(_) | NoPlan::Behind => "no_pin",
-                    NoPlan::Set(_) => "no_set",
-                    NoPlan::Rpc(_) | NoPlan::NoRules => "rpc",
-                };
-                let is_endpoint_down = self.target.rpc().trouble().is_some();
-                if self.outage.extend(slot, Cause { outcome, is_endpoint_down }) {
-                    tracing::warn!(slot, %error, "the slot has no plan");
-                } else {
-                    tracing::debug!(slot, %error, "the slot has no plan");
-                }
-                outcome
-            }
+            Err(error) => self.miss(slot, &error),
         }
+    }
+}
+
+impl Plan {
+    /// Records a slot without a plan, and logs its cause if that is new.
+    fn miss(&self, slot: Slot, error: &NoPlan) -> Outcome {
+        self.opener.record_missed(slot);
+        let (outcome, check) = match error {
+            NoPlan::Behind => ("no_pin", None),
+            NoPlan::NoPin(_) => ("no_pin", Some(&self.checks.chain)),
+            NoPlan::Set(_) => ("no_set", Some(&self.checks.set)),
+            NoPlan::Rpc(_) | NoPlan::NoRules => ("rpc", Some(&self.checks.chain)),
+        };
+        if let Some(check) = check {
+            check.not_ready(error.to_string());
+        }
+        let is_behind = matches!(error, NoPlan::Behind);
+        let trouble = self.target.rpc().trouble();
+        let cause = Cause { outcome: if is_behind { "behind" } else { outcome }, is_endpoint_down: trouble.is_some() };
+        if !self.outage.extend(slot, cause) {
+            tracing::debug!(slot, %error, "the slot has no plan");
+        } else if !is_behind {
+            tracing::warn!(slot, %error, "the slot has no plan");
+        } else if let Some(trouble) = trouble {
+            tracing::warn!(slot, error = %format_args!("{error}; {trouble}"), "the slot has no plan");
+        } else {
+            tracing::info!(slot, %error, "the slot has no plan");
+        }
+        outcome
     }
 }
 

@@ -242,7 +242,7 @@ async fn an_admin_allocates_joins_splits_and_leaves_for_its_operator() {
         network.expect(&format!("stake {command} --keystore admin --send --yes"), "admin must not register");
     }
     let without_operator = "stake leave --keystore admin --send --yes";
-    network.expect(without_operator, "any operator stays slashable. An admin must add `--operator ADDRESS`");
+    network.expect(without_operator, "no operator has left. To leave as an operator's admin, add `--operator ADDRESS`");
     network.expect(without_operator, "this address is no operator");
     assert!(network.run(without_operator).status.success());
     for command in ["allocate --percent 100", "join", "split --percent 5"] {

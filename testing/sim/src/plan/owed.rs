@@ -36,7 +36,7 @@ impl Setting {
         if is_new && !self.age.has_old_module && random.happens(300) {
             self.add_paused_orders(random);
         }
-        if is_new && !self.age.has_old_module && self.can_begin_payroll() && random.happens(700) {
+        if is_new && !self.age.has_old_module && self.can_begin_payroll() {
             self.add_lost_index();
         }
         // At the highest fees, a transaction with all the gas of a policy exceeds the cap on fees.

@@ -18,7 +18,7 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::pruning;
-use crate::commands::addresses::address;
+use crate::model::checksum::checked_address;
 use crate::model::outcome::WithDiagnostics;
 use crate::model::units::{counted, date};
 use crate::system::{PROGRAM, eprintln, println};
@@ -32,7 +32,7 @@ pub struct ListOptions {
     #[arg(long)]
     pub account: Option<Address>,
     /// List everything that belongs to this address: the workflows of its accounts, and its vaults with their money
-    #[arg(long, value_name = "ADDRESS", conflicts_with = "account", value_parser = address)]
+    #[arg(long, value_name = "ADDRESS", conflicts_with = "account", value_parser = checked_address)]
     pub owner: Option<Address>,
     /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file.
     /// Or name it as `--contract-addr`, to see vaults only

@@ -31,7 +31,7 @@ use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::pruning;
 use crate::chain::webhook::Webhook;
-use crate::commands::addresses::address;
+use crate::model::checksum::checked_address;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Open, WATCHER_KEY, vault_key};
@@ -66,7 +66,7 @@ pub struct WatchOptions {
     pub account: Option<Address>,
     /// Watch everything that belongs to this address: the workflows of its accounts, and its vaults. Those that it gets
     /// later are found after a restart
-    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["account", "ids"], value_parser = address)]
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["account", "ids"], value_parser = checked_address)]
     pub owner: Option<Address>,
     /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file.
     /// Or name it as `--contract-addr`, to watch vaults only
