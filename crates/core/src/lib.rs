@@ -59,7 +59,7 @@ pub mod internal {
     #[cfg(not(target_family = "wasm"))]
     pub use crate::onchain_config::with_state::{missing_history, read_with_state, report_with_state};
     #[cfg(not(target_family = "wasm"))]
-    pub use crate::telemetry::log::apply_rust_log;
+    pub use crate::telemetry::rust_log::apply_rust_log;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::top::status_line::log_status;
 }

@@ -11,13 +11,10 @@ use tracing_subscriber::{EnvFilter, fmt};
 use super::log_targets::with_present_paths;
 use super::lossy::Lossy;
 use super::{LogConfig, LogFormat, TelemetryError, spans};
-use crate::config::{ConfigError, Layers, Origin, nearest};
+use crate::config::nearest;
 use crate::exposed::Hiding;
-use crate::journald::{Priorities, is_journal, print_warning};
+use crate::journald::{Priorities, is_journal};
 
-/// The variable in which Rust programs commonly take their log filter.
-const RUST_LOG: &str = "RUST_LOG";
-const FILTER_KEY: &str = "telemetry.log.filter";
 /// Applies unless the filter names libp2p. Gossipsub warns of each message that was judged late, which is every one while
 /// the endpoints are down.
 const QUIET_GOSSIP: &str = "libp2p_gossipsub::behaviour[{message_id}]=error";
@@ -78,25 +75,6 @@ pub fn check(config: &LogConfig) -> Result<(), TelemetryError> {
     filter(&config.filter).map(drop)
 }
 
-/// Lets `RUST_LOG` replace the file's filter. Call this after adding the variables and flags, which take precedence.
-///
-/// # Errors
-/// When there is a value in the place of a table.
-pub fn apply_rust_log(layers: &mut Layers) -> Result<(), ConfigError> {
-    let text = std::env::var_os(RUST_LOG).unwrap_or_default();
-    let text = text.to_string_lossy();
-    let is_overridden = matches!(layers.origins.get(FILTER_KEY), Some(Origin::Flag | Origin::Environment(_)));
-    if text.trim().is_empty() || is_overridden {
-        return Ok(());
-    }
-    // The variable may be meant for another program, so it must not prevent a start.
-    if filter(&text).is_err() {
-        print_warning("RUST_LOG is ignored, because it is not a log filter; write for example `info,ditto_p2p=debug`");
-        return Ok(());
-    }
-    layers.set(FILTER_KEY, text.into(), &Origin::Environment(RUST_LOG.to_owned()))
-}
-
 /// One line of text per event, preceded by its context ([`spans`]).
 fn for_people<W>(filter: EnvFilter, writer: W) -> SubscriberBuilder<DefaultFields, Format, EnvFilter, W>
 where
@@ -118,7 +96,7 @@ fn changing<E: std::fmt::Display>(change: impl Fn(EnvFilter) -> Result<(), E> + 
     Log(Arc::new(move |filter| change(filter).map_err(|error| error.to_string())))
 }
 
-fn filter(filter: &str) -> Result<EnvFilter, TelemetryError> {
+pub(super) fn filter(filter: &str) -> Result<EnvFilter, TelemetryError> {
     let none = |cause| TelemetryError::Filter { filter: filter.to_owned(), cause };
     filter.split(',').map(str::trim).filter(|part| is_misspelt_level(part)).try_for_each(|part| {
         // The parser's own message for a level that it does not know.

@@ -24,6 +24,7 @@ mod lossy;
 mod process;
 mod recorder;
 pub mod reload;
+pub(crate) mod rust_log;
 pub mod spans;
 pub mod status;
 pub mod supervisor;
