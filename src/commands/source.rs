@@ -85,11 +85,7 @@ impl Source {
     }
 
     /// The configuration for `run`.
-    ///
-    /// # Errors
-    /// As [`Self::load`].
-    #[doc(hidden)]
-    pub fn load_to_run(&self) -> anyhow::Result<OperatorConfig> {
+    fn load_to_run(&self) -> anyhow::Result<OperatorConfig> {
         let mut loaded = self.loaded()?;
         follow_announced_editions(&mut loaded.value.network, &loaded.origins);
         Ok(loaded.into_value())

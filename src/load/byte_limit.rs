@@ -111,12 +111,12 @@ impl ByteLimit {
     /// Watches the approved tasks of a batch.
     pub(crate) fn approved(&self, tasks: &[&Task], pin: Head) {
         let sizes: Vec<usize> = tasks.iter().map(|task| compressed_bytes(&task.op.call_data)).collect();
-        let Some((task, _)) = tasks.iter().zip(&sizes).max_by_key(|(_, size)| **size) else { return };
+        let Some((task, size)) = tasks.iter().zip(&sizes).max_by_key(|(_, size)| **size) else { return };
         let largest = Operation {
             workflow: task.occurrence.workflow,
             account: task.op.sender,
             nonce: task.op.nonce,
-            bytes: compressed_bytes_alone(&task.op.call_data),
+            bytes: COMPRESSED_BATCH_BYTES + size,
         };
         let bytes = COMPRESSED_BATCH_BYTES + sizes.iter().sum::<usize>();
         let mut state = self.0.lock();

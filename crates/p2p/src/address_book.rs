@@ -22,6 +22,14 @@ pub(super) const MAX_DIALS_PER_TICK: usize = 8;
 /// Consecutive failures after which a known peer is dropped, until another peer names it again.
 const MAX_FAILURES: u32 = 12;
 
+/// The first [`MAX_ADDRESSES`] different addresses, in their order.
+pub(super) fn first_distinct(mut addresses: Vec<Multiaddr>) -> Vec<Multiaddr> {
+    let mut seen = HashSet::new();
+    addresses.retain(|address| seen.insert(address.clone()));
+    addresses.truncate(MAX_ADDRESSES);
+    addresses
+}
+
 /// A dial that is due.
 #[derive(Debug)]
 pub(super) struct DueDial {
@@ -153,12 +161,9 @@ impl Book {
             KnownPeer { addresses: Vec::new(), role: None, pause }
         });
         let old = std::mem::take(&mut known.addresses);
-        let mut merged =
+        let merged =
             if hearsay && known.role.is_some() { [old, addresses].concat() } else { [addresses, old].concat() };
-        let mut seen = HashSet::new();
-        merged.retain(|address| seen.insert(address.clone()));
-        merged.truncate(MAX_ADDRESSES);
-        known.addresses = merged;
+        known.addresses = first_distinct(merged);
     }
 
     /// The role a peer had when it was last admitted.

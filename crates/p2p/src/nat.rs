@@ -3,14 +3,13 @@
 //! On most cloud servers and in containers, a node knows only private addresses. Its connections show the public IP address,
 //! and an operator who opens a port usually forwards it unchanged.
 
-use std::collections::HashSet;
 use std::net::IpAddr;
 
 use libp2p::Multiaddr;
 use libp2p::multiaddr::Protocol;
 
 use crate::address::{dialable, ip_address};
-use crate::address_book::MAX_ADDRESSES;
+use crate::address_book::first_distinct;
 
 /// A peer's addresses, the likeliest first: the IP address of its `connection` with a port of each transport, then the public
 /// addresses that it has `reported`, then the private ones.
@@ -23,10 +22,7 @@ pub(super) fn likeliest_addresses(connection: &Multiaddr, reported: &[Multiaddr]
         _ => Vec::new(),
     };
     addresses.extend(reported);
-    let mut seen = HashSet::new();
-    addresses.retain(|address| seen.insert(address.clone()));
-    addresses.truncate(MAX_ADDRESSES);
-    addresses
+    first_distinct(addresses)
 }
 
 /// The first TCP address and the first QUIC address of this IP version, moved to `ip`.
@@ -56,6 +52,7 @@ fn is_private(ip: IpAddr) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::address_book::MAX_ADDRESSES;
 
     fn likeliest(connection: &str, reported: &[impl AsRef<str>]) -> Vec<String> {
         let reported: Vec<Multiaddr> = reported.iter().map(|text| text.as_ref().parse().unwrap()).collect();

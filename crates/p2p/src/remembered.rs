@@ -10,7 +10,7 @@ use libp2p::Multiaddr;
 use libp2p::swarm::ConnectionId;
 use tokio::sync::watch;
 
-use crate::address_book::{Backoff, MAX_ADDRESSES};
+use crate::address_book::{Backoff, first_distinct};
 use crate::auth::Role;
 use crate::config::P2pConfig;
 use crate::peer_file::Addresses;
@@ -69,9 +69,7 @@ impl Remembered {
         if role.is_aggregator() || addresses.is_empty() {
             return;
         }
-        let mut unique = HashSet::new();
-        addresses.retain(|address| unique.insert(address.clone()));
-        addresses.truncate(MAX_ADDRESSES);
+        let addresses = first_distinct(addresses);
         self.redials.insert(role, Redial::new(now));
         self.addresses.send_if_modified(|all| all.insert(role, addresses.clone()) != Some(addresses));
         if self.redials.len() > self.capacity {

@@ -91,7 +91,7 @@ pub async fn first_attempt<A: Attempts>(
     nodes: &[RpcFlag],
 ) -> anyhow::Result<FirstAttempt> {
     let Chains { network, workflow, slot: present, .. } = version.chains;
-    // A condition alone is checked anew in every slot.
+    // A condition alone is checked again in every slot.
     if !workflow.is_scheduled() && workflow.events().next().is_none() {
         return Ok(FirstAttempt::Undecided);
     }
