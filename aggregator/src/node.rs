@@ -10,7 +10,7 @@ use ditto_chain::{Clients, ContractsConfig, Heads, Rpc, RpcConfigError};
 use ditto_core::internal::log_status;
 use ditto_core::onchain_config::Follower;
 use ditto_core::telemetry::status::Status;
-use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, TelemetryError, supervisor};
+use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, StatusFn, TelemetryError, supervisor};
 use ditto_p2p::admission::{AcceptedSets, SetAdmission};
 use ditto_p2p::{self as p2p, KeyFileError, Network, P2pError};
 use ditto_protocol::clock::{SlotClock, SystemClock};
@@ -186,7 +186,7 @@ pub async fn run_with(
     let status = shown.answers(pipeline.depths());
     let failed = ledger.failed();
     let serving = telemetry::serve(&telemetry_config, metrics, readiness.clone(), status.clone()).await?;
-    tokio::spawn(around.clone().run_until_cancelled_owned(log_status(status, readiness.clone())));
+    let logging = tokio::spawn(log_status_until(status, readiness.clone(), around.clone()));
     supervisor::up(readiness, around.clone());
 
     tokio::select! {
@@ -200,7 +200,7 @@ pub async fn run_with(
     let drained = pipeline.shutdown().await;
     peers.cancel();
     around.cancel();
-    for task in [p2p_service, following, listening] {
+    for task in [p2p_service, following, listening, logging] {
         if let Err(error) = task.await {
             tracing::error!(%error, "a background task failed");
         }
@@ -210,6 +210,11 @@ pub async fn run_with(
         return Err(StartError::LedgerFailed);
     }
     Ok(drained.is_clean())
+}
+
+/// The status holds the ledger open, so the node must wait for this task before it returns.
+async fn log_status_until(status: StatusFn, readiness: Readiness, stop: CancellationToken) {
+    stop.run_until_cancelled(log_status(status, readiness)).await;
 }
 
 /// Convicts on the target chain. The operators then relay the proof to L1.
