@@ -1,6 +1,8 @@
 //! The bytecode of the deployed contracts is frozen. `scripts/abi.sh --check` compares `abi/` with the sources.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
+mod scripts;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;

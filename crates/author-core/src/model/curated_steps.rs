@@ -68,6 +68,7 @@ fn call(one: &Call, other: &Call) -> String {
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::{b256, keccak256};
     use serde_json::Value;
 
     use super::*;
@@ -96,6 +97,17 @@ mod tests {
         assert_eq!(script(&nested(&account)), Ok(None), "a text is no placeholder");
         let error = declared(&with_step("f(uint256)", &json!(["$account"]))).unwrap_err();
         assert_eq!(error.key, "steps[0].args[0]");
+    }
+
+    #[test]
+    fn the_script_keeps_its_bytes() {
+        let manifest = with_step("transfer(address to, uint256 amount)", &json!(["$account", "5"]));
+        let code = script(&manifest).unwrap().unwrap();
+        assert_eq!(
+            keccak256(&code),
+            b256!("8c0a0c8b28d81b8d55222d450584fd5d172ab4cc5f44597bc38dfd7184b3a21f"),
+            "{code}"
+        );
     }
 
     #[test]
