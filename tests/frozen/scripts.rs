@@ -9,11 +9,11 @@ use alloy::primitives::{B256, b256, keccak256};
 const SCRIPTS: [(&str, B256); 8] = [
     ("workflows/sdk/grant.js", b256!("fc73895724e4dc73b130d569180deac8376cd7fd0999c748a39ca24704643bd6")),
     (
-        "crates/author-core/src/model/payments/script.ts",
+        "crates/author/src/model/payments/script.ts",
         b256!("810dc9df3819bd8a0a9f245b112bdd3feab1c5b23d5ec43d8d9abf283b21d914"),
     ),
     (
-        "crates/author-core/src/model/payments/packed.ts",
+        "crates/author/src/model/payments/packed.ts",
         b256!("3ffb53cd026ba43ffd2b8300e45dfaea4e7d19f56aeffa1a49a6fd5ecc408905"),
     ),
     (

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ditto_author_core::internal::system::host_task;
+use ditto_author::internal::host_task;
 use ditto_chain::RpcUrl;
 use ditto_chain::internal::{Host, connect_with};
 use futures::future::BoxFuture;

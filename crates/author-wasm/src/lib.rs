@@ -9,14 +9,13 @@
 mod command;
 mod session;
 
-use ditto_author_core::internal::package::channel::Channel;
-use ditto_author_core::internal::{package, system};
+use ditto_author::internal::{Channel, answer, finish_task};
 
 /// Serves a request of the package's actions.
 #[unsafe(no_mangle)]
 extern "C" fn step() {
     session::serve(
-        |request, channel| Box::pin(async move { package::answer(&request, channel).await }),
+        |request, channel| Box::pin(async move { answer(&request, channel).await }),
         Channel::receive,
     );
 }
@@ -24,5 +23,5 @@ extern "C" fn step() {
 /// Runs `ditto-workflow`. Web pages get no code that only this function reaches.
 #[unsafe(no_mangle)]
 extern "C" fn command() {
-    session::serve(|_, _| Box::pin(command::answer()), |_, line| system::finish_task(line));
+    session::serve(|_, _| Box::pin(command::answer()), |_, line| finish_task(line));
 }

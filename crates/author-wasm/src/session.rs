@@ -3,8 +3,7 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use ditto_author_core::internal::package::channel::Channel;
-use ditto_author_core::internal::system::host;
+use ditto_author::internal::{Channel, host};
 use futures::executor::LocalPool;
 use futures::future::LocalBoxFuture;
 use futures::task::LocalSpawnExt;

@@ -3,10 +3,12 @@
 //! Each layer imports only those before it: `system`, `model`, `chain`, `trial`, `send`, `package`, `anvil`, and then `commands`
 //! and `author_api`. Only `commands` prints.
 //!
-//! What dapps also run is in `ditto-author-core`, which has the same layers. This crate re-exports each of them, and adds
-//! the commands. It also compiles to WebAssembly, without the modules that need a listening socket or the sandbox.
+//! The crate also compiles to WebAssembly for the npm package, without the modules that need a listening socket or the sandbox.
+//! Dapps call only `package`, and the linker removes the rest from their module.
 
 #![warn(unreachable_pub)]
+// Callers name concrete types, whose futures show whether they are `Send`.
+#![allow(async_fn_in_trait)]
 // WebAssembly leaves out the page and the released paths. The native build reports the items that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused, unreachable_pub))]
 
@@ -18,12 +20,12 @@ mod commands;
 #[cfg(test)]
 mod fixtures;
 mod model;
+mod package;
 #[cfg(not(target_family = "wasm"))]
 mod released;
 mod send;
+mod system;
 mod trial;
-
-use ditto_author_core::internal::{package, system};
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
@@ -31,7 +33,11 @@ pub mod internal {
     pub use crate::commands::command_line::AuthorCommand;
     pub use crate::commands::export::simulate;
     #[cfg(target_family = "wasm")]
-    pub use crate::commands::npm::main as npm_command;
+    pub use crate::{
+        commands::npm::main as npm_command,
+        package::{answer, channel::Channel},
+        system::{finish_task, host, host_task},
+    };
 }
 
 #[cfg(not(target_family = "wasm"))]

@@ -59,7 +59,7 @@ fn no_stage_imports_another() {
     }
 }
 
-/// The layers of `ditto-author-core` and `ditto-author`, lowest first.
+/// The layers of `ditto-author`, lowest first.
 const LAYERS: [&[&str]; 7] =
     [&["system"], &["model"], &["chain"], &["trial"], &["send"], &["package", "anvil"], &["commands", "author_api"]];
 
@@ -72,8 +72,7 @@ fn sources_of(name: &str) -> Vec<Source> {
 
 #[test]
 fn the_authors_layers_import_downwards_and_only_commands_print() {
-    // `ditto-author` re-exports each layer of the core under the same path, so the two form one tree of modules.
-    let files: Vec<Source> = ["author-core", "author"].into_iter().flat_map(sources_of).collect();
+    let files = sources_of("author");
     let layer = |name: &str| LAYERS.iter().position(|layer| layer.contains(&name));
     let found = imports(&files);
     assert_eq!(found.keys().filter(|name| layer(name).is_none()).collect::<Vec<_>>(), ["released"]);
@@ -90,7 +89,7 @@ fn the_authors_layers_import_downwards_and_only_commands_print() {
 }
 
 /// The crates that the npm package's module contains.
-const PORTABLE: [&str; 12] = [
+const PORTABLE: [&str; 11] = [
     "system",
     "protocol",
     "chain",
@@ -100,7 +99,6 @@ const PORTABLE: [&str; 12] = [
     "sandbox-api",
     "workflow",
     "evaluator",
-    "author-core",
     "author",
     "author-wasm",
 ];
@@ -109,15 +107,6 @@ const PORTABLE: [&str; 12] = [
 fn portable_crates_do_not_take_unix_for_native() {
     let files: Vec<Source> = PORTABLE.into_iter().flat_map(sources_of).collect();
     assert_eq!(mentions(&files, &["unix"]), [""; 0], "write `not(target_family = \"wasm\")`");
-}
-
-#[test]
-fn in_the_authors_core_only_system_selects_a_target() {
-    let mut files = sources_of("author-core");
-    files.retain(|file| file.module != ["system"]);
-    assert_eq!(mentions(&files, &["target_family", "target_arch", "target_os"]), [""; 0]);
-    let has_path = |file: &&Source| file.text.contains("#[path") || file.text.contains(", path = ");
-    assert_eq!(files.iter().filter(has_path).map(|file| file.name.as_str()).collect::<Vec<_>>(), [""; 0]);
 }
 
 /// The places where one of these conditions of `cfg` occurs. A part of a path or a method's name does not count.

@@ -6,6 +6,10 @@
 //! [`publish`] adds the workflow to the registry, and [`watch`] monitors and stops it. Their errors give the problem,
 //! its location and the fix.
 
+pub(crate) mod check;
+pub(crate) mod placeholders;
+pub(crate) mod run;
+pub(crate) mod scaffold;
 pub(crate) mod account;
 pub(crate) mod addresses;
 pub(crate) mod build;
@@ -44,7 +48,6 @@ pub(crate) mod watch;
 pub(crate) mod withdraw;
 
 use clap::Subcommand;
-pub(crate) use ditto_author_core::internal::commands::*;
 
 #[derive(Subcommand)]
 pub enum WorkflowCommand {

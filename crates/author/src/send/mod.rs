@@ -1,5 +1,26 @@
-//! The layer `send` of `ditto-author-core`, and its modules that only commands and the page use.
+//! Plans and signs the transactions of an account's owner.
 
+pub(crate) mod before;
+pub(crate) mod checks;
+pub(crate) mod closing;
+pub(crate) mod direct;
+pub(crate) mod edit;
+pub(crate) mod exit;
+pub(crate) mod first_run;
+pub(crate) mod gas_limit;
+pub(crate) mod in_flight;
+pub(crate) mod onchain;
+pub(crate) mod opening;
+pub(crate) mod plan;
+pub(crate) mod purpose;
+pub(crate) mod replaced;
+pub(crate) mod room;
+pub(crate) mod similar;
+pub(crate) mod stopping;
+pub(crate) mod succession;
+pub(crate) mod suspended;
+pub(crate) mod transfer;
+pub(crate) mod twins;
 pub(crate) mod elsewhere;
 pub(crate) mod gas;
 pub(crate) mod modules;
@@ -15,4 +36,3 @@ pub(crate) mod safe;
 pub(crate) mod sessions;
 pub(crate) mod steps;
 
-pub(crate) use ditto_author_core::internal::send::*;

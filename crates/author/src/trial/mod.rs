@@ -1,5 +1,32 @@
-//! The layer `trial` of `ditto-author-core`, and its modules that only commands and the page use.
+//! Dry runs of workflows, and the checks that rest on them.
 
+pub(crate) mod assessment;
+pub(crate) mod call_check;
+pub(crate) mod compile;
+pub(crate) mod dry_run;
+pub(crate) mod evaluation;
+pub(crate) mod expected;
+pub(crate) mod explain;
+pub(crate) mod failure;
+pub(crate) mod first_attempt;
+pub(crate) mod hazards;
+mod in_progress;
+pub(crate) mod location;
+pub(crate) mod no_address;
+pub(crate) mod notes;
+pub(crate) mod operation;
+pub(crate) mod overdue;
+pub(crate) mod policy_check;
+pub(crate) mod recipients;
+pub(crate) mod recorder;
+pub(crate) mod report;
+pub(crate) mod returned;
+pub(crate) mod runner;
+pub(crate) mod sample;
+pub(crate) mod simulation;
+pub(crate) mod summary;
+pub(crate) mod typecheck;
+pub(crate) mod unread;
 pub(crate) mod attempt;
 pub(crate) mod followers;
 pub(crate) mod listing;
@@ -22,7 +49,6 @@ pub(crate) mod status;
 mod test_engine;
 pub(crate) mod vaults;
 
-pub(crate) use ditto_author_core::internal::trial::*;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use sandbox::SandboxRunner as ScriptRunner;
 #[cfg(target_family = "wasm")]
