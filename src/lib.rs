@@ -14,6 +14,14 @@
 //! - [`node`], [`config`], [`keyring`]: start-up;
 //! - [`commands`], [`transactions`]: the command line, and its calls to contracts.
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+
+// Only the binary uses these.
+use clap_complete as _;
+use clap_mangen as _;
+use libmimalloc_sys as _;
+use mimalloc as _;
+
 mod cache;
 mod cache_file;
 pub mod commands;

@@ -5,6 +5,13 @@
 //!
 //! There is no state besides the chain: all addresses follow from the founder and the network's name ([`Layout`]).
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+
+// Only the binary uses these.
+use clap as _;
+use clap_complete as _;
+use clap_mangen as _;
+
 mod add_target;
 mod announcement;
 mod bindings;

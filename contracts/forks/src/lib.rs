@@ -1,4 +1,6 @@
 //! Runs the chains and submissions that `contracts/test/Forks.t.sol` writes, under the rules of any fork.
+
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeMap;

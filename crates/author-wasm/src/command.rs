@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use ditto_author::internal::host_task;
 use ditto_chain::RpcUrl;
 use ditto_chain::internal::{Host, connect_with};
+use ditto_system::internal::host_task;
 use futures::future::BoxFuture;
 use serde_json::json;
 

@@ -3,21 +3,20 @@
 //! An instance serves one session, through one of the two exported functions. Each call reads the package's next line, and
 //! works until the session needs another one.
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![cfg(target_family = "wasm")]
 #![warn(unreachable_pub)]
 
 mod command;
 mod session;
 
-use ditto_author::internal::{Channel, answer, finish_task};
+use ditto_author::internal::{Channel, answer};
+use ditto_system::internal::finish_task;
 
 /// Serves a request of the package's actions.
 #[unsafe(no_mangle)]
 extern "C" fn step() {
-    session::serve(
-        |request, channel| Box::pin(async move { answer(&request, channel).await }),
-        Channel::receive,
-    );
+    session::serve(|request, channel| Box::pin(async move { answer(&request, channel).await }), Channel::receive);
 }
 
 /// Runs `ditto-workflow`. Web pages get no code that only this function reaches.

@@ -6,6 +6,7 @@
 //! The crate also compiles to WebAssembly for the npm package, without the modules that need a listening socket or the sandbox.
 //! Dapps call only `package`, and the linker removes the rest from their module.
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 // Callers name concrete types, whose futures show whether they are `Send`.
 #![allow(async_fn_in_trait)]
@@ -33,11 +34,9 @@ pub mod internal {
     pub use crate::commands::command_line::AuthorCommand;
     pub use crate::commands::export::simulate;
     #[cfg(target_family = "wasm")]
-    pub use crate::{
-        commands::npm::main as npm_command,
-        package::{answer, channel::Channel},
-        system::{finish_task, host, host_task},
-    };
+    pub use crate::commands::npm::main as npm_command;
+    pub use crate::package::answer;
+    pub use crate::package::channel::Channel;
 }
 
 #[cfg(not(target_family = "wasm"))]

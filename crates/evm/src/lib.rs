@@ -14,6 +14,8 @@
 //! depend on anything else, [`Outcome::Elsewhere`] says so, and the node answers, as it does for operators without this
 //! engine. Time and memory are bounded by the call's gas and by [`Limits`].
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+
 mod block;
 mod engine;
 mod gas_profile;

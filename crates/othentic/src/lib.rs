@@ -8,6 +8,8 @@
 //! - [`certificate`]: the call data of `submitTask`;
 //! - [`command`]: the `ditto-othentic` program.
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+
 pub mod bls;
 mod center;
 pub mod certificate;

@@ -27,6 +27,8 @@
 //! - A ban applies to the peer id and, if known, to the operator behind it under any peer id.
 //!
 //! It guarantees neither delivery nor the author of a gossiped message: messages need their own signatures.
+
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 
 mod address;

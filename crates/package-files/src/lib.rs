@@ -5,6 +5,8 @@
 //! where. This crate finds the directory, and checks the files against a pinned hash because they decide the results
 //! that operators sign.
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+
 use std::{
     env, fs, io,
     path::{Path, PathBuf},

@@ -29,6 +29,7 @@
 //!
 //! ```
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![doc = include_str!("../tests/all/certificate.rs")]
 //! ```
 

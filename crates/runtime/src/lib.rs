@@ -6,6 +6,8 @@
 //! - [`backoff`]: delays that double with each failure;
 //! - [`eviction`]: making room in a full cache;
 //! - [`threads`], [`owner`], [`ports`], [`panics`]: the process, its files and its ports.
+
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 
 pub mod backoff;

@@ -29,6 +29,8 @@
 //!
 //! It knows nothing about blocks, stages or consensus: the program that embeds it answers the reads ([`Reads`]).
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+
 mod allocator;
 mod child;
 mod config;

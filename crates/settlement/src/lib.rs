@@ -12,6 +12,8 @@
 //! Guarantees: only verified votes count; exactly the verified sum is submitted; nothing is sent before it is on disk;
 //! and every task recorded as proposed ends exactly once, even after a crash.
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+
 pub mod aggregate;
 pub mod ask;
 pub mod bans;

@@ -20,6 +20,12 @@
 //! The devnet does not trust a process's own reports: an occurrence counts as executed when the chain shows it
 //! twice, in the EntryPoint's event and in the target's own counter.
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+
+// Only the binaries use these.
+use ditto_sandbox as _;
+use tracing_subscriber as _;
+
 pub mod age;
 pub mod anvil;
 pub mod audit;

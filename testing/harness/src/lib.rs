@@ -2,6 +2,8 @@
 //!
 //! Support that only one test program uses is a module of that program. Fixtures without a runtime are in
 //! `ditto-testing`.
+
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
 #[cfg(feature = "chain")]

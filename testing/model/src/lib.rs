@@ -8,6 +8,8 @@
 //! Those rules say what executes, and not in which slot or in how many operations: retries, nonces and load are the
 //! network's business. [`History::judge_batch`] checks on which terms it executes, with the bounds in `price`.
 
+#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+
 mod batch;
 mod curator;
 mod expiry;

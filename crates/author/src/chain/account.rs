@@ -79,6 +79,6 @@ impl NewAccount {
 }
 
 /// The address of an account's owner. DittoAccount and OpenZeppelin's accounts with an ECDSA signer expose it.
-pub async fn owner(rpc: &Rpc, account: Address, block: B256) -> Option<Address> {
+pub(crate) async fn owner(rpc: &Rpc, account: Address, block: B256) -> Option<Address> {
     rpc.call(account, &signerCall {}, block).await.ok().filter(|owner| !owner.is_zero())
 }

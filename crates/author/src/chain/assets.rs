@@ -21,7 +21,11 @@ const HOP: usize = 23;
 const MAX_HOPS: usize = 4;
 
 /// The addresses in the publications' sessions, grants, arguments and code. Those of sessions and grants come first.
-pub async fn named(network: &Network, account: Address, publications: &[Publication]) -> anyhow::Result<Vec<Address>> {
+pub(crate) async fn named(
+    network: &Network,
+    account: Address,
+    publications: &[Publication],
+) -> anyhow::Result<Vec<Address>> {
     let found = try_join_all(publications.iter().rev().map(|publication| of_publication(network, publication))).await?;
     let (permitted, written): (Vec<_>, Vec<_>) = found.into_iter().unzip();
     let mut seen = BTreeSet::from([Address::ZERO, account, MANAGER, network.contracts.entry_point]);
@@ -90,7 +94,7 @@ fn in_arguments(mut data: &[u8]) -> Vec<Address> {
 }
 
 /// The holder's balances at those addresses that answer as tokens.
-pub async fn balances(
+pub(crate) async fn balances(
     network: &Network,
     holder: Address,
     addresses: &[Address],

@@ -19,7 +19,7 @@ const INTERNAL: i64 = -32_603;
 static METHODS: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
 
 #[derive(Clone, Copy, Debug)]
-pub enum BlockOverride {
+pub(crate) enum BlockOverride {
     /// Calls see this Unix time, and so does a request for the block.
     Time { block: B256, time: u64 },
     /// Calls see a base fee of 0, as they do on geth without a gas price.
@@ -42,7 +42,7 @@ struct Asked {
 
 impl BlockOverride {
     /// A client that forwards its requests to `rpc`.
-    pub fn apply_to(self, rpc: Arc<Rpc>) -> Result<Arc<Rpc>, RpcConfigError> {
+    pub(crate) fn apply_to(self, rpc: Arc<Rpc>) -> Result<Arc<Rpc>, RpcConfigError> {
         let chain = rpc.chain();
         hosted(chain, Arc::new(Overriding { rpc, change: self })).map(Arc::new)
     }

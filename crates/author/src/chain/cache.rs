@@ -37,7 +37,7 @@ pub(super) enum Key {
     FirstPage { filter: String, from: u64, to: u64 },
 }
 
-pub struct Cache {
+pub(crate) struct Cache {
     rpc: Arc<Rpc>,
     block: B256,
     entries: Mutex<BTreeMap<Key, Arc<dyn Any + Send + Sync>>>,
@@ -46,7 +46,7 @@ pub struct Cache {
 impl Cache {
     /// Results at the network's block, including failures, are kept until the last holder drops this.
     #[must_use]
-    pub fn open(network: &Network) -> Arc<Self> {
+    pub(crate) fn open(network: &Network) -> Arc<Self> {
         let mut open = OPEN.lock();
         open.retain(|cache| cache.strong_count() > 0);
         let is_same = |cache: &Arc<Self>| Arc::ptr_eq(&cache.rpc, &network.rpc) && cache.block == network.block.hash;

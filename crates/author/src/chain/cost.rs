@@ -27,7 +27,7 @@ pub(crate) const OPERATORS: usize = 16;
 const FULL_BATCH: usize = 32;
 
 /// Gas of the smallest useful call: a plain transfer.
-pub const LEAST_CALL_GAS: u64 = 30_000;
+pub(crate) const LEAST_CALL_GAS: u64 = 30_000;
 
 /// Gas of a draw on a MetaMask grant and a token transfer, without new storage.
 const GRANTED_TRANSFER_GAS: u64 = 170_000;
@@ -36,13 +36,18 @@ pub(crate) const GRANTED_TRANSFER_DATA: usize = 2_600;
 
 /// EntryPoint v0.7 has the same address on every chain (ERC-4337's deployments).
 #[doc(hidden)]
-pub const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
+pub(crate) const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
 
 /// The account's deposit at the EntryPoint, and its own balance, in wei.
 ///
 /// # Errors
 /// When the endpoint does not respond, or there is no EntryPoint.
-pub async fn funds(rpc: &Rpc, entry_point: Address, block: B256, account: Address) -> Result<(U256, U256), RpcError> {
+pub(crate) async fn funds(
+    rpc: &Rpc,
+    entry_point: Address,
+    block: B256,
+    account: Address,
+) -> Result<(U256, U256), RpcError> {
     let request = EntryPoint::balanceOfCall { account };
     let balance = Request::new("eth_getBalance", &json!([account, at(block)]));
     futures::try_join!(rpc.call(entry_point, &request, block), rpc.ask_for(balance))
@@ -63,7 +68,7 @@ pub(crate) fn least_fee(block: &Block) -> u128 {
 
 /// The block with the tip that every run of a new publication of this manifest pays.
 #[must_use]
-pub fn tipped(block: &Block, manifest: &Manifest) -> Block {
+pub(crate) fn tipped(block: &Block, manifest: &Manifest) -> Block {
     match manifest.tip {
         Some(tip) if block.rules.edition.rules().constant_tips => {
             with_tip(block, tip.0.saturating_to(), manifest.policy.max_fee_per_gas.0.saturating_to())
@@ -95,7 +100,7 @@ pub(crate) fn surcharge(block: &Block) -> U256 {
 
 /// The cost in a full batch of a run that costs `alone` if it is alone, in wei.
 #[must_use]
-pub fn in_full_batch(block: &Block, alone: U256) -> U256 {
+pub(crate) fn in_full_batch(block: &Block, alone: U256) -> U256 {
     let discount = U256::from(certificate_cost(block).discount(FULL_BATCH)) * U256::from(least_fee(block));
     alone.saturating_sub(surcharge(block)).saturating_sub(discount)
 }
@@ -126,7 +131,7 @@ pub(crate) fn most_of_run(
 
 /// The number of runs that these funds pay for. Each run needs `prefund` at its start, and at least its cost.
 #[must_use]
-pub fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
+pub(crate) fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
     match funds.checked_sub(prefund.max(run)) {
         None => U256::ZERO,
         Some(rest) => rest.checked_div(run).map_or(U256::MAX, |runs| runs.saturating_add(U256::ONE)),
@@ -135,13 +140,19 @@ pub fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
 
 /// The funds that an operation needs: its gas limits, at the highest fee that it offers.
 #[must_use]
-pub fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
+pub(crate) fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
     prefund_of(&alone(block, with_margin(call_gas), call_data, paymaster))
 }
 
 /// What an operation counts against a session's daily fee limit, under a policy's cap on the fee per unit of gas.
 #[must_use]
-pub fn offered(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>, cap: U256) -> U256 {
+pub(crate) fn offered(
+    block: &Block,
+    call_gas: u64,
+    call_data: &[u8],
+    paymaster: Option<&Paymaster>,
+    cap: U256,
+) -> U256 {
     let operation = alone(block, with_margin(call_gas), call_data, paymaster);
     U256::from(operation.gas()) * U256::from(operation.max_fee).min(cap)
 }
@@ -172,7 +183,7 @@ pub(crate) fn lacks_prefund(
 
 /// The funds that the EntryPoint takes before it runs an operation, which also count against a session's daily fee limit.
 #[must_use]
-pub fn lone_prefund(built: &Built) -> U256 {
+pub(crate) fn lone_prefund(built: &Built) -> U256 {
     U256::from(prefunded_gas(built)) * U256::from(built.task.op.max_fee)
 }
 

@@ -8,7 +8,7 @@ use ditto_core::onchain_config::Announcement;
 use crate::chain::network::Network;
 
 /// The network's account factory, if it has a release's code.
-pub async fn announced_factory(network: &Network) -> anyhow::Result<Address> {
+pub(crate) async fn announced_factory(network: &Network) -> anyhow::Result<Address> {
     let Network { rpc, contracts, block, .. } = network;
     let announced = Announcement::at(rpc, contracts.attestation_center, block.hash).await?.addresses();
     let factory = announced

@@ -21,7 +21,7 @@ use crate::system::PROGRAM;
 /// Seconds of a day.
 const DAY: u64 = 86_400;
 /// A notice period of a hundred years disables updates.
-pub const NEVER: u64 = 36_525 * DAY;
+pub(crate) const NEVER: u64 = 36_525 * DAY;
 
 /// A curator's name as an account follows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -236,7 +236,7 @@ pub async fn policy_in_force(
 ///
 /// # Errors
 /// When the endpoint does not return it.
-pub async fn policies(
+pub(crate) async fn policies(
     rpc: &Rpc,
     registry: Address,
     follow: &Follow,

@@ -166,7 +166,7 @@ impl Headroom {
 
 /// The warning for a transaction with this gas limit, which default nodes refuse from the base fee `from`.
 #[must_use]
-pub fn transaction_cap(gas: u64, from: u128, base_fee: u128) -> Diagnostic {
+pub(crate) fn transaction_cap(gas: u64, from: u128, base_fee: u128) -> Diagnostic {
     let is_reached = base_fee >= from;
     let now = if is_reached { format!(". The base fee is {} now", roughly(base_fee)) } else { String::new() };
     let message = format!(
@@ -180,7 +180,7 @@ pub fn transaction_cap(gas: u64, from: u128, base_fee: u128) -> Diagnostic {
 
 /// Whether a diagnostic says that default nodes refuse a run at the present fee.
 #[must_use]
-pub fn is_above_transaction_cap(found: &Diagnostic) -> bool {
+pub(crate) fn is_above_transaction_cap(found: &Diagnostic) -> bool {
     found.code == Code::TransactionFeeCap && found.values.get("reached") == Some(&true.into())
 }
 

@@ -40,7 +40,7 @@ const COUNTED: usize = 100;
 const EARLIER_TRAILERS: Slot = 256;
 
 /// A workflow with the chains that it reads, at the network's block.
-pub struct Chains<'a> {
+pub(crate) struct Chains<'a> {
     pub network: &'a Network,
     pub workflow: Arc<Workflow>,
     pub rules: NetworkConfig,
@@ -60,14 +60,14 @@ pub struct Chains<'a> {
 
 /// The chains as they were before a slot.
 #[derive(Clone, Copy)]
-pub struct Before<'a> {
+pub(crate) struct Before<'a> {
     chains: &'a Chains<'a>,
     slot: Slot,
 }
 
 impl<'a> Chains<'a> {
     /// Reads a workflow's operations. `None` unless the network's slots are known, and its operations record cursors.
-    pub async fn open(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
+    pub(crate) async fn open(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
         let edition = network.block.rules.edition;
         let workflow = found.for_operators();
         if !(edition.rules().cursors && workflow.is_serial(edition) && workflow.options.is_ok()) {
@@ -77,7 +77,7 @@ impl<'a> Chains<'a> {
     }
 
     /// The same for any workflow and edition. `None` unless the network's slots are known.
-    pub async fn of_any(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
+    pub(crate) async fn of_any(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
         let Block { rules: known, number, hash, timestamp, .. } = network.block;
         let mut workflow = found.for_operators();
         let Some(rules) = network.schedule.and_then(|schedule| known.network(schedule)) else { return Ok(None) };
@@ -109,7 +109,7 @@ impl<'a> Chains<'a> {
     }
 
     /// Adds the other chains that the workflow's triggers read. `None` if one has no endpoint that answers.
-    pub async fn with_sources(mut self, flags: &[RpcFlag]) -> Option<Self> {
+    pub(crate) async fn with_sources(mut self, flags: &[RpcFlag]) -> Option<Self> {
         for chain in self.workflow.clone().chains() {
             if self.endpoints.contains_key(&chain) {
                 continue;
@@ -124,30 +124,30 @@ impl<'a> Chains<'a> {
     }
 
     /// The rules in the present slot.
-    pub fn now(&self) -> AtSlot<'_, Before<'_>> {
+    pub(crate) fn now(&self) -> AtSlot<'_, Before<'_>> {
         let mut now = self.before(self.slot);
         now.history.slot = Slot::MAX;
         now
     }
 
     /// The rules in an earlier slot. Its pins are the present ones.
-    pub fn before(&self, slot: Slot) -> AtSlot<'_, Before<'_>> {
+    pub(crate) fn before(&self, slot: Slot) -> AtSlot<'_, Before<'_>> {
         let history = Before { chains: self, slot };
         AtSlot { history, network: &self.rules, slot, edition: self.rules.edition(slot), pins: &self.pins }
     }
 
     /// The time of an event, in Unix seconds.
-    pub async fn time_of(&self, event: &Event) -> Option<u64> {
+    pub(crate) async fn time_of(&self, event: &Event) -> Option<u64> {
         time_of(self.endpoints.get(&event.chain_id)?, event.block_number).await
     }
 
     /// Whether an answer so far had only the newest of its events, because an endpoint does not serve the others.
-    pub fn lacks_events(&self) -> bool {
+    pub(crate) fn lacks_events(&self) -> bool {
         self.lacks_events.load(Ordering::Relaxed)
     }
 
     /// The endpoint of the target chain, or of one that [`Self::with_sources`] has added.
-    pub fn endpoint(&self, chain: u64) -> Result<&Rpc, Unknown> {
+    pub(crate) fn endpoint(&self, chain: u64) -> Result<&Rpc, Unknown> {
         self.endpoints.get(&chain).map(Arc::as_ref).ok_or(Unknown)
     }
 

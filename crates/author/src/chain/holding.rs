@@ -235,7 +235,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     #[tokio::test]
     async fn the_dates_of_a_schedule_keep_to_the_limits() {

@@ -42,7 +42,7 @@ struct Events {
 }
 
 /// The account's publications, the oldest first. One without a log gets the earliest block that it can have.
-pub async fn publications(
+pub(crate) async fn publications(
     rpc: &Rpc,
     registry: Address,
     block: &Block,
@@ -111,7 +111,7 @@ pub async fn publications(
 }
 
 /// The account's publications without their exact blocks. It searches logs only if the endpoint refuses the scan.
-pub async fn from_state(network: &Network, account: Address) -> anyhow::Result<Vec<Publication>> {
+pub(crate) async fn from_state(network: &Network, account: Address) -> anyhow::Result<Vec<Publication>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let registry = contracts.registry;
     let scan = async {
@@ -178,7 +178,7 @@ async fn events(
 
 /// The workflows with these ascending ids, up to the first that the registry does not know. A node that is adding a
 /// block may have counted that block's workflows too.
-pub async fn workflows(
+pub(crate) async fn workflows(
     rpc: &Rpc,
     registry: Address,
     block: &Block,

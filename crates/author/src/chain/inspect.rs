@@ -246,7 +246,7 @@ pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -
 }
 
 /// Whether a workflow is not known to have ended. Only one with a `count` needs its history for that.
-pub async fn may_run(network: &Network, found: &Found) -> bool {
+pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
     if found.limit().count == 0 {
         return !found.state(Past::default(), network.block.timestamp).is_over();
     }

@@ -31,16 +31,16 @@ alloy::sol! {
 
 /// Changes of an account's balances by token; `None` is ether.
 #[derive(Debug, Default)]
-pub struct Changes(pub BTreeMap<Option<Address>, I256>);
+pub(crate) struct Changes(pub BTreeMap<Option<Address>, I256>);
 
 impl Changes {
-    pub fn add(&mut self, token: Option<Address>, change: I256) {
+    pub(crate) fn add(&mut self, token: Option<Address>, change: I256) {
         let sum = self.0.entry(token).or_default();
         *sum = sum.saturating_add(change);
     }
 
     /// Each change, such as `-1.5 USDC`, with its token.
-    pub fn in_words(&self, units: &Units) -> Vec<(String, Option<Address>)> {
+    pub(crate) fn in_words(&self, units: &Units) -> Vec<(String, Option<Address>)> {
         let describe = |(token, change): (&Option<Address>, &I256)| {
             let sign = if change.is_negative() { '-' } else { '+' };
             let size = change.unsigned_abs();
@@ -56,7 +56,7 @@ impl Changes {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Payment {
+pub(crate) struct Payment {
     /// `None` is ether.
     pub token: Option<Address>,
     pub from: Address,
@@ -66,7 +66,7 @@ pub struct Payment {
 
 impl Payment {
     /// What an account's call pays, if it sends ether or is a token's transfer.
-    pub fn of_call(account: Address, call: &Call) -> Option<Self> {
+    pub(crate) fn of_call(account: Address, call: &Call) -> Option<Self> {
         let token = Some(call.to.into());
         if let Ok(transferCall { to, amount }) = transferCall::abi_decode(&call.data) {
             return Some(Self { token, from: account, to, amount });
@@ -80,7 +80,7 @@ impl Payment {
 }
 
 #[derive(Default)]
-pub struct Moved {
+pub(crate) struct Moved {
     pub calls: Vec<Call>,
     /// The transfers of tokens in order, and then the ether that the calls sent.
     pub payments: Vec<Payment>,
@@ -88,7 +88,7 @@ pub struct Moved {
 }
 
 /// Adds up the successful operations of a run; `None` if there is none, or one is unknown.
-pub async fn of_run(
+pub(crate) async fn of_run(
     network: &Network,
     session: (Address, Address),
     first: &Execution,

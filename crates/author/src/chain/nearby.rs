@@ -90,8 +90,8 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::chain::published::tests::twice;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::twice;
+    use crate::fixtures::{GOOD, load};
 
     #[test]
     fn a_workflow_has_the_name_that_it_carries_or_that_a_file_near_by_gives_it() {

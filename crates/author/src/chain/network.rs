@@ -62,7 +62,7 @@ impl Network {
 ///
 /// # Errors
 /// When the endpoint does not respond.
-pub async fn deposit(network: &Network, account: Address) -> anyhow::Result<U256> {
+pub(crate) async fn deposit(network: &Network, account: Address) -> anyhow::Result<U256> {
     let request = EntryPoint::balanceOfCall { account };
     let deposit = network.rpc.call(network.contracts.entry_point, &request, network.block.hash).await;
     deposit.context("cannot fetch the account's deposit from the EntryPoint")

@@ -53,7 +53,7 @@ pub(crate) fn of_chain(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFlag], c
 }
 
 /// The number of a chain's last finalized block.
-pub async fn finalized(rpc: &Rpc) -> anyhow::Result<u64> {
+pub(crate) async fn finalized(rpc: &Rpc) -> anyhow::Result<u64> {
     let block: Block = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["finalized", false]))).await?;
     Ok(block.number)
 }
@@ -217,7 +217,7 @@ pub async fn blocks(
     Ok(found)
 }
 
-pub async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
+pub(crate) async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
     let chain = rpc.chain();
     let (method, which, named) = match at {
         At::Latest => ("eth_getBlockByNumber", json!("latest"), "a newest block".to_owned()),
@@ -245,7 +245,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     #[test]
     fn the_error_for_missing_contracts_names_their_source() {

@@ -21,7 +21,7 @@ use crate::model::tokens::Units;
 use crate::system::PROGRAM;
 
 #[derive(Clone, Debug)]
-pub struct OpenGrant {
+pub(crate) struct OpenGrant {
     pub grant: Grant,
     /// The workflows that use it, and are not cancelled, revoked or expired.
     pub workflows: Vec<WorkflowId>,
@@ -30,7 +30,7 @@ pub struct OpenGrant {
 }
 
 /// The open grants in all of an account's publications, the oldest first.
-pub async fn of_account(network: &Network, account: Address) -> anyhow::Result<Vec<OpenGrant>> {
+pub(crate) async fn of_account(network: &Network, account: Address) -> anyhow::Result<Vec<OpenGrant>> {
     let Network { rpc, contracts, block, .. } = network;
     let keys = sessionKeysOfCall { account };
     let installed = isInitializedCall { account };
@@ -62,7 +62,7 @@ pub async fn of_account(network: &Network, account: Address) -> anyhow::Result<V
 }
 
 /// The open grants of an action that must work without them, and a warning if they cannot be read.
-pub async fn or_warning(network: &Network, account: Address) -> (Vec<OpenGrant>, Option<Diagnostic>) {
+pub(crate) async fn or_warning(network: &Network, account: Address) -> (Vec<OpenGrant>, Option<Diagnostic>) {
     match Box::pin(of_account(network, account)).await {
         Ok(grants) => (grants, None),
         Err(error) => {
@@ -73,7 +73,7 @@ pub async fn or_warning(network: &Network, account: Address) -> (Vec<OpenGrant>,
 }
 
 /// Takes workflows that end out of the grants' users.
-pub fn release(grants: &mut [OpenGrant], ends: &dyn Fn(WorkflowId) -> bool) {
+pub(crate) fn release(grants: &mut [OpenGrant], ends: &dyn Fn(WorkflowId) -> bool) {
     for grant in grants {
         grant.workflows.retain(|id| !ends(*id));
     }
@@ -97,22 +97,22 @@ impl OpenGrant {
         Ok((state != GrantState::Revoked && !is_spent && !is_expired).then_some(Self { grant, workflows, text }))
     }
 
-    pub fn wallet(&self) -> Address {
+    pub(crate) fn wallet(&self) -> Address {
         self.grant.delegation.delegator
     }
 
     /// Whether no workflow needs it, and this sender can end it.
-    pub fn can_end(&self, sender: Address) -> bool {
+    pub(crate) fn can_end(&self, sender: Address) -> bool {
         self.workflows.is_empty() && self.wallet() == sender
     }
 
     /// The wallet's transaction that ends it.
-    pub fn ending(&self) -> Intent {
+    pub(crate) fn ending(&self) -> Intent {
         let data = disableDelegationCall { delegation: self.grant.delegation.clone() }.abi_encode().into();
         Intent { what: format!("end the permission to take {}", self.text), to: MANAGER, value: U256::ZERO, data }
     }
 
-    pub fn warning(&self, flags: &str) -> Diagnostic {
+    pub(crate) fn warning(&self, flags: &str) -> Diagnostic {
         let open = format!("the permission to take {} is still open", self.text);
         let shared = "Any of this account's workflows with a grant can use it";
         let account = self.grant.delegation.delegate;
@@ -127,7 +127,7 @@ impl OpenGrant {
         warning.with("used", !self.workflows.is_empty())
     }
 
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         let Self { grant, workflows, text } = self;
         json!({
             "context": grant.context(), "wallet": self.wallet(), "token": grant.token, "allowance": Amount(grant.allowance),

@@ -25,7 +25,7 @@ alloy::sol! {
 }
 
 /// One line for each thing that is out of date, with the keys to publish.
-pub async fn warnings(
+pub(crate) async fn warnings(
     rpc: &Rpc,
     (block, now): (B256, u64),
     triggers: &[WorkflowRegistry::Trigger],

@@ -25,7 +25,7 @@ pub struct Unfinished {
 }
 
 impl Chains<'_> {
-    pub async fn past(&self) -> Result<Past, Unknown> {
+    pub(crate) async fn past(&self) -> Result<Past, Unknown> {
         self.now().past(&self.workflow).await
     }
 
@@ -36,23 +36,23 @@ impl Chains<'_> {
     }
 
     /// The events and items of the operation that operators would attempt next; `None` if no run is due.
-    pub async fn owed(&self) -> Result<Option<Owed>, Unknown> {
+    pub(crate) async fn owed(&self) -> Result<Option<Owed>, Unknown> {
         let decided = self.due_now(&self.past().await?).await?;
         if self.lacks_events() { Err(Unknown) } else { Ok(decided.map(|decided| decided.owed)) }
     }
 
     /// The run that is due in the present slot. See [`Self::lacks_events`].
-    pub async fn due_now(&self, past: &Past) -> Result<Option<Decided>, Unknown> {
+    pub(crate) async fn due_now(&self, past: &Past) -> Result<Option<Decided>, Unknown> {
         if_due(self.decide_now(past).await)
     }
 
     /// The same with the reason why none is due.
-    pub async fn decide_now(&self, past: &Past) -> Result<Decided, Stop> {
+    pub(crate) async fn decide_now(&self, past: &Past) -> Result<Decided, Stop> {
         self.decide(&self.now(), past, self.open_due_time()).await
     }
 
     /// The latest due time, unless it is too old for the present slot.
-    pub fn open_due_time(&self) -> Option<Slot> {
+    pub(crate) fn open_due_time(&self) -> Option<Slot> {
         let pace = self.pace();
         let open = open_slots(self.now().edition, &self.workflow, &pace.schedule, pace.attempt_every);
         self.last_due_time(self.slot.saturating_sub(open), self.slot)
@@ -96,12 +96,12 @@ impl Chains<'_> {
     }
 
     /// The network's times at the workflow's publication.
-    pub fn pace(&self) -> Pace {
+    pub(crate) fn pace(&self) -> Pace {
         pace(&self.rules, &self.now().history.pin_times(self.rules.target_chain), &self.workflow)
     }
 
     /// The workflow's last due time from `first` to `last`.
-    pub fn last_due_time(&self, first: Slot, last: Slot) -> Option<Slot> {
+    pub(crate) fn last_due_time(&self, first: Slot, last: Slot) -> Option<Slot> {
         let pace = self.pace();
         self.workflow.last_due_time(self.workflow.first_due_time(&pace).max(first), last, &pace.schedule)
     }
@@ -140,7 +140,7 @@ impl Chains<'_> {
     }
 
     /// The events that wait, whether or not the other triggers have fired. See [`Self::lacks_events`].
-    pub async fn waiting(&self) -> Result<Vec<Event>, Unknown> {
+    pub(crate) async fn waiting(&self) -> Result<Vec<Event>, Unknown> {
         self.now().waiting_events(&self.workflow, &self.past().await?).await
     }
 }

@@ -33,7 +33,7 @@ const EXECUTION: [&str; 7] = ["execution", "revert", "gas", "oog", "vm ", "memor
 
 /// The answer of a function that a contract may not have. An endpoint's own failure stays an error, because it says
 /// nothing about the contract.
-pub fn optional<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
+pub(crate) fn optional<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
     match answer {
         Ok(value) => Ok(Some(value)),
         Err(RpcError::Reverted(_) | RpcError::Shape { .. } | RpcError::TooLarge { .. }) => Ok(None),
@@ -45,7 +45,7 @@ pub fn optional<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
 }
 
 /// The first validators of a Nexus.
-pub async fn validators(rpc: &Rpc, block: B256, account: Address) -> Result<Vec<Address>, RpcError> {
+pub(crate) async fn validators(rpc: &Rpc, block: B256, account: Address) -> Result<Vec<Address>, RpcError> {
     let listed = optional(rpc.call(account, &first_page(), block).await)?;
     Ok(listed.into_iter().flat_map(|listed| listed.page).take(VALIDATORS).collect())
 }
@@ -56,13 +56,13 @@ fn first_page() -> getValidatorsPaginatedCall {
 
 /// An owner, and the validator that names it, or zero.
 #[derive(Clone, Copy, Debug)]
-pub struct Owner {
+pub(crate) struct Owner {
     pub address: Address,
     pub validator: Address,
 }
 
 /// For each contract, the owners that can act alone. A Safe's signers are not among them.
-pub async fn direct(rpc: &Rpc, block: B256, contracts: &[Address]) -> Result<Vec<Vec<Owner>>, RpcError> {
+pub(crate) async fn direct(rpc: &Rpc, block: B256, contracts: &[Address]) -> Result<Vec<Vec<Owner>>, RpcError> {
     let mut owners = vec![Vec::new(); contracts.len()];
     let getters = [
         signerCall {}.abi_encode(),
@@ -98,7 +98,7 @@ pub async fn direct(rpc: &Rpc, block: B256, contracts: &[Address]) -> Result<Vec
 }
 
 /// For each contract, everybody with a say in it: its owners, and the signers of a Safe that it is or that owns it.
-pub async fn all(rpc: &Rpc, block: B256, contracts: &[Address]) -> Result<Vec<Vec<Address>>, RpcError> {
+pub(crate) async fn all(rpc: &Rpc, block: B256, contracts: &[Address]) -> Result<Vec<Vec<Address>>, RpcError> {
     let direct = direct(rpc, block, contracts).await?;
     let mut owners: Vec<Vec<Address>> =
         direct.iter().map(|of| of.iter().map(|owner| owner.address).collect()).collect();

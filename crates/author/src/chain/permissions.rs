@@ -15,7 +15,7 @@ use crate::model::limits::onchain;
 use crate::model::tokens::{Units, counts_token};
 
 /// A session's limits on the chain.
-pub struct Permissions {
+pub(crate) struct Permissions {
     /// Without rules if the session has no limits.
     pub limits: Limits,
     /// Each budget's spending since midnight (UTC).
@@ -26,7 +26,7 @@ pub struct Permissions {
 
 /// Why a session's limits refuse a run.
 #[derive(Default)]
-pub struct Refusal {
+pub(crate) struct Refusal {
     /// After the spending since midnight (UTC).
     pub today: Option<String>,
     /// Even with unspent budgets.
@@ -34,7 +34,11 @@ pub struct Refusal {
 }
 
 impl Permissions {
-    pub async fn read(network: &Network, session: (Address, Address), mut known: Decoder) -> Result<Self, RpcError> {
+    pub(crate) async fn read(
+        network: &Network,
+        session: (Address, Address),
+        mut known: Decoder,
+    ) -> Result<Self, RpcError> {
         let Network { rpc, block, .. } = network;
         let module = network.contracts.validator_module;
         let limits = match rpc.call(module, &limitsOfCall::new(session), block.hash).await {
@@ -54,7 +58,7 @@ impl Permissions {
     }
 
     /// Why the module would refuse an operation with these calls and this prefund.
-    pub fn refusal<'a>(
+    pub(crate) fn refusal<'a>(
         &self,
         calls: impl Iterator<Item = (Address, U256, &'a [u8])> + Clone,
         fee: Option<U256>,
@@ -67,12 +71,12 @@ impl Permissions {
     }
 
     /// For each rule, the call and its conditions.
-    pub fn in_words(&self) -> Vec<(String, Vec<String>)> {
+    pub(crate) fn in_words(&self) -> Vec<(String, Vec<String>)> {
         self.limits.rules.iter().map(|rule| (self.call(rule), self.conditions(rule))).collect()
     }
 
     /// An amount that a rule takes from its budget.
-    pub fn spending(&self, rule: &CallRule, amount: U256) -> String {
+    pub(crate) fn spending(&self, rule: &CallRule, amount: U256) -> String {
         if rule.target.is_zero() {
             return Amount(amount).rounded().to_string();
         }
@@ -153,7 +157,7 @@ impl Permissions {
 }
 
 /// The token in which an argument counts: the called one, or the one that the rule fixes for a swap or a loan.
-pub fn token(rule: &CallRule, word: u16, known: &Decoder) -> Option<Address> {
+pub(crate) fn token(rule: &CallRule, word: u16, known: &Decoder) -> Option<Address> {
     if counts_token(known.name(rule.selector.0)?) {
         return Some(rule.target);
     }
@@ -181,7 +185,7 @@ mod tests {
 
     #[test]
     fn the_function_that_bytes_must_call_is_named() {
-        use crate::model::manifest::tests::{GOOD, load};
+        use crate::fixtures::{GOOD, load};
         let entry = "\"run(bytes data, uint256 value)\"\nwhere = { data.call = 'increase(uint256)', value = 0 }";
         let manifest = load(&GOOD.replace("\"transfer(address to, uint256 amount)\"", entry)).unwrap();
         let conditions = |code| {

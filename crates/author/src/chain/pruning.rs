@@ -14,7 +14,7 @@ pub(super) const REMEDY: &str =
     "Use an endpoint that keeps receipts back to the registry's creation, and check `registry_first_block`";
 
 /// Warns if the endpoint lacks the network's first logs. Only logs show results and payments.
-pub async fn warning(network: &Network) -> Option<String> {
+pub(crate) async fn warning(network: &Network) -> Option<String> {
     has_pruned(network).await.then(|| {
         format!(
             "the endpoint has pruned old logs, so earlier results, payments and accounts may be missing here. {REMEDY}"

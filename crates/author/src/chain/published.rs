@@ -78,7 +78,7 @@ pub async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
 }
 
 /// The same without its time of publication, which takes a search of logs.
-pub async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
+pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
     let Network { rpc, contracts, block, .. } = network;
     let workflow = match rpc.call(contracts.registry, &WorkflowRegistry::workflowOfCall { id }, block.hash).await {
         Ok(workflow) => workflow,
@@ -109,7 +109,7 @@ pub async fn publication_time(network: &Network, found: &Found) -> Option<u64> {
 }
 
 /// The edition in which a workflow was published; `None` if the endpoint does not show when that was.
-pub async fn edition(network: &Network, id: WorkflowId) -> Option<Edition> {
+pub(crate) async fn edition(network: &Network, id: WorkflowId) -> Option<Edition> {
     let rules = network.block.rules;
     if rules.edition_at(0) == rules.edition {
         return Some(rules.edition);
@@ -177,7 +177,7 @@ pub async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
 ///
 /// # Errors
 /// When the node does not respond.
-pub async fn policy_of(network: &Network, hash: B256) -> Result<Option<Policy>, RpcError> {
+pub(crate) async fn policy_of(network: &Network, hash: B256) -> Result<Option<Policy>, RpcError> {
     let Network { rpc, contracts, block, .. } = network;
     let published = async |hash| {
         let request = WorkflowRegistry::policyOfCall { policyHash: hash };
@@ -199,7 +199,7 @@ pub async fn policy_of(network: &Network, hash: B256) -> Result<Option<Policy>, 
 ///
 /// # Errors
 /// When the node does not return them.
-pub async fn followed_policy(network: &Network, found: &Found) -> anyhow::Result<Option<FollowedPolicy>> {
+pub(crate) async fn followed_policy(network: &Network, found: &Found) -> anyhow::Result<Option<FollowedPolicy>> {
     let Network { rpc, contracts, block, .. } = network;
     let Some(session) = found.session.as_ref().filter(|_| found.policy.is_some()) else { return Ok(None) };
     let signed = content(rpc, contracts.registry, block, session.policyHash).await?;
@@ -471,7 +471,7 @@ pub fn times(number: u64) -> String {
 }
 
 /// Whether a workflow should run, but does not work.
-pub fn is_failing(state: State, diagnostics: &[Diagnostic]) -> bool {
+pub(crate) fn is_failing(state: State, diagnostics: &[Diagnostic]) -> bool {
     state == State::Active && diagnostics.iter().any(Diagnostic::is_error)
 }
 
@@ -495,53 +495,15 @@ impl Following {
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
-    use alloy::primitives::{Address, Uint};
-    use alloy::sol_types::SolValue;
+mod tests {
+    use alloy::primitives::Uint;
     use ditto_protocol::internal::EditionStarts;
-    use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT};
 
     use super::*;
     use crate::chain::block::Rules;
+    use crate::fixtures::twice;
 
     const NOW: u64 = 1_000;
-
-    /// A workflow that is due in every slot, at most twice, with an open session.
-    pub(crate) fn twice() -> Found {
-        let trigger = |kind, data: Vec<u8>| WorkflowRegistry::Trigger { kind, data: data.into() };
-        let triggers =
-            vec![trigger(KIND_INTERVAL, (1_u64, 0_u64).abi_encode()), trigger(KIND_LIMIT, (2_u64, 0_u64).abi_encode())];
-        let account = Address::ZERO;
-        let key = Address::repeat_byte(7);
-        let workflow = WorkflowRegistry::Workflow {
-            account,
-            codeHash: B256::ZERO,
-            sessionKey: key,
-            triggers,
-            args: Vec::new().into(),
-            validAfter: Uint::ZERO,
-            validUntil: Uint::ZERO,
-        };
-        let session = DittoValidatorModule::Session {
-            sessionKey: key,
-            validAfter: Uint::ZERO,
-            validUntil: Uint::ZERO,
-            policyHash: B256::ZERO,
-        };
-        let deposit = U256::ZERO;
-        let balance = U256::ZERO;
-        Found {
-            id: 5,
-            workflow,
-            cancelled: false,
-            published_at: 0,
-            session: Some(session),
-            policy: None,
-            deposit,
-            balance,
-            paymaster: None,
-        }
-    }
 
     fn with_session(after: u64, until: u64) -> Found {
         let mut found = twice();

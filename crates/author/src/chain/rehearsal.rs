@@ -24,7 +24,7 @@ pub(crate) const TRANSFER: B256 = b256!("ddf252ad1be2c89b69c2b068fc378daa952ba7f
 
 /// A call and its sender.
 #[derive(Clone, Debug)]
-pub struct SentCall {
+pub(crate) struct SentCall {
     pub from: Address,
     pub call: Call,
 }
@@ -32,7 +32,7 @@ pub struct SentCall {
 /// Result of a simulated call.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Simulated {
+pub(crate) struct Simulated {
     status: U64,
     /// Return data or revert data.
     #[serde(default)]
@@ -69,7 +69,7 @@ pub struct Change {
 }
 
 /// The units of those contracts that have decimals.
-pub async fn units(rpc: &Rpc, block: B256, tokens: &[Address]) -> BTreeMap<Address, Unit> {
+pub(crate) async fn units(rpc: &Rpc, block: B256, tokens: &[Address]) -> BTreeMap<Address, Unit> {
     let unit = |token: Address| async move {
         let decimals = decimalsCall {};
         let symbol = symbolCall {};
@@ -83,13 +83,13 @@ pub async fn units(rpc: &Rpc, block: B256, tokens: &[Address]) -> BTreeMap<Addre
 impl Simulated {
     /// Whether the call succeeded.
     #[must_use]
-    pub fn works(&self) -> bool {
+    pub(crate) fn works(&self) -> bool {
         self.status == U64::from(1)
     }
 
     /// The revert data. Some endpoints return it only inside the error.
     #[must_use]
-    pub fn reason(&self) -> Bytes {
+    pub(crate) fn reason(&self) -> Bytes {
         let text = self.error.as_ref().and_then(|error| error.get("data")?.as_str()?.parse::<Bytes>().ok());
         if self.return_data.is_empty() { text.unwrap_or_default() } else { self.return_data.clone() }
     }
@@ -122,7 +122,12 @@ impl Change {
 ///
 /// # Errors
 /// When the endpoint does not support this.
-pub async fn simulate(rpc: &Rpc, block: B256, seconds: u64, calls: &[SentCall]) -> Result<Vec<Simulated>, RpcError> {
+pub(crate) async fn simulate(
+    rpc: &Rpc,
+    block: B256,
+    seconds: u64,
+    calls: &[SentCall],
+) -> Result<Vec<Simulated>, RpcError> {
     #[derive(Deserialize)]
     struct Block {
         calls: Vec<Simulated>,

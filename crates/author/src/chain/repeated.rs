@@ -45,7 +45,7 @@ struct Transaction {
 
 /// A deposit for the account's gas. The EntryPoint ignores the appended `purpose`, which distinguishes equal deposits
 /// for different workflows.
-pub fn deposit(entry_point: Address, account: Address, amount: Amount, purpose: Address) -> Intent {
+pub(crate) fn deposit(entry_point: Address, account: Address, amount: Amount, purpose: Address) -> Intent {
     let data = [depositToCall { account }.abi_encode().as_slice(), purpose.as_slice()].concat();
     Intent {
         what: format!("deposit {amount} for the account's gas"),
@@ -56,7 +56,11 @@ pub fn deposit(entry_point: Address, account: Address, amount: Amount, purpose: 
 }
 
 /// The recent transaction that made this deposit.
-pub async fn earlier_deposit(network: &Network, account: Address, intent: &Intent) -> anyhow::Result<Option<B256>> {
+pub(crate) async fn earlier_deposit(
+    network: &Network,
+    account: Address,
+    intent: &Intent,
+) -> anyhow::Result<Option<B256>> {
     let search = async {
         let window = window(network).await?;
         let mut deposits = events(network, json!([Deposited::SIGNATURE_HASH, account.into_word()]), window).await?;
@@ -73,7 +77,11 @@ pub async fn earlier_deposit(network: &Network, account: Address, intent: &Inten
 }
 
 /// The recent transaction in which an operation of the owner made these calls successfully.
-pub async fn earlier_operation(network: &Network, account: Address, call_data: &Bytes) -> anyhow::Result<Option<B256>> {
+pub(crate) async fn earlier_operation(
+    network: &Network,
+    account: Address,
+    call_data: &Bytes,
+) -> anyhow::Result<Option<B256>> {
     let search = async {
         let mut found = operations(network, account, window(network).await?).await?;
         let is_owners = |nonce: U256| lane_of(network.contracts.validator_module, nonce >> 64).is_none();

@@ -10,7 +10,7 @@ use crate::chain::network::Network;
 use crate::chain::owners::optional;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Residence {
+pub(crate) enum Residence {
     Here,
     /// It uses this module, of the network that this one succeeds.
     Predecessor(Address),
@@ -19,7 +19,7 @@ pub enum Residence {
 }
 
 impl Residence {
-    pub async fn of(network: &Network, account: Address) -> Result<Self, RpcError> {
+    pub(crate) async fn of(network: &Network, account: Address) -> Result<Self, RpcError> {
         let rpc = &network.rpc;
         let block = network.block.hash;
         let module = network.contracts.validator_module;
@@ -32,7 +32,7 @@ impl Residence {
     }
 
     /// Why this network's sessions do not show whether the account's workflows run.
-    pub fn warning(self) -> Option<&'static str> {
+    pub(crate) fn warning(self) -> Option<&'static str> {
         match self {
             Self::Here => None,
             Self::Predecessor(_) => {

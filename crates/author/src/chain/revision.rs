@@ -38,7 +38,7 @@ alloy::sol! {
 }
 
 /// An account's call without ether.
-pub fn call(to: Address, call: &impl SolCall) -> Call {
+pub(crate) fn call(to: Address, call: &impl SolCall) -> Call {
     Call { to: to.into(), value: [0; 32], data: call.abi_encode() }
 }
 
@@ -49,7 +49,7 @@ pub(crate) async fn of(network: &Network, account: Address, key: Address) -> Res
 }
 
 /// The first calls of a batch that changes a session or its workflows.
-pub async fn guard(network: &Network, account: Address, key: Address) -> Result<Vec<Call>, RpcError> {
+pub(crate) async fn guard(network: &Network, account: Address, key: Address) -> Result<Vec<Call>, RpcError> {
     let module = network.contracts.validator_module;
     if let Some(revision) = of(network, account, key).await? {
         return Ok(vec![call(module, &advanceRevisionCall { sessionKey: key, revision })]);
@@ -60,14 +60,18 @@ pub async fn guard(network: &Network, account: Address, key: Address) -> Result<
 }
 
 /// The first calls of a payment, with which it executes once. Other payments do not affect it.
-pub async fn once(network: &Network, account: Address, payment: &Bytes) -> Result<Vec<Call>, RpcError> {
+pub(crate) async fn once(network: &Network, account: Address, payment: &Bytes) -> Result<Vec<Call>, RpcError> {
     let key = Address::from_word(keccak256(payment));
     Ok(vec![unchanged(network, &[nonce(network, account, key)]).await?, supersede(network, key)])
 }
 
 /// The first calls of a batch with these payments, with which each of them executes once. The caller has checked that
 /// none is [`raised`] at the network's block.
-pub async fn each_once(network: &Network, account: Address, payments: &[Address]) -> Result<Vec<Call>, RpcError> {
+pub(crate) async fn each_once(
+    network: &Network,
+    account: Address,
+    payments: &[Address],
+) -> Result<Vec<Call>, RpcError> {
     let reads: Vec<Call> = payments.iter().map(|key| nonce(network, account, *key)).collect();
     let raises = payments.iter().map(|key| supersede(network, *key));
     Ok([unchanged(network, &reads).await?].into_iter().chain(raises).collect())
@@ -100,7 +104,7 @@ pub(crate) fn supersede(network: &Network, key: Address) -> Call {
 }
 
 /// The calls that pause a session until `not_before`, or end it at `not_after`. Zero keeps a time.
-pub async fn restrict(
+pub(crate) async fn restrict(
     network: &Network,
     (account, session): (Address, &Session),
     (not_before, not_after): (u64, u64),
@@ -121,7 +125,7 @@ pub async fn restrict(
 }
 
 /// The calls that let a paused session begin earlier.
-pub async fn start_at(
+pub(crate) async fn start_at(
     network: &Network,
     (account, session): (Address, &Session),
     time: u64,
@@ -148,7 +152,7 @@ async fn replace(network: &Network, account: Address, mut session: Session) -> R
 }
 
 /// A call that reverts unless these reads give the answers that they give now.
-pub async fn unchanged(network: &Network, reads: &[Call]) -> Result<Call, RpcError> {
+pub(crate) async fn unchanged(network: &Network, reads: &[Call]) -> Result<Call, RpcError> {
     let expect = async |read: &Call| {
         let answer =
             match network.rpc.ask_for::<Bytes>(Request::call(read.to.into(), &read.data, network.block.hash)).await {

@@ -47,7 +47,7 @@ impl StateChange {
 }
 
 /// Reads an account's saved state.
-pub async fn read(rpc: &Rpc, block: B256, account: Address, store: Store) -> anyhow::Result<Bytes> {
+pub(crate) async fn read(rpc: &Rpc, block: B256, account: Address, store: Store) -> anyhow::Result<Bytes> {
     match rpc.call(store.registry, &stateOfCall { account, sessionKey: store.session_key }, block).await {
         Err(RpcError::Reverted(_)) => bail!(ManifestError::new(
             "state",
@@ -96,7 +96,7 @@ pub(crate) fn parse(flag: &str) -> anyhow::Result<Bytes> {
 }
 
 /// A state for display. Its account can store any bytes, which must not control a terminal.
-pub fn text(state: &[u8]) -> Option<String> {
+pub(crate) fn text(state: &[u8]) -> Option<String> {
     (!state.is_empty()).then(|| String::from_utf8_lossy(state).replace(char::is_control, "\u{fffd}"))
 }
 

@@ -4,7 +4,7 @@ use ditto_protocol::network::Edition;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Edition as Sdk;
 use ditto_sandbox_api::limits::Limits;
-pub use ditto_workflow::slot::sdk as of;
+pub(crate) use ditto_workflow::slot::sdk as of;
 
 use crate::chain::network::Network;
 use crate::chain::publication_time;
@@ -22,7 +22,7 @@ const MEMBERS: [(&str, Sdk); 6] = [
 ];
 
 /// The SDK of a published workflow; `None` if the endpoint does not show when it was published.
-pub async fn of_workflow(network: &Network, id: WorkflowId) -> Option<Sdk> {
+pub(crate) async fn of_workflow(network: &Network, id: WorkflowId) -> Option<Sdk> {
     let rules = network.block.rules;
     if of(rules.edition_at(0)) == of(rules.edition) {
         return Some(of(rules.edition));
@@ -31,7 +31,7 @@ pub async fn of_workflow(network: &Network, id: WorkflowId) -> Option<Sdk> {
 }
 
 /// Names something that the code appears to use, and that only a later SDK has.
-pub fn missing(code: &str, sdk: Sdk) -> Option<String> {
+pub(crate) fn missing(code: &str, sdk: Sdk) -> Option<String> {
     if sdk == EDITION {
         return None;
     }
@@ -43,7 +43,7 @@ pub fn missing(code: &str, sdk: Sdk) -> Option<String> {
 }
 
 /// Warns about code that needs a later SDK than the one it runs with, on a network in this edition.
-pub fn warning(code: &str, sdk: Sdk, edition: Edition) -> Option<String> {
+pub(crate) fn warning(code: &str, sdk: Sdk, edition: Edition) -> Option<String> {
     let missing = missing(code, sdk)?;
     let remedy = match sdk == of(edition) {
         true => {

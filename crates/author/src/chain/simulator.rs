@@ -38,7 +38,7 @@ const LIMITS_STORE: Address = address!("000000000000000000000000000000000000bEEF
 const BENEFICIARY: Address = address!("000000000000000000000000000000000000dEaD");
 
 /// The target chain at a block, with one assumed session.
-pub struct Assumed<'a> {
+pub(crate) struct Assumed<'a> {
     pub rpc: &'a Rpc,
     pub block: &'a Block,
     pub contracts: ContractsConfig,

@@ -7,7 +7,11 @@ use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
 
 /// The latest version with this session that is not cancelled.
-pub async fn current(network: &Network, account: Address, session_key: Address) -> anyhow::Result<Option<Found>> {
+pub(crate) async fn current(
+    network: &Network,
+    account: Address,
+    session_key: Address,
+) -> anyhow::Result<Option<Found>> {
     let all = index::from_state(network, account).await?;
     let ids = all.iter().filter(|one| !one.cancelled && one.workflow.sessionKey == session_key).map(|one| one.id);
     let Some(id) = ids.max() else { return Ok(None) };

@@ -32,7 +32,7 @@ alloy::sol! {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Maker {
+pub(crate) enum Maker {
     Safe,
     Kernel,
     Nexus,
@@ -43,7 +43,7 @@ pub enum Maker {
 
 /// What the chain shows about an account.
 #[derive(Clone, Debug, Default)]
-pub struct Wallet {
+pub(crate) struct Wallet {
     pub maker: Maker,
     /// Its `accountId()`, if it has one.
     pub id: String,
@@ -59,7 +59,7 @@ pub struct Wallet {
 
 impl Wallet {
     /// Queries the account.
-    pub async fn of(rpc: &Rpc, account: Address, block: B256) -> Result<Self, RpcError> {
+    pub(crate) async fn of(rpc: &Rpc, account: Address, block: B256) -> Result<Self, RpcError> {
         let validators = supportsModuleCall { moduleTypeId: U256::ONE };
         let (code, id, modular, entry_point, of_kernel, threshold) = futures::join!(
             code(rpc, account, block),
@@ -85,7 +85,7 @@ impl Wallet {
     }
 
     /// Refuses accounts for which operators cannot act, even with the module installed.
-    pub fn check(&self, entry_point: Address, edition: Edition) -> anyhow::Result<()> {
+    pub(crate) fn check(&self, entry_point: Address, edition: Edition) -> anyhow::Result<()> {
         self.refusal(entry_point, edition).map_or(Ok(()), |problem| Err(KeyError { key: "account", problem }.into()))
     }
 
@@ -127,7 +127,7 @@ impl Wallet {
     }
 
     /// What the owner of an unsupported account can do.
-    pub fn alternative(&self) -> String {
+    pub(crate) fn alternative(&self) -> String {
         let replace =
             self.delegate.map_or("", |_| ". Or `workflow account prepare --replace` changes the wallet's delegate");
         format!(
@@ -144,7 +144,7 @@ impl Wallet {
 
     /// Describes the account type.
     #[must_use]
-    pub fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         let Self { maker, id, .. } = self;
         match (maker, id.is_empty()) {
             (Maker::Other, true) => "an ERC-7579 account".to_owned(),
@@ -158,7 +158,7 @@ impl Wallet {
 
     /// Whether the given key signs the account's operations.
     #[must_use]
-    pub fn signs_here(&self) -> bool {
+    pub(crate) fn signs_here(&self) -> bool {
         self.maker == Maker::Other || self.accepts_key
     }
 }
@@ -170,7 +170,7 @@ fn maker(id: &str) -> Maker {
 
 /// Whether an account is a plain wallet whose present code, if it has any, does not use this validator. A wallet's app
 /// can change its delegate (EIP-7702) at any time, while the module keeps the sessions.
-pub async fn is_detached(rpc: &Rpc, module: Address, account: Address, block: B256) -> Result<bool, RpcError> {
+pub(crate) async fn is_detached(rpc: &Rpc, module: Address, account: Address, block: B256) -> Result<bool, RpcError> {
     let code = code(rpc, account, block).await?;
     if !code.starts_with(&DELEGATION) {
         return Ok(code.is_empty());
@@ -187,7 +187,7 @@ pub(crate) fn detached() -> Diagnostic {
         .command(Join::Colon, remedy)
 }
 
-pub async fn code(rpc: &Rpc, address: Address, block: B256) -> Result<Bytes, RpcError> {
+pub(crate) async fn code(rpc: &Rpc, address: Address, block: B256) -> Result<Bytes, RpcError> {
     rpc.ask_for(Request::new("eth_getCode", &json!([address, at(block)]))).await
 }
 

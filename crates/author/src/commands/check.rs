@@ -89,7 +89,7 @@ impl Finding {
 ///
 /// # Errors
 /// When there is no workflow to check, or its manifest cannot be read.
-pub fn run<R: Runner>(options: &CheckOptions) -> anyhow::Result<bool> {
+pub(crate) fn run<R: Runner>(options: &CheckOptions) -> anyhow::Result<bool> {
     let project = Project::open(&options.path, &options.overrides)?;
     project.has_own_code()?;
     let findings = check::<R>(&project);

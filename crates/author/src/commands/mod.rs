@@ -6,13 +6,10 @@
 //! [`publish`] adds the workflow to the registry, and [`watch`] monitors and stops it. Their errors give the problem,
 //! its location and the fix.
 
-pub(crate) mod check;
-pub(crate) mod placeholders;
-pub(crate) mod run;
-pub(crate) mod scaffold;
 pub(crate) mod account;
 pub(crate) mod addresses;
 pub(crate) mod build;
+pub(crate) mod check;
 pub(crate) mod command_line;
 pub(crate) mod curate;
 pub(crate) mod curated;
@@ -28,6 +25,9 @@ mod network_file;
 pub(crate) mod npm;
 #[cfg(not(target_family = "wasm"))]
 mod package_copy;
+pub(crate) mod placeholders;
+pub(crate) mod run;
+pub(crate) mod scaffold;
 #[cfg(target_family = "wasm")]
 mod package_copy {
     pub(super) fn write(project: &std::path::Path) -> std::io::Result<()> {

@@ -16,7 +16,7 @@ pub(crate) fn fill(template: &str, values: &[(&str, String)]) -> String {
 }
 
 /// A text as a string of TOML.
-pub fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     toml::Value::from(text).to_string()
 }
 

@@ -52,13 +52,13 @@ pub struct NewOptions {
 }
 
 /// Writes the package `@ditto/workflow` into a project's `sdk/`.
-pub type CopyPackage = fn(&Path) -> std::io::Result<()>;
+pub(crate) type CopyPackage = fn(&Path) -> std::io::Result<()>;
 
 /// Creates the directory.
 ///
 /// # Errors
 /// When the directory is not empty or cannot be written.
-pub fn new(options: &NewOptions, copy_package: CopyPackage) -> anyhow::Result<()> {
+pub(crate) fn new(options: &NewOptions, copy_package: CopyPackage) -> anyhow::Result<()> {
     let path = &options.path;
     let network = options.network.as_deref().map(network).transpose()?.unwrap_or_else(Network::local);
     let table = options.recipient.map_or(TABLE.into(), |recipient| {
@@ -83,7 +83,7 @@ pub fn new(options: &NewOptions, copy_package: CopyPackage) -> anyhow::Result<()
 ///
 /// # Errors
 /// When the directory is not empty or cannot be written.
-pub fn make(
+pub(crate) fn make(
     path: &Path,
     network: &Network,
     account: Option<Address>,
@@ -103,7 +103,7 @@ pub fn make(
 ///
 /// # Errors
 /// As [`make`].
-pub fn make_manifest(
+pub(crate) fn make_manifest(
     path: &Path,
     network: &Network,
     account: Option<Address>,
@@ -135,12 +135,12 @@ pub fn make_manifest(
     write(&path.join(SCHEMA.0), SCHEMA.1)
 }
 
-pub fn write(file: &Path, content: &str) -> anyhow::Result<()> {
+pub(crate) fn write(file: &Path, content: &str) -> anyhow::Result<()> {
     system::write(file, content).with_context(|| format!("cannot write {}", file.display()))
 }
 
 /// Settings copied from a node's configuration.
-pub struct Network {
+pub(crate) struct Network {
     /// The target chain.
     pub target: u64,
     /// The first block that can hold a publication.
@@ -153,13 +153,13 @@ pub struct Network {
 
 impl Network {
     /// A local anvil without further information.
-    pub fn local() -> Self {
+    pub(crate) fn local() -> Self {
         Self { target: 31_337, first_block: None, tables: LOCAL.to_owned(), chains: vec![31_337] }
     }
 }
 
 /// Reads an operator's or aggregator's configuration.
-pub fn network(file: &Path) -> anyhow::Result<Network> {
+pub(crate) fn network(file: &Path) -> anyhow::Result<Network> {
     let text = system::read_text(file).with_context(|| format!("cannot read {}", file.display()))?;
     let mut table: toml::Table = text.parse().with_context(|| format!("{} is not TOML", file.display()))?;
     let missing = |key: &str| {

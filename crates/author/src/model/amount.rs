@@ -11,7 +11,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 pub struct Amount(pub U256);
 
 /// An amount with its unit, also if it is zero.
-pub fn ether(amount: Amount) -> String {
+pub(crate) fn ether(amount: Amount) -> String {
     if amount.0.is_zero() { "0 ether".into() } else { amount.to_string() }
 }
 

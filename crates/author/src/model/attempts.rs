@@ -9,7 +9,7 @@ use crate::model::manifest::Manifest;
 
 /// Whether a schedule names at most one time of the day.
 #[must_use]
-pub fn is_daily_at_most(cron: &str) -> bool {
+pub(crate) fn is_daily_at_most(cron: &str) -> bool {
     let is_number = |field: &str| field.parse::<u8>().is_ok();
     match Vec::from_iter(cron.split_whitespace())[..] {
         [minute, hour, _, _, _] => is_number(minute) && is_number(hour),
@@ -20,7 +20,7 @@ pub fn is_daily_at_most(cron: &str) -> bool {
 
 /// Whether at most one run becomes due in a day, whatever the budgets allow.
 #[must_use]
-pub fn is_paced(manifest: &Manifest) -> bool {
+pub(crate) fn is_paced(manifest: &Manifest) -> bool {
     let has_daily_schedule = manifest.triggers.iter().filter_map(|table| table.cron.as_deref()).any(is_daily_at_most);
     !manifest.overlap && (has_daily_schedule || manifest.count == Some(1) || manifest.interval >= Some(DAY))
 }
@@ -63,8 +63,8 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
+    use crate::fixtures::{GOOD, load};
     use crate::model::limits;
-    use crate::model::manifest::tests::{GOOD, load};
 
     fn hourly(top: &str, budget: &str) -> Manifest {
         let budget = format!("budget = {{ amount = 'amount', {budget} }}\n[network]");

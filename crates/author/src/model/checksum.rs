@@ -4,7 +4,7 @@ use alloy::primitives::Address;
 
 /// Reports an address with an invalid EIP-55 checksum.
 #[must_use]
-pub fn mistyped(text: &str) -> Option<String> {
+pub(crate) fn mistyped(text: &str) -> Option<String> {
     let digits = text.strip_prefix("0x").filter(|digits| digits.len() == 40)?;
     let mixed = digits.contains(|c: char| c.is_ascii_lowercase()) && digits.contains(|c: char| c.is_ascii_uppercase());
     let address: Address = text.parse().ok()?;
@@ -20,7 +20,7 @@ pub fn mistyped(text: &str) -> Option<String> {
 ///
 /// # Errors
 /// Names a wrong checksum, or describes the expected format.
-pub fn checked_address(text: &str) -> Result<Address, String> {
+pub(crate) fn checked_address(text: &str) -> Result<Address, String> {
     match mistyped(text) {
         Some(problem) => Err(problem),
         None => text.parse().map_err(|_| "write 0x and 40 hexadecimal digits".to_owned()),

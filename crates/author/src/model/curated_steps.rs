@@ -29,7 +29,7 @@ export default defineWorkflow({
 ///
 /// # Errors
 /// Names the step's field.
-pub fn script(manifest: &Manifest) -> Result<Option<String>, ManifestError> {
+pub(crate) fn script(manifest: &Manifest) -> Result<Option<String>, ManifestError> {
     if !names_account(&manifest.steps) {
         return Ok(None);
     }
@@ -46,7 +46,7 @@ pub fn script(manifest: &Manifest) -> Result<Option<String>, ManifestError> {
 ///
 /// # Errors
 /// Names the step's field.
-pub fn calls_for(manifest: &Manifest, account: Address) -> Result<Vec<Call>, ManifestError> {
+pub(crate) fn calls_for(manifest: &Manifest, account: Address) -> Result<Vec<Call>, ManifestError> {
     Ok(declared_for(manifest, account)?.map(|declared| declared.calls).unwrap_or_default())
 }
 
@@ -72,9 +72,9 @@ mod tests {
     use serde_json::Value;
 
     use super::*;
+    use crate::fixtures::{GOOD, load};
     use crate::model::declared::declared;
     use crate::model::decoder::Decoder;
-    use crate::model::manifest::tests::{GOOD, load};
 
     const NESTED: &str = "route((address owner, string memo, address[] to)[] legs, address refund)";
 

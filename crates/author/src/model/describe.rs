@@ -21,14 +21,14 @@ const LISTED: usize = 6;
 
 /// When the workflow is due, one line for each trigger. Leaves out triggers that cannot be published.
 #[must_use]
-pub fn triggers(manifest: &Manifest) -> Vec<String> {
+pub(crate) fn triggers(manifest: &Manifest) -> Vec<String> {
     let Ok(published) = publication::triggers(manifest) else { return Vec::new() };
     manifest.triggers.iter().zip(&published).map(|(table, published)| trigger(table, published)).collect()
 }
 
 /// How often and in which period it may run, in one line; `None` without such limits.
 #[must_use]
-pub fn limits(manifest: &Manifest) -> Option<String> {
+pub(crate) fn limits(manifest: &Manifest) -> Option<String> {
     let parts = [
         manifest
             .count
@@ -42,7 +42,7 @@ pub fn limits(manifest: &Manifest) -> Option<String> {
 
 /// The period of validity, from its first and last second; `None` without any.
 #[must_use]
-pub fn window((after, until): (u64, u64)) -> Option<String> {
+pub(crate) fn window((after, until): (u64, u64)) -> Option<String> {
     let parts = [(after, "from"), (until, "until")].map(|(at, word)| (at != 0).then(|| format!("{word} {}", date(at))));
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     (!parts.is_empty()).then(|| parts.join(", "))
@@ -72,7 +72,7 @@ fn new_value(feed: &str) -> String {
 }
 
 /// Replaces the intervals that stand for feed triggers, in the descriptions of published triggers.
-pub fn with_feeds(triggers: impl Iterator<Item = String>, options: &Options) -> Vec<String> {
+pub(crate) fn with_feeds(triggers: impl Iterator<Item = String>, options: &Options) -> Vec<String> {
     let others = triggers.filter(|text| options.feed_triggers.is_empty() || text != EVERY_SLOT);
     options.feed_triggers.iter().map(|name| new_value(name)).chain(others).collect()
 }
@@ -87,7 +87,7 @@ fn once_until(level: Option<String>) -> String {
 }
 
 /// Describes the triggers of a published workflow.
-pub fn all_published(workflow: &WorkflowRegistry::Workflow, known: &Decoder) -> impl Iterator<Item = String> {
+pub(crate) fn all_published(workflow: &WorkflowRegistry::Workflow, known: &Decoder) -> impl Iterator<Item = String> {
     let crossing = Options::read(&String::from_utf8_lossy(&workflow.args)).unwrap_or_default().crossing;
     (0..=u8::MAX).zip(&workflow.triggers).map(move |(index, one)| {
         let mut text = published(one.kind, &one.data, known);
@@ -256,7 +256,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     fn descriptions_of(triggers: &str) -> Vec<String> {
         let manifest = load(&GOOD.replace("cron = \"0 * * * *\"", triggers)).unwrap();

@@ -25,14 +25,14 @@ pub(crate) type DueSlot = (Slot, DateTime<Utc>);
 
 /// The current time in Unix seconds, rounded up: a time that is shown as the next one must not have passed.
 #[must_use]
-pub fn now() -> u64 {
+pub(crate) fn now() -> u64 {
     crate::system::now_ms().div_ceil(1_000)
 }
 
 /// The next due slots of a manifest's schedule, at most `count`. `None` if they depend on chain state, or if a trigger
 /// counts slots whose times are unknown.
 #[must_use]
-pub fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64, count: usize) -> Option<Vec<DueSlot>> {
+pub(crate) fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64, count: usize) -> Option<Vec<DueSlot>> {
     if manifest.triggers.iter().any(|table| table.feed.is_some()) {
         return None;
     }
@@ -147,7 +147,7 @@ pub(crate) fn interval_end(workflow: &Workflow, last: Option<u64>) -> u64 {
 /// The maximum runs per day, assuming that on-chain triggers always hold and no run waits for the previous one. `None`
 /// if the network's slot times are needed but unknown.
 #[must_use]
-pub fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
+pub(crate) fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     let mut clocks = publication::triggers(manifest).ok()?;
     let after = manifest.valid_after;
     let until = manifest.valid_until;
@@ -211,7 +211,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     fn due(text: &str, now: u64) -> Option<Vec<String>> {
         let manifest = load(text).unwrap();

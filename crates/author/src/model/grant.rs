@@ -14,7 +14,7 @@ use crate::model::amount::Amount;
 use crate::model::erc20::transferCall;
 
 /// Version 1.3.0 of the delegation framework has these addresses on every chain.
-pub const MANAGER: Address = address!("0xdb9B1e94B5b69Df7e401DDbedE43491141047dB3");
+pub(crate) const MANAGER: Address = address!("0xdb9B1e94B5b69Df7e401DDbedE43491141047dB3");
 const TOKEN_PERIOD: Address = address!("0x474e3Ae7E169e940607cC624Da8A15Eb120139aB");
 const ETHER_PERIOD: Address = address!("0x9BC0FAf4Aca5AE429F4c06aEEaC517520CB16BD9");
 const ALLOWED_CALLDATA: Address = address!("0xc2b0d624c1c4319760C96503BA27C347F3260f55");

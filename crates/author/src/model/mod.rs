@@ -31,7 +31,6 @@ pub(crate) mod sentence;
 pub(crate) mod session;
 pub(crate) mod state;
 pub(crate) mod tokens;
+pub(crate) mod trouble;
 pub(crate) mod units;
 pub(crate) mod urgency;
-pub(crate) mod trouble;
-

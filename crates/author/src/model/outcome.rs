@@ -8,7 +8,7 @@ use crate::model::units::counted;
 
 /// A released report as JSON, with the diagnostics behind its strings.
 #[derive(Serialize)]
-pub struct WithDiagnostics<'a, R> {
+pub(crate) struct WithDiagnostics<'a, R> {
     #[serde(flatten)]
     pub report: &'a R,
     pub diagnostics: &'a [Diagnostic],

@@ -194,7 +194,7 @@ fn joined(path: &Path, written: &str) -> anyhow::Result<Bundle> {
 }
 
 /// The source that a workflow with this script publishes.
-pub fn source_of(path: &Path) -> anyhow::Result<Bundle> {
+pub(crate) fn source_of(path: &Path) -> anyhow::Result<Bundle> {
     ensure!(system::is_file(path), "there is no file {}", path.display());
     let bundle = joined(path, &read(path)?)?;
     check_nesting(path, &bundle.code)?;
@@ -267,7 +267,7 @@ fn read(path: &Path) -> anyhow::Result<String> {
 /// Limits of the registry, in bytes: its own constants.
 pub const MAX_CODE: usize = 128 * 1024;
 /// The code that one transaction can store within its gas cap (EIP-7825).
-pub const MAX_UPLOAD: usize = 70 * 1024;
+pub(crate) const MAX_UPLOAD: usize = 70 * 1024;
 
 /// The SDK edition that authors target: the newest. `run` and `publish` report the features that are missing on a
 /// network with an earlier edition.
@@ -278,7 +278,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::GOOD;
+    use crate::fixtures::GOOD;
 
     #[test]
     fn a_file_from_windows_has_the_same_hash() {

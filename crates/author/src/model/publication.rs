@@ -259,7 +259,7 @@ pub(crate) fn crossing_option(manifest: &Manifest) -> Result<Option<CrossingOpti
 }
 
 /// Refuses feeds, state, crossings and calendars on a network whose operators would never run them.
-pub fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(), ManifestError> {
+pub(crate) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(), ManifestError> {
     let rules = edition.rules();
     let declares_zone =
         manifest.triggers.iter().any(|table| table.time_zone.as_ref().is_some_and(|zone| zone.contains('=')));
@@ -430,7 +430,7 @@ mod tests {
     use ditto_workflow::registry::triggers::KIND_CRON;
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     #[test]
     fn a_policy_names_calls_and_transfers() {

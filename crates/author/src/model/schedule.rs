@@ -220,7 +220,7 @@ mod tests {
     use ditto_workflow::registry::triggers::KIND_INTERVAL;
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     fn apart(schedules: &[&str]) -> Option<String> {
         never_together(schedules.iter().map(|schedule| (KIND_CRON, schedule.as_bytes())))

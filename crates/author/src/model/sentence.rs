@@ -84,7 +84,7 @@ impl Payments {
 }
 
 /// The payments of calls that do nothing else, in words. They may all take another holder's tokens.
-pub fn paid(calls: &[Call], units: &Units) -> Option<String> {
+pub(crate) fn paid(calls: &[Call], units: &Units) -> Option<String> {
     if let Some(payments) = Payments::of(calls) {
         return Some(payments.in_words(units));
     }
@@ -103,7 +103,7 @@ pub fn paid(calls: &[Call], units: &Units) -> Option<String> {
 }
 
 /// An amount of a token, or of ether.
-pub fn amount(token: Option<Address>, amount: U256, units: &Units) -> String {
+pub(crate) fn amount(token: Option<Address>, amount: U256, units: &Units) -> String {
     let text = match token.map(|token| (token, units.here(token))) {
         None => Amount(amount).to_string(),
         Some((_, Some(unit))) if unit.symbol.is_some() => unit.in_words(amount),
@@ -125,7 +125,7 @@ pub(crate) fn period(grant: &Grant) -> String {
 }
 
 /// `up to 10 USDC every day from wallet 0x3333…3333`.
-pub fn grant(grant: &Grant, units: &Units) -> String {
+pub(crate) fn grant(grant: &Grant, units: &Units) -> String {
     let period = period(grant);
     format!(
         "up to {} {period} from wallet {}",
@@ -358,12 +358,12 @@ fn ordinal(day: usize) -> String {
 }
 
 /// `a, b and c`.
-pub fn list(mut items: Vec<String>) -> String {
+pub(crate) fn list(mut items: Vec<String>) -> String {
     let last = items.pop().unwrap_or_default();
     if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }
 }
 
-pub fn short(address: Address) -> String {
+pub(crate) fn short(address: Address) -> String {
     let text = address.to_string();
     format!("{}…{}", &text[..6], &text[38..])
 }

@@ -100,7 +100,7 @@ impl Unit {
 }
 
 /// An amount of smallest units with its decimal point.
-pub fn decimal(amount: U256, decimals: u8) -> String {
+pub(crate) fn decimal(amount: U256, decimals: u8) -> String {
     let number = format_units(amount, decimals).unwrap_or_else(|_| amount.to_string());
     if number.contains('.') { number.trim_end_matches('0').trim_end_matches('.').to_owned() } else { number }
 }

@@ -6,7 +6,7 @@ use chrono::{DateTime, SecondsFormat};
 
 /// Bytes in the largest binary unit that they fill.
 #[must_use]
-pub fn bytes(count: u64) -> String {
+pub(crate) fn bytes(count: u64) -> String {
     let (unit, name) = match count {
         0..1_024 => return format!("{count} B"),
         1_024..1_048_576 => (1_024.0, "KiB"),
@@ -27,7 +27,7 @@ pub(crate) fn millis(time: Duration) -> String {
 
 /// A number with its digits in groups of three.
 #[must_use]
-pub fn grouped(number: u64) -> String {
+pub(crate) fn grouped(number: u64) -> String {
     in_groups(&number.to_string())
 }
 
@@ -55,7 +55,7 @@ pub(crate) fn item_key(key: &str) -> String {
 
 /// `1 read`, `2 reads`.
 #[must_use]
-pub fn counted(number: usize, thing: &str) -> String {
+pub(crate) fn counted(number: usize, thing: &str) -> String {
     format!("{number} {thing}{}", if number == 1 { "" } else { "s" })
 }
 
@@ -63,7 +63,7 @@ pub fn counted(number: usize, thing: &str) -> String {
 ///
 /// # Errors
 /// As the serializer.
-pub fn digits<S: serde::Serializer>(number: &impl std::fmt::Display, serializer: S) -> Result<S::Ok, S::Error> {
+pub(crate) fn digits<S: serde::Serializer>(number: &impl std::fmt::Display, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_str(number)
 }
 
@@ -71,7 +71,7 @@ pub fn digits<S: serde::Serializer>(number: &impl std::fmt::Display, serializer:
 ///
 /// # Errors
 /// As the serializer.
-pub fn maybe_digits<S: serde::Serializer>(
+pub(crate) fn maybe_digits<S: serde::Serializer>(
     number: &Option<impl std::fmt::Display>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
@@ -83,13 +83,13 @@ pub fn maybe_digits<S: serde::Serializer>(
 
 /// A second of Unix time as a date.
 #[must_use]
-pub fn date(seconds: u64) -> String {
+pub(crate) fn date(seconds: u64) -> String {
     let time = i64::try_from(seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
     time.map_or_else(|| seconds.to_string(), |time| time.format("%Y-%m-%d %H:%M:%S UTC").to_string())
 }
 
 /// A Unix time in the form of RFC 3339.
-pub fn timestamp(seconds: u64) -> String {
+pub(crate) fn timestamp(seconds: u64) -> String {
     let time = i64::try_from(seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
     time.unwrap_or_default().to_rfc3339_opts(SecondsFormat::Secs, true)
 }

@@ -78,7 +78,7 @@ fn unsupported(manifest: &Manifest, edition: Edition) -> Option<Diagnostic> {
 }
 
 /// Removes the keys before the sixth edition, whose predecessors never run a workflow that has them. Returns the warning.
-pub fn remove_unsupported(manifest: &mut Manifest, edition: Edition) -> Option<Diagnostic> {
+pub(crate) fn remove_unsupported(manifest: &mut Manifest, edition: Edition) -> Option<Diagnostic> {
     let warning = unsupported(manifest, edition)?;
     manifest.tip = None;
     manifest.drain_events = false;
@@ -89,7 +89,7 @@ pub fn remove_unsupported(manifest: &mut Manifest, edition: Edition) -> Option<D
 
 /// When a publication of this edition offers its tip on this chain.
 #[must_use]
-pub fn when_tipped(published: Edition, chain: u64) -> &'static str {
+pub(crate) fn when_tipped(published: Edition, chain: u64) -> &'static str {
     if published.rules().constant_tips {
         "in every run"
     } else if NEVER_CROWDED.contains(&chain) {
@@ -125,7 +125,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
     use crate::model::publication::{Beside, published_args};
 
     const ALL: &str = "tip = '3 gwei'\nspare_call_gas = 150000\nafter_reverts = 'pause'";

@@ -21,7 +21,7 @@ use crate::model::manifest::ManifestError;
 /// Earlier releases wrote none of the optional keys.
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Description {
+pub(crate) struct Description {
     chain_id: u64,
     /// The released package refuses a number above 3.
     edition: usize,
@@ -53,7 +53,7 @@ pub struct Description {
 }
 
 impl Description {
-    pub async fn read(network: &Network) -> anyhow::Result<Self> {
+    pub(crate) async fn read(network: &Network) -> anyhow::Result<Self> {
         let announced = announced_for(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default();
         Self::of(network, announced_factory(network).await.ok(), announced.chains)
     }

@@ -4,8 +4,8 @@
 //! A session is one request and its result, as lines of JSON ([`channel`]). It runs in WebAssembly, or else in
 //! `ditto-operator workflow engine`.
 
-pub mod channel;
-pub mod description;
+pub(crate) mod channel;
+pub(crate) mod description;
 mod funds;
 mod list;
 mod manifest;
@@ -100,7 +100,8 @@ async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
 
 /// The plan for a workflow's directory, as `ditto-workflow publish --json` prints it, with the findings of its script's run.
 /// `parameters` are those of the action "publish".
-pub async fn publication(
+#[cfg(target_family = "wasm")]
+pub(crate) async fn publication(
     network: &crate::chain::network::Network,
     project: crate::model::project::Project,
     parameters: &Value,

@@ -25,7 +25,7 @@ use crate::send::{before, first_run, in_flight, replaced, similar, suspended, tw
 use crate::trial::hazards;
 
 /// The chain's state for a publication.
-pub struct Existing {
+pub(crate) struct Existing {
     pub found: OnChain,
     /// About versions that operators have suspended.
     pub warnings: Vec<Diagnostic>,
@@ -34,7 +34,7 @@ pub struct Existing {
 }
 
 /// `is_new`: an earlier transaction of the same plan creates the account.
-pub async fn existing(
+pub(crate) async fn existing(
     network: &Network,
     manifest: &Manifest,
     wanted: &Target,
@@ -79,7 +79,7 @@ pub async fn existing(
 }
 
 /// Possible mistakes in the schedule, the targets and the fee.
-pub async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<Diagnostic>> {
+pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<Diagnostic>> {
     let Network { rpc, block, .. } = network;
     let now = due::now();
     let mut messages = Code::Schedule.warnings(schedule::doubts(manifest));
@@ -104,7 +104,7 @@ pub async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Ve
 }
 
 /// The warnings that follow from the account's other workflows, and those of them about workflows that do the same.
-pub async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> (Vec<Diagnostic>, Vec<Diagnostic>) {
+pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> (Vec<Diagnostic>, Vec<Diagnostic>) {
     let Inputs { network, manifest, found, known, .. } = inputs;
     let twins = twins::warnings(network, &plan.wanted, &found.others, nearby).await;
     let (alike, twins): (Vec<u64>, Vec<Diagnostic>) = twins.into_iter().unzip();
@@ -123,7 +123,7 @@ pub async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> (Vec<D
 }
 
 /// The account's grants besides the manifest's own, as they are after the plan.
-pub fn other_grants(manifest: &Manifest, plan: &Plan, mut grants: Vec<OpenGrant>) -> Vec<OpenGrant> {
+pub(crate) fn other_grants(manifest: &Manifest, plan: &Plan, mut grants: Vec<OpenGrant>) -> Vec<OpenGrant> {
     let own = manifest.granted().map(|grant| grant.hash());
     grants.retain(|other| Some(other.grant.hash()) != own);
     open_grants::release(&mut grants, &|id| plan.replaced.iter().any(|old| old.id == id));
@@ -131,7 +131,7 @@ pub fn other_grants(manifest: &Manifest, plan: &Plan, mut grants: Vec<OpenGrant>
 }
 
 /// Reports other workflows that draw on the manifest's grant after the plan.
-pub fn shared_grant(manifest: &Manifest, plan: &Plan, grants: &[OpenGrant]) -> Option<Diagnostic> {
+pub(crate) fn shared_grant(manifest: &Manifest, plan: &Plan, grants: &[OpenGrant]) -> Option<Diagnostic> {
     let own = manifest.granted()?.hash();
     let shared = grants.iter().find(|open| open.grant.hash() == own)?;
     let is_version = |id: u64| plan.published == Some(id) || plan.replaced.iter().any(|old| old.id == id);
@@ -154,7 +154,7 @@ async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decode
 
 /// How far the base fee can rise after the plan, which leaves the account with `own` funds. `None` if a paymaster's
 /// deposit cannot be read.
-pub async fn headroom(
+pub(crate) async fn headroom(
     network: &Network,
     manifest: &Manifest,
     plan: &Plan,
@@ -172,13 +172,13 @@ pub async fn headroom(
 }
 
 /// Reports what would stop runs at a fee that the policy allows.
-pub fn at_high_fees(manifest: &Manifest, headroom: &Headroom) -> Vec<Diagnostic> {
+pub(crate) fn at_high_fees(manifest: &Manifest, headroom: &Headroom) -> Vec<Diagnostic> {
     let daily = manifest.policy.max_fees_per_day.and_then(|limit| headroom.daily_limit(limit));
     headroom.warnings().into_iter().chain(daily).collect()
 }
 
 /// Reports that the account has too little for a run's gas, even with the `deposit` that the plan adds.
-pub fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, deposit: U256) -> Option<Diagnostic> {
+pub(crate) fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, deposit: U256) -> Option<Diagnostic> {
     let needed = cost::offered(&network.block, cost::LEAST_CALL_GAS, &[], None, manifest.policy.max_fee_per_gas.0);
     let has = found.deposit.saturating_add(found.balance).saturating_add(deposit);
     // The dry run reports a balance below the payment, and a grant provides its own funds.

@@ -12,13 +12,19 @@ use crate::chain::owners;
 use crate::chain::wallet::Wallet;
 
 /// `eth_call` with a sender.
-pub async fn call_from(rpc: &Rpc, from: Address, to: Address, data: &Bytes, block: B256) -> Result<Bytes, RpcError> {
+pub(crate) async fn call_from(
+    rpc: &Rpc,
+    from: Address,
+    to: Address,
+    data: &Bytes,
+    block: B256,
+) -> Result<Bytes, RpcError> {
     rpc.ask_for(Request::new("eth_call", &json!([{ "from": from, "to": to, "data": data }, at(block)]))).await
 }
 
 /// The sender and the transactions that make an account's calls without an operation: one of the owner of a
 /// DittoAccount or Kernel, or else the calls themselves, for the account's own wallet.
-pub async fn account_calls(
+pub(crate) async fn account_calls(
     network: &Network,
     account: Address,
     what: &str,
@@ -37,7 +43,7 @@ pub async fn account_calls(
 }
 
 /// The calls as transactions of the account itself.
-pub fn plain_intents(what: &str, calls: &[Call]) -> Vec<Intent> {
+pub(crate) fn plain_intents(what: &str, calls: &[Call]) -> Vec<Intent> {
     let intents = calls.iter().zip(1..).map(|(call, number)| Intent {
         what: format!("{what} ({number} of {})", calls.len()),
         to: call.to.into(),

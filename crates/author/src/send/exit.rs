@@ -31,7 +31,7 @@ const EXECUTION_TYPE: usize = 5;
 const TRY: u8 = 1;
 
 #[derive(Default)]
-pub struct Exit {
+pub(crate) struct Exit {
     pub account: Address,
     /// The recipient of the funds.
     pub to: Address,
@@ -56,7 +56,7 @@ pub struct Exit {
 
 impl Exit {
     /// `tokens` are looked for besides those that the workflows name.
-    pub async fn plan(
+    pub(crate) async fn plan(
         network: &Network,
         account: Address,
         to: Option<Address>,
@@ -213,7 +213,7 @@ impl Exit {
     }
 
     /// All calls, as one batch of the account.
-    pub fn calls(&self) -> Vec<Call> {
+    pub(crate) fn calls(&self) -> Vec<Call> {
         match &self.attempt {
             // An estimate of gas ignores failures in try mode. With the stop last, it has to cover the transfers too.
             Some(attempt) => [std::slice::from_ref(attempt), &self.stop].concat(),
@@ -222,7 +222,7 @@ impl Exit {
     }
 
     /// The sender, and its transactions in groups. No two groups may share an atomic batch.
-    pub async fn transactions(&self, network: &Network) -> anyhow::Result<(Address, Vec<Vec<Intent>>)> {
+    pub(crate) async fn transactions(&self, network: &Network) -> anyhow::Result<(Address, Vec<Vec<Intent>>)> {
         let parts = match self.attempt {
             Some(_) => vec![("close the account", self.calls())],
             None => vec![
@@ -241,7 +241,7 @@ impl Exit {
     }
 
     /// What the owner confirms.
-    pub fn sentences(&self) -> Vec<String> {
+    pub(crate) fn sentences(&self) -> Vec<String> {
         if self.stop.is_empty() && self.returns.is_empty() {
             return Vec::new();
         }
@@ -257,16 +257,16 @@ impl Exit {
     }
 
     /// The amounts that cannot be returned now, as text.
-    pub fn stuck(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn stuck(&self) -> impl Iterator<Item = &str> {
         self.stuck.iter().filter_map(|funds| funds["text"].as_str())
     }
 
     /// What remains, except for the grants.
-    pub fn warnings(&self) -> Vec<Diagnostic> {
+    pub(crate) fn warnings(&self) -> Vec<Diagnostic> {
         self.warnings.clone()
     }
 
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         json!({
             "to": self.to, "deposit": Amount(self.deposit), "returned": self.returned, "stuck": self.stuck,
             "allowances": self.allowances, "tokens": self.tokens,

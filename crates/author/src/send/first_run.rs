@@ -17,7 +17,7 @@ use crate::send::plan::{FirstRun, Inputs, Plan};
 const AFTER_GRANT: &str = "needs a new permission from the wallet, because this one ends before it";
 
 impl FirstRun {
-    pub async fn of(Inputs { network, found, known, .. }: Inputs<'_>, plan: &Plan) -> Self {
+    pub(crate) async fn of(Inputs { network, found, known, .. }: Inputs<'_>, plan: &Plan) -> Self {
         let undated = |text: &str| Self { at: None, text: text.to_owned() };
         let now = network.block.timestamp;
         let Some(status) = planned_status(network, plan, found, known).await else {

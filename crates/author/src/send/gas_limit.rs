@@ -15,7 +15,7 @@ use serde_json::json;
 use crate::model::units::grouped;
 
 /// How to publish less.
-pub const SMALLER_UPLOAD: &str = "`publish = \"compiled\"` leaves types and comments out. A list of payments shrinks by a third with \
+pub(crate) const SMALLER_UPLOAD: &str = "`publish = \"compiled\"` leaves types and comments out. A list of payments shrinks by a third with \
      `packed = true` in [payments], or can be split between workflows";
 
 /// The part of a new slot's price that pays for access. The rest pays for its bytes.
@@ -35,7 +35,7 @@ const SMALL_BYTES: usize = 8 * 1024;
 const LIMIT_DRIFT: u64 = 256;
 
 #[derive(Debug, thiserror::Error)]
-pub enum UploadError {
+pub(crate) enum UploadError {
     #[error(
         "{what}: it takes about {} gas, and a block of this chain has room for {}. {SMALLER_UPLOAD}",
         grouped(*.gas),
@@ -61,18 +61,18 @@ impl Head {
 }
 
 /// The highest gas limit with which a transaction fits the next blocks.
-pub async fn of_block(rpc: &Rpc) -> Result<u64, RpcError> {
+pub(crate) async fn of_block(rpc: &Rpc) -> Result<u64, RpcError> {
     Ok(rpc.ask_for::<Head>(Request::latest_block()).await?.room())
 }
 
 /// The gas of one byte of new state under Glamsterdam.
-pub fn state_byte(storage: StoragePrice) -> u64 {
+pub(crate) fn state_byte(storage: StoragePrice) -> u64 {
     storage.0.saturating_sub(SLOT_ACCESS) / SLOT_BYTES
 }
 
 /// The gas limit of a transaction that stores code or a policy, if it exceeds the cap. `None` for all other
 /// transactions, which get the usual estimate.
-pub async fn of_large_upload(rpc: &Rpc, intent: &Intent) -> Result<Option<u64>, UploadError> {
+pub(crate) async fn of_large_upload(rpc: &Rpc, intent: &Intent) -> Result<Option<u64>, UploadError> {
     let selectors = [publishCodeCall::SELECTOR, publishPolicyCall::SELECTOR];
     if intent.data.len() <= SMALL_BYTES || !selectors.iter().any(|selector| intent.data.starts_with(selector)) {
         return Ok(None);

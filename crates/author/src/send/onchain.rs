@@ -21,14 +21,14 @@ use crate::system::PROGRAM;
 
 /// A publication of the account that is not cancelled.
 #[derive(Clone, Debug)]
-pub struct Earlier {
+pub(crate) struct Earlier {
     pub id: u64,
     pub workflow: WorkflowRegistry::Workflow,
 }
 
 /// The existing on-chain state.
 #[derive(Debug)]
-pub struct OnChain {
+pub(crate) struct OnChain {
     /// The Unix time of the block at which this was read.
     pub now: u64,
     /// Whether the registry has the code.
@@ -60,7 +60,7 @@ pub struct OnChain {
 
 /// The items to look up.
 #[derive(Clone, Copy, Debug)]
-pub struct Wanted {
+pub(crate) struct Wanted {
     /// keccak256 of the code.
     pub code: B256,
     /// keccak256 of the policy.
@@ -77,7 +77,7 @@ pub struct Wanted {
 ///
 /// # Errors
 /// When the endpoint does not respond, or the contracts or the account are not as expected.
-pub async fn read(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
+pub(crate) async fn read(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let Wanted { account, session_key, .. } = *wanted;
     let has_code = async |(what, address)| {
@@ -138,7 +138,7 @@ fn unless_reverted<T>(answer: Result<T, RpcError>) -> anyhow::Result<Option<T>> 
 }
 
 /// Refuses an account that cannot execute this network's operations.
-pub async fn check_account(network: &Network, account: Address) -> anyhow::Result<()> {
+pub(crate) async fn check_account(network: &Network, account: Address) -> anyhow::Result<()> {
     let rpc = &network.rpc;
     let module = network.contracts.validator_module;
     let block = network.block.hash;

@@ -82,7 +82,7 @@ mod tests {
     use ditto_chain::bindings::registry::WorkflowRegistry;
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     const POLICY: B256 = B256::repeat_byte(1);
 

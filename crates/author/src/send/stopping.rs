@@ -25,7 +25,7 @@ sol! {
     function withdrawTo(address payable withdrawAddress, uint256 withdrawAmount) external;
 }
 
-pub struct Pause {
+pub(crate) struct Pause {
     /// They are needed even if it is paused already, because they void what was prepared to resume it.
     pub calls: Vec<Call>,
     /// When the workflow resumes by itself.
@@ -33,7 +33,7 @@ pub struct Pause {
     pub is_unchanged: bool,
 }
 
-pub async fn pause(network: &Network, found: &Found, until: Option<u64>) -> anyhow::Result<Pause> {
+pub(crate) async fn pause(network: &Network, found: &Found, until: Option<u64>) -> anyhow::Result<Pause> {
     let account = found.workflow.account;
     let session = session(network, found).await?;
     let wrong = |problem: String| ManifestError::new("until", problem);
@@ -57,7 +57,7 @@ pub async fn pause(network: &Network, found: &Found, until: Option<u64>) -> anyh
 }
 
 /// No calls if it is not paused.
-pub async fn resume(network: &Network, found: &Found) -> anyhow::Result<Vec<Call>> {
+pub(crate) async fn resume(network: &Network, found: &Found) -> anyhow::Result<Vec<Call>> {
     let session = session(network, found).await?;
     if session.validAfter.to::<u64>() <= network.block.timestamp {
         return Ok(Vec::new());
@@ -78,7 +78,7 @@ async fn session<'a>(network: &Network, found: &'a Found) -> anyhow::Result<&'a 
 }
 
 /// No calls if it is cancelled, and its session needs no closing.
-pub async fn cancel(network: &Network, found: &Found, closing: &Closing) -> anyhow::Result<Vec<Call>> {
+pub(crate) async fn cancel(network: &Network, found: &Found, closing: &Closing) -> anyhow::Result<Vec<Call>> {
     let cancels = (!found.cancelled).then(|| revision::call(network.contracts.registry, &cancelCall { id: found.id }));
     let closes = match closing {
         Closing::Ends(call, _) => Some(call.clone()),
@@ -94,7 +94,7 @@ pub async fn cancel(network: &Network, found: &Found, closing: &Closing) -> anyh
 }
 
 /// The end of all of an account's sessions.
-pub struct Revocation {
+pub(crate) struct Revocation {
     pub calls: Vec<Call>,
     pub sessions: usize,
     /// Whether the calls also end the sessions of a later time. The first release's module cannot.
@@ -102,7 +102,7 @@ pub struct Revocation {
     pub residence: Residence,
 }
 
-pub async fn revoke(network: &Network, account: Address) -> anyhow::Result<Revocation> {
+pub(crate) async fn revoke(network: &Network, account: Address) -> anyhow::Result<Revocation> {
     let rpc = &network.rpc;
     let module = network.contracts.validator_module;
     let block = network.block.hash;
@@ -123,7 +123,7 @@ pub async fn revoke(network: &Network, account: Address) -> anyhow::Result<Revoc
 }
 
 /// The call that takes an amount out of this deposit.
-pub fn withdraw(network: &Network, deposit: U256, to: Address, amount: U256) -> anyhow::Result<Call> {
+pub(crate) fn withdraw(network: &Network, deposit: U256, to: Address, amount: U256) -> anyhow::Result<Call> {
     let entry_point = network.contracts.entry_point;
     let (key, problem) = if to == entry_point {
         ("to", format!("{to} is the EntryPoint, where the deposit is now, and nobody could take it out again"))

@@ -13,7 +13,7 @@ use crate::model::erc20::transferCall;
 use crate::model::manifest::ManifestError;
 
 /// `None` is ether.
-pub fn call(token: Option<Address>, to: Address, amount: U256) -> Call {
+pub(crate) fn call(token: Option<Address>, to: Address, amount: U256) -> Call {
     match token {
         None => Call { to: to.into(), value: amount.to_be_bytes(), data: Vec::new() },
         Some(token) => Call { to: token.into(), value: [0; 32], data: transferCall { to, amount }.abi_encode() },
@@ -21,7 +21,7 @@ pub fn call(token: Option<Address>, to: Address, amount: U256) -> Call {
 }
 
 /// Refuses a recipient that is certainly a mistake.
-pub fn check_recipient(
+pub(crate) fn check_recipient(
     network: &Network,
     account: Address,
     token: Option<Address>,
@@ -38,7 +38,7 @@ pub fn check_recipient(
 }
 
 /// Why a call of the account would fail now.
-pub async fn failure(network: &Network, account: Address, call: &Call) -> Result<Option<String>, RpcError> {
+pub(crate) async fn failure(network: &Network, account: Address, call: &Call) -> Result<Option<String>, RpcError> {
     let request = json!({
         "from": account, "to": Address::from(call.to), "value": U256::from_be_bytes(call.value), "data": Bytes::from(call.data.clone()),
     });

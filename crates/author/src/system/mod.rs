@@ -8,17 +8,17 @@ mod wasm;
 
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_core::config::{ConfigError, Layers};
-pub use ditto_system::internal::*;
+pub(crate) use ditto_system::internal::*;
 #[cfg(not(target_family = "wasm"))]
-pub use native::*;
+pub(crate) use native::*;
 #[cfg(target_family = "wasm")]
 pub use wasm::*;
 
 /// Whether this program has sockets, the operators' compiler and an EVM.
-pub const IS_NATIVE: bool = cfg!(not(target_family = "wasm"));
+pub(crate) const IS_NATIVE: bool = cfg!(not(target_family = "wasm"));
 
 /// A call in a trace: the traced one, or one that a contract made.
-pub struct TracedCall {
+pub(crate) struct TracedCall {
     /// 0 for the traced call, 1 for the calls that it makes, and so on.
     pub depth: usize,
     pub to: Address,
@@ -30,7 +30,7 @@ pub struct TracedCall {
 }
 
 /// How a traced call ended.
-pub enum End {
+pub(crate) enum End {
     Returned,
     Reverted(Bytes),
     /// It broke a rule of the EVM.
@@ -45,11 +45,11 @@ pub(crate) struct Output {
     pub stderr: String,
 }
 
-pub fn is_empty_dir(path: &std::path::Path) -> bool {
+pub(crate) fn is_empty_dir(path: &std::path::Path) -> bool {
     list_dir(path).is_ok_and(|entries| entries.is_empty())
 }
 
-pub fn read_text(path: &std::path::Path) -> std::io::Result<String> {
+pub(crate) fn read_text(path: &std::path::Path) -> std::io::Result<String> {
     ditto_core::text::of(&read(path)?)
 }
 

@@ -5,13 +5,13 @@ use std::path::Path;
 use std::process::Command;
 
 use ditto_chain::{Request, Rpc};
-pub use ditto_core::keystore::replace;
-pub use ditto_sandbox::compile_module_of;
+pub(crate) use ditto_core::keystore::replace;
+pub(crate) use ditto_sandbox::compile_module_of;
 
 use super::{End, Output, TracedCall};
 
 /// What users type before a command's name.
-pub const PROGRAM: &str = "ditto-operator workflow";
+pub(crate) const PROGRAM: &str = "ditto-operator workflow";
 
 pub(crate) fn run(program: &Path, arguments: &[String], dir: &Path, input: &str) -> Result<Output> {
     let mut file = tempfile::tempfile()?;
@@ -32,7 +32,7 @@ pub(crate) fn program_dirs() -> Vec<std::path::PathBuf> {
 }
 
 /// The calls that an `eth_call` makes in the local EVM. Empty if it cannot run there.
-pub async fn trace(rpc: &Rpc, request: &Request) -> Vec<TracedCall> {
+pub(crate) async fn trace(rpc: &Rpc, request: &Request) -> Vec<TracedCall> {
     let traced = |ditto_evm::Step { depth, to, code, value, data, end }| {
         let end = match end {
             ditto_evm::End::Returned => End::Returned,

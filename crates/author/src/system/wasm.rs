@@ -12,10 +12,10 @@ use serde_json::json;
 use super::{Output, TracedCall};
 
 /// What users type before a command's name.
-pub const PROGRAM: &str = "ditto-workflow";
+pub(crate) const PROGRAM: &str = "ditto-workflow";
 
 /// Replaces a file atomically.
-pub fn replace(path: &Path, content: &[u8]) -> Result<()> {
+pub(crate) fn replace(path: &Path, content: &[u8]) -> Result<()> {
     let partial = path.with_added_extension("partial");
     write(&partial, content)?;
     rename(&partial, path)
@@ -30,7 +30,7 @@ pub(crate) fn program_dirs() -> Vec<std::path::PathBuf> {
 }
 
 /// The host compiles with esbuild, for the newest edition.
-pub fn compile_module_of(_: Edition, code: &str, brackets: u32) -> std::result::Result<String, Outcome> {
+pub(crate) fn compile_module_of(_: Edition, code: &str, brackets: u32) -> std::result::Result<String, Outcome> {
     let refused = |message| Err(Outcome::Threw { message, line: None });
     if ditto_sandbox_api::internal::nests_deeper(code, brackets) {
         return refused(format!("SyntaxError: the code nests deeper than {brackets} brackets"));
@@ -39,6 +39,6 @@ pub fn compile_module_of(_: Edition, code: &str, brackets: u32) -> std::result::
 }
 
 /// The module has no EVM.
-pub async fn trace(_: &Rpc, _: &Request) -> Vec<TracedCall> {
+pub(crate) async fn trace(_: &Rpc, _: &Request) -> Vec<TracedCall> {
     Vec::new()
 }

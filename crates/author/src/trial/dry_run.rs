@@ -6,7 +6,7 @@ use crate::chain::run_gas::RunGas;
 use crate::model::manifest::Refuser;
 use crate::trial::report::RunReport;
 
-pub struct DryRun {
+pub(crate) struct DryRun {
     pub report: RunReport,
     /// The report's warnings and mistakes.
     pub warnings: Vec<Diagnostic>,
@@ -35,7 +35,7 @@ impl DryRun {
     }
 
     /// The reasons for which operators would not execute the run.
-    pub fn problems(&self) -> Vec<Diagnostic> {
+    pub(crate) fn problems(&self) -> Vec<Diagnostic> {
         let mut problems = Vec::new();
         if let Some(problem) = &self.report.problem {
             let failed = Code::ScriptFails.error(plain(&problem.message));
@@ -70,7 +70,7 @@ impl DryRun {
 }
 
 /// Removes control characters except line breaks: the workflow is untrusted, and its errors are printed to a terminal.
-pub fn plain(text: &str) -> String {
+pub(crate) fn plain(text: &str) -> String {
     text.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect()
 }
 

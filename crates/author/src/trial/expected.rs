@@ -25,7 +25,7 @@ use crate::trial::simulation::{RunOptions, simulate};
 use crate::trial::{call_check, hazards};
 
 /// The expected result of a run.
-pub struct Expected {
+pub(crate) struct Expected {
     /// Its typical cost for the account, in wei.
     pub run_wei: U256,
     /// The maximum that it can cost under the policy, in wei.
@@ -49,7 +49,7 @@ pub struct Expected {
 
 /// The calls of a run now, and their recipients.
 #[derive(Default)]
-pub struct Effects {
+pub(crate) struct Effects {
     pub calls: Vec<CallReport>,
     /// Empty also if the calls fail, or the endpoint cannot simulate them.
     pub received: Vec<Received>,
@@ -60,14 +60,14 @@ pub struct Effects {
 impl Expected {
     /// The gas that a run pays for.
     #[must_use]
-    pub fn charged_gas(&self, block: &Block) -> u64 {
+    pub(crate) fn charged_gas(&self, block: &Block) -> u64 {
         let by_cost = self.run_wei.checked_div(U256::from(cost::least_fee(block))).unwrap_or_default();
         self.gas.map_or(by_cost.saturating_to(), |gas| gas.charged)
     }
 }
 
 /// Runs the workflow as of now.
-pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, resets_state: bool) -> Expected {
+pub(crate) async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, resets_state: bool) -> Expected {
     let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
     let units = BTreeMap::new();
     let mut threw = false;

@@ -21,7 +21,7 @@ use crate::model::units::date;
 
 /// The result of the first attempt at a due time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FirstAttempt {
+pub(crate) enum FirstAttempt {
     /// The script had nothing to do, or a schedule found the other triggers idle. Nothing is owed.
     Empty,
     /// There was something to do.
@@ -33,7 +33,7 @@ pub enum FirstAttempt {
 
 /// A published version, as of the network's block.
 #[derive(Clone, Copy)]
-pub struct Version<'a> {
+pub(crate) struct Version<'a> {
     pub found: &'a Found,
     pub chains: &'a Chains<'a>,
     pub past: &'a Past,
@@ -41,7 +41,7 @@ pub struct Version<'a> {
 
 /// A run in an earlier slot.
 #[derive(Clone, Copy)]
-pub struct EarlierRun<'a> {
+pub(crate) struct EarlierRun<'a> {
     pub version: Version<'a>,
     pub slot: Slot,
     /// The target chain's pin.
@@ -50,7 +50,7 @@ pub struct EarlierRun<'a> {
 }
 
 /// What differs between a network and a test.
-pub trait Attempts {
+pub(crate) trait Attempts {
     /// Whether a slot without a new block was passed over by a jump in time. On a network, it only reuses the last block.
     const CLOCK_JUMPS: bool;
 
@@ -63,13 +63,13 @@ pub trait Attempts {
 
 /// Whether this reason closes a schedule's due time.
 #[must_use]
-pub fn closes_due_time(workflow: &Workflow, why: NotDue) -> bool {
+pub(crate) fn closes_due_time(workflow: &Workflow, why: NotDue) -> bool {
     workflow.is_scheduled() && matches!(why, NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)
 }
 
 /// Says why nothing is owed for the due time with this Unix time.
 #[must_use]
-pub fn closed_note(workflow: &Workflow, due: u64) -> Diagnostic {
+pub(crate) fn closed_note(workflow: &Workflow, due: u64) -> Diagnostic {
     let message = if workflow.is_scheduled() {
         format!("there was nothing to do at its due time {}, and operators do not repeat a due time", date(due))
     } else {
@@ -84,7 +84,7 @@ pub fn closed_note(workflow: &Workflow, due: u64) -> Diagnostic {
 
 /// Finds out what the first attempt at a due time has found, for a run that has not begun. `nodes` are the endpoints of
 /// other chains.
-pub async fn first_attempt<A: Attempts>(
+pub(crate) async fn first_attempt<A: Attempts>(
     attempts: &A,
     version: Version<'_>,
     due_slot: Slot,

@@ -1,6 +1,7 @@
 //! Dry runs of workflows, and the checks that rest on them.
 
 pub(crate) mod assessment;
+pub(crate) mod attempt;
 pub(crate) mod call_check;
 pub(crate) mod compile;
 pub(crate) mod dry_run;
@@ -9,44 +10,43 @@ pub(crate) mod expected;
 pub(crate) mod explain;
 pub(crate) mod failure;
 pub(crate) mod first_attempt;
+pub(crate) mod followers;
 pub(crate) mod hazards;
 mod in_progress;
+pub(crate) mod listing;
 pub(crate) mod location;
+#[cfg(not(target_family = "wasm"))]
+mod log_layer;
+pub(crate) mod log_notes;
+pub(crate) mod losses;
+pub(crate) mod missed;
 pub(crate) mod no_address;
 pub(crate) mod notes;
+pub(crate) mod open_items;
 pub(crate) mod operation;
 pub(crate) mod overdue;
 pub(crate) mod policy_check;
+#[cfg(not(target_family = "wasm"))]
+mod read_recorder;
 pub(crate) mod recipients;
 pub(crate) mod recorder;
 pub(crate) mod report;
 pub(crate) mod returned;
 pub(crate) mod runner;
 pub(crate) mod sample;
-pub(crate) mod simulation;
-pub(crate) mod summary;
-pub(crate) mod typecheck;
-pub(crate) mod unread;
-pub(crate) mod attempt;
-pub(crate) mod followers;
-pub(crate) mod listing;
-#[cfg(not(target_family = "wasm"))]
-mod log_layer;
-pub(crate) mod log_notes;
-pub(crate) mod losses;
-pub(crate) mod missed;
-pub(crate) mod open_items;
-#[cfg(not(target_family = "wasm"))]
-mod read_recorder;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod sandbox;
 pub(crate) mod scheduled;
+pub(crate) mod simulation;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod sleep;
 pub(crate) mod sources;
 pub(crate) mod status;
+pub(crate) mod summary;
 #[cfg(target_family = "wasm")]
 mod test_engine;
+pub(crate) mod typecheck;
+pub(crate) mod unread;
 pub(crate) mod vaults;
 
 #[cfg(not(target_family = "wasm"))]

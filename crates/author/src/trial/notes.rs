@@ -9,10 +9,10 @@ const MAX_NOTES: usize = 32;
 
 /// Keeps warnings and errors. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub struct Notes(Arc<Mutex<Vec<String>>>);
+pub(crate) struct Notes(Arc<Mutex<Vec<String>>>);
 
 impl Notes {
-    pub fn add(&self, text: String) {
+    pub(crate) fn add(&self, text: String) {
         let mut kept = self.0.lock();
         if kept.len() < MAX_NOTES && !kept.contains(&text) {
             kept.push(text);
@@ -21,7 +21,7 @@ impl Notes {
 
     /// Returns the captured messages, without duplicates.
     #[must_use]
-    pub fn take(&self) -> Vec<String> {
+    pub(crate) fn take(&self) -> Vec<String> {
         std::mem::take(&mut *self.0.lock())
     }
 }

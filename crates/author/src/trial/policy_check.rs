@@ -137,7 +137,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     fn call(to: u8, value: u64, data: &[u8]) -> Call {
         Call { to: Address::with_last_byte(to).into(), value: U256::from(value).to_be_bytes(), data: data.to_vec() }

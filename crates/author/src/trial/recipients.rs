@@ -13,7 +13,7 @@ use crate::trial::report::EventReport;
 
 /// What an address has gained of one asset when the calls end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Received {
+pub(crate) struct Received {
     pub recipient: Address,
     /// `None` for ether.
     pub token: Option<Address>,
@@ -30,7 +30,7 @@ struct Flow {
 
 /// The net gains, so a router that only passes tokens on is no recipient. Neither is the zero address of a burn.
 #[must_use]
-pub fn of(events: &[EventReport]) -> Vec<Received> {
+pub(crate) fn of(events: &[EventReport]) -> Vec<Received> {
     // A client may report ether both ways.
     let is_logged = events.iter().any(|event| event.address == LOGGED_ETHER);
     let mut flows: BTreeMap<(Address, Option<Address>), Flow> = BTreeMap::new();
@@ -59,7 +59,7 @@ pub fn of(events: &[EventReport]) -> Vec<Received> {
 impl Received {
     /// The amount and its asset, such as `1.5 WETH (0x…)`.
     #[must_use]
-    pub fn amount_in_words(&self, units: &BTreeMap<Address, Unit>) -> String {
+    pub(crate) fn amount_in_words(&self, units: &BTreeMap<Address, Unit>) -> String {
         let Some(token) = self.token else { return Amount(self.amount).to_string() };
         match units.get(&token) {
             Some(unit) if unit.symbol.is_some() => format!("{} ({token})", unit.in_words(self.amount)),

@@ -15,7 +15,7 @@ pub struct RecordedRead {
 }
 
 /// A run and its reads.
-pub struct RecordedRun {
+pub(crate) struct RecordedRun {
     pub report: Report,
     /// Whether it returned nothing, and would do so in any slot in which its reads have the same answers.
     pub depends_only_on_reads: bool,

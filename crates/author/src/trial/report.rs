@@ -335,7 +335,7 @@ fn logs_in_words(chain: u64, answer: &Value, known: &Decoder) -> Option<String> 
 
 /// Describes a call in one line.
 #[must_use]
-pub fn in_words(call: &CallReport) -> String {
+pub(crate) fn in_words(call: &CallReport) -> String {
     let value = Amount(call.value);
     match (&call.decoded, call.data.is_empty()) {
         (Some(words), _) if call.value.is_zero() => format!("{} {words}", call.to),

@@ -18,7 +18,7 @@ use crate::trial::notes::Notes;
 use crate::trial::recorder::RecordedRun;
 
 /// Runs scripts: in the operators' sandbox, or in the npm package's test engine.
-pub trait Runner: FeedReader {
+pub(crate) trait Runner: FeedReader {
     /// Where scripts run, for messages.
     const PLACE: &str;
 

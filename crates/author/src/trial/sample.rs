@@ -82,8 +82,8 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
+    use crate::fixtures::{GOOD, load};
     use crate::model::decoder::Decoder;
-    use crate::model::manifest::tests::{GOOD, load};
 
     #[test]
     fn an_invented_event_fits_signature_and_filter() {

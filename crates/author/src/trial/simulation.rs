@@ -1,6 +1,6 @@
 //! One run of a workflow's script, with real chains.
 
-pub mod actual;
+pub(crate) mod actual;
 mod sandboxed;
 
 use std::collections::BTreeMap;
@@ -111,7 +111,7 @@ pub(crate) async fn simulate<R: Runner>(
 }
 
 /// What a published workflow has in place of a new publication's defaults.
-pub struct Published {
+pub(crate) struct Published {
     pub sdk: Option<Sdk>,
     pub subject: Subject,
     /// Whether the subject has the events and items of a due run. Otherwise the last events serve as an example.
@@ -121,7 +121,7 @@ pub struct Published {
 }
 
 /// As [`simulate`], also for a published workflow.
-pub async fn simulate_with<R: Runner>(
+pub(crate) async fn simulate_with<R: Runner>(
     project: &Project,
     options: &RunOptions,
     notes: &Notes,

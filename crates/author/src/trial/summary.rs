@@ -27,14 +27,14 @@ use crate::model::state::State;
 use crate::model::tokens::{self, Units};
 
 /// A script that paid the same this many times in a row is expected to pay it again.
-pub const REPEATED: usize = 2;
+pub(crate) const REPEATED: usize = 2;
 
 alloy::sol! {
     function description() returns (string);
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct Summary {
+pub(crate) struct Summary {
     /// What it does, and when.
     pub sentence: String,
     /// What its wallet has granted, what is left of that, and the wallet's balance.
@@ -65,7 +65,7 @@ pub struct Summary {
 
 impl Summary {
     /// Describes a workflow that has ended. It leaves out what the endpoint does not return.
-    pub async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
+    pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
         let code = published::code(network, &status.found).await.unwrap_or_default();
         Self::with_code(network, status, known, &code, false).await
     }

@@ -2,8 +2,8 @@
 //! builds the terms that an owner signs to follow them, and [`following`] reports the current and upcoming versions to
 //! owners.
 
-pub mod scan;
-pub mod signing;
+pub(crate) mod scan;
+pub(crate) mod signing;
 
 use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::bindings::curators::Curators::Version;
@@ -13,7 +13,7 @@ use ditto_workflow::curated;
 use crate::chain::block::Block;
 
 /// All versions under a name.
-pub async fn versions(
+pub(crate) async fn versions(
     rpc: &Rpc,
     registry: Address,
     publication: (Address, B256),
@@ -24,13 +24,13 @@ pub async fn versions(
 }
 
 /// A name as text. It is untrusted, so control characters are sanitized.
-pub fn text(name: B256) -> String {
+pub(crate) fn text(name: B256) -> String {
     let end = name.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
     String::from_utf8_lossy(&name[..end]).chars().filter(|c| !c.is_control()).collect()
 }
 
 /// A name as the contract stores it; `None` if it is empty or longer than 32 bytes.
-pub fn name(text: &str) -> Option<B256> {
+pub(crate) fn name(text: &str) -> Option<B256> {
     let fits = !text.is_empty() && text.len() <= 32 && !text.contains('\0');
     fits.then(|| B256::right_padding_from(text.as_bytes()))
 }

@@ -46,7 +46,7 @@ const SCAN: &[u8] = &hex!(
 
 /// The result of a search.
 #[derive(Default)]
-pub struct Scanned {
+pub(crate) struct Scanned {
     /// The candidates that are not cancelled, ascending. Their terms still have to be read.
     pub ids: Vec<WorkflowId>,
     /// Says which workflows were not searched, and why.
@@ -54,7 +54,7 @@ pub struct Scanned {
 }
 
 /// Searches the registry for the followers of a curator's name.
-pub async fn followers(network: &Network, curator: Address, name: B256) -> Scanned {
+pub(crate) async fn followers(network: &Network, curator: Address, name: B256) -> Scanned {
     let Network { rpc, contracts, block, .. } = network;
     let count = match rpc.call(contracts.registry, &countCall {}, block.hash).await {
         Ok(count) => count,

@@ -109,7 +109,7 @@ mod tests {
     use alloy::primitives::{Address, B256};
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     fn follow(notice: u64) -> Follow {
         let text = format!("{GOOD}\n[follow]\ncurator = \"{}\"\nname = \"vault\"\nnotice = {notice}", Address::ZERO);

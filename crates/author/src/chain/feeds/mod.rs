@@ -16,7 +16,7 @@ use crate::model::publication::feed_triggers;
 /// The decimals of an invented price, as in Pyth's prices of the large coins.
 const DECIMALS: u8 = 8;
 /// The default period of a signed value, in seconds. It leaves time for retries.
-pub const PERIOD: u64 = 60;
+pub(crate) const PERIOD: u64 = 60;
 
 /// Where a dry run gets its signed values.
 #[derive(Args, Clone, Default)]
@@ -31,7 +31,7 @@ pub struct FeedFlags {
 }
 
 /// Takes the values of feeds from an operator.
-pub trait FeedReader {
+pub(crate) trait FeedReader {
     /// The verified value that the operator at `url` has for its last slot.
     async fn current_value(url: &str, feed: Feed<'_>, chain_id: u64) -> anyhow::Result<Value>;
 }
@@ -83,31 +83,31 @@ fn given(feed: Feed<'_>, chain_id: u64, argument: &str, time: u64) -> anyhow::Re
 }
 
 /// A flag's text, or that of the file after `@`, without surrounding white space.
-pub fn text_of(argument: &str) -> anyhow::Result<String> {
+pub(crate) fn text_of(argument: &str) -> anyhow::Result<String> {
     let Some(path) = argument.strip_prefix('@').map(Path::new) else { return Ok(argument.trim().to_owned()) };
     let text = crate::system::read_text(path).with_context(|| format!("cannot read {}", path.display()))?;
     Ok(text.trim().to_owned())
 }
 
 /// Verifies an answer of Hermes, or an update in hexadecimal.
-pub fn pyth_update(feed: Feed<'_>, chain_id: u64, text: &str) -> anyhow::Result<Value> {
+pub(crate) fn pyth_update(feed: Feed<'_>, chain_id: u64, text: &str) -> anyhow::Result<Value> {
     let answer: serde_json::Value = serde_json::from_str(text).unwrap_or_default();
     let bytes = alloy::hex::decode(answer["binary"]["data"][0].as_str().unwrap_or(text)).ok();
     Ok(feed
         .verify(chain_id, &bytes.context("not a Pyth update: `binary.data` of Hermes, in hexadecimal, is expected")?)?)
 }
 
-pub fn named<'a>(manifest: &'a Manifest, name: &'a str) -> anyhow::Result<Feed<'a>> {
+pub(crate) fn named<'a>(manifest: &'a Manifest, name: &'a str) -> anyhow::Result<Feed<'a>> {
     let source = manifest.feeds.get(name).with_context(|| format!("the manifest has no table [feeds.{name}]"))?;
     Ok(Feed { name, source })
 }
 
 /// Whom a workflow trusts, in one line for each feed.
-pub fn in_words(feeds: &BTreeMap<String, Source>) -> impl Iterator<Item = String> {
+pub(crate) fn in_words(feeds: &BTreeMap<String, Source>) -> impl Iterator<Item = String> {
     feeds.iter().map(|(name, source)| describe(name, source))
 }
 
-pub fn describe(name: &str, source: &Source) -> String {
+pub(crate) fn describe(name: &str, source: &Source) -> String {
     match source {
         Source::Signer(signer) => format!("`{name}`, signed by {signer}"),
         Source::Pyth(of) => {
@@ -119,7 +119,7 @@ pub fn describe(name: &str, source: &Source) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     struct Offline;
 

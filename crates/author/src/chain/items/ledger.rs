@@ -28,7 +28,7 @@ const MAX_ROWS: usize = 200_000;
 
 /// What all versions of a workflow have owed, and what became of it.
 #[derive(Debug, Default)]
-pub struct Ledger {
+pub(crate) struct Ledger {
     /// Oldest first.
     pub runs: Vec<Run>,
     /// The operations of lists that reverted. They cost a fee, and handled nothing.
@@ -42,7 +42,7 @@ pub struct Ledger {
 
 impl Ledger {
     /// Reads the time since this many runs ago. Any version's `found` gives the same result.
-    pub async fn read(network: &Network, found: &Found, runs: usize) -> anyhow::Result<Self> {
+    pub(crate) async fn read(network: &Network, found: &Found, runs: usize) -> anyhow::Result<Self> {
         let unknown = "the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`";
         let pace = network.pace().context(unknown)?;
         let rules = network.block.rules.network(pace.schedule).context(unknown)?;
@@ -87,19 +87,19 @@ impl Ledger {
     }
 
     /// The run that `workflow retry` selects by default: the latest with items, preferably of this version or an earlier one.
-    pub fn latest(&self, id: WorkflowId) -> Option<&Run> {
+    pub(crate) fn latest(&self, id: WorkflowId) -> Option<&Run> {
         let mut runs = self.runs.iter().filter(|run| !run.items.is_empty() && (run.first.is_some() || !run.is_open()));
         let began_in = |run: &Run| run.operations.first().map_or(run.version, |first| first.occurrence.workflow);
         runs.clone().rfind(|run| began_in(run) <= id).or_else(|| runs.next_back())
     }
 
     /// The rows of the latest version, if it pays a sheet.
-    pub fn latest_sheet(&self) -> Option<&BTreeMap<Key, Vec<Call>>> {
+    pub(crate) fn latest_sheet(&self) -> Option<&BTreeMap<Key, Vec<Call>>> {
         self.sheets.get(self.lineage.versions.keys().next_back()?)
     }
 
     /// The address that a later sheet gives an item's key, if the item pays another one. The last sheet with the key counts.
-    pub fn new_address(&self, run: &Run, item: &Item) -> Option<Address> {
+    pub(crate) fn new_address(&self, run: &Run, item: &Item) -> Option<Address> {
         let account = self.nonces.account;
         let version = item.operation.map_or(run.version, |operation| operation.occurrence.workflow);
         let row = self.sheets.range(version..).rev().find_map(|(_, sheet)| sheet.get(&item.key))?;
@@ -241,7 +241,7 @@ impl Ledger {
 
 impl Run {
     /// Adds the keys that a script returns for the unhandled items. Its calls are not trusted to be those of the run.
-    pub async fn name(&mut self, network: &Network, nonces: Nonces, keys: &[String]) -> Result<(), RpcError> {
+    pub(crate) async fn name(&mut self, network: &Network, nonces: Nonces, keys: &[String]) -> Result<(), RpcError> {
         self.add_unhandled(nonces, keys.iter().map(|key| (Key::new(key), Vec::new())));
         nonces.read(network, std::slice::from_mut(self)).await
     }

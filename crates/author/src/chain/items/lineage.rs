@@ -157,7 +157,7 @@ fn sheet(code: &[u8]) -> Option<Sheet> {
 }
 
 /// The slots of the operations that do not continue an earlier one. A revert may look like such a beginning.
-pub fn beginnings(operations: &[(Occurrence, Share)]) -> Vec<Slot> {
+pub(crate) fn beginnings(operations: &[(Occurrence, Share)]) -> Vec<Slot> {
     let mut beginnings = Vec::new();
     let mut continues = None;
     for (occurrence, share) in operations {

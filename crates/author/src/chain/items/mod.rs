@@ -10,10 +10,10 @@
 mod deadlines;
 mod ledger;
 mod lineage;
-pub mod nonces;
+pub(crate) mod nonces;
 mod operations;
-pub mod receipts;
-pub mod terms;
+pub(crate) mod receipts;
+pub(crate) mod terms;
 
 use alloy::primitives::{Address, B256, U256};
 use ditto_evaluator::internal::{Failure, Key, Skipped, Spent};
@@ -21,13 +21,13 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_sandbox_api::Call;
 
-pub use self::ledger::Ledger;
-pub use self::lineage::beginnings;
+pub(crate) use self::ledger::Ledger;
+pub(crate) use self::lineage::beginnings;
 use crate::model::decoder::Decoder;
 
 /// A run that has items or several operations, or a due time at which no run began.
 #[derive(Debug, Default)]
-pub struct Run {
+pub(crate) struct Run {
     /// In Unix seconds.
     pub due: u64,
     /// The slot of its first successful operation; `None` if it has not begun.
@@ -51,7 +51,7 @@ pub struct Run {
 
 /// Whether operators can still execute a run's unhandled items. Times are in Unix seconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Stage {
+pub(crate) enum Stage {
     /// No item is left, or the rest waits as long as its events do.
     #[default]
     Handled,
@@ -64,7 +64,7 @@ pub enum Stage {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub struct Operation {
+pub(crate) struct Operation {
     pub occurrence: Occurrence,
     pub succeeded: bool,
     pub transaction: B256,
@@ -74,7 +74,7 @@ pub struct Operation {
 }
 
 #[derive(Debug)]
-pub struct Item {
+pub(crate) struct Item {
     pub key: Key,
     pub outcome: Outcome,
     /// Empty unless a skip has recorded them, or the item is a sheet's row.
@@ -87,7 +87,7 @@ pub struct Item {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub(crate) enum Outcome {
     Executed,
     Open,
     Skipped,
@@ -103,7 +103,7 @@ pub enum Outcome {
 
 impl Outcome {
     /// Its stable name in JSON and CSV.
-    pub fn code(self) -> &'static str {
+    pub(crate) fn code(self) -> &'static str {
         match self {
             Self::Executed => "executed",
             Self::Open => "open",
@@ -117,18 +117,18 @@ impl Outcome {
     }
 
     /// Whether it is still owed, and only the owner can pay it.
-    pub fn is_unpaid(self) -> bool {
+    pub(crate) fn is_unpaid(self) -> bool {
         matches!(self, Self::Skipped | Self::GivenUp | Self::Missed)
     }
 }
 
 impl Run {
-    pub fn is_open(&self) -> bool {
+    pub(crate) fn is_open(&self) -> bool {
         matches!(self.stage, Stage::Open { .. })
     }
 
     /// The outcome of the items that neither operators nor the owner have handled.
-    pub fn rest(&self) -> Outcome {
+    pub(crate) fn rest(&self) -> Outcome {
         match self.stage {
             _ if self.hides_settled => Outcome::Unknown,
             Stage::Handled | Stage::Open { .. } => Outcome::Open,
@@ -138,28 +138,28 @@ impl Run {
         }
     }
 
-    pub fn with(&self, outcome: Outcome) -> impl Iterator<Item = &Item> {
+    pub(crate) fn with(&self, outcome: Outcome) -> impl Iterator<Item = &Item> {
         self.items.iter().filter(move |item| item.outcome == outcome)
     }
 
     /// Includes the unnamed items.
-    pub fn count(&self, outcome: Outcome) -> usize {
+    pub(crate) fn count(&self, outcome: Outcome) -> usize {
         self.with(outcome).count() + if outcome == self.rest() { self.unnamed as usize } else { 0 }
     }
 
-    pub fn unpaid(&self) -> usize {
+    pub(crate) fn unpaid(&self) -> usize {
         self.count(Outcome::Skipped) + self.count(Outcome::GivenUp) + self.count(Outcome::Missed)
     }
 
     /// Whether it is a due time whose work is not known as items.
-    pub fn is_bare(&self) -> bool {
+    pub(crate) fn is_bare(&self) -> bool {
         self.first.is_none() && self.items.is_empty()
     }
 }
 
 impl Item {
     /// Why it was skipped; empty if it was not.
-    pub fn reason(&self, known: &Decoder) -> String {
+    pub(crate) fn reason(&self, known: &Decoder) -> String {
         self.skipped.as_ref().map(|skipped| reason(skipped, known)).unwrap_or_default()
     }
 }

@@ -16,7 +16,7 @@ use crate::chain::network::Network;
 use crate::chain::revision;
 
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Nonces {
+pub(crate) struct Nonces {
     pub account: Address,
     pub session_key: Address,
 }
@@ -65,7 +65,12 @@ impl Nonces {
     ///
     /// A publication that was prepared earlier could hand the items back to operators. Both advance the session's
     /// revision, so only the first of the two executes.
-    pub async fn spend(self, network: &Network, items: &[(&Run, &Item)], settles: bool) -> Result<Vec<Call>, RpcError> {
+    pub(crate) async fn spend(
+        self,
+        network: &Network,
+        items: &[(&Run, &Item)],
+        settles: bool,
+    ) -> Result<Vec<Call>, RpcError> {
         let mut calls = revision::guard(network, self.account, self.session_key).await?;
         let payments = Vec::from_iter(items.iter().map(|(_, item)| item.payment));
         calls.extend(revision::each_once(network, self.account, &payments).await?);

@@ -31,7 +31,7 @@ alloy::sol! {
 }
 
 /// A transaction in which the owner paid or settled items.
-pub struct OwnerTransaction {
+pub(crate) struct OwnerTransaction {
     pub hash: B256,
     pub block: u64,
     /// What its sender paid, in wei.
@@ -42,7 +42,7 @@ pub struct OwnerTransaction {
 
 impl Item {
     /// What its calls pay, if they are known and transfer one token between two addresses.
-    pub fn amount(&self, account: Address) -> Option<Payment> {
+    pub(crate) fn amount(&self, account: Address) -> Option<Payment> {
         sum(self.calls.iter().filter_map(|call| Payment::of_call(account, call)))
     }
 }
@@ -57,14 +57,14 @@ fn sum(mut payments: impl Iterator<Item = Payment>) -> Option<Payment> {
 
 /// An operation's transfers, divided among the items that it executed.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Attributed {
+pub(crate) struct Attributed {
     pub by_key: BTreeMap<Key, Payment>,
     /// The transfers that belong to no single item.
     pub others: Vec<Payment>,
 }
 
 /// Reads what an operation of a script has paid. `keys` are in the order of execution.
-pub async fn of_operation(
+pub(crate) async fn of_operation(
     network: &Network,
     of: Nonces,
     operation: &Operation,
@@ -98,7 +98,7 @@ fn attributed(keys: &[&Key], mut payments: Vec<Payment>) -> Attributed {
 
 /// Finds the transactions that spent the items' nonces. That leaves no log, so it searches the input of the account's
 /// operations, Safe transactions and transfers. A settlement through any other kind of transaction is not found.
-pub async fn of_owner(network: &Network, ledger: &Ledger) -> anyhow::Result<Vec<OwnerTransaction>> {
+pub(crate) async fn of_owner(network: &Network, ledger: &Ledger) -> anyhow::Result<Vec<OwnerTransaction>> {
     #[derive(Deserialize)]
     struct Transaction {
         input: Bytes,

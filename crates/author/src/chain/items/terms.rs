@@ -16,14 +16,14 @@ use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
 use crate::chain::{block_search, logs, residence};
 
-pub struct Terms {
+pub(crate) struct Terms {
     pub policy: Policy,
     pub limits: Limits,
 }
 
 impl Terms {
     /// Those of the session now, if it has a policy.
-    pub async fn present(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
+    pub(crate) async fn present(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
         let Some(policy) = found.policy.clone() else { return Ok(None) };
         let request = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
         let limits = network.rpc.call(network.contracts.validator_module, &request, network.block.hash).await?;
@@ -31,7 +31,12 @@ impl Terms {
     }
 
     /// The last ones that a version of this workflow had.
-    pub async fn of(network: &Network, found: &Found, ledger: &Ledger, version: WorkflowId) -> anyhow::Result<Self> {
+    pub(crate) async fn of(
+        network: &Network,
+        found: &Found,
+        ledger: &Ledger,
+        version: WorkflowId,
+    ) -> anyhow::Result<Self> {
         let unknown = || format!("the endpoint does not serve the logs with the limits of workflow {version}");
         let present = Self::present(network, found).await?;
         let is_unlimited = present.as_ref().is_none_or(|terms| terms.limits.rules.is_empty());

@@ -50,7 +50,7 @@ pub(super) async fn of_versions(
 }
 
 /// The operations in these parts of the bitmap, oldest first.
-pub async fn executed(
+pub(crate) async fn executed(
     regions: &[Region],
     network: &Network,
     account: Address,

@@ -16,7 +16,7 @@ use crate::trial::simulation::{RunOptions, simulate};
 ///
 /// # Errors
 /// When nothing ran: the manifest is wrong, or no endpoint answers.
-pub async fn run<R: Runner>(mut project: Project, options: RunOptions, notes: &Notes) -> anyhow::Result<bool> {
+pub(crate) async fn run<R: Runner>(mut project: Project, options: RunOptions, notes: &Notes) -> anyhow::Result<bool> {
     nodes::apply(&mut project.manifest, &options.rpc)?;
     if let Some(account) = options.account {
         project.set_account(account)?;

@@ -79,7 +79,7 @@ pub(crate) fn pieces(code: &str, name: &Path) -> Vec<Piece> {
 }
 
 /// Published code for a reader: the author's files, and then the libraries.
-pub fn last(code: &str) -> String {
+pub(crate) fn last(code: &str) -> String {
     match split(code) {
         Some((libraries, own)) => format!("// {own}\n{libraries}\n}})();\n"),
         None => code.to_owned(),

@@ -5,7 +5,7 @@
 //! file stays TypeScript, line by line as written, so that everybody can read it and errors point to the author's
 //! own lines. A workflow that imports neither a local file nor one of the [`libraries`] is published unchanged.
 
-pub mod libraries;
+pub(crate) mod libraries;
 mod module;
 mod names;
 
@@ -24,7 +24,7 @@ const MAX_FILES: usize = 128;
 
 /// The joined file, and the origin of its lines.
 #[derive(Debug, Default)]
-pub struct Bundle {
+pub(crate) struct Bundle {
     pub code: String,
     /// The files in it, in order; empty when there is only one.
     pub pieces: Vec<Piece>,

@@ -123,7 +123,7 @@ pub(crate) fn unnamed_result(params: &Value) -> Option<String> {
 }
 
 /// The value of `result` that gives a document's condition the same meaning in a manifest, if it needs one.
-pub fn implied_result(params: &Value) -> Option<Value> {
+pub(crate) fn implied_result(params: &Value) -> Option<Value> {
     let params = Field::named(params, "");
     let signature = abi::function(&params.optional("abi")?).ok().filter(|_| params.optional("result").is_none())?;
     match signature.function.outputs.as_slice() {

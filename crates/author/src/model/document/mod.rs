@@ -16,7 +16,7 @@ mod forms;
 mod jobs;
 mod schedule;
 pub(crate) mod schema;
-pub mod signature;
+pub(crate) mod signature;
 mod values;
 
 use alloy::dyn_abi::DynSolType;
@@ -32,7 +32,7 @@ use ditto_workflow::registry::triggers::{
 use serde_json::Value;
 
 use self::condition::Unnamed;
-pub use self::condition::implied_result;
+pub(crate) use self::condition::implied_result;
 pub(crate) use self::condition::unnamed_result;
 use self::field::Field;
 pub use self::field::ImportError;

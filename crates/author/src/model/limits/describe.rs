@@ -12,7 +12,7 @@ use crate::model::units::{counted, grouped};
 impl SessionLimits {
     /// One line for each call with a limit, and one for gas; none if everything that the policy allows is possible.
     #[must_use]
-    pub fn in_words(&self) -> Vec<String> {
+    pub(crate) fn in_words(&self) -> Vec<String> {
         let limited = self.entries.iter().filter(|entry| !entry.bounds.is_empty() || entry.budget.is_some());
         let words = |entry: &Entry| {
             let bounds = entry.bounds.iter().map(|bound| format!("`{}` {}", bound.argument.name, entry.allowed(bound)));
@@ -25,13 +25,13 @@ impl SessionLimits {
 
     /// How often the daily budgets allow a run that spends all of `per_run`; `None` without such a budget.
     #[must_use]
-    pub fn attempts(&self) -> Option<u32> {
+    pub(crate) fn attempts(&self) -> Option<u32> {
         self.entries.iter().filter_map(|entry| entry.budget.as_ref()?.attempts()).min()
     }
 
     /// One line for each daily budget: its attempts, and what it leaves to a dishonest quorum.
     #[must_use]
-    pub fn attempts_in_words(&self) -> Vec<String> {
+    pub(crate) fn attempts_in_words(&self) -> Vec<String> {
         let words = |entry: &Entry| {
             let budget = entry.budget.as_ref()?;
             Some(format!(

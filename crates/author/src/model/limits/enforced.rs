@@ -18,7 +18,7 @@ const DATA_FEE: u64 = 500_000_000_000_000;
 
 /// Whether the chain limits a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Enforced {
+pub(crate) enum Enforced {
     Limited(Limits),
     /// With the reason.
     Unlimited(&'static str),
@@ -30,7 +30,11 @@ impl Enforced {
     ///
     /// The defaults give way where they would stop a workflow. The author's own limits never do, and a session loses its
     /// limits only on request.
-    pub fn of(manifest: &Manifest, current: Option<&Limits>, verification_gas: u64) -> Result<Self, ManifestError> {
+    pub(crate) fn of(
+        manifest: &Manifest,
+        current: Option<&Limits>,
+        verification_gas: u64,
+    ) -> Result<Self, ManifestError> {
         let requested = crate::model::limits::of(manifest)?.is_some() || manifest.policy.enforce_on_chain == Some(true);
         let Some(current) = current else {
             let problem = "this network's validator module is of the first deployment, which cannot enforce limits: remove \
@@ -64,7 +68,7 @@ impl Enforced {
     }
 
     /// Warns about a session that the chain does not limit.
-    pub fn warning(&self) -> Option<String> {
+    pub(crate) fn warning(&self) -> Option<String> {
         let Self::Unlimited(advice) = self else { return None };
         Some(format!(
             "the session has no limits on the chain. Only operators check the policy: more than two thirds of their power \
@@ -72,7 +76,7 @@ impl Enforced {
         ))
     }
 
-    pub fn limits(&self) -> Option<&Limits> {
+    pub(crate) fn limits(&self) -> Option<&Limits> {
         match self {
             Self::Limited(limits) => Some(limits),
             Self::Unlimited(_) => None,
@@ -136,8 +140,8 @@ mod tests {
     use super::*;
     use crate::chain::block::Block;
     use crate::chain::cost;
+    use crate::fixtures::{GOOD, load};
     use crate::model::limits::onchain::{refused, refused_fee};
-    use crate::model::manifest::tests::{GOOD, load};
 
     const NONE: Limits = Limits { rules: Vec::new(), budgets: Vec::new() };
 

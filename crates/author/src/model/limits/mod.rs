@@ -7,11 +7,11 @@
 
 mod describe;
 pub(crate) mod encoded;
-pub mod enforced;
+pub(crate) mod enforced;
 pub(crate) mod inner_call;
-pub mod onchain;
+pub(crate) mod onchain;
 pub(crate) mod permitted;
-pub mod steps;
+pub(crate) mod steps;
 
 use std::collections::BTreeMap;
 
@@ -27,11 +27,11 @@ use crate::model::manifest::{AllowTable, BudgetTable, Manifest, ManifestError};
 use crate::model::tokens::{Unit, counts_token};
 
 /// Stands for the ether that a call sends, in place of an argument's position.
-pub const ETHER: u16 = u16::MAX;
+pub(crate) const ETHER: u16 = u16::MAX;
 
 /// The limits of a workflow's session.
 #[derive(Clone, Debug)]
-pub struct SessionLimits {
+pub(crate) struct SessionLimits {
     /// The limits in the contract's encoding.
     pub encoded: Limits,
     /// The daily limit on gas fees.
@@ -94,14 +94,14 @@ impl SessionLimits {
     /// The tokens whose amounts are limited. Other contracts' functions may count another token than the contract
     /// itself.
     #[must_use]
-    pub fn tokens(&self) -> Vec<Address> {
+    pub(crate) fn tokens(&self) -> Vec<Address> {
         let is_limited = |entry: &&Entry| entry.budget.is_some() || !entry.bounds.is_empty();
         self.entries.iter().filter(|entry| entry.counts_token()).filter(is_limited).map(|entry| entry.target).collect()
     }
 
     /// The same limits, with these tokens' amounts in their units.
     #[must_use]
-    pub fn in_units(mut self, units: &BTreeMap<Address, Unit>) -> Self {
+    pub(crate) fn in_units(mut self, units: &BTreeMap<Address, Unit>) -> Self {
         for entry in self.entries.iter_mut().filter(|entry| entry.counts_token()) {
             entry.unit = units.get(&entry.target).cloned();
         }
@@ -139,7 +139,7 @@ impl Entry {
 ///
 /// # Errors
 /// Names the key that the contract cannot express.
-pub fn of(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestError> {
+pub(crate) fn of(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestError> {
     let limited = manifest.policy.allow.iter().any(|allow| !allow.bounds.is_empty() || allow.budget.is_some());
     if !limited && manifest.policy.max_fees_per_day.is_none() {
         return Ok(None);

@@ -9,7 +9,7 @@ use crate::model::limits::ETHER;
 /// The call that the module would reject; `None` if it accepts all calls. `today` is each budget's spending since
 /// midnight (UTC).
 #[must_use]
-pub fn refused_in_units<'a>(
+pub(crate) fn refused_in_units<'a>(
     limits: &Limits,
     today: &[U256],
     shown: impl Fn(&CallRule, U256) -> String,
@@ -96,8 +96,8 @@ mod tests {
     use alloy::sol_types::SolValue;
 
     use super::*;
+    use crate::fixtures::{GOOD, load};
     use crate::model::limits;
-    use crate::model::manifest::tests::{GOOD, load};
 
     #[test]
     fn calls_are_checked_against_the_on_chain_limits() {

@@ -83,7 +83,7 @@ fn arguments_of(data: &[u8]) -> Vec<ArgumentRule> {
 }
 
 /// Whether the limits require the exact arguments of every step.
-pub fn are_fixed(limits: &Limits, manifest: &Manifest) -> bool {
+pub(crate) fn are_fixed(limits: &Limits, manifest: &Manifest) -> bool {
     let is_fixed = |call: &Call| {
         let Some((selector, data)) = call.data.split_first_chunk::<4>() else { return true };
         let mut rules =
@@ -94,7 +94,7 @@ pub fn are_fixed(limits: &Limits, manifest: &Manifest) -> bool {
 }
 
 /// One line for each token function with which a dishonest quorum could pay anybody.
-pub fn open_recipients(limits: &Limits) -> Vec<String> {
+pub(crate) fn open_recipients(limits: &Limits) -> Vec<String> {
     let open = |rule: &CallRule| {
         let (function, index) = PAYMENTS.iter().find(|(function, _)| keccak256(function)[..4] == rule.selector[..])?;
         (!is_limited(rule, *index)).then(|| {
@@ -107,7 +107,7 @@ pub fn open_recipients(limits: &Limits) -> Vec<String> {
 }
 
 /// A line for limits that leave some call without a daily budget.
-pub fn open_repeats(limits: &Limits) -> Option<String> {
+pub(crate) fn open_repeats(limits: &Limits) -> Option<String> {
     let is_daily = |rule: &CallRule| {
         let budget = usize::from(rule.budget).checked_sub(1).and_then(|index| limits.budgets.get(index));
         budget.is_some_and(|budget| !budget.maxPerDay.is_zero())
@@ -124,8 +124,8 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::fixtures::{GOOD, load};
     use crate::model::limits::onchain::refused;
-    use crate::model::manifest::tests::{GOOD, load};
 
     /// Steps that pay each of these addresses its own number, and their limits.
     fn paying(recipients: impl IntoIterator<Item = u8>, keys: &str, gas: u64) -> (Manifest, Limits) {

@@ -6,7 +6,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::ArgumentRule;
 use ditto_sandbox_api::Call;
 
 use super::*;
-use crate::model::manifest::tests::{GOOD, load};
+use crate::fixtures::{GOOD, load};
 use crate::model::publication;
 
 /// Adds keys to the last `[[policy.allow]]`, which allows `transfer(address to, uint256 amount)`.

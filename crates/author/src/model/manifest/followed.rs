@@ -24,7 +24,7 @@ pub(crate) struct Demand<'a> {
 
 /// Whose policy refuses a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Refuser {
+pub(crate) enum Refuser {
     Curator,
     Follower,
     Both,

@@ -26,10 +26,9 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::error::KeyError;
 pub use self::error::ManifestError;
-pub(crate) use self::followed::Demand;
-pub use self::followed::{FollowedPolicy, Refuser};
-pub(crate) use self::policy::selector_of;
-pub use self::policy::{AllowTable, BudgetTable, PolicyTable, function, selector};
+pub(crate) use self::followed::{Demand, FollowedPolicy, Refuser};
+pub use self::policy::{AllowTable, BudgetTable, PolicyTable, function};
+pub(crate) use self::policy::{selector, selector_of};
 use crate::model::amount::Amount;
 use crate::model::document::schema;
 use crate::model::grant::{Grant, GrantTable};
@@ -442,47 +441,17 @@ fn attempts<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::nu
 }
 
 /// `KEY=VALUE`.
-pub fn pair(text: &str) -> Result<(String, String), String> {
+pub(crate) fn pair(text: &str) -> Result<(String, String), String> {
     let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
     Ok((key.to_owned(), value.to_owned()))
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
+mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-
-    pub(crate) const GOOD: &str = r#"
-        name = "top-up"
-        target_chain = 31337
-        account = "0x00000000000000000000000000000000000000aa"
-        valid_until = 2030-01-31T12:00:00Z
-        [[triggers]]
-        cron = "0 * * * *"
-        [args]
-        amount = "5"
-        [policy]
-        max_value = "0.1 ether"
-        max_fee_per_gas = "100 gwei"
-        [[policy.allow]]
-        target = "0x0000000000000000000000000000000000000001"
-        max_value = "0.1 ether"
-        [[policy.allow]]
-        target = "0x0000000000000000000000000000000000000002"
-        call = "transfer(address to, uint256 amount)"
-        [network]
-        genesis_seconds = 1700000000
-        slot_seconds = 2
-        [chains.31337]
-        rpc = ["http://127.0.0.1:1"]
-    "#;
-
-    pub(crate) fn load(text: &str) -> Result<Manifest, String> {
-        let file = tempfile::NamedTempFile::new().unwrap();
-        std::fs::write(file.path(), text).unwrap();
-        Manifest::load(file.path(), &[]).map(|loaded| loaded.value).map_err(|error| error.to_string())
-    }
+    use crate::fixtures::{GOOD, load};
 
     #[test]
     fn a_manifest_is_read() {

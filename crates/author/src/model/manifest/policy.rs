@@ -121,7 +121,7 @@ impl Default for PolicyTable {
 }
 
 /// The selector of an allowed call; zero for a plain transfer.
-pub fn selector(allow: &AllowTable) -> Result<FixedBytes<4>, String> {
+pub(crate) fn selector(allow: &AllowTable) -> Result<FixedBytes<4>, String> {
     allow.call.as_deref().map_or(Ok(FixedBytes::ZERO), selector_of)
 }
 

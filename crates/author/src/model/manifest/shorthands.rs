@@ -95,7 +95,7 @@ mod tests {
     use alloy::primitives::Address;
     use serde_json::json;
 
-    use crate::model::manifest::tests::load;
+    use crate::fixtures::load;
     use crate::model::project::declared;
 
     const MARKET: Address = Address::repeat_byte(0x22);

@@ -80,7 +80,7 @@ pub(super) enum Role {
 
 /// The names of a file's columns, by their use.
 #[derive(Debug, Serialize)]
-pub struct Columns {
+pub(crate) struct Columns {
     address: String,
     amount: String,
     id: Option<String>,

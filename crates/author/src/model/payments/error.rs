@@ -24,14 +24,14 @@ const SHOWN_CELLS: usize = 20;
 /// A mistake in a file.
 #[derive(Debug, thiserror::Error)]
 #[error("{}{}: {}", file.display(), mistake.line.map(|line| format!(", line {line}")).unwrap_or_default(), mistake.cause)]
-pub struct ListError {
+pub(crate) struct ListError {
     pub(super) file: PathBuf,
     pub(super) mistake: Mistake,
 }
 
 /// Why a list does not have the total that its owner expects.
 #[derive(Debug, thiserror::Error)]
-pub enum TotalError {
+pub(crate) enum TotalError {
     #[error("the expected total cannot be read: {0}")]
     Unreadable(String),
     #[error(

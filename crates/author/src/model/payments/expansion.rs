@@ -17,7 +17,7 @@ use crate::model::payments::{Summary, script};
 /// The name of the generated script in messages.
 pub(crate) const SCRIPT: &str = "payments.ts";
 /// The addresses that fit the module's storage for a session, besides the budget and a limit on fees.
-pub const MAX_LISTED: usize = 735;
+pub(crate) const MAX_LISTED: usize = 735;
 const TRANSFER: &str = "transfer(address to, uint256 amount)";
 
 #[derive(Debug, thiserror::Error)]
@@ -95,7 +95,7 @@ fn entry(list: &List, attempts: u8) -> AllowTable {
 }
 
 /// The entry that limits the total but not the recipients, as TOML.
-pub fn budget_entry(Summary { token, total, .. }: &Summary, attempts: u8) -> String {
+pub(crate) fn budget_entry(Summary { token, total, .. }: &Summary, attempts: u8) -> String {
     let per_day = total.saturating_mul(U256::from(attempts));
     format!(
         "[[policy.allow]]\ntarget = \"{token}\"\ncall = \"{TRANSFER}\"\n\

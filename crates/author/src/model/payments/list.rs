@@ -17,7 +17,7 @@ use crate::model::tokens::decimal;
 
 /// Payments of one token.
 #[derive(Debug)]
-pub struct List {
+pub(crate) struct List {
     /// Ordered by address, because the file's order could reveal names.
     pub(super) payments: Rows,
     pub(super) decimals: u8,
@@ -34,7 +34,7 @@ struct Payment<'a> {
 }
 
 impl List {
-    pub fn read(file: &Path, token: Address, decimals: u8, id_column: Option<&str>) -> Result<Self, ListError> {
+    pub(crate) fn read(file: &Path, token: Address, decimals: u8, id_column: Option<&str>) -> Result<Self, ListError> {
         let list = records::read(file)
             .map_err(Mistake::from)
             .and_then(|bytes| Self::parse(&bytes, token, decimals, id_column));
@@ -88,7 +88,7 @@ impl List {
     }
 
     /// Refuses the list unless it pays this total, which its owner has written in whole tokens.
-    pub fn check_total(&self, expected: &str) -> Result<(), TotalError> {
+    pub(crate) fn check_total(&self, expected: &str) -> Result<(), TotalError> {
         // The file's decimal mark must not apply, because a total that is misread like the rows would match them.
         let units = Written::parse(expected.trim()).and_then(|amount| amount.units(None, self.decimals));
         let units = units.map_err(|cause| TotalError::Unreadable(cause.to_string()))?;
@@ -102,7 +102,7 @@ impl List {
         Ok(())
     }
 
-    pub fn summary(&self) -> Summary {
+    pub(crate) fn summary(&self) -> Summary {
         let Rows { token, rows } = &self.payments;
         let total = rows.iter().map(|row| row.amount).sum();
         Summary { token: *token, decimals: self.decimals, recipients: rows.len(), total }

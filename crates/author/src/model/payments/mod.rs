@@ -4,13 +4,13 @@ mod amounts;
 mod columns;
 mod currency;
 mod error;
-pub mod expansion;
-pub mod list;
+pub(crate) mod expansion;
+pub(crate) mod list;
 mod records;
-pub mod review;
-pub mod rows;
-pub mod script;
-pub mod stated;
+pub(crate) mod review;
+pub(crate) mod rows;
+pub(crate) mod script;
+pub(crate) mod stated;
 #[cfg(test)]
 mod tests;
 
@@ -54,7 +54,7 @@ pub struct PaymentsTable {
 
 /// What a run pays.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Summary {
+pub(crate) struct Summary {
     pub token: Address,
     pub decimals: u8,
     pub recipients: usize,

@@ -19,7 +19,7 @@ const FEW_VALUES: usize = 8;
 const NAMED_ROWS: usize = 20;
 
 #[derive(Debug)]
-pub struct Review {
+pub(crate) struct Review {
     /// In the file's order.
     pub rows: Vec<PaidRow>,
     pub ignored: Vec<IgnoredColumn>,
@@ -27,7 +27,7 @@ pub struct Review {
 }
 
 #[derive(Debug, Serialize)]
-pub struct PaidRow {
+pub(crate) struct PaidRow {
     pub line: u64,
     pub id: Option<String>,
     pub address: String,
@@ -40,7 +40,7 @@ pub struct PaidRow {
 
 /// An ignored column with few values, which may mark rows that should not be paid.
 #[derive(Debug, Serialize)]
-pub struct IgnoredColumn {
+pub(crate) struct IgnoredColumn {
     column: String,
     /// The number of paid rows with each value.
     values: BTreeMap<String, usize>,

@@ -8,14 +8,14 @@ use ditto_sandbox_api::Call;
 use crate::model::erc20::transferCall;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rows {
+pub(crate) struct Rows {
     pub token: Address,
     /// In the order of payment.
     pub rows: Vec<Row>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
+pub(crate) struct Row {
     /// Its id, or else its address.
     pub key: Key,
     pub recipient: Address,
@@ -38,7 +38,7 @@ impl Row {
         self.key != key_of(self.recipient)
     }
 
-    pub fn call(&self, token: Address) -> Call {
+    pub(crate) fn call(&self, token: Address) -> Call {
         let data = transferCall { to: self.recipient, amount: self.amount }.abi_encode();
         Call { to: token.into(), value: [0; 32], data }
     }

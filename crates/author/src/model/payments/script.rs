@@ -4,7 +4,7 @@ use alloy::primitives::{Address, U256, U512, hex};
 use serde_json::{Value, json};
 
 use crate::model::payments::list::List;
-pub use crate::model::payments::rows::{Row, Rows};
+pub(crate) use crate::model::payments::rows::{Row, Rows};
 
 /// A change of either template gives its workflows a new hash, so that `publish` replaces them.
 const READABLE: &str = include_str!("script.ts");
@@ -66,7 +66,7 @@ fn filled(payments: &Rows, unit: U256, is_packed: bool) -> String {
 }
 
 /// The rows that published code pays. `None` unless it is exactly the script for those rows.
-pub fn read(code: &[u8]) -> Option<Rows> {
+pub(crate) fn read(code: &[u8]) -> Option<Rows> {
     let code = std::str::from_utf8(code).ok().filter(|_| is_generated(code))?;
     let between = |start: &str, end: &str| Some(code.split_once(start)?.1.split_once(end)?.0);
     let token = between("` = \"", "\"")?.parse().ok()?;
@@ -93,7 +93,7 @@ fn read_row(line: &str) -> Option<(Address, U256)> {
 }
 
 /// Whether published code is such a script, which has work at every due time.
-pub fn is_generated(code: &[u8]) -> bool {
+pub(crate) fn is_generated(code: &[u8]) -> bool {
     READABLE.split_once("@TOKEN@").is_some_and(|(beginning, _)| code.starts_with(beginning.as_bytes()))
 }
 

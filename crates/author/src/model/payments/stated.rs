@@ -29,7 +29,7 @@ const CHAINS: [(&str, u64); 13] = [
 const SCALES: [&str; 5] = ["cents", "pence", "thousands", "millions", "gwei"];
 
 #[derive(Clone, Debug, Default)]
-pub struct Stated {
+pub(crate) struct Stated {
     /// One token pays all of them, so there are few.
     currencies: Vec<Mention>,
     chain: Option<Mention>,

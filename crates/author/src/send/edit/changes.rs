@@ -18,7 +18,7 @@ const NAMED: usize = 3;
 const LATER: &str = "Publish this when the run has ended";
 
 #[derive(Debug, Default)]
-pub struct Changes {
+pub(crate) struct Changes {
     added: Vec<Row>,
     removed: Vec<Row>,
     changed: Vec<Change>,
@@ -119,7 +119,7 @@ impl Changes {
     }
 
     /// A count, and then a line for each row. `decimals` are those of the new token.
-    pub fn lines(&self, decimals: u8) -> Vec<String> {
+    pub(crate) fn lines(&self, decimals: u8) -> Vec<String> {
         let Self { added, removed, changed, unchanged, paid, .. } = self;
         let shown = |row: &Row, amount: String| match row.has_id() {
             true => format!("{} {} {amount}", quoted(&row.key), row.recipient),
@@ -159,7 +159,7 @@ impl Changes {
         lines
     }
 
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         let row = |row: &Row| json!({ "key": row.key.to_string(), "address": row.recipient, "amount": row.amount.to_string() });
         let change = |change: &Change| json!({ "old": row(&change.old), "new": row(&change.new) });
         json!({

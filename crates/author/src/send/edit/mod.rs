@@ -17,7 +17,7 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::{Takeover, for_script};
 use ditto_workflow::registry::triggers::Trigger;
 
-pub use self::changes::Changes;
+pub(crate) use self::changes::Changes;
 use self::previous::{Previous, Run};
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
@@ -29,7 +29,7 @@ use crate::send::purpose::Purpose;
 
 /// When a plan executes.
 #[derive(Clone, Copy, Default)]
-pub enum Sending {
+pub(crate) enum Sending {
     /// At any time, as a Safe's file or a wallet's request.
     #[default]
     Later,

@@ -254,7 +254,7 @@ fn options(args: &[u8]) -> Options {
 
 /// Whether the same workflow is already published, whatever it continued. Successes in an earlier deployment are
 /// passed on, unless the manifest contains them.
-pub fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowRegistry::Workflow) -> bool {
+pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowRegistry::Workflow) -> bool {
     let args = std::str::from_utf8(&published.args).unwrap_or_default();
     let there = options(&published.args);
     let stated = options(&wanted.args).earlier;

@@ -11,8 +11,8 @@ use ditto_evaluator::internal::Diagnostic;
 use ditto_protocol::network::Edition;
 use ditto_sandbox_api::Call;
 
-pub use self::calls::is_same;
-pub use self::target::{Target, wanted};
+pub(crate) use self::calls::is_same;
+pub(crate) use self::target::{Target, wanted};
 use crate::chain::network::Network;
 use crate::chain::published;
 use crate::chain::wallet::Maker;
@@ -35,7 +35,7 @@ const OVERLAP_GAS: u64 = 5_500;
 
 /// What happens to the earlier versions and their state.
 #[derive(Clone, Copy, Default)]
-pub struct Choices {
+pub(crate) struct Choices {
     pub reset_state: bool,
     pub keep_state: bool,
     pub keep_earlier: bool,
@@ -43,7 +43,7 @@ pub struct Choices {
 }
 
 #[derive(Debug)]
-pub struct FirstRun {
+pub(crate) struct FirstRun {
     /// In Unix seconds, if the clock alone decides it.
     pub at: Option<u64>,
     /// It follows the words "the first run".
@@ -52,7 +52,7 @@ pub struct FirstRun {
 
 /// The inputs of planning.
 #[derive(Clone, Copy)]
-pub struct Inputs<'a> {
+pub(crate) struct Inputs<'a> {
     pub network: &'a Network,
     pub manifest: &'a Manifest,
     pub options: Choices,
@@ -64,7 +64,7 @@ pub struct Inputs<'a> {
 
 /// A transaction that stores content in the registry.
 #[derive(Debug)]
-pub struct Upload {
+pub(crate) struct Upload {
     /// The content in words, such as "the code, 2 kB".
     pub content: String,
     pub intent: Intent,
@@ -72,7 +72,7 @@ pub struct Upload {
 
 /// What a publication changes.
 #[derive(Debug)]
-pub struct Plan {
+pub(crate) struct Plan {
     /// The wanted state on the chain.
     pub wanted: Target,
     /// Descriptions of the items that already exist.
@@ -110,7 +110,7 @@ impl Plan {
     ///
     /// # Errors
     /// When something is impossible.
-    pub async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
+    pub(crate) async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
         let Inputs { network, manifest, options, found, .. } = inputs;
         let reserve = match wanted.wallet.maker {
             Maker::Other => PREFUND_GAS,
@@ -144,7 +144,7 @@ impl Plan {
     }
 
     /// Whether there is nothing to send.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.uploads.is_empty() && self.calls.is_empty()
     }
 
@@ -176,7 +176,7 @@ impl Plan {
     }
 
     /// The edition of the workflow's publication after this plan. Like a dry run, it assumes the first if that is unknown.
-    pub async fn edition(&self, network: &Network) -> Edition {
+    pub(crate) async fn edition(&self, network: &Network) -> Edition {
         let rules = network.block.rules;
         let Some(id) = self.published else { return rules.edition };
         published::edition(network, id).await.unwrap_or(rules.edition_at(0))

@@ -15,7 +15,7 @@ use crate::send::onchain::Wanted;
 
 /// The wanted state on the chain.
 #[derive(Debug)]
-pub struct Target {
+pub(crate) struct Target {
     pub account: Address,
     pub code: Bytes,
     /// keccak256 of the code.
@@ -51,7 +51,7 @@ impl Target {
 
     /// The items to look up on the chain.
     #[must_use]
-    pub fn look_for(&self) -> Wanted {
+    pub(crate) fn look_for(&self) -> Wanted {
         Wanted {
             code: self.code_hash,
             policy: self.policy_hash,
@@ -67,7 +67,7 @@ impl Target {
 ///
 /// # Errors
 /// When it cannot be published.
-pub fn wanted(
+pub(crate) fn wanted(
     manifest: &Manifest,
     code: Vec<u8>,
     followed: Option<(Follow, Following)>,

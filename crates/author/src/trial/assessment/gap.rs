@@ -29,7 +29,7 @@ pub(crate) enum Gap {
 }
 
 /// Warns if the newest block is far behind the clock. Vaults' executors do follow a chain that is ahead of it.
-pub async fn stalled_chain(rpc: &Rpc, block: Block) -> Option<Diagnostic> {
+pub(crate) async fn stalled_chain(rpc: &Rpc, block: Block) -> Option<Diagnostic> {
     Gap::of_clock(rpc, block).await.filter(|_| block.timestamp < due::now()).map(|gap| gap.diagnostic())
 }
 

@@ -11,7 +11,7 @@ use crate::chain::inspect::WorkflowStatus;
 const REPEAT_SECONDS: u64 = 600;
 
 #[derive(Debug, Default)]
-pub struct Memory {
+pub(crate) struct Memory {
     last_operation: Option<Slot>,
     /// Since when every assessment has found its conditions true.
     holds_since: Option<u64>,

@@ -18,14 +18,14 @@ use ditto_workflow::internal::RunOptions;
 
 use self::due_run::DueRun;
 use self::gap::Gap;
-pub use self::gap::stalled_chain;
-pub use self::memory::Memory;
+pub(crate) use self::gap::stalled_chain;
+pub(crate) use self::memory::Memory;
 use self::memory::Tried;
 use self::outlook::Outlook;
 use self::script::Work;
-pub use self::script::{Attempted, RunScript, ScriptRun};
+pub(crate) use self::script::{Attempted, RunScript, ScriptRun};
 use self::steps::Steps;
-pub use self::verdict::Verdict;
+pub(crate) use self::verdict::Verdict;
 use crate::chain::cache::Cache;
 use crate::chain::executions::Ended;
 use crate::chain::grant::GrantState;
@@ -44,7 +44,7 @@ use crate::trial::summary::Summary;
 
 /// The means of a view.
 #[derive(Clone, Copy)]
-pub struct Scope<'a> {
+pub(crate) struct Scope<'a> {
     pub network: &'a Network,
     pub known: &'a Decoder,
     /// Endpoints of other chains.
@@ -58,13 +58,13 @@ pub struct Scope<'a> {
 impl<'a> Scope<'a> {
     /// With the usual patience, and without scripts.
     #[must_use]
-    pub fn of(network: &'a Network, known: &'a Decoder) -> Self {
+    pub(crate) fn of(network: &'a Network, known: &'a Decoder) -> Self {
         Self { network, known, nodes: &[], patience: overdue::patience(network), script: None }
     }
 }
 
 #[derive(Default)]
-pub struct Assessment {
+pub(crate) struct Assessment {
     pub verdict: Verdict,
     /// The report of an overdue run, without its subject. A refused workflow can have one too.
     pub overdue: Option<Diagnostic>,
@@ -88,7 +88,7 @@ pub struct Assessment {
 }
 
 /// Assesses a workflow at the network's block.
-pub async fn assess(scope: &Scope<'_>, status: &WorkflowStatus, memory: &mut Memory) -> Assessment {
+pub(crate) async fn assess(scope: &Scope<'_>, status: &WorkflowStatus, memory: &mut Memory) -> Assessment {
     let _cache = Cache::open(scope.network);
     let mut assessor =
         Assessor { scope, status, memory, result: Assessment::default(), gap: unknown_past(status), owed: None };
@@ -131,7 +131,7 @@ pub(crate) async fn open_run(scope: &Scope<'_>, status: &WorkflowStatus) -> Resu
 
 impl Assessment {
     /// Adds the findings to a workflow's status, except for an overdue run.
-    pub fn add_to(&self, status: &mut WorkflowStatus) {
+    pub(crate) fn add_to(&self, status: &mut WorkflowStatus) {
         let (problems, others): (Vec<_>, Vec<_>) = self.findings.iter().cloned().partition(Diagnostic::is_error);
         status.add_hindrances(problems.into_iter().chain(self.predicted.iter().cloned()));
         status.diagnostics.extend(others.into_iter().chain(self.gap.clone()));
@@ -139,7 +139,7 @@ impl Assessment {
     }
 
     /// The same for a view that lists only hindrances. An overdue run is one if no other explains it.
-    pub fn add_all_to(&self, status: &mut WorkflowStatus) {
+    pub(crate) fn add_all_to(&self, status: &mut WorkflowStatus) {
         self.add_to(status);
         let unexplained = self.overdue.clone().filter(|_| !status.is_failing());
         status.add_hindrances(unexplained.map(|overdue| overdue.prefixed("it ")));

@@ -18,11 +18,11 @@ use crate::model::outcome::Attempt;
 use crate::trial::first_attempt::{Attempts, EarlierRun, FirstAttempt, first_attempt};
 
 /// Makes a dry run. Web pages get no code for that.
-pub type RunScript = for<'a> fn(ScriptRun<'a>) -> BoxFuture<'a, anyhow::Result<Attempted>>;
+pub(crate) type RunScript = for<'a> fn(ScriptRun<'a>) -> BoxFuture<'a, anyhow::Result<Attempted>>;
 
 /// The input of a dry run.
 #[derive(Clone)]
-pub struct ScriptRun<'a> {
+pub(crate) struct ScriptRun<'a> {
     pub network: &'a Network,
     pub nodes: &'a [RpcFlag],
     pub found: &'a Found,
@@ -35,7 +35,7 @@ pub struct ScriptRun<'a> {
 
 /// An attempt, with its diagnostics.
 #[derive(Clone, Debug)]
-pub struct Attempted {
+pub(crate) struct Attempted {
     pub attempt: Attempt,
     pub problems: Vec<Diagnostic>,
     pub warnings: Vec<Diagnostic>,

@@ -7,7 +7,7 @@ use crate::model::state::State;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
-pub enum Verdict {
+pub(crate) enum Verdict {
     /// No run is owed, and nothing is known to prevent the next one.
     #[default]
     Waiting,
@@ -29,7 +29,7 @@ impl Verdict {
     /// Whether its owner has nothing to look into. That includes a workflow that is done, and a script that the view does
     /// not run.
     #[must_use]
-    pub fn is_well(&self) -> bool {
+    pub(crate) fn is_well(&self) -> bool {
         match self {
             Self::Waiting => true,
             Self::Owed { overdue, .. } => !overdue,
@@ -40,26 +40,26 @@ impl Verdict {
 
     /// The reason, if it is unknown only because the view has no endpoint for another chain.
     #[must_use]
-    pub fn missing_endpoint(&self) -> Option<&Diagnostic> {
+    pub(crate) fn missing_endpoint(&self) -> Option<&Diagnostic> {
         let Self::Unknown { reason } = self else { return None };
         (reason.values.get("unknown")? == "chain").then_some(reason)
     }
 
     /// Whether a command exits with 0. Endpoints of other chains are optional.
     #[must_use]
-    pub fn passes(&self) -> bool {
+    pub(crate) fn passes(&self) -> bool {
         self.is_well() || self.missing_endpoint().is_some()
     }
 
     /// Whether a check that the view needs has failed, or was not possible.
     #[must_use]
-    pub fn is_unchecked(&self) -> bool {
+    pub(crate) fn is_unchecked(&self) -> bool {
         matches!(self, Self::Unknown { .. }) && !self.is_well()
     }
 
     /// A workflow's state in a heading.
     #[must_use]
-    pub fn label(&self, state: State, is_failing: bool) -> &'static str {
+    pub(crate) fn label(&self, state: State, is_failing: bool) -> &'static str {
         if self.is_unchecked() && state == State::Active && !is_failing {
             "active, health unknown"
         } else {
@@ -76,7 +76,7 @@ impl Verdict {
     }
 
     /// Takes account of further findings. The first reason for a refusal stays.
-    pub fn include<'a>(&mut self, findings: impl IntoIterator<Item = &'a Diagnostic>) {
+    pub(crate) fn include<'a>(&mut self, findings: impl IntoIterator<Item = &'a Diagnostic>) {
         let refusal = findings.into_iter().find(|found| found.is_error() && found.code != Code::Overdue);
         if let Some(reason) = refusal.filter(|_| !matches!(self, Self::Refused { .. })) {
             *self = Self::Refused { reason: reason.clone() };

@@ -42,7 +42,7 @@ const USUAL_SLOTS: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_second
 
 /// A workflow as operators would have it, and what its run has to do.
 #[derive(Clone, Debug)]
-pub struct Subject {
+pub(crate) struct Subject {
     pub workflow: Arc<Workflow>,
     /// Those of its session.
     pub limits: Limits,
@@ -68,7 +68,7 @@ impl Subject {
     }
 
     /// Whether an operation of the run has executed.
-    pub fn has_begun(&self) -> bool {
+    pub(crate) fn has_begun(&self) -> bool {
         self.owed.progress.as_ref().is_some_and(|progress| progress.first.is_some())
     }
 

@@ -28,7 +28,7 @@ const CRASH_FEE: u128 = 1_000 * GWEI;
 const PRECOMPILED: u32 = 0x1_0000;
 
 /// [`of_network`] for a workflow's directory.
-pub async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
+pub(crate) async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
     let announced = match project.manifest.contracts() {
         Some(contracts) => crate::chain::locate::announced_for(rpc, &contracts, block).await,
         None => None,
@@ -139,7 +139,11 @@ fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
 }
 
 /// Finds targets without code: a call to them succeeds and does nothing.
-pub async fn of_targets(rpc: &Rpc, block: &Block, targets: impl IntoIterator<Item = Address>) -> Vec<Diagnostic> {
+pub(crate) async fn of_targets(
+    rpc: &Rpc,
+    block: &Block,
+    targets: impl IntoIterator<Item = Address>,
+) -> Vec<Diagnostic> {
     let logs_ether = |target: Address| target == LOGGED_ETHER && block.rules.storage.is_dear();
     let needs_code = |target: &Address| !is_precompiled(*target) && !logs_ether(*target);
     let mut targets: Vec<Address> = targets.into_iter().filter(needs_code).collect();

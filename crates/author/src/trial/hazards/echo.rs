@@ -83,7 +83,7 @@ mod tests {
     use alloy::primitives::{B256, Bytes, address, keccak256};
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     const ACCOUNT: Address = address!("00000000000000000000000000000000000000aa");
     const TOKEN: Address = address!("0000000000000000000000000000000000000002");

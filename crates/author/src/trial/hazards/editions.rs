@@ -23,7 +23,7 @@ pub(crate) fn skipping_manifest(manifest: &Manifest, code: &str, edition: Editio
 
 /// Warns about the code of a workflow that has events and skips failures, if it may return a list.
 #[must_use]
-pub fn skipping_list(code: &str, edition: Edition) -> Option<Diagnostic> {
+pub(crate) fn skipping_list(code: &str, edition: Edition) -> Option<Diagnostic> {
     if edition.rules().waiting_lists || !code.contains("items") {
         return None;
     }
@@ -116,7 +116,7 @@ impl CallGas {
 
 /// Whether a diagnostic says that calls get less gas than their work needs.
 #[must_use]
-pub fn is_about_call_gas(found: &Diagnostic) -> bool {
+pub(crate) fn is_about_call_gas(found: &Diagnostic) -> bool {
     found.values.contains_key(DEPENDS_ON_GAS)
 }
 
@@ -127,7 +127,7 @@ mod tests {
     use alloy::primitives::Bytes;
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     fn warning(published: Edition, network: Edition, refusal: Refusal) -> Option<String> {
         let call_gas = CallGas { limit: 500_000, published, network, overlap: false };

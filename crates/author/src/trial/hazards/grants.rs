@@ -129,11 +129,11 @@ mod tests {
     use chrono::{DateTime, Datelike};
 
     use super::*;
+    use crate::fixtures::{GOOD, load};
     use crate::model::amount::Amount;
     use crate::model::grant::GrantTable;
     use crate::model::grant::tests::periodic;
     use crate::model::manifest::TriggerTable;
-    use crate::model::manifest::tests::{GOOD, load};
 
     /// 1 January 2027.
     const NOW: u64 = 1_798_761_600;

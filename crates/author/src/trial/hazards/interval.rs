@@ -58,7 +58,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     fn check(cron: &str, interval: u64, edition: Edition) -> Option<String> {
         let manifest = Manifest { interval: Some(interval), ..load(&GOOD.replace("0 * * * *", cron)).unwrap() };

@@ -6,37 +6,37 @@
 //! [`Severity::Error`] and blocks publishing; the rest are warnings.
 
 pub(crate) mod approvals;
-pub mod chain;
+pub(crate) mod chain;
 pub(crate) mod code;
 pub(crate) mod echo;
-pub mod editions;
+pub(crate) mod editions;
 pub(crate) mod events;
 mod first_event;
 mod grants;
 pub(crate) mod interval;
 pub(crate) mod old_state;
-pub mod payments;
+pub(crate) mod payments;
 mod repeats;
-pub mod size;
+pub(crate) mod size;
 pub(crate) mod swaps;
 mod unawaited;
-pub mod written;
+pub(crate) mod written;
 
 use std::ops::Range;
 
-pub use ditto_evaluator::internal::Severity;
+pub(crate) use ditto_evaluator::internal::Severity;
 use ditto_evaluator::internal::{Code, Diagnostic};
 
 use crate::model::attempts;
 use crate::model::bundle::check_nesting;
-pub use crate::model::checksum::mistyped;
+pub(crate) use crate::model::checksum::mistyped;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{AllowTable, periods};
 use crate::model::project::Project;
 
 /// One probable mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hazard {
+pub(crate) struct Hazard {
     pub severity: Severity,
     pub code: Code,
     /// The problem and its fix.
@@ -54,7 +54,7 @@ impl Hazard {
 
     /// The problem with its location, for output that does not show the code.
     #[must_use]
-    pub fn diagnostic(&self, project: &Project) -> Diagnostic {
+    pub(crate) fn diagnostic(&self, project: &Project) -> Diagnostic {
         let found = Diagnostic::new(self.severity, self.code, &self.problem);
         match self.line {
             Some(line) => found.prefixed(&format!("{}: ", project.place(line))).with("line", line),
@@ -65,7 +65,7 @@ impl Hazard {
 
 /// Finds the hazards that can be detected offline.
 #[must_use]
-pub fn of(project: &Project) -> Vec<Hazard> {
+pub(crate) fn of(project: &Project) -> Vec<Hazard> {
     of_written(project, &written::file(&project.manifest_path))
 }
 

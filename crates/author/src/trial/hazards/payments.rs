@@ -36,7 +36,7 @@ pub(crate) fn doubtful_rows(manifest: &Manifest) -> Vec<Hazard> {
 }
 
 /// What the chain says about a list's token. ERC-20 makes decimals and symbol optional.
-pub struct Token {
+pub(crate) struct Token {
     address: Address,
     chain: u64,
     has_code: bool,
@@ -45,7 +45,7 @@ pub struct Token {
 }
 
 impl Token {
-    pub async fn read(rpc: &Rpc, address: Address, block: B256) -> Result<Self, RpcError> {
+    pub(crate) async fn read(rpc: &Rpc, address: Address, block: B256) -> Result<Self, RpcError> {
         let (code, decimals, symbol) = futures::join!(
             wallet::code(rpc, address, block),
             rpc.call(address, &decimalsCall {}, block),
@@ -56,7 +56,7 @@ impl Token {
     }
 
     /// Its decimals. Refuses `written` ones that differ, and a token without code.
-    pub fn decimals(&self, written: Option<u8>) -> anyhow::Result<u8> {
+    pub(crate) fn decimals(&self, written: Option<u8>) -> anyhow::Result<u8> {
         let Self { address, chain, .. } = self;
         ensure!(
             self.has_code,
@@ -72,7 +72,7 @@ impl Token {
     }
 
     /// Refuses a file for another currency or chain. Returns warnings.
-    pub fn check(&self, file: &Path, stated: &Stated) -> anyhow::Result<Vec<String>> {
+    pub(crate) fn check(&self, file: &Path, stated: &Stated) -> anyhow::Result<Vec<String>> {
         Ok(stated.check(file, self.symbol.as_deref(), self.chain)?)
     }
 }

@@ -29,7 +29,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     #[test]
     fn a_condition_without_a_limit_is_reported() {

@@ -99,7 +99,7 @@ mod tests {
     use ditto_sandbox_api::ReadRequest;
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     const SWAP: &str = "function swap((uint256 amountIn, uint256 amountOutMinimum) params)";
 

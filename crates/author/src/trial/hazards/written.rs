@@ -23,7 +23,7 @@ const LEAST_FEE: U256 = U256::from_limbs([1_000_000, 0, 0, 0]);
 const HOUR_MS: u64 = 3_600_000;
 
 /// The values in a manifest's file, which is known to parse. It has none from variables and flags.
-pub fn file(path: &Path) -> Value {
+pub(crate) fn file(path: &Path) -> Value {
     let table = crate::system::read_text(path).ok().and_then(|text| text.parse::<toml::Table>().ok());
     serde_json::to_value(table).unwrap_or_default()
 }
@@ -181,7 +181,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     fn problems(text: &str) -> Vec<String> {
         let file = tempfile::NamedTempFile::new().unwrap();

@@ -39,7 +39,7 @@ use crate::trial::recorder::RecordedRun;
 use crate::trial::runner::Runner;
 
 /// A run of a published project that is due in a slot, whose pin is the network's block.
-pub struct DueRun<'a> {
+pub(crate) struct DueRun<'a> {
     pub project: &'a Project,
     pub network: &'a Network,
     pub found: &'a Found,
@@ -49,7 +49,7 @@ pub struct DueRun<'a> {
     pub feeds: &'a FeedFlags,
 }
 
-pub struct Evaluated {
+pub(crate) struct Evaluated {
     /// Never `Trouble`, which is an error.
     pub evaluation: Evaluation,
     /// The script's run with all events.
@@ -62,7 +62,7 @@ pub struct Evaluated {
 
 impl DueRun<'_> {
     /// Runs the script, and has the evaluator build the operation.
-    pub async fn evaluate<R: Runner>(&self, notes: &Notes) -> anyhow::Result<Evaluated> {
+    pub(crate) async fn evaluate<R: Runner>(&self, notes: &Notes) -> anyhow::Result<Evaluated> {
         let Self { project, network, found, chains, slot, owed, feeds } = *self;
         let Network { rpc, block, contracts, .. } = network;
         let workflow = &chains.workflow;
@@ -148,7 +148,7 @@ impl DueRun<'_> {
 
 impl Evaluated {
     /// Explains the evaluation's refusal.
-    pub fn problems(&self, refusal: &Refusal, project: &Project, known: &Decoder) -> Vec<Diagnostic> {
+    pub(crate) fn problems(&self, refusal: &Refusal, project: &Project, known: &Decoder) -> Vec<Diagnostic> {
         let Some(failure) = self.failure.as_ref().filter(|_| refusal.code() == Code::ScriptFails) else {
             let problem = refusal.code().error(in_words(refusal.cause(), known));
             let Refusal::At { key, .. } = refusal else {
@@ -169,7 +169,7 @@ impl Evaluated {
 }
 
 /// Reports an item that an operation has skipped.
-pub fn skip_warning(skipped: &Skipped, known: &Decoder) -> Diagnostic {
+pub(crate) fn skip_warning(skipped: &Skipped, known: &Decoder) -> Diagnostic {
     let key = skipped.key.to_string();
     Code::ItemsSkipped
         .warning(format!("skipped {}: {}", item_key(&key), items::reason(skipped, known)))
