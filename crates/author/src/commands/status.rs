@@ -31,7 +31,7 @@ use crate::system::{PROGRAM, println};
 use crate::trial::assessment::Verdict;
 use crate::trial::hazards::editions::is_about_call_gas;
 use crate::trial::log_notes;
-use crate::trial::losses::{self, Losses};
+use crate::trial::losses::{self, Losses, retry_advice};
 use crate::trial::status::{FullStatus, Status};
 
 /// Columns before the text of an entry.
@@ -263,11 +263,14 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
     if losses.skipped.len() > NAMED {
         entry("", &format!("and {} more; `--csv FILE` lists all", losses.skipped.len() - NAMED));
     }
-    let mut selections: Vec<&str> = losses.skipped.iter().map(|item| item.retry_flags()).collect();
-    selections.dedup();
-    for flags in selections {
-        let command = format!("{PROGRAM} retry {}{flags}{} --key FILE", status.workflow, network.flags);
-        entry("", &format!("to pay them: {command}"));
+    for selected in losses.skipped.chunk_by(|one, other| one.retry_flags() == other.retry_flags()) {
+        let command =
+            format!("{PROGRAM} retry {}{}{} --key FILE", status.workflow, selected[0].retry_flags(), network.flags);
+        if selected.iter().any(|item| item.is_executed_later) {
+            entry("", &retry_advice(selected, &command));
+        } else {
+            entry("", &format!("to pay them: {command}"));
+        }
     }
     for loss in &losses.given_up {
         entry("given up", &format!("{BAD}{}{BAD:#}", loss.text));
@@ -316,15 +319,25 @@ fn show_curator(network: &Network, status: &Status) {
 /// The results of dry runs, and what prevents it from running.
 fn show_findings(network: &Network, full: &FullStatus) {
     let status = &full.status;
+    let is_due = matches!(full.verdict, Verdict::Owed { .. });
     match (&status.attempt, &status.not_tried) {
         _ if full.budget_renews => entry("tried", "today's budget is spent, and renews before its next run"),
         // It must not claim that no run is due.
-        (Some(attempt), _) if full.gap.is_some() => {
+        (Some(attempt), _) if is_due || full.gap.is_some() => {
             entry("tried", &Attempt { tells: true, ..attempt.clone() }.in_words())
         }
         (Some(attempt), _) => entry("tried", &attempt.in_words()),
         (None, Some(why)) => entry("tried", &format!("{WARNING}a dry run was not possible{WARNING:#}: {why}")),
         (None, None) => {}
+    }
+    let tried = status.attempt.as_ref();
+    if let Some(attempt) = tried
+        && !attempt.tells
+        && !full.budget_renews
+    {
+        for problem in &attempt.problems {
+            entry("", problem);
+        }
     }
     status.attempt.iter().flat_map(|attempt| &attempt.watching).for_each(|line| entry("idle", line));
     for (index, run) in status.runs.iter().enumerate() {
@@ -333,12 +346,6 @@ fn show_findings(network: &Network, full: &FullStatus) {
         // Text from the network must not control the terminal.
         let text: String = text.chars().filter(|c| !c.is_control()).collect();
         entry(if index == 0 { "operator" } else { "" }, &text);
-    }
-    let tried = status.attempt.as_ref();
-    for problem in
-        tried.filter(|attempt| !attempt.tells && !full.budget_renews).into_iter().flat_map(|attempt| &attempt.problems)
-    {
-        entry("", problem);
     }
     for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings).chain(&status.warnings) {
         entry("warning", &format!("{WARNING}{warning}{WARNING:#}"));
@@ -392,7 +399,7 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
         }
         Some(attempt) if attempt.has_broken_condition => (WARNING, "it does not run while its condition has no value"),
         Some(attempt) if !attempt.works && !full.budget_renews => {
-            (WARNING, "if it were due now, it would fail as shown above")
+            (WARNING, failed_attempt(&full.verdict, status.by_clock))
         }
         _ if full.losses.is_incomplete => (WARNING, "no problem was found, but a part of its history is unknown"),
         _ if let Some(closed) = closed => (GOOD, closed.message.as_str()),
@@ -403,6 +410,15 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
         None => (GOOD, "according to the chain, nothing prevents it from running"),
     };
     Some(format!("{style}{text}{style:#}"))
+}
+
+/// What a failed dry run means for a workflow that is not refused.
+fn failed_attempt(verdict: &Verdict, is_scheduled: bool) -> &'static str {
+    match verdict {
+        Verdict::Owed { .. } => "it fails at present as shown above, and operators attempt it until it expires",
+        _ if is_scheduled => "if it were due now, it would fail as shown above",
+        _ => "it waits for its triggers. Until they fire, a contract may refuse its calls, as shown above",
+    }
 }
 
 fn entry(name: &str, text: &str) {
@@ -420,5 +436,18 @@ fn ending(execution: &Execution) -> String {
             format!("{due} {BAD}reverted{BAD:#}: {reason}{paid}{suffix}")
         }
         Ended::Unknown => format!("{due} executed; the node no longer has its result"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_dry_run_is_explained_by_whether_a_run_is_due() {
+        let owed = Verdict::Owed { since: 1, overdue: false };
+        assert!(failed_attempt(&owed, true).starts_with("it fails at present"));
+        assert!(failed_attempt(&Verdict::Waiting, true).starts_with("if it were due now"));
+        assert!(failed_attempt(&Verdict::Waiting, false).starts_with("it waits for its triggers"));
     }
 }

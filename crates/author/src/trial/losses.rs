@@ -86,7 +86,7 @@ pub(crate) struct RunSummary {
 }
 
 /// An item or event that was skipped, and has not been paid since.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub(crate) struct SkippedItem {
     /// Its run's due time, in Unix seconds.
     pub due: u64,
@@ -102,6 +102,10 @@ pub(crate) struct SkippedItem {
     /// The number of items that its run has skipped so far, including those that were paid later.
     #[serde(skip)]
     pub skipped_in_run: usize,
+    /// Whether a later run of its script has executed the same key. That may have replaced it, as in a top-up, or have
+    /// been another payment, as in billing. Only the owner knows.
+    #[serde(skip)]
+    pub is_executed_later: bool,
 }
 
 impl SkippedItem {
@@ -109,6 +113,18 @@ impl SkippedItem {
     pub(crate) fn retry_flags(&self) -> &str {
         if self.is_of_latest_run { "" } else { &self.due_flag }
     }
+}
+
+/// Says what this `retry` command does for the skipped items of one run.
+pub(crate) fn retry_advice(items: &[SkippedItem], command: &str) -> String {
+    let repeated = items.iter().filter(|item| item.is_executed_later).count();
+    if repeated == 0 {
+        return format!("`{command}` pays them");
+    }
+    format!(
+        "a later run has executed {repeated} of these keys, so they may no longer be owed. `{command}` would pay them a \
+         second time; with `--settled` it pays nothing, and removes them from this report"
+    )
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -355,7 +371,8 @@ impl Losses {
             let message =
                 format!("it skipped {} in the run that was due at {}", counted(of_run.len(), "item"), date(due));
             let skipped = Code::ItemsSkipped.warning(message).with("due", due).with("count", of_run.len());
-            skipped.command(Join::Semicolon, format!("`workflow retry{}` pays them", of_run[0].retry_flags()))
+            skipped
+                .command(Join::Semicolon, retry_advice(of_run, &format!("workflow retry{}", of_run[0].retry_flags())))
         });
         let given_up = |loss: &Loss| {
             Code::GivenUp
@@ -386,6 +403,7 @@ impl Losses {
                     due_flag: if has_events { String::new() } else { format!(" --due {}", timestamp(run.due)) },
                     is_of_latest_run: latest == Some(run.due),
                     skipped_in_run,
+                    is_executed_later: !has_events && !run.is_sheet && ledger.is_executed_later(run, item),
                 });
             }
         }
@@ -489,6 +507,15 @@ fn had_time(network: &Network, chains: &Chains<'_>, due: u64) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_plain_retry_is_advised_for_a_key_that_a_later_run_has_executed() {
+        let skipped = |is_executed_later| SkippedItem { is_executed_later, ..SkippedItem::default() };
+        assert_eq!(retry_advice(&[skipped(false)], "retry 4"), "`retry 4` pays them");
+        let advice = retry_advice(&[skipped(false), skipped(true)], "retry 4");
+        assert!(advice.starts_with("a later run has executed 1 of these keys"), "{advice}");
+        assert!(advice.contains("a second time") && advice.contains("--settled"), "{advice}");
+    }
 
     #[test]
     fn items_are_open_only_until_their_run_ends() {

@@ -107,6 +107,12 @@ impl Ledger {
         (listed != item.amount(account)?.to).then_some(listed)
     }
 
+    /// Whether a later run has executed an item with this item's key.
+    pub(crate) fn is_executed_later(&self, run: &Run, item: &Item) -> bool {
+        let later = self.runs.iter().filter(|other| other.due > run.due);
+        later.flat_map(|other| other.with(Outcome::Executed)).any(|other| other.key == item.key)
+    }
+
     /// The operations from this slot on that can have a part.
     async fn logged(&self, network: &Network, rules: &NetworkConfig, from: Slot) -> anyhow::Result<Vec<Logged>> {
         let mut operations = self.lineage.operations.clone();
@@ -289,6 +295,20 @@ mod tests {
         let mut run = Run { version: 1, ..Run::default() };
         run.add_unhandled(ledger.nonces, sheet(addresses[0]));
         ledger.new_address(&run, &run.items[0])
+    }
+
+    #[test]
+    fn only_a_later_execution_of_the_same_key_counts() {
+        let run = |due, outcome| {
+            let mut run = Run { due, ..Run::default() };
+            run.add_unhandled(Nonces::default(), sheet(1));
+            run.items[0].outcome = outcome;
+            run
+        };
+        let runs = vec![run(1, Outcome::Skipped), run(2, Outcome::Executed), run(3, Outcome::Skipped)];
+        let ledger = Ledger { runs, ..Ledger::default() };
+        let later = Vec::from_iter(ledger.runs.iter().map(|run| ledger.is_executed_later(run, &run.items[0])));
+        assert_eq!(later, [true, false, false]);
     }
 
     #[test]

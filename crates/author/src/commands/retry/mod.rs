@@ -181,10 +181,7 @@ fn warn_of_other_runs(ledger: &Ledger, others: &[&Run]) {
 
 /// Only the owner knows whether a later run's item with the same key was another payment, as in a payroll.
 fn warn_of_later_runs(choice: &Choice<'_>, ledger: &Ledger) {
-    let mut repeated = choice.chosen.iter().filter(|(run, item)| {
-        let later = ledger.runs.iter().filter(|other| other.due > run.due);
-        later.flat_map(|other| other.with(Outcome::Executed)).any(|other| other.key == item.key)
-    });
+    let mut repeated = choice.chosen.iter().filter(|(run, item)| ledger.is_executed_later(run, item));
     if let Some((_, first)) = repeated.next() {
         let count = repeated.count() + 1;
         let key = first.key.to_string();

@@ -39,7 +39,7 @@ use crate::model::units::{counted, date};
 use crate::system::{self, PROGRAM, eprintln, println};
 use crate::trial::assessment::{Memory, Scope, assess};
 use crate::trial::log_notes;
-use crate::trial::losses::{self, Losses, Search};
+use crate::trial::losses::{self, Losses, Search, retry_advice};
 use crate::trial::open_items;
 use crate::trial::overdue::patience;
 use crate::trial::sources::Sources;
@@ -404,10 +404,10 @@ impl<'a> Watcher<'a> {
         for of_run in losses.skipped.chunk_by(|one, other| one.due == other.due) {
             let first = &of_run[0];
             // Another run may be the latest by the time that somebody reads this.
-            let due_flag = &first.due_flag;
+            let advice = retry_advice(of_run, &format!("workflow retry {id}{}", first.due_flag));
             let text = format!(
                 "{name} skipped {} in the run that was due at {}, first {:?}: {}. `workflow status {id} --csv FILE` lists \
-                 all, and `workflow retry {id}{due_flag}` pays them",
+                 all, and {advice}",
                 counted(of_run.len(), "item"),
                 date(first.due),
                 first.key,
