@@ -3,15 +3,16 @@
 //!
 //! Operators have a new key at each start: a copy of a whole state directory could not meet the original with the same one.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::fs;
+use std::io;
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use libp2p::PeerId;
 use libp2p::identity::Keypair;
 use zeroize::Zeroizing;
 
+use ditto_runtime::internal::write_atomically;
 use ditto_runtime::owner;
 
 const NAME: &str = "p2p.key";
@@ -80,18 +81,7 @@ fn create(directory: &Path, path: &Path) -> Result<Keypair, KeyFileError> {
     let key = Keypair::generate_ed25519();
     let bytes = Zeroizing::new(key.to_protobuf_encoding().map_err(|_| KeyFileError::Malformed { path: path.into() })?);
     let aside = directory.join(format!("{NAME}.{}.new", std::process::id()));
-    let written = (|| {
-        // Left over from a crashed process with the same pid.
-        fs::remove_file(&aside).ok();
-        let mut file = owner::create(OpenOptions::new().write(true).mode(0o600), &aside)?;
-        file.write_all(&bytes)?;
-        file.sync_all()?;
-        fs::hard_link(&aside, path)?;
-        File::open(directory)?.sync_all()
-    })();
-    // In any case the key exists only once; a leftover temporary file is harmless.
-    fs::remove_file(&aside).ok();
-    match written {
+    match write_atomically(&aside, 0o600, &bytes, |aside| fs::hard_link(aside, path)) {
         Ok(()) => Ok(key),
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => load(path),
         Err(error) => Err(io(error)),

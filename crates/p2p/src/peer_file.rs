@@ -4,11 +4,12 @@
 
 use std::collections::HashMap;
 use std::fs::{self, File};
-use std::io::{self, Read, Write};
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use alloy::primitives::Address;
+use ditto_runtime::internal::write_atomically;
 use libp2p::Multiaddr;
 use tokio::sync::watch;
 
@@ -80,11 +81,7 @@ fn encode(saved: &Addresses) -> String {
 /// Replaces the file atomically, so that a crash or a full disk leaves the previous one.
 fn save(directory: &Path, text: &str) -> io::Result<()> {
     let path = directory.join(NAME);
-    let temporary = path.with_extension("new");
-    let mut file = File::create(&temporary)?;
-    file.write_all(text.as_bytes())?;
-    file.sync_all()?;
-    fs::rename(temporary, path)
+    write_atomically(&path.with_extension("new"), 0o666, text.as_bytes(), |draft| fs::rename(draft, &path))
 }
 
 /// Saves each change, and retries a failed write, until the sender is dropped.

@@ -10,6 +10,7 @@
 #![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 
+mod atomic_file;
 pub mod backoff;
 mod condition;
 pub mod eviction;
@@ -25,6 +26,7 @@ pub mod threads;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::atomic_file::write_atomically;
     pub use crate::condition::{Condition, Wait};
     pub use ditto_system::internal::state_home;
 

@@ -90,7 +90,7 @@ pub fn chown(directory: &Path) -> String {
     format!("`chown -R --reference={directory} {directory}`")
 }
 
-fn directory_of(path: &Path) -> &Path {
+pub(crate) fn directory_of(path: &Path) -> &Path {
     path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 

@@ -1,12 +1,12 @@
 //! Writes key files atomically, readable only by their owner, and never over an existing file. Files that root writes
 //! belong to the owner of the directory ([`ditto_runtime::owner`]).
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::exposed::shown;
+use ditto_runtime::internal::write_atomically;
 use ditto_runtime::owner;
 
 /// Why a key file was not written.
@@ -61,18 +61,8 @@ fn aside(path: &Path, content: &[u8], install: impl FnOnce(&Path) -> io::Result<
     let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let aside = directory.join(format!(".{name}.{}.new", std::process::id()));
-    let written = (|| {
-        owner::create_dir_all(directory, 0o700)?;
-        // Left over from a crashed process with the same pid.
-        fs::remove_file(&aside).ok();
-        let mut file = owner::create(OpenOptions::new().write(true).mode(0o600), &aside)?;
-        file.write_all(content)?;
-        file.sync_all()?;
-        install(&aside)?;
-        File::open(directory)?.sync_all()
-    })();
-    // After linking or a failure the temporary name is useless; after renaming it is gone.
-    fs::remove_file(&aside).ok();
+    let written =
+        owner::create_dir_all(directory, 0o700).and_then(|()| write_atomically(&aside, 0o600, content, install));
     written.map_err(|cause| match cause.kind() {
         io::ErrorKind::AlreadyExists => FileError::Exists(path.to_owned()),
         _ => FileError::Write { path: path.to_owned(), cause },

@@ -1,10 +1,11 @@
 //! A bounded directory with one file per fault.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, ErrorKind, Write};
+use std::fs;
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use ditto_runtime::internal::write_atomically;
 use ditto_runtime::owner;
 use parking_lot::Mutex;
 
@@ -130,13 +131,7 @@ impl Store {
         let entry = Entry::of(record, bytes.len() as u64);
         let Some(replaced) = index.make_room(&entry, config) else { return Ok(StoreOutcome::Full) };
         let draft = directory.join(format!(".{name}"));
-        // Left over from a failed write.
-        fs::remove_file(&draft).ok();
-        let mut file = owner::create(OpenOptions::new().write(true), &draft)?;
-        file.write_all(&bytes)?;
-        file.sync_all()?;
-        fs::rename(&draft, directory.join(&name))?;
-        File::open(directory)?.sync_all()?;
+        write_atomically(&draft, 0o666, &bytes, |draft| fs::rename(draft, directory.join(&name)))?;
         index.add(name, entry);
         // Only now, so that a crash loses no proof.
         for name in replaced {
