@@ -22,6 +22,7 @@ const EXEMPT: &[&str] = &[
     "CallSequence",
     "DryRun",
     "ItemMeter",
+    "RegistryScan",
     "RunMeter",
     "SubmitProbe",
     // For tests and the devnet.

@@ -1,33 +1,71 @@
-//! Finds an account's workflows in the registry's state, for endpoints that search only a few blocks at a time.
-//!
-//! The registry has no index by account. But it refuses a stranger's `cancel` with `OnlyAccount(account, caller)`, after
-//! one storage read. A loop over that runs as a creation in `eth_call`, which needs no deployment and no state override.
+//! Searches the registry's state with `contracts/src/sim/RegistryScan.sol`, for endpoints that search the logs of only a
+//! few blocks at a time.
 
-use alloy::primitives::{Address, B256, Bytes, U256, hex};
-use ditto_chain::{Request, Rpc, at};
+use std::ops::Range;
+
+use alloy::primitives::{Address, B256, Bytes};
+use alloy::sol_types::SolConstructor;
+use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
-/// Ids in one call. They take about 10 million gas, and all of them would fit a creation's result (EIP-170).
+alloy::sol!(RegistryScan, "../../abi/RegistryScan.json");
+
+/// Ids in one call for an account. They take about 11 million gas, and all of them would fit a creation's result (EIP-170).
 const PAGE: u64 = 3_000;
 /// Above this many calls, a search of logs is no slower.
 const MAX_PAGES: u64 = 1_000;
 
-/// Four words follow it: the registry, the account, the first id, and the id after the last.
-const SCAN: &[u8] = &hex!(
-    "608060803803604039" // Copy the four arguments to 0x40.
-    "634c125e795f52" // Store the selector of `cancel`, which ends at 0x20.
-    "5f608051" // The stack has the length of the result, and the id.
-    "5b8060a05114605c57" // Loop: leave at the end of the range.
-    "80602052" // Store the id.
-    "602460dc6024601c6040515afa50" // Call the registry. The error's account lands at 0xe0.
-    "3d60441415605857" // Any other answer is a failure.
-    "60e0516060511415605157" // Skip another account's id.
-    "8060c01b8261010001529060080190" // Append its 8 bytes to the result at 0x100.
-    "5b600101601456" // Take the next id.
-    "5b5f5ffd" // Revert.
-    "5b50610100f3" // Return the result.
-);
+/// The workflows that a scan returns.
+#[derive(Clone, Copy)]
+pub(super) enum Wanted {
+    /// Those of an account, including cancelled ones.
+    Account(Address),
+    /// Those that are not cancelled, and whose code begins with the bytes of this hash.
+    CodePrefix(B256),
+}
+
+pub(super) struct Scan<'a> {
+    pub rpc: &'a Rpc,
+    pub registry: Address,
+    pub wanted: Wanted,
+}
+
+impl Scan<'_> {
+    /// The wanted ones among these ids, ascending. One call covers `page_size` ids.
+    pub(super) async fn search(
+        &self,
+        ids: Range<WorkflowId>,
+        page_size: u64,
+        block: B256,
+    ) -> Result<Vec<WorkflowId>, RpcError> {
+        let requests = pages(ids, page_size).map(|page| self.request(page, block)).collect();
+        let mut found = Vec::new();
+        for answer in self.rpc.ask_all(requests).await {
+            let returned = serde_json::from_str::<Bytes>(answer?.get());
+            let returned = returned.map_err(|error| RpcError::shape(self.rpc.chain(), error.to_string()))?;
+            found.extend(returned.as_chunks().0.iter().copied().map(u64::from_be_bytes));
+        }
+        Ok(found)
+    }
+
+    fn request(&self, page: Range<WorkflowId>, block: B256) -> Request {
+        // The numbers are those of the contract's enum `Search`.
+        let (search, wanted) = match self.wanted {
+            Wanted::Account(account) => (0, account.into_word()),
+            Wanted::CodePrefix(hash) => (1, hash),
+        };
+        let arguments =
+            RegistryScan::constructorCall { registry: self.registry, search, wanted, first: page.start, end: page.end };
+        let data = Bytes::from([&RegistryScan::BYTECODE[..], &arguments.abi_encode()].concat());
+        Request::new("eth_call", &json!([{ "data": data }, at(block)]))
+    }
+}
+
+pub(super) fn pages(ids: Range<WorkflowId>, size: u64) -> impl Iterator<Item = Range<WorkflowId>> {
+    let end = ids.end;
+    ids.step_by(size as usize).map(move |first| first..first.saturating_add(size).min(end))
+}
 
 /// The account's ids among the first `count`, ascending. `None` if the endpoint does not run the scan.
 pub(super) async fn ids(
@@ -40,16 +78,17 @@ pub(super) async fn ids(
     if count > PAGE * MAX_PAGES {
         return None;
     }
-    let request = |first: u64| {
-        let end = (first + PAGE).min(count + 1);
-        let arguments = [registry.into_word(), account.into_word(), U256::from(first).into(), U256::from(end).into()];
-        let data = Bytes::from([SCAN, &arguments.concat()].concat());
-        Request::new("eth_call", &json!([{ "data": data }, at(block)]))
-    };
-    let mut ids = Vec::new();
-    for answer in rpc.ask_all((1..=count).step_by(PAGE as usize).map(request).collect()).await {
-        let returned: Bytes = serde_json::from_str(answer.ok()?.get()).ok()?;
-        ids.extend(returned.as_chunks().0.iter().copied().map(u64::from_be_bytes));
+    let scan = Scan { rpc, registry, wanted: Wanted::Account(account) };
+    scan.search(1..count + 1, PAGE, block).await.ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pages_cover_each_id_once() {
+        assert_eq!(Vec::from_iter(pages(1..6, 2)), [1..3, 3..5, 5..6]);
+        assert_eq!(pages(1..1, 2).count(), 0);
     }
-    Some(ids)
 }
