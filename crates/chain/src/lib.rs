@@ -99,6 +99,7 @@ mod rules;
 mod sets;
 #[cfg(not(target_family = "wasm"))]
 mod slow;
+mod spent_words;
 #[cfg(not(target_family = "wasm"))]
 mod stall;
 #[doc(hidden)]
@@ -150,6 +151,7 @@ pub mod internal {
     pub use crate::pager::{Page, Pager, page_blocks};
     pub use crate::refusals::{in_words as refusal_in_words, of_module as refusal_of_module};
     pub use crate::released_code::released;
+    pub use crate::spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
     pub use crate::url::optional_list as optional_urls;
     #[cfg(target_family = "wasm")]
     pub use crate::wasm_rpc::connect_with;

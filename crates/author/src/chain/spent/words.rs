@@ -5,13 +5,11 @@ use std::ops::Range;
 
 use alloy::primitives::U256;
 use ditto_chain::RpcError;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::spentWordsCall;
+use ditto_chain::internal::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
 use futures::future::try_join_all;
 
 use super::Bitmap;
 
-/// Words per call: at 2,100 gas for each (EIP-2929), a sixth of the gas that a call may use.
-const WORDS: u64 = 2_048;
 /// Calls that are sent together. More could exceed a request's time limit.
 const CONCURRENCY: usize = 4;
 /// Most unwanted words between two ranges in one call: 8 kB of JSON, to save a request.
@@ -30,22 +28,27 @@ impl Bitmap<'_> {
 
     async fn consecutive(self, range: Range<u64>) -> Result<BTreeMap<u64, U256>, RpcError> {
         let Self { network, account, workflow, region } = self;
-        let count = U256::from(range.end - range.start);
-        let call = spentWordsCall { account, first: region.word(workflow, range.start), count };
+        let call = spent_words_call(account, workflow, region, range.clone());
         let words = network.rpc.call(network.contracts.validator_module, &call, network.block.hash).await?;
+        let words = complete_spent_words(network.rpc.chain(), &call, words)?;
         Ok(range.zip(words).filter(|(_, bits)| !bits.is_zero()).collect())
     }
 }
 
-/// Covers ascending ranges with calls of at most [`WORDS`] words.
+/// Covers ascending ranges with calls of at most [`MAX_SPENT_WORDS`] words.
 fn calls(ranges: &[Range<u64>]) -> Vec<Range<u64>> {
     let mut calls: Vec<Range<u64>> = Vec::new();
     for range in ranges {
         match calls.last_mut() {
-            Some(last) if range.start <= last.end + GAP_WORDS && range.end <= last.start + WORDS => {
+            Some(last) if range.start <= last.end + GAP_WORDS && range.end <= last.start + MAX_SPENT_WORDS => {
                 last.end = range.end
             }
-            _ => calls.extend(range.clone().step_by(WORDS as usize).map(|start| start..range.end.min(start + WORDS))),
+            _ => calls.extend(
+                range
+                    .clone()
+                    .step_by(MAX_SPENT_WORDS as usize)
+                    .map(|start| start..range.end.min(start + MAX_SPENT_WORDS)),
+            ),
         }
     }
     calls
