@@ -139,7 +139,7 @@ mod tests {
     /// The documented table matches the code for every state and event.
     #[test]
     fn the_documentation_shows_every_transition() {
-        let document = include_str!("../../../docs/submission.md");
+        let document = include_str!("../../../docs/spec/submission.md");
         let cells = |line: &str| -> Vec<String> {
             line.trim_matches('|').split('|').map(|cell| cell.trim().trim_matches('`').to_owned()).collect()
         };

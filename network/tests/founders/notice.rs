@@ -190,7 +190,7 @@ fn a_scheduled_fee_is_reported_until_it_applies() {
 #[test]
 fn the_contracts_tests_try_every_power_in_the_manuals_table() {
     let read = |path: &str| std::fs::read_to_string(format!("{REPOSITORY}/{path}")).unwrap();
-    let (manual, tests) = (read("docs/contracts.md"), read("contracts/test/Powers.t.sol"));
+    let (manual, tests) = (read("docs/spec/contracts.md"), read("contracts/test/Powers.t.sol"));
     let rows = manual.lines().skip_while(|line| !line.starts_with("| Contract | Call |"));
     let (mut contract, mut listed) = ("", std::collections::BTreeSet::new());
     for row in rows.take_while(|line| line.starts_with('|')) {

@@ -1,4 +1,4 @@
-//! The tables of chains and terms in `docs/protocol.md` follow from the code. `UPDATE_SCHEMAS=1` writes them.
+//! The tables of chains and terms in `docs/spec/protocol.md` follow from the code. `UPDATE_SCHEMAS=1` writes them.
 
 use std::fs;
 
@@ -7,7 +7,7 @@ use ditto_protocol::internal::{CHAINS, Chain};
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::terms::DataPrice;
 
-const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/protocol.md");
+const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/spec/protocol.md");
 const CHAIN_HEADER: &str = "| Chain | Id | Unique timestamps | Minimum validity |\n|---|---|---|---|\n";
 const TERMS_HEADER: &str =
     "| Target chain | Verification | Pre-verification | Tip | Certificate | Data fee |\n|---|---|---|---|---|---|\n";
