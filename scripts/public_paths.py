@@ -30,7 +30,7 @@ from rustdoc_json import ROOT, Build, RustPath, Workspace, has_attribute, is_gen
 LISTS = Path("testing/released/tests/paths")
 MEMBERS = Path("testing/released/members")
 TYPES = Path("testing/released/types")
-PROMISES = Path("docs/promises.md")
+PROMISES = Path("docs/design/compatibility.md")
 ADDED = Path("testing/released/added.txt")
 HEADER = """\
 //! The public paths of a release, written by `scripts/public_paths.py`. This file only has to compile.

@@ -1,4 +1,8 @@
 //! The resources that can limit a slot's work, and the limit that each one sets on beginning another run.
+//!
+//! Waiting is not load: a script that waits for a read needs no processor, and a run counts as queued only after the
+//! round trips of an ordinary run. Runs also queue at a busy node. The endpoint is then named as the limit, if its
+//! answers take 50 ms longer than its quickest ones.
 
 use std::time::Duration;
 

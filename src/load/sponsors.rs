@@ -1,4 +1,7 @@
 //! What this operator knows about paymasters' consent. Anybody can name any address that has a deposit.
+//!
+//! A workflow therefore uses its paymaster's share of time and memory only after the paymaster has accepted it in a
+//! dry run. Until then, it uses its own account's share.
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;

@@ -9,6 +9,9 @@
 //! Under overload, operators that are behind abstain, and operations stay open for lack of a quorum. Gossiping all
 //! votes on them would keep every operator behind. So an overloaded operator does not publish a vote with an
 //! abstention, and gossips other votes only if none of the first standbys accepts them.
+//!
+//! Behind a remote endpoint, votes can come after the aggregator's deadline. The aggregator then gets a second and
+//! three round trips before the standbys are called, unless those would run out of time.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;

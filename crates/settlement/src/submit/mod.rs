@@ -7,6 +7,11 @@
 //! An order is tried once, and waits only briefly for its pin: a [`SubmitError`]
 //! goes to the stage that watches the chain ([`crate::confirm`]), which sends orders to retry, to raise the fee, to
 //! cancel, and to fill a nonce gap.
+//!
+//! The checks of one certificate take one round trip to the endpoint, and sending takes another. So that a burst
+//! needs fewer requests, workers share the reads that do not depend on the certificate, and make them once for each
+//! head: the gas terms, the suggested tip, the submitter's nonce, balance and code, and the free space in recent
+//! blocks.
 
 mod at_head;
 mod backlog;

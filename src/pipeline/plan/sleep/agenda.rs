@@ -2,6 +2,10 @@
 //!
 //! A workflow is visited when its timer expires or something wakes it. A visit either hands out its checks, or finds a
 //! reason to skip it; then it is not visited again until that reason may have ended. Needless visits are harmless.
+//!
+//! A workflow's session and funds are checked before its conditions or events are first watched, and again after a
+//! run has lacked them. A workflow whose scheduled times are further apart than its retries is checked only when it
+//! runs. With `overlap`, an event keeps its workflow awake until its last attempt has passed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZero;

@@ -1,4 +1,7 @@
 //! Asks the node for watched reads. Nothing is known about the inputs of its answers, so they count for one slot.
+//!
+//! To learn what a new call costs, it is tried with rising gas limits. Heavy calls then run last, a few at a time. A
+//! contract that is cheap in that test and expensive later can delay other conditions on its chain.
 
 use std::sync::atomic::Ordering;
 

@@ -1,4 +1,8 @@
 //! Lets event triggers search their past a part at a time, because all at once would stall every slot.
+//!
+//! New logs are normally fetched for all triggers together. A trigger needs its own search when it is new to the
+//! operator, or when that shared request has failed. The newest workflows go first, and the number of searches in a
+//! slot adapts to the endpoint's speed.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 

@@ -2,6 +2,11 @@
 //!
 //! Even deferring a workflow takes some microseconds, so some hundred thousand would leave no time to run any.
 //! Turns follow from the slot's number, so that operators work on the same workflows.
+//!
+//! Beyond the limit, each workflow is visited in every second slot, in every fourth, and so on. Small accounts are
+//! counted separately, so they do not wait behind large ones. The limit never delays a workflow that is woken by a
+//! change on the chain, an event or a slow schedule. If an overloaded operator then defers that workflow, its retries
+//! take turns too, unless it has a slow schedule or uses feeds.
 
 use std::collections::BTreeSet;
 

@@ -1,6 +1,15 @@
 //! The reads that sleeping workflows depend on: their last answers, and the order in which stale ones are repeated.
 //!
 //! Equal reads are one entry, which counts against the richest payer that uses it.
+//!
+//! Nobody pays for sleeping workflows, so one payer must not be able to delay all others. Payers get equal shares of
+//! gas, and each payer's cheapest reads come first. A read for which no time was left gets an earlier turn in the
+//! next slot, and meanwhile counts as stale.
+//!
+//! Once the mirror holds more than `watchers.free_entries` entries, each payer has an allowance that grows with its
+//! funds. A read beyond the allowance loads its state again in every slot, which counts against the payer's share of
+//! time. Each operator applies this limit by itself: charging rent instead would need consensus, and no contract
+//! could verify it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -1,4 +1,8 @@
 //! Reads from access lists or traces which storage slots the blocks between two pins wrote.
+//!
+//! The access list is preferred, because it can be verified against the header. The mirror stops using a method that
+//! fails, for more blocks after repeated failures. It reloads everything if neither method works, and after a
+//! reorganisation.
 
 use alloy::eips::BlockNumHash;
 use alloy::eips::eip7928::{AccountChanges, compute_block_access_list_hash};

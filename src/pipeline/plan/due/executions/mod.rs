@@ -4,6 +4,10 @@
 //! missing, so a record is used only if it ends at the lane's nonce in the EntryPoint. Otherwise, and for operations outside
 //! a workflow's lane, the module's [`Bitmap`] gives the same result, at a cost that grows with the workflow's age. It also
 //! has the executions in the network that this one succeeds. An old workflow reads only the end of the bitmap (`tail`).
+//!
+//! A node that is importing a block may answer from that block's state. So the operator abstains if the nonce changes
+//! while it counts the spent occurrences. A nonce that has grown without a further spent occurrence is also suspect,
+//! so that count is not stored. A stored count is dropped if a later log contradicts it.
 
 mod bitmap;
 mod early_nonces;
