@@ -136,15 +136,12 @@ class Texts(threading.Thread):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--render", metavar="PNG", help="also draw the overview from what was scraped (needs python3-matplotlib)")
-    parser.add_argument("--only-render", action="store_true", help="check nothing: for runs that are no test")
     parser.add_argument("command", nargs=argparse.REMAINDER)
     args = parser.parse_args()
     if not args.command:
         parser.error("no command")
     problems = []
-    if not args.only_render:
-        check.check_files(problems)
+    check.check_files(problems)
     with tempfile.TemporaryDirectory(prefix="ditto-prometheus-") as home:
         running = Running(home)
         try:
@@ -156,12 +153,8 @@ def main():
             if code:
                 sys.exit(code if code > 0 else 1)
             prometheus = check.Prometheus(url, begin, time.time())
-            if not args.only_render:
-                check.check_live(prometheus, problems)
-                texts.check(problems)
-            if args.render:
-                import render
-                render.draw(prometheus, args.render)
+            check.check_live(prometheus, problems)
+            texts.check(problems)
         finally:
             running.end()
     sys.exit(check.report(problems))
