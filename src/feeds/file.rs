@@ -1,4 +1,6 @@
 //! `feeds.redb`: a copy of the store, so that a value that was delivered once survives a restart of all operators.
+//!
+//! Values are kept until they expire. Those of a paused or cancelled workflow stay until the operator restarts.
 
 use std::path::Path;
 use std::sync::Arc;

@@ -1,4 +1,19 @@
 //! The route `/feeds/ID` of the server for authors.
+//!
+//! A `POST` delivers a value's bytes in hexadecimal. A `GET` returns the operator's `time`, the `current` values for
+//! that time, and the `last` value.
+//!
+//! | Status | Meaning |
+//! |---|---|
+//! | 204 | The value is stored. |
+//! | 400, 413 | It is invalid, expired, or over 4,096 bytes. |
+//! | 404 | No published workflow declares the feed. |
+//! | 409 | Its period overlaps another value's. |
+//! | 429 | The feed gets more than one new value per second after a burst of 16, or has more than 64 stored. |
+//! | 503 | The operator is starting, or gets over 256 deliveries per second from all clients. |
+//!
+//! The limits behind status 429 are lower once the workflow's payer has used its share of the operator's `[feeds]`
+//! limits.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;

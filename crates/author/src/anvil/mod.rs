@@ -3,6 +3,10 @@
 //! The plan of `publish` publishes it, the evaluator decides its runs, and the real contracts execute them. Only the
 //! quorum is missing: the AttestationCenter is impersonated at the hook. Nothing is signed, because a fork's signed
 //! transactions are valid on the real chain. All state is on the chain, so snapshots cover it.
+//!
+//! A call mines a block, and evaluates the first slot whose pin shows that block. An earlier scheduled time is repeated
+//! at its own pin if that block lies in the 12 seconds before it. Otherwise a jump has passed over it, and the present
+//! decides. A new account gets a deposit of 100 ether.
 
 mod artifacts;
 mod attempts;

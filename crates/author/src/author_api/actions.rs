@@ -2,6 +2,10 @@
 //! sends nothing.
 //!
 //! The way to an account's calls depends on the connected wallet. The page asks for the next step until none is left.
+//!
+//! The account itself, or the owner of a DittoAccount or a Kernel, sends one transaction. The owner of a Nexus signs a
+//! message first. With a Safe, each required signer sends a transaction, and the last one executes. Closing takes a
+//! further transaction for each grant, and a delegated wallet confirms each call.
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;

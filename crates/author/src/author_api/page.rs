@@ -2,6 +2,11 @@
 //!
 //! The server renders all text. The only script talks to the browser's wallet. Each visit makes this operator's
 //! endpoint work, so only a few visitors are served at a time, and recent answers are cached.
+//!
+//! The page warns if an account cannot afford its next payment. For steps, the amount is known. For a scheduled script,
+//! a payment is assumed to recur if both of the last two runs made it. Incoming ether and NFTs are not counted. The
+//! value that a condition compares with is shown only if it is a token's amount or a Chainlink price. Vaults are listed
+//! if the operator is an executor, without history or buttons.
 
 use std::collections::HashMap;
 use std::str::FromStr;

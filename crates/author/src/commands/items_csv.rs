@@ -1,4 +1,15 @@
 //! `workflow status --csv`: writes the outcome of every item, and the events and due times that did not execute.
+//!
+//! The file is UTF-8 with a byte-order mark, which Excel needs. `due` is the start of the due slot, so it can be up to
+//! one slot before the schedule's time. Items that cannot be named share one row without a key, as does a script's
+//! missed due time. An expired event's key is `chain:block:index`.
+//!
+//! The account or its paymaster paid the fees of the network's operations. The transaction's sender paid those of
+//! `paid_later` and `settled` rows. A `settled` row has a transaction only if the owner's key or a Safe sent it.
+//!
+//! A script's amounts come from its operations' transfers. A key that is an address gets that address's transfers.
+//! Other keys get the transfers in order, if there are as many transfers as items. A skipped item has an amount only if
+//! its calls are transfers, and a given-up item has none.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};

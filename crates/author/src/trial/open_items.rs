@@ -1,4 +1,7 @@
 //! Names the items that a run left open. The chain has only their number, so the script makes its list again.
+//!
+//! The script runs on the state at the time of the run, or else on the present state. If it returns a different number
+//! of items, or with `--no-run`, only their number is known.
 
 use std::time::Duration;
 

@@ -131,7 +131,8 @@ mod tests {
 
     #[tokio::test]
     async fn the_guides_feeds_load_and_take_invented_values() {
-        let blocks = include_str!("../../../../../docs/feeds.md").split("```");
+        let page = include_str!("../../../../../docs/workflows/scripts.md");
+        let blocks = page.split_once("## Data from outside the chain").unwrap().1.split("```");
         let tables: String = blocks.filter_map(|block| block.strip_prefix("toml")).collect();
         let manifest = load(&format!("{GOOD}{tables}")).unwrap();
         let values = async |price: &str| {

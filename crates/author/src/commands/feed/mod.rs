@@ -1,4 +1,8 @@
 //! `workflow feed`: signs what an API or a webhook delivers, or fetches Pyth's prices, and hands the values to operators.
+//!
+//! If the API fails, nothing is signed for that period. A number that `--pointer` selects, such as `1.2e-05`, is signed
+//! as a plain decimal. The last signed period is recorded in a file `.feed-…` beside the manifest. While the command
+//! runs, it delivers its values again every ten seconds.
 
 pub(crate) mod answered;
 mod courier;

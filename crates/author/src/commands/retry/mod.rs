@@ -1,4 +1,7 @@
 //! `workflow retry`: the owner pays unpaid items, or records that they are settled.
+//!
+//! By default, the command selects the latest run or missed payday, and names the others that have unpaid items. With
+//! an earlier version's number, it selects that version's latest run. For a workflow with events, it selects all runs.
 
 mod choice;
 

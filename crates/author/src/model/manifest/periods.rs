@@ -1,6 +1,9 @@
 //! Converts a trigger's `every` from a duration into slots.
 //!
 //! A command may replace the manifest's network after loading it, so the manifest also keeps the durations.
+//!
+//! A duration is rounded up to whole slots, with a warning, and takes no `phase`. `publish` needs the network's slots
+//! for that. Without them, `check` and `run` assume 12 seconds.
 
 use ditto_core::internal::duration_seconds;
 use ditto_protocol::clock::SlotSchedule;

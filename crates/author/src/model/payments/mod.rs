@@ -1,4 +1,17 @@
 //! `[payments]`: a workflow without a script, which pays the recipients in a CSV file.
+//!
+//! Commas, semicolons or tabs separate the columns, and the encoding is UTF-8, UTF-16 or Windows-1252. A file needs no
+//! header if only one column has addresses and only one has numbers. Three formats of other tools are read:
+//!
+//! | Tool | Format | Refused |
+//! |---|---|---|
+//! | Safe's CSV Airdrop | `token_address,receiver,amount`, optionally with `token_type` and `id` | other assets |
+//! | Disperse | an address and an amount, separated by a space, `=`, `:` or `,` | thousands separators |
+//! | Request Finance | the template for direct payments | other currencies or chains |
+//!
+//! Columns that state a token's address, its decimals or a chain are checked too. Above about 1,400 recipients, the
+//! published script has its rows in base 64. Ether cannot be paid, because the chain cannot enforce one budget for
+//! ether transfers to several recipients.
 
 mod amounts;
 mod columns;

@@ -2,6 +2,10 @@
 //!
 //! With `confirmation_seconds` or `finality_seconds`, operators call a condition at a block of that age. Those whose node
 //! has dropped the block's state abstain.
+//!
+//! A default geth keeps the state of 128 blocks, and Arbitrum's nodes keep 30 minutes. The limit allows for the pin
+//! lag, and for 12 seconds until operators have made the call. A chain that has neither a preset nor an endpoint in the
+//! manifest cannot be checked.
 
 use std::collections::BTreeMap;
 use std::num::NonZero;
