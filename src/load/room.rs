@@ -2,6 +2,10 @@
 //!
 //! It follows from the blocks up to the pin, so operators arrive at about the same amount. They simulate occurrences
 //! in the common order until the operations fill it, and defer the rest. Runs without an operation take no room.
+//!
+//! Payers get equal shares: each gets one run before any gets a second, in an order that is redrawn every slot.
+//! Operations with a tip go first, in batches of their own. While others wait, they take at most three quarters of the
+//! room that is available at their tip.
 
 use std::collections::HashMap;
 use std::time::Duration;

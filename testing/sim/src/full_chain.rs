@@ -1,6 +1,16 @@
 //! A full chain: networks with more due than their blocks include, and with other people's traffic.
 //!
 //! The rate must hold, few transactions may be wasted, and the submitter must not lose money.
+//!
+//! Blocks hold 45 operations. No scenario wastes a transaction, and submitters earn at least 109% of their costs:
+//!
+//! - 45 operations execute in each slot if up to ten times as many are due, or if only standbys submit.
+//! - The same holds after at most one empty slot beside other traffic, and after three at a twentyfold base fee.
+//! - If 1.5 times the block space is due for ten slots, the last deferred run is proposed seven slots later.
+//! - If ten slots' worth is due at once, the last run is proposed 11 slots later.
+//!
+//! `ditto-devnet --operators 1 --slots 80 --block-seconds 2 --full-chain 12000000 --workflows 170` runs such a scenario
+//! with real processes. `--lower-tips`, `--higher-tips` and `--fee-spike-at` vary it.
 
 use std::collections::BTreeMap;
 use std::process::{Command, ExitCode};

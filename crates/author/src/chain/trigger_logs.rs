@@ -1,4 +1,7 @@
 //! Searches for an event trigger's logs, backwards and once per command.
+//!
+//! If the endpoint cannot search all blocks at once, the search covers the last `late_hours` and one more hour, in at
+//! most 512 pages. Older events are unknown, whether they have expired or still wait for another trigger.
 
 use alloy::rpc::types::Log;
 use ditto_chain::internal::{Pager, page_blocks};

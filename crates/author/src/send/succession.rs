@@ -1,4 +1,8 @@
 //! What a new version inherits from those that it replaces: their successes, the open run and the waiting events.
+//!
+//! It also keeps today's spending of each daily budget whose entry has the same target, function and `budget.amount`.
+//! If several entries have these three in common, each one whose `where` is unchanged keeps its own spending, in any
+//! order. An entry with a changed `where` inherits the spending of one of the remaining old entries.
 
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;

@@ -1,4 +1,7 @@
 //! Delivers the watcher's messages, and saves what it has reported.
+//!
+//! If the webhook answers with 400, 413 or 422, a short notice is sent instead. After any other failure, the message is
+//! sent again.
 
 use std::collections::VecDeque;
 use std::path::Path;

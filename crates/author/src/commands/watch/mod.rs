@@ -1,4 +1,8 @@
 //! `workflow watch`: checks repeatedly, and notifies a webhook of problems and recoveries.
+//!
+//! Each script is tried every ten minutes, and at every check while it has a problem. A script that fails for another
+//! reason than missing funds causes a warning, and a notification only once a run is overdue. An incomplete check never
+//! counts as a recovery.
 
 mod delivery;
 mod fees;

@@ -7,6 +7,12 @@
 //!
 //! A document may come from anywhere. Its size and depth are limited, and every error names the field, by its path,
 //! and what to write instead.
+//!
+//! Schedules may have names such as `@daily`, and several are merged if one expression can express them. Seconds other
+//! than zero are refused. So is a schedule with both day fields of which one begins with `*`, because crontab(5) and
+//! Ditto's executor interpret it differently. An event's `filter` has a value or a list of alternatives for each
+//! indexed parameter. A condition with several results compares the first, and `ONE_OF` accepts `a,b` or a JSON list. A
+//! step with an empty `abi` is a plain transfer.
 
 mod abi;
 mod condition;

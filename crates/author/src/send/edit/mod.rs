@@ -1,4 +1,13 @@
 //! Reviews an edit: which rows it changes, whether it pays somebody twice or not at all, and for how long that holds.
+//!
+//! An edit that may execute late, such as a Safe's file, gets guards if it could then repeat or drop a payment. They
+//! revert once the workflow is due again, executes again or gives up its open run. Guards protect CSV files, lists that
+//! have needed several operations, and schedules that are due at most daily, but no workflows with events or `overlap`.
+//! They apply to edits that:
+//!
+//! - change the schedule or `late_hours`, or set a future `valid_after`;
+//! - remove a row, lower its amount, or change its key or the token;
+//! - change the script or arguments of a list that is due at most daily, unless its run has begun.
 
 mod changes;
 mod previous;

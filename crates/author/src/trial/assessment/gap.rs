@@ -1,4 +1,17 @@
 //! What an assessment could not find out.
+//!
+//! The diagnostic `endpoint_incomplete` names the gap in its value `unknown`:
+//!
+//! - `events`: which events wait, because logs are pruned or come in small pages. An overdue event among those that
+//!   were found is still reported.
+//! - `result`: whether an execution succeeded, because logs or transactions are pruned. It counts as a success for
+//!   `count` and `interval`.
+//! - `progress`: whether a run of several operations has finished, because logs are pruned.
+//! - `publication`: when an edit was published, because logs and state are pruned.
+//! - `triggers`: whether the workflow is due, because the endpoint refuses a condition's call.
+//! - `lateness`: since when it is due, because state is pruned.
+//! - `chain`: whether a trigger on a chain without an endpoint has fired. This alone changes no exit code.
+//! - `run`: whether the next run works, usually because `eth_call` has no state overrides.
 
 use ditto_chain::Rpc;
 use ditto_evaluator::internal::{Code, Diagnostic, Join};

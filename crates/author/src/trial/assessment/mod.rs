@@ -2,6 +2,23 @@
 //!
 //! The evaluator decides whether a run is due (`due_run`), and whether operators would accept it (`steps`, `script`). A read
 //! that fails ends as a `Gap`, which makes the verdict unknown unless a refusal is certain.
+//!
+//! Problems are found by these rules:
+//!
+//! - Every view simulates steps. If a workflow waits for an event or a condition, that happens only once its triggers
+//!   fire, because the funds may still arrive until then.
+//! - A scheduled step that succeeded last time may revert without being reported until a run is overdue, because many
+//!   contracts refuse a call for some time after the last one. A payment that would revert is reported at once.
+//! - In a view that runs no scripts, a due run is unknown with the reason `script_not_run`, because it may have had
+//!   nothing to do. That reason changes neither the heading nor the exit code.
+//! - A due time that had nothing to do is not owed, even if the script would act now. That needs the state of the due
+//!   time's block. The present state decides without it, and also with feeds, with `finality_seconds`, and if a
+//!   condition first held in a later slot than its event. A run that operators have closed may then appear as owed.
+//! - A list is failing if its next run would pay only a part, and then stop at a limit, at a failing item or for lack
+//!   of funds.
+//! - An overdue run is reported even if the cause is unknown. A condition must hold both now and at the time from which
+//!   the run would be overdue. If the endpoint has pruned that state, the verdict is unknown until a watcher has seen
+//!   the condition hold for that long.
 
 mod due_run;
 mod funds;

@@ -3,6 +3,11 @@
 //! [`owned`] finds an owner's vaults, [`next`] reads a workflow's next call, [`forecast`] dry-runs it as executors do,
 //! [`payments`] projects how long the vault's ether and tokens last, [`runs`] sums the cost of earlier runs, and
 //! [`problems`] finds the problems that `workflow watch` reports. Everything is read from the chain, at one block.
+//!
+//! In the JSON output, `payments_left` counts affordable payments across all of a vault's workflows, up to 100,000, and
+//! `first_unpaid` describes the next one. `runs_left` ignores the other workflows, and is the only estimate for a
+//! custom vault. `latest_runs` has the last 31 runs, newest first. If a transaction ran several workflows, each gets an
+//! equal share of its cost, which the text marks as "about".
 
 mod forecast;
 mod last_run;
