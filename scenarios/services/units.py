@@ -60,7 +60,7 @@ def watchdog(network: Installation) -> None:
 
 def verifiers(network: Installation) -> None:
     host = network.host
-    host.follow("verifying.md", "As a service", **network.first.variables)
+    host.follow("network/verify.md", "As a service", **network.first.variables)
     settings = [f"DITTO_NODE_URL={network.second.url}", f"DITTO_CONTRACT_ADDR={network.second.center}", "LISTEN=127.0.0.1:9502"]
     host.write("/etc/ditto/verifier-base.env", "\n".join(settings))
     host.run("systemctl start ditto-verifier@base")
@@ -70,7 +70,7 @@ def verifiers(network: Installation) -> None:
     host.run("systemctl stop ditto-verifier ditto-verifier@base")
     host.run("test -s /var/lib/ditto-verifier-base/*.next")
     transaction = re.findall(r"batch (0x\w+)", log_of(network, "ditto-verifier"))[-1]
-    host.follow("verifying.md", "One transaction", TRANSACTION=transaction, **network.first.variables)
+    host.follow("network/verify.md", "One transaction", TRANSACTION=transaction, **network.first.variables)
 
 
 def worker(network: Installation) -> None:

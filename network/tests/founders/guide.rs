@@ -20,8 +20,8 @@ use crate::chain::{ARBITRUM, Chain, Process, eventually, read_json};
 use crate::founder::{Founder, column, secret, succeed};
 use crate::safe::Safe;
 
-const GUIDE: &str = include_str!("../../../docs/founders-guide.md");
-const REHEARSAL: &str = include_str!("../../../docs/rehearsal.md");
+const GUIDE: &str = include_str!("../../../docs/network/found.md");
+const GOVERNING: &str = include_str!("../../../docs/network/govern.md");
 const README: &str = include_str!("../../../README.md");
 
 /// A participant's shell.
@@ -222,8 +222,9 @@ fn the_guide_leads_from_an_empty_chain_to_an_execution_in_six_commands() {
 #[test]
 #[ignore = "needs all binaries: `make guide`"]
 fn the_guide_leads_from_an_empty_chain_to_a_second_operator_and_target() {
-    let [configure, join, add_target, publish] = blocks(REHEARSAL)[..] else { panic!("the page has other blocks") };
-    let six_commands = blocks(GUIDE)[0];
+    let [six_commands, configure, join, add_target, publish, ..] = blocks(GUIDE)[..] else {
+        panic!("the guide has other blocks");
+    };
     let founder = &Founder::new(31_337);
     let mut shell = Shell::new(founder);
     shell.set("BOOTSTRAP", loopback());
@@ -321,9 +322,10 @@ fn execute_in_six_commands(founder: &Founder, settling_seconds: u64) -> (Transac
 #[test]
 #[ignore = "needs all binaries, and waits for slots of 12 seconds: `make guide`"]
 fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
-    let [found, deploy, operate, power, aggregate, handover, rotate, check] = blocks(GUIDE)[..] else {
+    let [found, _, _, _, _, deploy, operate, power, aggregate, handover, check] = blocks(GUIDE)[..] else {
         panic!("the guide has other blocks");
     };
+    let [rotate] = blocks(GOVERNING)[..] else { panic!("the page has other blocks") };
     let founder = &Founder::new(1);
     let (chain, safe, bootstrap) = (&founder.chain, Safe::deploy(&founder.chain), loopback());
     let mut shell = Shell::new(founder);

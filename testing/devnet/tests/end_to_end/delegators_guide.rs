@@ -3,7 +3,7 @@
 
 use std::process::{Command, Output};
 
-const GUIDE: &str = include_str!("../../../../docs/delegators-guide.md");
+const GUIDE: &str = include_str!("../../../../docs/network/delegate.md");
 /// Blocks of a devnet for which withdrawn stake can still be slashed.
 const UNBONDING: u64 = 10;
 
