@@ -22,7 +22,6 @@ use crate::safe::Safe;
 
 const GUIDE: &str = include_str!("../../../docs/network/found.md");
 const GOVERNING: &str = include_str!("../../../docs/network/govern.md");
-const README: &str = include_str!("../../../README.md");
 
 /// A participant's shell.
 #[derive(Clone)]
@@ -63,12 +62,15 @@ impl<'a> Shell<'a> {
         account
     }
 
-    /// Runs the README's commands for a workflow, with the account that [`Self::publish`] created.
-    fn publish_as_in_readme(&mut self) {
+    /// Tries and publishes a workflow from within its directory, with the account that [`Self::publish`] created.
+    fn publish_a_second(&mut self) {
         self.run("cp nodes/operator.toml .");
         self.set("RECIPIENT", Address::repeat_byte(0x78));
         self.set("KEY_FILE", self.founder.path("founder.json").display());
-        self.run(blocks(README).into_iter().find(|block| block.contains("workflow new")).unwrap());
+        self.run(
+            "ditto-operator workflow new top-up --network operator.toml --account $ACCOUNT --recipient $RECIPIENT",
+        );
+        self.run("cd top-up; ditto-operator workflow run; ditto-operator workflow publish --key $KEY_FILE");
         let listed = self.run("ditto-operator workflow list --network operator.toml --account $ACCOUNT --json");
         let listed: Value = serde_json::from_str(&listed).unwrap();
         assert_eq!(listed["workflows"].as_array().unwrap().len(), 2, "{listed}");
@@ -311,7 +313,7 @@ fn execute_in_six_commands(founder: &Founder, settling_seconds: u64) -> (Transac
     let aggregator = ditto_network::spec_file::load(&founder.path("network.toml")).unwrap().network.aggregator;
     let log = await_execution(&founder.chain, &mut nodes, account, aggregator);
     shell.run("ditto-network check --file network.toml");
-    shell.publish_as_in_readme();
+    shell.publish_a_second();
     let receipt: TransactionReceipt = founder.chain.request("eth_getTransactionReceipt", json!([log.transaction_hash]));
     let paid: u128 = UserOperationEvent::decode_log_data(log.data()).unwrap().actualGasCost.to();
     let surplus = paid.checked_sub(u128::from(receipt.gas_used) * receipt.effective_gas_price);
