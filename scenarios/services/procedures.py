@@ -24,7 +24,7 @@ def start_first_chain(network: Installation) -> None:
 
 def add_second_chain(network: Installation) -> None:
     for heading in ("An operator on another chain", "An aggregator on another chain"):
-        network.host.follow("instances.md", heading, **network.second.variables)
+        network.host.follow("operator/scaling.md", heading, **network.second.variables)
     network.begin_work(network.second)
     network.expect_work()
 
@@ -48,18 +48,18 @@ def back_up_and_restore(network: Installation) -> None:
     databases = {network.first.aggregator: "ledger.redb", network.second.operator: "journal.redb"}
     host = network.host
     for service in databases:
-        host.follow("backups.md", "Taking a backup", SERVICE=service, STATE_DIR=state_of(service))
+        host.follow("operator/slashing-protection.md", "Taking a backup", SERVICE=service, STATE_DIR=state_of(service))
     network.expect_work()
     for service, database in databases.items():
         host.run(f"systemctl stop {service}; shred --iterations=1 {state_of(service)}/{database}")
         host.refuses(f"systemctl start {service}", service)
-        host.follow("backups.md", "Restoring a backup", SERVICE=service, STATE_DIR=state_of(service))
+        host.follow("operator/slashing-protection.md", "Restoring a backup", SERVICE=service, STATE_DIR=state_of(service))
     network.expect_work()
 
 
 def change_password(network: Installation) -> None:
     network.host.write("/etc/ditto/new-password", "another long password")
-    network.host.follow("replacing-keys.md", "The password", KEYSTORES="/etc/ditto/*.json")
+    network.host.follow("operator/keys.md", "Changing the password", KEYSTORES="/etc/ditto/*.json")
     # The test's other keystores share the typed password.
     network.host.run("""
         for keystore in founder.json keys/controller.json; do
@@ -74,13 +74,14 @@ def replace_signer(network: Installation) -> None:
     host = network.host
     service = network.second.operator
     variables = {"SERVICE": service, "CONFIG": config_of(service)}
-    host.follow("replacing-keys.md", "The signer")
-    host.follow("replacing-keys.md", "The signer", 1, NEW_SIGNER=network.fund("/etc/ditto/signer-new.json"), **variables)
+    procedure = ("operator/keys.md", "Replacing the signer")
+    host.follow(*procedure)
+    host.follow(*procedure, 1, NEW_SIGNER=network.fund("/etc/ditto/signer-new.json"), **variables)
     old_set = network.status(service)["operator_set"]["id"]
     network.govern(network.second, f"power {network.address('keys/controller.json')}=101")
     wait_for("the next operator set", lambda: network.status(service)["operator_set"]["id"] > old_set)
     host.edit(config_of(service), r"signer\.json", "signer-new.json")
-    host.follow("replacing-keys.md", "The signer", 2, **variables)
+    host.follow(*procedure, 2, **variables)
     host.run("systemctl restart ditto-operator")
     network.expect_work()
     network.expect_key(service, "/etc/ditto/signer-new.json")
@@ -89,19 +90,19 @@ def replace_signer(network: Installation) -> None:
 
 def move(network: Installation) -> None:
     host = network.host
-    host.follow("moving.md", "Moving")
+    host.follow("operator/slashing-protection.md", "Moving")
     for chain in network.chains:
         host.refuses(f"ditto-operator-as-service {chain.operator} journal check", "was exported with --retire")
     # The new server is this one without its state.
     host.run("rm -r /var/lib/ditto-operator* /var/lib/private/ditto-operator*")
-    host.follow("moving.md", "Moving", 1)
+    host.follow("operator/slashing-protection.md", "Moving", 1)
     network.expect_work()
 
 
 def replace_submitter(network: Installation) -> None:
     host = network.host
     chain = network.first
-    procedure = ("aggregators-guide.md", "Replacing the key")
+    procedure = ("operator/aggregator.md", "Replacing the key")
     host.refuses("ditto-aggregator instance add new", "the same submitter key")
     host.follow(*procedure)
     submitter = network.fund("/etc/ditto/submitter-new.json")
@@ -118,7 +119,7 @@ def replace_submitter(network: Installation) -> None:
 
 
 def leave(network: Installation) -> None:
-    network.host.follow("moving.md", "Leaving")
+    network.host.follow("operator/stake.md", "Leaving")
     for chain in network.chains:
         states = [operator["state"] for operator in json.loads(network.manage(chain, "operators --json"))]
         expect("active" not in states, f"no active operator on chain {chain.id}")
@@ -126,7 +127,7 @@ def leave(network: Installation) -> None:
 
 def replace_consensus_key(network: Installation) -> None:
     """A second operator takes the place of the one that has left."""
-    procedure = ("instances.md", "A second operator on the same chain")
+    procedure = ("operator/scaling.md", "A second operator on the same chain")
     network.host.follow(*procedure)
     network.fund("/etc/ditto/second/signer.json")
     controller = network.fund("/etc/ditto/second/controller.json")
@@ -138,7 +139,7 @@ def replace_consensus_key(network: Installation) -> None:
 
 
 def encrypt_password(network: Installation) -> None:
-    network.host.follow("replacing-keys.md", "Encrypting the password")
+    network.host.follow("operator/keys.md", "Encrypting the password")
     network.host.run(f"systemctl restart {' '.join(network.services)}")
     network.host.run("ditto-operator-as-service @base keys")
     network.expect_work(network.first)

@@ -33,7 +33,7 @@ def start_release(network: Installation) -> None:
     # The administrator's own command provides the configuration.
     own_copy = "ExecStartPre=+/usr/bin/install -m 0444 /etc/ditto/aggregator.toml %t/ditto-aggregator/"
     add_drop_in(network, "ditto-aggregator", "ExecStartPre=", own_copy)
-    host.follow("replacing-keys.md", "Encrypting the password")
+    host.follow("operator/keys.md", "Encrypting the password")
     host.run("ditto-operator-as-service journal init; ditto-operator-as-service @base journal init")
     host.run(f"systemctl enable --now {' '.join(network.services)}")
     for chain in network.chains:
@@ -60,7 +60,7 @@ def upgrade(network: Installation, packages: Path) -> None:
     processes = {unit_property(network, service, "MainPID") for service in network.services}
     first_config = host.path("/etc/ditto/operator.toml").read_bytes()
     network.download(packages)
-    host.follow("upgrading.md", "Services of release 0.4")
+    host.follow("operator/upgrading.md", "Every upgrade")
     restarted = {unit_property(network, service, "MainPID") for service in network.services}
     expect(processes.isdisjoint(restarted), "every service to restart")
     network.expect_work()

@@ -3,6 +3,10 @@
 //! The format follows the ideas of EIP-3076: it holds everything that was signed and is still remembered, the first
 //! remembered slot, and the owner. An import never lowers a mark and never forgets: afterwards both journals bind.
 //! A journal that was exported for a move is *retired*, so that the key does not sign in two places.
+//!
+//! An export has the journal's identity, the first retained slot (`floor`), the last signed slot (`high`), a digest for
+//! each proposal, and each occurrence's approved and rejected operations, for at least 8,192 slots. If two journals
+//! approved different operations for an occurrence, nothing more is signed for it.
 
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};

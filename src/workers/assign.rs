@@ -1,4 +1,7 @@
 //! Rendezvous hashing with a cap on load: a workflow goes to the worker that ranks it highest and has room.
+//!
+//! A script thus goes to the same worker in every slot, which keeps that worker's cache warm, and a worker that joins
+//! or leaves moves only its own share. No worker gets more than 110% of an even share, plus 16 scripts.
 
 use ditto_protocol::task::WorkflowId;
 

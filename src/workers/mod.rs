@@ -8,6 +8,10 @@
 //!
 //! No message has room for calls, so every operation comes from the operator's own run. [`Fleet`] is the operator's end,
 //! with the `roster` of workers and the rule by which to `assign` them scripts. [`service`] is the worker's end.
+//!
+//! Workers do not build operations, because one core of the operator can build more of them than a chain can include.
+//! Work expires with its slot, so the messages need no JetStream. One run in 256 stays on the operator, and a worker
+//! that completes no script is paused for ten slots.
 
 mod assign;
 pub mod broker;

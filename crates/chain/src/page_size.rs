@@ -1,5 +1,9 @@
 //! Learns how many blocks one `eth_getLogs` may cover. Providers word their refusals differently, so it uses only the sizes
 //! that were accepted and refused.
+//!
+//! Pages grow tenfold until one is refused or times out, and a bisection among round sizes then finds the limit. A
+//! refused size is tried again after 16 batches of pages. `limits.log_blocks` is only an upper bound. A filter with too
+//! many logs does not shrink the pages of other searches below a size that the endpoint has accepted.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 

@@ -3,6 +3,10 @@
 //! A vault can tell a simulation from a real block. A refusal costs it nothing, and a failure only a part of the gas; the
 //! executor bears the rest. So the whole vault waits afterwards, for longer with more gas and with each repetition. Usually
 //! the cause is harmless, such as an earlier transaction that spent the vault's funds, and the wait is short.
+//!
+//! The wait is one block for every 10,000 wasted gas, and at least 8 blocks. Each repetition doubles it. After a whole
+//! transaction reverts, the executor halves the number of workflows per transaction until it has isolated the
+//! responsible vault, which then waits.
 
 use std::collections::HashMap;
 use std::sync::Arc;

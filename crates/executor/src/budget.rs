@@ -1,4 +1,6 @@
 //! Limits the node's time that vaults can use up in simulations, which cost them nothing. Gas is the measure of time.
+//!
+//! If a failed simulation used more than 200,000 gas, the workflow waits one block for every 50,000 gas.
 
 use std::collections::HashMap;
 

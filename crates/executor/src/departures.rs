@@ -4,6 +4,9 @@
 //! contract draws a third time, but only for a caller that names the absent operator. The view knows only active ones.
 //! So an executor reads from the logs who has left, and simulates `takeOver` with each of them. The contract accepts at
 //! most one executor for a turn, whichever operator it names.
+//!
+//! The turn can stay empty if the absent operator has deregistered, the drawn executor started later, and its endpoint
+//! no longer has the state from before the deregistration.
 
 use std::collections::BTreeMap;
 

@@ -2,6 +2,11 @@
 //!
 //! These calls are unpaid, but new executors cannot join without them. The executor on duty sends them. If it does
 //! not, the other executors rotate by block, so that they rarely send the same call twice.
+//!
+//! After an epoch, anybody calls `arrangeExecutors()`, which fixes the stakes and names the fourth block after the
+//! call. Within 256 blocks, anybody calls `beginEpoch(header)` with that block's header, whose RANDAO value determines
+//! the order. The new epoch starts with the next turn. An executor that `arrangeExecutors()` included in the current
+//! epoch is active as soon as it activates. If governance shortens `epochSize`, that also ends a longer epoch.
 
 use alloy::primitives::{Address, Bytes, U256, keccak256};
 use alloy::rpc::types::Block;

@@ -3,6 +3,9 @@
 //! A bundle is valid for one block, and is dropped if a transaction in it reverts. So a transaction that its block left
 //! out has cost nothing, and its nonce is free again. An account's nonces are consecutive, so every bundle repeats the
 //! earlier transactions for its block.
+//!
+//! A bundle has at most 100 transactions and 300,000 bytes. A new random key signs the requests after each start
+//! (`X-Flashbots-Signature`).
 
 use std::sync::Arc;
 

@@ -2,6 +2,9 @@
 //!
 //! Such a filter drops the other topics, so its answer may hold every transfer of a busy token. The last answers show how
 //! many blocks that is cheap for. Over more blocks, the filters with other topics keep their own requests.
+//!
+//! The shared answer should have at most 1,000 logs. If it is still that large without those filters, or is refused,
+//! searches with different filters go separately for the next 256 blocks.
 
 use std::collections::BTreeSet;
 

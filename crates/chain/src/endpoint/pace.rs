@@ -2,6 +2,9 @@
 //!
 //! Providers weigh methods differently and share a limit among clients, so no rate stays right. After a refusal, the rate
 //! begins below the one that the endpoint has recently served. It then grows with the cube of time, as in TCP CUBIC.
+//!
+//! The rate begins at 80% of the served one, and at no less than 25 requests a second. It doubles in five seconds, and
+//! the limit is forgotten after 30 seconds.
 
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};

@@ -1,6 +1,10 @@
 //! Stores the proofs of rejected proposals and of dissent, where governance has enabled their penalties.
 //!
 //! The chain is asked only after a dispute, so an ordinary network makes no request for this.
+//!
+//! When a batch expires, the node that collected its votes looks for one verdict vector with more than two thirds of
+//! the power, and stores a proof against the performer or each dissenter. A restart before that loses the votes. A
+//! signer that is jailed when the proof is sent counts zero, which can cost the proof its quorum.
 
 use std::sync::Arc;
 

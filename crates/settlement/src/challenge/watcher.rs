@@ -1,4 +1,8 @@
 //! Sends proofs of double signing automatically.
+//!
+//! Operators take turns, and the aggregator first waits one slot for each member. The aggregator sends only to the
+//! target chain, and the operators relay the proof to L1. A proof whose highest cost exceeds the rest of the budget is
+//! tried again every ten minutes, with a warning.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};

@@ -2,6 +2,9 @@
 //!
 //! Each kind of fault has its own limit per operator, and only a less serious kind makes room for more bytes. So an
 //! operator cannot crowd out a proof with records that convict nobody.
+//!
+//! Beyond `per_operator` records, a further one replaces the oldest if that is a day old. At `max_bytes`, a new record
+//! replaces those of less serious kinds, or expired ones of its own kind.
 
 use std::collections::BTreeMap;
 

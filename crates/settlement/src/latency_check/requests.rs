@@ -1,4 +1,19 @@
 //! Estimates the requests that an idle node makes in a month, which providers bill.
+//!
+//! With a subscription, an idle operator makes at most five requests a slot, and an idle aggregator two. Each request
+//! in a batch counts. They have these purposes:
+//!
+//! - New blocks need no request, because the subscription delivers the headers. Without one, a node polls every
+//!   `poll_ms`.
+//! - One `eth_call` makes all routine reads, such as the operator set and the announcement.
+//! - At most one query reads the new logs. On Arbitrum and Polygon it needs two guards, because their blooms are not
+//!   known to cover all logs.
+//! - On Ethereum and Base, one probe shows that calls can still run in the operator.
+//! - The chain id is read every 45 seconds. Balances, the nonce and the head are read every 10 to 20 slots, and
+//!   governance's pending changes every 150 to 300 slots.
+//!
+//! Checking a block's logs against its bloom adds at most one request a block. Watched conditions, further chains and
+//! endpoints, more than 500 watched contracts, automatic activation, rewards, stake and vaults have their own requests.
 
 use ditto_core::doctor::Findings;
 

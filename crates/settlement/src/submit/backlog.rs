@@ -2,6 +2,15 @@
 //!
 //! A transaction waits behind all earlier nonces, and an expired one costs a cancellation. A certificate without a
 //! nonce expires for free.
+//!
+//! Fewer than `max_in_flight` transactions may be unmined. Judging by recent blocks, they and the new one must fit
+//! within half of the certificate's remaining validity. Gas counts as available if it was unused, paid a lower tip, or
+//! was the submitter's own. Five round trips to the endpoint are added to that time, up to four fifths of the validity,
+//! because a waiting certificate takes that long to follow a block.
+//!
+//! Blocks over 60% full are crowded. Then only the first standby submits, and only if the aggregator sends nothing. Its
+//! turn comes late, so for one slot it sends as much as fits the next block, and counts the gas of the network's other
+//! submitters as available.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;

@@ -1,4 +1,14 @@
 //! The fees that a submission offers, and whether the submitter can afford them.
+//!
+//! A first transaction passes on the tip of its operations. Except on rollups, it follows a higher
+//! `eth_maxPriorityFeePerGas` with up to three quarters of what the operations pay above the base fee. Crowded blocks
+//! can raise the tip as far on any chain, and a replacement there may offer all of that amount.
+//!
+//! A replacement raises both fees by `fee_bump_percent`, or to the current fees if those are higher. The last one
+//! offers the maximum, provided that this is the 10 percent more that nodes require. After that, the transaction is
+//! only rebroadcast. The pool's cap on fees also limits replacements, unless the base fee has overtaken the offered
+//! fee. A batch above that cap is still offered once, because a node may allow more. After a refusal, such batches wait
+//! until fees fall.
 
 use std::convert::Infallible;
 use std::sync::atomic::Ordering;

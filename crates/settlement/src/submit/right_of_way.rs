@@ -3,6 +3,9 @@
 //! The contract accepts a certificate at any time from the aggregator that the proposal names, and from every
 //! member of the operator set beginning `aggregatorDeadline` seconds after the slot's start. Standbys submit one
 //! after the other: each of them simulates first, and does not repeat what an earlier one submitted.
+//!
+//! Standby aggregators go first, by rank. The slot's `n` attesters follow, `step_seconds` apart, in the order of the
+//! operator set and starting at position `slot mod n`.
 
 use std::collections::HashSet;
 use std::sync::Arc;

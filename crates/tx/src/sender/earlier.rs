@@ -1,4 +1,9 @@
 //! Transactions of the account that another process left pending, such as an earlier attempt of the same command.
+//!
+//! A transaction is the command's own if the call is the same, or if the arguments, the directory and the `DITTO_`
+//! variables are. A command waits for any other pending transaction of its key, and sends only if none of them made the
+//! same call. If a single one is still pending after 30 seconds, the command asks on the terminal whether to replace
+//! it. `--yes` does not answer that question.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -1,4 +1,7 @@
 //! Follows a sent transaction to its receipt, and replaces it while it is stuck.
+//!
+//! A command waits up to three minutes. If a block leaves the transaction out, it is replaced with fees 25 percent
+//! higher, at most every ten seconds and up to twice the first offer.
 
 use alloy::rpc::types::TransactionReceipt;
 use anyhow::{Context, bail};
