@@ -162,11 +162,11 @@ pub struct StagesConfig {
     pub simulate: StageConfig,
     /// Finished runs; `workers` limits how many dry runs wait for the endpoint at once.
     pub build: StageConfig,
-    /// Results for the performer.
+    /// Results for the performer. It always has one worker.
     pub propose: StageConfig,
-    /// Results and gossiped proposals for the judge.
+    /// Results and gossiped proposals to compare. It always has one worker.
     pub judge: StageConfig,
-    /// Judged batches; `workers` share one fsync.
+    /// Judged batches; `workers` are threads, and share one disk sync.
     pub sign: StageConfig,
     /// Votes to be sent.
     pub cast: StageConfig,

@@ -11,10 +11,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct AbstainConfig {
-    /// Those whose account or paymaster is listed, or whose calls contain a listed address anywhere.
+    /// Abstain from operations that have one of these addresses as their account or paymaster, or anywhere in their
+    /// calls.
     #[schemars(with = "Vec<String>")]
     addresses: BTreeSet<Address>,
-    /// Those of workflows with one of these code hashes.
+    /// Abstain from the operations of workflows with one of these code hashes.
     #[schemars(with = "Vec<String>")]
     code: BTreeSet<B256>,
 }

@@ -8,14 +8,14 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct WatchersConfig {
-    /// Workflows that are evaluated in full in each slot even if they sleep, in rotation.
+    /// Number of idle workflows that are evaluated in full in each slot, in rotation, to detect missed changes.
     pub recheck: usize,
-    /// The number of watched storage slots on a chain from which on block traces select the slots to reload.
+    /// Use block traces to find changes once this many storage slots are watched on a chain.
     pub trace_from: usize,
-    /// The number of watched state entries on a chain from which on each payer is limited to its allowance.
+    /// Limit each payer to its allowance once this many state entries are watched on a chain.
     pub free_entries: usize,
-    /// Most workflows that are new or cannot sleep, per second of a slot. More take turns. Small and large accounts
-    /// each have this limit.
+    /// Most workflows that are evaluated because they are new or cannot sleep, per second of a slot. If there are more,
+    /// they take turns. Small and large accounts each have this limit.
     pub awake_per_second: NonZeroUsize,
 }
 

@@ -20,7 +20,7 @@ pub struct WorkersConfig {
     /// PEM certificates that the broker's is verified against, in place of the system's.
     #[serde(default)]
     pub ca_file: Option<PathBuf>,
-    /// The part of a slot after which the operator runs unanswered scripts itself.
+    /// The part of a slot after which the operator runs unanswered scripts itself, in percent: 10 to 75.
     #[serde(default = "WorkersConfig::default_deadline")]
     pub deadline_percent: u32,
 }

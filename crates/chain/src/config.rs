@@ -17,8 +17,8 @@ pub struct ChainConfig {
     #[serde(deserialize_with = "super::url::list")]
     #[schemars(extend("type" = ["array", "string"]))]
     pub rpc: Vec<RpcUrl>,
-    /// Seconds between a slot's pin and its start: the pin is the last block at or before that time. Part of the
-    /// protocol: equal on every node of a network.
+    /// A slot's reference block (its pin) is the last block that is at least this many seconds older than the slot's
+    /// start. It must be equal on every node of a network. On the target chain, it is at most two slots.
     #[serde(default = "ChainConfig::default_pin_lag")]
     pub pin_lag_seconds: u64,
     /// Milliseconds between two polls of the chain's head, while a new block may come.
@@ -32,7 +32,7 @@ pub struct ChainConfig {
     /// Timeout of a request, in milliseconds.
     #[serde(default = "ChainConfig::default_timeout")]
     pub timeout_ms: u64,
-    /// Most requests in one JSON-RPC batch.
+    /// Most requests in one JSON-RPC batch. Below 3, reading logs takes more requests.
     #[serde(default = "ChainConfig::default_batch")]
     pub batch: usize,
     /// Rate limits, sizes and retries.

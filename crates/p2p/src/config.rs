@@ -18,15 +18,15 @@ pub struct P2pConfig {
     /// if outgoing connections come from another IP address.
     #[schemars(with = "Vec<String>")]
     pub external: Vec<Multiaddr>,
-    /// Nodes to dial until they answer: the aggregator. May end in `/p2p/<peer id>`, which requires that key; operators
-    /// have another one after each start.
+    /// Nodes to dial until they answer, usually the aggregator. An address may end in `/p2p/<peer id>` to require that
+    /// peer. Omit this ending for an operator, whose peer id changes at every start.
     #[schemars(with = "Vec<String>")]
     pub bootstrap: Vec<Multiaddr>,
     /// For a whitelisted network: the admitted operators, by controller address, as governance lists them. Without
     /// it the network is permissionless: every operator of the set is admitted.
     #[schemars(with = "Option<Vec<String>>")]
     pub whitelist: Option<Vec<alloy::primitives::Address>>,
-    /// Largest proposal, in bytes; the protocol fixes the sizes of other messages.
+    /// Largest proposal, in bytes. It must be equal on every node. The protocol fixes the sizes of other messages.
     pub max_message_bytes: usize,
     /// Most admitted peers.
     pub max_peers: usize,
@@ -51,9 +51,9 @@ pub struct P2pConfig {
     pub max_pending_votes: usize,
     /// Seconds for which a message's hash is remembered, so that it is delivered once.
     pub seen_seconds: u64,
-    /// First and longest pause before redialling a lost or unreachable peer, in milliseconds.
+    /// First pause before redialling a lost or unreachable peer, in milliseconds.
     pub redial_min_ms: u64,
-    /// See `redial_min_ms`.
+    /// Longest pause before redialling a peer, in milliseconds.
     pub redial_max_ms: u64,
     /// Milliseconds between two liveness requests to a connected peer.
     pub liveness_interval_ms: u64,

@@ -32,7 +32,7 @@ use crate::task::Task;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NetworkConfig {
-    /// The network's name, such as `mainnet` or `devnet-7`.
+    /// The network's name, such as `mainnet` or `devnet-7`: 1 to 55 bytes.
     pub name: String,
     /// EIP-155 id of the target chain, where operations execute.
     pub target_chain: u64,
@@ -46,41 +46,45 @@ pub struct NetworkConfig {
     /// The address that submits certificates: the aggregator's.
     #[schemars(with = "String")]
     pub aggregator: Address,
-    /// Rank r waits r times this many milliseconds after its last result of the slot before it proposes tasks that
-    /// nobody has proposed. Others ignore its proposals until this much time after the slot's start.
+    /// Milliseconds between the turns of fallback performers. The performer of rank r waits r times this long after its
+    /// last result of the slot, and then proposes the tasks that nobody has proposed. Others ignore its proposals until
+    /// the same delay has passed since the slot's start.
     #[serde(default = "NetworkConfig::default_fallback_delay")]
     pub fallback_delay_ms: u64,
-    /// How many ranks may replace a silent performer.
+    /// Number of operators that may propose in a slot: the elected performer and its fallbacks.
     #[serde(default = "NetworkConfig::default_ranks")]
     pub ranks: usize,
     /// Number of slots for which an operation is valid, beginning with the one in which it was proposed.
     #[serde(default = "NetworkConfig::default_validity")]
     pub validity_slots: u64,
-    /// Most attempts to execute an occurrence, including the first one.
+    /// Most attempts to execute a run of a workflow with `overlap`, including the first one. Other workflows are
+    /// retried for as long as their `late_hours` allow.
     #[serde(default = "NetworkConfig::default_attempts")]
     pub attempts: u64,
-    /// Number of slots for which an event without an execution can still trigger a workflow.
+    /// Number of slots for which an event without an execution can still trigger a workflow with `overlap`. It does not
+    /// limit other workflows.
     #[serde(default = "NetworkConfig::default_event_catch_up")]
     pub event_catch_up_slots: u64,
     /// Blocks of the target chain after which a new operator set comes into force: more than the chain needs for
     /// finality, so that all nodes agree on the set at every pin.
     #[serde(default = "NetworkConfig::default_set_settles")]
     pub set_settles_blocks: u64,
-    /// Most tasks in a batch.
+    /// Most tasks in a batch, up to 256.
     #[serde(default = "NetworkConfig::default_batch")]
     pub batch_tasks: usize,
     /// Most gas of a batch's transaction, as computed by [`NetworkConfig::transaction_gas`]. A transaction may use
     /// at most 16,777,216 (EIP-7825).
     #[serde(default = "NetworkConfig::default_batch_gas")]
     pub batch_gas: u64,
-    /// Gas for an operation's validation.
+    /// Least gas for an operation's validation. The target chain's default applies if it is higher.
     #[serde(default = "NetworkConfig::default_verification_gas")]
     pub verification_gas: u64,
     /// Gas paid to the submitter for what the EntryPoint cannot measure: calldata, and the operation's share of the
-    /// verification.
+    /// verification. The target chain's default applies if it is higher.
     #[serde(default = "NetworkConfig::default_pre_verification_gas")]
     pub pre_verification_gas: u64,
-    /// Tip that operations offer the block's proposer, in wei per gas.
+    /// Tip that operations offer the block's proposer, in wei per gas. The target chain's default applies if it is
+    /// higher. A policy with a lower fee cap is refused.
     #[serde(default = "NetworkConfig::default_priority_fee")]
     pub priority_fee_wei: u64,
     /// The first slot under the protocol's second edition; unset: none. Governance announces it when most operators
@@ -106,13 +110,13 @@ pub struct NetworkConfig {
     /// committed during the second edition, so that a chain with a new time between blocks changes nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub set_settles_seconds: Option<u64>,
-    /// Gas for an operation's validation in the second edition, if it differs from the target chain's default.
+    /// Replaces both `verification_gas` and the target chain's default, from the second edition on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_2_verification_gas: Option<u64>,
-    /// The gas that an operation pays to the submitter, under the same conditions.
+    /// Replaces both `pre_verification_gas` and the target chain's default, from the second edition on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_2_pre_verification_gas: Option<u64>,
-    /// The tip of operations in wei per gas, under the same conditions.
+    /// Replaces both `priority_fee_wei` and the target chain's default, from the second edition on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_2_priority_fee_wei: Option<u64>,
     /// The announced values of these rules, which apply if they are not set here.

@@ -55,7 +55,7 @@ pub struct StagesConfig {
     pub aggregate: StageConfig,
     /// Certificates; `workers` are prepared at once.
     pub submit: StageConfig,
-    /// Transactions.
+    /// Transactions that wait for their receipts. It always has one worker.
     pub confirm: StageConfig,
     /// Milliseconds that a shutdown waits for the stages to drain.
     pub drain_ms: u64,
@@ -155,7 +155,9 @@ impl Default for VerificationConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct SubmissionConfig {
-    /// Highest fee offered, in wei per gas.
+    /// Highest fee offered, in wei per gas. If this key is not set, the default limits only the part of a fee that
+    /// operations do not repay. If it is set, nothing is submitted above this base fee, unless `max_fee_is_net` is
+    /// true.
     pub max_fee_wei: u64,
     /// Whether `max_fee_wei` limits only the part of a fee that operations do not repay. Default: true, unless
     /// `max_fee_wei` is set.
@@ -242,7 +244,8 @@ impl Default for SubmissionConfig {
 pub struct LedgerConfig {
     /// Slots for which an ended task is kept.
     pub keep_slots: u64,
-    /// Most tasks kept; the oldest ended ones are removed first.
+    /// Most tasks kept; the oldest ended ones are removed first. The default takes about a gigabyte, which is read at
+    /// every start.
     pub keep_tasks: u64,
     /// Most changes per disk sync, and most that wait.
     pub writer: WriterConfig,

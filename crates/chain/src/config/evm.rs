@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 pub struct EvmConfig {
     /// Where calls run.
     pub calls: CallsAt,
-    /// Most accounts and storage slots that are read at every pin because recent calls read them. 10,000 are some two
-    /// requests, and a megabyte. For new accounts, up to twice as many are guessed.
+    /// Most accounts and storage slots that are prefetched at each pin because recent calls read them. 10,000 take
+    /// about two requests and a megabyte. For new accounts, up to twice as many are guessed.
     pub places: usize,
     /// One in this many calls is also sent to the node, to compare the answers; 0: only the first one of each kind.
     pub compare: u32,
