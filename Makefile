@@ -4,7 +4,7 @@
 
 # Not npm's launcher, which ends with success when tests fail.
 FORGE := ../node_modules/@foundry-rs/forge-linux-amd64/bin/forge
-# With the packages that scenarios/ imports.
+# With the packages that scenarios/ and scripts/references.py import.
 PYTHON := target/scenarios/bin/python
 # The ignored tests start whole networks, so they run one after the other.
 IGNORED := --ignored --test-threads=1 --nocapture
@@ -31,6 +31,7 @@ help:
 	@echo "                Each part of these two is a target. docs/contributing.md describes them."
 	@echo "make check      after a change: the linters and the unit tests"
 	@echo "make fmt        format the Rust code"
+	@echo "make references write the manual's generated pages, in docs/reference"
 	@echo "make abi-gen    compile contracts/ into abi/, from which the build generates Rust's bindings"
 	@echo
 	@echo "make jobs       payroll, billing, orders and other jobs at their real size, judged by balances"
@@ -133,12 +134,12 @@ integration: programs
 # The programs against the files of earlier releases, the systemd units, the references and the manual's commands.
 # Also tests the scripts of `make release`.
 .PHONY: files
-files: programs
+files: setup-scenarios programs
 	@scripts/setup.sh units
 	tests/released/check target/debug
 	systemd/check.sh
 	scripts/metrics.sh --check
-	scripts/references.py --check
+	$(PYTHON) scripts/references.py --check
 	scripts/docs.py
 	python3 -m unittest discover --quiet --start-directory scripts/release
 
@@ -355,6 +356,11 @@ audit:
 book:
 	@command -v mdbook >/dev/null || { scripts/setup.sh build && scripts/tools.sh mdbook; }
 	PATH="$$PATH:$(CURDIR)/target/tools/bin" mdbook build
+
+.PHONY: references
+references: setup-scenarios programs
+	scripts/metrics.sh
+	$(PYTHON) scripts/references.py
 
 .PHONY: abi-gen
 abi-gen: setup

@@ -4,7 +4,7 @@
 Without arguments, it checks the files alone. With the address of a Prometheus that scraped a working network
 (grafana/live.py runs one), it also checks that every series that a dashboard or an alert selects exists, with its label
 values; that every panel's query has data; that every alert's expression evaluates; and that every metric of
-docs/metrics.md moved, or that movers.txt names the test that moves it."""
+docs/reference/metrics.md moved, or that movers.txt names the test that moves it."""
 
 import argparse
 import json
@@ -32,16 +32,10 @@ class Prometheus:
 
     def __init__(self, url, begin, end):
         self.url, self.begin, self.end = url.rstrip("/"), begin, end
-        self.nodes = ".*"
 
     def chains(self) -> list[str]:
         """The target chains that the dashboards offer."""
         return self.node_labels("target_chain", "")
-
-    def select_chain(self, chain: str) -> None:
-        """Limits panels to one target chain's nodes, as the dashboards' variables do."""
-        instances = self.node_labels("instance", f"target_chain={json.dumps(chain)}")
-        self.nodes = json.dumps("|".join(map(re.escape, instances)))[1:-1]
 
     def node_labels(self, label: str, where: str) -> list[str]:
         found = self.get("series", **{"match[]": f"instance:ditto_network:info{{{where}}}", "start": self.begin, "end": self.end})
@@ -61,10 +55,10 @@ class Prometheus:
         return f"{math.ceil(self.end - self.begin) + 1}s"
 
     def at_the_end(self, expr):
-        return self.get("query", query=shown(expr, self.nodes), time=self.end)["result"]
+        return self.get("query", query=shown(expr), time=self.end)["result"]
 
     def over_time(self, expr, step=2):
-        return self.get("query_range", query=shown(expr, self.nodes), start=self.begin, end=self.end, step=step)["result"]
+        return self.get("query_range", query=shown(expr), start=self.begin, end=self.end, step=step)["result"]
 
     def has(self, selector):
         return bool(self.get("series", **{"match[]": selector, "start": self.begin, "end": self.end}))
@@ -73,9 +67,9 @@ class Prometheus:
         return set(self.get("label/__name__/values"))
 
 
-def shown(expr, nodes=".*"):
-    """The expression as Grafana sends it, for these nodes, scraped every second."""
-    return expr.replace("$__rate_interval", "10s").replace("$operator", nodes).replace("$aggregator", nodes)
+def shown(expr):
+    """The expression as Grafana sends it, for all nodes, scraped every second."""
+    return expr.replace("$__rate_interval", "10s").replace("$operator", ".*").replace("$aggregator", ".*")
 
 
 def alternatives(matchers):
@@ -130,8 +124,8 @@ def lines(name):
 
 
 def documented():
-    """The metrics of docs/metrics.md, with their types."""
-    return dict(re.findall(r"^\| `(\w+)` \| (\w+) \|", (ROOT / "docs/metrics.md").read_text(), re.M))
+    """The metrics of docs/reference/metrics.md, with their types."""
+    return dict(re.findall(r"^\| `(\w+)` \| (\w+) \|", (ROOT / "docs/reference/metrics.md").read_text(), re.M))
 
 
 def without_part(name, known):
@@ -172,7 +166,7 @@ def check_files(problems):
     for place, expr in expressions():
         for name, inside in SELECTOR.findall(expr):
             if name not in ITS_OWN and without_part(name, known) not in known:
-                problems.append(f"{place}: docs/metrics.md has no {name}")
+                problems.append(f"{place}: docs/reference/metrics.md has no {name}")
             on_event.excuses(name, MATCHER.findall(inside))
     for entry, (_, _, reason) in on_event.entries.items():
         if entry not in on_event.used:
@@ -218,13 +212,13 @@ def check_separation(problems: list[str]) -> None:
 def check_runbook(problems):
     names = {name for name, _ in alerts()}
     rules, tests = ((HERE / "prometheus" / name).read_text() for name in ("alerts.yml", "alerts_test.yml"))
-    entries = set(re.findall(r"^## (Ditto\w+)$", (ROOT / "docs/runbook.md").read_text(), re.M))
+    entries = set(re.findall(r"^## (Ditto\w+)$", (ROOT / "docs/reference/runbook.md").read_text(), re.M))
     for name in sorted(names - entries):
-        problems.append(f"docs/runbook.md: no entry for {name}")
+        problems.append(f"docs/reference/runbook.md: no entry for {name}: run `make references`")
     for name in sorted(entries - names):
-        problems.append(f"docs/runbook.md: {name} is no alert")
+        problems.append(f"docs/reference/runbook.md: {name} is no alert")
     for name in sorted(names):
-        if f'docs/runbook.md#{name.lower()}"\n' not in rules:
+        if f'docs/reference/runbook.md#{name.lower()}"\n' not in rules:
             problems.append(f"{name}: no link to its runbook entry")
         if not re.search(rf"alertname: {name}\n\s+exp_alerts:", tests):
             problems.append(f"{name}: no test in which it fires")
@@ -241,7 +235,7 @@ def check_movers(problems):
     for name in sorted(known.keys() - listed.keys()):
         problems.append(f"movers.txt: nothing moves {name}: add it, with the test that does")
     for name in sorted(listed.keys() - known.keys()):
-        problems.append(f"movers.txt: docs/metrics.md has no {name}")
+        problems.append(f"movers.txt: docs/reference/metrics.md has no {name}")
     for name, how in listed.items():
         match how:
             case ("e2e",):
@@ -271,7 +265,7 @@ def check_series(prometheus, problems):
     known = documented()
     for name in sorted(prometheus.names()):
         if name.startswith(("ditto_", "process_")) and without_part(name, known) not in known:
-            problems.append(f"{name} is exported and not in docs/metrics.md")
+            problems.append(f"{name} is exported and not in docs/reference/metrics.md")
     for entry, (name, labels, _) in on_event.entries.items():
         if prometheus.has(shown(text(name, labels))):
             print(f"note: {entry} was exported in this run; if it always is, take it out of on-event.txt")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes docs/metrics.md from the descriptions in the binaries of target/debug. With --check it only compares.
+# Writes docs/reference/metrics.md from the descriptions in the binaries of target/debug. With --check it only compares.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 bin="${CARGO_TARGET_DIR:-target}/debug"
@@ -34,10 +34,10 @@ HEAD
   section "Only ditto-aggregator" aggregator operator 0
 } >"$made"
 if [ "${1:-}" = --check ]; then
-  diff -u docs/metrics.md "$made" >&2 || {
-    echo "docs/metrics.md is stale: run scripts/metrics.sh" >&2
+  diff -u docs/reference/metrics.md "$made" >&2 || {
+    echo "docs/reference/metrics.md is stale: run scripts/metrics.sh" >&2
     exit 1
   }
 else
-  cp "$made" docs/metrics.md
+  cp "$made" docs/reference/metrics.md
 fi

@@ -13,8 +13,14 @@ fi
 (
   cd grafana/prometheus
   promtool check config prometheus.yml
+  # promtool compares all annotations, so the tests get the rules without the runbook's texts. Each text ends
+  # where the indentation returns to that of its key.
+  copy=$(mktemp -d)
+  trap 'rm -rf "$copy"' EXIT
+  sed -zE 's/\n {10}(description|action): [>|]-?(\n+ {12}[^\n]*)+//g' alerts.yml >"$copy/alerts.yml"
+  cp alerts_test.yml "$copy"
   # With less garbage collection, this is faster.
-  GOGC=800 promtool test rules alerts_test.yml
+  GOGC=800 promtool test rules "$copy/alerts_test.yml"
 )
 grafana/dashboards.py --check
 grafana/schema.py

@@ -1,4 +1,4 @@
-# promtool test rules alerts_test.yml
+# scripts/monitoring.sh runs these tests, on a copy of alerts.yml without the annotations `description` and `action`.
 #
 # Every alert fires for `bad` and for nobody else, and not before its time. The node `good` serves a healthy network on
 # chain 10, which must not hide the failing one on chain 1. Each node's `ditto_network_info` is defined where it is first used.
@@ -36,7 +36,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "ditto-operator at bad is not responding"
-              runbook: docs/runbook.md#dittodown
+              runbook: docs/reference/runbook.md#dittodown
   - name: 'DittoRestarting: a process that comes up and ends, four times; one restart is none of that'
     interval: 1m
     input_series:
@@ -61,7 +61,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: ditto-operator at bad was started 4 times in half an hour
-              runbook: docs/runbook.md#dittorestarting
+              runbook: docs/reference/runbook.md#dittorestarting
   - name: 'DittoNotReady: any check but the operator''s peers, and what it needs to stand by'
     interval: 1m
     input_series:
@@ -96,7 +96,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: 'ditto-aggregator at bad is not ready: ledger'
-              runbook: docs/runbook.md#dittonotready
+              runbook: docs/reference/runbook.md#dittonotready
   - name: 'DittoStagePanicked: one panic'
     interval: 1m
     input_series:
@@ -120,7 +120,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: Stage build of bad panicked
-              runbook: docs/runbook.md#dittostagepanicked
+              runbook: docs/reference/runbook.md#dittostagepanicked
   - name: 'DittoJournalFailure: one failed write, of journal or ledger; refusals are no failures'
     interval: 1m
     input_series:
@@ -150,7 +150,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: ditto-operator at bad cannot write its journal
-              runbook: docs/runbook.md#dittojournalfailure
+              runbook: docs/reference/runbook.md#dittojournalfailure
           - exp_labels:
               severity: critical
               store: ledger
@@ -160,7 +160,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: ditto-aggregator at bad cannot write its ledger
-              runbook: docs/runbook.md#dittojournalfailure
+              runbook: docs/reference/runbook.md#dittojournalfailure
   - name: 'DittoSlotsMissed: slots without a pin'
     interval: 1m
     input_series:
@@ -195,7 +195,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad missed 10 slots in 10 minutes
-              runbook: docs/runbook.md#dittoslotsmissed
+              runbook: docs/reference/runbook.md#dittoslotsmissed
   - name: 'DittoSlotsMissed: a machine that slept counts all of them at once; and it ends after ten minutes'
     interval: 1m
     input_series:
@@ -232,7 +232,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad missed 30 slots in 10 minutes
-              runbook: docs/runbook.md#dittoslotsmissed
+              runbook: docs/reference/runbook.md#dittoslotsmissed
   - name: 'DittoQueueSaturated: more than four fifths, for two minutes'
     interval: 1m
     input_series:
@@ -260,7 +260,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: The queue of stage judge of bad is 97.66% full
-              runbook: docs/runbook.md#dittoqueuesaturated
+              runbook: docs/reference/runbook.md#dittoqueuesaturated
   - name: 'DittoOverloaded: more than a tenth of what is due, for ten minutes'
     interval: 1m
     input_series:
@@ -294,7 +294,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad is overloaded and defers workflows"
-              runbook: docs/runbook.md#dittooverloaded
+              runbook: docs/reference/runbook.md#dittooverloaded
           - exp_labels:
               severity: warning
               job: ditto-operator
@@ -302,7 +302,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "slow is overloaded and defers workflows"
-              runbook: docs/runbook.md#dittooverloaded
+              runbook: docs/reference/runbook.md#dittooverloaded
   - name: 'DittoChainFull: a backlog for five minutes, and not a burst'
     interval: 1m
     input_series:
@@ -325,7 +325,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "The chain is full: 300 occurrences wait for room at bad"
-              runbook: docs/runbook.md#dittochainfull
+              runbook: docs/reference/runbook.md#dittochainfull
   - name: 'DittoStageDrops: drops for lack of room or time, and not those of a stop'
     interval: 1m
     input_series:
@@ -354,7 +354,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "Stage judge of bad is dropping items: full"
-              runbook: docs/runbook.md#dittostagedrops
+              runbook: docs/reference/runbook.md#dittostagedrops
   - name: 'DittoChainHeadStale: a minute without a block, for another'
     interval: 1m
     input_series:
@@ -378,7 +378,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad has seen no block of chain 8453 for 4m 0s
-              runbook: docs/runbook.md#dittochainheadstale
+              runbook: docs/reference/runbook.md#dittochainheadstale
   - name: 'DittoNodeFailing: an endpoint that keeps failing, from a series that was absent'
     interval: 1m
     input_series:
@@ -403,7 +403,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "Requests from bad to node:8545 (chain 1) are failing"
-              runbook: docs/runbook.md#dittonodefailing
+              runbook: docs/reference/runbook.md#dittonodefailing
   - name: 'DittoPeersLost: a member of the set without any peer; who waits for governance, or only lacks the aggregator, is not woken'
     interval: 1m
     input_series:
@@ -449,7 +449,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad has no peers"
-              runbook: docs/runbook.md#dittopeerslost
+              runbook: docs/reference/runbook.md#dittopeerslost
   - name: 'DittoAggregatorLost: an operator that only lacks the aggregator, which is the aggregator''s trouble'
     interval: 1m
     input_series:
@@ -490,7 +490,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad is connected to other operators, but not to the aggregator
-              runbook: docs/runbook.md#dittoaggregatorlost
+              runbook: docs/reference/runbook.md#dittoaggregatorlost
   - name: 'DittoNoOtherOperator: an operator whose only peer is the aggregator'
     interval: 1m
     input_series:
@@ -514,7 +514,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad is connected to the aggregator, but to no other operator
-              runbook: docs/runbook.md#dittonootheroperator
+              runbook: docs/reference/runbook.md#dittonootheroperator
   - name: 'DittoWrongSigner: an operator whose signer is not the registered one, and nobody is woken as for one that cannot vote'
     interval: 1m
     input_series:
@@ -538,7 +538,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "The signer key of bad does not match the operator set"
-              runbook: docs/runbook.md#dittowrongsigner
+              runbook: docs/reference/runbook.md#dittowrongsigner
   - name: 'DittoDisagrees: an operator that all others contradict, and none that still starts'
     interval: 1m
     input_series:
@@ -573,7 +573,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad disagrees with all other operators, and its votes are lost"
-              runbook: docs/runbook.md#dittodisagrees
+              runbook: docs/reference/runbook.md#dittodisagrees
   - name: 'DittoAbstaining: more than a fifth abstained'
     interval: 1m
     input_series:
@@ -600,7 +600,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad abstains from 40% of the tasks
-              runbook: docs/runbook.md#dittoabstaining
+              runbook: docs/reference/runbook.md#dittoabstaining
   - name: 'DittoClockSuspect: proposals at the wrong time'
     interval: 1m
     input_series:
@@ -623,7 +623,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad is receiving mistimed proposals, so its clock may be wrong"
-              runbook: docs/runbook.md#dittoclocksuspect
+              runbook: docs/reference/runbook.md#dittoclocksuspect
   - name: 'DittoNoQuorum: batches and no certificate; a network at rest is fine, and so is one whose batches are refused'
     interval: 1m
     input_series:
@@ -672,7 +672,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "Batches are being proposed, but none reaches quorum (aggregator bad)"
-              runbook: docs/runbook.md#dittonoquorum
+              runbook: docs/reference/runbook.md#dittonoquorum
   - name: 'DittoTasksExpire: more than one in twenty'
     interval: 1m
     input_series:
@@ -702,7 +702,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "10% of proposed tasks are expiring (aggregator bad)"
-              runbook: docs/runbook.md#dittotasksexpire
+              runbook: docs/reference/runbook.md#dittotasksexpire
   - name: 'DittoOperatorsLost: two thirds are not enough, one more is'
     interval: 1m
     input_series:
@@ -734,7 +734,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "At least a third of the operators seen in the last six hours have disconnected (aggregator bad)"
-              runbook: docs/runbook.md#dittooperatorslost
+              runbook: docs/reference/runbook.md#dittooperatorslost
   - name: 'DittoBadVotes: a surge, and neither a few nor a small share'
     interval: 1m
     input_series:
@@ -782,7 +782,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "38 invalid votes in 10 minutes (aggregator bad)"
-              runbook: docs/runbook.md#dittobadvotes
+              runbook: docs/reference/runbook.md#dittobadvotes
   - name: 'DittoSubmissionsFail: reverted ones; replaced ones were mined in the end'
     interval: 1m
     input_series:
@@ -806,7 +806,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "Submissions are failing: reverted (aggregator bad)"
-              runbook: docs/runbook.md#dittosubmissionsfail
+              runbook: docs/reference/runbook.md#dittosubmissionsfail
   - name: 'DittoNotStandingBy: a ledger that does not open; a start takes a moment'
     interval: 1m
     input_series:
@@ -832,7 +832,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad cannot act as a standby for the aggregator: standby_ledger"
-              runbook: docs/runbook.md#dittonotstandingby
+              runbook: docs/reference/runbook.md#dittonotstandingby
   - name: 'DittoStakeNotFollowed: a set that settles is no reason, and one node that stands still is none either'
     interval: 1m
     input_series:
@@ -864,7 +864,7 @@ tests:
               network: example
             exp_annotations:
               summary: "Voting power has not followed the stake on L1 for 2h 15m 0s (chain 1)"
-              runbook: docs/runbook.md#dittostakenotfollowed
+              runbook: docs/reference/runbook.md#dittostakenotfollowed
   - name: 'DittoStakeAbstaining: an L1 node that does not answer; a new operator waits for its first set'
     interval: 5m
     input_series:
@@ -890,7 +890,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad is abstaining from certifying operator sets: l1"
-              runbook: docs/runbook.md#dittostakeabstaining
+              runbook: docs/reference/runbook.md#dittostakeabstaining
   - name: 'DittoConvicted and DittoOperatorConvicted: everybody sees a conviction, and one operator that it is its own'
     interval: 1m
     input_series:
@@ -920,7 +920,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: 'bad is convicted of contradicting itself, or barred on L1'
-              runbook: docs/runbook.md#dittoconvicted
+              runbook: docs/reference/runbook.md#dittoconvicted
       - eval_time: 15m
         alertname: DittoOperatorConvicted
         exp_alerts:
@@ -931,7 +931,7 @@ tests:
               network: example
             exp_annotations:
               summary: "Operator convictions that governance can still refuse: 1 (chain 1)"
-              runbook: docs/runbook.md#dittooperatorconvicted
+              runbook: docs/reference/runbook.md#dittooperatorconvicted
   - name: 'DittoSlashingWaits: finality takes its time, and one node that is behind is no reason'
     interval: 5m
     input_series:
@@ -959,7 +959,7 @@ tests:
               network: example
             exp_annotations:
               summary: "Final convictions awaiting slashing on L1: 1 (chain 1)"
-              runbook: docs/runbook.md#dittoslashingwaits
+              runbook: docs/reference/runbook.md#dittoslashingwaits
   - name: 'DittoGovernanceChange: a hook is proposed'
     interval: 1m
     input_series:
@@ -987,7 +987,7 @@ tests:
               network: example
             exp_annotations:
               summary: "Governance is changing the hook (chain 1)"
-              runbook: docs/runbook.md#dittogovernancechange
+              runbook: docs/reference/runbook.md#dittogovernancechange
   - name: 'DittoSignerBalanceLow: little left to stand by with; who does not stand by needs none'
     interval: 1m
     input_series:
@@ -1019,7 +1019,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: The delegated signer of bad has 0.0050 coins left
-              runbook: docs/runbook.md#dittosignerbalancelow
+              runbook: docs/reference/runbook.md#dittosignerbalancelow
   - name: 'DittoExecutorBalanceLow: little left to run with; what the guide says is enough to begin with'
     interval: 1m
     input_series:
@@ -1042,7 +1042,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: The executor of bad has 0.0020 coins left
-              runbook: docs/runbook.md#dittoexecutorbalancelow
+              runbook: docs/reference/runbook.md#dittoexecutorbalancelow
   - name: 'DittoExecutorHindered: the cause and the signer are named, and a short one disturbs nobody'
     interval: 1m
     input_series:
@@ -1073,7 +1073,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad cannot run vault workflows with signer 0x01: no_funds"
-              runbook: docs/runbook.md#dittoexecutorhindered
+              runbook: docs/reference/runbook.md#dittoexecutorhindered
   - name: 'DittoExecutorTurnMissed: a turn without a transaction although something was due'
     interval: 1m
     input_series:
@@ -1098,7 +1098,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad missed 1 of its executor turns in the last hour"
-              runbook: docs/runbook.md#dittoexecutorturnmissed
+              runbook: docs/reference/runbook.md#dittoexecutorturnmissed
   - name: 'DittoEpochNotArranged: an epoch that nobody ends, or that never was; the next one needs a slot or two'
     interval: 1m
     input_series:
@@ -1130,7 +1130,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "The next epoch at the DittoEntryPoint of bad has not started"
-              runbook: docs/runbook.md#dittoepochnotarranged
+              runbook: docs/reference/runbook.md#dittoepochnotarranged
           - exp_labels:
               severity: warning
               job: ditto-operator
@@ -1138,7 +1138,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "The next epoch at the DittoEntryPoint of first has not started"
-              runbook: docs/runbook.md#dittoepochnotarranged
+              runbook: docs/reference/runbook.md#dittoepochnotarranged
   - name: 'DittoBalanceLow: little left'
     interval: 1m
     input_series:
@@ -1161,7 +1161,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "The submitter has 0.0500 coins left (aggregator bad)"
-              runbook: docs/runbook.md#dittobalancelow
+              runbook: docs/reference/runbook.md#dittobalancelow
   - name: 'DittoBalanceOut: next to nothing left'
     interval: 1m
     input_series:
@@ -1184,7 +1184,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "The submitter has 0.0090 coins left (aggregator bad)"
-              runbook: docs/runbook.md#dittobalanceout
+              runbook: docs/reference/runbook.md#dittobalanceout
   - name: 'DittoBalanceFalling: enough today, nothing tomorrow'
     interval: 1m
     input_series:
@@ -1212,7 +1212,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "At the rate of the last six hours, the submitter will run out of funds within a day (aggregator bad)"
-              runbook: docs/runbook.md#dittobalancefalling
+              runbook: docs/reference/runbook.md#dittobalancefalling
   - name: 'DittoSlotsLate: nine of ten slots begin within half a second, or not'
     interval: 1m
     input_series:
@@ -1243,7 +1243,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad is starting slots 944.4ms late"
-              runbook: docs/runbook.md#dittoslotslate
+              runbook: docs/reference/runbook.md#dittoslotslate
   - name: 'DittoClockDrift: a clock ahead, one behind the chain, and those that are right'
     interval: 1m
     input_series:
@@ -1284,7 +1284,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: The clock of bad is 2s off
-              runbook: docs/runbook.md#dittoclockdrift
+              runbook: docs/reference/runbook.md#dittoclockdrift
           - exp_labels:
               severity: warning
               chain: '1'
@@ -1293,7 +1293,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: The clock of bad is 5s off
-              runbook: docs/runbook.md#dittoclockdrift
+              runbook: docs/reference/runbook.md#dittoclockdrift
           - exp_labels:
               severity: warning
               job: ditto-operator
@@ -1301,7 +1301,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: The clock of loose is 300ms off
-              runbook: docs/runbook.md#dittoclockdrift
+              runbook: docs/reference/runbook.md#dittoclockdrift
   - name: 'DittoDiskFull: room for the journal, or hardly any'
     interval: 1m
     input_series:
@@ -1324,7 +1324,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "The disk of bad has only 128MiB free"
-              runbook: docs/runbook.md#dittodiskfull
+              runbook: docs/reference/runbook.md#dittodiskfull
   - name: 'DittoDiskFilling: a disk that is full tomorrow; one whose logs are rotated'
     interval: 5m
     input_series:
@@ -1347,7 +1347,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "At the rate of the last six hours, the disk of bad will be full within a day"
-              runbook: docs/runbook.md#dittodiskfilling
+              runbook: docs/reference/runbook.md#dittodiskfilling
   - name: 'DittoLosesTurns: while it rests, and not for another warning'
     interval: 1m
     input_series:
@@ -1371,7 +1371,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad is suspended as a performer because a quorum rejected its proposals"
-              runbook: docs/runbook.md#dittolosesturns
+              runbook: docs/reference/runbook.md#dittolosesturns
       - eval_time: 20m
         alertname: DittoLosesTurns
   - name: 'DittoReloadRefused: a key that is not in force; one that is mended at once'
@@ -1399,7 +1399,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "ditto-operator at bad did not fully apply its reloaded configuration"
-              runbook: docs/runbook.md#dittoreloadrefused
+              runbook: docs/reference/runbook.md#dittoreloadrefused
   - name: 'DittoAnnouncementIgnored: a broken text; one that is corrected at once'
     interval: 1m
     input_series:
@@ -1425,7 +1425,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "ditto-operator at bad cannot apply the network's announcement"
-              runbook: docs/runbook.md#dittoannouncementignored
+              runbook: docs/reference/runbook.md#dittoannouncementignored
   - name: 'DittoNotEarning: others are paid; an operator without power expects nothing'
     interval: 5m
     input_series:
@@ -1461,7 +1461,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad has voting power but earned nothing in 2 epochs"
-              runbook: docs/runbook.md#dittonotearning
+              runbook: docs/reference/runbook.md#dittonotearning
   - name: 'DittoEarningsNotCertified: one node that is behind is no reason'
     interval: 5m
     input_series:
@@ -1489,7 +1489,7 @@ tests:
               network: example
             exp_annotations:
               summary: "Operator earnings for the last 3 epochs are not certified (chain 1)"
-              runbook: docs/runbook.md#dittoearningsnotcertified
+              runbook: docs/reference/runbook.md#dittoearningsnotcertified
   - name: 'DittoRewardsUnfunded: less than what an epoch costs'
     interval: 5m
     input_series:
@@ -1517,7 +1517,7 @@ tests:
               network: example
             exp_annotations:
               summary: "The Rewards contract has ether for only 0.50 epochs (chain 1)"
-              runbook: docs/runbook.md#dittorewardsunfunded
+              runbook: docs/reference/runbook.md#dittorewardsunfunded
   - name: 'DittoStakerPayUnfunded: one more payment; who stopped paying is left alone'
     interval: 5m
     input_series:
@@ -1545,7 +1545,7 @@ tests:
               network: example
             exp_annotations:
               summary: "Governance has tokens for only 1.50 more payments to stakers (chain 1)"
-              runbook: docs/runbook.md#dittostakerpayunfunded
+              runbook: docs/reference/runbook.md#dittostakerpayunfunded
       - eval_time: 165m
         alertname: DittoStakerPayUnfunded
   - name: 'DittoStrategyUnlisted: until its weight is zero'
@@ -1571,7 +1571,7 @@ tests:
               strategy: "0x57"
             exp_annotations:
               summary: "No staker is paid while 0x57 is off EigenLayer's whitelist (chain 1)"
-              runbook: docs/runbook.md#dittostrategyunlisted
+              runbook: docs/reference/runbook.md#dittostrategyunlisted
       - eval_time: 90m
         alertname: DittoStrategyUnlisted
   - name: 'DittoExposed: somebody showed it on the chain'
@@ -1596,7 +1596,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad signed a batch on which it had to stay silent, and loses its attester pay for the epoch"
-              runbook: docs/runbook.md#dittoexposed
+              runbook: docs/reference/runbook.md#dittoexposed
   - name: 'DittoDescriptorsLow: four fifths of what may be open'
     interval: 1m
     input_series:
@@ -1627,7 +1627,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad has 90% of its file descriptors open
-              runbook: docs/runbook.md#dittodescriptorslow
+              runbook: docs/reference/runbook.md#dittodescriptorslow
   - name: 'DittoMessagesDropped: for lack of room, and not what one peer sends beyond its limits'
     interval: 1m
     input_series:
@@ -1653,7 +1653,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad dropped 20 vote messages in 10 minutes"
-              runbook: docs/runbook.md#dittomessagesdropped
+              runbook: docs/reference/runbook.md#dittomessagesdropped
   - name: 'DittoEndpointDown: an endpoint that is down for five minutes, while another answers'
     interval: 1m
     input_series:
@@ -1680,7 +1680,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: 'a:1 (chain 1) is down for bad'
-              runbook: docs/runbook.md#dittoendpointdown
+              runbook: docs/reference/runbook.md#dittoendpointdown
   - name: 'DittoNodeOnFork: a pin outvoted, an endpoint that contradicts; one that is merely behind is no fork'
     interval: 1m
     input_series:
@@ -1711,7 +1711,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "An endpoint of bad disagrees with the majority on blocks of chain 1"
-              runbook: docs/runbook.md#dittonodeonfork
+              runbook: docs/reference/runbook.md#dittonodeonfork
           - exp_labels:
               severity: warning
               chain: '1'
@@ -1720,7 +1720,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "An endpoint of bad disagrees with the majority on blocks of chain 1"
-              runbook: docs/runbook.md#dittonodeonfork
+              runbook: docs/reference/runbook.md#dittonodeonfork
   - name: 'DittoFalseState: an endpoint whose state was disproved, and not one that never was'
     interval: 1m
     input_series:
@@ -1747,7 +1747,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "a:1 returned invalid state of chain 1 to bad"
-              runbook: docs/runbook.md#dittofalsestate
+              runbook: docs/reference/runbook.md#dittofalsestate
   - name: 'DittoSleeperDiffers: from the first difference until the next start'
     interval: 1m
     input_series:
@@ -1771,7 +1771,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad missed a change that mattered to a sleeping workflow"
-              runbook: docs/runbook.md#dittosleeperdiffers
+              runbook: docs/reference/runbook.md#dittosleeperdiffers
   - name: 'A verifier that finds a difference, and then stops advancing'
     interval: 1m
     input_series:
@@ -1800,14 +1800,14 @@ tests:
           - exp_labels: { severity: critical, result: different, job: ditto-verifier, instance: v, target_chain: "1" }
             exp_annotations:
               summary: "A quorum certified calls that v does not get from the published code"
-              runbook: docs/runbook.md#dittoquorumdiffers
+              runbook: docs/reference/runbook.md#dittoquorumdiffers
       - eval_time: 50m
         alertname: DittoVerifierBlind
         exp_alerts:
           - exp_labels: { severity: warning, job: ditto-verifier, instance: v, target_chain: "1" }
             exp_annotations:
               summary: "v cannot verify some batches"
-              runbook: docs/runbook.md#dittoverifierblind
+              runbook: docs/reference/runbook.md#dittoverifierblind
   - name: 'DittoCallsDiffer: from the first difference until the next start'
     interval: 1m
     input_series:
@@ -1834,7 +1834,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "A call on chain 1 returned different results in bad and at its endpoint"
-              runbook: docs/runbook.md#dittocallsdiffer
+              runbook: docs/reference/runbook.md#dittocallsdiffer
       - eval_time: 310m
         alertname: DittoCallsDiffer
   - name: 'DittoRulesUnknown: ten minutes after a fork, until an update knows it'
@@ -1860,7 +1860,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "Chain 8453 uses EVM rules unknown to the release on bad"
-              runbook: docs/runbook.md#dittorulesunknown
+              runbook: docs/reference/runbook.md#dittorulesunknown
       - eval_time: 30m
         alertname: DittoRulesUnknown
   - name: 'DittoNotInSet: an operator without power for ten minutes'
@@ -1885,7 +1885,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad has no voting power in the operator set
-              runbook: docs/runbook.md#dittonotinset
+              runbook: docs/reference/runbook.md#dittonotinset
   - name: 'DittoConflictAvoided: one is enough'
     interval: 1m
     input_series:
@@ -1908,7 +1908,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad withheld verdicts that contradict earlier ones
-              runbook: docs/runbook.md#dittoconflictavoided
+              runbook: docs/reference/runbook.md#dittoconflictavoided
   - name: 'DittoVotesLost: votes that reach nobody; abstaining is DittoAbstaining'
     interval: 1m
     input_series:
@@ -1934,7 +1934,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad is losing votes: undelivered"
-              runbook: docs/runbook.md#dittovoteslost
+              runbook: docs/reference/runbook.md#dittovoteslost
   - name: 'DittoSandboxFailing: zygotes that die again and again, or none at all; one that is replaced is fine'
     interval: 1m
     input_series:
@@ -1961,7 +1961,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "The sandbox zygotes of bad are failing"
-              runbook: docs/runbook.md#dittosandboxfailing
+              runbook: docs/reference/runbook.md#dittosandboxfailing
   - name: 'DittoSandboxFailing: none ready'
     interval: 1m
     input_series:
@@ -1986,7 +1986,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "The sandbox zygotes of bad are failing"
-              runbook: docs/runbook.md#dittosandboxfailing
+              runbook: docs/reference/runbook.md#dittosandboxfailing
   - name: 'DittoOtherEngine: for half an hour: longer than it takes to bring out a release'
     interval: 1m
     input_series:
@@ -2009,7 +2009,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad is receiving proposals from a different engine"
-              runbook: docs/runbook.md#dittootherengine
+              runbook: docs/reference/runbook.md#dittootherengine
   - name: 'DittoEquivocation: proven at the aggregator, seen at an operator'
     interval: 1m
     input_series:
@@ -2036,7 +2036,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad saw an operator contradict itself
-              runbook: docs/runbook.md#dittoequivocation
+              runbook: docs/reference/runbook.md#dittoequivocation
           - exp_labels:
               severity: warning
               job: ditto-operator
@@ -2044,7 +2044,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: bad saw an operator contradict itself
-              runbook: docs/runbook.md#dittoequivocation
+              runbook: docs/reference/runbook.md#dittoequivocation
   - name: 'DittoNothingMined: certificates and no transaction; a standby whose aggregator works is fine, and so is a network at rest'
     interval: 1m
     input_series:
@@ -2110,7 +2110,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad is certifying batches, but none reaches the chain"
-              runbook: docs/runbook.md#dittonothingmined
+              runbook: docs/reference/runbook.md#dittonothingmined
   - name: 'DittoSubmittingLoses: over an hour, on each chain by itself'
     interval: 1m
     input_series:
@@ -2140,7 +2140,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad lost 0.600000 coins on submissions to chain 1 in the last hour"
-              runbook: docs/runbook.md#dittosubmittingloses
+              runbook: docs/reference/runbook.md#dittosubmittingloses
   - name: DittoWorkerDown
     interval: 1m
     input_series:
@@ -2159,7 +2159,7 @@ tests:
           - exp_labels: { severity: warning, job: ditto-operator, instance: bad, worker: a, target_chain: "1" }
             exp_annotations:
               summary: "Worker a of bad gets no work"
-              runbook: docs/runbook.md#dittoworkerdown
+              runbook: docs/reference/runbook.md#dittoworkerdown
   - name: DittoWorkersUnusable
     interval: 1m
     input_series:
@@ -2178,7 +2178,7 @@ tests:
           - exp_labels: { severity: warning, job: ditto-operator, instance: bad, check: workers, target_chain: "1" }
             exp_annotations:
               summary: "bad has no broker or no worker, or refuses one"
-              runbook: docs/runbook.md#dittoworkersunusable
+              runbook: docs/reference/runbook.md#dittoworkersunusable
   - name: DittoWorkerLate
     interval: 1m
     input_series:
@@ -2201,7 +2201,7 @@ tests:
           - exp_labels: { severity: warning, job: ditto-operator, instance: bad, worker: a, target_chain: "1" }
             exp_annotations:
               summary: "Worker a of bad does not complete its scripts"
-              runbook: docs/runbook.md#dittoworkerlate
+              runbook: docs/reference/runbook.md#dittoworkerlate
   - name: 'DittoSubmissionsHindered: by what somebody has to mend; waiting for a turn is no hindrance to act on'
     interval: 1m
     input_series:
@@ -2227,7 +2227,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad cannot submit certificates: funds"
-              runbook: docs/runbook.md#dittosubmissionshindered
+              runbook: docs/reference/runbook.md#dittosubmissionshindered
   - name: 'DittoGovernanceUsedPower: one operator that sees it is enough'
     interval: 1m
     input_series:
@@ -2256,7 +2256,7 @@ tests:
               network: example
             exp_annotations:
               summary: "Governance used an exceptional power in the last seven days: set_withdrawn (chain 1)"
-              runbook: docs/runbook.md#dittogovernanceusedpower
+              runbook: docs/reference/runbook.md#dittogovernanceusedpower
       - eval_time: 16m
         alertname: DittoGovernanceUsedPower
   - name: 'DittoAbstaining: listed tasks do not count'
@@ -2287,7 +2287,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "bad abstains from 50% of the tasks"
-              runbook: docs/runbook.md#dittoabstaining
+              runbook: docs/reference/runbook.md#dittoabstaining
   - name: 'DittoNotReady: a new network waits for its first set'
     interval: 1m
     input_series:
@@ -2325,7 +2325,7 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "ditto-operator at bad is not ready: operator_set"
-              runbook: docs/runbook.md#dittonotready
+              runbook: docs/reference/runbook.md#dittonotready
   - name: 'A node that is down keeps its chain; one of release 0.4 has that of its scrape target, or none'
     interval: 1m
     input_series:
@@ -2351,14 +2351,14 @@ tests:
               target_chain: "1"
             exp_annotations:
               summary: "ditto-operator at bad is not responding"
-              runbook: docs/runbook.md#dittodown
+              runbook: docs/reference/runbook.md#dittodown
           - exp_labels:
               severity: critical
               job: ditto-operator
               instance: old
             exp_annotations:
               summary: "ditto-operator at old is not responding"
-              runbook: docs/runbook.md#dittodown
+              runbook: docs/reference/runbook.md#dittodown
           - exp_labels:
               severity: critical
               job: ditto-operator
@@ -2366,7 +2366,7 @@ tests:
               target_chain: "137"
             exp_annotations:
               summary: "ditto-operator at labelled is not responding"
-              runbook: docs/runbook.md#dittodown
+              runbook: docs/reference/runbook.md#dittodown
   - name: 'A healthy network hides neither nodes of release 0.4 nor another network on its chain'
     interval: 1m
     input_series:
@@ -2390,14 +2390,14 @@ tests:
               job: ditto-operator
             exp_annotations:
               summary: "The Rewards contract has ether for only 0.50 epochs"
-              runbook: docs/runbook.md#dittorewardsunfunded
+              runbook: docs/reference/runbook.md#dittorewardsunfunded
           - exp_labels:
               severity: warning
               job: ditto-operator
               target_chain: "137"
             exp_annotations:
               summary: "The Rewards contract has ether for only 0.50 epochs (chain 137)"
-              runbook: docs/runbook.md#dittorewardsunfunded
+              runbook: docs/reference/runbook.md#dittorewardsunfunded
           - exp_labels:
               severity: warning
               job: ditto-operator
@@ -2405,4 +2405,4 @@ tests:
               network: successor
             exp_annotations:
               summary: "The Rewards contract has ether for only 0.50 epochs (chain 10)"
-              runbook: docs/runbook.md#dittorewardsunfunded
+              runbook: docs/reference/runbook.md#dittorewardsunfunded

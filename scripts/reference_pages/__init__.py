@@ -1,0 +1,1 @@
+"""The generators of `scripts/references.py`, one for each page."""
