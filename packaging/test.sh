@@ -79,7 +79,9 @@ for name in operator aggregator; do
   for file in prometheus/{alerts,prometheus,targets/operators}.yml provisioning/datasources/ditto.yml dashboards/overview.json dashboards/$name.json; do
     [ -s "$root/usr/share/ditto-$name/grafana/$file" ] || fail "ditto-$name lacks $file"
   done
-  [ -s "$doc/${name}s-guide.md" ] || fail "no guide"
+  for page in introduction operator/join operator/aggregator reference/runbook spec/decisions/README; do
+    [ -s "$doc/$page.md" ] || fail "ditto-$name lacks the page $page.md"
+  done
   [ "$(inside systemctl is-enabled $unit 2>/dev/null || true)" = disabled ] || fail "$unit is enabled by itself"
   quietly inside systemctl enable $unit || fail "$unit cannot be enabled"
   quietly inside systemd-analyze verify --man=no --recursive-errors=no "/usr/lib/systemd/system/$unit" || fail "$unit is not good where it was installed"
