@@ -14,7 +14,7 @@ use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
 use ditto_core::doctor::network::Shared;
 use ditto_core::exposed::shown;
-use ditto_core::internal::{Role, apply_rust_log, locate_files};
+use ditto_core::internal::{Role, own_layers};
 use ditto_core::onchain_config::{Announcement, ContractFlags, check_rules};
 use ditto_core::secret::SecretSource;
 use ditto_core::telemetry::TelemetryConfig;
@@ -192,32 +192,7 @@ impl Default for StagesConfig {
 
 impl OperatorConfig {
     fn default_state_dir() -> PathBuf {
-        "/var/lib/ditto-operator".into()
-    }
-
-    /// The settings of the file, the flags and the environment.
-    fn own_layers(file: Option<&Path>, overrides: &[(String, String)]) -> Result<Layers, ConfigError> {
-        let mut layers = Layers::new();
-        if let Some(file) = file {
-            layers.file(file)?;
-        }
-        layers.overrides(overrides)?;
-        layers.ignore(&ditto_core::config::OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
-        apply_rust_log(&mut layers)?;
-        locate_files(&mut layers, Role::Operator, file)?;
-        Ok(layers)
-    }
-
-    /// The state directory, before the announcement is read. `None` after a mistake, which [`Self::load`] reports.
-    pub(crate) fn find_state_dir(file: Option<&Path>, overrides: &[(String, String)]) -> Option<PathBuf> {
-        #[derive(Deserialize)]
-        struct Own {
-            #[serde(default = "OperatorConfig::default_state_dir")]
-            state_dir: PathBuf,
-        }
-        // A pipe can be read only once.
-        let file = file.filter(|file| file.is_file());
-        Some(Self::own_layers(file, overrides).ok()?.load::<Own>().ok()?.value.state_dir)
+        Role::Operator.default_state_dir()
     }
 
     /// Loads and checks the configuration. `network` holds the settings from the network's contract, if it was
@@ -230,7 +205,7 @@ impl OperatorConfig {
         overrides: &[(String, String)],
         network: Option<&Announcement>,
     ) -> Result<Loaded<Self>, ConfigError> {
-        Self::from_layers(Self::own_layers(file, overrides)?, network)
+        Self::from_layers(own_layers(Role::Operator, file, overrides)?, network)
     }
 
     /// As [`Self::load`], and reads the network's settings if the configuration names only its AttestationCenter.
@@ -243,7 +218,7 @@ impl OperatorConfig {
         overrides: &[(String, String)],
         contract: &ContractFlags,
     ) -> Result<Loaded<Self>, ConfigError> {
-        let mut layers = Self::own_layers(Some(file), overrides)?;
+        let mut layers = own_layers(Role::Operator, Some(file), overrides)?;
         let network = contract.read_named(&mut layers, &Self::default_state_dir())?;
         Self::from_layers(layers, network.as_ref())
     }
@@ -278,7 +253,9 @@ impl OperatorConfig {
             let id = self.network.target_chain;
             return Err(("chains", format!("[chains.{id}.contracts] is missing: the target chain's table names them")));
         }
-        self.workers.iter().try_for_each(WorkersConfig::check)?;
+        if let Some(workers) = &self.workers {
+            workers.check()?;
+        }
         if let Err((key, cause)) = self.standby.submission.check() {
             return Err(("standby.submission", format!("`standby.{key}`: {cause}")));
         }

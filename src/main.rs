@@ -9,8 +9,7 @@ use clap_complete::Shell;
 use ditto_author::internal::AuthorCommand;
 use ditto_core::console::{self, display_error};
 use ditto_core::hardening::forbid_dumps;
-use ditto_core::internal::with_priority;
-use ditto_core::internal::{InstanceCommand, Role};
+use ditto_core::internal::{ConfigCommand, InstanceCommand, Role, with_priority};
 use ditto_core::telemetry::catalog::{catalog, table};
 use ditto_core::terminal::with_causes;
 use ditto_operator::commands::journal::{self, JournalCommand};
@@ -62,7 +61,7 @@ enum Command {
     /// Check or show the configuration, without running anything
     Config {
         #[command(subcommand)]
-        what: ConfigCommand,
+        what: ConfigCommand<Source>,
     },
     /// Add or list this machine's instances: one for each target chain and set of keys
     Instance {
@@ -209,27 +208,6 @@ enum Command {
         source: Source,
         #[command(subcommand)]
         what: Option<keys::KeysCommand>,
-    },
-}
-
-#[derive(Subcommand)]
-enum ConfigCommand {
-    /// Validate the configuration and keys, and compare the rules with the network's contract
-    Check {
-        #[command(flatten)]
-        source: Source,
-        /// Do not connect to any endpoint
-        #[arg(long)]
-        offline: bool,
-    },
-    /// Show every value in force, and where it came from: file and line, variable, flag, preset or default. Keys
-    /// and passwords are never shown, nor are credentials in URLs
-    Show {
-        #[command(flatten)]
-        source: Source,
-        /// Print JSON
-        #[arg(long)]
-        json: bool,
     },
 }
 

@@ -8,8 +8,8 @@ use alloy::primitives::{Address, B256};
 use alloy::signers::Signer as _;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, ContractsConfig};
-use ditto_core::config::{ConfigError, Layers, Loaded, OPERATOR_FLAG_VARIABLES};
-use ditto_core::internal::{Role, apply_rust_log, locate_files, read_with_state};
+use ditto_core::config::{ConfigError, Layers, Loaded};
+use ditto_core::internal::{Role, find_state_dir, own_layers, read_with_state};
 use ditto_core::keystore::KeyKind;
 use ditto_core::onchain_config::{Announcement, ContractFlags};
 use ditto_core::secret::{SecretError, SecretSource};
@@ -147,36 +147,15 @@ pub fn with_pipeline(filter: &str) -> String {
 }
 
 impl AggregatorConfig {
-    /// The values from this machine.
-    fn own_layers(file: Option<&Path>, set: &[(String, String)]) -> Result<Layers, ConfigError> {
-        let mut layers = Layers::new();
-        layers.ignore(&OPERATOR_FLAG_VARIABLES);
-        if let Some(file) = file {
-            layers.file(file)?;
-        }
-        layers.overrides(set)?;
-        layers.environment(ENV_PREFIX, std::env::vars_os())?;
-        apply_rust_log(&mut layers)?;
-        locate_files(&mut layers, Role::Aggregator, file)?;
-        Ok(layers)
-    }
-
     /// The state directory, before the announcement is read. `None` after a mistake, which [`Self::load`] reports.
     #[doc(hidden)]
     #[must_use]
     pub fn find_state_dir(file: Option<&Path>, set: &[(String, String)]) -> Option<PathBuf> {
-        #[derive(Deserialize)]
-        struct Own {
-            #[serde(default = "AggregatorConfig::default_state_dir")]
-            state_dir: PathBuf,
-        }
-        // A pipe can be read only once.
-        let file = file.filter(|file| file.is_file());
-        Some(Self::own_layers(file, set).ok()?.load::<Own>().ok()?.value.state_dir)
+        find_state_dir(Role::Aggregator, file, set)
     }
 
     fn default_state_dir() -> PathBuf {
-        "/var/lib/ditto-aggregator".into()
+        Role::Aggregator.default_state_dir()
     }
 
     /// Loads and checks the configuration.
@@ -204,7 +183,7 @@ impl AggregatorConfig {
         set: &[(String, String)],
         announcement: Option<&Announcement>,
     ) -> Result<Loaded<Self>, ConfigError> {
-        Self::from_layers(Self::own_layers(file, set)?, announcement)
+        Self::from_layers(own_layers(Role::Aggregator, file, set)?, announcement)
     }
 
     /// Like [`Self::loaded`], and reads the network's settings if the configuration names only its AttestationCenter.
@@ -217,7 +196,7 @@ impl AggregatorConfig {
         set: &[(String, String)],
         contract: &ContractFlags,
     ) -> Result<Loaded<Self>, ConfigError> {
-        let mut layers = Self::own_layers(file, set)?;
+        let mut layers = own_layers(Role::Aggregator, file, set)?;
         let announcement = contract.read_named(&mut layers, &Self::default_state_dir())?;
         Self::from_layers(layers, announcement.as_ref())
     }

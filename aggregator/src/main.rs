@@ -15,8 +15,7 @@ use ditto_core::console;
 use ditto_core::doctor::network::{Shared, ask};
 use ditto_core::doctor::show as show_findings;
 use ditto_core::hardening::forbid_dumps;
-use ditto_core::internal::with_priority;
-use ditto_core::internal::{InstanceCommand, Role};
+use ditto_core::internal::{ConfigCommand, InstanceCommand, Role, parse_key_value, with_priority};
 use ditto_core::keystore::command::{self, KeystoreCommand};
 use ditto_core::onchain_config::{ContractFlags, parse_with_contract};
 use ditto_core::telemetry::catalog::{catalog, table};
@@ -47,7 +46,7 @@ enum Command {
     /// Check or show the configuration.
     Config {
         #[command(subcommand)]
-        what: ConfigCommand,
+        what: ConfigCommand<Source>,
     },
     /// Add or list this machine's instances: one for each target chain and set of keys
     Instance {
@@ -117,34 +116,13 @@ enum Command {
     },
 }
 
-#[derive(Subcommand)]
-enum ConfigCommand {
-    /// Check the configuration, including the submitter key, and compare it with the network's contract
-    Check {
-        #[command(flatten)]
-        source: Source,
-        /// Do not use the network
-        #[arg(long)]
-        offline: bool,
-    },
-    /// Show every value in force, and where it came from: file and line, variable, flag, preset or default. Keys
-    /// and passwords are never shown, nor are credentials in URLs
-    Show {
-        #[command(flatten)]
-        source: Source,
-        /// Print JSON
-        #[arg(long)]
-        json: bool,
-    },
-}
-
 #[derive(Args)]
 struct Source {
     /// Configuration file
     #[arg(long, env = ditto_aggregator::config::ENV_FILE)]
     config: Option<PathBuf>,
     /// Set one value, over file and environment. Repeatable
-    #[arg(long, value_name = "KEY=VALUE", value_parser = key_value)]
+    #[arg(long, value_name = "KEY=VALUE", value_parser = parse_key_value)]
     set: Vec<(String, String)>,
     /// Use the public settings of a network: ethereum, base, arbitrum, optimism, polygon, or a test network. Every other source
     /// overrides them
@@ -152,11 +130,6 @@ struct Source {
     preset: Option<String>,
     #[command(flatten)]
     contract: ContractFlags,
-}
-
-fn key_value(text: &str) -> Result<(String, String), String> {
-    let (key, value) = text.split_once('=').ok_or("write key=value, such as submission.poll_ms=100")?;
-    Ok((key.to_owned(), value.to_owned()))
 }
 
 impl Source {

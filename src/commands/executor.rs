@@ -8,9 +8,7 @@ use alloy::primitives::Address;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::Context;
 use ditto_chain::{Batcher, ChainConfig, Head, Heads, Rpc, RpcError};
-use ditto_core::config::Layers;
-use ditto_core::config::OPERATOR_FLAG_VARIABLES;
-use ditto_core::internal::{apply_rust_log, log_status};
+use ditto_core::internal::{Role, log_status, own_layers};
 use ditto_core::telemetry::status::{ChainStatus, Status};
 use ditto_core::telemetry::{Check, Metrics, Readiness, StatusFn, TelemetryConfig, disk, log, serve, supervisor};
 use ditto_executor::config::ExecutorConfig;
@@ -117,12 +115,7 @@ pub struct Settings {
 /// # Errors
 /// Names the variable or flag that is wrong.
 pub fn settings(overrides: &[(String, String)]) -> anyhow::Result<Settings> {
-    let mut layers = Layers::new();
-    layers.overrides(overrides)?;
-    layers.ignore(&OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
-    apply_rust_log(&mut layers)?;
-    ditto_core::internal::locate_files(&mut layers, ditto_core::internal::Role::Operator, None)?;
-    Ok(layers.load_node::<Settings>()?.into_value())
+    Ok(own_layers(Role::Operator, None, overrides)?.load_node::<Settings>()?.into_value())
 }
 
 /// The source of the delegated signer's key, from flags and variables.

@@ -8,7 +8,7 @@ use clap::Args;
 use ditto_chain::ChainConfig;
 use ditto_core::config::OPERATOR_FLAG_VARIABLES;
 use ditto_core::config::{Layers, Loaded};
-use ditto_core::internal::follow_announced_editions;
+use ditto_core::internal::{Role, find_state_dir, follow_announced_editions, parse_key_value};
 use ditto_core::onchain_config::ContractFlags;
 use ditto_core::telemetry::TelemetryConfig;
 use ditto_executor::service::entry_point_at;
@@ -29,7 +29,7 @@ pub struct Source {
     #[arg(long, short, global = true, env = "DITTO_CONFIG", value_name = "FILE")]
     config: Option<PathBuf>,
     /// Set one key, such as `telemetry.listen=127.0.0.1:9401`. Repeatable.
-    #[arg(long = "set", global = true, value_name = "KEY=VALUE", value_parser = pair)]
+    #[arg(long = "set", global = true, value_name = "KEY=VALUE", value_parser = parse_key_value)]
     overrides: Vec<(String, String)>,
     /// Preset with a network's public values: ethereum, base, arbitrum, optimism, polygon, or a test network. Any other setting
     /// overrides it. Repeatable: the first is the target chain, the others are read-only.
@@ -44,11 +44,6 @@ pub struct Source {
 #[serde(default)]
 struct Listens {
     telemetry: TelemetryConfig,
-}
-
-fn pair(text: &str) -> Result<(String, String), String> {
-    let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
-    Ok((key.to_owned(), value.to_owned()))
 }
 
 impl Source {
@@ -72,7 +67,7 @@ impl Source {
         let state_dir = self
             .contract
             .contract_addr
-            .and_then(|_| OperatorConfig::find_state_dir(self.config.as_deref(), &overrides));
+            .and_then(|_| find_state_dir(Role::Operator, self.config.as_deref(), &overrides));
         let network = self.contract.read_with_state(&mut overrides, state_dir.as_deref())?;
         Ok(match network {
             // The packages' file is an example until somebody edits it: ignore it when flags name the network.

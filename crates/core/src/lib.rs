@@ -25,6 +25,8 @@ mod instance;
 #[cfg(not(target_family = "wasm"))]
 mod journald;
 pub mod keystore;
+#[cfg(not(target_family = "wasm"))]
+mod node_config;
 pub mod onchain_config;
 pub mod secret;
 #[cfg(not(target_family = "wasm"))]
@@ -38,14 +40,17 @@ pub mod top;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::config::duration::duration_seconds;
+    pub use crate::config::key_value::parse_key_value;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::doctor::listener::Listener;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::http_server::serve_http;
     #[cfg(not(target_family = "wasm"))]
-    pub use crate::instance::{InstanceCommand, Role, as_service, locate_files};
+    pub use crate::instance::{InstanceCommand, Role, as_service};
     #[cfg(not(target_family = "wasm"))]
     pub use crate::journald::with_priority;
+    #[cfg(not(target_family = "wasm"))]
+    pub use crate::node_config::{ConfigCommand, find_state_dir, own_layers};
     pub use crate::onchain_config::extensions::announced_changes;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing, follow_for_submitting};
@@ -59,8 +64,6 @@ pub mod internal {
     pub use crate::onchain_config::powers::UsedPowers;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::onchain_config::with_state::{missing_history, read_with_state, report_with_state};
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::telemetry::rust_log::apply_rust_log;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::top::status_line::log_status;
 }

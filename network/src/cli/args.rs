@@ -6,6 +6,7 @@ use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, U256};
 use clap::{Args, Parser, Subcommand};
 use ditto_core::config::presets::Preset;
+use ditto_core::internal::parse_key_value;
 use ditto_network::internal::Load;
 use ditto_network::units::{parse_address, parse_amount};
 use ditto_protocol::internal::CHAINS;
@@ -85,7 +86,7 @@ pub enum Command {
     /// Add a future change of the aggregator or of other rules to the file; `apply` announces it
     Schedule {
         /// Such as aggregator=0x…, validity_slots=4 or chains.1.pin_lag_seconds=20
-        #[arg(value_name = "RULE=VALUE", required = true, value_parser = key_value)]
+        #[arg(value_name = "RULE=VALUE", required = true, value_parser = parse_key_value)]
         rules: Vec<(String, String)>,
         /// Seconds until the change. Allow for collecting a Safe's signatures. Seven days are added for higher fees, and for
         /// another chain's pin lag
@@ -294,13 +295,8 @@ fn preset(name: &str) -> Result<Preset, String> {
     Preset::named(name).ok_or_else(|| format!("use one of {}", targets.join(", ")))
 }
 
-fn key_value(text: &str) -> Result<(String, String), String> {
-    let (key, value) = text.split_once('=').ok_or("write a name, `=` and a value")?;
-    Ok((key.to_owned(), value.to_owned()))
-}
-
 fn power(text: &str) -> Result<(Address, U96), String> {
-    let (controller, power) = key_value(text)?;
+    let (controller, power) = parse_key_value(text)?;
     Ok((parse_address(&controller)?, integer(&power)?))
 }
 

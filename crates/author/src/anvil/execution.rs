@@ -51,7 +51,7 @@ pub(crate) struct TestOptions {
     #[command(flatten)]
     feeds: FeedFlags,
     /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = crate::model::manifest::pair)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::internal::parse_key_value)]
     overrides: Vec<(String, String)>,
     /// Print everything as JSON
     #[arg(long)]

@@ -75,7 +75,7 @@ pub struct RunOptions {
     #[arg(long)]
     pub json: bool,
     /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = crate::model::manifest::pair)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::internal::parse_key_value)]
     pub overrides: Vec<(String, String)>,
 }
 

@@ -19,6 +19,7 @@ mod changes;
 mod distance;
 pub(crate) mod duration;
 mod error;
+pub(crate) mod key_value;
 mod layers;
 mod lints;
 mod magnitude;

@@ -11,6 +11,7 @@ use super::error::InstanceError;
 use super::layout::{CONFIG_DIR, Instance, Role, STATE_ROOT, files_in, is_config_dir, network_of, read, text};
 use super::ports::{Ports, addresses, local_address};
 use super::service::read_secret;
+use crate::config::key_value::parse_key_value;
 use crate::config::{ConfigError, Layers, Origin};
 use crate::keystore::{self, FileError};
 use crate::onchain_config::extensions::announced_changes;
@@ -51,7 +52,7 @@ pub struct AddOptions {
     #[arg(long, value_name = "FILE")]
     password_file: Option<PathBuf>,
     /// Write this value into the new file. Repeatable
-    #[arg(long, value_name = "KEY=VALUE", value_parser = setting)]
+    #[arg(long, value_name = "KEY=VALUE", value_parser = parse_key_value)]
     set: Vec<(String, String)>,
     #[command(flatten)]
     contract: ContractFlags,
@@ -63,11 +64,6 @@ fn name(text: &str) -> Result<String, String> {
         return Err(format!("use 1 to {MAX_NAME_BYTES} ASCII letters, digits, hyphens or underscores"));
     }
     Ok(text.to_owned())
-}
-
-fn setting(text: &str) -> Result<(String, String), &'static str> {
-    let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
-    Ok((key.to_owned(), value.to_owned()))
 }
 
 /// Another node's configuration on this machine.

@@ -30,6 +30,12 @@ impl Role {
         }
     }
 
+    /// The state directory of a machine's first instance.
+    #[must_use]
+    pub fn default_state_dir(self) -> PathBuf {
+        Instance::first(self).state_dir(Path::new(STATE_ROOT))
+    }
+
     /// The tables below `[keys]`. The first key identifies the node.
     pub(super) fn keys(self) -> &'static [&'static str] {
         match self {

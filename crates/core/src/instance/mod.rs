@@ -13,4 +13,4 @@ mod service;
 
 pub use command::InstanceCommand;
 pub use layout::{Role, as_service};
-pub use service::locate_files;
+pub(crate) use service::locate_files;

@@ -140,7 +140,7 @@ pub(super) fn read_secret(path: &Path) -> io::Result<Zeroizing<Vec<u8>>> {
 ///
 /// # Errors
 /// When there is a value in the place of a table.
-pub fn locate_files(layers: &mut Layers, role: Role, file: Option<&Path>) -> Result<(), ConfigError> {
+pub(crate) fn locate_files(layers: &mut Layers, role: Role, file: Option<&Path>) -> Result<(), ConfigError> {
     let root = Path::new(STATE_ROOT);
     let instance = match Service::current(role) {
         Some(service) => {

@@ -1,6 +1,5 @@
 //! Reads the settings of a network that a configuration names only by its endpoints and its AttestationCenter.
 
-use std::error::Error;
 use std::path::Path;
 
 use alloy::primitives::Address;
@@ -47,11 +46,9 @@ impl NamedNetwork {
         let Some(chain) = chains.next() else { return Ok(None) };
         if let Some(second) = chains.next() {
             let key = format!("chains.{second}.contracts.attestation_center");
-            return Err(refuse(
-                layers,
-                &key,
-                format!("chain {chain} has one too; each target chain needs its own instance"),
-            ));
+            return Err(
+                layers.refuse(&key, format!("chain {chain} has one too; each target chain needs its own instance"))
+            );
         }
         Ok(Some(Self { chain, contract: read_contract(layers, chain)?, endpoints: read_endpoints(layers, chain)? }))
     }
@@ -147,13 +144,12 @@ fn read_contract(layers: &Layers, chain: u64) -> Result<Address, ConfigError> {
     let key = format!("chains.{chain}.contracts.attestation_center");
     // The parser's error could quote a key that was pasted here.
     match layers.get(&key).map(Address::deserialize) {
-        Some(Ok(address)) if is_example_address(address) => Err(refuse(
-            layers,
+        Some(Ok(address)) if is_example_address(address) => Err(layers.refuse(
             &key,
-            "this is the example's address; use the one that your network's governance publishes",
+            "this is the example's address; use the one that your network's governance publishes".to_owned(),
         )),
         Some(Ok(address)) => Ok(address),
-        _ => Err(refuse(layers, &key, "write an address in quotation marks: 0x and 40 digits")),
+        _ => Err(layers.refuse(&key, "write an address in quotation marks: 0x and 40 digits".to_owned())),
     }
 }
 
@@ -162,20 +158,12 @@ fn read_endpoints(layers: &Layers, chain: u64) -> Result<Vec<RpcUrl>, ConfigErro
     let endpoints = match layers.get(&key).map(ditto_chain::urls) {
         Some(Ok(endpoints)) if !endpoints.is_empty() => endpoints,
         _ => {
-            return Err(refuse(
-                layers,
-                &key,
-                "list the chain's JSON-RPC endpoints, such as [\"http://127.0.0.1:8545\"]",
-            ));
+            return Err(layers
+                .refuse(&key, "list the chain's JSON-RPC endpoints, such as [\"http://127.0.0.1:8545\"]".to_owned()));
         }
     };
     for (index, url) in endpoints.iter().enumerate() {
-        urls::check(url, "http").map_err(|error| refuse(layers, &key, format!("entry {index}: {error}")))?;
+        urls::check(url, "http").map_err(|error| layers.refuse(&key, format!("entry {index}: {error}")))?;
     }
     Ok(endpoints)
-}
-
-fn refuse(layers: &Layers, key: &str, cause: impl Into<Box<dyn Error + Send + Sync>>) -> ConfigError {
-    let origin = layers.origins.get(key).cloned().unwrap_or(Origin::Default);
-    ConfigError::Wrong { key: key.to_owned(), origin, cause: cause.into() }
 }

@@ -12,7 +12,7 @@ const FILTER_KEY: &str = "telemetry.log.filter";
 ///
 /// # Errors
 /// When there is a value in the place of a table.
-pub fn apply_rust_log(layers: &mut Layers) -> Result<(), ConfigError> {
+pub(crate) fn apply_rust_log(layers: &mut Layers) -> Result<(), ConfigError> {
     let text = std::env::var_os(RUST_LOG).unwrap_or_default();
     let text = text.to_string_lossy();
     let is_overridden = matches!(layers.origins.get(FILTER_KEY), Some(Origin::Flag | Origin::Environment(_)));

@@ -1,21 +1,19 @@
 //! Full-screen terminal output that restores the terminal at the end.
 
 use std::io::{Stdin, Write, stdin, stdout};
-use std::mem::MaybeUninit;
-use std::os::fd::RawFd;
 use std::time::Duration;
 
+use rustix::termios::{LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcgetwinsize, tcsetattr};
 use tokio::io::unix::AsyncFd;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::draw::{cut, fold};
 
-const STDIN: RawFd = libc::STDIN_FILENO;
 /// Switches to the alternate screen and hides the cursor; and back.
 const ENTER: &str = "\x1b[?1049h\x1b[?25l";
 const LEAVE: &str = "\x1b[?25h\x1b[?1049l";
 /// The default size, if the terminal does not report one (`TIOCGWINSZ`).
-const USUAL: (usize, usize) = (100, 30);
+const DEFAULT_SIZE: (usize, usize) = (100, 30);
 
 /// A pressed key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,32 +27,38 @@ pub(super) enum Key {
 
 /// The terminal; dropping it restores the old state.
 pub(super) struct Screen {
-    before: Option<libc::termios>,
+    /// The settings to restore; `None` if the input is no terminal.
+    saved_settings: Option<Termios>,
     keys: Option<AsyncFd<Stdin>>,
-    ends: [Signal; 2],
+    terminate: Signal,
+    interrupt: Signal,
     resized: Signal,
 }
 
 impl Screen {
     pub(super) fn open() -> std::io::Result<Self> {
-        let ends = [signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?];
+        let terminate = signal(SignalKind::terminate())?;
+        let interrupt = signal(SignalKind::interrupt())?;
         let resized = signal(SignalKind::window_change())?;
         // Keys are optional: without a terminal for input, signals end the program.
-        let before = quiet();
-        // SAFETY: `Stdin` refers to descriptor 0 as long as the process lives; nothing here closes it.
-        let keys = before.as_ref().and_then(|_| unsafe { AsyncFd::register(stdin()) }.ok());
-        let screen = Self { before, keys, ends, resized };
+        let saved_settings = unbuffer_input().ok();
+        let keys = if saved_settings.is_some() {
+            // SAFETY: `Stdin` refers to descriptor 0 as long as the process lives; nothing here closes it.
+            unsafe { AsyncFd::register(stdin()) }.ok()
+        } else {
+            None
+        };
+        let screen = Self { saved_settings, keys, terminate, interrupt, resized };
         write(ENTER)?;
         Ok(screen)
     }
 
     /// Columns and rows.
     pub(super) fn size(&self) -> (usize, usize) {
-        let mut size = MaybeUninit::<libc::winsize>::zeroed();
-        // SAFETY: the request writes a `winsize`, for which there is room; all zero is a valid one.
-        let (done, size) =
-            unsafe { (libc::ioctl(libc::STDOUT_FILENO, libc::TIOCGWINSZ, size.as_mut_ptr()), size.assume_init()) };
-        if done == 0 && size.ws_col > 0 && size.ws_row > 0 { (size.ws_col.into(), size.ws_row.into()) } else { USUAL }
+        match tcgetwinsize(stdout()) {
+            Ok(size) if size.ws_col > 0 && size.ws_row > 0 => (size.ws_col.into(), size.ws_row.into()),
+            _ => DEFAULT_SIZE,
+        }
     }
 
     /// Overwrites the old frame in place, which avoids flicker.
@@ -71,13 +75,12 @@ impl Screen {
 
     /// Waits for a key, at most this long.
     pub(super) async fn wait(&mut self, at_most: Duration) -> std::io::Result<Key> {
-        let [terminate, interrupt] = &mut self.ends;
         tokio::select! {
             () = tokio::time::sleep(at_most) => Ok(Key::None),
-            _ = terminate.recv() => Ok(Key::Quit),
-            _ = interrupt.recv() => Ok(Key::Quit),
+            _ = self.terminate.recv() => Ok(Key::Quit),
+            _ = self.interrupt.recv() => Ok(Key::Quit),
             _ = self.resized.recv() => Ok(Key::Other),
-            key = pressed(self.keys.as_ref()) => Ok(key),
+            key = next_key(self.keys.as_ref()) => Ok(key),
         }
     }
 }
@@ -86,40 +89,32 @@ impl Drop for Screen {
     fn drop(&mut self) {
         // A closed terminal needs no restoring.
         let _gone = write(LEAVE);
-        if let Some(before) = &self.before {
-            // SAFETY: `before` is the result of tcgetattr for the same descriptor.
-            unsafe { libc::tcsetattr(STDIN, libc::TCSANOW, before) };
+        if let Some(settings) = &self.saved_settings {
+            let _gone = tcsetattr(stdin(), OptionalActions::Now, settings);
         }
     }
 }
 
-/// Turns off line buffering and echo. Returns the old settings, or `None` without a terminal.
-fn quiet() -> Option<libc::termios> {
-    let mut before = MaybeUninit::<libc::termios>::zeroed();
-    // SAFETY: tcgetattr writes a `termios`, for which there is room; it is read only on success.
-    let before = unsafe {
-        if libc::tcgetattr(STDIN, before.as_mut_ptr()) != 0 {
-            return None;
-        }
-        before.assume_init()
-    };
-    let mut quiet = before;
+/// Turns off line buffering and echo. Returns the old settings.
+fn unbuffer_input() -> rustix::io::Result<Termios> {
+    let before = tcgetattr(stdin())?;
+    let mut settings = before.clone();
     // Ctrl-C stays a signal, so that it ends the program even when it hangs.
-    quiet.c_lflag &= !(libc::ICANON | libc::ECHO);
-    quiet.c_cc[libc::VMIN] = 0;
-    quiet.c_cc[libc::VTIME] = 0;
-    // SAFETY: `quiet` is a complete `termios`, derived from this terminal's own.
-    (unsafe { libc::tcsetattr(STDIN, libc::TCSANOW, &quiet) } == 0).then_some(before)
+    settings.local_modes.remove(LocalModes::ICANON | LocalModes::ECHO);
+    settings.special_codes[SpecialCodeIndex::VMIN] = 0;
+    settings.special_codes[SpecialCodeIndex::VTIME] = 0;
+    tcsetattr(stdin(), OptionalActions::Now, &settings)?;
+    Ok(before)
 }
 
-async fn pressed(keys: Option<&AsyncFd<Stdin>>) -> Key {
+async fn next_key(keys: Option<&AsyncFd<Stdin>>) -> Key {
     let Some(keys) = keys else { return std::future::pending().await };
     let Ok(mut ready) = keys.readable().await else { return std::future::pending().await };
     let mut bytes = [0_u8; 32];
-    // SAFETY: `bytes` has room for the requested length. With VMIN and VTIME of zero, the read does not wait.
-    let count = unsafe { libc::read(STDIN, bytes.as_mut_ptr().cast(), bytes.len()) };
+    // With VMIN and VTIME of zero, the read does not wait.
+    let count = rustix::io::read(stdin(), &mut bytes[..]);
     ready.clear_ready();
-    match usize::try_from(count) {
+    match count {
         // The terminal is closed.
         Ok(0) | Err(_) => Key::Quit,
         Ok(count) if bytes[..count].iter().any(|key| matches!(key, b'q' | b'Q' | 3)) => Key::Quit,

@@ -440,12 +440,6 @@ fn attempts<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::nu
     Deserialize::deserialize(value).map_err(|_| serde::de::Error::custom("write 1 to 255, or leave it out"))
 }
 
-/// `KEY=VALUE`.
-pub(crate) fn pair(text: &str) -> Result<(String, String), String> {
-    let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
-    Ok((key.to_owned(), value.to_owned()))
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
