@@ -28,7 +28,7 @@ help:
 	@echo "make test       unit and contract tests, frozen hashes, 20 seeds, and one workflow from publication to execution"
 	@echo "make ci         what .ci/run checks after that: $(CI)"
 	@echo "make test-full  all other tests: $(FULL)"
-	@echo "                Each part of these two is a target. docs/contributing.md describes them."
+	@echo "                Each part of these two is a target. docs/design/contributing.md describes them."
 	@echo "make check      after a change: the linters and the unit tests"
 	@echo "make fmt        format the Rust code"
 	@echo "make references write the manual's generated pages, in docs/reference"
@@ -96,12 +96,12 @@ contracts: setup
 	cd contracts && $(FORGE) test
 	scripts/abi.sh --check
 
-# Whole networks in one thread each, made from seeds: docs/generated-tests.md.
+# Whole networks in one thread each, made from seeds: testing/README.md.
 .PHONY: seeds
 seeds: programs
 	target/debug/ditto-sim --seeds 20
 
-# The six commands of docs/founders-guide.md, with real nodes.
+# The six commands of docs/network/found.md, with real nodes.
 .PHONY: first-workflow
 first-workflow: programs
 	cargo test --workspace $(FOUNDERS) -- $(IGNORED) in_six_commands
@@ -143,7 +143,7 @@ files: setup-scenarios programs
 	scripts/docs.py
 	python3 -m unittest discover --quiet --start-directory scripts/release
 
-# docs/promises.md.
+# docs/design/compatibility.md.
 .PHONY: paths
 paths: setup
 	scripts/test_public_paths.py
@@ -168,7 +168,7 @@ sim: programs
 	target/debug/ditto-sim --overload
 	target/debug/ditto-sim --full-chain
 
-# In no tier, because some quorums miss their targets: docs/scale.md.
+# In no tier, because some quorums miss their targets: docs/design/performance.md.
 .PHONY: quorum
 quorum: programs
 	cargo test --workspace --test seeds -- --ignored --nocapture
@@ -179,7 +179,7 @@ forks: setup
 	cd contracts && $(FORGE) test --match-contract ForksTest
 	cargo test --workspace --lib --test all -- $(IGNORED) hot_paths:: other_paths:: transfer_prices:: fork_tests::
 
-# The commands of docs/founders-guide.md and docs/rehearsal.md.
+# The commands of docs/network/found.md and docs/network/found.md.
 .PHONY: guide
 guide: programs
 	cargo test --workspace $(FOUNDERS) -- --ignored the_guide_leads_from_an_empty_chain
@@ -235,7 +235,7 @@ doc-tests: setup
 
 # Suites outside the tiers.
 
-# Ordinary jobs at their real size: docs/jobs.md.
+# Ordinary jobs at their real size: scenarios/jobs/README.md.
 .PHONY: jobs
 jobs: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs --latency 100 --age-days 180
@@ -251,7 +251,7 @@ jobs: setup-scenarios programs
 	@$(MAKE) --no-print-directory crash
 	@$(MAKE) --no-print-directory geth-jobs
 
-# docs/crash.md.
+# scenarios/crash/README.md.
 .PHONY: crash
 crash: setup-scenarios setup-geth programs
 	$(PYTHON) -m scenarios.crash --preset ethereum
@@ -266,7 +266,7 @@ geth-jobs: setup-scenarios setup-geth programs
 	$(PYTHON) -m scenarios.jobs.vaults --geth --base-fee $(GWEI)
 	$(PYTHON) -m scenarios.jobs.vaults --geth --fork
 
-# docs/test-network.md.
+# scenarios/README.md.
 .PHONY: geth-network
 geth-network: setup-geth programs
 	python3 -m scenarios.geth $(FLAGS)
@@ -277,7 +277,7 @@ FROM ?= 1000
 soak: programs
 	target/debug/ditto-sim --seeds $(SEEDS) --from $(FROM)
 
-# docs/chaos.md. OLD is a folder with the binaries of the release that is upgraded.
+# scenarios/chaos/README.md. OLD is a folder with the binaries of the release that is upgraded.
 SEED ?= 1
 MINUTES ?= 20
 .PHONY: chaos
@@ -311,7 +311,7 @@ coverage: setup
 slither: setup
 	scripts/slither.sh
 
-# In no tier, because the bytecode is frozen: docs/audit.md.
+# In no tier, because the bytecode is frozen: docs/design/security.md.
 .PHONY: prove
 prove:
 	@scripts/setup.sh prove
@@ -340,7 +340,7 @@ packages-test: programs
 	packaging/test.sh
 	packaging/image.sh $(PACKAGES)
 
-# docs/releasing.md.
+# docs/design/contributing.md.
 .PHONY: release
 release:
 	@scripts/release/main.py

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tries what docs/installation.md promises: `cargo install --git` in an empty directory. Then the installed binary runs a new
+# Tries what docs/operator/install.md promises: `cargo install --git` in an empty directory. Then the installed binary runs a new
 # workflow. Needs a C compiler and access to registries; run it where GitHub cannot be reached to see that the build
 # fetches nothing else. It installs the last commit, without later changes to the files.
 #

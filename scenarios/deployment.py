@@ -1,4 +1,4 @@
-"""The commands with which founders and operators set up a network: docs/founders-guide.md."""
+"""The commands with which founders and operators set up a network: docs/network/found.md."""
 
 import re
 from collections.abc import Mapping

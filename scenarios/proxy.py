@@ -1,4 +1,4 @@
-"""An endpoint between a node and its chain. docs/test-network.md lists its faults."""
+"""An endpoint between a node and its chain. scenarios/README.md lists its faults."""
 
 import json
 from collections import Counter

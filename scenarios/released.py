@@ -1,7 +1,7 @@
 """Runs today's binaries on an earlier release's contracts.
 
 Two operators and an aggregator make a workflow's three payments, across a restart without their index. An executor runs a vault.
-Then the account moves to a successor of that network, as in docs/upgrading.md, while its workflows run.
+Then the account moves to a successor of that network, as in docs/operator/upgrading.md, while its workflows run.
 """
 
 import argparse

@@ -5,7 +5,7 @@
 # PROFILE=release builds them faster, for trials. Published packages have the default, maxperf.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# The oldest C library that the binaries support: Debian 12 has 2.36, Ubuntu 24.04 has 2.39. docs/installation.md
+# The oldest C library that the binaries support: Debian 12 has 2.36, Ubuntu 24.04 has 2.39. docs/operator/install.md
 # promises it.
 glibc=2.36
 target=x86_64-unknown-linux-gnu

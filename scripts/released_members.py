@@ -4,9 +4,9 @@ A new field breaks a struct literal, and a new variant breaks a `match`. Each li
 or a variant, and then its members. A last word says how the type may change:
 
     ..    it has private fields or is `#[non_exhaustive]`, so it may gain any member
-    +     docs/promises.md lets it gain public members. A private field would break `Struct { field, ..other }`
+    +     docs/design/compatibility.md lets it gain public members. A private field would break `Struct { field, ..other }`
 
-The exceptions in docs/promises.md are applied when the record is written, so naming a type there later does not let it grow.
+The exceptions in docs/design/compatibility.md are applied when the record is written, so naming a type there later does not let it grow.
 """
 
 import re
@@ -92,13 +92,13 @@ class Types:
         return reached
 
     def named_under(self, heading: str, promises: str) -> set[Key]:
-        """The types that one section of docs/promises.md names."""
+        """The types that one section of docs/design/compatibility.md names."""
         section = promises.split(f"### {heading}\n")[1].split("\n#")[0]
         named: set[Key] = set()
         for pattern, tables in re.findall(r"`(ditto_\S+?)(\.\*)?`", section):
             matching = {key for path, key in self.by_path.items() if fnmatchcase(path, pattern)}
             if not matching:
-                sys.exit(f"docs/promises.md names {pattern}, which is no public type")
+                sys.exit(f"docs/design/compatibility.md names {pattern}, which is no public type")
             for key in matching:
                 named |= self.with_tables(key) if tables else {key}
         return named

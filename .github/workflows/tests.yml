@@ -1,4 +1,4 @@
-# The tiers of docs/contributing.md. The make targets install what they need besides Rust.
+# The tiers of docs/design/contributing.md. The make targets install what they need besides Rust.
 name: Tests
 
 on:

@@ -34,7 +34,7 @@ const POLICY = coder.encode(
 );
 
 /**
- * The parts of the devnet's description that the benchmark uses: docs/test-network.md.
+ * The parts of the devnet's description that the benchmark uses: scenarios/README.md.
  * @typedef {{ command: [string, ...string[]], config_file: string, state_dir: string, telemetry: string }} Node
  * @typedef {object} Description
  * @property {string} rpc

@@ -1,1 +1,1 @@
-"""The soak test: docs/chaos.md."""
+"""The soak test: scenarios/chaos/README.md."""

@@ -1,4 +1,4 @@
-"""Upgrades a network of real processes, runs it under a schedule of faults, and checks the outcome: docs/chaos.md."""
+"""Upgrades a network of real processes, runs it under a schedule of faults, and checks the outcome: scenarios/chaos/README.md."""
 
 import argparse
 import json

@@ -1,1 +1,1 @@
-"""The shipped examples in a market crash: docs/crash.md."""
+"""The shipped examples in a market crash: scenarios/crash/README.md."""

@@ -1,4 +1,4 @@
-"""Runs the shipped examples and a simple bot through a crash on Uniswap v3 and Aave v3: docs/crash.md."""
+"""Runs the shipped examples and a simple bot through a crash on Uniswap v3 and Aave v3: scenarios/crash/README.md."""
 
 import argparse
 from pathlib import Path

@@ -1,1 +1,1 @@
-"""An unmodified geth as a private chain: docs/test-network.md."""
+"""An unmodified geth as a private chain: scenarios/README.md."""

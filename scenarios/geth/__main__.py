@@ -1,4 +1,4 @@
-"""Runs the test network on geth until Ctrl-C, and prints its description as a line of JSON: docs/test-network.md.
+"""Runs the test network on geth until Ctrl-C, and prints its description as a line of JSON: scenarios/README.md.
 
 Other flags, such as --operators and --publish, are passed to `ditto-devnet --no-nodes`.
 """

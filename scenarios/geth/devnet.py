@@ -2,7 +2,7 @@
 
 from scenarios.network import Founding, Network
 
-# The AttestationCenter's gas terms that docs/contracts.md prescribes for the fork.
+# The AttestationCenter's gas terms that docs/spec/contracts.md prescribes for the fork.
 GLAMSTERDAM_TERMS = [170_000, 8_000, 320_000, 40_000, 350_000]
 
 

@@ -1,1 +1,1 @@
-"""Ordinary jobs at their real size: docs/jobs.md."""
+"""Ordinary jobs at their real size: scenarios/jobs/README.md."""

@@ -1,4 +1,4 @@
-"""Runs ordinary jobs at their real size on a local network, and judges them by balances on the chain: docs/jobs.md."""
+"""Runs ordinary jobs at their real size on a local network, and judges them by balances on the chain: scenarios/jobs/README.md."""
 
 import argparse
 import math

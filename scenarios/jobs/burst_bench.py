@@ -1,4 +1,4 @@
-"""Times a burst of stop-losses, beside a keeper bot on the same endpoint and the chain's limit: docs/scale.md."""
+"""Times a burst of stop-losses, beside a keeper bot on the same endpoint and the chain's limit: docs/design/performance.md."""
 
 import argparse
 import json

@@ -1,4 +1,4 @@
-"""Safes edit their payrolls around a payday, and execute their files late: docs/jobs.md."""
+"""Safes edit their payrolls around a payday, and execute their files late: scenarios/jobs/README.md."""
 
 import json
 import time

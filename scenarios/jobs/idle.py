@@ -1,4 +1,4 @@
-"""Counts the requests of an idle operator and aggregator, with 300 event workflows: docs/endpoints.md.
+"""Counts the requests of an idle operator and aggregator, with 300 event workflows: docs/operator/endpoints.md.
 
 Arbitrum's preset needs the most, because its node runs all calls, and its blooms rule out no search.
 """

@@ -1,4 +1,4 @@
-"""Billing gets past hundreds of lapsed members, and orders get past a run's limit: docs/jobs.md."""
+"""Billing gets past hundreds of lapsed members, and orders get past a run's limit: scenarios/jobs/README.md."""
 
 import shutil
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""A Safe's owner runs a payroll for twelve paydays, with mishaps in a seeded order: docs/jobs.md. SEED selects the year."""
+"""A Safe's owner runs a payroll for twelve paydays, with mishaps in a seeded order: scenarios/jobs/README.md. SEED selects the year."""
 
 import csv
 import os

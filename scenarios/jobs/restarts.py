@@ -1,6 +1,6 @@
 """On an old chain with 300 idle event workflows, an operator joins, restarts at a low rate, and restarts at a pruned node.
 
-It is the only operator, so every payment needs its vote. See docs/jobs.md.
+It is the only operator, so every payment needs its vote. See scenarios/jobs/README.md.
 """
 
 import argparse

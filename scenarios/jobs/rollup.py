@@ -1,4 +1,4 @@
-"""A network with Arbitrum's preset and one operator, founded with the commands of docs/founders-guide.md.
+"""A network with Arbitrum's preset and one operator, founded with the commands of docs/network/found.md.
 
 Its operations pay a data fee, and its transactions have a lower size limit.
 """

@@ -1,4 +1,4 @@
-"""Counts the consecutive round trips from a block's announcement to its batch's submission: docs/latency.md."""
+"""Counts the consecutive round trips from a block's announcement to its batch's submission: docs/design/performance.md."""
 
 import contextlib
 import shutil

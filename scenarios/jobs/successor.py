@@ -1,4 +1,4 @@
-"""Moves accounts to new contracts in the middle of a payroll and of a backlog of orders: docs/jobs.md."""
+"""Moves accounts to new contracts in the middle of a payroll and of a backlog of orders: scenarios/jobs/README.md."""
 
 import time
 from datetime import UTC, datetime
@@ -67,7 +67,7 @@ class Move(Job):
         print("each item is paid once after the move")
 
     def found(self, name: str, predecessor: str) -> Deployment:
-        """Takes governance's step of docs/upgrading.md."""
+        """Takes governance's step of docs/operator/upgrading.md."""
         successor = Deployment(self.network, name)
         successor.init("--succeeds", predecessor, "--name", name)
         successor.omit_vaults()

@@ -47,7 +47,7 @@ class VaultNetwork(Network):
         return address
 
     def found(self, powers: list[int], geth: Geth | None = None) -> None:
-        """Takes the steps of docs/executors-guide.md for an operator with each voting power."""
+        """Takes the steps of docs/operator/executor.md for an operator with each voting power."""
         self.chain = geth or self.start_paced_chain()
         deployment = Deployment(self, "vaults")
         deployment.init("--preset", self.preset.name, "--name", "vaults")

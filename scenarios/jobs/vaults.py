@@ -1,4 +1,4 @@
-"""Runs 1,000 vault workflows, a fifth of them bad, through three faults, and judges them by balances: docs/jobs.md."""
+"""Runs 1,000 vault workflows, a fifth of them bad, through three faults, and judges them by balances: scenarios/jobs/README.md."""
 
 import argparse
 import time

@@ -1,1 +1,1 @@
-"""Networks whose voting power follows stake on a second chain: docs/slashing.md."""
+"""Networks whose voting power follows stake on a second chain: docs/operator/stake.md."""

@@ -1,5 +1,5 @@
 // Writes engine/built/ of a copy of the package: `node scripts/engine/build.js MODULES PACKAGE`. MODULES is the directory that
-// scripts/module.sh prints. See docs/package-engine.md.
+// scripts/module.sh prints. See crates/author-wasm/README.md.
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { constants, gzipSync } from "node:zlib";
 import { buildSync } from "esbuild";

@@ -172,7 +172,7 @@ def found_another(net: Client) -> None:
 
 
 def found(net: Client) -> None:
-    """Follows docs/founders-guide.md."""
+    """Follows docs/network/found.md."""
     first = deploy(net, "first")
     net.variables |= first.variables
     settings = "chains.1.evm.compare = 1\nwatchers.trace_from = 0"

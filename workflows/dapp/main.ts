@@ -1,4 +1,4 @@
-// Recurring payments from a MetaMask wallet: docs/example-dapp.md.
+// Recurring payments from a MetaMask wallet: docs/workflows/dapps.md.
 import * as ditto from "@ditto/workflow/actions";
 import { type Address, erc20Abi, getAddress, parseEther } from "viem";
 import { type Listed, abandonedCard, accountCard, hasEnded, paymentCard } from "./cards";

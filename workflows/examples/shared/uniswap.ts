@@ -1,4 +1,4 @@
-// A swap on Uniswap v3, whose minimum comes from Chainlink feeds: docs/slippage.md.
+// A swap on Uniswap v3, whose minimum comes from Chainlink feeds: docs/workflows/policy.md.
 import { type Call, type Context, type Side, minimumFromFeeds } from "@ditto/workflow";
 import { type Address, encodeFunctionData, erc20Abi, parseAbi } from "viem";
 
