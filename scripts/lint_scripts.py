@@ -17,8 +17,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 EXEMPT = Path("scripts/lint-exempt.txt")
-# What a release wrote stays as it is.
-STORED = re.compile(r"tests/released/[^/]+/state/")
+# What a release wrote stays as it is, and the sandbox's hostile scripts are wrong on purpose.
+STORED = re.compile(r"tests/released/[^/]+/state/|crates/sandbox/tests/corpus/")
 PYTHON = ("target/venv/bin/python", "-m")
 SCENARIOS = Path("scenarios")
 # It has the scenarios' libraries, with their types.
