@@ -152,6 +152,7 @@ def lint_javascript(files: list[Path]) -> dict[str, bool]:
         typed = [check_types(group, directory, settings) for settings, group in sources.items()]
         return {
             "biome": run(NPM_TOOLS / "biome", "lint", "--error-on-warnings", "--colors=off", *linted),
+            "biome format": run(NPM_TOOLS / "biome", "format", "--colors=off", *linted),
             "tsc": all(typed),
         }
 

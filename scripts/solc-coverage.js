@@ -10,7 +10,10 @@ const SOLC = path.join(__dirname, "solc");
 const GROUPS = [
   {
     files: /^src\/(AttestationCenter|OBLS)\.sol|^test\/libraries\/(Committee|Verdict)Calls/,
-    settings: { viaIR: true, optimizer: { enabled: true, details: { inliner: false, yulDetails: { optimizerSteps: "u" } } } },
+    settings: {
+      viaIR: true,
+      optimizer: { enabled: true, details: { inliner: false, yulDetails: { optimizerSteps: "u" } } },
+    },
   },
   { files: /^src\/(?!demo|sim)|^test\/libraries\/SpentCalls/, settings: {} },
   { files: /^/, settings: { optimizer: { enabled: true, runs: 100000 } } },

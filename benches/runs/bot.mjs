@@ -19,7 +19,9 @@ export const SPARE_GAS = 50_000n;
 export function connect(url, key) {
   const account = privateKeyToAccount(key);
   const transport = http(url, { batch: { batchSize: REQUESTS_PER_BATCH }, timeout: 120_000 });
-  return createTestClient({ mode: "anvil", account, chain: foundry, transport }).extend(publicActions).extend(walletActions);
+  return createTestClient({ mode: "anvil", account, chain: foundry, transport })
+    .extend(publicActions)
+    .extend(walletActions);
 }
 
 /** Runs every job once, on a chain that mines only on request. @param {Client} client @param {CallOf} callOf @param {number} jobs */
@@ -31,7 +33,13 @@ export async function runSlot(client, callOf, jobs) {
   async function prepare(job) {
     const call = await callOf(job);
     const gas = await client.estimateGas({ ...call, account: account.address, blockTag: "latest", prepare: false });
-    return account.signTransaction({ ...call, ...fees, chainId: foundry.id, gas: gas + SPARE_GAS, nonce: firstNonce + job });
+    return account.signTransaction({
+      ...call,
+      ...fees,
+      chainId: foundry.id,
+      gas: gas + SPARE_GAS,
+      nonce: firstNonce + job,
+    });
   }
   const signed = await Promise.all(Array.from({ length: jobs }, (_, job) => prepare(job)));
   await Promise.all(signed.map((serializedTransaction) => client.sendRawTransaction({ serializedTransaction })));

@@ -29,7 +29,10 @@ const amount = BigInt(plan.amount);
 function transfers({ token, recipients }) {
   return async (job) => {
     const recipient = /** @type {Hex} */ (recipients[job]);
-    return { to: token, data: encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [recipient, amount] }) };
+    return {
+      to: token,
+      data: encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [recipient, amount] }),
+    };
   };
 }
 

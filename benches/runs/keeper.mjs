@@ -32,7 +32,10 @@ async function callOf(client, { token, oracle, vault }, job) {
     const balance = await client.readContract({ ...token, functionName: "balanceOf", args: [client.account.address] });
     if (balance === 0n) throw new Error("the bot has no tokens");
     const recipient = toHex(FIRST_RECIPIENT + job, { size: 20 });
-    return { to: token.address, data: encodeFunctionData({ abi: token.abi, functionName: "transfer", args: [recipient, 1n] }) };
+    return {
+      to: token.address,
+      data: encodeFunctionData({ abi: token.abi, functionName: "transfer", args: [recipient, 1n] }),
+    };
   }
   const price = /** @type {bigint} */ (await client.readContract({ ...oracle, functionName: "latestAnswer" }));
   if (price >= FLOOR) throw new Error("the price is not below its floor");

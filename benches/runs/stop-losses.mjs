@@ -29,7 +29,12 @@ const firstNonce = await client.getTransactionCount({ address: account.address }
 
 /** Checks a holder's balance, as the example's script does, and simulates its sale. @param {Hex} holder */
 async function prepare(holder) {
-  const balance = await client.readContract({ address: plan.token, abi: erc20Abi, functionName: "balanceOf", args: [holder] });
+  const balance = await client.readContract({
+    address: plan.token,
+    abi: erc20Abi,
+    functionName: "balanceOf",
+    args: [holder],
+  });
   if (balance === 0n) throw new Error(`${holder} has nothing to sell`);
   const call = { to: plan.keeper, data: encodeFunctionData({ abi, functionName: "sell", args: [holder] }) };
   const gas = await client.estimateGas({ ...call, account: account.address, blockTag: "latest", prepare: false });
@@ -45,7 +50,12 @@ const sales = plan.holders.map(async (holder, index) => {
   const call = await prepare(holder);
   const { maxFeePerGas, maxPriorityFeePerGas } = await estimating;
   const fees = { maxFeePerGas: FEE_FACTOR * maxFeePerGas, maxPriorityFeePerGas };
-  const serializedTransaction = await account.signTransaction({ ...call, ...fees, chainId: foundry.id, nonce: firstNonce + index });
+  const serializedTransaction = await account.signTransaction({
+    ...call,
+    ...fees,
+    chainId: foundry.id,
+    nonce: firstNonce + index,
+  });
   await client.sendRawTransaction({ serializedTransaction });
 });
 await Promise.all(sales);

@@ -58,7 +58,11 @@ async function measureAll(operator, loads, released) {
   const flags = released ? ["--edition-3-from", "never"] : [];
   const results = new Map();
   for (const [name, load] of loads) {
-    const network = await Network.start(binaries ?? "", join(directory, released ? "released" : "current", name), flags);
+    const network = await Network.start(
+      binaries ?? "",
+      join(directory, released ? "released" : "current", name),
+      flags,
+    );
     const result = await measure(network, operator, { ...load, released });
     await network.stop();
     console.log(released ? "eb6ccadc" : "current", name, load.count, JSON.stringify(result));

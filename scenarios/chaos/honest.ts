@@ -7,9 +7,14 @@ const abi = parseAbi(["function balanceOf(address) view returns (uint256)", "fun
 export default defineWorkflow<{ chainId: number; token: Address; source: Address; to: Address }>({
   async run(ctx) {
     const { chainId, token, source, to } = ctx.args;
-    const mint = (amount: bigint) => ({ to: token, data: encodeFunctionData({ abi, functionName: "mint", args: [to, amount] }) });
+    const mint = (amount: bigint) => ({
+      to: token,
+      data: encodeFunctionData({ abi, functionName: "mint", args: [to, amount] }),
+    });
     if (ctx.events.length > 0) return ctx.events.map((event) => mint(BigInt(event.data)));
-    const price = await ctx.chain(chainId).readContract({ address: token, abi, functionName: "balanceOf", args: [source] });
+    const price = await ctx
+      .chain(chainId)
+      .readContract({ address: token, abi, functionName: "balanceOf", args: [source] });
     return [mint(((price as bigint) << 64n) | ctx.slot)];
   },
 });

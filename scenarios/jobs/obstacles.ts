@@ -1,7 +1,10 @@
 import { defineWorkflow } from "@ditto/workflow";
 import { type Address, encodeFunctionData, parseAbi } from "viem";
 
-const abi = parseAbi(["function subscribers() view returns (address[])", "function renew(address member, uint256 fee)"]);
+const abi = parseAbi([
+  "function subscribers() view returns (address[])",
+  "function renew(address member, uint256 fee)",
+]);
 
 export default defineWorkflow<{ chainId: number; club: Address; fee: string }>({
   async run(ctx) {

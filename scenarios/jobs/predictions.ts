@@ -25,6 +25,8 @@ export default defineWorkflow<Args>({
     if (form === "events") return parseEventLogs({ abi, logs: ctx.events }).map(({ args }) => pay(args.seller));
     const recipients = Array.from({ length: count }, (_, index) => toHex(BigInt(first) + BigInt(index), { size: 20 }));
     if (form === "atomic") return recipients.map((to) => pay(to));
-    return { items: recipients.map((to, index) => ({ key: to, calls: [pay(to, index === oversized ? count + 1 : 1)] })) };
+    return {
+      items: recipients.map((to, index) => ({ key: to, calls: [pay(to, index === oversized ? count + 1 : 1)] })),
+    };
   },
 });

@@ -6,20 +6,30 @@ import { fileURLToPath } from "node:url";
 import { transformSync } from "esbuild";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const FEATURES = ["--enable-bulk-memory", "--enable-sign-ext", "--enable-nontrapping-float-to-int", "--enable-call-indirect-overlong"];
+const FEATURES = [
+  "--enable-bulk-memory",
+  "--enable-sign-ext",
+  "--enable-nontrapping-float-to-int",
+  "--enable-call-indirect-overlong",
+];
 /** wasm2js does not know these instructions. */
 const LOWERING = ["--signext-lowering", "--llvm-nontrapping-fptoint-lowering"];
 
 /** It takes about a minute, so the last result is kept. @param {Uint8Array} module */
 export function fallbackOf(module) {
-  const inputs = [module, readFileSync(new URL(import.meta.url)), readFileSync(`${root}/node_modules/binaryen/package.json`)];
+  const inputs = [
+    module,
+    readFileSync(new URL(import.meta.url)),
+    readFileSync(`${root}/node_modules/binaryen/package.json`),
+  ];
   const dir = `${root}/target/wasm/fallback`;
   const result = `${dir}/${createHash("sha256").update(Buffer.concat(inputs)).digest("hex")}.js`;
   if (existsSync(result)) return readFileSync(result);
   rmSync(dir, { recursive: true, force: true });
   mkdirSync(dir, { recursive: true });
   /** @param {string} tool @param {string[]} args */
-  const run = (tool, ...args) => execFileSync(process.execPath, [`${root}/node_modules/binaryen/bin/${tool}`, ...FEATURES, ...args], { cwd: dir });
+  const run = (tool, ...args) =>
+    execFileSync(process.execPath, [`${root}/node_modules/binaryen/bin/${tool}`, ...FEATURES, ...args], { cwd: dir });
   writeFileSync(`${dir}/module.wasm`, module);
   run("wasm-opt", ...LOWERING, "module.wasm", "--output", "lowered.wasm");
   // With this flag, it writes a function that makes instances.

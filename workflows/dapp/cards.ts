@@ -14,23 +14,28 @@ const FEW_RUNS = 3;
 export const hasEnded = ({ state }: Listed) => ["done", "expired", "cancelled", "revoked"].includes(state);
 const isStuck = ({ failing, state }: Listed) => failing || state === "resting";
 const isUnknown = ({ assessment }: Listed) => assessment?.state === "unknown";
-const shortfalls = ({ diagnostics = [] }: Listed) => diagnostics.filter(({ code }) => code === "lacks_funds" || code === "no_gas_funds");
+const shortfalls = ({ diagnostics = [] }: Listed) =>
+  diagnostics.filter(({ code }) => code === "lacks_funds" || code === "no_gas_funds");
 const amounts = (payments: Payment[]) => payments.map(({ text }) => text).join(", ");
-const facts = (rows: [string, string][]) => element("dl", ...rows.flatMap(([name, value]) => [element("dt", name), element("dd", value)]));
+const facts = (rows: [string, string][]) =>
+  element("dl", ...rows.flatMap(([name, value]) => [element("dt", name), element("dd", value)]));
 
 function badge(workflow: Listed) {
   if (hasEnded(workflow)) return element("span.badge", "Ended");
   if (isStuck(workflow)) return element("span.badge.bad", "Not paying");
   if (workflow.state === "paused") return element("span.badge.warn", "Paused");
   if (isUnknown(workflow)) return element("span.badge.warn", "Status unknown");
-  return shortfalls(workflow).length > 0 ? element("span.badge.warn", "Needs funds") : element("span.badge.good", "Active");
+  return shortfalls(workflow).length > 0
+    ? element("span.badge.warn", "Needs funds")
+    : element("span.badge.good", "Active");
 }
 
 function problems(workflow: Listed): string[] {
   if (hasEnded(workflow)) return [];
   const found = shortfalls(workflow).flatMap((shortfall) => mainProblem([shortfall]));
   if (isStuck(workflow)) found.unshift(...mainProblem(workflow.diagnostics));
-  if (isUnknown(workflow)) found.push("This payment cannot be checked right now. It may still be made, so do not pay by hand.");
+  if (isUnknown(workflow))
+    found.push("This payment cannot be checked right now. It may still be made, so do not pay by hand.");
   return [...new Set(found)];
 }
 
@@ -46,7 +51,9 @@ function pastRun({ at, outcome, payments }: PastRun) {
 export function paymentCard(workflow: Listed, buttons: HTMLElement[]) {
   const { name, description, payments, next, history, successes, assessment, hindrances } = workflow;
   const period = periodOf(name);
-  const title = period ? element("h3", `${amounts(payments)} `, element("small", `every ${period}`)) : element("p", description);
+  const title = period
+    ? element("h3", `${amounts(payments)} `, element("small", `every ${period}`))
+    : element("p", description);
   const rows = period ? payments.map(({ to }): [string, string] => ["To", short(to)]) : [];
   if (next !== undefined) rows.push(["Next payment", date(next)]);
   rows.push(["Payments made", `${successes}`]);

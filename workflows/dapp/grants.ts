@@ -36,9 +36,12 @@ export async function requestGrant(connection: Connection, payment: Payment, tex
     return grant;
   } catch (error) {
     if (!(error instanceof ditto.FieldError)) throw error;
-    if (error.field === "client") throw new Refusal("This wallet cannot set spending limits. Use a current version of MetaMask.");
+    if (error.field === "client")
+      throw new Refusal("This wallet cannot set spending limits. Use a current version of MetaMask.");
     if (error.grant) storage[prefix(connection) + error.grant.context] = "the amount that you set in your wallet";
-    throw new Refusal("Your wallet did not set the limit that this payment needs. End that limit, and try again without changing it.");
+    throw new Refusal(
+      "Your wallet did not set the limit that this payment needs. End that limit, and try again without changing it.",
+    );
   }
 }
 
@@ -51,7 +54,8 @@ export async function abandoned(connection: Connection, except?: Hex): Promise<A
   if (keys.length === 0) return found;
   // A publication may be mined although the wallet reported an error, so the chain decides.
   const { grants: used = [] } = await ditto.prepareEndGrants(client, { network, account });
-  const endings = async (contexts: Hex[]) => (await ditto.prepareEndGrants(client, { network, account, contexts })).transactions;
+  const endings = async (contexts: Hex[]) =>
+    (await ditto.prepareEndGrants(client, { network, account, contexts })).transactions;
   // A grant can be encoded in several ways, but only one call ends it.
   const ofUsed = await endings(used.map(({ context }) => context));
   for (const key of keys) {

@@ -8,7 +8,8 @@ export class Refusal extends Error {}
 export function parseAmount(typed: string, decimals: number): bigint {
   const text = typed.trim();
   const match = /^(\d*)(?:[.,](\d*))?$/.exec(text);
-  if (!match || !/\d/.test(text)) throw new Refusal("Enter an amount such as 9.99 or 9,99, without thousands separators.");
+  if (!match || !/\d/.test(text))
+    throw new Refusal("Enter an amount such as 9.99 or 9,99, without thousands separators.");
   const [, whole, fraction = ""] = match;
   if (/^[1-9]\d{0,2}$/.test(whole) && fraction.length === 3) {
     const small = fraction.endsWith("0") ? text.slice(0, -1) : `${text}0`;
@@ -22,11 +23,14 @@ export function parseAmount(typed: string, decimals: number): bigint {
 
 export function parseRecipient(typed: string, tokens: Address[], own: Address[]): Address {
   const text = typed.trim();
-  if (!isAddress(text, { strict: false })) throw new Refusal("Enter the recipient's address: 0x and 40 more characters.");
+  if (!isAddress(text, { strict: false }))
+    throw new Refusal("Enter the recipient's address: 0x and 40 more characters.");
   const hasChecksum = /[a-f]/.test(text) && /[A-F]/.test(text);
-  if (hasChecksum && getAddress(text) !== text) throw new Refusal("The recipient's address has a typing error. Copy it again.");
+  if (hasChecksum && getAddress(text) !== text)
+    throw new Refusal("The recipient's address has a typing error. Copy it again.");
   const isAmong = (addresses: Address[]) => addresses.some((address) => isAddressEqual(address, text));
-  if (isAmong(tokens)) throw new Refusal("That is the address of a token, where payments are lost. Enter the recipient's wallet.");
+  if (isAmong(tokens))
+    throw new Refusal("That is the address of a token, where payments are lost. Enter the recipient's wallet.");
   if (isAmong([zeroAddress])) throw new Refusal("Nobody owns that address, so payments to it are lost.");
   if (isAmong(own)) throw new Refusal("That is your own address. Enter the recipient's.");
   return getAddress(text);
@@ -40,6 +44,7 @@ export function today(): string {
 
 /** The morning of a later day, or undefined for today. */
 export function parseStart(day: string): Date | undefined {
-  if (!/^\d{4}-\d\d-\d\d$/.test(day) || day < today()) throw new Refusal("Choose today or a later day for the first payment.");
+  if (!/^\d{4}-\d\d-\d\d$/.test(day) || day < today())
+    throw new Refusal("Choose today or a later day for the first payment.");
   return day === today() ? undefined : new Date(`${day}T09:00`);
 }

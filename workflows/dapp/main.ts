@@ -8,7 +8,19 @@ import { PERIODS, type Payment, type Period, manifestOf, newName } from "./payme
 import { ask, button, element, find, folded, isBusy, notices, paragraphs, perform, say } from "./screen";
 import { CURRENCY, DEPOSIT, SETUP_GAS, network, tokens } from "./settings";
 import { type Connection, connect, isConnected, provider } from "./wallet";
-import { DUPLICATE, NO_FUNDS, type Preview, alsoEnds, ether, leftovers, limit, mainProblem, number, refund, summary } from "./wording";
+import {
+  DUPLICATE,
+  NO_FUNDS,
+  type Preview,
+  alsoEnds,
+  ether,
+  leftovers,
+  limit,
+  mainProblem,
+  number,
+  refund,
+  summary,
+} from "./wording";
 
 /** About one of Ethereum's blocks. */
 const REFRESH_MS = 12_000;
@@ -34,15 +46,28 @@ async function setUp() {
   const text = `${number(amount, decimals)} ${field("token").value}`;
 
   const parameters = { network, after: creation, deposit: parseEther(DEPOSIT), endGrants: true };
-  const preview = await ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account), pendingGrant: true });
+  const preview = await ditto.preparePublish(client, {
+    ...parameters,
+    manifest: manifestOf(payment, account),
+    pendingGrant: true,
+  });
   const { sentences, warnings } = await review(connection, payment, text, preview);
-  if (!(await ask("Check your payment", [...paragraphs(sentences), ...notices(warnings), details(preview)], "Start paying", "Back"))) return;
+  if (
+    !(await ask(
+      "Check your payment",
+      [...paragraphs(sentences), ...notices(warnings), details(preview)],
+      "Start paying",
+      "Back",
+    ))
+  )
+    return;
 
   await send(connection, async () => {
     say("Allow the spending limit in your wallet.");
     const grant = await requestGrant(connection, payment, limit(text, PERIODS[period]));
     say("One moment…");
-    const prepare = () => ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account, grant) });
+    const prepare = () =>
+      ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account, grant) });
     let plan = await prepare();
     // The token's transfer can be tried only with the grant, which is unusable while the wallet has too little.
     const found = plan.diagnostics?.filter(({ code }) => code !== "grant_unusable" || !warnings.includes(NO_FUNDS));
@@ -82,7 +107,10 @@ async function review(connection: Connection, payment: Payment, amount: string, 
   if (balance < payment.amount) warnings.push(NO_FUNDS);
   // The fee is only an estimate, so the user may still try.
   if (funds < deposit + setupFee) warnings.push(lacksEther);
-  return { sentences: [...summary({ payment, amount, plan, earlier, deposit, setupFee }), ...alsoEnds(unused.limits)], warnings };
+  return {
+    sentences: [...summary({ payment, amount, plan, earlier, deposit, setupFee }), ...alsoEnds(unused.limits)],
+    warnings,
+  };
 }
 
 async function endAbandoned(connection: Connection) {
@@ -92,15 +120,22 @@ async function endAbandoned(connection: Connection) {
 }
 
 async function cancel(connection: Connection, id: bigint) {
-  const effect = "It stops for good, and its spending limit ends. A payment that is already on its way may still arrive.";
+  const effect =
+    "It stops for good, and its spending limit ends. A payment that is already on its way may still arrive.";
   if (!(await ask("Cancel this payment?", paragraphs([effect]), "Cancel payment", "Keep"))) return;
   await send(connection, () => ditto.cancelWorkflow(connection.client, { network, id, endGrants: true }));
 }
 
 async function topUp(connection: Connection) {
   const input = Object.assign(document.createElement("input"), { value: DEPOSIT, inputMode: "decimal" });
-  const purpose = element("p", "The deposit pays the network fee of each payment. You get the rest back when you close your account.");
-  if (!(await ask("Top up your deposit", [purpose, element("label", `Amount in ${CURRENCY}`, input)], "Deposit", "Back"))) return;
+  const purpose = element(
+    "p",
+    "The deposit pays the network fee of each payment. You get the rest back when you close your account.",
+  );
+  if (
+    !(await ask("Top up your deposit", [purpose, element("label", `Amount in ${CURRENCY}`, input)], "Deposit", "Back"))
+  )
+    return;
   const amount = parseAmount(input.value, CURRENCY_DECIMALS);
   await send(connection, () => ditto.topUp(connection.client, { network, account: connection.account, amount }));
 }
@@ -109,10 +144,17 @@ async function close(connection: Connection) {
   const parameters = { network, account: connection.account, tokens: Object.values(tokens) };
   const unused = await abandoned(connection);
   const plan = alsoEnding(await ditto.prepareClose(connection.client, parameters), unused);
-  const content = [...paragraphs(["All of your payments stop for good.", refund(plan), ...alsoEnds(unused.limits)]), ...notices(leftovers(plan))];
+  const content = [
+    ...paragraphs(["All of your payments stop for good.", refund(plan), ...alsoEnds(unused.limits)]),
+    ...notices(leftovers(plan)),
+  ];
   if (!(await ask("Close your account?", content, "Close and refund", "Keep"))) return;
   const result = await send(connection, () => ditto.closeAccount(connection.client, { ...parameters, plan }));
-  await ask("Your account is closed", [element("p", "A new payment opens it again."), ...notices(leftovers(result))], "Done");
+  await ask(
+    "Your account is closed",
+    [element("p", "A new payment opens it again."), ...notices(leftovers(result))],
+    "Done",
+  );
 }
 
 /** Also lists the payments after a failure, because the transaction may have been mined. */
@@ -141,18 +183,36 @@ async function list(connection: Connection) {
   shown = connection;
   const listing = ++lastListing;
   const workflows = (await ditto.listWorkflows(client, { network, account, all: true })).reverse();
-  const deposit = await client.readContract({ address: network.entryPoint as Address, abi: erc20Abi, functionName: "balanceOf", args: [account] });
+  const deposit = await client.readContract({
+    address: network.entryPoint as Address,
+    abi: erc20Abi,
+    functionName: "balanceOf",
+    args: [account],
+  });
   const { limits } = await abandoned(connection);
   if (listing !== lastListing) return;
 
   find("#stale").hidden = true;
-  update("#abandoned", limits.length > 0 ? [abandonedCard(limits, button("End unused limits", () => endAbandoned(connection)))] : []);
+  update(
+    "#abandoned",
+    limits.length > 0
+      ? [
+          abandonedCard(
+            limits,
+            button("End unused limits", () => endAbandoned(connection)),
+          ),
+        ]
+      : [],
+  );
   const running = workflows.filter((workflow) => !hasEnded(workflow));
   const cards = (of: Listed[]) => of.map((workflow) => card(connection, workflow));
   const current = running.length > 0 ? cards(running) : [element("p.empty", "You have no payments.")];
   update("#payments", [...current, folded("Ended payments", cards(workflows.filter(hasEnded)))]);
   const buttons = [button("Top up", () => topUp(connection)), button("Close account", () => close(connection))];
-  update("#account", workflows.length > 0 || deposit > 0n ? [element("h2", "Your account"), accountCard(deposit, running, buttons)] : []);
+  update(
+    "#account",
+    workflows.length > 0 || deposit > 0n ? [element("h2", "Your account"), accountCard(deposit, running, buttons)] : [],
+  );
 }
 
 function markStale(error: unknown) {

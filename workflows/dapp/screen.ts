@@ -16,8 +16,10 @@ export function element(name: string, ...children: Child[]): HTMLElement {
 
 export const paragraphs = (sentences: string[]) => sentences.map((sentence) => element("p", sentence));
 export const notices = (sentences: string[]) => sentences.map((sentence) => element("p.notice.warn", sentence));
-export const folded = (title: string, children: Child[]) => (children.length > 0 ? element("details", element("summary", title), ...children) : "");
-export const button = (label: string, action: () => Promise<void>) => Object.assign(element("button", label), { onclick: () => perform(action) });
+export const folded = (title: string, children: Child[]) =>
+  children.length > 0 ? element("details", element("summary", title), ...children) : "";
+export const button = (label: string, action: () => Promise<void>) =>
+  Object.assign(element("button", label), { onclick: () => perform(action) });
 
 export function say(text: string) {
   find("[role=status]").textContent = text;
@@ -26,7 +28,9 @@ export function say(text: string) {
 /** Shows a dialog, and resolves with whether the user chose the first answer. */
 export function ask(title: string, content: Child[], ...answers: string[]): Promise<boolean> {
   const dialog = find<HTMLDialogElement>("dialog");
-  const buttons = answers.map((answer, index) => Object.assign(element(index === 0 ? "button.primary" : "button", answer), { value: answer }));
+  const buttons = answers.map((answer, index) =>
+    Object.assign(element(index === 0 ? "button.primary" : "button", answer), { value: answer }),
+  );
   const form = Object.assign(element("form", ...content, element("div.actions", ...buttons)), { method: "dialog" });
   dialog.replaceChildren(Object.assign(element("h2", title), { id: "question" }), form);
   dialog.returnValue = "";

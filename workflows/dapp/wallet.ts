@@ -14,7 +14,9 @@ export async function connect() {
   if (!wallet) throw new Refusal("This browser has no wallet. Install MetaMask, or open this page in its app.");
   const [owner] = await wallet.request({ method: "eth_requestAccounts" });
   if (!owner) throw new Refusal("Unlock your wallet, and try again.");
-  const client = createWalletClient({ account: owner, transport: custom(wallet), pollingInterval: 1000 }).extend(publicActions);
+  const client = createWalletClient({ account: owner, transport: custom(wallet), pollingInterval: 1000 }).extend(
+    publicActions,
+  );
   if ((await client.getChainId()) !== network.chainId) await client.switchChain({ id: network.chainId });
   const creation = await prepareAccount(client, { network, owner });
   return { client, owner, account: creation.account, creation };
@@ -24,6 +26,9 @@ export async function connect() {
 export async function isConnected(): Promise<boolean> {
   const wallet = provider();
   if (!wallet) return false;
-  const [accounts, chain] = await Promise.all([wallet.request({ method: "eth_accounts" }), wallet.request({ method: "eth_chainId" })]);
+  const [accounts, chain] = await Promise.all([
+    wallet.request({ method: "eth_accounts" }),
+    wallet.request({ method: "eth_chainId" }),
+  ]);
   return accounts.length > 0 && Number(chain) === network.chainId;
 }

@@ -31,8 +31,10 @@ const SUMMARISED = ["grant_open", "grant_wait"];
 
 const list = (items: string[]) => new Intl.ListFormat("en").format(items);
 export const short = (address: string) => `${address.slice(0, 6)}…${address.slice(-4)}`;
-export const number = (amount: bigint, decimals: number) => formatUnits(amount, decimals).replace(/^\d+/, (whole) => BigInt(whole).toLocaleString("en"));
-export const ether = (wei: bigint, digits = 4) => `${Number(formatEther(wei)).toLocaleString("en", { maximumSignificantDigits: digits })} ${CURRENCY}`;
+export const number = (amount: bigint, decimals: number) =>
+  formatUnits(amount, decimals).replace(/^\d+/, (whole) => BigInt(whole).toLocaleString("en"));
+export const ether = (wei: bigint, digits = 4) =>
+  `${Number(formatEther(wei)).toLocaleString("en", { maximumSignificantDigits: digits })} ${CURRENCY}`;
 const roughly = (wei: bigint) => `about ${ether(wei, 2)}`;
 
 export function limit(amount: string, periodSeconds: number): string {
@@ -81,7 +83,8 @@ export function summary({ payment: { to, period }, amount, plan, earlier, deposi
   // February is shorter than the wallet's period.
   const delay = period === "month" ? " (at times up to three days late)" : "";
   const besides = earlier.length > 0 ? `, besides ${list(earlier)} that you allowed before` : "";
-  const added = deposit > 0n ? `You deposit ${ether(deposit)} for fees, and get the rest back when you close your account. ` : "";
+  const added =
+    deposit > 0n ? `You deposit ${ether(deposit)} for fees, and get the rest back when you close your account. ` : "";
   const runs = `${fees.runsLeft.toLocaleString("en", { maximumSignificantDigits: 2 })} ${fees.runsLeft === 1 ? "payment" : "payments"}`;
   return [
     `You pay ${amount} to ${to} every ${period}${delay},${start} until you cancel.`,
@@ -100,7 +103,11 @@ export function refund({ deposit, returned }: ClosingPlan): string {
 }
 
 /** What closing an account leaves behind. */
-export function leftovers({ stuck, grants = [], allowances }: Pick<ClosingPlan, "stuck" | "grants" | "allowances">): string[] {
+export function leftovers({
+  stuck,
+  grants = [],
+  allowances,
+}: Pick<ClosingPlan, "stuck" | "grants" | "allowances">): string[] {
   return [
     ...stuck.map(({ text }) => `${text} cannot be moved now. Close the account again later.`),
     ...grants.map(({ text }) => `A spending limit remains: ${text}. Revoke it in that wallet.`),
@@ -108,11 +115,15 @@ export function leftovers({ stuck, grants = [], allowances }: Pick<ClosingPlan, 
   ];
 }
 
-const isDeclined = (error: unknown): boolean => Boolean(error) && (Object(error).code === DECLINED || isDeclined(Object(error).cause));
+const isDeclined = (error: unknown): boolean =>
+  Boolean(error) && (Object(error).code === DECLINED || isDeclined(Object(error).cause));
 
 export function failure(error: unknown): { sentence: string; details: string[] } {
   if (error instanceof Refusal) return { sentence: error.message, details: [] };
   if (isDeclined(error)) return { sentence: "You declined in your wallet.", details: [] };
   const { shortMessage, message } = Object(error);
-  return { sentence: "That did not finish. Check your wallet and your payments before you try again.", details: [String(shortMessage ?? message ?? error)] };
+  return {
+    sentence: "That did not finish. Check your wallet and your payments before you try again.",
+    details: [String(shortMessage ?? message ?? error)],
+  };
 }

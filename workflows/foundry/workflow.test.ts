@@ -28,10 +28,21 @@ function startAnvil(): Promise<string> {
 /** Deploys a stipend with this much ether. */
 async function setUp(ether: string) {
   const rpc = await startAnvil();
-  const client = createTestClient({ mode: "anvil", chain: foundry, transport: http(rpc) }).extend(publicActions).extend(walletActions);
+  const client = createTestClient({ mode: "anvil", chain: foundry, transport: http(rpc) })
+    .extend(publicActions)
+    .extend(walletActions);
   const [account] = await client.getAddresses();
-  const stipend = getContractAddress({ from: account, nonce: BigInt(await client.getTransactionCount({ address: account })) });
-  await client.deployContract({ account, abi, bytecode: bytecode.object as Hex, args: [recipient], value: parseEther(ether) });
+  const stipend = getContractAddress({
+    from: account,
+    nonce: BigInt(await client.getTransactionCount({ address: account })),
+  });
+  await client.deployContract({
+    account,
+    abi,
+    bytecode: bytecode.object as Hex,
+    args: [recipient],
+    value: parseEther(ether),
+  });
   await client.mine({ blocks: 1 });
   await client.setBalance({ address: recipient, value: 0n });
   // On a fork, the contract has another address than in workflow.toml.

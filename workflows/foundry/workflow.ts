@@ -10,7 +10,9 @@ const abi = parseAbi([
 export default defineWorkflow<{ chainId: number; stipend: Address }>({
   async run(ctx) {
     const { chainId, stipend } = ctx.args;
-    const [needed, data] = await ctx.chain(chainId).readContract({ address: stipend, abi, functionName: "checkUpkeep", args: ["0x"] });
+    const [needed, data] = await ctx
+      .chain(chainId)
+      .readContract({ address: stipend, abi, functionName: "checkUpkeep", args: ["0x"] });
     if (!needed) return;
     return [{ to: stipend, data: encodeFunctionData({ abi, functionName: "performUpkeep", args: [data] }) }];
   },

@@ -1,6 +1,14 @@
 // `tsc` checks that the SDK accepts an ABI from a compiler's artifact, whose texts TypeScript knows only as `string`.
 import type { Chain, Context } from "@ditto/workflow";
-import { type Address, decodeErrorResult, decodeEventLog, decodeFunctionData, encodeFunctionData, getAbiItem, parseEventLogs } from "viem";
+import {
+  type Address,
+  decodeErrorResult,
+  decodeEventLog,
+  decodeFunctionData,
+  encodeFunctionData,
+  getAbiItem,
+  parseEventLogs,
+} from "viem";
 import { abi } from "./Artifact.json";
 
 export async function useArtifact(chain: Chain, ctx: Context, address: Address) {

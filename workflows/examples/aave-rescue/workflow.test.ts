@@ -10,7 +10,11 @@ const usdc = (amount: string) => parseUnits(amount, 6);
 /** The arguments of the calls, for a total debt of 15,000 dollars. */
 async function callsAt(health: string, { balance = "50000", owed = "15000", most = "10000" } = {}) {
   const contracts = [
-    { address: pool, abi: aaveAbi, returns: { getUserAccountData: [0n, parseUnits("15000", 8), 0n, 0n, 0n, parseEther(health)] } },
+    {
+      address: pool,
+      abi: aaveAbi,
+      returns: { getUserAccountData: [0n, parseUnits("15000", 8), 0n, 0n, 0n, parseEther(health)] },
+    },
     { address: oracle, abi: aaveAbi, returns: { getAssetPrice: parseUnits("1", 8) } },
     { address: asset, abi: erc20Abi, returns: { decimals: 6, balanceOf: usdc(balance) } },
     { address: debtToken, abi: erc20Abi, returns: { balanceOf: usdc(owed) } },
@@ -26,7 +30,10 @@ test.each([
   [{ owed: "900" }, "900"],
   [{ most: "1000" }, "1000"],
 ])("at a health factor of 1.1 with %o, repays %s", async (limits, amount) => {
-  expect(await callsAt("1.1", limits)).toEqual([[pool, usdc(amount)], [asset, usdc(amount), 2n, borrower]]);
+  expect(await callsAt("1.1", limits)).toEqual([
+    [pool, usdc(amount)],
+    [asset, usdc(amount), 2n, borrower],
+  ]);
 });
 
 test("leaves a healthy loan alone", async () => {

@@ -39,10 +39,18 @@ export default defineWorkflow<Args>({
     // The health factor is inversely proportional to the debt.
     const needed = (totalDebt * (target - health) * 10n ** BigInt(decimals)) / (target * price) + 1n;
     const amount = [needed, balance, owed, BigInt(maxAmount)].reduce((a, b) => (a < b ? a : b));
-    if (amount === 0n) throw new Error(`cannot repay: the account has ${balance}, and the debt in this token is ${owed}`);
+    if (amount === 0n)
+      throw new Error(`cannot repay: the account has ${balance}, and the debt in this token is ${owed}`);
     return [
       { to: asset, data: encodeFunctionData({ abi: erc20Abi, functionName: "approve", args: [pool, amount] }) },
-      { to: pool, data: encodeFunctionData({ abi: aaveAbi, functionName: "repay", args: [asset, amount, VARIABLE_RATE, borrower] }) },
+      {
+        to: pool,
+        data: encodeFunctionData({
+          abi: aaveAbi,
+          functionName: "repay",
+          args: [asset, amount, VARIABLE_RATE, borrower],
+        }),
+      },
     ];
   },
 });

@@ -4,7 +4,9 @@ import { expect, test } from "vitest";
 
 const script = new URL("workflow.ts", import.meta.url);
 const abi = parseAbi(["function subscribers() view returns (address[])"]);
-const [token, subscriptions, treasury, alice, bob, carol] = [1, 2, 3, 4, 5, 6].map((number) => toHex(number, { size: 20 }));
+const [token, subscriptions, treasury, alice, bob, carol] = [1, 2, 3, 4, 5, 6].map((number) =>
+  toHex(number, { size: 20 }),
+);
 
 function runWith(subscribers: Address[], handled: Address[] = []) {
   return runWorkflow(script, {
@@ -16,7 +18,9 @@ function runWith(subscribers: Address[], handled: Address[] = []) {
 
 test("charges each subscriber in an item", async () => {
   const { items } = await runWith([alice, bob]);
-  expect(items.map(({ key, calls }) => [key, ...calls.map(({ data }) => decodeFunctionData({ abi: erc20Abi, data }).args)])).toEqual([
+  expect(
+    items.map(({ key, calls }) => [key, ...calls.map(({ data }) => decodeFunctionData({ abi: erc20Abi, data }).args)]),
+  ).toEqual([
     [alice, [alice, treasury, 10_000_000n]],
     [bob, [bob, treasury, 10_000_000n]],
   ]);

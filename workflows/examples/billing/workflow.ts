@@ -16,9 +16,15 @@ const abi = parseAbi(["function subscribers() view returns (address[])"]);
 export default defineWorkflow<Args>({
   async run(ctx) {
     const { chainId, token, subscriptions, treasury, fee } = ctx.args;
-    const subscribers = await ctx.chain(chainId).readContract({ address: subscriptions, abi, functionName: "subscribers" });
+    const subscribers = await ctx
+      .chain(chainId)
+      .readContract({ address: subscriptions, abi, functionName: "subscribers" });
     const items = subscribers.map((subscriber) => {
-      const data = encodeFunctionData({ abi: erc20Abi, functionName: "transferFrom", args: [subscriber, treasury, BigInt(fee)] });
+      const data = encodeFunctionData({
+        abi: erc20Abi,
+        functionName: "transferFrom",
+        args: [subscriber, treasury, BigInt(fee)],
+      });
       // The list can change between two operations, so the key is the address and not the position.
       return { key: subscriber, calls: [{ to: token, data }] };
     });

@@ -8,7 +8,12 @@ const args = { ...venue, sell: usdc, buy: weth, amount: 100_000_000n, slippageBp
 
 test("buys for 100 USDC, at most 0.5 % worse than the feed's price", async () => {
   const swap = swapOf(await runWorkflow(script, { args, ...market(2000, 500_000_000n) }));
-  expect(swap).toMatchObject({ tokenOut: weth.token, recipient: testAccount, amountIn: 100_000_000n, amountOutMinimum: parseEther("0.04975") });
+  expect(swap).toMatchObject({
+    tokenOut: weth.token,
+    recipient: testAccount,
+    amountIn: 100_000_000n,
+    amountOutMinimum: parseEther("0.04975"),
+  });
 });
 
 test("waits for a deposit", async () => {

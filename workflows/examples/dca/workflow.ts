@@ -6,7 +6,8 @@ export default defineWorkflow<SwapArgs>({
   async run(ctx) {
     const amount = await available(ctx);
     // A run that throws is retried, so a deposit within `late_hours` still buys.
-    if (amount < BigInt(ctx.args.amount)) throw new Error(`waits for a deposit: the account has ${amount} of ${ctx.args.amount}`);
+    if (amount < BigInt(ctx.args.amount))
+      throw new Error(`waits for a deposit: the account has ${amount} of ${ctx.args.amount}`);
     return swap(ctx, amount);
   },
 });

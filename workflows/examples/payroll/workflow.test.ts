@@ -7,7 +7,14 @@ const [token, alice, bob] = [1, 2, 3].map((number) => toHex(number, { size: 20 }
 
 function runWith(balanceOf: bigint) {
   return runWorkflow(script, {
-    args: { chainId: 1, token, salaries: [{ to: alice, amount: "4200.50" }, { to: bob, amount: "3800" }] },
+    args: {
+      chainId: 1,
+      token,
+      salaries: [
+        { to: alice, amount: "4200.50" },
+        { to: bob, amount: "3800" },
+      ],
+    },
     chains: { 1: { contracts: [{ address: token, abi: erc20Abi, returns: { decimals: 6, balanceOf } }] } },
   });
 }

@@ -20,6 +20,9 @@ export default defineWorkflow<Args>({
     const total = payments.reduce((sum, [, amount]) => sum + amount, 0n);
     // Returning nothing would skip the month. A run that throws is retried for `late_hours`.
     if (balance < total) throw new Error(`waits for a deposit of ${formatUnits(total - balance, decimals)}`);
-    return payments.map((args) => ({ to: token, data: encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args }) }));
+    return payments.map((args) => ({
+      to: token,
+      data: encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args }),
+    }));
   },
 });

@@ -6,7 +6,11 @@ import { pythAbi } from "./workflow";
 const script = new URL("workflow.ts", import.meta.url);
 const pyth = "0x5555555555555555555555555555555555555555";
 const time = 1_800_000_000;
-const post = { to: pyth, value: 7n, data: encodeFunctionData({ abi: pythAbi, functionName: "updatePriceFeeds", args: [["0xabcd"]] }) };
+const post = {
+  to: pyth,
+  value: 7n,
+  data: encodeFunctionData({ abi: pythAbi, functionName: "updatePriceFeeds", args: [["0xabcd"]] }),
+};
 
 test.each([
   ["posts the first price", false, 10_000n, 60, [post]],
@@ -15,7 +19,11 @@ test.each([
   ["posts after an hour", true, 10_000n, 3600, [post]],
   ["ignores an update that is not newer", true, 20_000n, 0, []],
 ])("%s", async (_, priceFeedExists, price, age, expected) => {
-  const returns = { priceFeedExists, getPriceUnsafe: { price: 10_000n, conf: 1n, expo: -8, publishTime: time - age }, getUpdateFee: 7n };
+  const returns = {
+    priceFeedExists,
+    getPriceUnsafe: { price: 10_000n, conf: 1n, expo: -8, publishTime: time - age },
+    getUpdateFee: 7n,
+  };
   const { calls } = await runWorkflow(script, {
     args: { chainId: 1, pyth, deviationBps: 50, heartbeatSeconds: 3600 },
     time,

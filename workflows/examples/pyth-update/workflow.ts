@@ -26,13 +26,30 @@ export default defineWorkflow<Args>({
     const { id, price, expo, publishTime, update } = ctx.pyth("price");
 
     if (await chain.readContract({ address: pyth, abi: pythAbi, functionName: "priceFeedExists", args: [id] })) {
-      const stored = await chain.readContract({ address: pyth, abi: pythAbi, functionName: "getPriceUnsafe", args: [id] });
+      const stored = await chain.readContract({
+        address: pyth,
+        abi: pythAbi,
+        functionName: "getPriceUnsafe",
+        args: [id],
+      });
       const age = publishTime - Number(stored.publishTime);
-      const hasMoved = expo !== stored.expo || abs(price - stored.price) * 10_000n >= abs(stored.price) * BigInt(deviationBps);
+      const hasMoved =
+        expo !== stored.expo || abs(price - stored.price) * 10_000n >= abs(stored.price) * BigInt(deviationBps);
       // Pyth ignores an update that is not newer, but still charges for it.
       if (age <= 0 || (!hasMoved && age < heartbeatSeconds)) return;
     }
-    const fee = await chain.readContract({ address: pyth, abi: pythAbi, functionName: "getUpdateFee", args: [[update]] });
-    return [{ to: pyth, value: fee, data: encodeFunctionData({ abi: pythAbi, functionName: "updatePriceFeeds", args: [[update]] }) }];
+    const fee = await chain.readContract({
+      address: pyth,
+      abi: pythAbi,
+      functionName: "getUpdateFee",
+      args: [[update]],
+    });
+    return [
+      {
+        to: pyth,
+        value: fee,
+        data: encodeFunctionData({ abi: pythAbi, functionName: "updatePriceFeeds", args: [[update]] }),
+      },
+    ];
   },
 });

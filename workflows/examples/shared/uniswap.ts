@@ -22,7 +22,9 @@ export const routerAbi = parseAbi([
 /** `amount`, or the account's balance if that is less. */
 export async function available(ctx: Context<SwapArgs>): Promise<bigint> {
   const { chainId, sell, amount } = ctx.args;
-  const balance = await ctx.chain(chainId).readContract({ address: sell.token, abi: erc20Abi, functionName: "balanceOf", args: [ctx.account] });
+  const balance = await ctx
+    .chain(chainId)
+    .readContract({ address: sell.token, abi: erc20Abi, functionName: "balanceOf", args: [ctx.account] });
   return balance < BigInt(amount) ? balance : BigInt(amount);
 }
 

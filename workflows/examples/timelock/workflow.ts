@@ -14,7 +14,12 @@ export default defineWorkflow<{ chainId: number }>({
   async run(ctx) {
     const chain = ctx.chain(ctx.args.chainId);
     const proposals = parseEventLogs({ abi, logs: ctx.events }).map(({ address, args }) => ({ address, ...args }));
-    const contracts = proposals.map(({ address, id }) => ({ address, abi, functionName: "state" as const, args: [id] as const }));
+    const contracts = proposals.map(({ address, id }) => ({
+      address,
+      abi,
+      functionName: "state" as const,
+      args: [id] as const,
+    }));
     const states = await chain.multicall({ contracts, allowFailure: false });
     const queued = proposals.filter((_, index) => states[index] === QUEUED);
     const [oldest] = queued;
@@ -26,6 +31,9 @@ export default defineWorkflow<{ chainId: number }>({
 
     // Leaving a proposal out would drop its event. One that is not ready reverts in the dry run, so the network executes
     // those before it, and keeps the other events.
-    return queued.map(({ address, id }) => ({ to: address, data: encodeFunctionData({ abi, functionName: "execute", args: [id] }) }));
+    return queued.map(({ address, id }) => ({
+      to: address,
+      data: encodeFunctionData({ abi, functionName: "execute", args: [id] }),
+    }));
   },
 });

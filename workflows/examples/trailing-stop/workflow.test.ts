@@ -4,12 +4,26 @@ import { expect, test } from "vitest";
 import { dollars, market, swapOf, usdc, venue, weth } from "../tests/market";
 
 const script = new URL("workflow.ts", import.meta.url);
-const args = { ...venue, sell: weth, buy: usdc, amount: parseEther("1"), slippageBps: 200, trailBps: 1000, stepBps: 100 };
-const runAt = (price: number, state: unknown) => runWorkflow(script, { args, state, ...market(price, parseEther("1")) });
+const args = {
+  ...venue,
+  sell: weth,
+  buy: usdc,
+  amount: parseEther("1"),
+  slippageBps: 200,
+  trailBps: 1000,
+  stepBps: 100,
+};
+const runAt = (price: number, state: unknown) =>
+  runWorkflow(script, { args, state, ...market(price, parseEther("1")) });
 
 test("follows the price up in steps of 1 %, and never down", async () => {
   let state: unknown;
-  for (const [price, high] of [[3000, 3000], [3029, 3000], [3030, 3030], [2728, 3030]]) {
+  for (const [price, high] of [
+    [3000, 3000],
+    [3029, 3000],
+    [3030, 3030],
+    [2728, 3030],
+  ]) {
     const run = await runAt(price, state);
     expect(run).toMatchObject({ calls: [], state: { high: dollars(high) } });
     state = run.state;

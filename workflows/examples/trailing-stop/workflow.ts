@@ -16,7 +16,9 @@ const feedAbi = parseAbi(["function latestRoundData() view returns (uint80, int2
 export default defineWorkflow<Args, { high: bigint }>({
   async run(ctx) {
     const { chainId, sell, trailBps, stepBps } = ctx.args;
-    const [, price] = await ctx.chain(chainId).readContract({ address: sell.feed, abi: feedAbi, functionName: "latestRoundData" });
+    const [, price] = await ctx
+      .chain(chainId)
+      .readContract({ address: sell.feed, abi: feedAbi, functionName: "latestRoundData" });
     if (price <= 0n) throw new Error(`the feed has no price: it says ${price}`);
 
     const high = ctx.state?.high ?? 0n;

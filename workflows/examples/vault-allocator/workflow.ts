@@ -25,7 +25,8 @@ const least = (...amounts: bigint[]) => amounts.reduce((a, b) => (a < b ? a : b)
 export default defineWorkflow<Args>({
   async run(ctx) {
     const { chainId, vault, targets, toleranceBps } = ctx.args;
-    if (targets.reduce((sum, { bps }) => sum + bps, 0) > WHOLE) throw new Error("the targets exceed 10,000 basis points");
+    if (targets.reduce((sum, { bps }) => sum + bps, 0) > WHOLE)
+      throw new Error("the targets exceed 10,000 basis points");
     const chain = ctx.chain(chainId);
     const [asset, total] = await chain.readContracts([
       { address: vault, abi: erc4626Abi, functionName: "asset" },
@@ -39,7 +40,12 @@ export default defineWorkflow<Args>({
           { address: market, abi: erc4626Abi, functionName: "maxWithdraw", args: [vault] },
           { address: market, abi: erc4626Abi, functionName: "maxDeposit", args: [vault] },
         ]);
-        const held = await chain.readContract({ address: market, abi: erc4626Abi, functionName: "convertToAssets", args: [shares] });
+        const held = await chain.readContract({
+          address: market,
+          abi: erc4626Abi,
+          functionName: "convertToAssets",
+          args: [shares],
+        });
         return { market, excess: held - share(bps), liquid, room };
       }),
     );
@@ -50,13 +56,19 @@ export default defineWorkflow<Args>({
     for (const { market, excess, liquid } of positions) {
       const assets = least(excess, liquid);
       if (assets <= share(toleranceBps)) continue;
-      calls.push({ to: vault, data: encodeFunctionData({ abi: vaultAbi, functionName: "deallocate", args: [market, assets] }) });
+      calls.push({
+        to: vault,
+        data: encodeFunctionData({ abi: vaultAbi, functionName: "deallocate", args: [market, assets] }),
+      });
       idle += assets;
     }
     for (const { market, excess, room } of positions) {
       const assets = least(-excess, room, idle);
       if (assets <= share(toleranceBps)) continue;
-      calls.push({ to: vault, data: encodeFunctionData({ abi: vaultAbi, functionName: "allocate", args: [market, assets] }) });
+      calls.push({
+        to: vault,
+        data: encodeFunctionData({ abi: vaultAbi, functionName: "allocate", args: [market, assets] }),
+      });
       idle -= assets;
     }
     if (calls.length > 0) return calls;

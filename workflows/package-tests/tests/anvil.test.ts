@@ -6,7 +6,17 @@ import { json } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { runOnAnvil, testAccount } from "@ditto/workflow/testing";
 import { stringify } from "smol-toml";
-import { type Address, createTestClient, getAddress, http, numberToHex, parseEther, publicActions, toEventSelector, walletActions } from "viem";
+import {
+  type Address,
+  createTestClient,
+  getAddress,
+  http,
+  numberToHex,
+  parseEther,
+  publicActions,
+  toEventSelector,
+  walletActions,
+} from "viem";
 import { foundry } from "viem/chains";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { anvil, directory, exec, root, serve, workflow, workflowJson } from "./support/commands";
@@ -17,7 +27,8 @@ const payee = (index: number) => getAddress(numberToHex(0xa11000 + index, { size
 const alice = payee(0);
 const gas = { max_call_gas: 500_000, max_fee_per_gas: "100 gwei" };
 const policy = { ...gas, max_value: "5 ether", allow: [{ target: alice, max_value: "5 ether" }] };
-const script = (body: string) => `import { defineWorkflow } from "@ditto/workflow";\nexport default defineWorkflow({ async run(ctx) { ${body} } });`;
+const script = (body: string) =>
+  `import { defineWorkflow } from "@ditto/workflow";\nexport default defineWorkflow({ async run(ctx) { ${body} } });`;
 const pays = (wei: string) => script(`return [{ to: "${alice}", value: ${wei} }];`);
 const tools = [`PATH=${root}/node_modules/.bin:${process.env.PATH}`, `FOUNDRY_SOLC=${root}/scripts/solc`];
 const example = directory();
@@ -37,10 +48,16 @@ function project(manifest: object, code?: string) {
 
 /** An anvil whose clock is years from the machine's. */
 async function start(...flags: string[]) {
-  const { found, stop } = await serve(anvil, ["--port=0", `--timestamp=${Date.UTC(2031, 0, 10, 12) / 1000}`, ...flags], /Listening on (\S+)\n/);
+  const { found, stop } = await serve(
+    anvil,
+    ["--port=0", `--timestamp=${Date.UTC(2031, 0, 10, 12) / 1000}`, ...flags],
+    /Listening on (\S+)\n/,
+  );
   onTestFinished(stop);
   const rpc = `http://${found}`;
-  const client = createTestClient({ mode: "anvil", chain: foundry, transport: http(rpc), pollingInterval: 50 }).extend(publicActions).extend(walletActions);
+  const client = createTestClient({ mode: "anvil", chain: foundry, transport: http(rpc), pollingInterval: 50 })
+    .extend(publicActions)
+    .extend(walletActions);
   await client.setBalance({ address: testAccount, value: parseEther("100") });
   const [account] = await client.getAddresses();
   return {
@@ -52,7 +69,15 @@ async function start(...flags: string[]) {
     jumpTo: (time = 0) => client.setNextBlockTimestamp({ timestamp: BigInt(time) }),
     async deployStipend(ether: string) {
       const { abi, bytecode } = JSON.parse(readFileSync(`${example}/out/Stipend.sol/Stipend.json`, "utf8"));
-      await client.waitForTransactionReceipt({ hash: await client.deployContract({ account, abi, bytecode: bytecode.object, args: [alice], value: parseEther(ether) }) });
+      await client.waitForTransactionReceipt({
+        hash: await client.deployContract({
+          account,
+          abi,
+          bytecode: bytecode.object,
+          args: [alice],
+          value: parseEther(ether),
+        }),
+      });
     },
   };
 }
@@ -65,7 +90,9 @@ async function proxy(rpc: string, inspect: (request: Asked) => void) {
     const body = (await json(request)) as Asked | Asked[];
     [body].flat().forEach(inspect);
     const headers = { "content-type": "application/json" };
-    response.writeHead(200, headers).end(await (await fetch(rpc, { method: "POST", headers, body: JSON.stringify(body) })).text());
+    response
+      .writeHead(200, headers)
+      .end(await (await fetch(rpc, { method: "POST", headers, body: JSON.stringify(body) })).text());
   });
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
   onTestFinished(() => void server.close());
@@ -93,10 +120,18 @@ test("the example passes on a fork, and leaves its origin alone", async () => {
 
 test("a schedule pays each time once, until its count is used up", async () => {
   const { run, balance, jumpTo } = await start("--no-mining");
-  const dir = project({ count: 3, triggers: [{ cron: "0 9 L * *" }], steps: [{ target: alice, abi: "", args: [], value: "7" }] });
+  const dir = project({
+    count: 3,
+    triggers: [{ cron: "0 9 L * *" }],
+    steps: [{ target: alice, abi: "", args: [], value: "7" }],
+  });
   for (let month = 1; month <= 4; month++) {
     const waiting = await run(dir);
-    expect(waiting).toMatchObject({ outcome: "not_due", published: month === 1, nextTime: Date.UTC(2031, month, 0, 9) / 1000 });
+    expect(waiting).toMatchObject({
+      outcome: "not_due",
+      published: month === 1,
+      nextTime: Date.UTC(2031, month, 0, 9) / 1000,
+    });
     await jumpTo(waiting.nextTime);
     expect((await run(dir)).outcome).toBe(month <= 3 ? "executed" : "not_due");
   }
@@ -106,9 +141,22 @@ test("a schedule pays each time once, until its count is used up", async () => {
 
 test("nothing is paid outside the validity, or after `late_hours`", async () => {
   const { run, balance, jumpTo } = await start();
-  const dir = project({ valid_after: "2031-02-01T00:00:00Z", valid_until: "2031-02-03T12:00:00Z", late_hours: 2, triggers: [{ cron: "0 9 * * *" }] }, pays("1n"));
+  const dir = project(
+    {
+      valid_after: "2031-02-01T00:00:00Z",
+      valid_until: "2031-02-03T12:00:00Z",
+      late_hours: 2,
+      triggers: [{ cron: "0 9 * * *" }],
+    },
+    pays("1n"),
+  );
   await run(dir);
-  for (const [time, outcome] of [["01-20T09", "not_due"], ["02-01T12", "not_due"], ["02-02T10", "executed"], ["02-04T09", "not_due"]]) {
+  for (const [time, outcome] of [
+    ["01-20T09", "not_due"],
+    ["02-01T12", "not_due"],
+    ["02-02T10", "executed"],
+    ["02-04T09", "not_due"],
+  ]) {
     await jumpTo(Date.parse(`2031-${time}:00:00Z`) / 1000);
     expect(await run(dir), time).toMatchObject({ outcome, published: false });
   }
@@ -119,7 +167,10 @@ test("each event is paid once, also across an edit", async () => {
   const { client, account, run, balance } = await start();
   // Logs its call data as a topic.
   await client.setCode({ address: payee(1), bytecode: "0x5f355f5fa1" });
-  const emit = async () => client.waitForTransactionReceipt({ hash: await client.sendTransaction({ account, to: payee(1), data: toEventSelector("Ping()") }) });
+  const emit = async () =>
+    client.waitForTransactionReceipt({
+      hash: await client.sendTransaction({ account, to: payee(1), data: toEventSelector("Ping()") }),
+    });
   const event = { chainId: 31337, contractAddress: payee(1), signature: "Ping()" };
   const dir = project({ triggers: [{ event }] }, pays("BigInt(ctx.events.length)"));
   await emit();
@@ -139,7 +190,13 @@ test("a condition fires once for each crossing", async () => {
   const { client, run, balance } = await start();
   // Returns its balance.
   await client.setCode({ address: payee(1), bytecode: "0x475f5260205ff3" });
-  const onchain = { chainId: 31337, target: payee(1), abi: "price() view returns (uint256)", args: [], onchainCondition: { condition: "LESS_THAN", value: "10" } };
+  const onchain = {
+    chainId: 31337,
+    target: payee(1),
+    abi: "price() view returns (uint256)",
+    args: [],
+    onchainCondition: { condition: "LESS_THAN", value: "10" },
+  };
   const dir = project({ triggers: [{ onchain, once_per_crossing: true }] }, pays("1n"));
   const paid = [];
   for (const value of [20n, 5n, 4n, 20n, 5n]) {
@@ -152,7 +209,10 @@ test("a condition fires once for each crossing", async () => {
 
 test("state follows snapshots, and both programs continue each other's runs", async () => {
   const { rpc, client, run, balance } = await start();
-  const dir = project({ state: true }, script(`const value = (ctx.state ?? 1n) * 10n; return { calls: [{ to: "${alice}", value }], state: value };`));
+  const dir = project(
+    { state: true },
+    script(`const value = (ctx.state ?? 1n) * 10n; return { calls: [{ to: "${alice}", value }], state: value };`),
+  );
   const empty = await client.snapshot();
   await run(dir);
   const paidOnce = await client.snapshot();
@@ -170,7 +230,10 @@ test("state follows snapshots, and both programs continue each other's runs", as
 
 test("the policy and the chain's daily budget refuse", async () => {
   const { rpc, client, run, balance } = await start();
-  const dir = project({ args: { ether: 2 }, policy: { ...policy, allow: [{ ...policy.allow[0], budget: { per_day: "5 ether" } }] } }, pays("BigInt(ctx.args.ether) * 10n ** 18n"));
+  const dir = project(
+    { args: { ether: 2 }, policy: { ...policy, allow: [{ ...policy.allow[0], budget: { per_day: "5 ether" } }] } },
+    pays("BigInt(ctx.args.ether) * 10n ** 18n"),
+  );
   await run(dir);
   await run(dir);
   expect(await run(dir)).toMatchObject({ outcome: "refused", diagnostics: [{ code: "validation" }] });
@@ -185,7 +248,13 @@ test("the policy and the chain's daily budget refuse", async () => {
 test("a script's failure names its line, and the error of its read", async () => {
   const { rpc, deployStipend } = await start();
   await deployStipend("1");
-  const dir = project({}, readFileSync(`${example}/workflow.ts`, "utf8").replace('functionName: "checkUpkeep"', 'functionName: "performUpkeep"'));
+  const dir = project(
+    {},
+    readFileSync(`${example}/workflow.ts`, "utf8").replace(
+      'functionName: "checkUpkeep"',
+      'functionName: "performUpkeep"',
+    ),
+  );
   const set = { args: { chainId: 31337, stipend: "0x5FbDB2315678afecb367f032d93F642f64180aa3" } };
   const { outcome, diagnostics } = await runOnAnvil(dir, { rpc, set, artifacts: `${example}/out` });
   expect(outcome).toBe("refused");
@@ -194,9 +263,14 @@ test("a script's failure names its line, and the error of its read", async () =>
 
 test("a script gets a feed's value, and an empty account is named as the cause", async () => {
   const { rpc, balance } = await start();
-  const dir = project({ triggers: [{ feed: "wei" }], feeds: { wei: { signer: alice } } }, pays('BigInt(ctx.feed("wei").value)'));
+  const dir = project(
+    { triggers: [{ feed: "wei" }], feeds: { wei: { signer: alice } } },
+    pays('BigInt(ctx.feed("wei").value)'),
+  );
   const options = { rpc, feeds: { wei: "5" } };
-  expect((await runOnAnvil(dir, { ...options, set: { account: payee(1) } })).diagnostics.at(-1)?.code).toBe("lacks_funds");
+  expect((await runOnAnvil(dir, { ...options, set: { account: payee(1) } })).diagnostics.at(-1)?.code).toBe(
+    "lacks_funds",
+  );
   await runOnAnvil(dir, options);
   expect(await balance()).toBe(5n);
 });
@@ -214,8 +288,13 @@ test("a real network pays a list as the test does", async () => {
   const devnet = await connect();
   const { client: real, account, key } = await devnet.user("tested on anvil");
   const allow = payees.map((target) => ({ target, max_value: "1 ether" }));
-  const code = script("return { items: ctx.args.payees.map((to, index) => ({ key: to, calls: [{ to, value: BigInt(index + 1) }] })) };");
-  const dir = project({ ...devnet.tables, account, count: 1, on_failure: "skip", args: { payees }, policy: { ...policy, allow } }, code);
+  const code = script(
+    "return { items: ctx.args.payees.map((to, index) => ({ key: to, calls: [{ to, value: BigInt(index + 1) }] })) };",
+  );
+  const dir = project(
+    { ...devnet.tables, account, count: 1, on_failure: "skip", args: { payees }, policy: { ...policy, allow } },
+    code,
+  );
   const { client, run, balance } = await start();
   await client.setBalance({ address: account, value: parseEther("10") });
   for (const chain of [client, real]) await chain.setCode({ address: payees[3], bytecode: "0x5f5ffd" });
@@ -256,7 +335,18 @@ test("`run --slot` reads at a future time, or says that it cannot", async () => 
   const { rpc, client, deployStipend } = await start();
   await deployStipend("1");
   const network = `network={ genesis_seconds = ${(await client.getBlock()).timestamp}, slot_seconds = 12 }`;
-  const after = (days: number, url: string) => workflowJson(example, "run", "--rpc", url, "--account", testAccount, "--set", network, `--slot=${(days * DAY) / 12}`);
+  const after = (days: number, url: string) =>
+    workflowJson(
+      example,
+      "run",
+      "--rpc",
+      url,
+      "--account",
+      testAccount,
+      "--set",
+      network,
+      `--slot=${(days * DAY) / 12}`,
+    );
   expect((await after(29, rpc)).outcome).toBe("nothing_to_do");
   expect(await after(31, rpc)).toMatchObject({ outcome: "calls", trial: { works: true } });
   const ignoring = await proxy(rpc, ({ params }) => params.splice(3));
@@ -269,6 +359,9 @@ test("dapps do not download the contracts that a test deploys", () => {
   const actions = gunzipSync(Buffer.from(readFileSync(`${built}/module.js`, "utf8").split('"')[1], "base64"));
   for (const name of ["AttestationCenter", "DittoAccount", "DittoHook", "DittoValidatorModule", "WorkflowRegistry"]) {
     const sample = JSON.parse(readFileSync(`${root}/abi/${name}.json`, "utf8")).bytecode.slice(6_000, 6_064);
-    expect([whole, actions].map((module) => module.includes(sample) || module.includes(sample, "hex")), name).toEqual([true, false]);
+    expect(
+      [whole, actions].map((module) => module.includes(sample) || module.includes(sample, "hex")),
+      name,
+    ).toEqual([true, false]);
   }
 });

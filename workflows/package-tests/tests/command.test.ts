@@ -13,7 +13,13 @@ const json = async (cwd: string, ...args: string[]) => JSON.parse(await command(
 const payee = `0x${"c0".repeat(20)}` as const;
 
 function project(files: Record<string, string>, fields = {}) {
-  const manifest = { name: "n", triggers: [{ every: 9 }], policy: { max_fee_per_gas: "100 gwei", allow: [{ target: payee }] }, ...devnet.tables, ...fields };
+  const manifest = {
+    name: "n",
+    triggers: [{ every: 9 }],
+    policy: { max_fee_per_gas: "100 gwei", allow: [{ target: payee }] },
+    ...devnet.tables,
+    ...fields,
+  };
   return directory({ "workflow.toml": stringify(manifest), ...files });
 }
 
@@ -22,34 +28,61 @@ test("the released flags, exit codes and JSON keep their meaning", async () => {
   const home = directory({ key: `\uFEFF"${keyOf("command")}"\r\n`, other: keyOf("other") });
   const key = ["--key", `${home}/key`];
   const { rpc, contracts } = devnet.tables.chains[devnet.network.chainId];
-  const save = ["network", "--node-url", rpc[0], "--contract-addr", contracts.attestation_center, "--save", "network.toml"];
+  const save = [
+    "network",
+    "--node-url",
+    rpc[0],
+    "--contract-addr",
+    contracts.attestation_center,
+    "--save",
+    "network.toml",
+  ];
   await command(home, ...save);
   await expect(command(home, ...save)).rejects.toThrow("exists already");
   const { account } = await json(home, "account", "new", "--network", "network.toml", ...key);
   await client.setBalance({ address: account, value: parseEther("5") });
-  expect(await command(home, "new", "top up", "--network", "network.toml", "--account", account, "--recipient", payee)).toContain("ditto-workflow check");
+  expect(
+    await command(home, "new", "top up", "--network", "network.toml", "--account", account, "--recipient", payee),
+  ).toContain("ditto-workflow check");
   const dir = `${home}/top up`;
-  writeFileSync(`${dir}/workflow.toml`, readFileSync(`${dir}/workflow.toml`, "utf8").replace('cron = "*/5 * * * *"', "every = 1"));
+  writeFileSync(
+    `${dir}/workflow.toml`,
+    readFileSync(`${dir}/workflow.toml`, "utf8").replace('cron = "*/5 * * * *"', "every = 1"),
+  );
   expect(await command(dir, "check")).toMatch(/outside the operators' sandbox.*can be published/s);
   expect(await command(dir, "run")).toMatch(/makes 1 call.*allows it.*memory/s);
 
   await expect(command(dir, "publish", ...key)).rejects.toThrow("`--yes`");
-  await expect(json(dir, "publish", "--key", `${home}/other`)).rejects.toThrow(`only ${client.account.address} can send`);
+  await expect(json(dir, "publish", "--key", `${home}/other`)).rejects.toThrow(
+    `only ${client.account.address} can send`,
+  );
   expect(await json(dir, "publish", "--dry-run")).toMatchObject({ hashes: [], firstRun: expect.any(Number) });
   await expect(json(dir, "publish", "--unsigned", "file")).rejects.toThrow("--format json");
   const { id } = await json(dir, "publish", "--deposit", "0.1 ether", ...key);
-  await expect.poll(() => client.getBalance({ address: payee }), { timeout: 100_000, interval: 500 }).toBeGreaterThan(0n);
+  await expect
+    .poll(() => client.getBalance({ address: payee }), { timeout: 100_000, interval: 500 })
+    .toBeGreaterThan(0n);
   await workflowJson(dir, "publish", "--unsigned", "again.json");
   expect(JSON.parse(readFileSync(`${dir}/again.json`, "utf8")).transactions).toEqual([]);
   expect(await command(dir, "publish", "--deposit", "0.01 ether", "--yes", ...key)).toContain("nothing to do");
   expect(await command(dir, "status", "--account", account, "--all")).toContain("top up");
   expect(await command(dir, "cancel", `${id}`, "--end-grants", "--dry-run")).toContain("nothing was sent");
-  for (const [change, state] of [["pause", "paused"], ["resume", "active"], ["cancel", "cancelled"]]) {
+  for (const [change, state] of [
+    ["pause", "paused"],
+    ["resume", "active"],
+    ["cancel", "cancelled"],
+  ]) {
     await command(dir, change, `${id}`, "--yes", ...key);
     expect(await command(dir, "list", `${id}`)).toContain(state);
     expect(await json(dir, "status", `${id}`)).toMatchObject({ workflows: [{ id: `${id}`, state, failing: false }] });
   }
-  for (const args of [["revoke"], ["account", "top-up", "1 gwei"], ["account", "top-up", "1 gwei"], ["account", "close"]]) expect((await json(dir, ...args, ...key)).hashes).not.toEqual([]);
+  for (const args of [
+    ["revoke"],
+    ["account", "top-up", "1 gwei"],
+    ["account", "top-up", "1 gwei"],
+    ["account", "close"],
+  ])
+    expect((await json(dir, ...args, ...key)).hashes).not.toEqual([]);
   expect(await client.getBalance({ address: account })).toBe(0n);
 });
 
@@ -71,7 +104,10 @@ test("a run reads and returns what it does in the sandbox", async () => {
 });
 
 test("a payroll's file and the network's description are those of ditto-operator", async () => {
-  const dir = project({ "staff.csv": `address;amount\r\n${payee};9,99\r\n` }, { payments: { file: "staff.csv", token: devnet.network.registry, decimals: 6 } });
+  const dir = project(
+    { "staff.csv": `address;amount\r\n${payee};9,99\r\n` },
+    { payments: { file: "staff.csv", token: devnet.network.registry, decimals: 6 } },
+  );
   const code = ({ checks }) => checks.filter(({ what }) => ["code", "policy"].includes(what));
   expect(code(await json(dir, "check"))).toEqual(code(await workflowJson(dir, "check")));
   expect(JSON.parse(await command(".", "network", "--network", devnet.file))).toEqual(devnet.network);
@@ -89,12 +125,17 @@ test.each([
 
 test("errors name their cause, and show neither keys nor URLs", async () => {
   const dir = project({ "workflow.ts": "export default { run() {} };" });
-  const printed = (...args: string[]) => command(dir, ...args).catch(({ message }) => message.slice(message.indexOf("\n")));
+  const printed = (...args: string[]) =>
+    command(dir, ...args).catch(({ message }) => message.slice(message.indexOf("\n")));
   expect(await printed("check", "--set", "polcy.x=1")).toContain("`policy`");
   expect(await printed("new", dir)).toContain("is there already");
   const secret = keyOf("typed");
   const [url] = devnet.tables.chains[devnet.network.chainId].rpc;
-  for (const args of [["cancel", "1", "--key", secret], ["cancel", secret], ["run", "--rpc", `${url}/${secret.slice(0, 30)}`]]) {
+  for (const args of [
+    ["cancel", "1", "--key", secret],
+    ["cancel", secret],
+    ["run", "--rpc", `${url}/${secret.slice(0, 30)}`],
+  ]) {
     const output = await printed(...args);
     expect(output).toContain("error");
     expect(output).not.toContain(secret.slice(2, 30));

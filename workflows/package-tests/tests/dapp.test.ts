@@ -15,13 +15,18 @@ const bank = await devnet.wallet("dapp");
 const browser = await launch();
 const demo = JSON.parse(readFileSync(`${root}/abi/DemoToken.json`, "utf8"));
 const tokens: Record<string, Address> = {};
-const balanceOf = (token: string, holder: Address) => bank.readContract({ address: token as Address, abi: demo.abi, functionName: "balanceOf", args: [holder] });
+const balanceOf = (token: string, holder: Address) =>
+  bank.readContract({ address: token as Address, abi: demo.abi, functionName: "balanceOf", args: [holder] });
 const day = (seconds: number) => new Date(seconds * 1000).toLocaleDateString("en-GB", { dateStyle: "medium" });
 
 beforeAll(async () => {
   await deployMetaMask(bank);
   for (const symbol of ["USDC", "DAI"]) {
-    const hash = await bank.deployContract({ abi: demo.abi, bytecode: demo.bytecode.object ?? demo.bytecode, args: [symbol, symbol] });
+    const hash = await bank.deployContract({
+      abi: demo.abi,
+      bytecode: demo.bytecode.object ?? demo.bytecode,
+      args: [symbol, symbol],
+    });
     tokens[symbol] = getAddress((await bank.waitForTransactionReceipt({ hash })).contractAddress as Address);
   }
 });
@@ -33,7 +38,14 @@ async function newUser(name: string, device: typeof DESKTOP) {
   const owner = key.account.address;
   const wallet = await metaMask(key);
   async function mint(token: Address, to: Address, amount: string) {
-    await key.waitForTransactionReceipt({ hash: await key.writeContract({ address: token, abi: demo.abi, functionName: "mint", args: [to, parseEther(amount)] }) });
+    await key.waitForTransactionReceipt({
+      hash: await key.writeContract({
+        address: token,
+        abi: demo.abi,
+        functionName: "mint",
+        args: [to, parseEther(amount)],
+      }),
+    });
   }
   for (const token of Object.values(tokens)) await mint(token, owner, "2000");
   const tab = await newTab(browser, device, wallet);
@@ -48,20 +60,46 @@ async function newUser(name: string, device: typeof DESKTOP) {
     await tab.press("Continue");
   }
   const { account } = await actions.prepareAccount(key, { network, owner });
-  return { ...tab, key, owner, account, to, wallet, mint, enter, listed: () => actions.listWorkflows(bank, { network, account }) };
+  return {
+    ...tab,
+    key,
+    owner,
+    account,
+    to,
+    wallet,
+    mint,
+    enter,
+    listed: () => actions.listWorkflows(bank, { network, account }),
+  };
 }
 
 test("amounts and recipients are read as people type them", () => {
-  expect(["9,99", "9.99", " 1200 ", ",5", "0,125", "1.2340", "7."].map((text) => parseAmount(text, 3))).toEqual([9990n, 9990n, 1_200_000n, 500n, 125n, 1234n, 7000n]);
-  for (const text of ["", ".", "0", "-1", "1e3", "1,200", "1.200", "1,200.50", "0.0001"]) expect(() => parseAmount(text, 3), text).toThrow(Refusal);
+  expect(["9,99", "9.99", " 1200 ", ",5", "0,125", "1.2340", "7."].map((text) => parseAmount(text, 3))).toEqual([
+    9990n,
+    9990n,
+    1_200_000n,
+    500n,
+    125n,
+    1234n,
+    7000n,
+  ]);
+  for (const text of ["", ".", "0", "-1", "1e3", "1,200", "1.200", "1,200.50", "0.0001"])
+    expect(() => parseAmount(text, 3), text).toThrow(Refusal);
   const address = "0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96045";
   expect(parseRecipient(` ${address.toLowerCase()}\n`, [], [])).toBe(address);
-  for (const text of ["ann.eth", zeroAddress, address.replace("45", "54")]) expect(() => parseRecipient(text, [], []), text).toThrow(Refusal);
+  for (const text of ["ann.eth", zeroAddress, address.replace("45", "54")])
+    expect(() => parseRecipient(text, [], []), text).toThrow(Refusal);
   const shipped: Record<string, Record<string, string>> = JSON.parse(readFileSync("dapp/tokens.json", "utf8"));
-  expect(Object.values(shipped).flatMap(Object.values).filter((token) => !isAddress(token))).toEqual([]);
+  expect(
+    Object.values(shipped)
+      .flatMap(Object.values)
+      .filter((token) => !isAddress(token)),
+  ).toEqual([]);
 });
 
-test.concurrent("on a phone, a user starts two payments to one recipient, tops up and closes the account", async ({ expect }) => {
+test.concurrent("on a phone, a user starts two payments to one recipient, tops up and closes the account", async ({
+  expect,
+}) => {
   const { page, press, shows, look, enter, mint, listed, owner, account, to, wallet } = await newUser("phone", PHONE);
   await look("start");
   await enter("1200", "DAI", "Monthly");
@@ -81,13 +119,19 @@ test.concurrent("on a phone, a user starts two payments to one recipient, tops u
   expect(await page.locator("dialog p:visible").count()).toBe(4);
   await press("Start paying");
   await shows("article", "Paid 9.99 USDC");
-  expect([await balanceOf(tokens.USDC, to), await balanceOf(tokens.USDC, owner)]).toEqual([parseEther("9.99"), parseEther("1990.01")]);
+  expect([await balanceOf(tokens.USDC, to), await balanceOf(tokens.USDC, owner)]).toEqual([
+    parseEther("9.99"),
+    parseEther("1990.01"),
+  ]);
   const quoted = Number(summary.match(/about (\S+) ETH for each payment/)?.[1]);
   const charged = 0.01 - Number(await balanceOf(network.entryPoint, account)) / 1e18;
   expect(Math.abs(quoted / charged - 1), `quoted ${quoted}, charged ${charged}`).toBeLessThan(0.3);
   const [rent, weekly] = await listed();
   const payments = [{ token: tokens.USDC, to, amount: parseEther("9.99"), text: "9.99 USDC" }];
-  expect([rent, weekly]).toMatchObject([{ failing: false, history: [] }, { payments, history: [{ outcome: "succeeded", payments }] }]);
+  expect([rent, weekly]).toMatchObject([
+    { failing: false, history: [] },
+    { payments, history: [{ outcome: "succeeded", payments }] },
+  ]);
   expect(Math.round((Number(weekly.next) - weekly.history[0].at) / 86_400)).toBe(7);
   expect(await look("payments")).toContain(`Next payment\n${day(Number(weekly.next))}`);
 
@@ -104,16 +148,24 @@ test.concurrent("on a phone, a user starts two payments to one recipient, tops u
   expect(await page.locator("dialog .notice").count()).toBe(0);
   await press("Done");
   await shows("#payments", "You have no payments.");
-  expect([await balanceOf(tokens.DAI, owner), await balanceOf(network.entryPoint, account)]).toEqual([parseEther("2093"), 0n]);
+  expect([await balanceOf(tokens.DAI, owner), await balanceOf(network.entryPoint, account)]).toEqual([
+    parseEther("2093"),
+    0n,
+  ]);
   await page.close();
 });
 
-test.concurrent("on a desktop, mistakes get plain answers, and the owner's page shows and closes the account", async ({ expect }) => {
+test.concurrent("on a desktop, mistakes get plain answers, and the owner's page shows and closes the account", async ({
+  expect,
+}) => {
   const { page, press, shows, look, enter, mint, owner, account, to, wallet } = await newUser("desktop", DESKTOP);
   await enter("9.99", "USDC", "Daily", tokens.USDC);
   await shows("[role=alert]", "the address of a token");
   const { request } = wallet;
-  wallet.request = (call) => (call.method === "wallet_requestExecutionPermissions" ? Promise.reject({ code: -32601, details: "no such method" }) : request(call));
+  wallet.request = (call) =>
+    call.method === "wallet_requestExecutionPermissions"
+      ? Promise.reject({ code: -32601, details: "no such method" })
+      : request(call);
   await enter("9.99", "USDC", "Daily");
   await press("Start paying");
   await shows("[role=alert]", "This wallet cannot set spending limits");
@@ -137,7 +189,8 @@ test.concurrent("on a desktop, mistakes get plain answers, and the owner's page 
   await press("Cancel payment");
   await shows("summary", "Ended payments");
   await look("payments");
-  const openGrants = async () => (await actions.prepareRevoke(bank, { network, account })).grants?.map(({ allowance }) => allowance);
+  const openGrants = async () =>
+    (await actions.prepareRevoke(bank, { network, account })).grants?.map(({ allowance }) => allowance);
   expect(await openGrants()).toEqual([parseEther("40")]);
 
   await mint(tokens.USDC, account, "93");
@@ -152,7 +205,11 @@ test.concurrent("on a desktop, mistakes get plain answers, and the owner's page 
   await look("owner-closing");
   await press("Yes, close");
   await shows("#notice", "The account is closed");
-  expect([await balanceOf(tokens.USDC, owner), await balanceOf(network.entryPoint, account), await openGrants()]).toEqual([parseEther("2043.01"), 0n, []]);
+  expect([
+    await balanceOf(tokens.USDC, owner),
+    await balanceOf(network.entryPoint, account),
+    await openGrants(),
+  ]).toEqual([parseEther("2043.01"), 0n, []]);
   await page.close();
 });
 
@@ -168,7 +225,8 @@ test.concurrent("a grant whose payment is not set up is ended, also after a relo
     return answer;
   };
   // Another wallet's plan lists the grants that are still open.
-  const open = async () => (await actions.prepareEndGrants(bank, { network, account, contexts })).grants?.map(({ allowance }) => allowance);
+  const open = async () =>
+    (await actions.prepareEndGrants(bank, { network, account, contexts })).grants?.map(({ allowance }) => allowance);
   async function abandon(amount: string) {
     declines = true;
     await enter(amount, "USDC", "Daily");
@@ -206,7 +264,9 @@ test.concurrent("a grant whose payment is not set up is ended, also after a relo
   await page.close();
 });
 
-test.concurrent("both overviews warn before a first payment that the wallet or the deposit does not cover", async ({ expect }) => {
+test.concurrent("both overviews warn before a first payment that the wallet or the deposit does not cover", async ({
+  expect,
+}) => {
   const { page, press, shows, look, enter, mint, key, owner, account, wallet } = await newUser("short", DESKTOP);
   await page.getByLabel("Starting").fill(new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10));
   await enter("2500", "USDC", "Monthly");
@@ -219,7 +279,9 @@ test.concurrent("both overviews warn before a first payment that the wallet or t
 
   const owners = await newTab(browser, DESKTOP, wallet);
   await owners.page.goto(`${inject("devnet").operator}/account/${account}`);
-  expect(await owners.look("owner-short")).toMatch(/too little ether.*the wallet has only 2,000 USDC.*The wallet holds 2,000 USDC/s);
+  expect(await owners.look("owner-short")).toMatch(
+    /too little ether.*the wallet has only 2,000 USDC.*The wallet holds 2,000 USDC/s,
+  );
   expect(await owners.page.locator("article mark.good").count()).toBe(0);
   await owners.page.close();
 

@@ -17,17 +17,22 @@ const input = {
   sources: { governor: { content: text("tests/support/Governor.sol") } },
   settings: { evmVersion: "prague", outputSelection: { "*": { "*": ["abi", "evm.bytecode.object"] } } },
 };
-const { abi, evm } = JSON.parse(createRequire(`${root}/`)("solc").compile(JSON.stringify(input))).contracts.governor.Governor;
+const { abi, evm } = JSON.parse(createRequire(`${root}/`)("solc").compile(JSON.stringify(input))).contracts.governor
+  .Governor;
 
 async function deployGovernor(client: Client) {
-  const receipt = await client.waitForTransactionReceipt({ hash: await client.deployContract({ abi, bytecode: `0x${evm.bytecode.object}` }) });
+  const receipt = await client.waitForTransactionReceipt({
+    hash: await client.deployContract({ abi, bytecode: `0x${evm.bytecode.object}` }),
+  });
   const address = receipt.contractAddress as Address;
   const read = (functionName: string, id: number) => client.readContract({ address, abi, functionName, args: [id] });
   return {
     address,
     read,
     async send(functionName: string, ...args: number[]) {
-      await client.waitForTransactionReceipt({ hash: await client.writeContract({ address, abi, functionName, args, gas: 200_000n }) });
+      await client.waitForTransactionReceipt({
+        hash: await client.writeContract({ address, abi, functionName, args, gas: 200_000n }),
+      });
     },
     /** The proposals from 1 to 5 that are executed. */
     async executed() {
@@ -40,8 +45,13 @@ async function deployGovernor(client: Client) {
 
 /** The example on chain 31337, after `change` has edited its manifest. */
 function project(governor: Address, change: (manifest: { triggers: object[] }) => object = (manifest) => manifest) {
-  const toml = text("examples/timelock/workflow.toml").replaceAll(`0x${"22".repeat(20)}`, governor).replace(/(chain|chainId) = 1$/gm, "$1 = 31337");
-  const dir = directory({ "workflow.toml": stringify(change(parse(toml) as { triggers: object[] })), "workflow.ts": text("examples/timelock/workflow.ts") });
+  const toml = text("examples/timelock/workflow.toml")
+    .replaceAll(`0x${"22".repeat(20)}`, governor)
+    .replace(/(chain|chainId) = 1$/gm, "$1 = 31337");
+  const dir = directory({
+    "workflow.toml": stringify(change(parse(toml) as { triggers: object[] })),
+    "workflow.ts": text("examples/timelock/workflow.ts"),
+  });
   symlinkSync(`${root}/node_modules`, `${dir}/node_modules`);
   return dir;
 }
@@ -51,7 +61,9 @@ test("each of several proposals executes after its seven days", async () => {
   onTestFinished(stop);
   const rpc = `http://${found}`;
   const account = privateKeyToAccount(keyOf("proposer"));
-  const client = createTestClient({ mode: "anvil", account, chain: foundry, transport: http(rpc), pollingInterval: 50 }).extend(publicActions).extend(walletActions);
+  const client = createTestClient({ mode: "anvil", account, chain: foundry, transport: http(rpc), pollingInterval: 50 })
+    .extend(publicActions)
+    .extend(walletActions);
   await client.setBalance({ address: account.address, value: parseEther("1") });
   const governor = await deployGovernor(client);
   const dir = project(governor.address);
@@ -59,7 +71,13 @@ test("each of several proposals executes after its seven days", async () => {
 
   // By day: what happens first, and the proposals that have executed an hour later.
   const days: [[string, ...number[]][], number[]][] = [
-    [[["queue", 1, 7 * DAY], ["queue", 2, 7 * DAY]], []],
+    [
+      [
+        ["queue", 1, 7 * DAY],
+        ["queue", 2, 7 * DAY],
+      ],
+      [],
+    ],
     [[], []],
     [[["queue", 3, 7 * DAY]], []],
     [[["queue", 4, 7 * DAY]], []],
@@ -94,8 +112,21 @@ test("a network executes the proposals after a short delay, but only with the sc
   const [scheduled, unscheduled] = [await deployGovernor(client), await deployGovernor(client)];
   const publish = (dir: string) => workflowJson(dir, "publish", "--key", key, "--yes", "--beside");
   const common = { ...devnet.tables, account };
-  await publish(project(scheduled.address, (manifest) => ({ ...manifest, ...common, interval: 1, triggers: [{ every: 5 }, manifest.triggers[1]] })));
-  const waiting = project(unscheduled.address, (manifest) => ({ ...manifest, ...common, name: "unscheduled", interval: 1, triggers: [manifest.triggers[1]] }));
+  await publish(
+    project(scheduled.address, (manifest) => ({
+      ...manifest,
+      ...common,
+      interval: 1,
+      triggers: [{ every: 5 }, manifest.triggers[1]],
+    })),
+  );
+  const waiting = project(unscheduled.address, (manifest) => ({
+    ...manifest,
+    ...common,
+    name: "unscheduled",
+    interval: 1,
+    triggers: [manifest.triggers[1]],
+  }));
   const { workflow: id } = await publish(waiting);
 
   await unscheduled.send("queue", 1, 20);
@@ -104,7 +135,10 @@ test("a network executes the proposals after a short delay, but only with the sc
   await expect.poll(scheduled.executed, { timeout: 180_000, interval: 1_000 }).toEqual([1, 2]);
 
   expect(await unscheduled.executed()).toEqual([]);
-  expect(await workflowJson(waiting, "status", `${id}`)).toMatchObject({ assessment: { state: "waiting" }, run: { outcome: "calls" } });
+  expect(await workflowJson(waiting, "status", `${id}`)).toMatchObject({
+    assessment: { state: "waiting" },
+    run: { outcome: "calls" },
+  });
   expect(await workflow(waiting, "status", `${id}`)).toMatch(/waiting\s+events\s+need\s+a\s+later\s+event/);
   await unscheduled.send("queue", 2, 0);
   await expect.poll(unscheduled.executed, { timeout: 180_000, interval: 1_000 }).toEqual([1, 2]);

@@ -1,6 +1,21 @@
 // What lies between a dapp and the command line's code: JavaScript's values, wallets' endpoints, and both forms of the engine.
 import * as actions from "@ditto/workflow/actions";
-import { type Hex, concat, createWalletClient, custom, decodeFunctionData, encodeAbiParameters, encodeEventTopics, encodeFunctionResult, parseAbi, parseAbiItem, toFunctionSelector, toHex, zeroAddress, zeroHash } from "viem";
+import {
+  type Hex,
+  concat,
+  createWalletClient,
+  custom,
+  decodeFunctionData,
+  encodeAbiParameters,
+  encodeEventTopics,
+  encodeFunctionResult,
+  parseAbi,
+  parseAbiItem,
+  toFunctionSelector,
+  toHex,
+  zeroAddress,
+  zeroHash,
+} from "viem";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Endpoint } from "../node_modules/@ditto/workflow/engine/endpoint.js";
 import { directory, removeBuiltEngine, workflow } from "./support/commands";
@@ -27,12 +42,24 @@ const manifestOf = (fields: object = {}) =>
     name: "test",
     account: user.account,
     triggers: [{ cron: "@daily" }],
-    steps: [{ target: token, abi: TRANSFER, args: [payee, "5"] }, { target: payee, abi: "", value: "1000000000" }],
-    policy: { max_fee_per_gas: "100 gwei", max_value: "1 ether", allow: [{ target: token, call: TRANSFER }, { target: payee, max_value: "1 ether" }] },
+    steps: [
+      { target: token, abi: TRANSFER, args: [payee, "5"] },
+      { target: payee, abi: "", value: "1000000000" },
+    ],
+    policy: {
+      max_fee_per_gas: "100 gwei",
+      max_value: "1 ether",
+      allow: [
+        { target: token, call: TRANSFER },
+        { target: payee, max_value: "1 ether" },
+      ],
+    },
     ...fields,
   }) as actions.Manifest;
-const prepare = (fields: object, client: Parameters<typeof actions.preparePublish>[0] = user.client) => actions.preparePublish(client, { network, manifest: manifestOf(fields) });
-const through = (request: (request: { method: string; params: never[] }) => Promise<unknown>) => createWalletClient({ transport: custom({ request }, { retryCount: 0 }) });
+const prepare = (fields: object, client: Parameters<typeof actions.preparePublish>[0] = user.client) =>
+  actions.preparePublish(client, { network, manifest: manifestOf(fields) });
+const through = (request: (request: { method: string; params: never[] }) => Promise<unknown>) =>
+  createWalletClient({ transport: custom({ request }, { retryCount: 0 }) });
 
 test("JavaScript's values mean what their texts mean", async () => {
   const transfer = parseAbiItem(`function ${TRANSFER}`);
@@ -44,8 +71,19 @@ test("JavaScript's values mean what their texts mean", async () => {
     valid_after: new Date("2090-01-01"),
     valid_until: 4_000_000_000n,
     triggers: [{ cron: "@DAILY" }],
-    steps: [{ target: token, abi: transfer, args: [payee, 5n] }, { target: payee, abi: "", value: "1 gwei" }],
-    policy: { max_fee_per_gas: 10n ** 11n, max_value: 10n ** 18n, max_call_gas: 500_000n, allow: [{ target: token, call: transfer }, { target: payee, max_value: 10n ** 18n }] },
+    steps: [
+      { target: token, abi: transfer, args: [payee, 5n] },
+      { target: payee, abi: "", value: "1 gwei" },
+    ],
+    policy: {
+      max_fee_per_gas: 10n ** 11n,
+      max_value: 10n ** 18n,
+      max_call_gas: 500_000n,
+      allow: [
+        { target: token, call: transfer },
+        { target: payee, max_value: 10n ** 18n },
+      ],
+    },
   });
   expect(typed).toEqual(written);
 });
@@ -56,7 +94,10 @@ test.each([
   ["policy.allow[0].target", { policy: { max_fee_per_gas: 1, allow: [{}] } }],
   ["triggers[0].crom", { triggers: [{ crom: "@daily" }] }],
   ["steps[0].target", { steps: [{ target: "0xA0B86991c6218b36c1d19D4a2e9Eb0cE3606eB48", abi: "" }] }],
-  ...[undefined, null].map((to) => ["policy.allow[0].where.to", { policy: { max_fee_per_gas: 1, allow: [{ target: token, call: TRANSFER, where: { to } }] } }]),
+  ...[undefined, null].map((to) => [
+    "policy.allow[0].where.to",
+    { policy: { max_fee_per_gas: 1, allow: [{ target: token, call: TRANSFER, where: { to } }] } },
+  ]),
   ["policy.allow[0].budget", { policy: { max_fee_per_gas: 1, allow: [{ target: payee, budget: null }] } }],
   ["triggers[0].every", { triggers: [{ every: 0 }] }],
   ["triggers[0].phase", { triggers: [{ every: 5, phase: 5 }] }],
@@ -66,19 +107,37 @@ test.each([
   ["target_chain", { target_chain: 1 }],
   ["code", { steps: undefined }],
 ] as [string, object][])("an error names %s", async (field, fields) => {
-  await expect(prepare(fields)).rejects.toSatisfy((error) => error instanceof actions.FieldError && error.field === field);
+  await expect(prepare(fields)).rejects.toSatisfy(
+    (error) => error instanceof actions.FieldError && error.field === field,
+  );
 });
 
 test("arguments keep their digits, and viem's events need no more keys", async () => {
   const args = { rates: Array.from({ length: 200 }, (_, index) => 550 / (index + 1)) };
-  const event = { signature: parseAbiItem("event Paid(address indexed from, uint256 value)"), contractAddress: token, chainId: 31337 };
+  const event = {
+    signature: parseAbiItem("event Paid(address indexed from, uint256 value)"),
+    contractAddress: token,
+    chainId: 31337,
+  };
   const { account, client } = await devnet.user("digits");
-  await actions.publishWorkflow(client, { network, manifest: manifestOf({ account, steps: undefined, args, triggers: [{ event }] }), code: "export default { run() {} };" });
+  await actions.publishWorkflow(client, {
+    network,
+    manifest: manifestOf({ account, steps: undefined, args, triggers: [{ event }] }),
+    code: "export default { run() {} };",
+  });
   expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ args }]);
 });
 
-test.each(["export default 1 +* 2;", 'import { a } from "./a"; export default a;', `export default ${"[".repeat(30_000)}${"]".repeat(30_000)};`])("code that cannot run gets a warning (%#)", async (code) => {
-  expect((await actions.preparePublish(user.client, { network, manifest: manifestOf({ steps: undefined }), code })).warnings.join()).toContain("cannot run the code");
+test.each([
+  "export default 1 +* 2;",
+  'import { a } from "./a"; export default a;',
+  `export default ${"[".repeat(30_000)}${"]".repeat(30_000)};`,
+])("code that cannot run gets a warning (%#)", async (code) => {
+  expect(
+    (
+      await actions.preparePublish(user.client, { network, manifest: manifestOf({ steps: undefined }), code })
+    ).warnings.join(),
+  ).toContain("cannot run the code");
 });
 
 test("whichever call an endpoint fails, the plan is the same, or there is none", async () => {
@@ -93,41 +152,88 @@ test("whichever call an endpoint fails, the plan is the same, or there is none",
         return user.client.request(request as never);
       });
     const { from, transactions } = await plan(failing());
-    for (const call of [...seen]) expect(await plan(failing(call)).catch((error) => ({ from, transactions: error.cause?.code === -32005 ? transactions : error })), call).toMatchObject({ from, transactions });
+    for (const call of [...seen])
+      expect(
+        await plan(failing(call)).catch((error) => ({
+          from,
+          transactions: error.cause?.code === -32005 ? transactions : error,
+        })),
+        call,
+      ).toMatchObject({ from, transactions });
   }
 });
 
 test("a contract's wallet without batches gets single transactions, unless it is a Safe", async () => {
   const call = { to: payee, value: 0n, data: "0x" } as const;
-  for (const [from, bytecode, outcome] of [[toHex(0xaa01, { size: 20 }), "0x60006000fd", "1"], [token, "0x600660005260206000f3", "Safe's own app"]] as const) {
-    await Promise.all([user.client.setCode({ address: from, bytecode }), user.client.impersonateAccount({ address: from }), user.client.setBalance({ address: from, value: 10n ** 18n })]);
-    const request = (request) => (request.method.startsWith("wallet_") ? Promise.reject({ code: 4200, message: "unsupported" }) : user.client.request(request));
-    const client = createWalletClient({ account: from, transport: custom({ request }, { retryCount: 0 }), pollingInterval: 100 });
+  for (const [from, bytecode, outcome] of [
+    [toHex(0xaa01, { size: 20 }), "0x60006000fd", "1"],
+    [token, "0x600660005260206000f3", "Safe's own app"],
+  ] as const) {
+    await Promise.all([
+      user.client.setCode({ address: from, bytecode }),
+      user.client.impersonateAccount({ address: from }),
+      user.client.setBalance({ address: from, value: 10n ** 18n }),
+    ]);
+    const request = (request) =>
+      request.method.startsWith("wallet_")
+        ? Promise.reject({ code: 4200, message: "unsupported" })
+        : user.client.request(request);
+    const client = createWalletClient({
+      account: from,
+      transport: custom({ request }, { retryCount: 0 }),
+      pollingInterval: 100,
+    });
     const plan = { account: from, from, uploads: [], calls: [call], transactions: [call], permits: [], warnings: [] };
-    expect(await actions.sendPlan(client, { network, plan }).then(({ hashes }) => `${hashes.length}`, String)).toContain(outcome);
+    expect(
+      await actions.sendPlan(client, { network, plan }).then(({ hashes }) => `${hashes.length}`, String),
+    ).toContain(outcome);
   }
 });
 
 test("the network file of an earlier release gives the same transactions", async () => {
-  const { protocolEdition, newestEdition, sixthEditionSince, seventhEditionSince, accountFactory, preVerificationGas, priorityFeeWei, chains, ...released } = network;
+  const {
+    protocolEdition,
+    newestEdition,
+    sixthEditionSince,
+    seventhEditionSince,
+    accountFactory,
+    preVerificationGas,
+    priorityFeeWei,
+    chains,
+    ...released
+  } = network;
   // The package of 1.0.0-rc.1 refuses a higher edition.
   expect([newestEdition, sixthEditionSince, seventhEditionSince]).toEqual([5, 0, 0]);
-  expect([protocolEdition, newestEdition, accountFactory, preVerificationGas, priorityFeeWei, chains]).not.toContain(undefined);
-  expect((await actions.preparePublish(user.client, { network: released, manifest: manifestOf() })).transactions).toEqual((await prepare({})).transactions);
+  expect([protocolEdition, newestEdition, accountFactory, preVerificationGas, priorityFeeWei, chains]).not.toContain(
+    undefined,
+  );
+  expect(
+    (await actions.preparePublish(user.client, { network: released, manifest: manifestOf() })).transactions,
+  ).toEqual((await prepare({})).transactions);
 });
 
 test("a wallet that knows only the usual methods, and wraps errors, gets the plan and the warnings", async () => {
   const wallet = through(async ({ method, params }) => {
     expect(JSON.stringify(params ?? [])).not.toContain("blockHash");
-    if (method === "eth_simulateV1" || (method === "eth_call" && params.length > 2)) throw { code: -32601, message: "not supported" };
-    return user.client.request({ method, params } as never).catch((error) => Promise.reject({ code: -32603, message: "Internal JSON-RPC error.", data: error.walk() }));
+    if (method === "eth_simulateV1" || (method === "eth_call" && params.length > 2))
+      throw { code: -32601, message: "not supported" };
+    return user.client
+      .request({ method, params } as never)
+      .catch((error) => Promise.reject({ code: -32603, message: "Internal JSON-RPC error.", data: error.walk() }));
   });
-  const event = { signature: "Transfer(address indexed from, address indexed to, uint256 value)", contractAddress: token, chainId: 31337 };
+  const event = {
+    signature: "Transfer(address indexed from, address indexed to, uint256 value)",
+    contractAddress: token,
+    chainId: 31337,
+  };
   const plan = await prepare({ triggers: [{ event }] }, wallet);
   expect(plan.transactions).toEqual((await prepare({ triggers: [{ event }] })).transactions);
   // Other tests publish workflows with the same payment.
   const warnings = plan.warnings.filter((warning) => !warning.startsWith("Workflow "));
-  expect(warnings).toEqual([expect.stringContaining("It triggers itself"), expect.stringContaining("could not try the whole operation")]);
+  expect(warnings).toEqual([
+    expect.stringContaining("It triggers itself"),
+    expect.stringContaining("could not try the whole operation"),
+  ]);
 });
 
 const wrapped = (data: object) => ({ code: -32603, message: "Internal JSON-RPC error.", data });
@@ -138,7 +244,11 @@ test.each([
   ["invalid parameters", wrapped({ code: -32602, message: "too many arguments" }), 1],
   ["a revert that imitates a rate limit", wrapped({ code: 3, message: "execution reverted: rate limit hit" }), 1],
   ["a node that is behind", wrapped({ code: -32000, message: "header not found" }), 3],
-  ["a range that the node does not have yet", wrapped({ code: -32000, message: "block range extends beyond current head block" }), 3],
+  [
+    "a range that the node does not have yet",
+    wrapped({ code: -32000, message: "block range extends beyond current head block" }),
+    3,
+  ],
   ["a lost connection", new TypeError("Failed to fetch"), 3],
 ])("a client's retries apply only to errors that can pass: %s", async (_, error, attempts) => {
   const request = vi.fn().mockRejectedValue(error);
@@ -167,7 +277,9 @@ test("a new project's copy of the package plans the same, in the command line", 
   removeBuiltEngine(`${dir}/project`);
   const copied: typeof actions = await import(`${dir}/project/sdk/actions/index.js`);
   const parameters = { network, manifest: manifestOf({ name: "copied", triggers: [{ cron: "* 9 * * *" }] }) };
-  expect(await copied.preparePublish(user.client, parameters)).toEqual(await actions.preparePublish(user.client, parameters));
+  expect(await copied.preparePublish(user.client, parameters)).toEqual(
+    await actions.preparePublish(user.client, parameters),
+  );
   await copied.publishWorkflow(user.client, parameters);
   const listing = { network, account: user.account };
   expect(await copied.listWorkflows(user.client, listing)).toEqual(await actions.listWorkflows(user.client, listing));
@@ -189,7 +301,11 @@ test("successes leave out reverts, however long ago they were", async () => {
   const results = [..."-+-+++++++"];
   const logs = results.map((result, index) => ({
     address: network.entryPoint,
-    topics: encodeEventTopics({ abi, eventName: "UserOperationEvent", args: { hash: zeroHash, sender: account, paymaster: zeroAddress } }),
+    topics: encodeEventTopics({
+      abi,
+      eventName: "UserOperationEvent",
+      args: { hash: zeroHash, sender: account, paymaster: zeroAddress },
+    }),
     data: encodeAbiParameters(abi[1].inputs.slice(3), [BigInt(index), result === "+", 0n, 0n]),
     blockNumber: toHex(block.number),
     blockHash: block.hash,
@@ -200,10 +316,21 @@ test("successes leave out reverts, however long ago they were", async () => {
   const executed = through(async ({ method, params }) => {
     const first: Hex & { address?: string; data?: Hex } = params?.[0];
     if (method === "eth_getLogs" && `${first.address}`.toLowerCase() === network.entryPoint.toLowerCase()) return logs;
-    if (method === "eth_getTransactionByHash") return { input: concat([toHex(BigInt(account), { size: 32 }), first, sessionKey, toHex((id << 64n) + BigInt(word * 256) + BigInt(first), { size: 32 })]) };
-    if (method !== "eth_call" || !first.data?.startsWith(toFunctionSelector(abi[0]))) return client.request({ method, params } as never);
+    if (method === "eth_getTransactionByHash")
+      return {
+        input: concat([
+          toHex(BigInt(account), { size: 32 }),
+          first,
+          sessionKey,
+          toHex((id << 64n) + BigInt(word * 256) + BigInt(first), { size: 32 }),
+        ]),
+      };
+    if (method !== "eth_call" || !first.data?.startsWith(toFunctionSelector(abi[0])))
+      return client.request({ method, params } as never);
     const [, start, count] = decodeFunctionData({ abi, data: first.data }).args;
-    const words = Array.from({ length: Number(count) }, (_, index) => (start + BigInt(index) === (id << 56n) + BigInt(word) ? 2n ** BigInt(results.length) - 1n : 0n));
+    const words = Array.from({ length: Number(count) }, (_, index) =>
+      start + BigInt(index) === (id << 56n) + BigInt(word) ? 2n ** BigInt(results.length) - 1n : 0n,
+    );
     return encodeFunctionResult({ abi, result: words });
   });
   expect(await actions.listWorkflows(executed, { network, account })).toMatchObject([{ successes: 8, failing: false }]);

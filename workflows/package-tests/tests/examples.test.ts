@@ -19,7 +19,10 @@ const BTC = "0xe62df6c8b4a85fe1a67db44dc12de5db330f7ac66b72dc658afedf0f4a415b43"
 test("the examples trade on Uniswap, repay on Aave, pay salaries and post Pyth's prices", async () => {
   const devnet = await connect();
   const { network } = devnet;
-  const { me, send, read, mined, weth, usdc, router, feed, pool, oracle, pyth, movePrice } = await deployProtocols(await devnet.wallet("protocols"), 3000);
+  const { me, send, read, mined, weth, usdc, router, feed, pool, oracle, pyth, movePrice } = await deployProtocols(
+    await devnet.wallet("protocols"),
+    3000,
+  );
   // A health factor of 10 × 3,000 × 0.8 / 17,000 = 1.41.
   await send(pool, "supply", weth.address, parseEther("10"), me, 0);
   await send(pool, "borrow", usdc.address, dollars("17000"), 2, 0, me);
@@ -31,7 +34,9 @@ test("the examples trade on Uniswap, repay on Aave, pay salaries and post Pyth's
     "0x5f4eC3Df9cbd43714FE2740f5E3616155c5b8419": feed.address,
     "0x87870Bca3F3fD6335C3F4ce8392D69350B4fA4E2": pool.address,
     "0x54586bE62E3c3580375aE3723C145253060Ca0C2": oracle.address,
-    "0x72E95b8931767C79bA4EeE721354d6E99a61D004": (await read<{ variableDebtTokenAddress: Address }>(pool, "getReserveData", usdc.address)).variableDebtTokenAddress,
+    "0x72E95b8931767C79bA4EeE721354d6E99a61D004": (
+      await read<{ variableDebtTokenAddress: Address }>(pool, "getReserveData", usdc.address)
+    ).variableDebtTokenAddress,
     [placeholder(2)]: me,
     [placeholder(5)]: pyth.address,
   };
@@ -40,16 +45,34 @@ test("the examples trade on Uniswap, repay on Aave, pay salaries and post Pyth's
   async function publish(name: string, by: "command" | "dapp", [token, funds]: [Contract, bigint], changes = {}) {
     const { client, account, key } = await devnet.user(name);
     await send(token, "transfer", account, funds);
-    const written = readFileSync(`examples/${name}/workflow.toml`, "utf8").replaceAll(placeholder(1), account).replaceAll("chainId = 1", `chainId = ${network.chainId}`);
+    const written = readFileSync(`examples/${name}/workflow.toml`, "utf8")
+      .replaceAll(placeholder(1), account)
+      .replaceAll("chainId = 1", `chainId = ${network.chainId}`);
     const local = parse(written.replace(/0x\w+/g, (address) => addresses[address] ?? address));
-    const manifest = { ...local, ...changes, ...devnet.tables, code: resolve(`examples/${name}/workflow.ts`) } as unknown as Manifest;
+    const manifest = {
+      ...local,
+      ...changes,
+      ...devnet.tables,
+      code: resolve(`examples/${name}/workflow.ts`),
+    } as unknown as Manifest;
     const dir = directory({ "workflow.toml": stringify(manifest) });
     if (by === "command") await workflow(dir, "publish", "--key", key, "--yes");
-    else await publishWorkflow(client, { network, manifest, code: readFileSync(resolve(dir, (await workflowJson(dir, "build")).file), "utf8") });
+    else
+      await publishWorkflow(client, {
+        network,
+        manifest,
+        code: readFileSync(resolve(dir, (await workflowJson(dir, "build")).file), "utf8"),
+      });
     onTestFinished(async ({ task }) => {
-      if (task.result?.state === "fail") console.log(await workflow(dir, "status", name, "--operator", inject("devnet").operator).catch(String));
+      if (task.result?.state === "fail")
+        console.log(await workflow(dir, "status", name, "--operator", inject("devnet").operator).catch(String));
     });
-    return { dir, account, has: (asset: Contract) => read(asset, "balanceOf", account), status: async () => (await listWorkflows(client, { network, account }))[0] };
+    return {
+      dir,
+      account,
+      has: (asset: Contract) => read(asset, "balanceOf", account),
+      status: async () => (await listWorkflows(client, { network, account }))[0],
+    };
   }
 
   // Their own schedules are days away.
@@ -60,15 +83,24 @@ test("the examples trade on Uniswap, repay on Aave, pay salaries and post Pyth's
     publish("stop-loss", "command", [weth, parseEther("3")]),
     publish("trailing-stop", "dapp", [weth, parseEther("3")]),
     publish("aave-rescue", "command", [usdc, dollars("10000")]),
-    publish("pyth-update", "dapp", [usdc, 0n], { feeds: { price: { pyth: BTC, signers, threshold: 3, every_seconds: 4 } } }),
+    publish("pyth-update", "dapp", [usdc, 0n], {
+      feeds: { price: { pyth: BTC, signers, threshold: 3, every_seconds: 4 } },
+    }),
   ]);
   const [dca, payroll, stopLoss, trailing, rescue, updater] = all;
   let bitcoinRises = Infinity;
   const hermes = await startHermes((time) => parseUnits(time < bitcoinRises ? "95000" : "96000", 8));
-  const relay = spawn("ditto-operator", ["workflow", "feed", "price", "--url", hermes, "--operator", inject("devnet").operator], { cwd: updater.dir, stdio: ["ignore", "ignore", "inherit"] });
+  const relay = spawn(
+    "ditto-operator",
+    ["workflow", "feed", "price", "--url", hermes, "--operator", inject("devnet").operator],
+    { cwd: updater.dir, stdio: ["ignore", "ignore", "inherit"] },
+  );
   onTestFinished(() => stop(relay));
 
-  const registry = { address: network.registry as Address, abi: parseAbi(["function stateOf(address, address) view returns (bytes)"]) };
+  const registry = {
+    address: network.registry as Address,
+    abi: parseAbi(["function stateOf(address, address) view returns (bytes)"]),
+  };
   const { sessionKey } = await trailing.status();
   const savedHigh = async () => hexToString(await read<Hex>(registry, "stateOf", trailing.account, sessionKey));
   const bitcoin = async () => (await read<{ price: bigint }>(pyth, "getPriceUnsafe", BTC)).price;
@@ -85,7 +117,11 @@ test("the examples trade on Uniswap, repay on Aave, pay salaries and post Pyth's
   // Only the new high makes this a fall of 10 %.
   await movePrice(2900);
   await eventually(() => trailing.has(weth)).toBe(parseEther("2"));
-  expect([await savedHigh(), await stopLoss.has(weth), await rescue.has(usdc)]).toEqual(["", parseEther("3"), dollars("10000")]);
+  expect([await savedHigh(), await stopLoss.has(weth), await rescue.has(usdc)]).toEqual([
+    "",
+    parseEther("3"),
+    dollars("10000"),
+  ]);
 
   await movePrice(2400);
   await eventually(() => stopLoss.has(weth)).toBe(parseEther("2"));
@@ -98,10 +134,24 @@ test("the examples trade on Uniswap, repay on Aave, pay salaries and post Pyth's
   expect(Number(await trailing.has(usdc)) / 1e6).toBeCloseTo(2900 * 0.9995, 1);
   expect(Number(await stopLoss.has(usdc)) / 1e6).toBeCloseTo(2400 * 0.9995, 1);
   expect(Number((await read<bigint[]>(pool, "getUserAccountData", me))[5]) / 1e18).toBeCloseTo(1.5, 6);
-  expect([await read(usdc, "balanceOf", placeholder(3)), await read(usdc, "balanceOf", placeholder(4))]).toEqual([dollars("4200.50"), dollars("3800")]);
-  for (const { account } of all) for (const token of [usdc, weth]) for (const spender of [router, pool]) expect(await read(token, "allowance", account, spender.address)).toBe(0n);
+  expect([await read(usdc, "balanceOf", placeholder(3)), await read(usdc, "balanceOf", placeholder(4))]).toEqual([
+    dollars("4200.50"),
+    dollars("3800"),
+  ]);
+  for (const { account } of all)
+    for (const token of [usdc, weth])
+      for (const spender of [router, pool]) expect(await read(token, "allowance", account, spender.address)).toBe(0n);
   const page = await (await fetch(`${inject("devnet").operator}/account/${stopLoss.account}`)).text();
-  expect(page).toMatch(/2 WETH.*as soon as the price at \S+ is below 2,500, at most every day\. It can swap WETH for USDC\./s);
+  expect(page).toMatch(
+    /2 WETH.*as soon as the price at \S+ is below 2,500, at most every day\. It can swap WETH for USDC\./s,
+  );
   const statuses = await Promise.all(all.map(({ status }) => status()));
-  expect(statuses.map(({ state, successes }) => `${state} ${successes}`)).toEqual(["done 1", "done 1", "active 1", "done 1", "active 1", "active 2"]);
+  expect(statuses.map(({ state, successes }) => `${state} ${successes}`)).toEqual([
+    "done 1",
+    "done 1",
+    "active 1",
+    "done 1",
+    "active 1",
+    "active 2",
+  ]);
 });

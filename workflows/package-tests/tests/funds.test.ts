@@ -2,7 +2,19 @@
 import { readFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
 import { stringify } from "smol-toml";
-import { type Address, type Hex, createWalletClient, custom, encodeFunctionData, encodePacked, erc20Abi, isAddressEqual, parseEther, toHex, zeroHash } from "viem";
+import {
+  type Address,
+  type Hex,
+  createWalletClient,
+  custom,
+  encodeFunctionData,
+  encodePacked,
+  erc20Abi,
+  isAddressEqual,
+  parseEther,
+  toHex,
+  zeroHash,
+} from "viem";
 import { afterAll, expect, test } from "vitest";
 import { directory, root, workflow, workflowJson } from "./support/commands";
 import { connect, copyChain, keyOf } from "./support/devnet";
@@ -22,13 +34,20 @@ await deployMetaMask(bank);
 const token = await newToken();
 
 async function newToken() {
-  const hash = await bank.deployContract({ abi: demo.abi, bytecode: demo.bytecode.object ?? demo.bytecode, args: ["Dollar", "USD"] });
+  const hash = await bank.deployContract({
+    abi: demo.abi,
+    bytecode: demo.bytecode.object ?? demo.bytecode,
+    args: ["Dollar", "USD"],
+  });
   return (await bank.waitForTransactionReceipt({ hash })).contractAddress as Address;
 }
-const mint = (to: Address, amount: bigint, address = token) => bank.writeContractSync({ address, abi: demo.abi, functionName: "mint", args: [to, amount] });
-const has = (holder: Address, address = token) => bank.readContract({ address, abi: erc20Abi, functionName: "balanceOf", args: [holder] });
+const mint = (to: Address, amount: bigint, address = token) =>
+  bank.writeContractSync({ address, abi: demo.abi, functionName: "mint", args: [to, amount] });
+const has = (holder: Address, address = token) =>
+  bank.readContract({ address, abi: erc20Abi, functionName: "balanceOf", args: [holder] });
 const depositOf = (account: Address) => has(account, network.entryPoint as Address);
-const states = async (account: Address) => (await actions.listWorkflows(bank, { network, account, all: true })).map(({ state }) => state);
+const states = async (account: Address) =>
+  (await actions.listWorkflows(bank, { network, account, all: true })).map(({ state }) => state);
 
 /** A user with MetaMask and 1,000 units. `habits[method]` replaces the wallet's answer. */
 async function newUser(name: string) {
@@ -41,11 +60,16 @@ async function newUser(name: string) {
     const usual = (given = params) => provider.request({ method, params: given });
     return habits[method] ? habits[method](params, usual) : usual();
   }
-  const client = createWalletClient({ account: owner, transport: custom({ request }, { retryCount: 0 }), pollingInterval: 50 });
+  const client = createWalletClient({
+    account: owner,
+    transport: custom({ request }, { retryCount: 0 }),
+    pollingInterval: 50,
+  });
   const after = await actions.prepareAccount(client, { network, owner });
   const { account } = after;
   const flags = ["--network", chain.file, "--key", `${directory({ key: keyOf(`funds ${name}`) })}/key`];
-  const grant = (amount: bigint, periodSeconds = DAY) => actions.requestGrant(client, { network, account, token, amount, periodSeconds });
+  const grant = (amount: bigint, periodSeconds = DAY) =>
+    actions.requestGrant(client, { network, account, token, amount, periodSeconds });
   const publication = (more = {}) => ({ network, manifest: paying(account, more), after, deposit: "1 ether" });
   const publish = (more = {}) => actions.publishWorkflow(client, publication(more));
   return { key, owner, provider, habits, client, account, flags, grant, publication, publish };
@@ -71,22 +95,34 @@ async function asAccount(account: Address, call) {
 }
 
 function redeem(account: Address, { context }: { context: Hex }) {
-  const execution = encodePacked(["address", "uint256", "bytes"], [token, 0n, encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [account, 5n] })]);
-  return asAccount(account, { ...manager, functionName: "redeemDelegations", args: [[context], [zeroHash], [execution]] });
+  const execution = encodePacked(
+    ["address", "uint256", "bytes"],
+    [token, 0n, encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [account, 5n] })],
+  );
+  return asAccount(account, {
+    ...manager,
+    functionName: "redeemDelegations",
+    args: [[context], [zeroHash], [execution]],
+  });
 }
 
 test("plans and commands name a cancelled payment's grant, until it is ended", async () => {
   const { client, owner, account, flags, grant, publication, publish } = await newUser("cancel");
   const large = await grant(900n);
   const { id } = await publish({ grant: large });
-  expect((await workflowJson(".", "cancel", `${id}`, "--dry-run", ...flags)).grants).toMatchObject([{ allowance: "900", workflows: [] }]);
+  expect((await workflowJson(".", "cancel", `${id}`, "--dry-run", ...flags)).grants).toMatchObject([
+    { allowance: "900", workflows: [] },
+  ]);
   expect((await actions.cancelWorkflow(client, { network, id })).warnings.join()).toMatch(/still open.*To end it/);
   const small = await grant(5n);
   const next = publication({ name: "small", grant: small });
   const plan = await actions.preparePublish(client, next);
   expect(plan.grants).toMatchObject([{ allowance: 5n }, { allowance: 900n, wallet: owner }]);
   const shown = await workflowJson(directory({ "workflow.toml": stringify(next.manifest) }), "publish", "--dry-run");
-  expect(shown).toMatchObject({ first_run: plan.firstRun, diagnostics: expect.arrayContaining([expect.objectContaining({ code: "grant_open" })]) });
+  expect(shown).toMatchObject({
+    first_run: plan.firstRun,
+    diagnostics: expect.arrayContaining([expect.objectContaining({ code: "grant_open" })]),
+  });
   await actions.sendPlan(client, { network, plan });
   await workflowJson(".", "account", "end-grants", "--account", account, ...flags);
   expect([await redeem(account, large), await redeem(account, small), await has(owner)]).toEqual([false, true, 995n]);
@@ -113,11 +149,17 @@ test.each([
   ["start", { startTime: 4_000_000_000 }],
 ])("a grant with another %s is reported, and can be ended", async (field, changes) => {
   const { client, account, habits, grant, publication } = await newUser(field);
-  habits.wallet_requestExecutionPermissions = ([asked], usual) => usual([{ ...asked, permission: { ...asked.permission, data: { ...asked.permission.data, ...changes } } }]);
+  habits.wallet_requestExecutionPermissions = ([asked], usual) =>
+    usual([{ ...asked, permission: { ...asked.permission, data: { ...asked.permission.data, ...changes } } }]);
   const changed = await grant(5n);
   expect(changed.warnings).toEqual([expect.stringContaining(field)]);
-  if (field === "amount") expect((await actions.preparePublish(client, publication({ grant: changed }))).warnings[0]).toBe(changed.warnings?.[0]);
-  const error = await actions.requestGrant(client, { network, account, token, amount: 5n, periodSeconds: DAY, exact: true }).catch((thrown) => thrown);
+  if (field === "amount")
+    expect((await actions.preparePublish(client, publication({ grant: changed }))).warnings[0]).toBe(
+      changed.warnings?.[0],
+    );
+  const error = await actions
+    .requestGrant(client, { network, account, token, amount: 5n, periodSeconds: DAY, exact: true })
+    .catch((thrown) => thrown);
   expect(error.field).toBe(field);
   const ending = () => actions.prepareEndGrants(client, { network, account, contexts: [error.grant.context] });
   expect((await actions.sendPlan(client, { network, plan: await ending() })).hashes).toHaveLength(1);
@@ -131,8 +173,16 @@ test("a token that refuses transfers of 0 is not listed as failing", async () =>
   await bank.setCode({ address: picky, bytecode: "0x6020360335600b575f5ffd5b60095f5260205ff3" });
   const grant = await actions.requestGrant(client, { network, account, token: picky, amount: 5, periodSeconds: DAY });
   const after = await actions.prepareAccount(client, { network, owner: client.account.address });
-  await actions.publishWorkflow(client, { network, after, deposit: "1 ether", manifest: paying(account, { steps: undefined, grant: { ...grant, amount: 5 } }), code: "export default { run() {} };" });
-  expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ failing: false, grant: { state: "active", left: 5n } }]);
+  await actions.publishWorkflow(client, {
+    network,
+    after,
+    deposit: "1 ether",
+    manifest: paying(account, { steps: undefined, grant: { ...grant, amount: 5 } }),
+    code: "export default { run() {} };",
+  });
+  expect(await actions.listWorkflows(client, { network, account })).toMatchObject([
+    { failing: false, grant: { state: "active", left: 5n } },
+  ]);
 });
 
 test.each(["package", "command line"])("the %s tops up, and closes an account", async (tool) => {
@@ -141,31 +191,54 @@ test.each(["package", "command line"])("the %s tops up, and closes an account", 
   const unnamed = await newToken();
   const to = keyOf(tool).slice(0, 42) as Address;
   const granted = await grant(5n);
-  await actions.publishWorkflow(client, { ...publication({ steps: undefined, args: { bought }, grant: { ...granted, amount: 5 } }), code: "export default { run() {} };" });
+  await actions.publishWorkflow(client, {
+    ...publication({ steps: undefined, args: { bought }, grant: { ...granted, amount: 5 } }),
+    code: "export default { run() {} };",
+  });
   for (const address of [token, bought, unnamed]) await mint(account, 93n, address);
   await key.writeContractSync({ address: token, abi: erc20Abi, functionName: "approve", args: [account, 7n] });
   await asAccount(account, { address: bought, abi: erc20Abi, functionName: "approve", args: [payee, 8n] });
   await bank.setBalance({ address: account, value: 3n });
   const command = (...args: string[]) => workflowJson(".", "account", ...args, "--account", account, ...flags);
-  await (tool === "package" ? actions.topUp(client, { network, account, amount: "2 ether" }) : command("top-up", "--amount", "2 ether"));
-  const close = () => (tool === "package" ? actions.closeAccount(client, { network, account, to, tokens: [unnamed] }) : command("close", "--to", to, "--token", unnamed));
+  await (tool === "package"
+    ? actions.topUp(client, { network, account, amount: "2 ether" })
+    : command("top-up", "--amount", "2 ether"));
+  const close = () =>
+    tool === "package"
+      ? actions.closeAccount(client, { network, account, to, tokens: [unnamed] })
+      : command("close", "--to", to, "--token", unnamed);
   const closed = await close();
   expect(closed).toMatchObject({ stuck: [], grants: [] });
   expect(closed.allowances.map(({ amount }) => Number(amount))).toEqual([7, 8]);
-  expect([await has(to), await has(to, bought), await has(to, unnamed), await bank.getBalance({ address: to })]).toEqual([93n, 93n, 93n, parseEther("3") + 3n]);
+  expect([
+    await has(to),
+    await has(to, bought),
+    await has(to, unnamed),
+    await bank.getBalance({ address: to }),
+  ]).toEqual([93n, 93n, 93n, parseEther("3") + 3n]);
   const nonce = await bank.getTransactionCount({ address: owner });
   await close();
-  expect([await states(account), await bank.getTransactionCount({ address: owner }), await redeem(account, granted)]).toEqual([["cancelled"], nonce, false]);
+  expect([
+    await states(account),
+    await bank.getTransactionCount({ address: owner }),
+    await redeem(account, granted),
+  ]).toEqual([["cancelled"], nonce, false]);
 });
 
-test.each([["reverts", REVERTS], ["uses all gas", "0xfe"]] as const)("closing stops everything if a token %s after the plan was made", async (name, bytecode) => {
+test.each([
+  ["reverts", REVERTS],
+  ["uses all gas", "0xfe"],
+] as const)("closing stops everything if a token %s after the plan was made", async (name, bytecode) => {
   const { client, owner, account, publish } = await newUser(name);
   const broken = await newToken();
   await publish();
   for (const address of [token, broken]) await mint(account, 50n, address);
   const plan = await actions.prepareClose(client, { network, account, tokens: [broken] });
   await bank.setCode({ address: broken, bytecode });
-  await actions.sendPlan(client, { network, plan: await actions.prepareSend(client, { network, account, to: payee, token, amount: 5 }) });
+  await actions.sendPlan(client, {
+    network,
+    plan: await actions.prepareSend(client, { network, account, to: payee, token, amount: 5 }),
+  });
   await actions.sendPlan(client, { network, plan });
   expect(await states(account)).toEqual([expect.stringMatching(/cancelled|revoked/)]);
   await actions.closeAccount(client, { network, account, plan });
@@ -179,7 +252,9 @@ test("closing lists the funds that the recipient refuses", async () => {
   await publish();
   await mint(account, 4n);
   await expect(actions.prepareClose(client, { network, account, to: token })).rejects.toMatchObject({ field: "to" });
-  expect((await actions.closeAccount(client, { network, account, to })).stuck).toMatchObject([{ amount: parseEther("1") }]);
+  expect((await actions.closeAccount(client, { network, account, to })).stuck).toMatchObject([
+    { amount: parseEther("1") },
+  ]);
   expect([await has(to), await states(account)]).toEqual([4n, ["cancelled"]]);
 });
 
@@ -187,13 +262,17 @@ test("a delegated wallet that takes no data for its own address publishes, pause
   const { client, owner, habits, flags } = await newUser("delegated");
   await workflow(".", "account", "prepare", "--account", owner, "--replace", "--yes", ...flags);
   habits.wallet_getCapabilities = () => ({});
-  habits.eth_sendTransaction = ([{ to }], usual) => (isAddressEqual(to, owner) ? Promise.reject({ code: -32602, message: "no data to own accounts" }) : usual());
+  habits.eth_sendTransaction = ([{ to }], usual) =>
+    isAddressEqual(to, owner) ? Promise.reject({ code: -32602, message: "no data to own accounts" }) : usual();
   const { id } = await actions.publishWorkflow(client, { network, manifest: paying(owner), deposit: "5 ether" });
   await actions.pauseWorkflow(client, { network, id });
   expect(await states(owner)).toEqual(["paused"]);
   const plan = await actions.prepareClose(client, { network, account: owner });
   // The deposit shrinks, as after a last run.
-  await actions.sendPlan(client, { network, plan: await actions.prepareWithdraw(client, { network, account: owner, amount: 1 }) });
+  await actions.sendPlan(client, {
+    network,
+    plan: await actions.prepareWithdraw(client, { network, account: owner, amount: 1 }),
+  });
   const before = await bank.getBalance({ address: owner });
   await actions.closeAccount(client, { network, account: owner, plan });
   expect([await states(owner), await has(owner), await depositOf(owner)]).toEqual([["cancelled"], 1000n, 0n]);
@@ -235,7 +314,11 @@ test("only a wallet that supports sponsors gets one, also for a single transacti
   expect(warnings.at(-1)).toContain("does not support sponsors");
   for (const chainId of [network.chainId, 0]) {
     habits.wallet_getCapabilities = () => ({ [toHex(chainId)]: { paymasterService: { supported: true } } });
-    await actions.sendPlan(client, { network, plan: await (chainId ? actions.preparePause : actions.prepareCancel)(client, { network, id }), sponsor });
+    await actions.sendPlan(client, {
+      network,
+      plan: await (chainId ? actions.preparePause : actions.prepareCancel)(client, { network, id }),
+      sponsor,
+    });
   }
   expect([passed, await states(account)]).toEqual([[undefined, sponsor, sponsor], ["cancelled"]]);
 });

@@ -7,7 +7,8 @@ import { expect, test } from "vitest";
 const sandbox = `${process.env.REPOSITORY}/crates/sandbox`;
 const read = (path: string) => readFileSync(`${sandbox}/${path}`, "utf8");
 const token = "0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48";
-const transfer = (value: bigint, to = testAccount) => ({ address: token, abi: erc20Abi, eventName: "Transfer", args: { from: token, to, value } }) as const;
+const transfer = (value: bigint, to = testAccount) =>
+  ({ address: token, abi: erc20Abi, eventName: "Transfer", args: { from: token, to, value } }) as const;
 
 function run(body: string, scenario?: Scenario) {
   const head = `import { erc20Abi as abi, parseEventLogs, getAbiItem } from "viem"; const address = "${token}";`;
@@ -15,15 +16,21 @@ function run(body: string, scenario?: Scenario) {
 }
 
 test("time and chance come from the scenario, in UTC", async () => {
-  const body = "ctx.log(ctx.timestamp, new Date().getHours(), ctx.slot, ctx.args); ctx.log(Math.random(), ctx.occurrence, ctx.account)";
-  const [first, same, next] = await Promise.all([7, 7, 8].map((slot) => run(body, { slot, time: "2027-03-01T12:00:00+02:00", args: { a: 5n } })));
+  const body =
+    "ctx.log(ctx.timestamp, new Date().getHours(), ctx.slot, ctx.args); ctx.log(Math.random(), ctx.occurrence, ctx.account)";
+  const [first, same, next] = await Promise.all(
+    [7, 7, 8].map((slot) => run(body, { slot, time: "2027-03-01T12:00:00+02:00", args: { a: 5n } })),
+  );
   expect(first.logs[0]).toBe('1803895200000 10 7n {"a":"5"}');
   expect(same.logs).toEqual(first.logs);
   expect(parseFloat(next.logs[1])).not.toBe(parseFloat(first.logs[1]));
 });
 
 test("every kind of read is answered", async () => {
-  const returns = { balanceOf: async (owner: string) => (owner === testAccount ? 5n : 0n), symbol: new Revert("no symbol") };
+  const returns = {
+    balanceOf: async (owner: string) => (owner === testAccount ? 5n : 0n),
+    symbol: new Revert("no symbol"),
+  };
   const chain = {
     block: { number: 100n, baseFeePerGas: 7n },
     contracts: [{ address: token, abi: erc20Abi, returns }],
@@ -31,7 +38,12 @@ test("every kind of read is answered", async () => {
     code: { [token]: "0x60AB" },
     storage: { [token]: { 3: 4n } },
     history: { 99: { balances: { [token]: 8n } } },
-    logs: [transfer(1n), transfer(2n, token), { ...transfer(3n), blockNumber: 95n }, { ...transfer(4n), blockNumber: 10n }],
+    logs: [
+      transfer(1n),
+      transfer(2n, token),
+      { ...transfer(3n), blockNumber: 95n },
+      { ...transfer(4n), blockNumber: 10n },
+    ],
   } as const;
   const { logs } = await run(
     `const chain = ctx.chain(1), balance = { address, abi, functionName: "balanceOf", args: [ctx.account] }, symbol = { address, abi, functionName: "symbol" };
@@ -42,17 +54,25 @@ test("every kind of read is answered", async () => {
     ctx.log((await chain.getLogs({ address, event: getAbiItem({ abi, name: "Transfer" }), args: { to: ctx.account }, fromBlock: 90n })).map((log) => log.args.value));`,
     { chains: { 1: chain } },
   );
-  expect(logs).toEqual(["5n 5n no symbol", '["5","failure"]', "9n 8n ReadRefused ReadRefused", `0x60ab ${toHex(4, { size: 32 })} 100n 1000000007n`, '["3","1"]']);
+  expect(logs).toEqual([
+    "5n 5n no symbol",
+    '["5","failure"]',
+    "9n 8n ReadRefused ReadRefused",
+    `0x60ab ${toHex(4, { size: 32 })} 100n 1000000007n`,
+    '["3","1"]',
+  ]);
 });
 
 test("events are decoded and can be discarded", async () => {
-  const body = 'ctx.log(parseEventLogs({ abi, logs: ctx.events }).map((log) => log.args.value), ctx.moreEvents); ctx.log(ctx.events[0]); return "discard"';
+  const body =
+    'ctx.log(parseEventLogs({ abi, logs: ctx.events }).map((log) => log.args.value), ctx.moreEvents); ctx.log(ctx.events[0]); return "discard"';
   const { logs, discarded } = await run(body, { events: [transfer(1n), transfer(2n)], moreEvents: true });
   expect([logs[0], discarded]).toEqual(['["1","2"] true', true]);
 });
 
 test("state and feeds reach the run", async () => {
-  const body = 'ctx.log(ctx.feed("nav"), ctx.pyth("eth")); return { state: { sum: ctx.state.sum + ctx.pyth("eth").price, text: ctx.feed("nav").value } }';
+  const body =
+    'ctx.log(ctx.feed("nav"), ctx.pyth("eth")); return { state: { sum: ctx.state.sum + ctx.pyth("eth").price, text: ctx.feed("nav").value } }';
   const { state, calls } = await run(body, { state: { sum: 2n ** 200n }, feeds: { nav: "5n", eth: { price: 3n } } });
   expect([state, calls]).toEqual([{ sum: 2n ** 200n + 3n, text: "5n" }, []]);
 });
@@ -62,7 +82,9 @@ const withItems = "const item = (key, ...values) => ({ key, calls: values.map((v
 const pay = (value: bigint) => ({ to: token, value, data: "0x" });
 
 test("a list is reported by item, with each key in one spelling", async () => {
-  const report = await run(`${withItems} return { calls: [{ to: address }], items: [item(address, 1n, 2n), item(7, 3n), item(8n, 4n), item("\\uFEFFMüller", 5n), item("0xABC", 6n)] }`);
+  const report = await run(
+    `${withItems} return { calls: [{ to: address }], items: [item(address, 1n, 2n), item(7, 3n), item(8n, 4n), item("\\uFEFFMüller", 5n), item("0xABC", 6n)] }`,
+  );
   expect(report.items.map(({ key }) => key)).toEqual([token.toLowerCase(), "7", "8", "\uFEFFMüller", "0xABC"]);
   expect(report.items[0].calls).toEqual([pay(1n), pay(2n)]);
   expect(report.calls).toEqual([0n, 1n, 2n, 3n, 4n, 5n, 6n].map(pay));
@@ -73,7 +95,12 @@ test("handled items are left out, wherever they are in the list", async () => {
   const body = `${withItems} return { calls: [{ to: address }], items: [item("new", 1n), item(address.toLowerCase(), 2n), item("7", 3n)] }`;
   expect((await run(body, { handled: [token, 7n] })).calls).toEqual([pay(0n), pay(1n)]);
   expect((await run(body, { handled: ["", 7] })).calls).toEqual([pay(1n), pay(2n)]);
-  expect(await run(body, { handled: ["", "new", token, 7] })).toMatchObject({ calls: [], items: [], itemsLeft: 0, discarded: false });
+  expect(await run(body, { handled: ["", "new", token, 7] })).toMatchObject({
+    calls: [],
+    items: [],
+    itemsLeft: 0,
+    discarded: false,
+  });
 });
 
 test("a long list continues, and saves its state at the end", async () => {
@@ -85,7 +112,9 @@ test("a long list continues, and saves its state at the end", async () => {
 });
 
 test("items that exceed the output are left for later", async () => {
-  const { items, itemsLeft } = await run('return { items: [1, 2, 3].map((key) => ({ key, calls: [{ to: address, data: "0x" + "ab".repeat(50_000) }] })) }');
+  const { items, itemsLeft } = await run(
+    'return { items: [1, 2, 3].map((key) => ({ key, calls: [{ to: address, data: "0x" + "ab".repeat(50_000) }] })) }',
+  );
   expect([items.length, itemsLeft]).toEqual([2, 1]);
 });
 
@@ -111,7 +140,10 @@ test.each([
   ['{ items: [{ key: 1, calls: [{ to: "0x" + "0".repeat(40) }] }] }', "the zero address"],
   ["{ items: Array.from({ length: 10_001 }, (_, key) => item(key, 1n)) }", "a run may have 10000"],
 ])("the list %s is refused", async (result, message) => {
-  await expect(run(`${withItems} return ${result}`)).rejects.toMatchObject({ outcome: "bad_output", message: expect.stringContaining(message) });
+  await expect(run(`${withItems} return ${result}`)).rejects.toMatchObject({
+    outcome: "bad_output",
+    message: expect.stringContaining(message),
+  });
 });
 
 test("the log is cut", async () => {
@@ -145,12 +177,20 @@ test("an error has the author's line and the log", async () => {
 });
 
 test("a name outside the viem subset is refused", async () => {
-  await expect(runWorkflow({ code: 'import { http } from "viem"; export default { run() { http(); } };' })).rejects.toThrow("http");
+  await expect(
+    runWorkflow({ code: 'import { http } from "viem"; export default { run() { http(); } };' }),
+  ).rejects.toThrow("http");
 });
 
 test.each([
-  [{ chains: { 1: { contracts: [{ address: token, abi: erc20Abi, returns: {} }] } } }, "`chains.1.contracts`: the run calls decimals"],
-  [{ chains: { 1: { contracts: [{ address: token, abi: erc20Abi, returns: { decimals: 256 } }] } } }, "returns.decimals`"],
+  [
+    { chains: { 1: { contracts: [{ address: token, abi: erc20Abi, returns: {} }] } } },
+    "`chains.1.contracts`: the run calls decimals",
+  ],
+  [
+    { chains: { 1: { contracts: [{ address: token, abi: erc20Abi, returns: { decimals: 256 } }] } } },
+    "returns.decimals`",
+  ],
   [{ chain: {} }, "`scenario.chain`"],
   [{ time: 1_800_000_000_000 }, "not milliseconds"],
   [{ time: "2027-01-31T12:00:00" }, "`time`"],
@@ -162,27 +202,56 @@ test.each([
   [{ handled: "a" }, "`handled`"],
   [{ handled: [{ key: "a" }] }, "`handled[0]`"],
 ])("a mistake in a scenario is named, and the script cannot catch it: %#", async (scenario, message) => {
-  await expect(run('await ctx.chain(1).readContract({ address, abi, functionName: "decimals" }).catch(() => {})', scenario as Scenario)).rejects.toThrow(message);
+  await expect(
+    run(
+      'await ctx.chain(1).readContract({ address, abi, functionName: "decimals" }).catch(() => {})',
+      scenario as Scenario,
+    ),
+  ).rejects.toThrow(message);
 });
 
 test("the viem subset answers the sandbox's table", async () => {
-  const { rows } = JSON.parse(read("tests/viem/table.json")) as { rows: { code: string; result?: string; stricter?: string }[] };
-  const names = read("src/sdk/2/viem.js").match(/^ {2}\w+,$/gm)?.join("");
+  const { rows } = JSON.parse(read("tests/viem/table.json")) as {
+    rows: { code: string; result?: string; stricter?: string }[];
+  };
+  const names = read("src/sdk/2/viem.js")
+    .match(/^ {2}\w+,$/gm)
+    ?.join("");
   const wrong = [];
   expect(rows.length).toBeGreaterThan(3000);
   while (rows.length > 0) {
-    const cases = rows.splice(0, 200).map((row) => `[() => (${row.code}), ${JSON.stringify(row.stricter ? undefined : row.result)}, ${JSON.stringify(row.code.slice(0, 200))}]`);
+    const cases = rows
+      .splice(0, 200)
+      .map(
+        (row) =>
+          `[() => (${row.code}), ${JSON.stringify(row.stricter ? undefined : row.result)}, ${JSON.stringify(row.code.slice(0, 200))}]`,
+      );
     const body = `for (const [row, expected, code] of [${cases.join(",\n")}]) { let found; try { found = encode(row()); } catch {} if (found !== expected) ctx.log(code, found); }`;
-    wrong.push(...(await runWorkflow({ code: `import { ${names} } from "viem"; ${read("tests/viem/generate/encode.js")} export default { run(ctx) { ${body} } };` })).logs);
+    wrong.push(
+      ...(
+        await runWorkflow({
+          code: `import { ${names} } from "viem"; ${read("tests/viem/generate/encode.js")} export default { run(ctx) { ${body} } };`,
+        })
+      ).logs,
+    );
   }
   expect(wrong).toEqual([]);
 });
 
-const corpus = ["output", "throws"].flatMap((kind) => readdirSync(`${sandbox}/tests/corpus/${kind}`).map((file) => `${kind}/${file}`));
+const corpus = ["output", "throws"].flatMap((kind) =>
+  readdirSync(`${sandbox}/tests/corpus/${kind}`).map((file) => `${kind}/${file}`),
+);
 
 // Timeouts depend on the machine.
-test.each(corpus.filter((file) => !read(`tests/corpus/${file}`).includes("timed_out")))("%s of the sandbox's corpus", async (file) => {
-  const code = read(`tests/corpus/${file}`);
-  const ended = await runWorkflow({ code }, { chains: { 1: {} } }).catch((error) => (error instanceof RunError ? error : Promise.reject(error)));
-  expect(code.split("\n")[0]).toContain(ended instanceof RunError ? ended.outcome : ended.calls.length > 0 ? "calls" : "nothing_to_do");
-});
+test.each(corpus.filter((file) => !read(`tests/corpus/${file}`).includes("timed_out")))(
+  "%s of the sandbox's corpus",
+  async (file) => {
+    const code = read(`tests/corpus/${file}`);
+    const ended = await runWorkflow({ code }, { chains: { 1: {} } }).catch((error) =>
+      error instanceof RunError ? error : Promise.reject(error),
+    );
+    expect(code.split("\n")[0]).toContain(
+      ended instanceof RunError ? ended.outcome : ended.calls.length > 0 ? "calls" : "nothing_to_do",
+    );
+  },
+);

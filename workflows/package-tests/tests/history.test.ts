@@ -35,7 +35,8 @@ async function published(name: string, triggers: object[]) {
   /** Writes the module's storage as `SpentOccurrences.add` does. The contract's own `spentWords` reads it. */
   async function spend(code: bigint) {
     const address = network.validatorModule;
-    const slotOf = (mapping: number, key: bigint) => keccak256(concat([word(account), keccak256(concat([word(key), word(mapping)]))]));
+    const slotOf = (mapping: number, key: bigint) =>
+      keccak256(concat([word(account), keccak256(concat([word(key), word(mapping)]))]));
     const load = async (slot) => BigInt((await client.getStorageAt({ address, slot })) ?? 0);
     const store = (index, value: bigint) => client.setStorageAt({ address, index, value: word(value) });
     const number = (id << 64n) | code;
@@ -43,7 +44,8 @@ async function published(name: string, triggers: object[]) {
     const entry = BigInt.asUintN(23, number);
     const head = await load(slotOf(6, span));
     const bitmap = slotOf(5, number >> 8n);
-    if (head !== 0n && entry < BigInt.asUintN(23, head) + 64n) return store(bitmap, (await load(bitmap)) | (1n << (number % 256n)));
+    if (head !== 0n && entry < BigInt.asUintN(23, head) + 64n)
+      return store(bitmap, (await load(bitmap)) | (1n << (number % 256n)));
     const length = (head >> 230n) + 1n;
     const page = (length << 230n) | BigInt.asUintN(230, (head << 23n) | entry);
     await store(slotOf(6, span), page);
@@ -64,7 +66,8 @@ async function published(name: string, triggers: object[]) {
     return listed;
   }
 
-  const edit = (through, changes: object) => actions.preparePublish(through, { network, manifest: { ...manifest, ...changes } });
+  const edit = (through, changes: object) =>
+    actions.preparePublish(through, { network, manifest: { ...manifest, ...changes } });
   return { id, account, client, endpoint, spend, wait, list, edit };
 }
 
@@ -73,10 +76,17 @@ test("frequent runs are all found, whichever reads the endpoint allows", async (
   const first = await wait(60);
   await wait(60_000 * network.slotSeconds);
   let runs = 0;
-  for (const [slots, total] of [[2_000, 12], [130, 200]]) {
+  for (const [slots, total] of [
+    [2_000, 12],
+    [130, 200],
+  ]) {
     const start = first + BigInt(2_000 * runs);
     for (let run = 0; runs < total; run++, runs++) await spend(start + BigInt(run * slots));
-    for (const refuses of [undefined, (method) => method === "eth_getStorageAt", (method, call) => method === "eth_call" && !call.to]) {
+    for (const refuses of [
+      undefined,
+      (method) => method === "eth_getStorageAt",
+      (method, call) => method === "eth_call" && !call.to,
+    ]) {
       expect(await list(endpoint(refuses))).toMatchObject({ successes: total });
     }
   }
@@ -112,7 +122,9 @@ test("stopping searches no logs", async () => {
 
 test("events that cannot be searched are unknown, and those that were found count", async () => {
   const address = `0x${"e6".repeat(20)}` as const;
-  const { client, endpoint, wait, list } = await published("events", [{ event: { signature: "Due()", contractAddress: address, chainId: 31337 } }]);
+  const { client, endpoint, wait, list } = await published("events", [
+    { event: { signature: "Due()", contractAddress: address, chainId: 31337 } },
+  ]);
   await client.setCode({ address, bytecode: `0x7f${keccak256(stringToHex("Due()")).slice(2)}5f5fa1` });
   await client.mine({ blocks: 30, interval: 1 });
   const oldest = Number((await client.getBlock()).number) - 10;

@@ -17,11 +17,17 @@ const HOUR = 3600;
 const EVENTS = 600;
 const shop = slice(keccak256(toHex(`shop ${bank.account.address}`)), 12);
 /** Emits `Order()` in a loop. */
-const SHOP_CODE = `0x61${toHex(EVENTS, { size: 2 }).slice(2)}5b7f${keccak256(toHex("Order()")).slice(2)}5f5fa1600190038060035700` as const;
+const SHOP_CODE =
+  `0x61${toHex(EVENTS, { size: 2 }).slice(2)}5b7f${keccak256(toHex("Order()")).slice(2)}5f5fa1600190038060035700` as const;
 /** The first address begins with zeros. Each person gets 1,000 and as many cents as their position. */
-const staff = [toHex(0xabcdef, { size: 20 }), ...Array.from({ length: 1999 }, (_, index) => slice(keccak256(toHex(`staff ${index}`)), 12))].sort();
-const payroll = (people: string[]) => `address,amount\n${people.map((address, index) => `${address},${(1000 + index / 100).toFixed(2)}\n`).join("")}`;
-const payrollWithIds = (people: string[]) => `id,address,amount\n${people.map((address, index) => `E${index},${address},1000\n`).join("")}`;
+const staff = [
+  toHex(0xabcdef, { size: 20 }),
+  ...Array.from({ length: 1999 }, (_, index) => slice(keccak256(toHex(`staff ${index}`)), 12)),
+].sort();
+const payroll = (people: string[]) =>
+  `address,amount\n${people.map((address, index) => `${address},${(1000 + index / 100).toFixed(2)}\n`).join("")}`;
+const payrollWithIds = (people: string[]) =>
+  `id,address,amount\n${people.map((address, index) => `E${index},${address},1000\n`).join("")}`;
 
 type Job = Awaited<ReturnType<typeof publish>>;
 let token: Address;
@@ -35,17 +41,30 @@ let moved: Job;
 let clock: typeof bank;
 let later: Awaited<ReturnType<typeof copyChain>>;
 
-const balanceOf = (holder: Address) => bank.readContract({ address: token, abi: demo.abi, functionName: "balanceOf", args: [holder] });
+const balanceOf = (holder: Address) =>
+  bank.readContract({ address: token, abi: demo.abi, functionName: "balanceOf", args: [holder] });
 /** A command's output in one line, also if it exits with 1. */
-const output = async (file: string, ...args: string[]) => (await workflow(".", ...args, "--network", file).catch(String)).replace(/\s+/g, " ");
+const output = async (file: string, ...args: string[]) =>
+  (await workflow(".", ...args, "--network", file).catch(String)).replace(/\s+/g, " ");
 
 async function publish(name: string, funds: bigint, fields: object, files = {}) {
   const { client, account, key } = await live.user(`losses ${name}`);
-  await client.waitForTransactionReceipt({ hash: await client.writeContract({ address: token, abi: demo.abi, functionName: "mint", args: [account, funds] }) });
+  await client.waitForTransactionReceipt({
+    hash: await client.writeContract({ address: token, abi: demo.abi, functionName: "mint", args: [account, funds] }),
+  });
   const policy = { max_fee_per_gas: "100 gwei", max_call_gas: 5_000_000, allow: [{ target: token, call: TRANSFER }] };
-  const dir = directory({ "workflow.toml": stringify({ name, account, late_hours: 1, policy, ...fields, ...live.tables }), ...files });
+  const dir = directory({
+    "workflow.toml": stringify({ name, account, late_hours: 1, policy, ...fields, ...live.tables }),
+    ...files,
+  });
   const published = await workflowJson(dir, "publish", "--key", key, "--yes");
-  return { id: `${published.workflow}`, account, dir, key, cancel: () => workflow(dir, "cancel", name, "--key", key, "--yes") };
+  return {
+    id: `${published.workflow}`,
+    account,
+    dir,
+    key,
+    cancel: () => workflow(dir, "cancel", name, "--key", key, "--yes"),
+  };
 }
 
 /** Checks that every command reports a loss, and `watch` only once. Returns the output of `status`, and its file's keys by outcome. */
@@ -57,12 +76,20 @@ async function reported({ id, account, dir }: Job, loss: string) {
   expect(await output(later.file, "list", "--account", account, "--no-run")).toContain(loss);
   expect(await watch()).toContain(loss);
   expect(await watch()).not.toContain(loss);
-  const rows = readFileSync(`${dir}/items.csv`, "utf8").split("\n").map((row) => row.split(","));
+  const rows = readFileSync(`${dir}/items.csv`, "utf8")
+    .split("\n")
+    .map((row) => row.split(","));
   return { status, keys: (outcome: string) => rows.filter((row) => row[2] === outcome).map((row) => row[1]) };
 }
 
-const retry = ({ id, key }: Job, ...flags: string[]) => output(later.file, "retry", id, "--key", key, "--yes", ...flags);
-const laterBalances = (holders: Address[]) => Promise.all(holders.map((holder) => clock.readContract({ address: token, abi: demo.abi, functionName: "balanceOf", args: [holder] })));
+const retry = ({ id, key }: Job, ...flags: string[]) =>
+  output(later.file, "retry", id, "--key", key, "--yes", ...flags);
+const laterBalances = (holders: Address[]) =>
+  Promise.all(
+    holders.map((holder) =>
+      clock.readContract({ address: token, abi: demo.abi, functionName: "balanceOf", args: [holder] }),
+    ),
+  );
 /** anvil finalizes a block after two epochs. */
 const finalize = () => clock.mine({ blocks: 65 });
 
@@ -70,12 +97,19 @@ const finalize = () => clock.mine({ blocks: 65 });
 async function exported({ id, dir }: Job, network = later.file, ...flags: string[]) {
   writeFileSync(`${dir}/items.csv`, "");
   await output(network, "status", id, "--csv", `${dir}/items.csv`, ...flags);
-  return readFileSync(`${dir}/items.csv`, "utf8").split("\n").slice(1, -1).map((row) => row.split(","));
+  return readFileSync(`${dir}/items.csv`, "utf8")
+    .split("\n")
+    .slice(1, -1)
+    .map((row) => row.split(","));
 }
 const outcomes = async (...args: Parameters<typeof exported>) => (await exported(...args)).map((row) => row[2]);
 
 beforeAll(async () => {
-  const hash = await bank.deployContract({ abi: demo.abi, bytecode: demo.bytecode.object ?? demo.bytecode, args: ["Dollar", "USD"] });
+  const hash = await bank.deployContract({
+    abi: demo.abi,
+    bytecode: demo.bytecode.object ?? demo.bytecode,
+    args: ["Dollar", "USD"],
+  });
   token = (await bank.waitForTransactionReceipt({ hash })).contractAddress as Address;
   await bank.setCode({ address: shop, bytecode: SHOP_CODE });
   // The token refuses the second order's recipient.
@@ -90,9 +124,19 @@ beforeAll(async () => {
     publish("orders", 4n, { triggers: [{ event }], on_failure: "skip" }, { "workflow.ts": script }),
     publish("daily", 9n, { triggers: [{ cron }], steps: [{ target: token, abi: TRANSFER, args: [shop, 1] }] }),
     publish("wages", parseEther("1000"), { ...once, payments }, { "staff.csv": payroll(staff.slice(10, 14)) }),
-    publish("paydays", parseEther("9000"), { triggers: [{ cron }], payments }, { "staff.csv": payroll(staff.slice(20, 22)) }),
+    publish(
+      "paydays",
+      parseEther("9000"),
+      { triggers: [{ cron }], payments },
+      { "staff.csv": payroll(staff.slice(20, 22)) },
+    ),
     publish("invoices", 1n, once, { "workflow.ts": script.replace("ctx.events", "[1, 2, 3]") }),
-    publish("moved", parseEther("9000"), { triggers: [{ cron }], payments: { ...payments, id_column: "id" } }, { "staff.csv": payrollWithIds(staff.slice(30, 32)) }),
+    publish(
+      "moved",
+      parseEther("9000"),
+      { triggers: [{ cron }], payments: { ...payments, id_column: "id" } },
+      { "staff.csv": payrollWithIds(staff.slice(30, 32)) },
+    ),
   ]);
   await bank.sendTransaction({ to: shop });
   for (const { account } of [salaries, orders, wages, invoices]) {
@@ -111,15 +155,21 @@ afterAll(async () => {
 });
 
 test("a run in progress counts all of its events, and every view has its skipped item", async () => {
-  expect(await output(live.file, "status", orders.id, "--no-run")).toContain("4 executed, 1 skipped, 595 open, including 100 waiting events");
+  expect(await output(live.file, "status", orders.id, "--no-run")).toContain(
+    "4 executed, 1 skipped, 595 open, including 100 waiting events",
+  );
   expect(await output(live.file, "list", "--account", orders.account, "--no-run")).toContain("it skipped 1 item");
   for (const path of [`account/${orders.account}`, `workflow/${orders.id}`]) {
-    expect(await (await fetch(`${inject("devnet").operator}/${path}`)).text()).toMatch(/Needs attention.*It skipped 1 item/s);
+    expect(await (await fetch(`${inject("devnet").operator}/${path}`)).text()).toMatch(
+      /Needs attention.*It skipped 1 item/s,
+    );
   }
 });
 
 test("a payroll of 2,000 names the people whom it gave up", async () => {
-  expect(await Promise.all(staff.slice(0, 4).map(balanceOf))).toEqual(["1000", "1000.01", "1000.02", "0"].map((amount) => parseEther(amount)));
+  expect(await Promise.all(staff.slice(0, 4).map(balanceOf))).toEqual(
+    ["1000", "1000.01", "1000.02", "0"].map((amount) => parseEther(amount)),
+  );
   const { status, keys } = await reported(salaries, "ended with 1997 items");
   expect(status).toContain(staff[3]);
   expect([keys("executed"), keys("given_up")]).toEqual([staff.slice(0, 3), staff.slice(3)]);
@@ -137,7 +187,12 @@ test("missed due times are reported", async () => {
 });
 
 test("given-up rows are paid or settled once, and only when their deadline is finalized", async () => {
-  await clock.writeContract({ address: token, abi: demo.abi, functionName: "mint", args: [wages.account, parseEther("9000")] });
+  await clock.writeContract({
+    address: token,
+    abi: demo.abi,
+    functionName: "mint",
+    args: [wages.account, parseEther("9000")],
+  });
   expect(await retry(wages)).toContain("not finalized");
   expect(await retry(wages, "--settled")).toContain("not finalized");
   await finalize();
@@ -183,8 +238,10 @@ test("if any request fails, the export stays the same, fails, or says what is un
   const file = `${directory({ "network.toml": readFileSync(later.file, "utf8").replaceAll(new URL(rpc).host, new URL(endpoint.url).host) })}/network.toml`;
   for (const job of [wages, paydays]) {
     const usual = await exported(job);
-    const isTrue = (row: string[]) => row[2] === "unknown" || usual.some((known) => `${known.slice(0, 3)}` === `${row.slice(0, 3)}`);
-    const accepts = (rows: string[][]) => ["", `${usual}`].includes(`${rows}`) || (rows.every(isTrue) && rows.some((row) => row[2] === "unknown"));
+    const isTrue = (row: string[]) =>
+      row[2] === "unknown" || usual.some((known) => `${known.slice(0, 3)}` === `${row.slice(0, 3)}`);
+    const accepts = (rows: string[][]) =>
+      ["", `${usual}`].includes(`${rows}`) || (rows.every(isTrue) && rows.some((row) => row[2] === "unknown"));
     const swept = await endpoint.sweep(() => exported(job, file, "--no-run"), accepts);
     expect(swept).toMatchObject({ usual, wrong: [] });
   }
@@ -193,7 +250,10 @@ test("if any request fails, the export stays the same, fails, or says what is un
 test("`check` and `import` refuse a payroll that cannot be published", async () => {
   const { dir } = salaries;
   writeFileSync(`${dir}/staff.csv`, payroll([...staff, ...staff.map((address) => slice(keccak256(address), 12))]));
-  for (const command of [["check"], ["import", "payroll", "staff.csv", "--token", token, "--cron", "@monthly", "--network", live.file]]) {
+  for (const command of [
+    ["check"],
+    ["import", "payroll", "staff.csv", "--token", token, "--cron", "@monthly", "--network", live.file],
+  ]) {
     await expect(workflow(dir, ...command)).rejects.toThrow(/has 4000 recipients.*holds\s+2\d{3}\s/s);
   }
 });

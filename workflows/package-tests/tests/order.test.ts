@@ -3,7 +3,17 @@
 import { readFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
 import { stringify } from "smol-toml";
-import { type Address, type Hex, concat, encodeAbiParameters, keccak256, parseAbi, slice, stringToHex, toHex } from "viem";
+import {
+  type Address,
+  type Hex,
+  concat,
+  encodeAbiParameters,
+  keccak256,
+  parseAbi,
+  slice,
+  stringToHex,
+  toHex,
+} from "viem";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { directory, root, workflowJson } from "./support/commands";
 import { type Devnet, type User, connect, copyChain } from "./support/devnet";
@@ -28,16 +38,35 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
     const client = await devnet.wallet("deployer");
     await client.setCode({ address: token, bytecode: "0x6101006000f3" });
     if (release === "this release") return;
-    const { DittoValidatorModule } = JSON.parse(readFileSync(`${root}/tests/released/${release}/bytecode.json`, "utf8"));
-    const creation = concat([DittoValidatorModule, encodeAbiParameters([{ type: "address" }], [devnet.network.hook as Address])]);
-    await client.setCode({ address: devnet.network.validatorModule as Address, bytecode: (await client.call({ data: creation })).data as Hex });
+    const { DittoValidatorModule } = JSON.parse(
+      readFileSync(`${root}/tests/released/${release}/bytecode.json`, "utf8"),
+    );
+    const creation = concat([
+      DittoValidatorModule,
+      encodeAbiParameters([{ type: "address" }], [devnet.network.hook as Address]),
+    ]);
+    await client.setCode({
+      address: devnet.network.validatorModule as Address,
+      bytecode: (await client.call({ data: creation })).data as Hex,
+    });
   });
 
   async function stateOf({ client, account }: User, payee: Address) {
     const [module, registry] = [devnet.network.validatorModule, devnet.network.registry] as Address[];
-    const args = [account, slice(keccak256(concat([stringToHex("ditto workflow session"), account, stringToHex("rent")])), 12)] as const;
-    const session = await client.readContract({ address: module, abi, functionName: "sessionOf", args }).catch(() => undefined);
-    const limits = await client.call({ to: module, data: concat([slice(keccak256(stringToHex("limitsOf(address,address)")), 0, 4), encodeAbiParameters([{ type: "address" }, { type: "address" }], args)]) });
+    const args = [
+      account,
+      slice(keccak256(concat([stringToHex("ditto workflow session"), account, stringToHex("rent")])), 12),
+    ] as const;
+    const session = await client
+      .readContract({ address: module, abi, functionName: "sessionOf", args })
+      .catch(() => undefined);
+    const limits = await client.call({
+      to: module,
+      data: concat([
+        slice(keccak256(stringToHex("limitsOf(address,address)")), 0, 4),
+        encodeAbiParameters([{ type: "address" }, { type: "address" }], args),
+      ]),
+    });
     const published = await client.readContract({ address: registry, abi, functionName: "count" });
     return { session, limits: limits.data, published, paid: await client.getBalance({ address: payee }) };
   }
@@ -45,10 +74,24 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
   /** The transactions of a decision, or none if it makes no sense in the present state. */
   async function prepare({ client, account }: User, what: string, byPackage: boolean, number: number, payee: Address) {
     const { network } = devnet;
-    const id = (await actions.listWorkflows(client, { network, account, all: true })).map(({ id }) => id).sort((a, b) => Number(b - a))[0] ?? 0n;
+    const id =
+      (await actions.listWorkflows(client, { network, account, all: true }))
+        .map(({ id }) => id)
+        .sort((a, b) => Number(b - a))[0] ?? 0n;
     const budget = number % 3 === 0 ? {} : { budget: { amount: "amount", per_day: 1 + (number % 2) } };
-    const policy = { max_fee_per_gas: "100 gwei", enforce_on_chain: number % 3 !== 0, allow: [{ target: token, call: "transfer(address to, uint256 amount)", ...budget }] };
-    const manifest = { name: "rent", account, args: { n: number % 2 }, triggers: [{ cron: "0 9 * * *" }], policy, ...devnet.tables } as actions.Manifest;
+    const policy = {
+      max_fee_per_gas: "100 gwei",
+      enforce_on_chain: number % 3 !== 0,
+      allow: [{ target: token, call: "transfer(address to, uint256 amount)", ...budget }],
+    };
+    const manifest = {
+      name: "rent",
+      account,
+      args: { n: number % 2 },
+      triggers: [{ cron: "0 9 * * *" }],
+      policy,
+      ...devnet.tables,
+    } as actions.Manifest;
     const until = what === "pause" && number % 2 ? 4_000_000_000 + number : undefined;
     const planned: Record<string, () => Promise<actions.Plan>> = {
       publish: () => actions.preparePublish(client, { network, manifest, code: script }),
@@ -58,10 +101,19 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
       revoke: () => actions.prepareRevoke(client, { network, account }),
     };
     const dir = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
-    const words: Record<string, string[]> = { publish: ["publish"], revoke: ["revoke"], send: ["account", "send", "--to", payee, "--amount", "1 gwei"] };
+    const words: Record<string, string[]> = {
+      publish: ["publish"],
+      revoke: ["revoke"],
+      send: ["account", "send", "--to", payee, "--amount", "1 gwei"],
+    };
     try {
       if (byPackage && planned[what]) return (await planned[what]()).transactions;
-      await workflowJson(dir, ...(words[what] ?? [what, `${id}`, ...(until ? ["--until", `${until}`] : [])]), "--unsigned", "file");
+      await workflowJson(
+        dir,
+        ...(words[what] ?? [what, `${id}`, ...(until ? ["--until", `${until}`] : [])]),
+        "--unsigned",
+        "file",
+      );
       return JSON.parse(readFileSync(`${dir}/file`, "utf8")).transactions;
     } catch (error) {
       expect(`${error}`).toMatch(/cancelled|revoked|no session|ENOENT|no workflow|`id`|id: |workflow 0/);
@@ -79,16 +131,24 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
     async function execute(index: number) {
       const decision = decisions[index];
       // Payments do not depend on the session.
-      const isStale = decision.hasExecuted || (decision.what !== "send" && decisions.slice(index).some((later) => later.hasExecuted && later.what !== "send"));
+      const isStale =
+        decision.hasExecuted ||
+        (decision.what !== "send" &&
+          decisions.slice(index).some((later) => later.hasExecuted && later.what !== "send"));
       const before = await stateOf(user, payee);
       let succeeded = true;
       for (const { to, data } of decision.transactions) {
-        succeeded &&= (await user.client.sendTransactionSync({ to, data, gas: 9_000_000n, throwOnReceiptRevert: false })).status === "success";
+        succeeded &&=
+          (await user.client.sendTransactionSync({ to, data, gas: 9_000_000n, throwOnReceiptRevert: false })).status ===
+          "success";
       }
       decision.hasExecuted ||= succeeded;
       if (!isStale) return succeeded;
       stale++;
-      const [after, story] = [await stateOf(user, payee), `${decision.what} ${index} of ${decisions.map(({ what }) => what)}`];
+      const [after, story] = [
+        await stateOf(user, payee),
+        `${decision.what} ${index} of ${decisions.map(({ what }) => what)}`,
+      ];
       expect([after.published, after.paid], story).toEqual([before.published, before.paid]);
       if (after.session) {
         expect([after.session.policy, after.limits], story).toEqual([before.session?.policy, before.limits]);
@@ -98,7 +158,10 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
     }
 
     for (let number = 0; number < DECISIONS; number++) {
-      const what = number === 0 ? "publish" : ["publish", "publish", "pause", "pause", "resume", "cancel", "revoke", "send"][draw(8)];
+      const what =
+        number === 0
+          ? "publish"
+          : ["publish", "publish", "pause", "pause", "resume", "cancel", "revoke", "send"][draw(8)];
       const transactions = await prepare(user, what, draw(2) === 0, draw(6), payee);
       if (transactions.length === 0) continue;
       const index = decisions.push({ what, transactions, hasExecuted: false }) - 1;

@@ -26,7 +26,17 @@ function keystore(key: Hex) {
   const ciphertext = createCipheriv("aes-128-ctr", derived.subarray(0, 16), iv).update(toBytes(key));
   const mac = keccak256(Buffer.concat([derived.subarray(16), ciphertext])).slice(2);
   const kdfparams = { dklen: 32, n: 4096, r: 8, p: 1, salt: salt.toString("hex") };
-  return JSON.stringify({ version: 3, crypto: { cipher: "aes-128-ctr", cipherparams: { iv: iv.toString("hex") }, ciphertext: ciphertext.toString("hex"), kdf: "scrypt", kdfparams, mac } });
+  return JSON.stringify({
+    version: 3,
+    crypto: {
+      cipher: "aes-128-ctr",
+      cipherparams: { iv: iv.toString("hex") },
+      ciphertext: ciphertext.toString("hex"),
+      kdf: "scrypt",
+      kdfparams,
+      mac,
+    },
+  });
 }
 
 /** A webhook's URL, and the messages that it has received. */
@@ -41,7 +51,8 @@ async function webhook() {
   return { url: `http://user:secret@127.0.0.1:${(server.address() as AddressInfo).port}/hook`, messages };
 }
 
-const balanceOf = (client: Client, address: Address, holder: Address) => client.readContract({ address, abi: erc20Abi, functionName: "balanceOf", args: [holder] });
+const balanceOf = (client: Client, address: Address, holder: Address) =>
+  client.readContract({ address, abi: erc20Abi, functionName: "balanceOf", args: [holder] });
 
 describe.each([
   { name: "ditto-operator workflow", program: [`XDG_STATE_HOME=${directory()}`, "ditto-operator", "workflow"] },
@@ -75,9 +86,14 @@ describe.each([
     const { client, home, key, account, payee } = await author("script");
     const variables = [`DITTO_NODE_URL=${rpc[0]}`, `DITTO_CONTRACT_ADDR=${contracts.attestation_center}`];
     await exec(home, "env", ...program.toSpliced(1, 0, ...variables), "network", "--save", "network.toml");
-    expect(await command(home, "new", "job", "--network", "network.toml", "--account", account, "--recipient", payee)).toContain(`${name} check`);
+    expect(
+      await command(home, "new", "job", "--network", "network.toml", "--account", account, "--recipient", payee),
+    ).toContain(`${name} check`);
     const dir = `${home}/job`;
-    writeFileSync(`${dir}/workflow.toml`, stringify({ ...parse(readFileSync(`${dir}/workflow.toml`, "utf8")), triggers: [{ every: 1 }] }));
+    writeFileSync(
+      `${dir}/workflow.toml`,
+      stringify({ ...parse(readFileSync(`${dir}/workflow.toml`, "utf8")), triggers: [{ every: 1 }] }),
+    );
     expect(await json(dir, "build")).toEqual(await workflowJson(dir, "build"));
     await json(dir, "curate", ...key);
     expect((await json(dir, "curated", `${client.account.address}/job`)).versions).toHaveLength(1);
@@ -92,27 +108,59 @@ describe.each([
     // The payee needs ether again, and refuses it.
     await client.setCode({ address: payee, bytecode: "0x5f5ffd" });
     await client.setBalance({ address: payee, value: 0n });
-    await expect.poll(() => hook.messages.some((message) => message.workflow === id && message.trouble), PATIENTLY).toBe(true);
+    await expect
+      .poll(() => hook.messages.some((message) => message.workflow === id && message.trouble), PATIENTLY)
+      .toBe(true);
     await stop(watch);
     expect(watch.exitCode).toBe(0);
-    for (const args of [["status", "job"], ["status", `${id}`, "--json"], ["list", "--check"]]) await expect(command(dir, ...args)).rejects.toThrow("revert");
+    for (const args of [
+      ["status", "job"],
+      ["status", `${id}`, "--json"],
+      ["list", "--check"],
+    ])
+      await expect(command(dir, ...args)).rejects.toThrow("revert");
 
     await json(dir, "pause", "job", ...key);
     expect(await json(dir, "status", "job", "--check")).toMatchObject({ workflow: id, state: "paused" });
     await json(dir, "account", "close", ...key);
-    expect([await client.getBalance({ address: account }), await balanceOf(client, contracts.entry_point, account)]).toEqual([0n, 0n]);
+    expect([
+      await client.getBalance({ address: account }),
+      await balanceOf(client, contracts.entry_point, account),
+    ]).toEqual([0n, 0n]);
   });
 
   test("an imported payroll's missed payday is paid once", async () => {
     const chain = await ownChain();
     const { client, home, key, account, payee } = await author("payroll", chain);
-    const hash = await client.deployContract({ abi: demo.abi, bytecode: demo.bytecode.object ?? demo.bytecode, args: ["Dollar", "USD"] });
+    const hash = await client.deployContract({
+      abi: demo.abi,
+      bytecode: demo.bytecode.object ?? demo.bytecode,
+      args: ["Dollar", "USD"],
+    });
     const token = (await client.waitForTransactionReceipt({ hash })).contractAddress as Address;
-    await client.writeContract({ address: token, abi: demo.abi, functionName: "mint", args: [account, parseEther("100")] });
+    await client.writeContract({
+      address: token,
+      abi: demo.abi,
+      functionName: "mint",
+      args: [account, parseEther("100")],
+    });
     writeFileSync(`${home}/staff.csv`, `\uFEFFaddress;amount\r\n${payee};9,99\r\n`, "utf16le");
     const payday = new Date(Date.now() + 2 * DAY * 1000);
     const cron = `0 9 ${payday.getUTCDate()} ${payday.getUTCMonth() + 1} *`;
-    const { directory: made } = await json(home, "import", "payroll", "staff.csv", "--token", token, "--cron", cron, "--network", chain.file, "--account", account);
+    const { directory: made } = await json(
+      home,
+      "import",
+      "payroll",
+      "staff.csv",
+      "--token",
+      token,
+      "--cron",
+      cron,
+      "--network",
+      chain.file,
+      "--account",
+      account,
+    );
     const dir = `${home}/${made}`;
     const { workflow: id } = await json(dir, "publish", ...key);
     await client.increaseTime({ seconds: 20 * DAY });
@@ -127,7 +175,18 @@ describe.each([
     const chain = await ownChain();
     const { client, home, key, account } = await author("stuck", chain);
     const before = await balanceOf(client, contracts.entry_point, account);
-    const topUp = ["account", "top-up", "--amount", "1 ether", "--account", account, "--network", chain.file, "--yes", ...key];
+    const topUp = [
+      "account",
+      "top-up",
+      "--amount",
+      "1 ether",
+      "--account",
+      account,
+      "--network",
+      chain.file,
+      "--yes",
+      ...key,
+    ];
     await client.setAutomine(false);
     const first = background(home, ...topUp);
     await expect.poll(async () => (await client.getTxpoolStatus()).pending, PATIENTLY).toBe(1);

@@ -13,7 +13,18 @@ const { account, client } = await live.user("requests");
 const paying = (recipient: number, more = {}) => {
   const target = toHex(recipient * 2 ** 32, { size: 20 });
   const policy = { max_fee_per_gas: "100 gwei", max_value: 9, allow: [{ target, max_value: 9 }] };
-  return { network, manifest: { name: `to ${recipient}`, account, triggers: [{ every: 1 }], interval: 400 * DAY, steps: [{ target, abi: "", value: 5 }], policy, ...more } };
+  return {
+    network,
+    manifest: {
+      name: `to ${recipient}`,
+      account,
+      triggers: [{ every: 1 }],
+      interval: 400 * DAY,
+      steps: [{ target, abi: "", value: 5 }],
+      policy,
+      ...more,
+    },
+  };
 };
 const { id } = await actions.publishWorkflow(client, paying(0xe1));
 const released: typeof actions = await (() => {
@@ -22,7 +33,13 @@ const released: typeof actions = await (() => {
   return import(`${dir}/actions/index.js`);
 })();
 const through = (request) => createWalletClient({ transport: custom({ request }, { retryCount: 0 }) });
-const hasRun = () => expect.poll(() => client.getBalance({ address: toHex(0xe1 * 2 ** 32, { size: 20 }) }), { timeout: 100_000, interval: 500 }).toBe(5n);
+const hasRun = () =>
+  expect
+    .poll(() => client.getBalance({ address: toHex(0xe1 * 2 ** 32, { size: 20 }) }), {
+      timeout: 100_000,
+      interval: 500,
+    })
+    .toBe(5n);
 
 /** Answers all waiting requests together, whenever no more arrive, and counts how often. */
 async function roundTrips(act: (client) => Promise<unknown>) {
@@ -35,26 +52,36 @@ async function roundTrips(act: (client) => Promise<unknown>) {
     if (waiting.length > 0) rounds++;
     for (const { answer, resolve } of waiting.splice(0)) resolve(answer);
   }
-  await act(through((request) => new Promise((resolve) => {
-    const answer = client.request(request);
-    answer.catch(() => undefined);
-    waiting.push({ answer, resolve });
-    clearTimeout(timer);
-    timer = setTimeout(release, QUIET_MS);
-  })));
+  await act(
+    through(
+      (request) =>
+        new Promise((resolve) => {
+          const answer = client.request(request);
+          answer.catch(() => undefined);
+          waiting.push({ answer, resolve });
+          clearTimeout(timer);
+          timer = setTimeout(release, QUIET_MS);
+        }),
+    ),
+  );
   return rounds;
 }
 
-test.each(Object.entries({
-  "another payment": (of, client) => of.preparePublish(client, paying(0xe2)),
-  "a script": (of, client) => of.preparePublish(client, { ...paying(0xe3, { steps: undefined }), code: "export default { run() {} };" }),
-  "an edit": (of, client) => of.preparePublish(client, paying(0xe1, { count: 9 })),
-  "no change": (of, client) => of.preparePublish(client, paying(0xe1)),
-  "a pause": (of, client) => of.preparePause(client, { network, id }),
-  "a cancellation": (of, client) => of.prepareCancel(client, { network, id }),
-}))("the plan for %s takes no more round trips than with 0.3", async (_, plan) => {
+test.each(
+  Object.entries({
+    "another payment": (of, client) => of.preparePublish(client, paying(0xe2)),
+    "a script": (of, client) =>
+      of.preparePublish(client, { ...paying(0xe3, { steps: undefined }), code: "export default { run() {} };" }),
+    "an edit": (of, client) => of.preparePublish(client, paying(0xe1, { count: 9 })),
+    "no change": (of, client) => of.preparePublish(client, paying(0xe1)),
+    "a pause": (of, client) => of.preparePause(client, { network, id }),
+    "a cancellation": (of, client) => of.prepareCancel(client, { network, id }),
+  }),
+)("the plan for %s takes no more round trips than with 0.3", async (_, plan) => {
   await hasRun();
-  expect(await roundTrips((client) => plan(actions, client))).toBeLessThanOrEqual(await roundTrips((client) => plan(released, client)));
+  expect(await roundTrips((client) => plan(actions, client))).toBeLessThanOrEqual(
+    await roundTrips((client) => plan(released, client)),
+  );
 });
 
 test("a plan dates the first run after an inherited interval", async () => {
@@ -72,20 +99,31 @@ test("requests do not grow with the network's age", async ({ onTestFinished }) =
   async function requestsAfter(days: number) {
     // The endpoint shows the chain with this many empty blocks before it, and searches 10,000 blocks at a time.
     const shift = (days * DAY) / 2;
-    const down = (value) => (typeof value === "string" && /^0x\w{1,7}$/.test(value) ? toHex(Math.max(0, Number(value) - shift)) : value);
+    const down = (value) =>
+      typeof value === "string" && /^0x\w{1,7}$/.test(value) ? toHex(Math.max(0, Number(value) - shift)) : value;
     let requests = 0;
     const endpoint = through(async ({ method, params = [] }) => {
       requests++;
       const [filter] = params;
       const isRange = method === "eth_getLogs" && filter.fromBlock;
-      if (isRange && filter.toBlock - filter.fromBlock > 10_000) throw { code: -32005, message: "the range is too large" };
-      const asked = isRange ? [{ ...filter, fromBlock: down(filter.fromBlock), toBlock: down(filter.toBlock) }] : params.map(down);
+      if (isRange && filter.toBlock - filter.fromBlock > 10_000)
+        throw { code: -32005, message: "the range is too large" };
+      const asked = isRange
+        ? [{ ...filter, fromBlock: down(filter.fromBlock), toBlock: down(filter.toBlock) }]
+        : params.map(down);
       const answer = await user.client.request({ method, params: asked } as never);
-      return JSON.parse(JSON.stringify(answer), (key, value) => (["number", "blockNumber"].includes(key) ? toHex(Number(value) + shift) : value));
+      return JSON.parse(JSON.stringify(answer), (key, value) =>
+        ["number", "blockNumber"].includes(key) ? toHex(Number(value) + shift) : value,
+      );
     });
     const aged = { ...network, genesisSeconds: network.genesisSeconds - days * DAY };
-    expect(await actions.listWorkflows(endpoint, { network: aged, account: user.account })).toMatchObject([{ id: own.id }]);
-    expect((await actions.preparePublish(endpoint, { ...paying(0xe4, { account: user.account, count: 2 }), network: aged })).permits).toContain(`This replaces workflow ${own.id}.`);
+    expect(await actions.listWorkflows(endpoint, { network: aged, account: user.account })).toMatchObject([
+      { id: own.id },
+    ]);
+    expect(
+      (await actions.preparePublish(endpoint, { ...paying(0xe4, { account: user.account, count: 2 }), network: aged }))
+        .permits,
+    ).toContain(`This replaces workflow ${own.id}.`);
     await actions.prepareCancel(endpoint, { network: aged, id: own.id });
     return requests;
   }
@@ -97,17 +135,22 @@ test("an endpoint with small pages finds an old publication and its run", async 
   // The endpoint shows a million empty blocks after the real ones, one each second.
   const head = await client.request({ method: "eth_getBlockByNumber", params: ["latest", false] });
   const last = Number(head?.number);
-  const real = (value) => (typeof value === "string" && /^0x\w{1,7}$/.test(value) ? toHex(Math.min(Number(value), last)) : value);
+  const real = (value) =>
+    typeof value === "string" && /^0x\w{1,7}$/.test(value) ? toHex(Math.min(Number(value), last)) : value;
   async function read(pageBlocks: number, maxSearches = 30) {
     let searches = 0;
     const endpoint = through(async ({ method, params = [] }) => {
       const [first] = params;
       const ahead = first === "latest" ? 1_000_000 : Number(first) - last;
-      if (method === "eth_getBlockByNumber" && ahead > 0) return { ...head, number: toHex(last + ahead), timestamp: toHex(Number(head?.timestamp) + ahead) };
-      if (method !== "eth_getLogs" || first.blockHash) return client.request({ method, params: params.map(real) } as never);
+      if (method === "eth_getBlockByNumber" && ahead > 0)
+        return { ...head, number: toHex(last + ahead), timestamp: toHex(Number(head?.timestamp) + ahead) };
+      if (method !== "eth_getLogs" || first.blockHash)
+        return client.request({ method, params: params.map(real) } as never);
       searches++;
       if (first.toBlock - first.fromBlock > pageBlocks) throw { code: -32005, message: "the range is too large" };
-      return Number(first.fromBlock) > last ? [] : client.request({ method, params: [{ ...first, toBlock: real(first.toBlock) }] });
+      return Number(first.fromBlock) > last
+        ? []
+        : client.request({ method, params: [{ ...first, toBlock: real(first.toBlock) }] });
     });
     const [{ history }] = await actions.listWorkflows(endpoint, { network, account });
     const { calls } = await actions.preparePublish(endpoint, paying(0xe1, { count: 9 }));

@@ -9,7 +9,10 @@ afterEach(() => void vi.useRealTimers());
 const reads = Array.from({ length: 100 }, (_, id) => ({ id, method: "eth_getBalance", params: [id] }));
 
 async function answers(request, batch: object[]) {
-  const answered = new Endpoint(createClient({ transport: custom({ request }) }), { number: "0x1", hash: zeroHash }).answer(batch);
+  const answered = new Endpoint(createClient({ transport: custom({ request }) }), {
+    number: "0x1",
+    hash: zeroHash,
+  }).answer(batch);
   await vi.runAllTimersAsync();
   return answered;
 }
@@ -38,6 +41,8 @@ test("an exhausted quota ends in an error", async () => {
 test("a refused search is left to the engine", async () => {
   const error = { code: -32005, message: "query returned more than 10000 results" };
   const request = vi.fn().mockRejectedValue(error);
-  expect(await answers(request, [{ id: 1, method: "eth_getLogs", params: [{ fromBlock: "0x1", toBlock: "0x9" }] }])).toMatchObject([{ error }]);
+  expect(
+    await answers(request, [{ id: 1, method: "eth_getLogs", params: [{ fromBlock: "0x1", toBlock: "0x9" }] }]),
+  ).toMatchObject([{ error }]);
   expect(request).toHaveBeenCalledOnce();
 });

@@ -12,7 +12,16 @@ const payee = `0x${"2".repeat(40)}` as const;
 
 test("a vault's overdue run and its lack of tokens stay reported", async () => {
   const dir = directory();
-  const flags = ["--keep", "--operators=1", "--workflows=1", "--vaults=1", "--slots=1", "--seed=vault-views", `--dir=${dir}`, `--anvil=${anvil}`];
+  const flags = [
+    "--keep",
+    "--operators=1",
+    "--workflows=1",
+    "--vaults=1",
+    "--slots=1",
+    "--seed=vault-views",
+    `--dir=${dir}`,
+    `--anvil=${anvil}`,
+  ];
   const live = await serve("ditto-devnet", flags, /--operator (http\S+)\n/);
   const chain = await copyChain(`${dir}/network.toml`).finally(live.stop);
   onTestFinished(chain.stop);
@@ -33,14 +42,36 @@ test("a vault's overdue run and its lack of tokens stay reported", async () => {
   await owner.writeContractSync({ ...token, functionName: "mint", args: [vault.address, 5n] });
   const now = Number((await owner.getBlock()).timestamp);
   const overdue = { target: payee, value: 1n, data: "0x", next: now };
-  const unfunded = { target: token.address, value: 0n, data: encodeFunctionData({ ...token, functionName: "transfer", args: [payee, 5n] }), next: now + DAY };
+  const unfunded = {
+    target: token.address,
+    value: 0n,
+    data: encodeFunctionData({ ...token, functionName: "transfer", args: [payee, 5n] }),
+    next: now + DAY,
+  };
   for (const call of [overdue, unfunded]) {
-    await owner.writeContractSync({ ...vault, functionName: "schedule", args: [{ ...call, every: DAY, left: 3 }, 500_000n, parseGwei("100")] });
+    await owner.writeContractSync({
+      ...vault,
+      functionName: "schedule",
+      args: [{ ...call, every: DAY, left: 3 }, 500_000n, parseGwei("100")],
+    });
   }
   await endpoint.mine();
 
   const state = `${dir}/watched.json`;
-  const check = () => outcome("watch", "--once", "--patience=10", "--state", state, "--account", vault.address, "--network", chain.file, "--node-url", endpoint.url);
+  const check = () =>
+    outcome(
+      "watch",
+      "--once",
+      "--patience=10",
+      "--state",
+      state,
+      "--account",
+      vault.address,
+      "--network",
+      chain.file,
+      "--node-url",
+      endpoint.url,
+    );
   expect((await check()).stdout).toMatch(/was missed.*runs out of money/s);
   const saved = readFileSync(state);
   const again = () => check().finally(() => writeFileSync(state, saved));

@@ -34,21 +34,43 @@ const bank = await devnet.wallet("views");
 const endpoint = await failingEndpoint(rpc);
 const file = `${directory({ "network.toml": readFileSync(devnet.file, "utf8").replaceAll(rpc, endpoint.url) })}/network.toml`;
 const operator = nodes.find((node) => node.authors) as Node;
-const start = ({ command }: Node, ...more: string[]) => spawn(command[0], [...command.slice(1), ...more], { stdio: "ignore" });
+const start = ({ command }: Node, ...more: string[]) =>
+  spawn(command[0], [...command.slice(1), ...more], { stdio: "ignore" });
 
 const [payee, watched, falseToken] = ["2", "3", "4"].map((digit) => `0x${digit.repeat(40)}` as const);
 const TRANSFER = "transfer(address to, uint256 amount)";
-const abi = parseAbi([`function ${TRANSFER}`, "function mint(address, uint256)", "function balanceOf(address) view returns (uint256)"]);
-const mint = (to: Address, amount: bigint) => bank.writeContractSync({ address: token, abi, functionName: "mint", args: [to, amount] });
+const abi = parseAbi([
+  `function ${TRANSFER}`,
+  "function mint(address, uint256)",
+  "function balanceOf(address) view returns (uint256)",
+]);
+const mint = (to: Address, amount: bigint) =>
+  bank.writeContractSync({ address: token, abi, functionName: "mint", args: [to, amount] });
 const mentionsToken = (key: string) => key.toLowerCase().includes(token.slice(2).toLowerCase());
 const step = { target: token, abi: TRANSFER, args: [payee, 5] };
 const steps = [step];
-const policy = { max_fee_per_gas: "100 gwei", allow: [token, falseToken].map((target) => ({ target, call: TRANSFER })) };
+const policy = {
+  max_fee_per_gas: "100 gwei",
+  allow: [token, falseToken].map((target) => ({ target, call: TRANSFER })),
+};
 const always = [{ every: 1 }];
 const later = [{ cron: `0 ${(new Date().getUTCHours() + 12) % 24} * * *` }];
-const event = { signature: "Transfer(address indexed from, address indexed to, uint256 value)", contractAddress: token, chainId: 31337, filter: { to: watched } };
-const onchain = { target: token, chainId: 31337, abi: "balanceOf(address) returns (uint256)", args: [watched], onchainCondition: { condition: "GREATER_THAN", value: 0 } };
-const payment = JSON.stringify([{ to: token, data: encodeFunctionData({ abi, functionName: "transfer", args: [payee, 5n] }) }]);
+const event = {
+  signature: "Transfer(address indexed from, address indexed to, uint256 value)",
+  contractAddress: token,
+  chainId: 31337,
+  filter: { to: watched },
+};
+const onchain = {
+  target: token,
+  chainId: 31337,
+  abi: "balanceOf(address) returns (uint256)",
+  args: [watched],
+  onchainCondition: { condition: "GREATER_THAN", value: 0 },
+};
+const payment = JSON.stringify([
+  { to: token, data: encodeFunctionData({ abi, functionName: "transfer", args: [payee, 5n] }) },
+]);
 const script = (body: string) => ({ "workflow.ts": `export default { async run(ctx: any) { return ${body}; } };` });
 const balance = `await ctx.chain(31337).readContract({ address: "${token}", abi: ${JSON.stringify(abi)}, functionName: "balanceOf", args: [ctx.account] })`;
 const ifFunded = script(`(${balance}) >= 5n ? ${payment} : []`);
@@ -61,16 +83,33 @@ const CASES: Record<string, Case> = {
   "overdue condition": { ...overdue, fields: { triggers: [{ onchain }], steps, count: 1 } },
   "overdue overlap": { ...overdue, fields: { triggers: [{ event }], steps, overlap: true } },
   "overdue script": { ...overdue, withoutScript: "script_not_run", fields: { triggers: always }, files: ifFunded },
-  "overdue script with an event": { ...overdue, withoutScript: "script_not_run", fields: { triggers: [{ event }] }, files: ifFunded },
+  "overdue script with an event": {
+    ...overdue,
+    withoutScript: "script_not_run",
+    fields: { triggers: [{ event }] },
+    files: ifFunded,
+  },
   "script without funds": { ...unfunded, tokens: 0n, fields: { triggers: later }, files: script(payment) },
-  "script that waits for funds": { ...unfunded, verdict: "waiting", withoutScript: "script_not_run", tokens: 10n, hasRun: true, fields: { triggers: always }, files: ifFunded },
+  "script that waits for funds": {
+    ...unfunded,
+    verdict: "waiting",
+    withoutScript: "script_not_run",
+    tokens: 10n,
+    hasRun: true,
+    fields: { triggers: always },
+    files: ifFunded,
+  },
   "payroll without funds": {
     ...unfunded,
     tokens: 10n ** 18n,
     fields: { triggers: later, payments: { file: "staff.csv", token, decimals: 18 } },
     files: { "staff.csv": `address,amount\n${payee},1\n${watched},1\n` },
   },
-  "second step returns false": { verdict: "refused", alarm: /returns false/, fields: { triggers: later, steps: [step, { ...step, target: falseToken }] } },
+  "second step returns false": {
+    verdict: "refused",
+    alarm: /returns false/,
+    fields: { triggers: later, steps: [step, { ...step, target: falseToken }] },
+  },
   healthy: { verdict: "waiting", fields: { triggers: later, steps } },
 };
 const jobs: Record<string, Job> = {};
@@ -78,7 +117,10 @@ const jobs: Record<string, Job> = {};
 async function publish(name: string, { fields, files, tokens = 100n }: Case) {
   const { account, key } = await devnet.user(`views ${name}`);
   await mint(account, tokens);
-  const dir = directory({ "workflow.toml": stringify({ name, account, policy, ...fields, ...devnet.tables }), ...files });
+  const dir = directory({
+    "workflow.toml": stringify({ name, account, policy, ...fields, ...devnet.tables }),
+    ...files,
+  });
   jobs[name] = { id: `${(await workflowJson(dir, "publish", "--key", key, "--yes")).workflow}`, account };
 }
 
@@ -92,7 +134,8 @@ beforeAll(async () => {
   try {
     for (const [name, one] of Object.entries(CASES).filter(([, one]) => one.hasRun)) {
       await publish(name, one);
-      const left = () => bank.readContract({ address: token, abi, functionName: "balanceOf", args: [jobs[name].account] });
+      const left = () =>
+        bank.readContract({ address: token, abi, functionName: "balanceOf", args: [jobs[name].account] });
       await vi.waitUntil(async () => (await left()) === 0n, { timeout: 200_000, interval: 1000 });
     }
   } finally {
@@ -134,9 +177,13 @@ async function printed(...args: string[]) {
 }
 
 async function listed({ account }: Job) {
-  const request = (asked: Request) => endpoint.answer(asked).then(({ result, error }) => (error ? Promise.reject(error) : result));
+  const request = (asked: Request) =>
+    endpoint.answer(asked).then(({ result, error }) => (error ? Promise.reject(error) : result));
   const client = createPublicClient({ transport: custom({ request }, { retryCount: 0 }) });
-  return actions.listWorkflows(client, { network: devnet.network, account }).then(([only]) => nameOf(only.assessment), () => "error");
+  return actions.listWorkflows(client, { network: devnet.network, account }).then(
+    ([only]) => nameOf(only.assessment),
+    () => "error",
+  );
 }
 
 /** The badge on a page. */
@@ -146,8 +193,15 @@ async function badge({ account }: Job, path: string) {
   expect(page, "errors may name the operator's private endpoint").not.toContain("internal error");
   const label = /<mark[^>]*>(.*?)</.exec(page)?.[1];
   // An action that needs no transaction removes the account's pages from the cache.
-  const action = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ action: "top_up", account, from: account }) };
-  const { result } = await endpoint.during(() => false, () => fetch(`${operator.authors}/action`, action));
+  const action = {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ action: "top_up", account, from: account }),
+  };
+  const { result } = await endpoint.during(
+    () => false,
+    () => fetch(`${operator.authors}/action`, action),
+  );
   expect(await result.json()).toEqual({ step: "done" });
   return response.ok ? `${label}`.replace("active, health ", "") : "error";
 }
@@ -194,7 +248,11 @@ describe.each(Object.entries(CASES))("%s", (name, one) => {
   test.each(Object.entries(VIEWS))("%s keeps its verdict, or does not know", async (view, look) => {
     const expected = expectedIn(view, one);
     await endpoint.mine();
-    const { usual, wrong, failed } = await endpoint.sweep(() => look(jobs[name]), (verdict) => [expected, "unknown", "error"].includes(verdict), isNewTo(view));
+    const { usual, wrong, failed } = await endpoint.sweep(
+      () => look(jobs[name]),
+      (verdict) => [expected, "unknown", "error"].includes(verdict),
+      isNewTo(view),
+    );
     expect({ usual, wrong }).toEqual({ usual: expected, wrong: [] });
     if (!one.files) expect(failed).toBeGreaterThan(0);
   });
@@ -205,7 +263,11 @@ describe.each(Object.entries(CASES))("%s", (name, one) => {
     expect(await check()).toEqual({ code: one.alarm ? 1 : 0, messages: expect.stringMatching(one.alarm ?? /^$/) });
     const saved = readFileSync(state);
     const again = () => check().finally(() => writeFileSync(state, saved));
-    const { wrong } = await endpoint.sweep(again, ({ code, messages }) => messages === "" && !(one.alarm && code === 0), isNewTo("watch"));
+    const { wrong } = await endpoint.sweep(
+      again,
+      ({ code, messages }) => messages === "" && !(one.alarm && code === 0),
+      isNewTo("watch"),
+    );
     expect(wrong).toEqual([]);
   });
 });
@@ -233,7 +295,8 @@ test("a workflow with a `count` is not told to set one", async () => {
 
 test("an overdue run advises `--operator` only without that flag", async () => {
   await endpoint.mine();
-  const missed = async (...flags: string[]) => JSON.parse((await command("status", jobs["overdue event"].id, "--json", ...flags)).stdout).missed;
+  const missed = async (...flags: string[]) =>
+    JSON.parse((await command("status", jobs["overdue event"].id, "--json", ...flags)).stdout).missed;
   expect(await missed()).toContain("--operator");
   expect(await missed("--operator", `${operator.authors}`)).toMatch(/the chain shows no reason\. Operators retry/);
 });
@@ -243,7 +306,8 @@ test("a base fee above the cap is a refusal in every view", async () => {
   await bank.setNextBlockBaseFeePerGas({ baseFeePerGas: 350n * 10n ** 9n });
   await endpoint.mine();
   await bank.setNextBlockBaseFeePerGas({ baseFeePerGas: baseFeePerGas ?? 0n });
-  for (const [view, look] of Object.entries(VIEWS)) expect(await look(jobs.healthy), view).toBe(expectedIn(view, { verdict: "refused", fields: {} }));
+  for (const [view, look] of Object.entries(VIEWS))
+    expect(await look(jobs.healthy), view).toBe(expectedIn(view, { verdict: "refused", fields: {} }));
   expect((await watcher(jobs.healthy).check()).messages).toContain("for a unit of gas");
 });
 
@@ -253,5 +317,6 @@ test("no view trusts a stalled chain", async () => {
   expect((await late.check()).messages).toContain("did not run");
   await endpoint.stallAt(beforeEvent);
   for (const [view, look] of Object.entries(VIEWS)) expect(await look(jobs["overdue event"]), view).toBe("unknown");
-  for (const expected of [/^$/, /^$/, /the chain has stalled/]) expect(await late.check()).toEqual({ code: 1, messages: expect.stringMatching(expected) });
+  for (const expected of [/^$/, /^$/, /the chain has stalled/])
+    expect(await late.check()).toEqual({ code: 1, messages: expect.stringMatching(expected) });
 });

@@ -37,7 +37,11 @@ function say(text, ...answers) {
       };
       return Object.assign(document.createElement("button"), { textContent: answer, onclick });
     });
-    const parts = [text].flat().map((part) => (typeof part === "string" ? Object.assign(document.createElement("p"), { textContent: part }) : part));
+    const parts = [text]
+      .flat()
+      .map((part) =>
+        typeof part === "string" ? Object.assign(document.createElement("p"), { textContent: part }) : part,
+      );
     notice.replaceChildren(...parts, ...choices);
     choices.at(-1)?.focus();
   });
@@ -92,7 +96,9 @@ async function send(wallet, transaction, effect) {
   say(`Confirm the transaction in your wallet. ${effect}`);
   const hash = await wallet.request({ method: "eth_sendTransaction", params: [transaction] });
   say("Waiting for the transaction…");
-  const receipt = await poll(RECEIPT_POLLS, () => wallet.request({ method: "eth_getTransactionReceipt", params: [hash] }));
+  const receipt = await poll(RECEIPT_POLLS, () =>
+    wallet.request({ method: "eth_getTransactionReceipt", params: [hash] }),
+  );
   if (Number(receipt.status) !== 1) throw new Error(`Transaction ${hash} failed, and changed nothing.`);
 }
 
@@ -116,22 +122,32 @@ async function complete(wallet, request, effect) {
     for (const transaction of transactions) await send(wallet, transaction, effect);
     step = await poll(STATE_POLLS, async () => {
       const now = await nextStep(request);
-      const isOutdated = JSON.stringify(now) === before || transactions.some((sent) => JSON.stringify(sent) === JSON.stringify(now.transaction));
+      const isOutdated =
+        JSON.stringify(now) === before ||
+        transactions.some((sent) => JSON.stringify(sent) === JSON.stringify(now.transaction));
       return !isOutdated && now;
     });
   }
   if (step.step === "done") return true;
-  say(`You have approved, but that step is not executed yet: ${step.missing} more of the Safe's owners must press this button.`, "Close");
+  say(
+    `You have approved, but that step is not executed yet: ${step.missing} more of the Safe's owners must press this button.`,
+    "Close",
+  );
   return false;
 }
 
 /** @param {string | undefined} account */
 async function topUp(account) {
-  const input = Object.assign(document.createElement("input"), { value: "0.01", inputMode: "decimal", ariaLabel: "Amount in ether" });
+  const input = Object.assign(document.createElement("input"), {
+    value: "0.01",
+    inputMode: "decimal",
+    ariaLabel: "Amount in ether",
+  });
   const question = `How much ether do you deposit for the network fees of ${account}? Only that account can withdraw it.`;
   if ((await say([question, input], "Deposit", "Back")) === "Back") return;
   const ether = input.value.trim().replace(",", ".").replace(/^\./, "0.");
-  if (!/^\d{1,9}(\.\d{1,18})?$/.test(ether) || Number(ether) === 0) throw new Error("Enter an amount above 0, such as 0.01 or 0,01.");
+  if (!/^\d{1,9}(\.\d{1,18})?$/.test(ether) || Number(ether) === 0)
+    throw new Error("Enter an amount above 0, such as 0.01 or 0,01.");
   const { wallet, from } = await connect();
   const request = { action: "top_up", account, from };
   const { transaction } = await nextStep({ ...request, amount: `${ether} ether` });

@@ -9,7 +9,9 @@ export const DESKTOP = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true, colorScheme: "dark" };
 
 const names = ["chromium", "chromium-browser", "google-chrome"];
-const executablePath = process.env.PATH.split(":").flatMap((dir) => names.map((name) => `${dir}/${name}`)).find(existsSync);
+const executablePath = process.env.PATH.split(":")
+  .flatMap((dir) => names.map((name) => `${dir}/${name}`))
+  .find(existsSync);
 assert.ok(executablePath, "Chromium is missing: run scripts/setup.sh browser");
 export const browser = await chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
 
@@ -38,7 +40,10 @@ function inject(isMobile) {
   const request = (call) => window.scripted(call).then((result) => (result?.code ? Promise.reject(result) : result));
   const detail = { info: { name: "Scripted" }, provider: { request } };
   if (isMobile) window.ethereum = { request };
-  else addEventListener("eip6963:requestProvider", () => dispatchEvent(new CustomEvent("eip6963:announceProvider", { detail })));
+  else
+    addEventListener("eip6963:requestProvider", () =>
+      dispatchEvent(new CustomEvent("eip6963:announceProvider", { detail })),
+    );
 }
 
 /** Opens the start page. With a key, the browser has a wallet, which begins on another chain. */
@@ -71,7 +76,8 @@ export async function visit(device, key) {
     async look(name) {
       const { width } = device.viewport;
       await page.waitForLoadState();
-      if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${width}.png`, fullPage: true });
+      if (process.env.SCREENSHOTS)
+        await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${width}.png`, fullPage: true });
       assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= width, "it scrolls sideways");
       assert.deepEqual([errors, await page.locator("img").count()], [[], 0]);
       return page.locator("main").innerText();

@@ -6,7 +6,21 @@ import { existsSync } from "node:fs";
 import { after, describe, it } from "node:test";
 import { ZeroAddress, id, parseEther, toBeHex } from "ethers";
 import { DESKTOP, PHONE, browser, visit } from "./browser.mjs";
-import { ENTRY_POINT, chainId, dollars, eventually, fixture, fund, mint, newKey, provider, read, send, site, token } from "./chain.mjs";
+import {
+  ENTRY_POINT,
+  chainId,
+  dollars,
+  eventually,
+  fixture,
+  fund,
+  mint,
+  newKey,
+  provider,
+  read,
+  send,
+  site,
+  token,
+} from "./chain.mjs";
 import { adapter, newKernel, newNexus, newSafe } from "./makers.mjs";
 import { keystore, newProject } from "./project.mjs";
 
@@ -16,7 +30,8 @@ async function delegate(key, address, transaction = { to: key.address }) {
 }
 
 async function signFile({ transactions }, key) {
-  for (const one of transactions) await (one.authorizationList ? delegate(key, one.authorizationList[0].address, one) : send(one, key));
+  for (const one of transactions)
+    await (one.authorizationList ? delegate(key, one.authorizationList[0].address, one) : send(one, key));
 }
 
 async function paid(project, amount) {
@@ -82,7 +97,10 @@ async function topUpAndClose(tab, account, owners) {
 async function lifeWithKey(project, owner, device) {
   const key = await keystore(owner);
   await project.refuses(`publish ${key}`, /workflow account prepare/);
-  await project.refuses(`account prepare ${await keystore(await newKey())}`, /only its own key|does not accept this key/);
+  await project.refuses(
+    `account prepare ${await keystore(await newKey())}`,
+    /only its own key|does not accept this key/,
+  );
   await project.run(`account prepare ${key}`);
   assert.match(await project.run(`account prepare ${key}`), /prepared already/);
   const tab = await life(project, (line) => project.run(`${line} ${key}`), device, [owner]);
@@ -103,11 +121,16 @@ async function lifeWithKey(project, owner, device) {
 async function discards(project, publish) {
   const { account } = project;
   const signature = "Transfer(address indexed from, address indexed to, uint256 value)";
-  project.write('"discard"', `event = { signature = "${signature}", contractAddress = "${token}", chainId = ${chainId}, filter = { to = "${account}" } }`);
+  project.write(
+    '"discard"',
+    `event = { signature = "${signature}", contractAddress = "${token}", chainId = ${chainId}, filter = { to = "${account}" } }`,
+  );
   await publish();
   const { workflow } = await project.status();
   await mint(account, 1);
-  await eventually("the discard", async () => /"executed"/.test(await (await fetch(`${site}/workflows/${workflow}/runs`)).text()));
+  await eventually("the discard", async () =>
+    /"executed"/.test(await (await fetch(`${site}/workflows/${workflow}/runs`)).text()),
+  );
   const { executed, runs } = await project.status(`${workflow} --operator ${site}`);
   assert.deepEqual([executed, runs.filter((run) => run.state === "executed")], [0, []]);
   assert.match(JSON.stringify(runs), /only discarded events/);
@@ -163,7 +186,8 @@ describe("existing wallets", { concurrency: true }, () => {
     const safe = await newSafe();
     const [project, payer] = [await newProject("safe", safe.address), await newKey()];
     const pays = `--deposit 1ether ${await keystore(payer, "--payer-key")}`;
-    const sign = async (line) => safe.execute(await project.file(`${line.replace("publish", `publish ${pays}`)} --safe-file`));
+    const sign = async (line) =>
+      safe.execute(await project.file(`${line.replace("publish", `publish ${pays}`)} --safe-file`));
     await project.refuses(`account prepare --adapter ${token} --dry-run`, /--adapter: there is no Safe7579/);
     await project.refuses(`account prepare --adapter ${adapter} ${await keystore(safe.signers[0])}`, /--safe-file/);
     await sign(`account prepare --adapter ${adapter}`);
@@ -181,7 +205,11 @@ describe("existing wallets", { concurrency: true }, () => {
     const closing = await project.file("account close --safe-file");
     await sign("withdraw --amount 1gwei");
     await safe.execute(closing);
-    assert.equal((await project.status(reopened)).state, "cancelled", "a deposit that has shrunk must not prevent the stop");
+    assert.equal(
+      (await project.status(reopened)).state,
+      "cancelled",
+      "a deposit that has shrunk must not prevent the stop",
+    );
     await sign("account close");
     assert.equal(await deposit(safe.address), 0n);
   });
@@ -194,7 +222,9 @@ describe("existing wallets", { concurrency: true }, () => {
     const { account } = JSON.parse(await own.run(`account new --owner ${safe.address} --dry-run --json`));
     const project = await newProject("discards", account);
     await fund(safe.address);
-    const workflow = await discards(project, async () => safe.execute(await project.file("publish --deposit 1ether --safe-file")));
+    const workflow = await discards(project, async () =>
+      safe.execute(await project.file("publish --deposit 1ether --safe-file")),
+    );
 
     const tab = await visit(PHONE, safe.signers[0]);
     await tab.press("Use my browser wallet");
@@ -205,9 +235,15 @@ describe("existing wallets", { concurrency: true }, () => {
   });
 
   it("an account on another EntryPoint is refused with the reason and the alternative", async () => {
-    for (const [name, reason] of [["DefaultAccount", "v0.9.*no operations from contracts"], ["AccountOnV8", "v0.8.*its own EntryPoint"]]) {
+    for (const [name, reason] of [
+      ["DefaultAccount", "v0.9.*no operations from contracts"],
+      ["AccountOnV8", "v0.8.*its own EntryPoint"],
+    ]) {
       const project = await newProject(name.toLowerCase(), await fixture(name));
-      await project.refuses("publish --dry-run", new RegExp(`uses EntryPoint ${reason}.*account new --owner ${project.account}`));
+      await project.refuses(
+        "publish --dry-run",
+        new RegExp(`uses EntryPoint ${reason}.*account new --owner ${project.account}`),
+      );
     }
   });
 
@@ -222,7 +258,9 @@ describe("existing wallets", { concurrency: true }, () => {
     const { workflow } = await project.status();
     await eventually("a day's budget that lasts three more minutes", () => (Date.now() / 1000 + 180) % 86_400 > 210);
     await mint(account, 100);
-    await eventually("the budget's end", async () => /BudgetExceeded/.test(await (await fetch(`${site}/workflows/${workflow}/runs`)).text()));
+    await eventually("the budget's end", async () =>
+      /BudgetExceeded/.test(await (await fetch(`${site}/workflows/${workflow}/runs`)).text()),
+    );
 
     const tabs = [await visit(PHONE), await visit(DESKTOP, await newKey())];
     for (const tab of tabs) {
@@ -230,8 +268,14 @@ describe("existing wallets", { concurrency: true }, () => {
       await tab.page.getByRole("textbox").fill(` ${owner.address.toLowerCase()} `);
       await tab.press("Show");
       await tab.shows("h2", account);
-      assert.match(await tab.look("owner"), /^0 of 1 workflows are running\s+\w+\s+Needs attention\s+payroll.*Today's budget does not cover.*95\.5 USD/s);
-      assert.match(await tab.page.locator("article").innerText(), /Runs a script while the balance of .* is above 0 USD. It can .*send USD to .*Last time it paid 0\.01 ether and 2\.25 USD to 0x\w{4}…\w{4}\./s);
+      assert.match(
+        await tab.look("owner"),
+        /^0 of 1 workflows are running\s+\w+\s+Needs attention\s+payroll.*Today's budget does not cover.*95\.5 USD/s,
+      );
+      assert.match(
+        await tab.page.locator("article").innerText(),
+        /Runs a script while the balance of .* is above 0 USD. It can .*send USD to .*Last time it paid 0\.01 ether and 2\.25 USD to 0x\w{4}…\w{4}\./s,
+      );
       await tab.page.locator(".problems a").click();
       await tab.shows("h2", "What it may do");
       const plain = await tab.look("plain");
@@ -258,7 +302,11 @@ describe("existing wallets", { concurrency: true }, () => {
     await tab.shows("mark", "revoked");
     assert.match(await tab.look("revoked"), /What it may do\s+Nothing/);
     const body = JSON.stringify({ action: "resume", account, workflow, from: owner.address });
-    const late = await fetch(`${site}/action`, { method: "POST", headers: { "content-type": "application/json" }, body });
+    const late = await fetch(`${site}/action`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body,
+    });
     assert.deepEqual(await late.json(), { step: "done" }, "an outdated page must not reopen the session");
     await topUpAndClose(tab, account, [owner]);
     assert.equal(await dollars(owner.address), 95.5);

@@ -1,7 +1,19 @@
 // Wallets from their makers' bytecode, as people have them before they use Ditto.
 import assert from "node:assert/strict";
 import { ZeroAddress, ZeroHash, concat, dataLength, solidityPacked } from "ethers";
-import { ENTRY_POINT, abi, chainId, deploy, encode, fixture, newKey, ofPackage, provider, read, send } from "./chain.mjs";
+import {
+  ENTRY_POINT,
+  abi,
+  chainId,
+  deploy,
+  encode,
+  fixture,
+  newKey,
+  ofPackage,
+  provider,
+  read,
+  send,
+} from "./chain.mjs";
 
 const ofSafe = (path) => {
   const file = `@safe-global/safe-smart-account/build/artifacts/contracts/${path}.sol/${path.split("/").at(-1)}.json`;
@@ -55,7 +67,9 @@ export async function newSafe(handler = usualHandler) {
   async function execute(file) {
     assert.deepEqual([file.chainId, file.meta.createdFromSafeAddress], [String(chainId), address]);
     const types = ["uint8", "address", "uint256", "uint256", "bytes"];
-    const calls = file.transactions.map(({ to, value, data }) => solidityPacked(types, [0, to, value, dataLength(data), data]));
+    const calls = file.transactions.map(({ to, value, data }) =>
+      solidityPacked(types, [0, to, value, dataLength(data), data]),
+    );
     const fields = "address,uint256,bytes,uint8,uint256,uint256,uint256,address,address";
     const batch = [multiSend, 0, encode("multiSend(bytes)", concat(calls)), 1, 0, 0, 0, ZeroAddress, ZeroAddress];
     const nonce = await read(address, "nonce() view returns (uint256)");

@@ -8,10 +8,15 @@ import { binaries, chainId, network, newKey, token } from "./chain.mjs";
 
 function workflow(cwd, line) {
   return new Promise((done) => {
-    execFile(resolve(binaries, "ditto-operator"), ["workflow", ...line.split(" ")], { cwd }, (error, stdout, stderr) => {
-      if (process.env.VERBOSE) console.log(`$ ${line}\n${stdout}${stderr}`);
-      done({ error, stdout, stderr });
-    });
+    execFile(
+      resolve(binaries, "ditto-operator"),
+      ["workflow", ...line.split(" ")],
+      { cwd },
+      (error, stdout, stderr) => {
+        if (process.env.VERBOSE) console.log(`$ ${line}\n${stdout}${stderr}`);
+        done({ error, stdout, stderr });
+      },
+    );
   });
 }
 
@@ -38,7 +43,10 @@ chainId = ${chainId}, onchainCondition = { condition = "GREATER_THAN", value = "
 [[policy.allow]]\ntarget = "${token}"\ncall = "transfer(address to, uint256 amount)"\nwhere.to = "${payee}"
 budget = { amount = "amount", per_day = 5_000_000 }
 [[policy.allow]]\ntarget = "${payee}"\nmax_value = "0.1 ether"\n`;
-      writeFileSync(`${name}/workflow.toml`, template.replace(/# When the workflow runs.*(?=# The chains it reads)/s, tables));
+      writeFileSync(
+        `${name}/workflow.toml`,
+        template.replace(/# When the workflow runs.*(?=# The chains it reads)/s, tables),
+      );
       const script = `// </pre><img src=x> stays text on the page.
 import { defineWorkflow } from "@ditto/workflow";
 import { encodeFunctionData, erc20Abi } from "viem";

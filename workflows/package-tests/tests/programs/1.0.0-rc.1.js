@@ -23,7 +23,9 @@ export async function run(client, network) {
   await publishWorkflow(client, { network, manifest, after });
   await topUp(client, { network, account, amount: 11n });
   const [{ next, payments, history }] = await listWorkflows(client, { network, account });
-  await waitForTransactionReceipt(client, { hash: await sendTransaction(client, { chain: null, to: account, value: 20n }) });
+  await waitForTransactionReceipt(client, {
+    hash: await sendTransaction(client, { chain: null, to: account, value: 20n }),
+  });
   const sending = await prepareSend(client, { network, account, to: PAYEE, amount: "all" });
   const ending = await prepareEndGrants(client, { network, account });
   const plan = await prepareClose(client, { network, account });

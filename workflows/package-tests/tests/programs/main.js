@@ -11,5 +11,9 @@ export async function main({ network, owner, account }, post) {
     return result;
   }
   const client = createWalletClient({ account: owner, transport: custom({ request }), pollingInterval: 50 });
-  return JSON.stringify([await third.run(client, network, account), await fourth.run(client, network), await candidate.run(client, network)]);
+  return JSON.stringify([
+    await third.run(client, network, account),
+    await fourth.run(client, network),
+    await candidate.run(client, network),
+  ]);
 }

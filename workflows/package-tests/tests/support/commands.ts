@@ -9,17 +9,22 @@ export const anvil = `${root}/node_modules/@foundry-rs/anvil-linux-amd64/bin/anv
 /** Resolves to the standard output; an error has both outputs. */
 export function exec(cwd: string, program: string, ...args: string[]): Promise<string> {
   return new Promise((done, fail) => {
-    execFile(program, args, { cwd, maxBuffer: 64 << 20 }, (error, stdout) => (error ? fail(new Error(`${error.message}\n${stdout}`)) : done(stdout)));
+    execFile(program, args, { cwd, maxBuffer: 64 << 20 }, (error, stdout) =>
+      error ? fail(new Error(`${error.message}\n${stdout}`)) : done(stdout),
+    );
   });
 }
 
 export const workflow = (cwd: string, ...args: string[]) => exec(cwd, "ditto-operator", "workflow", ...args);
-export const workflowJson = async (cwd: string, ...args: string[]) => JSON.parse(await workflow(cwd, ...args, "--json"));
+export const workflowJson = async (cwd: string, ...args: string[]) =>
+  JSON.parse(await workflow(cwd, ...args, "--json"));
 
 /** The exit code and standard output of a `workflow` command that may fail. */
 export function outcome(...args: string[]): Promise<{ code: number | null; stdout: string }> {
   return new Promise((done) => {
-    const child = execFile("ditto-operator", ["workflow", ...args], (_, stdout) => done({ code: child.exitCode, stdout }));
+    const child = execFile("ditto-operator", ["workflow", ...args], (_, stdout) =>
+      done({ code: child.exitCode, stdout }),
+    );
   });
 }
 

@@ -29,7 +29,11 @@ export async function failingEndpoint(upstream: string) {
   async function answer({ id, method, params = [] }: Request) {
     const key = `${method} ${JSON.stringify(params)}`;
     seen.add(key);
-    if (!answers.has(key)) answers.set(key, forward(method, params).catch(() => FAILURE));
+    if (!answers.has(key))
+      answers.set(
+        key,
+        forward(method, params).catch(() => FAILURE),
+      );
     return { ...(fails(key) ? FAILURE : await answers.get(key)), jsonrpc: "2.0", id };
   }
 

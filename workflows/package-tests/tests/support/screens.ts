@@ -14,20 +14,38 @@ const TYPES = { ".html": "text/html", ".css": "text/css", ".js": "text/javascrip
 const TECHNICAL = /\b0x[0-9a-f]{8}\b|0x[0-9a-f]{65}|(?<![\w.])\d{7,}\b|\bg?wei\b|[a-z]_[a-z]|`/;
 
 export function launch() {
-  const paths = `${process.env.PATH}`.split(":").flatMap((dir) => ["chromium", "chromium-browser", "google-chrome"].map((name) => `${dir}/${name}`));
-  return createRequire(`${root}/`)("playwright-core").chromium.launch({ executablePath: paths.find(existsSync), args: ["--disable-gpu"] });
+  const paths = `${process.env.PATH}`
+    .split(":")
+    .flatMap((dir) => ["chromium", "chromium-browser", "google-chrome"].map((name) => `${dir}/${name}`));
+  return createRequire(`${root}/`)("playwright-core").chromium.launch({
+    executablePath: paths.find(existsSync),
+    args: ["--disable-gpu"],
+  });
 }
 
 let built: Promise<string> | undefined;
 
 /** Builds the dapp as its manual says, and opens it with these JSON files. */
 export async function serveDapp(page, settings: Record<string, object>) {
-  built ??= exec(".", "node_modules/.bin/esbuild", "dapp/main.ts", "--bundle", "--splitting", "--format=esm", "--tsconfig-raw={}", "--outdir=dapp");
+  built ??= exec(
+    ".",
+    "node_modules/.bin/esbuild",
+    "dapp/main.ts",
+    "--bundle",
+    "--splitting",
+    "--format=esm",
+    "--tsconfig-raw={}",
+    "--outdir=dapp",
+  );
   await built;
   await page.route(`${SITE}**`, (route) => {
     const name = new URL(route.request().url()).pathname.slice(1) || "index.html";
     if (name in settings) return route.fulfill({ json: settings[name] });
-    return route.fulfill(existsSync(`dapp/${name}`) ? { body: readFileSync(`dapp/${name}`), contentType: TYPES[extname(name)] } : { status: 404 });
+    return route.fulfill(
+      existsSync(`dapp/${name}`)
+        ? { body: readFileSync(`dapp/${name}`), contentType: TYPES[extname(name)] }
+        : { status: 404 },
+    );
   });
   await page.goto(SITE);
   await page.locator("[name=token] option").first().waitFor({ state: "attached" });
@@ -39,9 +57,14 @@ export async function newTab(browser, device: typeof DESKTOP, wallet) {
   await page.exposeFunction("ask", async (request) => {
     // The user has not connected this site before.
     if (request.method === "eth_accounts") return { result: [] };
-    return wallet.request(request).then((result) => ({ result }), ({ code, details, data }) => ({ error: { code, message: details, data } }));
+    return wallet.request(request).then(
+      (result) => ({ result }),
+      ({ code, details, data }) => ({ error: { code, message: details, data } }),
+    );
   });
-  await page.addInitScript("window.ethereum = { request: (request) => ask(request).then(({ result, error }) => error ? Promise.reject(error) : result) }");
+  await page.addInitScript(
+    "window.ethereum = { request: (request) => ask(request).then(({ result, error }) => error ? Promise.reject(error) : result) }",
+  );
   return {
     page,
     press: (name: string) => page.getByRole("button", { name, exact: true }).first().click(),
@@ -54,7 +77,8 @@ export async function newTab(browser, device: typeof DESKTOP, wallet) {
     /** Checks that the page fits and is plain, and returns its visible text. */
     async look(name: string): Promise<string> {
       const { width } = device.viewport;
-      if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${width}.png`, fullPage: true });
+      if (process.env.SCREENSHOTS)
+        await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${width}.png`, fullPage: true });
       expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
       const text = await page.locator("body").innerText();
       expect(text).not.toMatch(TECHNICAL);

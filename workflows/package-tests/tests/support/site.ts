@@ -8,8 +8,14 @@ import { directory, exec, root } from "./commands";
 export async function buildSite(script: string) {
   const dir = directory({ "index.html": '<script type="module" src="./main.js"></script>', "main.js": script });
   await exec(dir, resolve("node_modules/.bin/vite"), "build", "--logLevel=error");
-  const executablePath = `${process.env.PATH}`.split(":").flatMap((dir) => ["chromium", "chromium-browser", "google-chrome"].map((name) => `${dir}/${name}`)).find(existsSync);
-  const browser = await createRequire(`${root}/`)("playwright-core").chromium.launch({ executablePath, args: ["--disable-gpu"] });
+  const executablePath = `${process.env.PATH}`
+    .split(":")
+    .flatMap((dir) => ["chromium", "chromium-browser", "google-chrome"].map((name) => `${dir}/${name}`))
+    .find(existsSync);
+  const browser = await createRequire(`${root}/`)("playwright-core").chromium.launch({
+    executablePath,
+    args: ["--disable-gpu"],
+  });
 
   /** A new visitor's page, which has `post`, and the gzipped size of each file that it downloads. */
   async function visit(post: (body: string) => Promise<string>, headers = {}) {
