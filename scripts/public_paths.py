@@ -37,8 +37,9 @@ HEADER = """\
 #![allow(unused_imports, dead_code)]
 """
 ADVICE = f"""
-A release has to keep every public path (docs/design/compatibility.md). Make the item `pub(crate)`. If another crate of the workspace needs
-it, export it only from the crate's `#[doc(hidden)] pub mod internal`. If users need it, add it to {ADDED}."""
+A release has to keep every public path (docs/design/compatibility.md). Make the item `pub(crate)`. If another crate of the
+workspace needs it, export it only from the crate's `#[doc(hidden)] pub mod internal`. If users need it, add it to
+{ADDED}."""
 
 
 @dataclass

@@ -6,7 +6,8 @@ or a variant, and then its members. A last word says how the type may change:
     ..    it has private fields or is `#[non_exhaustive]`, so it may gain any member
     +     docs/design/compatibility.md lets it gain public members. A private field would break `Struct { field, ..other }`
 
-The exceptions in docs/design/compatibility.md are applied when the record is written, so naming a type there later does not let it grow.
+The exceptions in docs/design/compatibility.md are applied when the record is written, so naming a type there later does not
+let it grow.
 """
 
 import re

@@ -1,4 +1,7 @@
-"""Sells shipped stop-losses on Uniswap v3 at 700 gwei, with the default settings of geth and of the nodes: scenarios/crash/README.md."""
+"""Sells shipped stop-losses on Uniswap v3 at 700 gwei, with the default settings of geth and of the nodes.
+
+See scenarios/crash/README.md.
+"""
 
 import argparse
 from pathlib import Path

@@ -1,4 +1,7 @@
-"""Runs ordinary jobs at their real size on a local network, and judges them by balances on the chain: scenarios/jobs/README.md."""
+"""Runs ordinary jobs at their real size on a local network, and judges them by balances on the chain.
+
+See scenarios/jobs/README.md.
+"""
 
 import argparse
 import math

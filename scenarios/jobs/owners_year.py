@@ -1,4 +1,7 @@
-"""A Safe's owner runs a payroll for twelve paydays, with mishaps in a seeded order: scenarios/jobs/README.md. SEED selects the year."""
+"""A Safe's owner runs a payroll for twelve paydays, with mishaps in a seeded order.
+
+See scenarios/jobs/README.md. SEED selects the year.
+"""
 
 import csv
 import os

@@ -1,4 +1,7 @@
-"""Measures an operator's processor time for declared steps and for swaps on Uniswap, beside a keeper bot: docs/design/performance.md."""
+"""Measures an operator's processor time for declared steps and for swaps on Uniswap, beside a keeper bot.
+
+See docs/design/performance.md.
+"""
 
 import argparse
 import json

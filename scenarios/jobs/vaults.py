@@ -1,4 +1,7 @@
-"""Runs 1,000 vault workflows, a fifth of them bad, through three faults, and judges them by balances: scenarios/jobs/README.md."""
+"""Runs 1,000 vault workflows, a fifth of them bad, through three faults, and judges them by balances.
+
+See scenarios/jobs/README.md.
+"""
 
 import argparse
 import time
