@@ -5,7 +5,11 @@
 //! compares other operators' proposals with its own results, and signs votes on them.
 //!
 //! - [`pipeline`]: the stages of that work; start reading here;
-//! - [`load`]: how much of it the operator takes on;
+//! - `scheduler`: which workflows a slot evaluates, so that idle ones cost nothing;
+//! - `due`: whether their triggers have fired;
+//! - `index`: the stored indexes of events, executions and blocks, on which `due` relies;
+//! - `slot_state`: a slot's context, and the records that all of the above share;
+//! - [`load`]: how much work the operator takes on;
 //! - [`workers`]: running idle scripts on other machines;
 //! - [`slashing_protection`]: the journal that prevents contradictory signatures;
 //! - [`duties`]: work beside the pipeline, such as standing by for the aggregator;
@@ -26,8 +30,10 @@ mod cache;
 mod cache_file;
 pub mod commands;
 pub mod config;
+mod due;
 pub mod duties;
 pub mod feeds;
+mod index;
 pub mod keyring;
 pub mod load;
 pub mod membership;
@@ -35,7 +41,9 @@ pub mod node;
 pub mod observe;
 pub mod pipeline;
 mod released;
+mod scheduler;
 pub mod slashing_protection;
+mod slot_state;
 #[cfg(test)]
 mod test_disk;
 pub mod transactions;

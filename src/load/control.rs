@@ -18,7 +18,7 @@ use tokio::sync::{Notify, oneshot, watch};
 use crate::load::quota::{Quota, Work};
 use crate::load::resource::{Machine, Resource, Usage};
 use crate::load::room::Room;
-use crate::pipeline::delay::OPEN_SLOTS;
+use crate::slot_state::delay::OPEN_SLOTS;
 
 /// The outcome of an occurrence that is deferred for lack of time.
 pub const DEFERRED: &str = "put_off";

@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::old_state::OldState;
-use crate::pipeline::delay::OPEN_SLOTS;
+use crate::slot_state::delay::OPEN_SLOTS;
 
 /// Slots in a row in which most of a kind of work must fail. One lost request does not make an operator unready.
 const STREAK: u64 = 3;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 pub(crate) use ditto_evaluator::internal::NotDue;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Reason;
 use ditto_runtime::stage::Outbox;
 use ditto_sandbox::Outcome;
@@ -17,6 +17,7 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::hints::Hint;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, SlotContext, Trouble};
+use crate::slot_state::context::close;
 
 /// How a run ends.
 #[derive(Debug)]
@@ -201,16 +202,5 @@ pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Endi
             context.gate.pass(async move { in_flight.record_empty_occurrence(occurrence) }).await;
         }
         _ => {}
-    }
-}
-
-/// Records due times at which there was nothing to do, once the slot has begun. They are not retried.
-pub(crate) async fn close(in_flight: &Arc<InFlight>, due_times: Vec<(WorkflowId, Slot)>, context: &SlotContext) {
-    if !due_times.is_empty() {
-        let in_flight = in_flight.clone();
-        let slot = context.slot;
-        let record =
-            async move { due_times.into_iter().for_each(|(id, due_slot)| in_flight.close(id, due_slot, slot)) };
-        context.gate.pass(record).await;
     }
 }

@@ -59,15 +59,9 @@ pub(crate) mod at_pin;
 pub mod attest;
 mod batch_limits;
 pub mod build;
-pub(crate) mod checked_nonces;
-pub(crate) mod delay;
-pub(crate) mod derived;
 pub(crate) mod ending;
 pub mod engines;
-pub mod gate;
 pub mod gossip;
-pub mod hints;
-pub mod in_flight;
 pub mod input;
 pub mod messages;
 pub mod plan;
@@ -75,7 +69,6 @@ pub mod propose;
 pub(crate) mod script;
 mod seen_task;
 pub mod simulate;
-mod unexecuted;
 pub mod values;
 mod wiring;
 
@@ -96,6 +89,9 @@ use self::wiring::Wiring;
 use crate::duties::{stake, standby};
 use crate::feeds::FeedsFile;
 use crate::observe::slot_stats;
+
+pub(crate) use crate::slot_state::{checked_nonces, delay, derived, unexecuted};
+pub use crate::slot_state::{gate, hints, in_flight};
 
 #[doc(hidden)]
 pub use Deps as Parts;

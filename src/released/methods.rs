@@ -13,15 +13,16 @@ use ditto_runtime::store::StoreError;
 use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::Workflow;
 
+use crate::due::{Checked, Occurrences, Origin, TriggerCheck};
+use crate::index::IndexOptions;
 use crate::load::control::{LoadControl, Permit};
 use crate::load::costs::{CostPermit, Costs};
 use crate::load::quota::Quota;
 use crate::observe::history::{Event, History};
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::ending::{Ending, remember};
+use crate::pipeline::ending::{Ending, Run, remember};
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::SlotContext;
-use crate::pipeline::plan::due::{Checked, IndexOptions, Occurrences, Origin, TriggerCheck};
 use crate::slashing_protection::journal::{Journal, JournalError};
 
 #[doc(hidden)]
@@ -126,7 +127,7 @@ impl Occurrences {
     pub async fn evaluate(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
         let decided = self.decide(&check, context).await;
         if let Err(why) = decided {
-            remember(&self.in_flight, &check.run(), &Ending::NotDue(why), context).await;
+            remember(&self.in_flight, &Run::from(&check), &Ending::NotDue(why), context).await;
         }
         (check.occurrence, decided.ok())
     }

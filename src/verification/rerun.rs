@@ -26,9 +26,10 @@ use super::Finding;
 use super::certificate::{Approved, Certified};
 use super::compare::difference;
 use crate::config::OperatorConfig;
+use crate::due::{Candidate, Occurrences, Origin};
+use crate::index::IndexOptions;
 use crate::pipeline::at_pin::{AtPin, Reading, terms_at};
 use crate::pipeline::messages::{Due, SlotContext};
-use crate::pipeline::plan::due::{Candidate, IndexOptions, Occurrences, Origin};
 use crate::pipeline::script::DueScript;
 
 const NO_VALUES: &str = "its feeds' signed values are not on the chain; everything else matches";

@@ -18,17 +18,17 @@ use ditto_runtime::stage::Deadline;
 use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt};
 
-use super::due::{Candidate, Origin, TriggerCheck};
 use super::queue::{LARGEST_PART, RunQueue};
 use super::stage::must_be_known;
 use super::{Plan, funds};
+use crate::due::{Candidate, Origin, TriggerCheck};
 use crate::load::control::Deferral;
 use crate::observe::failures::Work;
 use crate::observe::history::Event;
 use crate::observe::reaction::record_step;
 use crate::pipeline::ending::{Ending, NotDue, Run};
-use crate::pipeline::hints::Sleep;
 use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, SlotContext, Trouble};
+use crate::slot_state::hints::Sleep;
 
 /// Checks of one kind that run at the same time, because each may wait for an endpoint.
 const CONCURRENT: usize = 256;
@@ -55,6 +55,28 @@ struct Part<'a> {
     /// The runs that the own lane leaves out, until the other stages are told.
     skipped: Vec<Occurrence>,
     funds: Option<funds::EarlyFunds>,
+}
+
+impl From<&TriggerCheck> for Run {
+    fn from(check: &TriggerCheck) -> Self {
+        Self {
+            workflow: check.workflow.clone(),
+            occurrence: check.occurrence,
+            due_slot: check.due_slot(),
+            follows_backlog: false,
+        }
+    }
+}
+
+impl From<&Candidate> for Run {
+    fn from(candidate: &Candidate) -> Self {
+        Self {
+            workflow: candidate.workflow.clone(),
+            occurrence: candidate.occurrence,
+            due_slot: candidate.due_slot,
+            follows_backlog: candidate.events.owed.follows_backlog,
+        }
+    }
 }
 
 impl Plan {
@@ -158,7 +180,7 @@ impl<'a> Part<'a> {
             queue,
             origin,
             until: if is_late { Deadline::after(least) } else { context.end },
-            pending: checks.iter().map(|check| (check.occurrence, check.run())).collect(),
+            pending: checks.iter().map(|check| (check.occurrence, Run::from(check))).collect(),
             skipped: Vec::new(),
             funds,
         }
@@ -195,7 +217,8 @@ impl<'a> Part<'a> {
                 (Err(ending), run) => ended.extend(run.map(|run| (run, ending))),
             }
         }
-        let mut spent: BTreeMap<_, _> = carried.iter().map(|carried| (carried.occurrence, carried.run())).collect();
+        let mut spent: BTreeMap<_, _> =
+            carried.iter().map(|carried| (carried.occurrence, Run::from(carried))).collect();
         let open = plan.occurrences.unspent(carried, context.head.hash, self.until).await;
         metrics::counter!("ditto_operator_carried_over_total").increment(open.len() as u64);
         due.extend(open.into_iter().inspect(|open| drop(spent.remove(&open.occurrence))));
@@ -205,7 +228,7 @@ impl<'a> Part<'a> {
         }
         plan.stats.due(context.slot, due.len());
         let unfunded = funds::unaffordable(&plan.target, plan.contracts, &mut due, self.funds.as_ref(), context).await;
-        for (run, ending) in ended.into_iter().chain(unfunded.iter().map(|due| (due.run(), Ending::Unfunded))) {
+        for (run, ending) in ended.into_iter().chain(unfunded.iter().map(|due| (Run::from(due), Ending::Unfunded))) {
             self.end(run, ending).await;
         }
         due
@@ -252,7 +275,7 @@ impl<'a> Part<'a> {
         }
         let mut ready = Vec::new();
         for candidate in due {
-            let run = candidate.run();
+            let run = Run::from(&candidate);
             let Candidate { occurrence, workflow, due_slot, evidence, events, .. } = candidate;
             let code = codes.get(&workflow.code_hash).and_then(|code| code.as_ref().ok());
             let workflow = code.map_or_else(|| workflow.clone(), |code| workflow.running(code.hash));

@@ -14,14 +14,14 @@ use futures::{StreamExt, stream};
 use parking_lot::Mutex;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
-use crate::pipeline::ending::close;
-use crate::pipeline::hints::Hint;
-use crate::pipeline::in_flight::InFlight;
+use crate::due::TriggerCheck;
 use crate::pipeline::input::SlotInput;
-use crate::pipeline::messages::SlotContext;
 use crate::pipeline::plan::Plan;
-use crate::pipeline::plan::due::TriggerCheck;
 pub use crate::pipeline::plan::stage::Delegation;
+use crate::slot_state::context::SlotContext;
+use crate::slot_state::context::close;
+use crate::slot_state::hints::Hint;
+use crate::slot_state::in_flight::InFlight;
 use crate::workers::mix;
 use crate::workers::wire::{Idle, SlotView};
 
@@ -91,7 +91,7 @@ impl Plan {
     ) -> bool {
         // Its operation may be in flight, and it is likely to act again.
         let has_just_acted = |sent: Slot| context.slot <= self.network.next_attempt(sent);
-        crate::pipeline::plan::sleep::depends_only_on_reads(workflow, context.edition)
+        crate::scheduler::depends_only_on_reads(workflow, context.edition)
             && !workflow.has_crossing()
             && (workflow.paymaster(context.edition).is_none() || context.sponsors.consents(workflow.id))
             && !mix(context.slot, workflow.id).is_multiple_of(LOCAL_ONE_IN)

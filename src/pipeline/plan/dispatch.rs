@@ -12,8 +12,8 @@ use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
 use super::Plan;
-use super::due::Origin;
 use super::queue::{Rest, RunQueue};
+use crate::due::Origin;
 use crate::load::budget::needs_room;
 use crate::load::control::{Deferral, Permit};
 use crate::pipeline::messages::Due;

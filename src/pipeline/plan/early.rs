@@ -8,8 +8,8 @@ use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{oneshot, watch};
 use tokio_util::sync::CancellationToken;
 
-use crate::pipeline::gate::Gate;
-use crate::pipeline::messages::SlotContext;
+use crate::slot_state::context::SlotContext;
+use crate::slot_state::gate::Gate;
 
 /// State shared by early plans and the plans at slots' starts.
 #[derive(Default)]

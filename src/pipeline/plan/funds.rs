@@ -10,8 +10,8 @@ use ditto_protocol::paymaster::Payer;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 
-use super::due::Candidate;
-use crate::pipeline::messages::SlotContext;
+use crate::due::Candidate;
+use crate::slot_state::context::{SlotContext, least_prefund};
 
 /// Payers whose funds are read in one call: a tenth of the number that its gas allows.
 pub(super) const PAYERS_PER_CALL: usize = 512;
@@ -117,13 +117,6 @@ fn available(payer: Payer, held: &DryRun::Funds) -> U256 {
         // The EntryPoint takes nothing from a paymaster beyond its deposit.
         Payer::Paymaster(_) => held.deposit,
     }
-}
-
-/// The least funds for an operation at the pin: the network's gas for validation and submission, at the chain's fee.
-pub(super) fn least_prefund(context: &SlotContext) -> U256 {
-    let (terms, base_fee) = (context.terms, context.head.base_fee);
-    let gas = terms.verification_gas.saturating_add(terms.pre_verification(&[], base_fee));
-    U256::from(gas).saturating_mul(U256::from(terms.least_fee(base_fee)))
 }
 
 #[cfg(test)]

@@ -12,14 +12,14 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
 use super::check::collect_for;
-use super::due::{Origin, TriggerCheck, sort};
 use super::queue::{LARGEST_PART, RunQueue};
 use super::stage::Begun;
 use super::{Plan, open_runs};
+use crate::due::{Origin, TriggerCheck, sort};
 use crate::load::control::Deferral;
-use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::messages::{Note, SlotContext};
-use crate::pipeline::unexecuted::SlotView;
+use crate::slot_state::delay::OPEN_SLOTS;
+use crate::slot_state::unexecuted::SlotView;
 
 /// The list waits for the scheduler during this part of a slot. Workflows that wake later are added to its end.
 const SCHEDULER_PERCENT: u32 = 15;

@@ -20,7 +20,6 @@ mod ahead;
 mod check;
 mod delegate;
 mod dispatch;
-pub mod due;
 mod early;
 mod funds;
 mod list;
@@ -31,7 +30,6 @@ mod pins;
 mod prefetch;
 mod proposed;
 mod queue;
-mod sleep;
 mod sponsored;
 mod stage;
 
@@ -41,14 +39,19 @@ use ditto_workflow::slot::begins;
 use tokio_util::sync::CancellationToken;
 
 pub use self::stage::Delegation;
+pub use crate::scheduler::Scheduler;
 pub use ahead::{Ahead, plan_ahead};
 pub(crate) use dispatch::begin_runs;
 pub(crate) use list::find_runs;
 pub use open::Opener;
 pub use proposed::{PROPOSED_QUEUE, evaluate_proposed};
-pub use sleep::Scheduler;
 pub(crate) use stage::Begun;
 pub use stage::{Checks, Plan, QueuedSlot};
+
+/// Finds the occurrences that are due in a slot.
+pub mod due {
+    pub use crate::due::{Candidate, Checked, Events, InFlight, Occurrences, Position, REVERTS, TriggerCheck, Unknown};
+}
 
 // Released names of two parts of the stage.
 #[doc(hidden)]

@@ -29,9 +29,9 @@ use tokio_util::sync::CancellationToken;
 
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::at_pin::terms_at;
-use crate::pipeline::delay::Delay;
-use crate::pipeline::messages::SlotContext;
 use crate::slashing_protection::Journal;
+use crate::slot_state::context::SlotContext;
+use crate::slot_state::delay::Delay;
 
 /// An operation that begins later than this part of the slot is too late for the last rank's proposal.
 const LAST_START_PERCENT: u64 = 120;

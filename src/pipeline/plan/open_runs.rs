@@ -15,9 +15,9 @@ use ditto_protocol::task::WorkflowId;
 use futures::StreamExt;
 use parking_lot::Mutex;
 
-use super::due::Occurrences;
-use super::sleep::Scheduler;
-use crate::pipeline::messages::SlotContext;
+use crate::due::Occurrences;
+use crate::scheduler::Scheduler;
+use crate::slot_state::context::SlotContext;
 
 /// Ten thousand workflows take ten minutes, and little of an endpoint's rate.
 const READS_PER_SECOND: u64 = 16;

@@ -12,8 +12,8 @@ use ditto_workflow::registry::Workflow;
 use futures::future::{OptionFuture, join};
 
 use super::Plan;
-use super::due::TriggerCheck;
 use super::funds::EarlyFunds;
+use crate::due::TriggerCheck;
 use crate::pipeline::messages::{Due, SlotContext};
 
 /// Most checks whose runs' state is read before they are known to be due: two batches.

@@ -13,8 +13,8 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
 use super::Plan;
-use super::due::{Origin, TriggerCheck};
 use super::queue::RunQueue;
+use crate::due::{Origin, TriggerCheck};
 use crate::pipeline::messages::{LocalResult, SlotContext, Trouble, Unplanned};
 
 /// Proposed batches that wait until their occurrences are queued. The judge abstains from further ones.

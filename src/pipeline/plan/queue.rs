@@ -19,9 +19,9 @@ use ditto_workflow::registry::Workflow;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, watch};
 
-use super::due::{Origin, TriggerCheck};
-use crate::pipeline::delay::OPEN_SLOTS;
+use crate::due::{Origin, TriggerCheck};
 use crate::pipeline::messages::{Due, SlotContext};
+use crate::slot_state::delay::OPEN_SLOTS;
 
 /// Most checks of one part.
 pub(super) const LARGEST_PART: usize = 4_096;

@@ -9,11 +9,11 @@ use ditto_workflow::dry_run::{Trial, with_margin};
 use ditto_workflow::operation::{Draft, Prices};
 use ditto_workflow::policy::account::empty_batch;
 
-use super::due::Candidate;
 use super::{Plan, funds};
+use crate::due::Candidate;
 use crate::load::sponsors::{Need, is_refusal};
 use crate::pipeline::at_pin::AtPin;
-use crate::pipeline::messages::SlotContext;
+use crate::slot_state::context::SlotContext;
 
 impl Plan {
     /// Whether a due run has a payer that is worth running it for.

@@ -23,22 +23,22 @@ use futures::FutureExt;
 use futures::future::{OptionFuture, join4};
 use tokio::sync::{Mutex, mpsc};
 
+use crate::due::Occurrences;
 use crate::feeds::Feeds;
 use crate::load::budget::Budget;
 use crate::observe::reaction::record_step;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::at_pin::Policies;
 use crate::pipeline::ending::Finish;
-use crate::pipeline::gate::Gate;
-use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, SlotContext, Unplanned};
-use crate::pipeline::plan::due::Occurrences;
 use crate::pipeline::plan::open::NoPlan;
 use crate::pipeline::plan::open_runs::OpenRuns;
 use crate::pipeline::plan::outage::{Cause, Outage};
 use crate::pipeline::plan::queue::Queues;
-use crate::pipeline::plan::sleep::Reserved;
 use crate::pipeline::plan::{Ahead, Opener, Scheduler, funds};
+use crate::scheduler::Reserved;
+use crate::slot_state::gate::Gate;
+use crate::slot_state::in_flight::InFlight;
 use crate::workers::Fleet;
 
 /// Pause before a slot is planned again after an endpoint failed.

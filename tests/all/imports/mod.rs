@@ -59,6 +59,30 @@ fn no_stage_imports_another() {
     }
 }
 
+/// The operator's modules below the pipeline, lowest first.
+const BELOW_PIPELINE: [&str; 4] = ["slot_state", "index", "due", "scheduler"];
+
+#[test]
+fn the_scheduler_and_the_indexes_import_downwards() {
+    let mut files = Vec::new();
+    sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"), &mut Vec::new(), &mut files);
+    let files = without_tests(&files);
+    let mut upwards = Vec::new();
+    for (level, name) in BELOW_PIPELINE.into_iter().enumerate() {
+        let own: Vec<_> = files.iter().filter(|file| file.module.first().is_some_and(|top| top == name)).collect();
+        assert!(!own.is_empty(), "{name} has no sources");
+        let is_above = |top: &String| top == "pipeline" || BELOW_PIPELINE[level + 1..].contains(&top.as_str());
+        for file in own {
+            for (path, _, line) in paths(&file.text, &file.module, "crate") {
+                if path.first().is_some_and(is_above) {
+                    upwards.push(format!("{}:{line}: {}", file.name, path.join("::")));
+                }
+            }
+        }
+    }
+    assert_eq!(upwards, [""; 0]);
+}
+
 /// The layers of `ditto-author`, lowest first.
 const LAYERS: [&[&str]; 7] =
     [&["system"], &["model"], &["chain"], &["trial"], &["send"], &["package", "anvil"], &["commands", "author_api"]];
@@ -148,7 +172,7 @@ struct Import {
 }
 
 /// The operator's directories that only group modules. Each of their modules counts as a top-level one.
-const GROUPS: [&str; 4] = ["pipeline", "load", "duties", "observe"];
+const GROUPS: [&str; 5] = ["pipeline", "slot_state", "load", "duties", "observe"];
 
 /// The top-level module that a path leads into.
 fn top_level(path: &[String]) -> Option<&String> {

@@ -29,17 +29,29 @@ const MOVED: &[(&str, &str)] = &[
     ("ditto_operator::curated", "ditto_workflow::curated"),
     ("ditto_operator::dry_run", "ditto_workflow::dry_run"),
     ("ditto_operator::duties::challenges", "ditto_settlement::challenge"),
-    ("ditto_operator::gate", "ditto_operator::pipeline::gate"),
+    ("ditto_operator::gate", "ditto_operator::slot_state::gate"),
     ("ditto_operator::gossip", "ditto_operator::pipeline::gossip"),
     ("ditto_operator::history", "ditto_operator::observe::history"),
     ("ditto_operator::income", "ditto_operator::observe::income"),
     ("ditto_operator::ingest", "ditto_operator::pipeline::plan"),
-    ("ditto_operator::ingest::plan", "ditto_operator::pipeline::plan::admission"),
+    ("ditto_operator::ingest", "ditto_operator::scheduler"),
+    ("ditto_operator::ingest::admission", "ditto_operator::pipeline::plan::dispatch"),
+    ("ditto_operator::ingest::due", "ditto_operator::due"),
+    ("ditto_operator::ingest::due", "ditto_operator::index"),
+    ("ditto_operator::ingest::due::executions", "ditto_operator::due::overlap"),
+    ("ditto_operator::ingest::plan", "ditto_operator::pipeline::plan::dispatch"),
     ("ditto_operator::ingest::plan", "ditto_operator::pipeline::plan::open"),
     ("ditto_operator::ingest::plan", "ditto_operator::pipeline::plan::stage"),
     ("ditto_operator::load_control", "ditto_operator::load::control"),
     ("ditto_operator::offers", "ditto_operator::load::offers"),
     ("ditto_operator::performances", "ditto_operator::observe::performances"),
+    ("ditto_operator::pipeline::gate", "ditto_operator::slot_state::gate"),
+    ("ditto_operator::pipeline::in_flight", "ditto_operator::slot_state::in_flight"),
+    ("ditto_operator::pipeline::plan::admission", "ditto_operator::pipeline::plan::dispatch"),
+    ("ditto_operator::pipeline::plan::due", "ditto_operator::due"),
+    ("ditto_operator::pipeline::plan::due", "ditto_operator::index"),
+    ("ditto_operator::pipeline::plan::due::executions::bitmap", "ditto_operator::due::overlap"),
+    ("ditto_operator::pipeline::plan::sleep", "ditto_operator::scheduler"),
     ("ditto_operator::policy", "ditto_workflow::policy"),
     ("ditto_operator::propose", "ditto_operator::pipeline::propose"),
     ("ditto_operator::quota", "ditto_operator::load::quota"),
@@ -51,7 +63,7 @@ const MOVED: &[(&str, &str)] = &[
     ("ditto_operator::stake::rests", "ditto_operator::duties::stake::suspensions"),
     ("ditto_operator::standby", "ditto_operator::duties::standby"),
     ("ditto_operator::transactions", "ditto_tx"),
-    ("ditto_operator::turns", "ditto_operator::pipeline::in_flight"),
+    ("ditto_operator::turns", "ditto_operator::slot_state::in_flight"),
     ("ditto_operator::vaults", "ditto_operator::duties::vaults"),
     ("ditto_settlement::tx", "ditto_tx"),
 ];
@@ -85,6 +97,8 @@ pub(super) fn with_present_paths(filter: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::path::Path;
+
     use tracing::Level;
     use tracing_subscriber::filter::Targets;
 
@@ -98,8 +112,35 @@ mod tests {
     fn a_released_path_selects_the_moved_module() {
         assert!(shows("info,ditto_core::p2p=debug", "ditto_p2p::service", Level::DEBUG));
         assert!(!shows("info,ditto_core::p2p=debug", "ditto_chain::rpc", Level::DEBUG));
-        assert!(shows("ditto_operator::ingest::due=trace", "ditto_operator::pipeline::plan::due::logs", Level::TRACE));
+        assert!(shows("ditto_operator::ingest::due=trace", "ditto_operator::due::logs", Level::TRACE));
         assert!(shows("info,ditto_operator=debug", "ditto_workflow::registry", Level::DEBUG));
+    }
+
+    #[test]
+    fn a_filter_for_the_plan_stage_selects_the_modules_that_have_left_it() {
+        for old in ["ingest", "pipeline", "pipeline::plan"] {
+            for present in ["index::events::store", "due::serial", "scheduler"] {
+                let filter = format!("info,ditto_operator::{old}=debug");
+                assert!(shows(&filter, &format!("ditto_operator::{present}"), Level::DEBUG), "{old}: {present}");
+            }
+        }
+        let events = "info,ditto_operator::pipeline::plan::due::events=debug";
+        assert!(shows(events, "ditto_operator::index::events::backfill", Level::DEBUG));
+        assert!(!shows(events, "ditto_operator::index::executions", Level::DEBUG));
+    }
+
+    #[test]
+    fn every_present_path_is_a_module() {
+        let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        for (_, present) in MOVED {
+            let (name, module) = present.split_once("::").unwrap_or((present, "lib"));
+            let sources = match name.strip_prefix("ditto_").unwrap() {
+                "operator" => workspace.join("src"),
+                name => workspace.join("crates").join(name.replace('_', "-")).join("src"),
+            };
+            let path = sources.join(module.replace("::", "/"));
+            assert!(path.with_extension("rs").is_file() || path.join("mod.rs").is_file(), "{present} is no module");
+        }
     }
 
     #[test]

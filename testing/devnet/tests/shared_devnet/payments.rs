@@ -1,6 +1,6 @@
 //! Realistic workflows whose payments must be right, on a network that sees its own results as late as real chains do.
 //!
-//! `src/pipeline/plan/due/tests/serial.rs` asks the same questions of many simulated networks that also lose operations, restart
+//! `src/due/tests/serial.rs` asks the same questions of many simulated networks that also lose operations, restart
 //! and pause.
 
 use std::time::Duration;

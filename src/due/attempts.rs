@@ -1,0 +1,156 @@
+//! Selects the slots in which this operator attempts a serial workflow.
+//!
+//! The evaluator has the regular attempts. From the seventh edition on, every slot is an attempt unless a result has
+//! started a back-off. A revert does so for all operators. A result that only this operator knows, and an operation that it
+//! waits for, keep a workflow out of its own list, and never keep it from running a proposed task.
+//!
+//! Earlier editions have a few further attempts that depend on this operator's records. Their operators reject any other,
+//! so those rules apply to proposed tasks too.
+
+use std::sync::atomic::Ordering;
+
+use ditto_evaluator::internal::{is_attempt, is_attempt_after, is_continued, is_prompt_retry};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::Workflow;
+
+use super::Occurrences;
+use crate::slot_state::context::SlotContext;
+use crate::slot_state::delay::OPEN_SLOTS;
+
+/// Why this operator works on an occurrence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Origin {
+    /// It is in the operator's own list.
+    Own,
+    /// A performer has proposed it.
+    Proposed,
+}
+
+/// What a caller knows when it asks about an attempt.
+#[derive(Clone, Copy)]
+pub(super) struct AttemptInputs {
+    pub origin: Origin,
+    /// The slot of the workflow's last execution, or `None` if that has not been read.
+    pub executed: Option<Option<Slot>>,
+}
+
+impl Occurrences {
+    /// Whether a due time is attempted in a slot, unless it was served. Its retries count from `could_act`.
+    pub(super) fn is_attempted(
+        &self,
+        workflow: &Workflow,
+        due_slot: Slot,
+        could_act: Slot,
+        slot: Slot,
+        known: AttemptInputs,
+    ) -> bool {
+        let every = self.network.attempt_every_in(due_slot);
+        let first = workflow.first_attempt(could_act, &self.pace(workflow));
+        let is_attempt = if self.network.edition(slot).rules().attempts_every_slot {
+            is_attempt_after(self.last_result(workflow.id, known), workflow.id, first, slot, every)
+                && !self.needs_no_check(workflow.id, first, slot, known)
+        } else {
+            self.is_earlier_attempt(workflow.id, first, slot, every, known.executed)
+        };
+        // A predecessor that had nothing to do at a scheduled time owes nothing. Events keep waiting after such a run.
+        let inherits = workflow.takeover().is_some() && workflow.is_scheduled();
+        let predecessors = if inherits { &workflow.predecessors[..] } else { &[] };
+        let mut versions = predecessors.iter().map(|publication| publication.id).chain([workflow.id]);
+        // A record of this very slot may be the scheduler's, which full evaluation must be able to contradict.
+        let recorded = due_slot + u64::from(due_slot == slot);
+        is_attempt && !versions.any(|id| self.in_flight.is_over(id, recorded))
+    }
+
+    /// Whether a run whose last success has the slot `last` is attempted in a slot.
+    pub(super) fn is_continued(&self, workflow: WorkflowId, last: Slot, slot: Slot, known: AttemptInputs) -> bool {
+        is_continued(&self.network, workflow, last, self.last_result(workflow, known), slot)
+    }
+
+    /// The slot of the last result that counts for an attempt.
+    fn last_result(&self, workflow: WorkflowId, known: AttemptInputs) -> Option<Slot> {
+        let executed = known.executed.flatten();
+        match known.origin {
+            Origin::Own => executed.max(self.lineage.derived(None).results.get(&workflow)),
+            Origin::Proposed => executed,
+        }
+    }
+
+    /// Whether the own list leaves out a run without a check, because its operation is on its way.
+    fn needs_no_check(&self, workflow: WorkflowId, first: Slot, slot: Slot, known: AttemptInputs) -> bool {
+        if known.origin == Origin::Proposed || known.executed.is_some() {
+            return false;
+        }
+        let pin_time = self.pin_times(self.network.target_chain).at(slot);
+        self.in_flight.is_awaited(workflow, first.max(self.oldest_awaited(slot))..slot, pin_time)
+    }
+
+    /// Whether the own list leaves out a workflow, because an earlier operation may still execute.
+    pub(crate) fn is_in_flight(&self, workflow: WorkflowId, context: &SlotContext) -> bool {
+        let slot = context.slot;
+        let recent = self.oldest_awaited(slot)..slot;
+        // On a full chain, a second operation for the same nonce would take another workflow's room.
+        let takes_room = context.room.is_scarce()
+            && self.in_flight.first_approved(workflow).is_some_and(|first| recent.contains(&first));
+        takes_room
+            || self.in_flight.is_awaited(workflow, recent, context.head.timestamp)
+            || self.in_flight.was_just_attempted(workflow, slot)
+    }
+
+    /// Older operations have expired, even if the chain has made no block since.
+    fn oldest_awaited(&self, slot: Slot) -> Slot {
+        (slot + 1).saturating_sub(self.network.attempt_every_in(slot))
+    }
+
+    /// The attempts before the seventh edition.
+    fn is_earlier_attempt(
+        &self,
+        workflow: WorkflowId,
+        first: Slot,
+        slot: Slot,
+        every: u64,
+        executed: Option<Option<Slot>>,
+    ) -> bool {
+        let edition = self.network.edition(slot);
+        // An operator that has tried it waits for the result, and a revert waits for its retry.
+        let was_missed = || {
+            let attempted = self.lineage.derived(None).attempted.get(&workflow);
+            let has_tried =
+                |(tried, seen): (Slot, _)| (first..slot).contains(&tried) && executed.is_none_or(|now| now == seen);
+            !attempted.is_some_and(has_tried) && executed.flatten() < Some(first)
+        };
+        // Further attempts would only add to an overload.
+        let has_time = || !self.in_flight.was_overloaded(first);
+        // An operation that lost its place to others keeps trying. The scheduler asks up to a period ahead.
+        let recently = slot.saturating_sub(every + 1);
+        let was_left_out = || {
+            self.in_flight.is_unproposed(workflow, recently.max(first))
+                && !self.in_flight.was_overloaded(recently)
+                && executed.flatten() < Some(recently.max(first))
+        };
+        is_attempt(edition, workflow, first, slot, every)
+            || (is_prompt_retry(edition, first, slot, every) && has_time() && was_missed())
+            || (edition.rules().retries_unproposed && was_left_out())
+    }
+
+    /// Records that this operator has taken a workflow up in a slot, so that it needs no prompt retry.
+    pub(super) fn note_attempt(&self, workflow: &Workflow, executed: Option<Slot>, context: &SlotContext) {
+        let rules = context.edition.rules();
+        // The first slots after a start lead to no vote.
+        let signs = context.slot >= self.signs_from.load(Ordering::Relaxed);
+        if rules.prompt_retries && !rules.attempts_every_slot && signs {
+            let attempt = (context.slot, executed);
+            // The check of a later slot may have ended first.
+            let later_slots = context.slot + 1..context.slot + OPEN_SLOTS as Slot;
+            let attempted = &self.derived(context).attempted;
+            attempted.update(workflow.id, |last| {
+                last.copied().filter(|(slot, _)| later_slots.contains(slot)).unwrap_or(attempt)
+            });
+        }
+    }
+
+    /// Records that a workflow's operation of a slot was not proposed, and returns whether that is so.
+    pub(crate) fn note_unproposed(&self, workflow: WorkflowId, slot: Slot) -> bool {
+        self.in_flight.built(workflow, slot)
+    }
+}

@@ -1,0 +1,279 @@
+//! Answers the evaluator's questions about a slot, from this operator's indexes and records.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::sol_types::{SolCall, SolEvent};
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
+use ditto_chain::{LogEntry, LogFilter, Request};
+use ditto_evaluator::internal::{AtSlot, Executed, History, Position, Trailer, Window, Windows, outcome_in};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::Observation;
+use ditto_protocol::network::PinTimes;
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
+use ditto_sandbox::{Event, Read};
+use ditto_workflow::registry::triggers::{Condition, EventFilter};
+use ditto_workflow::registry::{Publication, Workflow};
+
+use super::attempts::AttemptInputs;
+use super::old_reads::OldReads;
+use super::{Occurrences, Origin, TriggerCheck, Unknown, logs, pin_of, returned};
+use crate::index::blocks::Purpose;
+use crate::index::events::Unread;
+use crate::index::executions::Needs;
+use crate::slot_state::context::SlotContext;
+
+/// The search for a trailer also covers this many earlier slots, because a list's other operations are needed next.
+const EARLIER_TRAILERS: Slot = 128;
+
+/// This operator's view of one slot.
+#[derive(Clone, Copy)]
+pub(super) struct Indexed<'a> {
+    of: &'a Occurrences,
+    context: &'a SlotContext,
+    /// Whether the number of executions matters, and not only the last ones.
+    pub needs_count: bool,
+    origin: Origin,
+    old_reads: Option<&'a OldReads>,
+}
+
+#[derive(serde::Deserialize)]
+struct Block {
+    number: U64,
+}
+
+impl Occurrences {
+    /// The evaluator's rules in a slot.
+    pub(super) fn at<'a>(&'a self, context: &'a SlotContext) -> AtSlot<'a, Indexed<'a>> {
+        let history = Indexed { of: self, context, needs_count: true, origin: Origin::Own, old_reads: None };
+        AtSlot { history, network: &self.network, slot: context.slot, edition: context.edition, pins: &context.pins }
+    }
+
+    /// The same for a check that evaluates conditions.
+    pub(super) fn checking<'a>(&'a self, check: &'a TriggerCheck, context: &'a SlotContext) -> AtSlot<'a, Indexed<'a>> {
+        let mut rules = self.at(context);
+        rules.history.origin = check.origin;
+        rules.history.old_reads = Some(&check.old_reads);
+        rules
+    }
+}
+
+impl Windows for Indexed<'_> {
+    async fn seen(
+        &self,
+        _: &Workflow,
+        trigger: u8,
+        event: &EventFilter,
+        window: Window,
+    ) -> Result<Vec<Observation>, Unknown> {
+        logs::seen(&self.of.reads, event, trigger, window).await
+    }
+
+    async fn spent(&self, workflow: &Workflow) -> Result<Executed, Unknown> {
+        let Self { of, context, .. } = *self;
+        let key = (workflow.id, Region::Whole);
+        of.executions.bitmap.of(key, workflow.account, workflow.published_at, &of.network.schedule(), context).await
+    }
+}
+
+impl History for Indexed<'_> {
+    fn pin_times(&self, chain: u64) -> PinTimes<'_> {
+        self.of.pin_times(chain)
+    }
+
+    async fn logs_trailers(&self) -> Result<bool, Unknown> {
+        let Self { of, context, .. } = *self;
+        if !of.logs_cursors.load(Ordering::Relaxed) {
+            let read = Read::Call { to: of.module, data: recordsCursorsCall::SELECTOR.into() };
+            let answer = returned(context.reads.read(of.network.target_chain, read).await)?;
+            of.logs_cursors.fetch_or(!answer.is_empty(), Ordering::Relaxed);
+        }
+        Ok(of.logs_cursors.load(Ordering::Relaxed))
+    }
+
+    async fn executions(&self, of: Publication) -> Result<Executed, Unknown> {
+        let succeeded = |slot| self.succeeded(of.account, Occurrence { workflow: of.id, slot });
+        self.of.executions.of(of, Needs { count: self.needs_count, succeeded }, self.context).await
+    }
+
+    /// An operation executes after its slot's pin and within its last attempt's validity, so its event is searched in these
+    /// few blocks, once.
+    async fn succeeded(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
+        let Self { of, context, .. } = *self;
+        let derived = of.derived(context);
+        if let Some(success) = derived.outcomes.get(&execution) {
+            return Ok(success);
+        }
+        let success = self.logged_result(account, execution).await?;
+        derived.outcomes.insert(execution, success);
+        Ok(success)
+    }
+
+    async fn is_inherited(&self, account: Address, execution: Occurrence, share: Share) -> Result<bool, Unknown> {
+        let Self { of, context, .. } = *self;
+        let Some(&module) = of.executions.predecessors(context).await?.first() else { return Ok(false) };
+        let number = (U256::from(execution.workflow) << 64) | U256::from(share.code(execution.slot));
+        let call = isSpentCall { account, sessionNonce: number };
+        of.node.call(module, &call, context.head.hash, None).await.map_err(|_| Unknown)
+    }
+
+    async fn trailer(&self, account: Address, execution: Occurrence) -> Result<Arc<Trailer>, Unknown> {
+        let trailers = &self.of.executions.trailers;
+        if let Some(trailer) = trailers.get(account, execution) {
+            return Ok(trailer);
+        }
+        let topics = vec![vec![CursorRecorded::SIGNATURE_HASH], vec![account.into_word()]];
+        let read = |logs: &[LogEntry]| {
+            let noted = logs.iter().filter_map(|log| trailers.note(&log.topics, &log.data));
+            noted.filter(|(of, _)| *of == execution).last().map(|(_, trailer)| trailer)
+        };
+        let earlier = if self.context.edition.rules().parts { EARLIER_TRAILERS } else { 0 };
+        self.find(execution.slot.saturating_sub(earlier)..=execution.slot, self.modules().await?, topics, read).await
+    }
+
+    async fn has_trailer(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
+        let trailers = &self.of.executions.trailers;
+        if trailers.get(account, execution).is_some() {
+            return Ok(true);
+        }
+        let topics = vec![vec![CursorRecorded::SIGNATURE_HASH], vec![account.into_word()]];
+        let read = |logs: &[LogEntry]| {
+            Some(logs.iter().filter_map(|log| trailers.note(&log.topics, &log.data)).any(|(of, _)| of == execution))
+        };
+        let is_logged = self.find(execution.slot..=execution.slot, self.modules().await?, topics, read).await?;
+        if !is_logged {
+            // Every operation has this log, so pruned logs do not pass for a missing trailer.
+            self.logged_result(account, execution).await?;
+        }
+        Ok(is_logged)
+    }
+
+    async fn block_at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
+        self.of.blocks.at(pin, seconds).await
+    }
+
+    async fn block_time(&self, pin: Pin, number: u64) -> Result<u64, Unknown> {
+        self.of.blocks.time(pin, number).await
+    }
+
+    async fn logs(
+        &self,
+        workflow: &Arc<Workflow>,
+        trigger: (u8, &EventFilter),
+        range: (Position, Pin),
+        runs: usize,
+    ) -> Result<Vec<Event>, Unknown> {
+        let index = self.of.events.get(&trigger.1.chain_id).ok_or(Unknown)?;
+        index.since(workflow, trigger, range, runs).await.map_err(|unread| match unread {
+            // The search in the background reports it.
+            Unread::Gap => Unknown,
+            Unread::Rpc(error) => self.of.without_logs(&error),
+        })
+    }
+
+    async fn answer(&self, condition: &Condition, block: Pin) -> Result<Bytes, Unknown> {
+        let Self { of, context, .. } = *self;
+        let read = Read::Call { to: condition.target, data: condition.data.clone() };
+        if pin_of(context, block.chain_id) != Some(block) {
+            // Boxed, so that the checks of other workflows stay small.
+            let reading = Box::pin(of.reads.try_at(block, read));
+            return returned(self.old_reads.unwrap_or(&OldReads::default()).track(reading).await.ok_or(Unknown)?);
+        }
+        returned(context.reads.try_read(block.chain_id, read).await.map_err(|error| {
+            of.failures.explain(&format!("cannot evaluate a condition on {}", condition.target), &error);
+            Unknown
+        })?)
+    }
+
+    async fn is_final(&self, chain: u64, number: u64) -> bool {
+        let Some(node) = self.of.reads.chains().get(&chain) else { return false };
+        let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["finalized", false]));
+        let is_final = node.rpc().ask_for::<Block>(request).await.is_ok_and(|block| block.number >= U64::from(number));
+        if !is_final {
+            self.of.failures.explain("triggers wait for finality", &format!("chain {chain} is late"));
+        }
+        is_final
+    }
+
+    fn has_new_values(&self, workflow: &Workflow, served: Option<Slot>) -> bool {
+        self.of.has_new_values(workflow, self.context.slot, |first| served >= Some(first))
+    }
+
+    fn is_in_flight(&self, workflow: WorkflowId, executed: Option<Slot>) -> bool {
+        self.of.in_flight.executed(workflow, executed);
+        self.origin == Origin::Own && self.of.is_in_flight(workflow, self.context)
+    }
+
+    fn had_nothing_to_do(&self, workflow: WorkflowId, due_slot: Slot) -> bool {
+        self.of.in_flight.is_over(workflow, due_slot)
+    }
+
+    fn is_attempted(&self, workflow: &Workflow, due_slot: Slot, could_act: Slot, executed: Option<Slot>) -> bool {
+        self.of.is_attempted(workflow, due_slot, could_act, self.context.slot, self.known(executed))
+    }
+
+    fn is_continued(&self, workflow: WorkflowId, last: Slot, executed: Option<Slot>) -> bool {
+        self.of.is_continued(workflow, last, self.context.slot, self.known(executed))
+    }
+}
+
+impl Indexed<'_> {
+    fn known(&self, executed: Option<Slot>) -> AttemptInputs {
+        AttemptInputs { origin: self.origin, executed: Some(executed) }
+    }
+
+    /// Whether the EntryPoint's log shows that an execution succeeded.
+    async fn logged_result(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
+        let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
+        let modules = self.modules().await?;
+        let read = |logs: &[LogEntry]| {
+            let of_log = |log: &LogEntry| {
+                modules.iter().find_map(|module| outcome_in(*module, &log.topics, &log.data, execution))
+            };
+            logs.iter().find_map(of_log)
+        };
+        self.find(execution.slot..=execution.slot, vec![self.of.entry_point], topics, read).await
+    }
+
+    /// This network's module, and those of the networks that it succeeds.
+    async fn modules(&self) -> Result<Vec<Address>, Unknown> {
+        Ok([&[self.of.module], self.of.executions.predecessors(self.context).await?].concat())
+    }
+
+    /// Reads from these contracts' logs in the blocks in which the occurrences of these slots can have executed.
+    async fn find<T>(
+        &self,
+        slots: std::ops::RangeInclusive<Slot>,
+        contracts: Vec<Address>,
+        topics: Vec<Vec<B256>>,
+        read: impl Fn(&[LogEntry]) -> Option<T>,
+    ) -> Result<T, Unknown> {
+        let Self { of, context, .. } = *self;
+        let chain_id = of.network.target_chain;
+        let pin = pin_of(context, chain_id).ok_or(Unknown)?;
+        // An overlapping workflow's occurrence may have been carried over.
+        let last_attempt = of.network.last_attempt(*slots.end());
+        let (before, last) = tokio::try_join!(
+            of.blocks.at_for(Purpose::Execution, pin, of.pin_times(chain_id).at(*slots.start())),
+            of.blocks.at_for(Purpose::Execution, pin, of.network.valid_until(last_attempt)),
+        )?;
+        let from = before.map_or(0, |block| block.number) + 1;
+        let filter = LogFilter { address: contracts, topics, from, to: last.ok_or(Unknown)?.number };
+        let anchor = BlockNumHash { number: pin.number, hash: pin.hash };
+        let logs = of.node.logs(anchor, &filter).await.map_err(|error| {
+            of.failures.explain("cannot read the result of an execution", &error);
+            Unknown
+        })?;
+        // The module shows the execution, so there was a log. Without one, the endpoint's answer is incomplete.
+        read(&logs).ok_or_else(|| {
+            let cause =
+                format!("the endpoint has no log for it in blocks {} to {}; is it pruned?", filter.from, filter.to);
+            of.failures.explain("cannot read the result of an execution", &cause);
+            Unknown
+        })
+    }
+}

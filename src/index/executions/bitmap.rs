@@ -1,0 +1,133 @@
+//! Reads executions from the module's bitmap of spent occurrences: which carried-over occurrences have executed,
+//! and how often and when a workflow last executed.
+//!
+//! An occurrence's bit is set when its operation is validated, so executions that reverted count too. Slots of long
+//! ago do not change any more, so their words are counted once.
+
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, U256};
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{Batcher, RpcError};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::task::{Region, WorkflowId};
+use tokio::sync::Semaphore;
+
+use super::records::{Executed, Execution, Record, Records, Source};
+use crate::index::{SETTLED_SECONDS, Unknown};
+use crate::observe::failures::Failures;
+use crate::slot_state::context::SlotContext;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::Limit;
+
+/// Occurrences per call of `spent`: every provider's `eth_call` has enough gas for them.
+pub(crate) const SPENT: usize = 256;
+/// Words per call: at 2,100 gas for each (EIP-2929), a sixth of the gas that a call may use.
+pub(super) const WORDS: u64 = 2_048;
+/// A read of more words than this covers hours of history, as after a start.
+const LONG_READ_WORDS: u64 = 64;
+/// Most words of long reads that are requested at once. With many more, the reads would share the endpoint until the
+/// slot's end, and none would finish a call. A check that finds no room does not wait, because it would hold up others.
+const LONG_READ_BUDGET: usize = 8 * WORDS as usize;
+
+pub(crate) struct Bitmap {
+    node: Batcher,
+    module: Address,
+    records: Arc<Records>,
+    failures: Arc<Failures>,
+    long_reads: Semaphore,
+}
+
+impl Bitmap {
+    pub(super) fn new(node: Batcher, module: Address, records: Arc<Records>, failures: Arc<Failures>) -> Self {
+        Self { node, module, records, failures, long_reads: Semaphore::new(LONG_READ_BUDGET) }
+    }
+
+    /// Whether each account has spent its occurrence's number at a block, for at most [`SPENT`] of them.
+    pub(crate) async fn are_spent(
+        &self,
+        accounts: Vec<Address>,
+        numbers: Vec<U256>,
+        block: B256,
+    ) -> Result<Vec<bool>, RpcError> {
+        spent(&self.node, self.module, (accounts, numbers), block).await
+    }
+
+    /// Whether a workflow is known to have used up its count, so that no request is necessary any more.
+    pub(crate) fn are_used_up(&self, workflow: &Workflow, limit: Limit) -> bool {
+        let key = (workflow.id, workflow.account, Source::Bitmap(Region::Whole));
+        limit.count != 0 && self.records.get(key).executed.count >= limit.count
+    }
+
+    /// A workflow's executions for an account at the slot's pin, from one part of the bitmap. There are none before
+    /// `since`, in Unix seconds.
+    pub(crate) async fn of(
+        &self,
+        (workflow, region): (WorkflowId, Region),
+        account: Address,
+        since: u64,
+        schedule: &SlotSchedule,
+        context: &SlotContext,
+    ) -> Result<Executed, Unknown> {
+        let of = (workflow, account, region);
+        let first = schedule.slot_at_ms(since.saturating_mul(1_000)).unwrap_or_default() / region.slots();
+        let key = (workflow, account, Source::Bitmap(region));
+        let Record { next, mut executed, .. } = self.records.get(key);
+        let mut word = next.max(first);
+        let last = context.slot / region.slots();
+        let is_settled = |word: u64| {
+            let over = schedule.start_seconds((word + 1).saturating_mul(region.slots()));
+            over.saturating_add(SETTLED_SECONDS) < context.start_seconds
+        };
+        let is_long = is_settled(word.saturating_add(LONG_READ_WORDS));
+        let per_call = WORDS.min(last.saturating_sub(word)) as u32;
+        let _permit = is_long.then(|| self.long_reads.try_acquire_many(per_call)).transpose().map_err(|_| Unknown)?;
+        while word <= last {
+            let end = word + WORDS.min(last - word + 1);
+            for bits in self.words(of, word, end - word, context).await? {
+                if !bits.is_zero() {
+                    let found = region.executed(word, bits);
+                    found.for_each(|(slot, share)| executed.push(Execution { slot, share, success: None }));
+                }
+                // After each call, because the slot's end may cancel the next one.
+                if is_settled(word) && (word + 1 == end || !is_settled(word + 1)) {
+                    self.records.set(key, Record { next: word + 1, executed: executed.clone(), ..Record::default() });
+                }
+                word += 1;
+            }
+        }
+        Ok(executed)
+    }
+
+    async fn words(
+        &self,
+        (workflow, account, region): (WorkflowId, Address, Region),
+        first: u64,
+        count: u64,
+        context: &SlotContext,
+    ) -> Result<Vec<U256>, Unknown> {
+        let first = region.word(workflow, first);
+        let call = DittoValidatorModule::spentWordsCall { account, first, count: U256::from(count) };
+        let words = self.node.call(self.module, &call, context.head.hash, None).await.map_err(|error| {
+            self.failures.explain("cannot count executions", &error);
+            Unknown
+        })?;
+        (words.len() as u64 == count).then_some(words).ok_or(Unknown)
+    }
+}
+
+/// Whether each account has spent its number, for at most [`SPENT`] of them.
+pub(super) async fn spent(
+    node: &Batcher,
+    module: Address,
+    (accounts, numbers): (Vec<Address>, Vec<U256>),
+    block: B256,
+) -> Result<Vec<bool>, RpcError> {
+    let call = DittoValidatorModule::spentCall { accounts, sessionNonces: numbers };
+    let spent = node.call(module, &call, block, None).await?;
+    if spent.len() == call.accounts.len() {
+        return Ok(spent);
+    }
+    let cause = format!("spent() of {} occurrences gave {} answers", call.accounts.len(), spent.len());
+    Err(RpcError::shape(node.rpc().chain(), cause))
+}

@@ -1,0 +1,383 @@
+//! The executions of workflows, at a slot's pin.
+//!
+//! Those of serial workflows come from the chain's events, which one [`Follower`] reads for all workflows. Logs may be
+//! missing, so a record is used only if it ends at the lane's nonce in the EntryPoint. Otherwise, and for operations outside
+//! a workflow's lane, the module's [`Bitmap`] gives the same result, at a cost that grows with the workflow's age. It also
+//! has the executions in the network that this one succeeds. An old workflow reads only the end of the bitmap (`tail`).
+//!
+//! A node that is importing a block may answer from that block's state. So the operator abstains if the nonce changes
+//! while it counts the spent occurrences. A nonce that has grown without a further spent occurrence is also suspect,
+//! so that count is not stored. A stored count is dropped if a later log contradicts it.
+
+mod bitmap;
+mod early_nonces;
+mod follower;
+mod index;
+mod old_nonces;
+mod records;
+mod store;
+mod tail;
+mod trailers;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, B256, U256};
+use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::predecessorCall;
+use ditto_chain::{Batcher, ContractsConfig, RpcError};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::task::{Region, WorkflowId};
+use ditto_protocol::userop::{nonce_keys, nonce_slot};
+use ditto_runtime::store::Writer;
+use ditto_workflow::registry::{Publication, Workflow};
+use tokio::sync::{OnceCell, watch};
+use tokio_util::task::AbortOnDropHandle;
+
+use super::{SETTLED_SECONDS, Unknown};
+use crate::observe::failures::Failures;
+use crate::slot_state::context::SlotContext;
+use crate::slot_state::derived::LastPart;
+use bitmap::Bitmap;
+pub(crate) use bitmap::SPENT;
+use early_nonces::EarlyNonces;
+use follower::{Follower, LANES};
+use index::Index;
+use records::{Executed, Record, Records, Source};
+pub(crate) use store::open_index;
+pub(crate) use tail::Needs;
+use tail::{Lane, Tails, WORD_SLOTS};
+use trailers::Trailers;
+
+/// A check waits for the follower during this part of a slot. Reading the bitmap usually takes longer.
+const WAIT_PERCENT: u64 = 50;
+/// It also waits for one of this many parts of a remote endpoint's time.
+const WAITING_PARTS: u32 = 4;
+
+/// Where executions and events are indexed from, stored and reported.
+#[derive(Default)]
+pub(crate) struct IndexOptions {
+    /// The block in which the registry was created, or an earlier one.
+    pub first_block: u64,
+    pub store: Option<Writer>,
+    pub failures: Arc<Failures>,
+    /// Whether a check ends as unknown instead of searching a long past for events. A verifier has no later slot to wait for.
+    pub searches_in_background: bool,
+}
+
+pub(crate) struct Executions {
+    pub bitmap: Bitmap,
+    pub trailers: Arc<Trailers>,
+    tails: Arc<Tails>,
+    network: Arc<NetworkConfig>,
+    node: Batcher,
+    contracts: ContractsConfig,
+    index: watch::Sender<Index>,
+    pins: watch::Sender<BlockNumHash>,
+    failures: Arc<Failures>,
+    predecessors: OnceCell<Vec<Address>>,
+    early_nonces: EarlyNonces,
+    _follower: AbortOnDropHandle<()>,
+}
+
+impl Executions {
+    pub(crate) fn start(
+        network: Arc<NetworkConfig>,
+        node: Batcher,
+        contracts: ContractsConfig,
+        options: IndexOptions,
+    ) -> Self {
+        let IndexOptions { first_block, store, failures, .. } = options;
+        let trailers = Arc::new(Trailers::new(store.clone()));
+        let (records, settled) = store.map(Records::load).unwrap_or_default();
+        let records = Arc::new(records);
+        let index = watch::Sender::new(Index::new(records.clone(), settled));
+        let (pins, followed) = watch::channel(BlockNumHash::default());
+        let bitmap = Bitmap::new(node.clone(), contracts.validator_module, records.clone(), failures.clone());
+        let tails =
+            Arc::new(Tails::new(node.clone(), contracts, network.schedule(), followed.clone(), failures.clone()));
+        let follower = Follower {
+            trailers: trailers.clone(),
+            node: node.clone(),
+            contracts,
+            first_block,
+            records,
+            index: index.clone(),
+            failures: failures.clone(),
+        };
+        let _follower = AbortOnDropHandle::new(tokio::spawn(follower.run(followed)));
+        Self {
+            bitmap,
+            trailers,
+            tails,
+            network,
+            node,
+            contracts,
+            index,
+            pins,
+            failures,
+            predecessors: OnceCell::new(),
+            early_nonces: EarlyNonces::default(),
+            _follower,
+        }
+    }
+
+    /// Lets the index continue up to a slot's pin.
+    pub(crate) fn follow(&self, pin: BlockNumHash) {
+        self.pins.send_replace(pin);
+    }
+
+    /// Reads the nonces of serial workflows as routine reads, for their checks at this pin.
+    pub(crate) async fn read_nonces(&self, workflows: Vec<&Workflow>, pin: B256) {
+        let mut modules = vec![self.contracts.validator_module];
+        modules.extend(self.predecessors.get().into_iter().flatten());
+        let mut keys = Vec::new();
+        for workflow in workflows {
+            for module in &modules {
+                keys.extend(nonce_keys(*module, workflow.id as u32).map(|key| (workflow.account, key)));
+            }
+        }
+        self.early_nonces.read(self.node.rpc(), self.contracts.entry_point, keys, pin).await;
+    }
+
+    /// The slot of the run that served a due time, if the index already shows it. Then its retries need no request.
+    pub(crate) fn served_in(&self, workflow: &Workflow, due_slot: Slot, context: &SlotContext) -> Option<Slot> {
+        let index = self.index.borrow();
+        let is_on_chain = index.tip().and_then(|tip| self.node.rpc().descends(pin(context), tip)) == Some(true);
+        let mut recent = index.record((workflow.id, workflow.account, Source::Lane)).executed.recent;
+        let last = recent.pop().filter(|last| last.success == Some(true) && !last.share.leaves_events())?;
+        // A run serves the due times up to its first operation, which may be an earlier version's.
+        for version in workflow.predecessors.iter().filter(|version| version.id != workflow.id) {
+            recent.extend(index.record((version.id, workflow.account, Source::Lane)).executed.recent);
+        }
+        recent.sort_by_key(|one| one.slot);
+        let successes = recent.iter().rev().filter(|one| one.success != Some(false));
+        let first = successes.take_while(|one| one.share.leaves_events()).last().unwrap_or(&last);
+        (is_on_chain && first.slot >= due_slot).then_some(last.slot)
+    }
+
+    /// A workflow's last success, if the index shows that its run has several operations.
+    pub(crate) fn last_part(&self, workflow: &Workflow) -> Option<LastPart> {
+        let index = self.index.borrow();
+        let versions = workflow.predecessors.iter().map(|version| version.id).filter(|id| *id != workflow.id);
+        let mut last: Vec<(Slot, bool)> = Vec::new();
+        for id in versions.chain([workflow.id]) {
+            let recent = index.record((id, workflow.account, Source::Lane)).executed.recent;
+            let successes = recent.iter().rev().filter(|one| one.success != Some(false));
+            last.extend(successes.take(2).map(|one| (one.slot, one.share.leaves_events())));
+        }
+        last.sort_unstable();
+        let (slot, is_unfinished) = last.pop()?;
+        (is_unfinished || last.pop()?.1).then_some(LastPart { slot, is_unfinished })
+    }
+
+    /// The workflows with an operation that may be one of several in its run, as far as the index has seen those since
+    /// the last call.
+    pub(crate) fn take_with_parts(&self) -> Vec<WorkflowId> {
+        let mut workflows = Vec::new();
+        self.index.send_if_modified(|index| {
+            workflows.extend(std::mem::take(&mut index.with_parts));
+            // No check waits for this.
+            false
+        });
+        workflows
+    }
+
+    pub(crate) fn add_with_parts(&self, workflow: WorkflowId) {
+        self.index.send_if_modified(|index| {
+            index.with_parts.insert(workflow);
+            // No check waits for this.
+            false
+        });
+    }
+
+    /// [`Index::gaps`], once the index has reached a pin, or will not soon.
+    pub(crate) fn gaps(&self) -> Option<u64> {
+        let index = self.index.borrow();
+        index.finished.is_some().then_some(index.gaps)
+    }
+
+    /// The modules of the networks that this one succeeds, the newest first. They cannot change once it is announced.
+    pub(crate) async fn predecessors(&self, context: &SlotContext) -> Result<&[Address], Unknown> {
+        let of = |module| async move {
+            match self.node.call_at_node(module, &predecessorCall {}, context.head.hash).await {
+                Ok(earlier) => Ok(Some(earlier)),
+                Err(RpcError::Reverted(_)) => Ok(None),
+                Err(error) => {
+                    self.failures.explain("cannot read the module's predecessor", &error);
+                    Err(Unknown)
+                }
+            }
+        };
+        let read = || ditto_evaluator::internal::predecessors(self.contracts.validator_module, of);
+        self.predecessors.get_or_try_init(read).await.map(Vec::as_slice)
+    }
+
+    /// A publication's executions at the slot's pin.
+    pub(crate) async fn of<F: Future<Output = Result<bool, Unknown>>>(
+        &self,
+        publication: Publication,
+        needs: Needs<impl Fn(Slot) -> F>,
+        context: &SlotContext,
+    ) -> Result<Executed, Unknown> {
+        let is_serial_in = |slot| self.network.edition(slot).rules().one_in_flight;
+        let published = self.network.schedule().slot_at_ms(publication.published_at.saturating_mul(1_000));
+        let was_always_serial = is_serial_in(published.unwrap_or_default());
+        // Operations of the first edition stay valid for some slots after its end.
+        let stays_in_lane = was_always_serial || is_serial_in(self.network.first_retried_from(context.slot));
+        if publication.overlap || publication.id >= LANES || !is_serial_in(context.slot) {
+            return self.scan(publication, context).await;
+        }
+        if !stays_in_lane {
+            return self.scan_with_nonce(publication, context).await;
+        }
+        for module in self.predecessors(context).await? {
+            if !was_always_serial || self.sequence(*module, publication, context).await? != 0 {
+                return self.scan_with_nonce(publication, context).await;
+            }
+        }
+        let next = self.sequence(self.contracts.validator_module, publication, context).await?;
+        context.nonces.record(publication.account, publication.id as u32, next);
+        if next == 0 && was_always_serial {
+            return Ok(Executed::default());
+        }
+        let (key, pin) = ((publication.id, publication.account, Source::Lane), pin(context));
+        let is_complete = |record: &Record| {
+            record.next == next && (was_always_serial || record.is_seeded) && !(record.is_partial && needs.count)
+        };
+        let (mut index, mut complete) = (self.index.subscribe(), None);
+        // On one chain, a lane's nonce determines its executions. So the index may be before or after the pin.
+        let follows_pin = |block| self.node.rpc().descends(block, pin) == Some(true);
+        let is_on_chain = |block| follows_pin(block) || self.node.rpc().descends(pin, block) == Some(true);
+        let indexed = index.wait_for(|index| {
+            complete = index.anchor.is_some_and(is_on_chain).then(|| index.record(key)).filter(is_complete);
+            complete.is_some() || index.finished.is_some_and(follows_pin)
+        });
+        let usual = Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT);
+        drop(tokio::time::timeout(usual + context.delay().waiting() / WAITING_PARTS, indexed).await);
+        if let Some(record) = complete {
+            return Ok(record.executed);
+        }
+        let word_of = |slot: Slot| slot - slot % WORD_SLOTS;
+        let lane = Lane {
+            workflow: publication.id,
+            account: publication.account,
+            first: word_of(published.unwrap_or_default()),
+        };
+        let settled = word_of(context.slot.saturating_sub(SETTLED_SECONDS / self.network.slot_seconds + 1));
+        let mut tail = None;
+        if was_always_serial && lane.first < settled {
+            // A record that is behind still has results whose logs may be pruned.
+            let known = &Some(self.index.borrow())
+                .filter(|index| index.anchor.is_some_and(is_on_chain))
+                .map(|index| index.record(key))
+                .unwrap_or_default();
+            let read = &needs.succeeded;
+            let succeeded = |slot| async move {
+                match known.executed.recent.iter().find(|one| one.slot == slot).and_then(|one| one.success) {
+                    Some(success) => Ok(success),
+                    None => read(slot).await,
+                }
+            };
+            tail = Box::pin(self.tails.record(lane, next, settled, Needs { count: needs.count, succeeded }, context))
+                .await?;
+        }
+        let record = match tail {
+            Some(record) => record,
+            None => {
+                Record { next, is_seeded: true, is_partial: false, executed: self.scan(publication, context).await? }
+            }
+        };
+        // A node that is importing a block may answer from its state. With that nonce, a run would be paid again.
+        if self.sequence_at_node(self.contracts.validator_module, publication, context).await? != next {
+            self.failures.explain("cannot read a workflow's nonce", &"the endpoint gave two answers for one block");
+            return Err(Unknown);
+        }
+        self.index.send_if_modified(|index| {
+            if index.seed(key, pin, record.clone()) {
+                self.tails.forget(lane);
+            }
+            // No other check waits for this record.
+            false
+        });
+        Ok(record.executed)
+    }
+
+    /// For a serial workflow with executions outside its lane. The lane's nonce still limits that of its next operation.
+    async fn scan_with_nonce(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
+        let sequence = self.sequence_at_node(self.contracts.validator_module, publication, context);
+        let (executed, next) = tokio::join!(self.scan(publication, context), sequence);
+        context.nonces.record(publication.account, publication.id as u32, next?);
+        executed
+    }
+
+    /// The number of operations in a publication's lane of a module.
+    async fn sequence(&self, module: Address, publication: Publication, context: &SlotContext) -> Result<u64, Unknown> {
+        // An account may change its layout.
+        let keys = nonce_keys(module, publication.id as u32);
+        if let Some(nonces) = self.early_nonces.get(publication.account, &keys, context.head.hash) {
+            return Ok(sum_of_sequences(&nonces));
+        }
+        let slots = keys.map(|key| nonce_slot(publication.account, key));
+        if let Some(nonces) = context.nonces.loaded(&slots).await {
+            return Ok(sum_of_sequences(&nonces));
+        }
+        match self.node.rpc().stored(self.contracts.entry_point, &slots, context.head.hash).await {
+            Some(nonces) => Ok(sum_of_sequences(&nonces)),
+            None => self.sequence_at_node(module, publication, context).await,
+        }
+    }
+
+    /// The same, without using state that was loaded before.
+    async fn sequence_at_node(
+        &self,
+        module: Address,
+        publication: Publication,
+        context: &SlotContext,
+    ) -> Result<u64, Unknown> {
+        let ask = |key: U256| async move {
+            let call = getNonceCall { sender: publication.account, key: key.wrapping_to() };
+            self.node.call_at_node(self.contracts.entry_point, &call, context.head.hash).await
+        };
+        let asking = nonce_keys(module, publication.id as u32).map(ask);
+        let nonces = futures::future::try_join_all(asking).await.map_err(|error| {
+            self.failures.explain("cannot read a workflow's nonce", &error);
+            Unknown
+        })?;
+        Ok(sum_of_sequences(&nonces))
+    }
+
+    /// Reads a publication's executions from all regions of the bitmap that can have some.
+    async fn scan(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
+        let (schedule, later) = (self.network.schedule(), self.network.later());
+        let regions = [
+            (Region::Whole, Some(0)),
+            // From the fifth edition on, any script can return a list.
+            (Region::Parts, later.edition_2_from.filter(|_| publication.has_events).or(later.edition_5_from)),
+            (Region::Discards, later.edition_3_from.filter(|_| publication.has_discards).or(later.edition_5_from)),
+        ];
+        let reads = regions.map(|(region, from)| async move {
+            let Some(from) = from else { return Ok(Executed::default()) };
+            let since = schedule.start_seconds(from).max(publication.published_at);
+            self.bitmap.of((publication.id, region), publication.account, since, &schedule, context).await
+        });
+        let mut all = Executed::default();
+        // A read that has to wait does not cancel the others.
+        for executed in futures::future::join_all(reads).await {
+            let Executed { count, recent } = executed?;
+            all.count += count;
+            all.recent.extend(recent);
+        }
+        Ok(all)
+    }
+}
+
+fn sum_of_sequences(nonces: &[U256]) -> u64 {
+    nonces.iter().map(U256::wrapping_to::<u64>).fold(0, u64::saturating_add)
+}
+
+fn pin(context: &SlotContext) -> BlockNumHash {
+    BlockNumHash { number: context.head.number, hash: context.head.hash }
+}

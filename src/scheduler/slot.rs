@@ -1,0 +1,62 @@
+//! The scheduler's input and output for one slot. With these, [`Agenda`](super::agenda::Agenda) is a pure state machine: it
+//! takes no lock, sends no request, reads no clock and changes nothing outside itself.
+
+use std::sync::Arc;
+
+use alloy::primitives::U256;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::Edition;
+use ditto_protocol::paymaster::Payer;
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::Workflow;
+
+use crate::due::TriggerCheck;
+use crate::slot_state::hints::Sleep;
+
+/// What the rules say about a workflow in the slot. No answer waits or has an effect.
+pub(super) trait Timetable: Sync {
+    /// Its checks in this slot.
+    fn checks(&self, workflow: &Arc<Workflow>) -> Vec<TriggerCheck>;
+    /// A slot from `from` on before which it has no check; `None` if it never has one again.
+    fn next_check(&self, workflow: &Workflow, from: Slot) -> Option<Slot>;
+    /// A slot from which on it has no checks, if its validity ends.
+    fn expiry(&self, workflow: &Workflow) -> Option<Slot>;
+    /// The first slot that starts at this second or later.
+    fn slot_from(&self, workflow: &Workflow, second: u64) -> Slot;
+    /// Whether a skipped slot needs no record, because none of its due times stays open until a retry.
+    fn is_continuous(&self, workflow: &Workflow) -> bool;
+    /// Whether it has event triggers, and every change of their events wakes it.
+    fn follows_events(&self, workflow: &Arc<Workflow>) -> bool;
+    /// Whether its events are unknown until a search in the background ends, which wakes it.
+    fn awaits_events(&self, workflow: &Arc<Workflow>) -> bool;
+    /// Whose turns and allowance its reads use.
+    fn payer(&self, workflow: &Workflow) -> Payer;
+}
+
+/// The slot that is being planned.
+#[derive(Clone, Copy)]
+pub(super) struct Now<'a> {
+    pub slot: Slot,
+    pub start_seconds: u64,
+    pub edition: Edition,
+    pub pins: &'a [Pin],
+    /// The least funds for an operation, in wei.
+    pub prefund: U256,
+    pub rules: &'a dyn Timetable,
+}
+
+/// What the scheduler asks its caller to do.
+#[derive(Default)]
+pub(super) struct Step {
+    /// Evaluate these.
+    pub checks: Vec<TriggerCheck>,
+    /// Of their workflows, expect these to have no work.
+    pub sleepers: Vec<(WorkflowId, Sleep)>,
+    /// Close these due times of sleepers, so that they are not retried.
+    pub empty_runs: Vec<(WorkflowId, Slot)>,
+    /// Follow these workflows' events, although their first check may be far away.
+    pub subscribe: Vec<Arc<Workflow>>,
+    /// Stop following these workflows' events.
+    pub unsubscribe: Vec<Arc<Workflow>>,
+}
