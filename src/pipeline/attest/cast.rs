@@ -36,7 +36,7 @@ impl Handler for Cast {
     const OUTCOMES: &'static [Outcome] = &["direct", "gossiped", "refused", "undelivered"];
 
     async fn handle(&self, ballot: Ballot, deadline: Deadline) -> Outcome {
-        let (slot, batch) = (ballot.slot, ballot.id);
+        let Ballot { slot, id: batch, .. } = ballot;
         let outcome = self.deliver(ballot, deadline).await;
         if matches!(outcome, "refused" | "undelivered") {
             missed(outcome);
@@ -49,7 +49,7 @@ impl Handler for Cast {
     }
 }
 
-/// Counts a batch without this operator's vote that it could have voted on.
+/// Counts a batch on which this operator could have voted, and did not.
 pub(super) fn missed(reason: &'static str) {
     metrics::counter!("ditto_operator_votes_missed_total", "reason" => reason).increment(1);
 }
@@ -92,46 +92,15 @@ impl Cast {
 }
 
 #[cfg(test)]
-pub(super) mod tests {
+mod tests {
     use std::sync::Mutex;
-    use std::sync::atomic::AtomicBool;
     use std::time::Instant;
 
     use super::*;
-    use alloy::primitives::{Address, B256, U256};
+    use crate::pipeline::attest::ballot;
     use ditto_core::telemetry::measured;
     use ditto_p2p::{Acceptance, MessageToken, PeerId, VoteReceipt};
-    use ditto_protocol::clock::Slot;
-    use ditto_protocol::consent::Proposal;
-    use ditto_protocol::proposal::{BatchId, ProposedBatch};
-    use ditto_protocol::verdict::VerdictVector;
     use futures::future::BoxFuture;
-
-    /// A vote with these bytes on a batch without tasks.
-    pub fn ballot(slot: Slot, bytes: Vec<u8>) -> Arc<Ballot> {
-        let proposal = Proposal {
-            slot,
-            setId: 1,
-            taskDefinitionId: 0,
-            performer: Address::ZERO,
-            aggregator: Address::ZERO,
-            pins: B256::ZERO,
-            tasks: B256::ZERO,
-            targetChainId: U256::ZERO,
-        };
-        let batch = ProposedBatch {
-            proposal,
-            signature: [0; 65],
-            engine_id: B256::ZERO,
-            pins: vec![],
-            batch_hashes: vec![],
-            index: 0,
-            tasks: vec![],
-        };
-        let id = BatchId { proposal: B256::with_last_byte(u8::try_from(slot).unwrap_or_default()), index: 0 };
-        let (batch, hashes, verdicts) = (Arc::new(batch), Arc::from([]), VerdictVector(vec![]));
-        Arc::new(Ballot { slot, id, batch, hashes, verdicts, bytes, gossiped: AtomicBool::new(false) })
-    }
 
     /// Scripted results of direct sends and of gossip; the last one repeats.
     struct ScriptedTransport {

@@ -7,6 +7,8 @@
 
 mod cast;
 mod compare;
+#[cfg(test)]
+mod fixtures;
 mod judge;
 pub mod late_gossip;
 mod partial_votes;
@@ -16,8 +18,8 @@ mod sign;
 mod splits;
 
 pub use cast::Cast;
-#[cfg(test)]
-pub(crate) use cast::tests::ballot;
 pub use compare::verdict;
+#[cfg(test)]
+pub(crate) use fixtures::ballot;
 pub use judge::Judge;
 pub use sign::Sign;

@@ -63,8 +63,7 @@ impl Voted {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use alloy::primitives::{Address, U256};
-    use ditto_protocol::consent::Proposal;
+    use crate::pipeline::attest::fixtures::empty_batch;
     use ditto_protocol::proposal::BatchId;
     use proptest::prelude::*;
 
@@ -73,26 +72,7 @@ mod tests {
     }
 
     fn voted(bytes: &[u8]) -> Voted {
-        let proposal = Proposal {
-            slot: 0,
-            setId: 0,
-            taskDefinitionId: 0,
-            performer: Address::ZERO,
-            aggregator: Address::ZERO,
-            pins: B256::ZERO,
-            tasks: B256::ZERO,
-            targetChainId: U256::ZERO,
-        };
-        let batch = ProposedBatch {
-            proposal,
-            signature: [0; 65],
-            engine_id: B256::ZERO,
-            pins: vec![],
-            batch_hashes: vec![],
-            index: 0,
-            tasks: vec![],
-        };
-        Voted::new(Arc::new(batch), vec![B256::ZERO; bytes.len()].into(), vector(bytes))
+        Voted::new(empty_batch(0), vec![B256::ZERO; bytes.len()].into(), vector(bytes))
     }
 
     fn split(vectors: &[&[u8]]) -> Split {
