@@ -4,11 +4,12 @@ use std::path::Path;
 
 use ditto_runtime::store::{Store, StoreError, StoreIdentity, Writer, WriterConfig};
 
-/// Opens `NAME.redb`. An unusable file is replaced, and an operator works without one.
+/// Opens `NAME.redb`. An unusable file is replaced. If that fails too, the operator continues without the file.
 pub(crate) fn open(name: &'static str, state_dir: &Path, identity: StoreIdentity) -> Option<Writer> {
     let path = state_dir.join(format!("{name}.redb"));
     let open = || {
-        let (path, identity) = (path.clone(), identity.clone());
+        let path = path.clone();
+        let identity = identity.clone();
         Writer::reopening(name, &WriterConfig::default(), move || Store::open(&path, &identity))
     };
     let opened = open().or_else(|error| match error {
@@ -21,5 +22,11 @@ pub(crate) fn open(name: &'static str, state_dir: &Path, identity: StoreIdentity
         }
         error => Err(error),
     });
-    opened.inspect_err(|error| tracing::error!(%error, "cannot open {name}.redb; a restart loses its content")).ok()
+    match opened {
+        Ok(writer) => Some(writer),
+        Err(error) => {
+            tracing::error!(%error, "cannot open {name}.redb; a restart loses its content");
+            None
+        }
+    }
 }

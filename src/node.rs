@@ -45,7 +45,7 @@ pub struct Ends {
     pub events: mpsc::Receiver<Event>,
 }
 
-/// Changes the connection between pipeline and network; tests of misbehaviour use it.
+/// Wraps the connection between pipeline and network. Tests use it to make an operator misbehave.
 pub type Interpose = Box<dyn FnOnce(Ends, &Keys, SigningDomain) -> Ends + Send>;
 
 /// Why a running operator cannot continue.
@@ -115,7 +115,7 @@ impl Node {
         let Process { keys, contracts, domain, clock, readiness, ready, stats, status, stop, .. } = process;
         let Local { sandbox, workers, in_flight, evidence, .. } = local;
         let Synced { config, sets, admitted, journal, .. } = synced;
-        let Duties { standby, standing_by, presence, vaults, stake, attention } = duties;
+        let Duties { standby, standby_ends, presence, vaults, stake, attention } = duties;
         let journal_failed = journal.failed();
         let ends = Ends { transport: Arc::new(network.clone()), events };
         let Ends { transport, events } = match interpose {
@@ -145,7 +145,7 @@ impl Node {
             stats,
             evidence,
             checks: ready.plan,
-            standby: standing_by,
+            standby: standby_ends,
             stake,
         })?;
         status.stages(pipeline.depths());
@@ -201,12 +201,12 @@ impl Node {
         self.readiness.fails("alone")
     }
 
-    /// Deactivates the operator at OBLS on a permanent stop, if activation is automatic.
+    /// Takes the handle that deactivates the operator at OBLS on a permanent stop, if activation is automatic.
     pub fn presence(&mut self) -> Option<Presence> {
         self.presence.take()
     }
 
-    /// The executor of vaults' workflows, if there is one. It must be stopped with the node.
+    /// Takes the executor of vaults' workflows, if there is one. It must be stopped with the node.
     pub fn executor(&mut self) -> Option<Executor> {
         self.executor.take()
     }
@@ -225,8 +225,8 @@ impl Node {
         drop(self.network);
         self.serving.shutdown().await;
         // Ends the zygotes. This blocks, but briefly.
-        if tokio::task::spawn_blocking(move || self.sandbox.shutdown()).await.is_err() {
-            tracing::warn!("the sandbox did not stop cleanly");
+        if let Err(error) = tokio::task::spawn_blocking(move || self.sandbox.shutdown()).await {
+            tracing::warn!(%error, "the sandbox did not stop cleanly");
         }
         tracing::info!("stopped");
     }

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use ditto_protocol::clock::Slot;
 
-/// The slots for which a full backlog lowers the limit. Afterwards, the operator tries all slots again.
+/// After a full backlog, the operator catches up for this many slots, by skipping up to half of them.
 const CATCH_UP_SLOTS: Slot = 32;
 
 #[derive(Debug, Default)]
@@ -16,9 +16,10 @@ pub(crate) struct Backlog {
 }
 
 impl Backlog {
-    /// Whether to skip a slot. `is_waiting` tells if a later slot could be planned now; `most` of them may usually wait.
-    pub(crate) fn skips(&self, slot: Slot, most: Slot, is_waiting: impl Fn(Slot) -> bool) -> bool {
-        if is_waiting(slot + most) {
+    /// Whether to skip a slot. `is_waiting` tells if a later slot could be planned now. A slot is skipped once `max_waiting`
+    /// later ones wait; while catching up, one suffices unless the slot is preferred.
+    pub(crate) fn skips(&self, slot: Slot, max_waiting: Slot, is_waiting: impl Fn(Slot) -> bool) -> bool {
+        if is_waiting(slot + max_waiting) {
             self.catches_up_until.store(slot + CATCH_UP_SLOTS, Ordering::Relaxed);
             return true;
         }

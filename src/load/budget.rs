@@ -20,13 +20,13 @@ use crate::load::visits::Visits;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, SlotContext};
 
-/// The first performer's cut-off, less the time for which a run may queue, as a part of the slot.
+/// The first performer's cut-off, less the time for which a run may queue, as a percentage of the slot.
 const LAST_START_PERCENT: u64 = 70;
 /// The time for which a run may queue. On a slow machine, even the fewest runs in progress take longer.
 const QUEUE_PERCENT: u64 = 15;
 /// Each further rank's cut-off is this much later.
 const RANK_PERCENT: u64 = 25;
-/// A full proposal needs this part of a slot to be certified, submitted and included.
+/// A full proposal needs this percentage of a slot to be certified, submitted and included.
 const EXECUTION_PERCENT: u64 = 175;
 
 pub(crate) struct Budget {
@@ -74,23 +74,27 @@ impl Budget {
     /// that still has time to execute.
     fn last_start(&self, context: &SlotContext) -> Deadline {
         let percent_ms = self.network.slot_seconds * 10;
-        let travel_ms = self.control.travel().min(context.extension).as_millis() as u64;
-        let first = LAST_START_PERCENT * percent_ms + context.extension.as_millis() as u64 - travel_ms;
+        let latency_ms = self.control.request_latency().min(context.extension).as_millis() as u64;
+        let first_rank_ms = LAST_START_PERCENT * percent_ms + context.extension.as_millis() as u64 - latency_ms;
         let later_ranks_ms = RANK_PERCENT * percent_ms * context.ranks.len().saturating_sub(1) as u64;
         let run_ms = self.control.run_time().as_millis() as u64;
-        let last = first + later_ranks_ms.saturating_sub(run_ms.saturating_sub(travel_ms + QUEUE_PERCENT * percent_ms));
+        let overrun_ms = run_ms.saturating_sub(latency_ms + QUEUE_PERCENT * percent_ms);
+        let last_rank_ms = first_rank_ms + later_ranks_ms.saturating_sub(overrun_ms);
         let valid_percent = self.network.validity_in(context.slot).saturating_mul(100);
-        let executable = valid_percent.saturating_sub(EXECUTION_PERCENT).saturating_mul(percent_ms);
-        Deadline::after(self.clock.until(context.slot, executable.saturating_sub(travel_ms).clamp(first, last)))
+        let executable_ms = valid_percent.saturating_sub(EXECUTION_PERCENT).saturating_mul(percent_ms);
+        let last_start_ms = executable_ms.saturating_sub(latency_ms).clamp(first_rank_ms, last_rank_ms);
+        Deadline::after(self.clock.until(context.slot, last_start_ms))
     }
 
-    /// Reads the chain's room in the background. The previous slot's counts until then.
+    /// Reads the chain's room in the background. Until then, the previous slot's measurement applies.
     fn measure_room(&self, context: &SlotContext) {
         self.control.limit_to(context.slot, context.room.clone(), self.network.validity_in(context.slot));
         let room = context.room.clone();
         let node = self.target.clone();
         let center = self.contracts.attestation_center;
-        let (pin, tip, end) = (context.head, context.terms.priority_fee_wei, context.end);
+        let pin = context.head;
+        let tip = context.terms.priority_fee_wei;
+        let end = context.end;
         let slot = Duration::from_secs(self.network.slot_seconds);
         room.delay(context.extension.div_duration_f64(slot));
         tokio::spawn(async move {
@@ -126,7 +130,8 @@ impl Budget {
         });
     }
 
-    /// Whether a run starts after the others of its part. On a full chain, a slow one would never get room there.
+    /// Whether a run is expensive, and so starts after the others of its part. This does not apply on a full chain, where the
+    /// last runs never get room.
     pub(crate) fn goes_last(&self, workflow: WorkflowId, context: &SlotContext) -> bool {
         !context.room.is_scarce() && self.costs.are_high(workflow)
     }
@@ -156,7 +161,8 @@ impl Budget {
     }
 }
 
-/// Whether a workflow's runs wait while the chain is full. A tip buys other room, which the performer divides.
+/// Whether a workflow's runs wait while the chain is full. Runs with a tip compete for separate room, which the performer
+/// allocates.
 pub(crate) fn needs_room(workflow: &Workflow) -> bool {
     RunOptions::of(workflow).tip_wei.is_none()
 }

@@ -30,10 +30,10 @@ const SMALL_BYTES: usize = 1_000;
 const CANCELLATION_SECONDS: u64 = 3;
 /// A lowered limit stays for this many validities. Then it doubles in each further one.
 const PAUSE_VALIDITIES: u64 = 4;
-/// A workflow that waits still tries once a day.
+/// The longest back-off of a workflow, so that it is still tried once a day.
 const LONGEST_WAIT_SECONDS: u64 = 86_400;
 /// Most batches that are watched, and most workflows that wait: more than a chain includes within a validity.
-const MOST_RECORDS: usize = 4_096;
+const MAX_RECORDS: usize = 4_096;
 
 /// Whether a chain has a sequencer. A local chain counts too, because it stands in for any.
 pub(crate) fn has_sequencer(network: &NetworkConfig) -> bool {
@@ -60,7 +60,7 @@ impl SlotBytes {
     }
 }
 
-/// Times are the Unix seconds of pins.
+/// Estimates the largest batch that the sequencer includes. All times are the Unix seconds of pins.
 #[derive(Debug, Default)]
 pub(crate) struct ByteLimit(Mutex<State>);
 
@@ -68,6 +68,7 @@ pub(crate) struct ByteLimit(Mutex<State>);
 struct State {
     /// The approved batches that have not expired.
     approved: Vec<Batch>,
+    /// The limit when it was last lowered.
     lowered: Option<Observation>,
     /// The largest batch that has executed recently.
     included: Option<Observation>,
@@ -120,7 +121,7 @@ impl ByteLimit {
         };
         let bytes = COMPRESSED_BATCH_BYTES + sizes.iter().sum::<usize>();
         let mut state = self.0.lock();
-        if (tasks.len() > 1 || bytes > SMALL_BYTES) && state.approved.len() < MOST_RECORDS {
+        if (tasks.len() > 1 || bytes > SMALL_BYTES) && state.approved.len() < MAX_RECORDS {
             let ConsentTerms { valid_after, valid_until, .. } = task.terms;
             let pin = BlockNumHash::new(pin.number, pin.hash);
             state.approved.push(Batch { bytes, pin, valid_after, valid_until, largest });
@@ -130,9 +131,10 @@ impl ByteLimit {
     /// The limits at a pin's time.
     pub(crate) fn at(&self, network: &NetworkConfig, time: u64, validity: u64) -> SlotBytes {
         let state = self.0.lock();
-        let known = Chain::of(network.target_chain).and_then(|chain| chain.compressed_bytes).unwrap_or(usize::MAX);
+        let chain_limit =
+            Chain::of(network.target_chain).and_then(|chain| chain.compressed_bytes).unwrap_or(usize::MAX);
         let waiting = state.waiting.iter().filter(|(_, wait)| time < wait.until).map(|(workflow, _)| *workflow);
-        SlotBytes { waiting: waiting.collect(), ..SlotBytes::new(known.min(state.limit(time, validity))) }
+        SlotBytes { waiting: waiting.collect(), ..SlotBytes::new(chain_limit.min(state.limit(time, validity))) }
     }
 
     /// Removes the batches that have expired by this time, and returns them, the largest first. Those from before the limit
@@ -207,7 +209,7 @@ impl State {
         self.waiting.retain(|_, wait| time < wait.until + LONGEST_WAIT_SECONDS);
         let last = self.waiting.get(&batch.largest.workflow);
         let seconds = last.map_or(PAUSE_VALIDITIES * validity, |last| 2 * last.seconds).min(LONGEST_WAIT_SECONDS);
-        if last.is_some() || self.waiting.len() < MOST_RECORDS {
+        if last.is_some() || self.waiting.len() < MAX_RECORDS {
             self.waiting
                 .insert(batch.largest.workflow, Wait { bytes: batch.largest.bytes, seconds, until: time + seconds });
         }

@@ -25,18 +25,18 @@ pub const DEFERRED: &str = "put_off";
 /// The outcome of one that is deferred for lack of room on the chain.
 pub const CHAIN_FULL: &str = "chain_full";
 
-/// A run may queue for one of this many parts of a slot. Longer queues would lose work at the slot's end, and shorter
+/// A run may queue for the slot's length divided by this. Longer queues would lose work at the slot's end, and shorter
 /// ones would share fewer requests.
-const PARTS: u32 = 6;
+const QUEUE_SLOT_DIVISOR: u32 = 6;
 /// The fewest runs that are checked before their turn. With fewer, their checks would not share requests.
-const LEAST_LOOKAHEAD: usize = 128;
+const MIN_LOOKAHEAD: usize = 128;
 /// An operator counts as overloaded for this many slots after one that deferred runs.
 const OVERLOADED_SLOTS: Slot = 8;
 /// The consecutive requests of an ordinary run: a script's reads, its session, its policy and its dry runs.
 const ROUND_TRIPS: u32 = 8;
 /// The time of a run is averaged over about this many, so that a slow script changes it little.
 const AVERAGED_RUNS: u32 = 16;
-/// Pause between two looks at whether requests still wait for the endpoint's rate.
+/// Pause between two checks whether requests still wait for the endpoint's rate.
 const RATE_POLL: Duration = Duration::from_millis(10);
 
 /// Counts occurrences that are deferred for lack of time.
@@ -73,14 +73,16 @@ pub struct LoadControl {
 struct State {
     /// The runs in progress.
     runs: usize,
-    /// Those that are younger than their requests' round trips.
+    /// The runs that are younger than [`LoadControl::request_latency`], and so may only be waiting for the endpoint.
     travelling: usize,
     /// The runs in progress whose scripts have not ended.
     scripts: usize,
-    /// Those of them that need no processor for now.
+    /// The scripts that are waiting, and need no processor.
     suspended: usize,
-    /// The runs that ended in time during the newest slot, and during the one before.
-    done: [usize; 2],
+    /// The runs that ended in time during the newest slot.
+    done: usize,
+    /// The same for the slot before.
+    done_before: usize,
     /// A moving average of the time from a run's start to its end.
     run_time: Duration,
     /// When the newest slot's runs arrived.
@@ -92,7 +94,7 @@ struct State {
 struct SlotState {
     room: Arc<Room>,
     proposed: HashSet<Occurrence>,
-    /// Those that offer a tip.
+    /// The occurrences that offer a tip.
     tipped: HashSet<Occurrence>,
     /// Its runs keep their turn while this many later slots arrive, because its plan waits for a remote endpoint.
     overlap: Slot,
@@ -112,11 +114,13 @@ impl State {
         self.slots.entry(slot).or_default()
     }
 
-    /// The runs that end in this time, at the recent rate. At first it doubles with every round of runs.
+    /// The number of runs that end within `time`, at the higher of this slot's and the previous slot's rates. From idle, it
+    /// doubles with every round of runs.
     fn draining(&self, time: Duration, slot: Duration) -> usize {
-        let passed = self.since.map_or(time, |since| since.elapsed().max(time));
-        let [now, before] = self.done.map(|done| done as f64);
-        (now * time.div_duration_f64(passed)).max(before * time.div_duration_f64(slot)).round() as usize
+        let elapsed = self.since.map_or(time, |since| since.elapsed().max(time));
+        let at_current_rate = self.done as f64 * time.div_duration_f64(elapsed);
+        let at_previous_rate = self.done_before as f64 * time.div_duration_f64(slot);
+        at_current_rate.max(at_previous_rate).round() as usize
     }
 }
 
@@ -159,10 +163,10 @@ impl LoadControl {
     /// At most `most` occurrences are in progress. `slot` is the length of a slot.
     #[must_use]
     pub fn new(most: usize, slot: Duration) -> Arc<Self> {
-        Self::of(Machine { processors: usize::MAX, runs: most.max(1), scripts: usize::MAX }, None, slot)
+        Self::for_machine(Machine { processors: usize::MAX, runs: most.max(1), scripts: usize::MAX }, None, slot)
     }
 
-    pub(crate) fn of(machine: Machine, endpoint: Option<Arc<Rpc>>, slot: Duration) -> Arc<Self> {
+    pub(crate) fn for_machine(machine: Machine, endpoint: Option<Arc<Rpc>>, slot: Duration) -> Arc<Self> {
         Arc::new(Self {
             quota: Quota::new(slot),
             machine,
@@ -185,15 +189,17 @@ impl LoadControl {
 
     /// Lets an occurrence run although others have filled its slot's room.
     pub(super) fn exempt_from_room(&self, slot: Slot, occurrence: Occurrence) {
-        self.state.lock().slots.entry(slot).and_modify(|of_slot| of_slot.tipped.extend([occurrence]));
+        if let Some(slot_state) = self.state.lock().slots.get_mut(&slot) {
+            slot_state.tipped.insert(occurrence);
+        }
     }
 
     /// Lets a slot's runs wait for a resource until `last_start`, and for this long although later slots begin.
     pub(super) fn allow_waiting(&self, slot: Slot, time: Duration, last_start: Deadline) {
         let mut state = self.state.lock();
-        let of_slot = state.slot(slot);
-        of_slot.overlap = time.div_duration_f64(self.slot) as Slot;
-        of_slot.last_start = Some(last_start);
+        let slot_state = state.slot(slot);
+        slot_state.overlap = time.div_duration_f64(self.slot) as Slot;
+        slot_state.last_start = Some(last_start);
     }
 
     /// Records that a script waits for something other than a processor.
@@ -205,12 +211,14 @@ impl LoadControl {
 
     /// Records that a slot's occurrences have arrived. They take precedence over earlier ones.
     pub fn begin(&self, slot: Slot) {
-        if self.newest.send_if_modified(|newest| std::mem::replace(newest, slot) != slot) {
+        let is_new = self.newest.send_if_modified(|newest| std::mem::replace(newest, slot) != slot);
+        if is_new {
             let is_overloaded = self.has_recently_deferred();
             let mut state = self.state.lock();
-            state.done = [0, state.done[0]];
+            state.done_before = state.done;
+            state.done = 0;
             state.since = Some(Instant::now());
-            metrics::gauge!("ditto_operator_quota").set(if is_overloaded { state.done[1] as f64 } else { 0.0 });
+            metrics::gauge!("ditto_operator_quota").set(if is_overloaded { state.done_before as f64 } else { 0.0 });
         }
     }
 
@@ -220,26 +228,29 @@ impl LoadControl {
     }
 
     pub(super) fn is_proposed(&self, slot: Slot, occurrence: Occurrence) -> bool {
-        self.state.lock().slots.get(&slot).is_some_and(|of_slot| of_slot.proposed.contains(&occurrence))
+        self.state.lock().slots.get(&slot).is_some_and(|slot_state| slot_state.proposed.contains(&occurrence))
     }
 
     /// Records that a slot defers runs, and counts it once with the resource that was short.
     pub(crate) fn note_shortage(&self, slot: Slot, deferral: Deferral) {
         let is_congested = self.endpoint.as_deref().is_some_and(is_congested);
         let mut state = self.state.lock();
-        let of_slot = state.slot(slot);
-        if of_slot.shortage.is_some() {
+        let slot_state = state.slot(slot);
+        if slot_state.shortage.is_some() {
             return;
         }
-        let longest = of_slot.waited.iter().max_by_key(|(_, time)| **time).map(|(resource, _)| *resource);
-        let resource = match longest {
-            _ if deferral == Deferral::NoRoom || of_slot.room.is_full() => Resource::BlockSpace,
-            Some(resource) => resource,
-            // Its checks took the time.
-            None if is_congested => Resource::Endpoint,
-            None => Resource::Processor,
+        let longest_wait = slot_state.waited.iter().max_by_key(|(_, time)| **time).map(|(resource, _)| *resource);
+        let resource = if deferral == Deferral::NoRoom || slot_state.room.is_full() {
+            Resource::BlockSpace
+        } else if let Some(resource) = longest_wait {
+            resource
+        } else if is_congested {
+            // No run has waited here, so the trigger checks took the time.
+            Resource::Endpoint
+        } else {
+            Resource::Processor
         };
-        of_slot.shortage = Some(resource);
+        slot_state.shortage = Some(resource);
         resource.count(1);
     }
 
@@ -252,19 +263,19 @@ impl LoadControl {
         let newest = *self.newest.borrow();
         let state = self.state.lock();
         let recent = state.slots.iter().filter(|(slot, _)| slot.abs_diff(newest) <= OVERLOADED_SLOTS);
-        recent.filter_map(|(_, of_slot)| of_slot.shortage).collect()
+        recent.filter_map(|(_, slot_state)| slot_state.shortage).collect()
     }
 
     /// How many runs should be checked before their turn, so that the gate never waits for a check.
     pub(crate) fn lookahead(&self) -> usize {
-        let travel = self.travel();
+        let latency = self.request_latency();
         // Checks beyond a busy processor's rate only take time from its runs. At an endpoint's rate, they share requests.
         let shortages = self.recent_shortages();
         if shortages.contains(&Resource::Processor) && !shortages.contains(&Resource::Endpoint) {
-            return LEAST_LOOKAHEAD.max(self.state.lock().draining(self.slot / 2 + travel, self.slot));
+            return MIN_LOOKAHEAD.max(self.state.lock().draining(self.slot / 2 + latency, self.slot));
         }
         let half_a_slot = self.state.lock().draining(self.slot / 2, self.slot);
-        LEAST_LOOKAHEAD.max(self.machine.most_travelling(travel)).max(half_a_slot)
+        MIN_LOOKAHEAD.max(self.machine.max_travelling(latency)).max(half_a_slot)
     }
 
     /// Waits until an occurrence may begin. `useful` is the time until which a performer may still propose its
@@ -274,10 +285,11 @@ impl LoadControl {
     /// When it is deferred.
     pub async fn acquire(
         self: &Arc<Self>,
-        (slot, occurrence): (Slot, Occurrence),
+        run: (Slot, Occurrence),
         useful: Deadline,
         until: Deadline,
     ) -> Result<Permit, Deferral> {
+        let (slot, occurrence) = run;
         let mut permit = self.admit(slot, occurrence, useful, until).await?;
         permit.work = Some(self.quota.begin(slot));
         Ok(permit)
@@ -292,12 +304,12 @@ impl LoadControl {
         until: Deadline,
     ) -> Result<Permit, Deferral> {
         let too_late = async {
-            passed(useful).await;
-            self.unless_proposed(slot, occurrence, until).await;
+            wait_until(useful).await;
+            self.wait_if_proposed(slot, occurrence, until).await;
         };
         let overtaken = async {
-            self.overtaken(slot).await;
-            self.unless_proposed(slot, occurrence, until).await;
+            self.wait_until_overtaken(slot).await;
+            self.wait_if_proposed(slot, occurrence, until).await;
         };
         // A late run still begins if it need not wait.
         tokio::select! {
@@ -308,34 +320,38 @@ impl LoadControl {
         }
     }
 
-    /// Returns at once, unless a proposal needs this occurrence's vote.
-    async fn unless_proposed(&self, slot: Slot, occurrence: Occurrence, until: Deadline) {
+    /// Waits for `until` if a proposal needs this occurrence's vote, and returns at once otherwise.
+    async fn wait_if_proposed(&self, slot: Slot, occurrence: Occurrence, until: Deadline) {
         if self.is_proposed(slot, occurrence) {
-            passed(until).await;
+            wait_until(until).await;
         }
     }
 
+    /// Waits for its turn and for every resource, and then counts the run as begun.
     async fn enter(self: &Arc<Self>, slot: Slot, occurrence: Occurrence, until: Deadline) -> Result<Permit, Deferral> {
-        let _first = self.queue.lock().await;
+        let _turn = self.queue.lock().await;
         while let Some(resource) = self.machine.lacks(self.usage(slot, occurrence)?) {
             let began = Instant::now();
             let pause = if resource == Resource::Endpoint { RATE_POLL } else { self.slot };
+            // The resources are checked again, whether a run has ended or the pause has passed.
             drop(tokio::time::timeout(pause, self.released.notified()).await);
             *self.state.lock().slot(slot).waited.entry(resource).or_default() += began.elapsed();
         }
-        let travel = self.travel();
+        let latency = self.request_latency();
         let mut state = self.state.lock();
         state.runs += 1;
-        state.travelling += usize::from(!travel.is_zero());
+        if !latency.is_zero() {
+            state.travelling += 1;
+        }
         state.scripts += 1;
         state.slot(slot).begun += 1;
         let (held, ended) = oneshot::channel();
-        tokio::spawn(self.clone().follow(slot, travel, ended, until));
+        tokio::spawn(self.clone().follow(slot, latency, ended, until));
         Ok(Permit { _held: held, work: None, in_sandbox: Some(self.clone()) })
     }
 
-    /// The time that a run's requests spend on their way.
-    pub(super) fn travel(&self) -> Duration {
+    /// The total round-trip time of an ordinary run's consecutive requests.
+    pub(super) fn request_latency(&self) -> Duration {
         ROUND_TRIPS * self.endpoint.as_deref().map_or(Duration::ZERO, round_trip)
     }
 
@@ -344,13 +360,15 @@ impl LoadControl {
         self.state.lock().run_time
     }
 
-    /// The resources' use, as it concerns this occurrence. Fails if the chain has no room for it.
+    /// The usage of the resources that this occurrence needs. Fails if the chain has no room for it.
     fn usage(&self, slot: Slot, occurrence: Occurrence) -> Result<Usage, Deferral> {
-        let travel = self.travel();
+        let latency = self.request_latency();
         let state = self.state.lock();
-        let needs_room = |of: &&SlotState| !of.proposed.contains(&occurrence) && !of.tipped.contains(&occurrence);
+        let needs_room = |slot_state: &&SlotState| {
+            !slot_state.proposed.contains(&occurrence) && !slot_state.tipped.contains(&occurrence)
+        };
         let limited = state.slots.get(&slot).filter(needs_room);
-        let room = limited.map_or(usize::MAX, |of_slot| of_slot.room.operations_left());
+        let room = limited.map_or(usize::MAX, |slot_state| slot_state.room.operations_left());
         if room == 0 {
             return Err(Deferral::NoRoom);
         }
@@ -359,20 +377,22 @@ impl LoadControl {
             scripts: state.scripts,
             computing: state.scripts.saturating_sub(state.suspended),
             travelling: state.travelling,
-            travel,
-            draining: state.draining(self.slot / PARTS, self.slot),
+            latency,
+            draining: state.draining(self.slot / QUEUE_SLOT_DIVISOR, self.slot),
             is_waiting_for_rate: self.endpoint.as_deref().is_some_and(is_waiting_for_rate),
             is_congested: self.endpoint.as_deref().is_some_and(is_congested),
-            operations: limited.map_or(0, |of_slot| of_slot.begun.saturating_sub(of_slot.ended)),
+            operations: limited.map_or(0, |slot_state| slot_state.begun.saturating_sub(slot_state.ended)),
             room,
         })
     }
 
     /// Counts a run as in progress until it has `ended`.
-    async fn follow(self: Arc<Self>, slot: Slot, travel: Duration, mut ended: oneshot::Receiver<()>, until: Deadline) {
+    async fn follow(self: Arc<Self>, slot: Slot, latency: Duration, mut ended: oneshot::Receiver<()>, until: Deadline) {
         let began = Instant::now();
-        let has_ended = tokio::time::timeout(travel, &mut ended).await.is_ok();
-        self.state.lock().travelling -= usize::from(!travel.is_zero());
+        let has_ended = tokio::time::timeout(latency, &mut ended).await.is_ok();
+        if !latency.is_zero() {
+            self.state.lock().travelling -= 1;
+        }
         // With a timeout, because a few workflows with slow reads could otherwise hold all permits.
         let has_ended = has_ended || tokio::time::timeout(self.slot, ended).await.is_ok();
         // A run that its deadline cut short would otherwise look like a quick one, and make the overload worse.
@@ -380,25 +400,29 @@ impl LoadControl {
         let mut state = self.state.lock();
         state.runs -= 1;
         state.run_time = (state.run_time * (AVERAGED_RUNS - 1) + began.elapsed()) / AVERAGED_RUNS;
-        state.slots.entry(slot).and_modify(|of_slot| of_slot.ended += 1);
-        state.done[0] += usize::from(has_ended && !is_late);
+        if let Some(slot_state) = state.slots.get_mut(&slot) {
+            slot_state.ended += 1;
+        }
+        if has_ended && !is_late {
+            state.done += 1;
+        }
         self.released.notify_one();
     }
 
     /// Waits until a slot's runs may wait no longer.
-    async fn overtaken(&self, slot: Slot) {
-        let limits = self.state.lock().slots.get(&slot).map(|of_slot| (of_slot.overlap, of_slot.last_start));
+    async fn wait_until_overtaken(&self, slot: Slot) {
+        let limits = self.state.lock().slots.get(&slot).map(|slot_state| (slot_state.overlap, slot_state.last_start));
         let (overlap, last_start) = limits.unwrap_or_default();
         let mut newest = self.newest.subscribe();
         tokio::select! {
             // The sender lives as long as `self`.
             _ = newest.wait_for(|newest| *newest > slot + overlap) => {}
-            () = passed(last_start.unwrap_or(Deadline::none())) => {}
+            () = wait_until(last_start.unwrap_or(Deadline::none())) => {}
         }
     }
 }
 
-async fn passed(deadline: Deadline) {
+async fn wait_until(deadline: Deadline) {
     match deadline.instant() {
         Some(at) => tokio::time::sleep_until(at.into()).await,
         None => std::future::pending().await,

@@ -25,7 +25,7 @@ const WEIGHT_UNIT: Duration = Duration::from_millis(4);
 const MAX_TIMES: usize = 65_536;
 
 #[derive(Debug, PartialEq, Eq, Hash)]
-enum Of {
+enum Key {
     /// Not the payer, because anybody may name a sponsor.
     Account(Address),
     Workflow(WorkflowId),
@@ -35,7 +35,7 @@ enum Of {
 #[derive(Debug)]
 pub struct Costs {
     /// The CPU times of the last runs, for accounts that have had a slow one.
-    times: Cache<Of, Duration, MAX_TIMES>,
+    times: Cache<Key, Duration, MAX_TIMES>,
     permits: Semaphore,
 }
 
@@ -50,21 +50,23 @@ impl Costs {
     }
 
     /// Records the CPU time of a workflow's run. One that did not finish cannot lower it.
-    pub fn note(&self, workflow: WorkflowId, took: Duration, to_its_end: bool) {
-        let least = |last: Option<&Duration>| last.copied().filter(|_| !to_its_end).unwrap_or_default();
-        self.times.update(Of::Workflow(workflow), |last| took.max(least(last)));
+    pub fn note(&self, workflow: WorkflowId, took: Duration, has_finished: bool) {
+        self.times.update(Key::Workflow(workflow), |last| match last {
+            Some(last) if !has_finished => took.max(*last),
+            _ => took,
+        });
     }
 
     /// Like [`Self::note`], and also for the account.
-    pub fn charge(&self, account: Address, workflow: WorkflowId, took: Duration, to_its_end: bool) {
-        if took > CHEAP_CPU_TIME || (to_its_end && self.last_time(account, workflow).is_some()) {
-            self.note(workflow, took, to_its_end);
-            self.times.insert(Of::Account(account), took);
+    pub fn charge(&self, account: Address, workflow: WorkflowId, took: Duration, has_finished: bool) {
+        if took > CHEAP_CPU_TIME || (has_finished && self.last_time(account, workflow).is_some()) {
+            self.note(workflow, took, has_finished);
+            self.times.insert(Key::Account(account), took);
         }
     }
 
     fn last_time(&self, account: Address, workflow: WorkflowId) -> Option<Duration> {
-        self.times.get(&Of::Workflow(workflow)).or_else(|| self.times.get(&Of::Account(account)))
+        self.times.get(&Key::Workflow(workflow)).or_else(|| self.times.get(&Key::Account(account)))
     }
 
     /// The number of its payer's turns that a workflow takes in the slot's order. One that has not run yet counts like
@@ -78,7 +80,7 @@ impl Costs {
     /// Whether a workflow's last run was expensive.
     #[must_use]
     pub fn are_high(&self, workflow: WorkflowId) -> bool {
-        self.times.get(&Of::Workflow(workflow)).is_some_and(|took| took >= EXPENSIVE_CPU_TIME)
+        self.times.get(&Key::Workflow(workflow)).is_some_and(|took| took >= EXPENSIVE_CPU_TIME)
     }
 
     /// Waits until a workflow may run; only expensive ones wait. `None` when that is not before `until`.

@@ -38,9 +38,10 @@ impl Offers {
 
     /// Sends this member's quota for a slot to the peers. `None` is sent once, to withdraw a quota.
     pub async fn make(&self, slot: Slot, set: &OperatorSet, member: usize, quota: Option<usize>) {
-        let (Some(own), Ok(member)) = (set.members.get(member), u32::try_from(member)) else { return };
+        let Some(own) = set.members.get(member) else { return };
+        let Ok(member) = u32::try_from(member) else { return };
         let quota = quota.and_then(|quota| u32::try_from(quota).ok()).unwrap_or(Offer::UNLIMITED);
-        if quota == Offer::UNLIMITED && self.of(own.controller, slot).is_none() {
+        if quota == Offer::UNLIMITED && self.offered_quota(own.controller, slot).is_none() {
             return;
         }
         self.note(slot, own.controller, quota);
@@ -71,7 +72,7 @@ impl Offers {
     pub fn agreed(&self, slot: Slot, set: &OperatorSet, rule: &TaskRule) -> Option<usize> {
         let offered = set.members.iter().enumerate();
         let mut offered: Vec<(u32, usize)> =
-            offered.filter_map(|(index, member)| Some((self.of(member.controller, slot)?, index))).collect();
+            offered.filter_map(|(index, member)| Some((self.offered_quota(member.controller, slot)?, index))).collect();
         if offered.is_empty() {
             return None;
         }
@@ -87,7 +88,7 @@ impl Offers {
     }
 
     /// An operator's limit in a slot. An operator that is behind offers late, so its previous offer counts until then.
-    fn of(&self, controller: Address, slot: Slot) -> Option<u32> {
+    fn offered_quota(&self, controller: Address, slot: Slot) -> Option<u32> {
         let quotas = self.quotas();
         let last = quotas.range(slot.saturating_sub(1)..=slot).rev().find_map(|(_, quotas)| quotas.get(&controller));
         last.copied().filter(|quota| *quota != Offer::UNLIMITED)

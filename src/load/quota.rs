@@ -124,7 +124,7 @@ pub struct Timing {
 impl Timing {
     /// How much earlier than wanted the last slot's last run began, in slots. Negative if the operator is behind.
     fn spare(&self, last: &Counts, length: Duration) -> f64 {
-        let ready = last.last_begun.filter(|_| last.have_all_begun()).unwrap_or(self.now);
+        let ready = if last.have_all_begun() { last.last_begun.unwrap_or(self.now) } else { self.now };
         let lead = (self.now + self.until_start).saturating_duration_since(ready);
         let ahead = self.ahead.div_duration_f64(length);
         let wanted = if self.ahead.is_zero() { LEAD } else { ahead + EARLY_LEAD };
@@ -219,7 +219,7 @@ impl Quota {
     pub async fn used_up(&self, slot: Slot) {
         loop {
             let begun = self.begun.notified();
-            if self.state().slots.get(&slot).is_some_and(|of| of.has_deferred() && of.have_all_begun()) {
+            if self.state().slots.get(&slot).is_some_and(|counts| counts.has_deferred() && counts.have_all_begun()) {
                 return;
             }
             begun.await;
@@ -258,7 +258,7 @@ impl State {
         let spare = if follows { timing.spare(&last, length) } else { 0.0 };
         let own = self.capacity.map(|capacity| with_lead(capacity, spare));
         // Peers rely on an offer. Operators are often delayed together; if they all did less, the rest would waste work.
-        let offered = last.offered.filter(|_| follows).unwrap_or_default();
+        let offered = if follows { last.offered.unwrap_or_default() } else { 0 };
         let is_in_reach =
             |agreed: &usize| *agreed <= offered || own.is_none_or(|own| *agreed as f64 <= SPREAD * own as f64);
         let quota = agreed.filter(is_in_reach).or(own).map(|quota| quota.max(MIN_QUOTA));
@@ -277,19 +277,23 @@ impl State {
             last.took_long = last.begun > BASE && self.meter.busy(now) > length.mul_f64(LONG);
         }
         let measured = self.meter.measure(now, length).max(MIN_QUOTA as f64);
-        let mut recent = self.slots.values().rev().take(RECENT_SLOTS).map(|of| of.is_overloaded() || of.took_long);
-        let least = if self.capacity.is_some() { 1 } else { OVERLOADED_SLOTS };
-        let is_lasting = recent.clone().filter(|is_overloaded| *is_overloaded).count() >= least;
-        self.capacity = match self.capacity {
-            _ if !is_lasting => None,
-            // A slot with little work does not show what the operator can do.
-            known if recent.next() == Some(false) => known,
-            Some(known) if (known / SPREAD..known * SPREAD).contains(&measured) => {
-                Some(known + WEIGHT * (measured - known))
-            }
-            Some(known) => Some(measured.clamp(known / MOST_FALL, known * MOST_RISE)),
-            None => Some(measured),
-        };
+        let mut recent =
+            self.slots.values().rev().take(RECENT_SLOTS).map(|counts| counts.is_overloaded() || counts.took_long);
+        let needed = if self.capacity.is_some() { 1 } else { OVERLOADED_SLOTS };
+        let is_lasting = recent.clone().filter(|is_overloaded| *is_overloaded).count() >= needed;
+        if !is_lasting {
+            self.capacity = None;
+            return;
+        }
+        // A slot with little work does not show what the operator can do.
+        if recent.next() == Some(false) {
+            return;
+        }
+        self.capacity = Some(match self.capacity {
+            Some(old) if (old / SPREAD..old * SPREAD).contains(&measured) => old + WEIGHT * (measured - old),
+            Some(old) => measured.clamp(old / MOST_FALL, old * MOST_RISE),
+            None => measured,
+        });
     }
 
     fn offer(&mut self, slot: Slot) -> Option<usize> {

@@ -8,10 +8,10 @@ use std::time::Duration;
 
 /// This many runs may be in progress whatever the load, so that a few slow ones do not stop the others.
 pub(super) const BASE: usize = 16;
-/// This many may be in progress even if fewer operations would fill the chain's room, because most runs may have none.
+/// This many runs may be in progress even if the chain has room for fewer operations, because most runs may produce none.
 const BASE_OF_ROOM: usize = 8;
 /// The scripts that compute or are ready to, for each processor. More would only queue in the sandbox.
-const COMPUTING: usize = 4;
+const COMPUTING_PER_PROCESSOR: usize = 4;
 /// The processor time of a typical run in a release build.
 const RUN_TIME: Duration = Duration::from_millis(4);
 
@@ -33,7 +33,7 @@ impl Resource {
     }
 }
 
-/// What this machine has.
+/// The capacity of this machine.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Machine {
     pub processors: usize,
@@ -52,10 +52,10 @@ pub(super) struct Usage {
     pub scripts: usize,
     /// The scripts that wait for no read.
     pub computing: usize,
-    /// The runs that have taken no longer than `travel`.
+    /// The runs that are younger than `latency`, and so may only be waiting for the endpoint.
     pub travelling: usize,
-    /// The time that a run's requests spend on their way.
-    pub travel: Duration,
+    /// The total round-trip time of a run's consecutive requests.
+    pub latency: Duration,
     /// The runs that the machine finishes in the time for which a run may queue.
     pub draining: usize,
     pub is_waiting_for_rate: bool,
@@ -63,23 +63,23 @@ pub(super) struct Usage {
     pub is_congested: bool,
     /// The operations that the slot's runs in progress may add.
     pub operations: usize,
-    /// Those for which the chain has room.
+    /// The further operations for which the chain has room.
     pub room: usize,
 }
 
 impl Machine {
     /// The most runs that count as no load while their requests travel: as many as the processors finish in that time.
-    pub(super) fn most_travelling(self, travel: Duration) -> usize {
-        (self.processors as f64 * travel.div_duration_f64(RUN_TIME)) as usize
+    pub(super) fn max_travelling(self, latency: Duration) -> usize {
+        (self.processors as f64 * latency.div_duration_f64(RUN_TIME)) as usize
     }
 
-    /// The resource that has no room for another run.
+    /// The first resource that does not allow another run, if any.
     pub(super) fn lacks(self, usage: Usage) -> Option<Resource> {
-        let queued = usage.runs.saturating_sub(usage.travelling.min(self.most_travelling(usage.travel)));
+        let queued = usage.runs.saturating_sub(usage.travelling.min(self.max_travelling(usage.latency)));
         let queued_at = if usage.is_congested { Resource::Endpoint } else { Resource::Processor };
         let limits = [
             (Resource::BlockSpace, usage.operations >= usage.room.max(BASE_OF_ROOM)),
-            (Resource::Processor, usage.computing >= self.processors.saturating_mul(COMPUTING)),
+            (Resource::Processor, usage.computing >= self.processors.saturating_mul(COMPUTING_PER_PROCESSOR)),
             (Resource::Endpoint, usage.is_waiting_for_rate && usage.runs >= BASE),
             (queued_at, queued >= BASE + usage.draining),
             (Resource::Memory, usage.runs >= self.runs || usage.scripts >= self.scripts),
@@ -95,8 +95,8 @@ mod tests {
     #[test]
     fn waiting_is_no_load_and_each_resource_has_its_own_limit() {
         let lacks = |usage| Machine { processors: 2, runs: 512, scripts: 128 }.lacks(usage);
-        let travel = Duration::from_millis(800);
-        let waiting = Usage { runs: 300, travelling: 300, travel, operations: 300, room: 500, ..Usage::default() };
+        let latency = Duration::from_millis(800);
+        let waiting = Usage { runs: 300, travelling: 300, latency, operations: 300, room: 500, ..Usage::default() };
         assert_eq!(lacks(waiting), None);
         assert_eq!(lacks(Usage { travelling: 250, ..waiting }), Some(Resource::Processor));
         assert_eq!(lacks(Usage { travelling: 250, is_congested: true, ..waiting }), Some(Resource::Endpoint));

@@ -28,8 +28,8 @@ const PACKING: f64 = 0.9;
 /// Operators propose at least this multiple of what was included, to find room that blocks do not show. It adds a
 /// whole batch to five, because an incomplete sixth one would be left out.
 const PROBE: f64 = 1.2;
-/// Operations pay their submitter a surplus, with which it can bid at least one part in this many of the base fee.
-const SURPLUS_PARTS: u128 = 16;
+/// Operations pay their submitter a surplus, with which it can raise its tip by at least the base fee divided by this.
+const SURPLUS_DIVISOR: u128 = 16;
 /// The least room of a slot, in gas: a batch that pays for its certificate.
 const MIN_GAS: u64 = 1_000_000;
 /// Attesters simulate this multiple of the room, because the performer's estimate may be a little higher.
@@ -50,7 +50,7 @@ impl Supply {
     /// `included` is the gas of the network's operations in these blocks, and `tip` the one that operations pay.
     fn new(space: &BlockSpace, included: u64, tip: u64, base_fee: u128, slot: Duration) -> Self {
         let own = included / space.blocks().len().max(1) as u64;
-        let bid = tip.saturating_add(u64::try_from(base_fee / SURPLUS_PARTS).unwrap_or(u64::MAX));
+        let bid = tip.saturating_add(u64::try_from(base_fee / SURPLUS_DIVISOR).unwrap_or(u64::MAX));
         // The room below the bid may contain the network's own transactions, so they are not added to it.
         let per_block = own.saturating_add(space.room(tip)).max(space.room(bid)).min(space.gas_limit());
         let usable = (PACKING * per_block as f64).max(PROBE * own as f64);
@@ -78,10 +78,11 @@ struct State {
     without_bid: Option<Supply>,
     /// The supply of later slots that this one may use, in slots: operations stay valid for several.
     credit: f64,
-    /// The gas of each operation in its dry run, and the sum.
+    /// The gas of each operation in its dry run.
     operations: HashMap<Occurrence, u64>,
+    /// The total gas of `operations`.
     built: u64,
-    /// The same for tipped operations, which do not count towards the sum.
+    /// The gas of each tipped operation. It does not count towards `built`.
     tipped: HashMap<Occurrence, u64>,
     measured: Option<Measured>,
     /// The average gas of earlier slots' operations.
@@ -121,11 +122,11 @@ impl Room {
         let previous = previous.0.lock();
         let used = previous.supply.map_or(0.0, |supply| previous.built as f64 / supply.per_slot as f64);
         // Submitters queue transactions for half of their validity.
-        let most = (validity_slots as f64 / 2.0 - 1.0).max(0.0);
+        let max_credit = (validity_slots as f64 / 2.0 - 1.0).max(0.0);
         *self.0.lock() = State {
             supply: previous.supply,
             without_bid: previous.without_bid,
-            credit: (previous.credit + 1.0 - used).clamp(0.0, most),
+            credit: (previous.credit + 1.0 - used).clamp(0.0, max_credit),
             usual_gas: Some(previous.operation_gas()),
             scarce_slots: if previous.is_full() { validity_slots } else { previous.scarce_slots.saturating_sub(1) },
             ..State::default()
@@ -250,9 +251,9 @@ impl Room {
     fn batch_gas_with(&self, supply: Option<Supply>) -> u64 {
         let Some(Supply { per_block, .. }) = supply else { return u64::MAX };
         // The rest of a full block stays unused, so smaller batches gain as much there as their certificates cost.
-        let parts = if self.is_full() { 4 } else { 2 };
+        let divisor = if self.is_full() { 4 } else { 2 };
         // Less than all of the room, because submitters may add a margin.
-        (per_block / parts).max((per_block / 5 * 4).clamp(ECONOMIC_BATCH_GAS / 2, ECONOMIC_BATCH_GAS))
+        (per_block / divisor).max((per_block / 5 * 4).clamp(ECONOMIC_BATCH_GAS / 2, ECONOMIC_BATCH_GAS))
     }
 }
 

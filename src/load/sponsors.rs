@@ -23,7 +23,8 @@ enum Consent {
     Pays,
     /// It accepted the last trial.
     Accepted,
-    /// It refused, and is not asked again before `until`. With `may_run`, it has yet to see one run's calls.
+    /// It refused, and is not asked again before `until`. With `may_run`, the script may still run once, so that the
+    /// paymaster is asked about real calls.
     Refused { until: Slot, pause: Slot, may_run: bool },
 }
 
@@ -59,19 +60,19 @@ impl Sponsors {
 
     /// Records that the chain shows an operation that the paymaster paid for. Later answers take precedence.
     pub(crate) fn has_paid(&self, workflow: WorkflowId) {
-        self.0.update(workflow, |known| known.copied().unwrap_or(Consent::Pays));
+        self.0.update(workflow, |consent| consent.copied().unwrap_or(Consent::Pays));
     }
 
     /// Records that the paymaster accepted a run's operation, or only a trial.
-    pub(crate) fn accepted(&self, workflow: WorkflowId, is_of_run: bool) {
-        self.0.insert(workflow, if is_of_run { Consent::Pays } else { Consent::Accepted });
+    pub(crate) fn accepted(&self, workflow: WorkflowId, is_real_run: bool) {
+        self.0.insert(workflow, if is_real_run { Consent::Pays } else { Consent::Accepted });
     }
 
     /// Records a refusal. Each pause is eight times the last.
     pub(crate) fn refused(&self, workflow: WorkflowId, slot: Slot, may_run: bool) {
         self.0.update(workflow, |before| {
             let pause = match before {
-                Some(known @ Consent::Refused { until, .. }) if slot < *until => return *known,
+                Some(refusal @ Consent::Refused { until, .. }) if slot < *until => return *refusal,
                 Some(Consent::Refused { pause, .. }) => MAX_PAUSE.min(8 * pause),
                 _ => MAX_PAUSE / 8,
             };

@@ -31,7 +31,7 @@ pub(super) struct Meter {
 }
 
 impl Meter {
-    /// Counts the time until now, and returns the work for a change.
+    /// Adds the busy time up to `now`, and returns the work in progress for the caller to update.
     pub fn at(&mut self, now: Instant) -> &mut InProgress {
         let InProgress { others, runs } = self.in_progress;
         let working = if others > 0 { FULL_CONCURRENCY } else { runs.min(FULL_CONCURRENCY) };

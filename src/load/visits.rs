@@ -2,16 +2,17 @@
 
 use parking_lot::Mutex;
 
-/// The event triggers that search their past in the first slot. The number grows by a quarter while the searches finish
+/// The event triggers that may query their past logs in the first slot. It grows by a quarter while the searches finish
 /// within a slot, and otherwise shrinks by half.
 pub(crate) const FIRST_SEARCHES: usize = 256;
 /// This many start in every slot, even if earlier ones do not finish.
-const LEAST_SEARCHES: usize = 16;
+const MIN_SEARCHES: usize = 16;
 
 #[derive(Debug)]
 pub(crate) struct Visits {
-    /// Workflows that are new, or stay awake.
+    /// The limit per slot on workflows that are new, or stay awake.
     pub awake: usize,
+    /// The limit on event triggers that query their past logs at once.
     searches: Mutex<usize>,
 }
 
@@ -22,10 +23,12 @@ impl Visits {
 
     /// The searches that may start now, given those that were in progress and those that still are.
     pub(crate) fn searches(&self, started: usize, unfinished: usize) -> usize {
-        let part = &mut *self.searches.lock();
-        if started >= *part {
-            *part = if unfinished > *part / 8 { *part / 2 } else { *part + *part / 4 }.max(LEAST_SEARCHES);
+        let mut limit = self.searches.lock();
+        if started >= *limit {
+            let is_behind = unfinished > *limit / 8;
+            let next = if is_behind { *limit / 2 } else { *limit + *limit / 4 };
+            *limit = next.max(MIN_SEARCHES);
         }
-        part.saturating_sub(unfinished).max(LEAST_SEARCHES)
+        limit.saturating_sub(unfinished).max(MIN_SEARCHES)
     }
 }

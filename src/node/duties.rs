@@ -10,7 +10,6 @@ use ditto_executor::config::ExecutorConfig;
 use ditto_executor::service::Shared;
 use ditto_executor::turn::Turn as ExecutorTurn;
 use ditto_p2p::Network;
-use ditto_protocol::clock::Clock;
 use ditto_settlement::internal::{SlasherClient, Watcher};
 use ditto_settlement::tx::Account;
 use ditto_stake::rewards::Books;
@@ -28,7 +27,8 @@ use crate::observe::income::{self, Income};
 
 pub(super) struct Duties {
     pub standby: Option<Standby>,
-    pub standing_by: standby::Ends,
+    /// The pipeline's channels to and from the standby.
+    pub standby_ends: standby::Ends,
     pub presence: Option<Presence>,
     /// For the executor, which starts after the pipeline.
     pub vaults: Option<(ExecutorConfig, Shared)>,
@@ -44,12 +44,12 @@ impl Duties {
         network: &Network,
     ) -> anyhow::Result<Self> {
         let Process { config, keys, clock, ready, status, .. } = process;
-        let (contracts, domain, target) = (process.contracts, process.domain, config.network.target_chain);
+        let Process { contracts, domain, .. } = *process;
         let standby_ready = Readiness::new();
         if config.standby.enabled {
             status.stands_by(standby_ready.clone());
         }
-        let (standby, standing_by) = stand_by(standby::Deps {
+        let (standby, standby_ends) = start_standby(standby::Deps {
             config: config.standby.clone(),
             state_dir: &config.state_dir,
             network: &config.network,
@@ -63,21 +63,27 @@ impl Duties {
             readiness: standby_ready,
         });
         // The standby's ledger knows which nonces an earlier run has used.
-        let account = standby.as_ref().map(Standby::account);
+        let mut account = standby.as_ref().map(Standby::account);
         let fills_gaps = account.is_none();
-        let own = || Arc::new(Account::with_signer(keys.signer.clone(), target, []));
-        let account = account.or_else(|| config.executor.entry_point.map(|_| own()));
-        let presence = (config.activation == Activation::Automatic).then(|| {
-            let rpc = endpoints.rpc();
-            Presence::with_signer(rpc, contracts.obls, keys.signer.clone(), account.clone())
-        });
+        if account.is_none() && config.executor.entry_point.is_some() {
+            account = Some(Arc::new(Account::with_signer(keys.signer.clone(), config.network.target_chain, [])));
+        }
+        let presence = (config.activation == Activation::Automatic)
+            .then(|| Presence::with_signer(endpoints.rpc(), contracts.obls, keys.signer.clone(), account.clone()));
         // The executor's records of other executors are judged in the certification rounds.
         let records = ditto_executor::checks::Records::default();
         let vaults = account.clone().zip(ready.executor.clone()).map(|(account, check)| {
-            let (chain, heads) = (endpoints.target.clone(), endpoints.target_heads.clone());
-            let directory = Some(config.state_dir.join("executor"));
-            let (turn, records) = (ExecutorTurn::new(check, ready.alone.clone(), account.address()), records.clone());
-            (config.executor.clone(), Shared { chain, heads, account, fills_gaps, directory, turn, records })
+            let turn = ExecutorTurn::new(check, ready.alone.clone(), account.address());
+            let shared = Shared {
+                chain: endpoints.target.clone(),
+                heads: endpoints.target_heads.clone(),
+                account,
+                fills_gaps,
+                directory: Some(config.state_dir.join("executor")),
+                turn,
+                records: records.clone(),
+            };
+            (config.executor.clone(), shared)
         });
         if let Some(standby) = &standby {
             status.standby(standby.report());
@@ -86,22 +92,27 @@ impl Duties {
             let chain = endpoints.target.clone();
             stake::Verdicts { chain, entry_point, records }
         });
-        let sending = (account.clone(), verdicts);
-        let stake = config
-            .stake
-            .clone()
-            .map(|stake| certify(stake, config, &endpoints.chains, process.time.clone(), sending))
-            .transpose()?;
+        let stake = match &config.stake {
+            Some(stake) => Some(stake::Deps {
+                config: stake.clone(),
+                l1: l1_client(stake, config, &endpoints.chains)?,
+                clock: process.time.clone(),
+                account: account.clone(),
+                report: stake::Report::new(),
+                verdicts,
+            }),
+            None => None,
+        };
         if let Some(stake) = &stake {
             status.stake(stake.report.clone());
         }
-        let attention = follow_stake(process, endpoints, synced, stake.as_ref(), account);
-        Ok(Self { standby, standing_by, presence, vaults, stake, attention })
+        let attention = start_watchers(process, endpoints, synced, stake.as_ref(), account);
+        Ok(Self { standby, standby_ends, presence, vaults, stake, attention })
     }
 }
 
 /// Starts the tasks that send proofs and read earnings. Returns the attention test's state.
-fn follow_stake(
+fn start_watchers(
     process: &Process,
     endpoints: &Endpoints,
     synced: &Synced,
@@ -109,7 +120,7 @@ fn follow_stake(
     account: Option<Arc<Account>>,
 ) -> Arc<Attention> {
     let Process { config, keys, clock, status, stop, .. } = process;
-    let (contracts, domain) = (process.contracts, process.domain);
+    let Process { contracts, domain, .. } = *process;
     if config.challenges.automatic || stake.is_some_and(|stake| stake.config.challenge) {
         let watcher = Watcher {
             chain: endpoints.rpc(),
@@ -157,11 +168,11 @@ fn follow_stake(
 }
 
 /// Starts the standby, if the configuration and the disk allow it.
-fn stand_by(means: standby::Deps<'_>) -> (Option<Standby>, standby::Ends) {
-    if !means.config.enabled {
+fn start_standby(deps: standby::Deps<'_>) -> (Option<Standby>, standby::Ends) {
+    if !deps.config.enabled {
         return (None, standby::Ends::none());
     }
-    match Standby::start(means) {
+    match Standby::start(deps) {
         Ok((standby, ends)) => (Some(standby), ends),
         Err(error) => {
             // Not fatal: voting is more important.
@@ -171,20 +182,13 @@ fn stand_by(means: standby::Deps<'_>) -> (Option<Standby>, standby::Ends) {
     }
 }
 
-/// The dependencies for certifying operator sets. L1 has its own endpoints, or those of its table in `[chains]`.
-fn certify(
-    config: StakeConfig,
-    operator: &OperatorConfig,
-    chains: &Chains,
-    clock: Arc<dyn Clock>,
-    (account, verdicts): (Option<Arc<Account>>, Option<stake::Verdicts>),
-) -> anyhow::Result<stake::Deps> {
-    let l1 = match chains.get(&config.chain).filter(|_| config.rpc.is_empty()) {
-        Some(node) => node.rpc().clone(),
-        None => {
-            let l1 = config.l1(&operator.chains).ok_or_else(|| anyhow::anyhow!("`stake.rpc` is missing"))?;
-            Arc::new(Rpc::new(config.chain, &l1)?)
-        }
-    };
-    Ok(stake::Deps { config, l1, clock, account, report: stake::Report::new(), verdicts })
+/// L1's client: one for the endpoints in `stake.rpc`, or else that of L1's table in `[chains]`.
+fn l1_client(stake: &StakeConfig, operator: &OperatorConfig, chains: &Chains) -> anyhow::Result<Arc<Rpc>> {
+    if stake.rpc.is_empty()
+        && let Some(node) = chains.get(&stake.chain)
+    {
+        return Ok(node.rpc().clone());
+    }
+    let l1 = stake.l1(&operator.chains).ok_or_else(|| anyhow::anyhow!("`stake.rpc` is missing"))?;
+    Ok(Arc::new(Rpc::new(stake.chain, &l1)?))
 }

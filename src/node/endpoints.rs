@@ -3,16 +3,18 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use alloy::primitives::Address;
 use ditto_author::author_api::page::Pages;
 use ditto_author::author_api::server::{self, Shown};
 use ditto_chain::{Batcher, Clients, Heads, Rpc, RpcConfigError};
 use ditto_workflow::slot::Chains;
 
 use super::process::Process;
+use crate::config::OperatorConfig;
 use crate::pipeline::values::Deliveries;
 
-/// Endpoints that are known to be on their chains. All reads go through this, because one on another chain would make them
-/// wrong.
+/// Endpoints whose chain ids are verified. All reads go through these, because an endpoint on another chain would give
+/// wrong results.
 pub(super) struct Endpoints {
     pub chains: Arc<Chains>,
     pub heads: Arc<BTreeMap<u64, Heads>>,
@@ -34,12 +36,10 @@ impl Endpoints {
         }
         let heads = Arc::new(heads);
         status.chains(heads.clone());
-        let id = config.network.target_chain;
-        let (target, target_heads) = (chains[&id].clone(), heads[&id].clone());
+        let target = chains[&config.network.target_chain].clone();
+        let target_heads = heads[&config.network.target_chain].clone();
         status.follow_balance(target.rpc().clone(), stop.clone());
-        let l1 = config.stake.as_ref().and_then(|stake| {
-            Some((Arc::new(Rpc::new(stake.chain, &stake.l1(&config.chains)?).ok()?), stake.governance))
-        });
+        let l1 = l1_governance(config);
         crate::observe::governance::follow(
             target.rpc().clone(),
             process.contracts,
@@ -61,9 +61,11 @@ impl Endpoints {
         let Process { config, contracts, readiness, recent, stop, .. } = process;
         let deliveries = Arc::<Deliveries>::default();
         if let Some(listen) = config.authors.listen {
-            let (network, first_block) = (config.network.clone(), config.registry_first_block);
-            let lag = config.chains[&network.target_chain].pin_lag_seconds;
-            let vaults = config.executor.entry_point.map(|at| (config.chains[&network.target_chain].clone(), at));
+            let network = config.network.clone();
+            let first_block = config.registry_first_block;
+            let chain = &config.chains[&network.target_chain];
+            let lag = chain.pin_lag_seconds;
+            let vaults = config.executor.entry_point.map(|entry_point| (chain.clone(), entry_point));
             let page = || Pages::new(network, self.rpc(), *contracts, first_block, lag).with_vaults(vaults);
             let shown = Shown { recent: recent.clone(), pages: config.authors.page.then(|| Arc::new(page())) };
             let served = server::serve_with_readiness(
@@ -78,4 +80,13 @@ impl Endpoints {
         }
         Ok(deliveries)
     }
+}
+
+/// A client of L1 and the address of the governance contract there, if the configuration has `[stake]`.
+fn l1_governance(config: &OperatorConfig) -> Option<(Arc<Rpc>, Address)> {
+    let stake = config.stake.as_ref()?;
+    let l1 = stake.l1(&config.chains)?;
+    // Invalid endpoints of L1 fail the start later, with their cause, in `Duties::start`.
+    let Ok(rpc) = Rpc::new(stake.chain, &l1) else { return None };
+    Some((Arc::new(rpc), stake.governance))
 }

@@ -26,7 +26,7 @@ impl Joined {
     pub(super) fn start(process: &Process, local: &Local, synced: &Synced) -> anyhow::Result<Self> {
         let Process { keys, clock, ready, stats, status, stop, .. } = process;
         let Synced { config, admitted, journal, contract, .. } = synced;
-        let (heard, events) = mpsc::channel(EVENTS);
+        let (event_sender, events) = mpsc::channel(EVENTS);
         // A new peer id at each start, so that this operator can connect to a copy of its whole `state_dir`.
         let keypair = Keypair::generate_ed25519();
         let admission = SetAdmission::following(admitted.clone(), config.network.clone(), clock.clone())
@@ -39,23 +39,23 @@ impl Joined {
             keypair,
             Arc::new(ConsensusIdentity::new(keys.consensus.clone())),
             Arc::new(admission.clone()),
-            heard,
+            event_sender,
             stop.clone(),
         )?;
         admission.enforce_handovers(network.clone(), stop.clone());
         status.peers(admitted.clone(), network.clone());
         let set_changed = Arc::new(Notify::new());
         let key = keys.consensus.public();
-        let others = no_peers::RuleSources {
+        let rule_sources = no_peers::RuleSources {
             peers: network.watch_peers(),
             contract: contract.clone(),
             nodes: network.watch_others_rules(),
         };
-        let apart = no_peers::watch(config.clone(), others, stop.clone());
+        let differing_rules = no_peers::watch(config.clone(), rule_sources, stop.clone());
         peers::follow(
             network.clone(),
             (admitted.clone(), key),
-            (set_changed.clone(), apart),
+            (set_changed.clone(), differing_rules),
             ready.peers.clone(),
             stop.clone(),
         );
@@ -63,9 +63,18 @@ impl Joined {
         tokio::spawn(signer::watch(admitted.clone(), key, keys.signer.address(), ready.signer.clone(), stop.clone()));
         tokio::spawn(suspension::watch(admitted.clone(), key, ready.turns.clone(), stop.clone()));
         tokio::spawn(slot_stats::watch_load(stats.clone(), ready.load.clone(), stop.clone()));
-        let met = (local.neighbour.clone(), network.watch_peers_and_copy());
-        let (journal, alone) = (journal.clone(), ready.alone.clone());
-        tokio::spawn(doppelganger::watch(met, admitted.clone(), key, journal, clock.clone(), alone, stop.clone()));
+        let duplicates = (local.neighbour.clone(), network.watch_peers_and_copy());
+        let journal = journal.clone();
+        let alone = ready.alone.clone();
+        tokio::spawn(doppelganger::watch(
+            duplicates,
+            admitted.clone(),
+            key,
+            journal,
+            clock.clone(),
+            alone,
+            stop.clone(),
+        ));
         if config.stake.is_some() {
             // Only operators that certify receive these votes.
             network.subscribe(Topic::Internal);

@@ -19,7 +19,7 @@ pub(super) struct Local {
     /// The edition for which the sandbox has started.
     pub in_force: Edition,
     pub workers: Option<Arc<Fleet>>,
-    /// Its slots are not checked against the chain's time yet; `Synced` has it after that.
+    /// The journal before its slots are checked against the chain's time. Sign only with the one in `Synced`.
     pub unguarded_journal: Journal,
     pub neighbour: watch::Receiver<Neighbour>,
     pub in_flight: Arc<InFlight>,
@@ -48,13 +48,14 @@ impl Local {
             journal.pause(clock.current().unwrap_or_default());
         }
         let in_flight = Arc::new(stores::in_flight(config, keys));
-        let evidence = Store::open(&config.state_dir, config.standby.evidence);
-        // Not fatal: voting is more important.
-        let evidence = evidence
-            .inspect_err(
-                |error| tracing::error!(%error, "cannot store evidence: other operators' faults are only counted"),
-            )
-            .ok();
+        let evidence = match Store::open(&config.state_dir, config.standby.evidence) {
+            Ok(store) => Some(store),
+            // Not fatal: voting is more important.
+            Err(error) => {
+                tracing::error!(%error, "cannot store evidence: other operators' faults are only counted");
+                None
+            }
+        };
         Ok(Self { sandbox, in_force, workers, unguarded_journal: journal, neighbour, in_flight, evidence })
     }
 }

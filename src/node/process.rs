@@ -18,7 +18,7 @@ use crate::observe::slot_stats::SlotStats;
 use crate::observe::status::StatusSource;
 use crate::pipeline::plan::Checks;
 
-/// What all later steps share.
+/// The state that all later steps of the start share.
 pub(super) struct Process {
     pub config: Arc<OperatorConfig>,
     pub keys: NodeKeys,
@@ -60,14 +60,14 @@ impl Process {
         let contracts = config.contracts().ok_or_else(|| anyhow::anyhow!("the target chain names no contracts"))?;
         make_state_dir(&config)?;
         disk::watch(&config.state_dir);
-        let known = Status {
+        let initial_status = Status {
             binary: "ditto-operator".to_owned(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             network: config.network.name.clone(),
             target_chain: config.network.target_chain,
             ..Status::default()
         };
-        disk::wait_for_space(&config.telemetry, &metrics, known).await?;
+        disk::wait_for_space(&config.telemetry, &metrics, initial_status).await?;
         let stop = CancellationToken::new();
         let readiness = Readiness::new();
         let ready = Ready {
@@ -94,7 +94,8 @@ impl Process {
         let history = if config.authors.listen.is_some() { history.telling(recent.clone()) } else { history };
         let stats = Arc::new(SlotStats::new(history.clone()));
         let clock = SlotClock::new(config.network.schedule(), time.clone());
-        let (triggers_ready, trials_ready) = (readiness.check("triggers"), readiness.check("trials"));
+        let triggers_ready = readiness.check("triggers");
+        let trials_ready = readiness.check("trials");
         tokio::spawn(stats.failures.clone().watch(clock.clone(), triggers_ready, trials_ready, stop.clone()));
         let status = StatusSource::with_keys(&config, &clock, &stats, &readiness, &keys);
         let serving = serve(&config.telemetry, metrics, readiness.clone(), status.answers()).await?;

@@ -26,7 +26,7 @@ const PAUSE: Duration = Duration::from_millis(500);
 
 /// An operator that knows the target chain's head, the network's rules and an operator set.
 pub(super) struct Synced {
-    /// With the registry's first block.
+    /// The configuration, completed with the registry's first block.
     pub config: Arc<OperatorConfig>,
     pub sets: SetReader,
     pub admitted: AcceptedSets,
@@ -39,7 +39,9 @@ pub(super) struct Synced {
 impl Synced {
     pub(super) async fn wait(process: &Process, endpoints: &Endpoints, local: &Local) -> Self {
         let Process { config, keys, clock, readiness, ready, history, stats, stop, .. } = process;
-        let (contracts, target, heads) = (process.contracts, endpoints.rpc(), &endpoints.target_heads);
+        let contracts = process.contracts;
+        let target = endpoints.rpc();
+        let heads = &endpoints.target_heads;
         let admitted = AcceptedSets::new();
         let checks = &ready.plan;
         first_head(heads, checks, clock).await;
@@ -57,7 +59,7 @@ impl Synced {
         let sets = SetReader::new(target.clone(), contracts.obls, config.network.settling());
         let announced = config.network.edition(u64::MAX);
         if announced != local.in_force {
-            // An announced edition begins without an interruption.
+            // Prepares the announced edition's engine, so that the edition begins without an interruption.
             local.sandbox.ready(ditto_workflow::slot::sdk(announced));
         }
         // Checked before anything is signed: the clock may have been wrong when the journal was opened.
@@ -125,12 +127,12 @@ async fn first_set(sets: &SetReader, heads: &Heads, checks: &Checks, clock: &Slo
                 return set;
             }
             Err(error) => {
-                let now = error.to_string();
+                let message = error.to_string();
                 // A reorganisation between the head and the read resolves itself. Other problems are logged once.
-                if now != last_logged {
+                if message != last_logged {
                     tracing::warn!(%error, "no operator set yet; trying again");
-                    checks.set.not_ready(now.clone());
-                    last_logged = now;
+                    checks.set.not_ready(message.clone());
+                    last_logged = message;
                 }
                 tokio::time::sleep(PAUSE).await;
             }

@@ -85,7 +85,7 @@ impl SlotInput {
 }
 
 /// The whole input of a due run.
-pub(crate) fn input_of(due: &Due, network: &NetworkConfig, registry: Address) -> Input {
+pub(crate) fn run_input(due: &Due, network: &NetworkConfig, registry: Address) -> Input {
     let mut input = SlotInput::new(network, registry, &due.context).of(&due.workflow, due.occurrence);
     input.additions.extend(due.events.inputs.for_script(&due.workflow));
     let owed = &due.events.owed;

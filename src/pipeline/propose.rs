@@ -44,24 +44,25 @@ use crate::pipeline::seen_task::SeenTask;
 use crate::pipeline::unexecuted::Earlier;
 use crate::slashing_protection::Journal;
 
-/// A performer waits for its own simulations until this part of the slot at most.
+/// The first rank's cut-off, as a percentage of the slot. It waits for its own simulations until then at most.
 const CUT_OFF_PERCENT: u64 = 85;
 /// Every rank's cut-off is this much later than the previous rank's. So it has seen that one's proposal even when
 /// all operators are busy. Tasks that are proposed twice would be judged, signed and certified twice.
 const STEP_PERCENT: u64 = 25;
-/// Attesters get no results after [`SlotContext::results_until`], and need some time themselves.
+/// The latest cut-off of any rank. Attesters need some time to run the tasks before [`SlotContext::results_until`].
 const LAST_PERCENT: u64 = 140;
-/// Simulating a proposal in order takes at most one of this many parts of a slot, besides a remote endpoint's extension.
-const SEQUENCE_PARTS: u32 = 2;
-/// It starts again at most this often, so that a stream of other proposals cannot prevent this one.
-const MOST_RESTARTS: usize = 3;
-/// Pause between two checks whether that has finished.
-const SEQUENCE_POLL: Duration = Duration::from_millis(2);
+/// Simulating a proposal in order may take the slot's length divided by this, plus a remote endpoint's extension.
+const SIMULATION_SLOT_DIVISOR: u32 = 2;
+/// That simulation restarts at most this often, so that a stream of other proposals cannot prevent this one.
+const MAX_RESTARTS: usize = 3;
+/// Pause between two checks whether that simulation has finished.
+const SIMULATION_POLL: Duration = Duration::from_millis(2);
 /// Pause before a proposal is gossiped again.
 const GOSSIP_RETRY_DELAY: Duration = Duration::from_millis(10);
 /// Longest pause between two checks of open slots, so that a changed clock is noticed.
 const TICK_INTERVAL: Duration = Duration::from_millis(100);
 
+/// The propose stage.
 pub struct Propose {
     /// The network's rules.
     pub network: Arc<NetworkConfig>,
@@ -92,30 +93,33 @@ pub struct Propose {
     pub open: BTreeMap<Slot, OpenSlot>,
 }
 
-/// State of a slot.
+/// The propose stage's state of a slot.
 pub struct OpenSlot {
     context: Arc<SlotContext>,
     /// The due occurrences, in the order in which operators work on them.
     due: Vec<Occurrence>,
     /// The same, as a set.
     announced: HashSet<Occurrence>,
-    /// Those that will get a result.
+    /// The due occurrences whose results are still to come.
     pending: HashSet<Occurrence>,
-    /// Whether no more are added.
+    /// Whether the plan adds no further occurrences.
     is_listed: bool,
     results: HashMap<Occurrence, Arc<LocalResult>>,
     /// The tasks of other proposals.
     covered: HashMap<Occurrence, Vec<SeenTask>>,
     rank: u64,
+    /// When this operator had all of its results.
     completed: Option<Instant>,
     /// Whether the operations in flight were checked at its pin.
     is_pruned: bool,
     simulating: Option<Simulating>,
+    /// Whether this operator has had its turn, even if it had nothing to propose.
     done: bool,
 }
 
-/// A proposal that is being simulated in order. The stage meanwhile hears of other proposals.
+/// A proposal that is being simulated in order. The stage keeps receiving other proposals meanwhile.
 struct Simulating {
+    /// Returns the candidates that succeed.
     passing: JoinHandle<Vec<OwnTask>>,
     candidates: usize,
     /// The number of occurrences in this slot's other proposals when it began.
@@ -127,6 +131,23 @@ struct Simulating {
 }
 
 impl OpenSlot {
+    fn new(context: Arc<SlotContext>, rank: u64) -> Self {
+        Self {
+            context,
+            due: Vec::new(),
+            announced: HashSet::new(),
+            pending: HashSet::new(),
+            is_listed: false,
+            results: HashMap::new(),
+            covered: HashMap::new(),
+            rank,
+            completed: None,
+            is_pruned: false,
+            simulating: None,
+            done: false,
+        }
+    }
+
     fn check_completion(&mut self) {
         if self.is_listed && self.pending.is_empty() {
             self.completed.get_or_insert_with(Instant::now);
@@ -147,23 +168,7 @@ impl Actor for Propose {
                 while self.open.len() >= OPEN_SLOTS {
                     self.open.pop_first();
                 }
-                self.open.insert(
-                    slot,
-                    OpenSlot {
-                        context,
-                        results: HashMap::new(),
-                        covered: HashMap::new(),
-                        rank: rank as u64,
-                        completed: None,
-                        is_pruned: false,
-                        simulating: None,
-                        done: false,
-                        announced: HashSet::new(),
-                        pending: HashSet::new(),
-                        due: Vec::new(),
-                        is_listed: false,
-                    },
-                );
+                self.open.insert(slot, OpenSlot::new(context, rank as u64));
             }
             ProposeInput::Note(Note::Found { slot, occurrence, result }) => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };
@@ -203,48 +208,52 @@ impl Actor for Propose {
                 }
             }
         }
-        self.perform().await;
+        self.propose_ready_slots().await;
         "noted"
     }
 
     fn next_tick(&self) -> Option<Instant> {
         let open = self.open.iter().filter(|(_, open)| !open.done);
-        open.map(|(slot, open)| if open.simulating.is_some() { SEQUENCE_POLL } else { self.opens_in(*slot, open) })
-            .min()
-            .map(|left| Instant::now() + left.min(TICK_INTERVAL))
+        open.map(
+            |(slot, open)| if open.simulating.is_some() { SIMULATION_POLL } else { self.time_to_turn(*slot, open) },
+        )
+        .min()
+        .map(|left| Instant::now() + left.min(TICK_INTERVAL))
     }
 
     async fn tick(&mut self) {
-        self.perform().await;
+        self.propose_ready_slots().await;
     }
 }
 
 impl Propose {
     /// The time until this operator proposes in a slot.
-    fn opens_in(&self, slot: Slot, open: &OpenSlot) -> Duration {
+    fn time_to_turn(&self, slot: Slot, open: &OpenSlot) -> Duration {
         // The delay starts when this operator has all results: on a busy machine all operators are late, and the
         // elected performer must get its time.
-        let delay = open.rank.saturating_mul(self.network.at(slot).fallback_delay_ms);
-        let last_call = CUT_OFF_PERCENT.saturating_add(open.rank.saturating_mul(STEP_PERCENT)).min(LAST_PERCENT);
-        let last_call = self.network.slot_seconds.saturating_mul(10).saturating_mul(last_call);
-        // An earlier rank may need a request more than this operator.
+        let delay_ms = open.rank.saturating_mul(self.network.at(slot).fallback_delay_ms);
+        let cut_off_percent = CUT_OFF_PERCENT.saturating_add(open.rank.saturating_mul(STEP_PERCENT)).min(LAST_PERCENT);
+        let cut_off_ms = self.network.slot_seconds.saturating_mul(10).saturating_mul(cut_off_percent);
+        // Each earlier rank may need one more round trip than this operator.
         let wait =
-            Duration::from_millis(delay) + open.context.round_trip.min(open.context.extension) * open.rank as u32;
-        let turn = open.completed.map(|at| wait.saturating_sub(at.elapsed()));
-        let late = self.clock.until(slot, last_call.saturating_add(open.context.extension.as_millis() as u64));
-        turn.map_or(late, |turn| turn.min(late)).max(self.clock.until(slot, delay))
+            Duration::from_millis(delay_ms) + open.context.round_trip.min(open.context.extension) * open.rank as u32;
+        let until_turn = open.completed.map(|completed| wait.saturating_sub(completed.elapsed()));
+        let until_cut_off =
+            self.clock.until(slot, cut_off_ms.saturating_add(open.context.extension.as_millis() as u64));
+        until_turn.map_or(until_cut_off, |turn| turn.min(until_cut_off)).max(self.clock.until(slot, delay_ms))
     }
 
     /// Proposes in every slot whose time has come.
-    async fn perform(&mut self) {
+    async fn propose_ready_slots(&mut self) {
         self.prune();
-        let ready = |(slot, open): &(&Slot, &OpenSlot)| match &open.simulating {
+        let is_ready = |slot: Slot, open: &OpenSlot| match &open.simulating {
             Some(simulating) => simulating.passing.is_finished(),
-            None => !open.done && self.opens_in(**slot, open).is_zero(),
+            None => !open.done && self.time_to_turn(slot, open).is_zero(),
         };
-        let ready: Vec<Slot> = self.open.iter().filter(ready).map(|(slot, _)| *slot).collect();
+        let ready: Vec<Slot> =
+            self.open.iter().filter(|(slot, open)| is_ready(**slot, open)).map(|(slot, _)| *slot).collect();
         for slot in ready {
-            let Some(tasks) = self.tasks_of(slot).await else { continue };
+            let Some(tasks) = self.select_tasks(slot).await else { continue };
             let Some(open) = self.open.get_mut(&slot) else { continue };
             open.done = true;
             if tasks.is_empty() {
@@ -259,7 +268,7 @@ impl Propose {
                 Cutter { rules: &rules, context: &context, max_message_bytes: self.max_message_bytes, surcharge };
             let mut batches = cutter.cut(tasks);
             prices.apply(&rules, &context, &mut batches);
-            // Otherwise the log would show it as part of the last result.
+            // In the slot's span, because the current one is that of the last result.
             self.propose(&context, rank, batches).instrument(spans::slot(slot)).await;
         }
     }
@@ -269,7 +278,10 @@ impl Propose {
         for open in self.open.values_mut().filter(|open| !open.is_pruned && !open.due.is_empty()) {
             open.is_pruned = true;
             let steps = self.in_flight.unexecuted.verified_steps(open.context.head.timestamp);
-            let Some(sequencer) = self.sequencer.clone().filter(|_| !steps.is_empty()) else { continue };
+            if steps.is_empty() {
+                continue;
+            }
+            let Some(sequencer) = self.sequencer.clone() else { continue };
             let context = open.context.clone();
             let in_flight = self.in_flight.clone();
             tokio::spawn(async move {
@@ -282,7 +294,7 @@ impl Propose {
     }
 
     /// The tasks of a slot's proposal; `None` while they are being simulated.
-    async fn tasks_of(&mut self, slot: Slot) -> Option<Vec<OwnTask>> {
+    async fn select_tasks(&mut self, slot: Slot) -> Option<Vec<OwnTask>> {
         let open = self.open.get_mut(&slot)?;
         let prices = Prices { domain: &self.domain, results: &open.results };
         // If another proposal has arrived meanwhile, its operations come first, and the simulation starts again.
@@ -292,7 +304,10 @@ impl Propose {
         let is_current =
             |simulated: &Simulating| simulated.covered == covered && in_flight.is_subset(&simulated.in_flight);
         let restarts = open.simulating.as_ref().map_or(0, |simulated| simulated.restarts + 1);
-        if let Some(simulated) = open.simulating.take().filter(|last| restarts > MOST_RESTARTS || is_current(last)) {
+        if let Some(simulated) = open.simulating.take()
+            && (restarts > MAX_RESTARTS || is_current(&simulated))
+        {
+            // The simulation handles its own errors. If its task panicked or was cancelled, nothing is proposed.
             let mut tasks = simulated.passing.await.unwrap_or_default();
             metrics::counter!("ditto_operator_left_out_total").increment((simulated.candidates - tasks.len()) as u64);
             // After the last restart, others may have proposed some of them.
@@ -317,18 +332,22 @@ impl Propose {
         let tasks = selection.candidates();
         let candidates = tasks.len();
         let earlier = if tasks.is_empty() { Vec::new() } else { selection.earlier(steps) };
-        let Some(sequencer) = self.sequencer.clone().filter(|_| candidates + earlier.len() > 1) else {
+        // A single operation has already passed its own dry run.
+        if candidates + earlier.len() <= 1 {
             return Some(tasks);
-        };
+        }
+        let Some(sequencer) = self.sequencer.clone() else { return Some(tasks) };
         let pin = context.head.hash;
-        let until =
-            Deadline::after(Duration::from_secs(self.network.slot_seconds) / SEQUENCE_PARTS + context.extension);
+        let until = Deadline::after(
+            Duration::from_secs(self.network.slot_seconds) / SIMULATION_SLOT_DIVISOR + context.extension,
+        );
         let passing = async move { sequencer.passing(earlier, tasks, pin, until).await };
         let passing = tokio::spawn(passing.instrument(spans::slot(slot)));
         open.simulating = Some(Simulating { passing, candidates, covered, in_flight, restarts });
         None
     }
 
+    /// Records a proposal in the journal, signs it, and gossips its batches.
     async fn propose(&self, context: &Arc<SlotContext>, rank: u64, batches: Vec<Vec<OwnTask>>) {
         let hash = |tasks: &Vec<OwnTask>| hash_tasks(tasks.iter().map(|(_, hashes)| *hashes));
         let batch_hashes: Vec<B256> = batches.iter().map(hash).collect();
@@ -381,6 +400,7 @@ impl Propose {
         }
     }
 
+    /// Gossips a batch, and passes it to this operator's own judge.
     async fn gossip(&self, context: &SlotContext, rank: u64, batch: ProposedBatch, hashes: &[TaskHashes]) {
         let slot = context.slot;
         let bytes = match wire::encode_batch(&batch) {

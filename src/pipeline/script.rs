@@ -16,13 +16,13 @@ use tracing::Span;
 
 use crate::load::control::{LoadControl, Suspended};
 use crate::load::costs::Costs;
-use crate::pipeline::input::{input_of, leave_out_handled};
+use crate::pipeline::input::{leave_out_handled, run_input};
 use crate::pipeline::messages::{Due, Trouble};
 
 /// An attester's deadline is this many times longer, because slow hardware is no reason for a verdict.
 const ATTESTER_TIME_FACTOR: u32 = 3;
 
-/// Runs scripts: the sandbox, or a simulation of a whole network, which computes the outcomes itself.
+/// Runs scripts. Implemented by the sandbox, and by the network simulator, which computes the outcomes itself.
 pub trait Runs: Send + Sync {
     /// As [`Sandbox::limits_of`].
     fn limits_of(&self, workflow: &str) -> Limits;
@@ -71,19 +71,19 @@ pub(crate) struct DueScript<'a> {
 }
 
 /// Counts a script as suspended while any of its reads is open.
-struct Suspending {
+struct SuspendingReader {
     reader: Reader,
     control: Option<Arc<LoadControl>>,
     suspended: Mutex<Weak<Suspended>>,
 }
 
-impl Reads for Suspending {
+impl Reads for SuspendingReader {
     fn read(&self, request: ReadRequest, reply: ReadReply) {
         let Some(control) = &self.control else { return self.reader.read(request, reply) };
-        let mut shared = self.suspended.lock();
-        let suspended = shared.upgrade().unwrap_or_else(|| Arc::new(control.suspend()));
-        *shared = Arc::downgrade(&suspended);
-        drop(shared);
+        let mut current = self.suspended.lock();
+        let suspended = current.upgrade().unwrap_or_else(|| Arc::new(control.suspend()));
+        *current = Arc::downgrade(&suspended);
+        drop(current);
         let resuming = ReadReply::new(move |answer| {
             drop(suspended);
             reply.answer(answer);
@@ -99,16 +99,16 @@ pub(crate) fn time_factor(due: &Due) -> u32 {
 
 impl DueScript<'_> {
     /// Runs it with all of the occurrence's events.
-    pub(crate) async fn first(&self) -> Result<(Report, Observed), Trouble> {
-        self.with(input_of(self.due, self.network, self.registry), None).await
+    pub(crate) async fn run_first(&self) -> Result<(Report, Observed), Trouble> {
+        self.submit(run_input(self.due, self.network, self.registry), None).await
     }
 
-    /// The same for a run with a permit, whose load control learns when it waits for reads.
-    pub(crate) async fn under(&self, control: &Arc<LoadControl>) -> Result<(Report, Observed), Trouble> {
-        self.with(input_of(self.due, self.network, self.registry), Some(control.clone())).await
+    /// As [`Self::run_first`], and tells load control whenever the script waits for reads.
+    pub(crate) async fn run_first_under(&self, control: &Arc<LoadControl>) -> Result<(Report, Observed), Trouble> {
+        self.submit(run_input(self.due, self.network, self.registry), Some(control.clone())).await
     }
 
-    async fn with(&self, input: Input, control: Option<Arc<LoadControl>>) -> Result<(Report, Observed), Trouble> {
+    async fn submit(&self, input: Input, control: Option<Arc<LoadControl>>) -> Result<(Report, Observed), Trouble> {
         let Due { workflow, context, code, .. } = self.due;
         let mut limits = self.sandbox.limits_of(&input.workflow).times(self.time_factor);
         // The limit includes the waits for reads.
@@ -116,7 +116,7 @@ impl DueScript<'_> {
         // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
         let job = Job { code: code.clone(), input, limits, until: context.results_until.instant() };
         let reader = Reader { reads: context.reads.clone(), runtime: Handle::current(), span: Span::current() };
-        let reader = Suspending { reader, control, suspended: Mutex::default() };
+        let reader = SuspendingReader { reader, control, suspended: Mutex::default() };
         let (done, ended) = oneshot::channel();
         // The receiver is gone only when the stage was stopped.
         let done = Box::new(move |report, observed| drop(done.send((report, observed))));
@@ -129,12 +129,13 @@ impl DueScript<'_> {
     }
 
     fn input(&self, events: &[Event], more: bool) -> Input {
-        Input { events: events.to_vec(), more_events: more, ..input_of(self.due, self.network, self.registry) }
+        Input { events: events.to_vec(), more_events: more, ..run_input(self.due, self.network, self.registry) }
     }
 
-    async fn ran(&self, input: Input) -> Ran {
-        match self.with(input, None).await {
+    async fn rerun(&self, input: Input) -> Ran {
+        match self.submit(input, None).await {
             Ok((report, _)) => Ran { reads: hash_reads(&report.reads), outcome: report.outcome },
+            // The evaluator knows only outcomes, and treats a crash as a local problem without a verdict.
             Err(_) => Ran { outcome: Outcome::Crashed, reads: B256::ZERO },
         }
     }
@@ -142,13 +143,13 @@ impl DueScript<'_> {
 
 impl Script for DueScript<'_> {
     async fn run(&self, events: &[Event], more: bool) -> Ran {
-        self.ran(self.input(events, more)).await
+        self.rerun(self.input(events, more)).await
     }
 
     async fn run_after(&self, events: &[Event], more: bool, progress: &Progress) -> Ran {
         let mut input = self.input(events, more);
         leave_out_handled(&mut input, progress);
-        self.ran(input).await
+        self.rerun(input).await
     }
 }
 

@@ -24,6 +24,7 @@ pub use crate::pipeline::script::{Done, Runs};
 use crate::pipeline::script::{DueScript, hash_reads, time_factor};
 pub use ditto_workflow::reads::Reader;
 
+/// The simulate stage.
 pub struct Simulate {
     /// The network's rules.
     pub network: Arc<NetworkConfig>,
@@ -33,7 +34,7 @@ pub struct Simulate {
     pub sandbox: Arc<dyn Runs>,
     /// Limits the occurrences in progress.
     pub(crate) budget: Arc<Budget>,
-    /// Ends the deferred ones.
+    /// Ends the deferred runs.
     pub(crate) finish: Finish,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
@@ -94,7 +95,7 @@ impl Handler for Simulate {
             time_factor: time_factor(&due),
             costs: Some(&self.budget.costs),
         };
-        let ended = script.under(&self.budget.control).await;
+        let ended = script.run_first_under(&self.budget.control).await;
         drop(costly_permit);
         permit.end_script();
         let permit = Some(permit);
@@ -135,7 +136,7 @@ impl Handler for Simulate {
 }
 
 impl Simulate {
-    /// Completes a run's permits. One that runs again with a proposal's signed values has none yet.
+    /// Acquires the permits that a run still lacks. A rerun with a proposal's signed values arrives without any.
     async fn permits(&self, due: &Due, permit: Option<Permit>) -> Result<(Permit, CostPermit<'_>), Deferral> {
         let permit = match permit {
             Some(permit) => permit,

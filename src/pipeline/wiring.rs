@@ -94,7 +94,11 @@ impl Wiring {
             target: target.clone(),
             contracts: deps.contracts,
             byte_limit: Arc::default(),
-            control: LoadControl::of(machine, Some(target.rpc().clone()), Duration::from_secs(network.slot_seconds)),
+            control: LoadControl::for_machine(
+                machine,
+                Some(target.rpc().clone()),
+                Duration::from_secs(network.slot_seconds),
+            ),
             costs: Arc::new(Costs::new(config.sandbox.workers)),
             sponsors: Arc::default(),
             visits: Visits::new(config.watchers.awake_per_second.get().saturating_mul(network.slot_seconds as usize)),

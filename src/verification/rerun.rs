@@ -240,7 +240,8 @@ impl Reruns {
                 (calls, _) => evaluator.evaluate(ran(Outcome::Calls(calls))).await,
             },
             None => {
-                let first = script.first().await.map_err(|_| Finding::Unknown("the sandbox did not run it".into()))?;
+                let first =
+                    script.run_first().await.map_err(|_| Finding::Unknown("the sandbox did not run it".into()))?;
                 evaluator.evaluate(ran(first.0.outcome)).await
             }
         };

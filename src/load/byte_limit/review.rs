@@ -24,7 +24,7 @@ pub(crate) struct Review {
 }
 
 impl Review {
-    /// An operation with the same nonce from another batch counts too: this one then was not sent.
+    /// Whether the nonce of the batch's largest operation is used. If another batch used it, this one was never sent.
     pub(super) async fn has_executed(&self, batch: &Batch) -> Result<bool, RpcError> {
         let Operation { account, nonce, .. } = batch.largest;
         let call = getNonceCall { sender: account, key: (nonce >> 64_usize).wrapping_to() };

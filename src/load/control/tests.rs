@@ -49,7 +49,7 @@ async fn concurrency_follows_the_work_that_a_slot_completes() {
     assert_eq!(all_permits(&load).await.len(), 2 * BASE);
     tokio::task::yield_now().await;
     load.begin(7);
-    assert_eq!(all_permits(&load).await.len(), BASE + 3 * BASE / PARTS as usize);
+    assert_eq!(all_permits(&load).await.len(), BASE + 3 * BASE / QUEUE_SLOT_DIVISOR as usize);
 }
 
 #[tokio::test]
@@ -78,7 +78,7 @@ async fn only_operations_use_up_the_room_and_proposed_ones_still_run() {
 
 #[tokio::test]
 async fn a_script_holds_its_place_in_the_sandbox_until_it_ends() {
-    let load = LoadControl::of(Machine { processors: 1, runs: 512, scripts: 2 }, None, SLOT);
+    let load = LoadControl::for_machine(Machine { processors: 1, runs: 512, scripts: 2 }, None, SLOT);
     let mut held = all_permits(&load).await;
     assert_eq!(held.len(), 2);
     held[0].end_script();
@@ -87,7 +87,7 @@ async fn a_script_holds_its_place_in_the_sandbox_until_it_ends() {
 
 #[tokio::test]
 async fn a_script_that_waits_for_a_read_leaves_its_processor_to_another() {
-    let load = LoadControl::of(Machine { processors: 1, runs: 512, scripts: 64 }, None, SLOT);
+    let load = LoadControl::for_machine(Machine { processors: 1, runs: 512, scripts: 64 }, None, SLOT);
     let computing = all_permits(&load).await;
     assert_eq!(computing.len(), 4);
     let _reading = load.suspend();

@@ -23,6 +23,7 @@ pub(super) fn verdict_in(
         && own.op == (UserOperation { pre_verification_gas: usual, ..task.op.clone() })
     {
         if certificate.allows(usual, proposed, batch) {
+            // The operations differ only in an allowed price, so compare as if their hashes were equal.
             return verdict(task, *own_hash, result, planned);
         }
         // A rejection would bind this operator in the batch where the same operation is correct.
@@ -62,8 +63,8 @@ pub fn verdict(task: &Task, hash: B256, result: Option<&LocalResult>, planned: b
         // not approved. It is not rejected either: an operator never approves an operation that it rejected, so one
         // performer could keep the next one from getting the correct task executed.
         Some(LocalResult::Operation { task: own, hash: own_hash, .. }) if *own_hash == hash => {
-            let same = own.terms == task.terms && own.evidence == task.evidence && own.run == task.run;
-            if same { Verdict::Approve } else { Verdict::Abstain }
+            let is_same = own.terms == task.terms && own.evidence == task.evidence && own.run == task.run;
+            if is_same { Verdict::Approve } else { Verdict::Abstain }
         }
         // Compares the evidence first, because a different trigger explains a different operation.
         Some(LocalResult::Operation { task: own, .. }) if own.evidence != task.evidence => {

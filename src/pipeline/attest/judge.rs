@@ -1,10 +1,12 @@
 //! The judge: compares proposals with this operator's own results.
 //!
-//! The plan runs the tasks of an accepted batch that have no result yet. The batch waits until each has one, or until the slot's time for results is over; it
-//! then abstains from tasks without one. Batches whose slot is not planned yet also wait, if a member of the last
-//! known set signed them. All memory is bounded: the number of open slots, and per slot the batches of two
-//! proposals per member. (A second proposal is a fault, but its batches may be honest work.) Everything beyond is
-//! dropped and counted, and displaces nobody else's batches.
+//! The plan stage runs the tasks of an accepted batch that have no result yet. The batch waits until each has one, or
+//! until the slot's deadline for results; the judge then abstains from tasks without one. A batch whose slot is not
+//! planned yet is parked, if a member of the last known set signed it.
+//!
+//! All memory is bounded: the number of open slots, and per slot the batches of two proposals per member. (A second
+//! proposal is a fault, but its batches may be honest work.) Further batches are dropped and counted, and never displace
+//! another performer's.
 
 mod requests;
 mod screening;
@@ -44,10 +46,10 @@ use crate::pipeline::messages::{
     JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, ValueInput,
 };
 
-/// Open slots besides those with valid operations: one that other clocks reach earlier, and some in case a clock is
-/// set back.
+/// Slots that stay open in addition to those whose operations are valid: one for peers whose clocks are ahead, and some
+/// in case a clock is set back.
 const EXTRA_SLOTS: usize = 5;
-/// How often open slots are checked, so that they are closed.
+/// How often expired slots are closed.
 const TICK_INTERVAL: Duration = Duration::from_millis(250);
 
 pub struct Judge {
@@ -62,7 +64,7 @@ pub struct Judge {
     pub transport: Arc<dyn Transport>,
     /// The workflows with an operation in flight.
     pub in_flight: Arc<InFlight>,
-    /// Learns from the approved batches what a sequencer includes.
+    /// Watches the approved batches, to estimate the size that a sequencer includes.
     pub(crate) byte_limit: Arc<ByteLimit>,
     /// Records which operators this one agrees and disagrees with.
     pub stats: Arc<SlotStats>,
@@ -83,6 +85,7 @@ pub struct Judge {
 /// The judge's state of a slot.
 #[derive(Default)]
 pub struct OpenSlot {
+    /// `None` until the slot is planned.
     context: Option<Arc<SlotContext>>,
     due: HashSet<Occurrence>,
     /// Whether the plan adds no further occurrences.
@@ -91,18 +94,20 @@ pub struct OpenSlot {
     /// Occurrences without a result, or whose operation this operator has not approved yet.
     unfinished: HashSet<Occurrence>,
     reruns: Reruns,
-    unplanned: Vec<(Checked, Option<MessageToken>)>,
+    /// Batches that arrived before the slot was planned, with their pending gossip verdicts.
+    parked: Vec<(Checked, Option<MessageToken>)>,
     splits: Splits,
     /// Small batches that wait for their neighbours.
     incomplete: Vec<Checked>,
+    /// Accepted batches that wait for results.
     waiting: Vec<Checked>,
     voted: HashMap<BatchId, Voted>,
     /// The occurrence for which this operator gave a verdict on an operation, by userOpHash.
-    said: HashMap<B256, Occurrence>,
+    judged_operations: HashMap<B256, Occurrence>,
     /// Requests about batches that are not judged yet, with the requester's index.
-    asked: Vec<(Split, usize)>,
-    /// By performer: its proposals, by digest.
-    heard: HashMap<Address, HashMap<B256, ReceivedProposal>>,
+    pending_requests: Vec<(Split, usize)>,
+    /// The received proposals, by performer and digest.
+    proposals: HashMap<Address, HashMap<B256, ReceivedProposal>>,
 }
 
 /// A batch that matches its performer's signature.
@@ -111,6 +116,46 @@ struct Checked {
     id: BatchId,
     /// The hashes of its tasks, computed from them.
     hashes: Vec<TaskHashes>,
+}
+
+impl OpenSlot {
+    /// Removes and returns the waiting batches whose tasks all have their results, or all batches if `is_past_deadline`.
+    /// Also requests reruns with the batches' signed values.
+    fn take_ready(&mut self, is_past_deadline: bool, values: &Outbox<ValueInput>) -> Vec<Checked> {
+        let (ready, waiting) = std::mem::take(&mut self.waiting).into_iter().partition(|checked: &Checked| {
+            self.reruns.request(&checked.batch, values);
+            is_past_deadline || checked.batch.tasks.iter().all(|task| self.can_judge(task.occurrence))
+        });
+        self.waiting = waiting;
+        ready
+    }
+
+    /// Whether an occurrence has a result or is known not to be due, and is not running again.
+    fn can_judge(&self, occurrence: Occurrence) -> bool {
+        let is_decided = self.results.contains_key(&occurrence) || !self.may_be_due(occurrence);
+        is_decided && !self.reruns.is_running(occurrence)
+    }
+
+    fn may_be_due(&self, occurrence: Occurrence) -> bool {
+        !self.is_listed || self.due.contains(&occurrence)
+    }
+
+    /// Decides the verdict on a proposed task, whose userOpHash is `hash`.
+    fn decide(&mut self, context: &SlotContext, batch: BatchSize, task: &Task, hash: B256) -> Verdict {
+        let result = self.results.get(&task.occurrence).map(AsRef::as_ref);
+        let verdict = compare::verdict_in(batch, task, hash, result, self.may_be_due(task.occurrence));
+        if matches!(result, Some(LocalResult::Trouble(Trouble::Listed)))
+            && context.own_eligibility == Eligibility::Attests
+        {
+            metrics::counter!("ditto_operator_listed_abstentions_total").increment(1);
+        }
+        if verdict == Verdict::Abstain {
+            return verdict;
+        }
+        // Two occurrences may share a nonce lane, so that one operation fits both. Only the first gets a verdict.
+        let first_occurrence = *self.judged_operations.entry(hash).or_insert(task.occurrence);
+        if first_occurrence == task.occurrence { verdict } else { Verdict::Abstain }
+    }
 }
 
 impl Actor for Judge {
@@ -142,17 +187,21 @@ impl Actor for Judge {
                 "noted"
             }
             JudgeInput::Proposed { batch, from } => {
-                let outcome = self.proposed(*batch, from);
+                let outcome = self.on_proposal(*batch, from);
                 self.settle().await;
                 outcome
             }
-            JudgeInput::Asked { split, token } => self.asked(*split, token).await,
+            JudgeInput::Asked { split, token } => self.on_request(*split, token).await,
             JudgeInput::UsesFeeds(due) => {
-                self.open.entry(due.context.slot).and_modify(|open| open.reruns.add(due));
+                if let Some(open) = self.open.get_mut(&due.context.slot) {
+                    open.reruns.add(due);
+                }
                 "noted"
             }
             JudgeInput::NoRerun { slot, occurrence } => {
-                self.open.entry(slot).and_modify(|open| open.reruns.ended(occurrence));
+                if let Some(open) = self.open.get_mut(&slot) {
+                    open.reruns.ended(occurrence);
+                }
                 self.settle().await;
                 "noted"
             }
@@ -160,11 +209,13 @@ impl Actor for Judge {
     }
 
     fn next_tick(&self) -> Option<Instant> {
-        // Batches wait for results, which are items, or until no more arrive.
+        if self.open.is_empty() {
+            return None;
+        }
+        // A result arrives as a message, so only a waiting batch's deadline needs a tick.
         let waiting = self.open.values().filter(|open| !open.waiting.is_empty());
-        let until = waiting.filter_map(|open| open.context.as_ref()?.results_until.instant());
-        let look = (!self.open.is_empty()).then(|| Instant::now() + TICK_INTERVAL)?;
-        Some(until.fold(look, Instant::min))
+        let deadlines = waiting.filter_map(|open| open.context.as_ref()?.results_until.instant());
+        Some(deadlines.fold(Instant::now() + TICK_INTERVAL, Instant::min))
     }
 
     async fn tick(&mut self) {
@@ -177,11 +228,11 @@ impl Judge {
         match note {
             Note::Planned { context } => {
                 self.stats.performances.follow(&context.set);
-                let Some(open) = self.slot(context.slot) else { return };
+                let Some(open) = self.open_slot(context.slot) else { return };
                 open.context = Some(context.clone());
-                let unplanned = std::mem::take(&mut open.unplanned);
+                let parked = std::mem::take(&mut open.parked);
                 self.last_set = Some(context.set.clone());
-                for (checked, token) in unplanned {
+                for (checked, token) in parked {
                     let _batch = spans::batch(context.slot, checked.id).entered();
                     let outcome = self.screen(&context, checked, token, true);
                     metrics::counter!("ditto_operator_parked_proposals_total", "outcome" => outcome).increment(1);
@@ -200,7 +251,11 @@ impl Judge {
                     }
                 }
             }
-            Note::Listed { slot } => self.open.get_mut(&slot).into_iter().for_each(|open| open.is_listed = true),
+            Note::Listed { slot } => {
+                if let Some(open) = self.open.get_mut(&slot) {
+                    open.is_listed = true;
+                }
+            }
             Note::Found { slot, occurrence, result } => {
                 if let Some(open) = self.open.get_mut(&slot) {
                     if !matches!(*result, LocalResult::Operation { .. }) {
@@ -218,100 +273,87 @@ impl Judge {
 
     /// Judges every batch that is ready, and closes slots whose time is over.
     async fn settle(&mut self) {
+        for judged in self.judge_ready_batches() {
+            self.send_to_sign(judged).await;
+        }
+        self.close_expired_slots();
+    }
+
+    /// Returns the verdicts on the ready batches, each followed by the parts of it that were requested already.
+    fn judge_ready_batches(&mut self) -> Vec<Judged> {
         let mut judged = Vec::new();
         for open in self.open.values_mut() {
             let Some(context) = open.context.clone() else { continue };
-            // After that time, no more results arrive.
-            let over = context.results_until.expired();
+            let is_past_deadline = context.results_until.expired();
             let view = context.view();
-            let (ready, waiting) = std::mem::take(&mut open.waiting).into_iter().partition(|checked| {
-                open.reruns.request(&checked.batch, &self.values);
-                over || checked.batch.tasks.iter().all(|Task { occurrence, .. }| {
-                    (open.results.contains_key(occurrence) || (open.is_listed && !open.due.contains(occurrence)))
-                        && !open.reruns.is_running(*occurrence)
-                })
-            });
-            open.waiting = waiting;
-            let ready: Vec<_> = ready;
-            for Checked { batch, id, hashes } in ready {
+            for Checked { batch, id, hashes } in open.take_ready(is_past_deadline, &self.values) {
                 let hashes: Arc<[B256]> = hashes.iter().map(|task| task.operation).collect();
-                let verdict = |(task, hash): (&Task, &B256)| {
-                    let result = open.results.get(&task.occurrence).map(AsRef::as_ref);
-                    let verdict = compare::verdict_in(
-                        BatchSize::of(&batch),
-                        task,
-                        *hash,
-                        result,
-                        !open.is_listed || open.due.contains(&task.occurrence),
-                    );
-                    if matches!(result, Some(LocalResult::Trouble(Trouble::Listed)))
-                        && context.own_eligibility == Eligibility::Attests
-                    {
-                        metrics::counter!("ditto_operator_listed_abstentions_total").increment(1);
-                    }
-                    // Two occurrences may share a nonce lane, so that one operation fits both: it may have a
-                    // verdict for only one of them.
-                    let elsewhere = verdict != Verdict::Abstain
-                        && *open.said.entry(*hash).or_insert(task.occurrence) != task.occurrence;
-                    if verdict == Verdict::Approve && !elsewhere {
+                let mut verdicts = Vec::with_capacity(batch.tasks.len());
+                for (task, hash) in batch.tasks.iter().zip(hashes.iter()) {
+                    let verdict = open.decide(&context, BatchSize::of(&batch), task, *hash);
+                    if verdict == Verdict::Approve {
                         self.in_flight.approve(task, &view);
                         open.unfinished.remove(&task.occurrence);
                         open.reruns.approved(task.occurrence);
                     }
-                    if elsewhere { Verdict::Abstain } else { verdict }
-                };
-                let verdicts = VerdictVector(batch.tasks.iter().zip(hashes.iter()).map(verdict).collect());
+                    verdicts.push(verdict);
+                }
+                let verdicts = VerdictVector(verdicts);
                 if context.bytes.get().is_some() {
-                    let judged = batch.tasks.iter().zip(&verdicts.0);
-                    let approved = judged.filter(|(_, verdict)| **verdict == Verdict::Approve).map(|(task, _)| task);
+                    let tasks = batch.tasks.iter().zip(&verdicts.0);
+                    let approved = tasks.filter(|(_, verdict)| **verdict == Verdict::Approve).map(|(task, _)| task);
                     self.byte_limit.approved(&Vec::from_iter(approved), context.head);
                 }
-                let first = context.ranks.first().and_then(|first| context.set.members.get(*first));
-                if let Some(first) = first.filter(|first| first.signer == batch.proposal.performer) {
-                    self.stats.performances.judged(first.controller, context.slot, &verdicts);
+                if let Some(elected) = context.ranks.first().and_then(|index| context.set.members.get(*index))
+                    && elected.signer == batch.proposal.performer
+                {
+                    self.stats.performances.judged(elected.controller, context.slot, &verdicts);
                 }
-                let (context, batch) = (context.clone(), Arc::new(batch));
+                let batch = Arc::new(batch);
                 open.voted.insert(id, Voted::new(batch.clone(), hashes.clone(), verdicts.clone()));
-                judged.push(Judged { context, batch, id, hashes, verdicts, part: false });
-                let asked = open.asked.extract_if(.., |(split, _)| split.batch == id).collect::<Vec<_>>();
-                judged.extend(asked.iter().flat_map(|(split, asker)| open.parts(split, *asker)));
+                judged.push(Judged { context: context.clone(), batch, id, hashes, verdicts, part: false });
+                let requests: Vec<_> = open.pending_requests.extract_if(.., |(split, _)| split.batch == id).collect();
+                for (split, requester) in &requests {
+                    judged.extend(open.parts(split, *requester));
+                }
             }
             if open.is_listed && open.unfinished.is_empty() {
                 context.finished.cancel();
             }
         }
-        for judged in judged {
-            self.send_to_sign(judged).await;
-        }
-        let clock = &self.clock;
-        let network = &self.network;
-        self.open.retain(|slot, open| match &open.context {
-            Some(context) => !context.votes_until.expired(),
-            None => {
-                let stays = clock.current().is_none_or(|now| now < network.expiry(*slot));
-                if !stays {
-                    // Without a plan the due workflows are unknown, so this operator did not vote on these
-                    // proposals.
-                    open.unplanned.iter().for_each(|_| missed("no_plan"));
-                }
-                stays
+        judged
+    }
+
+    fn close_expired_slots(&mut self) {
+        self.open.retain(|slot, open| {
+            if let Some(context) = &open.context {
+                return !context.votes_until.expired();
             }
+            let is_expired = self.clock.current().is_some_and(|now| now >= self.network.expiry(*slot));
+            if is_expired {
+                // Without a plan the due workflows are unknown, so this operator did not vote on these batches.
+                for _ in &open.parked {
+                    missed("no_plan");
+                }
+            }
+            !is_expired
         });
     }
 
-    /// From here on, log lines carry the batch as their context, not the result or proposal that triggered them.
+    /// Sends a batch in its own span, so that later log lines name the batch and not the message that completed it.
     async fn send_to_sign(&self, judged: Judged) {
-        let (until, batch) = (judged.context.votes_until, spans::batch(judged.context.slot, judged.id));
-        self.sign.offer(judged, until).instrument(batch).await;
+        let until = judged.context.votes_until;
+        let span = spans::batch(judged.context.slot, judged.id);
+        self.sign.offer(judged, until).instrument(span).await;
     }
 
-    /// The slot's state; opens the slot if there is room.
-    fn slot(&mut self, slot: Slot) -> Option<&mut OpenSlot> {
+    /// Returns a slot's state, and opens the slot if necessary. At the limit, a new slot replaces an older one or is refused.
+    fn open_slot(&mut self, slot: Slot) -> Option<&mut OpenSlot> {
         // The validity may have changed since the oldest open slot.
-        let of_oldest = self.open.keys().next().map_or(0, |oldest| self.network.validity_in(*oldest));
-        let most = usize::try_from(self.network.validity_in(slot).max(of_oldest))
+        let oldest_validity = self.open.keys().next().map_or(0, |oldest| self.network.validity_in(*oldest));
+        let max_slots = usize::try_from(self.network.validity_in(slot).max(oldest_validity))
             .map_or(usize::MAX, |valid| valid.saturating_add(EXTRA_SLOTS));
-        if self.open.len() >= most && !self.open.contains_key(&slot) {
+        if self.open.len() >= max_slots && !self.open.contains_key(&slot) {
             let oldest = *self.open.first_key_value()?.0;
             if oldest >= slot {
                 return None;
@@ -321,7 +363,8 @@ impl Judge {
         Some(self.open.entry(slot).or_default())
     }
 
-    fn answer(&self, token: Option<MessageToken>, acceptance: Acceptance) {
+    /// Reports the gossip verdict on a message, unless it is this operator's own.
+    fn report(&self, token: Option<MessageToken>, acceptance: Acceptance) {
         if let Some(token) = token {
             self.transport.report(token, acceptance);
         }

@@ -42,14 +42,14 @@ use crate::pipeline::messages::{Ballot, FIRST_STANDBYS};
 
 /// How long the first standbys may take to answer before a vote is gossiped: a round trip on a busy machine.
 const STANDBY_TIMEOUT: Duration = Duration::from_secs(1);
-/// The time from a vote to a block, without requests.
+/// The time from a vote to its block, excluding round trips to the endpoint.
 const SUBMISSION: Duration = Duration::from_secs(1);
-/// The aggregator simulates and sends, and other operators may vote a request later.
+/// The aggregator's round trips: its simulation, its transaction, and one by which other operators' votes may be later.
 const AGGREGATOR_ROUND_TRIPS: u32 = 3;
-/// This check, and a standby's check for pending transactions, its simulation and its transaction.
+/// A takeover's round trips: this module's check, and a standby's check for pending transactions, its simulation and its transaction.
 const STANDBY_ROUND_TRIPS: u32 = 4;
 
-/// Dependencies.
+/// Publishes the votes that the aggregator has not submitted in time.
 pub struct Reveal {
     /// Our votes.
     pub sent: Sent,
@@ -102,50 +102,50 @@ impl Reveal {
     async fn check_votes(&self, head: Head) -> Result<(), RpcError> {
         let deadline = self.deadline.seconds(&self.rpc, self.attestation_center).await?;
         let late = late_slots(&self.sent, head.timestamp, ditto_chain::internal::round_trip(&self.rpc));
-        let passed = |slot| {
+        let is_past_deadline = |slot| {
             self.schedule.start_seconds(slot).saturating_add(deadline) <= head.timestamp && !late.contains(&slot)
         };
         // Includes finished votes, because an operation may be executed as part of another batch of ours.
-        let past = self.sent.past(passed);
+        let past = self.sent.past(is_past_deadline);
         if past.is_empty() {
             return Ok(());
         }
         let ballots: Vec<&Arc<Ballot>> = past.iter().map(|(ballot, _)| ballot).collect();
-        let over = self.over(&ballots, head).await?;
-        self.handle_votes(&past, &over).await;
+        let finished = self.read_finished(&ballots, head).await?;
+        self.handle_votes(&past, &finished).await;
         Ok(())
     }
 
-    /// Sends many at once, so that an operator that accepts a vote without answering does not delay the others.
+    /// Handles the votes concurrently, so that an operator that accepts a vote without answering does not delay the others.
     ///
     /// Votes on parts come last, because a collector takes the first vote that arrives for the one on the whole batch.
-    async fn handle_votes(&self, past: &[(Arc<Ballot>, bool)], over: &HashSet<B256>) {
+    async fn handle_votes(&self, past: &[(Arc<Ballot>, bool)], finished: &HashSet<B256>) {
         let mut batches = HashSet::new();
         let (whole, parts): (Vec<_>, Vec<_>) = past
             .iter()
             .partition(|(ballot, _)| batches.insert(ballot.id) || !ballot.verdicts.0.contains(&Verdict::Abstain));
         for votes in [whole, parts] {
-            join_all(votes.into_iter().map(|(ballot, handled)| self.handle_vote(ballot, *handled, over))).await;
+            join_all(votes.into_iter().map(|(ballot, handled)| self.handle_vote(ballot, *handled, finished))).await;
         }
     }
 
-    async fn handle_vote(&self, ballot: &Arc<Ballot>, is_handled: bool, over: &HashSet<B256>) {
-        if is_finished(ballot, over) {
+    async fn handle_vote(&self, ballot: &Arc<Ballot>, is_handled: bool, finished: &HashSet<B256>) {
+        if is_finished(ballot, finished) {
             self.stats.certified(ballot.slot, ballot.id);
-        } else if is_handled || !self.publish_vote(ballot).instrument(spans::batch(ballot.slot, ballot.id)).await {
-            return;
+            self.sent.seen_to(ballot);
+        } else if !is_handled && self.publish_vote(ballot).instrument(spans::batch(ballot.slot, ballot.id)).await {
+            self.sent.seen_to(ballot);
         }
-        self.sent.seen_to(ballot);
     }
 
-    /// The operations that are finished on the chain.
-    async fn over(&self, ballots: &[&Arc<Ballot>], head: Head) -> Result<HashSet<B256>, RpcError> {
+    /// Reads which operations of these votes are finished on the chain, and returns their hashes.
+    async fn read_finished(&self, ballots: &[&Arc<Ballot>], head: Head) -> Result<HashSet<B256>, RpcError> {
         let batches: BTreeSet<BatchId> = ballots.iter().map(|ballot| ballot.id).collect();
-        let asked = batches.iter().map(|batch| {
+        let requests = batches.iter().map(|batch| {
             let call = AttestationCenter::doneCall { proposal: batch.proposal, index: batch.index }.abi_encode();
             Request::call(self.attestation_center, &call, head.hash)
         });
-        let answers = self.rpc.ask_all(asked.collect()).await;
+        let answers = self.rpc.ask_all(requests.collect()).await;
         let mut done: BTreeMap<BatchId, U256> = BTreeMap::new();
         for (batch, answer) in batches.into_iter().zip(answers) {
             let bits = serde_json::from_str(answer?.get())
@@ -163,7 +163,8 @@ impl Reveal {
         }
         let published = if is_overloaded {
             let sent = tokio::time::timeout(STANDBY_TIMEOUT, self.send_to_standbys(ballot)).await;
-            sent.unwrap_or_default() || self.gossip(ballot).await
+            // A timeout counts as a refusal, so the vote is gossiped.
+            matches!(sent, Ok(true)) || self.gossip(ballot).await
         } else {
             let gossiped = self.gossip(ballot).await;
             if gossiped {
@@ -176,6 +177,7 @@ impl Reveal {
         published
     }
 
+    /// Gossips a vote, unless that was done before; `false` when it must be tried again.
     async fn gossip(&self, ballot: &Ballot) -> bool {
         if !ballot.gossiped.load(Ordering::Relaxed) {
             match self.transport.publish(Topic::Votes, ballot.bytes.clone()).await {
@@ -194,9 +196,9 @@ impl Reveal {
     async fn send_to_standbys(&self, ballot: &Ballot) -> bool {
         let sets = self.sets.get();
         let Some(set) = sets.set(ballot.batch.proposal.setId) else { return false };
-        let first = set.standbys(ballot.slot).take(FIRST_STANDBYS).filter(|member| member.signer != self.own);
+        let standbys = set.standbys(ballot.slot).take(FIRST_STANDBYS).filter(|member| member.signer != self.own);
         let sends =
-            first.map(|member| self.transport.send_vote_to(member.controller.into_array(), ballot.bytes.clone()));
+            standbys.map(|member| self.transport.send_vote_to(member.controller.into_array(), ballot.bytes.clone()));
         join_all(sends).await.iter().any(Result::is_ok)
     }
 }
@@ -216,22 +218,23 @@ fn late_slots(sent: &Sent, block_seconds: u64, round_trip: Duration) -> HashSet<
 /// executed for a nonce, so operations of other slots with the same nonce are finished too.
 fn settled(ballots: &[&Arc<Ballot>], done: &BTreeMap<BatchId, U256>) -> HashSet<B256> {
     let tasks = || {
-        let of = |ballot: &'_ Arc<Ballot>| {
+        let tasks_of = |ballot: &'_ Arc<Ballot>| {
             let nonces = ballot.batch.tasks.iter().map(AccountNonce::of);
             let done = done.get(&ballot.id).copied().unwrap_or_default();
             let tasks = ballot.hashes.iter().zip(nonces).enumerate();
-            tasks.map(|(at, (hash, nonce))| (*hash, nonce, done.bit(at))).collect::<Vec<_>>()
+            tasks.map(|(index, (hash, nonce))| (*hash, nonce, done.bit(index))).collect::<Vec<_>>()
         };
-        ballots.iter().flat_map(move |ballot| of(ballot))
+        ballots.iter().flat_map(move |ballot| tasks_of(ballot))
     };
     let used: HashSet<AccountNonce> = tasks().filter(|(_, _, done)| *done).map(|(_, nonce, _)| nonce).collect();
     tasks().filter(|(_, nonce, _)| used.contains(nonce)).map(|(hash, _, _)| hash).collect()
 }
 
 /// Whether the chain has finished everything that this vote approves. Rejections are never submitted.
-fn is_finished(ballot: &Ballot, over: &HashSet<B256>) -> bool {
-    let approved = ballot.hashes.iter().zip(&ballot.verdicts.0).filter(|(_, verdict)| **verdict == Verdict::Approve);
-    approved.into_iter().all(|(hash, _)| over.contains(hash))
+fn is_finished(ballot: &Ballot, finished: &HashSet<B256>) -> bool {
+    let mut approved =
+        ballot.hashes.iter().zip(&ballot.verdicts.0).filter(|(_, verdict)| **verdict == Verdict::Approve);
+    approved.all(|(hash, _)| finished.contains(hash))
 }
 
 #[cfg(test)]

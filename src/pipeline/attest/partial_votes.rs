@@ -31,27 +31,29 @@ pub struct Voted {
     pub hashes: Arc<[B256]>,
     pub verdicts: VerdictVector,
     /// Number of further votes on each task, per requester.
-    again: [Vec<u8>; REQUESTERS],
+    further_votes: [Vec<u8>; REQUESTERS],
 }
 
 impl Voted {
     #[must_use]
     pub fn new(batch: Arc<ProposedBatch>, hashes: Arc<[B256]>, verdicts: VerdictVector) -> Self {
-        let again = std::array::from_fn(|_| vec![0; verdicts.0.len()]);
-        Self { batch, hashes, verdicts, again }
+        let further_votes = std::array::from_fn(|_| vec![0; verdicts.0.len()]);
+        Self { batch, hashes, verdicts, further_votes }
     }
 
     /// The requested parts that this operator signs: those that match its verdicts, within the requester's budget.
-    pub fn parts(&mut self, split: &Split, asker: usize) -> Vec<VerdictVector> {
+    pub fn parts(&mut self, split: &Split, requester: usize) -> Vec<VerdictVector> {
         let mut parts = Vec::new();
-        let Some(again) = self.again.get_mut(asker) else { return parts };
+        let Some(further_votes) = self.further_votes.get_mut(requester) else { return parts };
         for vector in &split.vectors {
             let decided = || vector.0.iter().enumerate().filter(|(_, verdict)| **verdict != Verdict::Abstain);
             let agrees = vector.0.len() == self.verdicts.0.len()
-                && decided().all(|(at, verdict)| self.verdicts.0[at] == *verdict)
-                && decided().all(|(at, _)| again[at] < MAX_PARTIAL_VOTES);
+                && decided().all(|(task, verdict)| self.verdicts.0[task] == *verdict)
+                && decided().all(|(task, _)| further_votes[task] < MAX_PARTIAL_VOTES);
             if agrees {
-                decided().for_each(|(at, _)| again[at] += 1);
+                for (task, _) in decided() {
+                    further_votes[task] += 1;
+                }
                 parts.push(vector.clone());
             }
         }

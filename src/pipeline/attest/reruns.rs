@@ -15,7 +15,7 @@ pub(super) struct Reruns(HashMap<Occurrence, Entry>);
 
 struct Entry {
     due: Box<Due>,
-    /// Each performer can cause one run.
+    /// The performers that have caused a rerun. Each may cause only one.
     performers: Vec<Address>,
     /// Whether a result is still to come.
     is_running: bool,
@@ -35,8 +35,8 @@ impl Reruns {
         let performer = batch.proposal.performer;
         for task in batch.tasks.iter().filter(|task| !task.inputs.is_empty()) {
             let Some(entry) = self.0.get_mut(&task.occurrence) else { continue };
-            let is_same = || entry.performers.is_empty() && entry.due.events.inputs.bytes() == task.inputs;
-            if entry.is_running || entry.performers.contains(&performer) || is_same() {
+            let has_same_values = || entry.performers.is_empty() && entry.due.events.inputs.bytes() == task.inputs;
+            if entry.is_running || entry.performers.contains(&performer) || has_same_values() {
                 continue;
             }
             entry.performers.push(performer);
@@ -50,10 +50,12 @@ impl Reruns {
     }
 
     pub(super) fn ended(&mut self, occurrence: Occurrence) {
-        self.0.entry(occurrence).and_modify(|entry| entry.is_running = false);
+        if let Some(entry) = self.0.get_mut(&occurrence) {
+            entry.is_running = false;
+        }
     }
 
-    /// An approved result is final.
+    /// Stops the reruns of an occurrence, because an approved result is final.
     pub(super) fn approved(&mut self, occurrence: Occurrence) {
         self.0.remove(&occurrence);
     }

@@ -43,7 +43,7 @@ impl Sent {
     /// Remembers a vote until its deadline, evicting the oldest one if necessary.
     pub fn note(&self, ballot: Arc<Ballot>, until: Deadline) {
         let mut votes = self.lock();
-        votes.retain(|kept| !kept.until.expired());
+        votes.retain(|vote| !vote.until.expired());
         if votes.len() >= MAX_VOTES {
             votes.pop_front();
         }
@@ -56,29 +56,29 @@ impl Sent {
     /// The votes that still count, in the order in which they were cast.
     #[must_use]
     pub fn open(&self) -> Vec<Arc<Ballot>> {
-        self.lock().iter().filter(|kept| !kept.until.expired()).map(|kept| kept.ballot.clone()).collect()
+        self.lock().iter().filter(|vote| !vote.until.expired()).map(|vote| vote.ballot.clone()).collect()
     }
 
     /// The votes of the slots that `passed` accepts, if any of them is not handled yet; each with whether it is.
     #[must_use]
     pub fn past(&self, passed: impl Fn(Slot) -> bool) -> Vec<(Arc<Ballot>, bool)> {
         let votes = self.lock();
-        let open = votes.iter().filter(|kept| !kept.until.expired() && passed(kept.ballot.slot));
-        let past: Vec<_> = open.map(|kept| (kept.ballot.clone(), kept.handled)).collect();
+        let open = votes.iter().filter(|vote| !vote.until.expired() && passed(vote.ballot.slot));
+        let past: Vec<_> = open.map(|vote| (vote.ballot.clone(), vote.handled)).collect();
         if past.iter().all(|(_, handled)| *handled) { Vec::new() } else { past }
     }
 
-    /// The slots with a vote that was cast after this Unix time, and that counts for longer than `left`.
+    /// The slots with a vote that was cast after this Unix time, and that stays valid for longer than `left`.
     pub(super) fn cast_after(&self, time: Duration, left: Duration) -> HashSet<Slot> {
         let votes = self.lock();
-        let recent = votes.iter().filter(|kept| kept.cast_at > time && kept.until.remaining() > Some(left));
-        recent.map(|kept| kept.ballot.slot).collect()
+        let recent = votes.iter().filter(|vote| vote.cast_at > time && vote.until.remaining() > Some(left));
+        recent.map(|vote| vote.ballot.slot).collect()
     }
 
     /// Marks a vote as handled.
     pub fn seen_to(&self, ballot: &Arc<Ballot>) {
-        if let Some(kept) = self.lock().iter_mut().find(|kept| Arc::ptr_eq(&kept.ballot, ballot)) {
-            kept.handled = true;
+        if let Some(vote) = self.lock().iter_mut().find(|vote| Arc::ptr_eq(&vote.ballot, ballot)) {
+            vote.handled = true;
         }
     }
 
@@ -101,21 +101,21 @@ pub async fn resend(
     mut arrivals: mpsc::Receiver<[u8; 20]>,
     stop: CancellationToken,
 ) {
-    let mut served: FuturesUnordered<BoxFuture<'_, ()>> = FuturesUnordered::new();
-    let mut more = true;
-    while more || !served.is_empty() {
+    let mut resending: FuturesUnordered<BoxFuture<'_, ()>> = FuturesUnordered::new();
+    let mut is_open = true;
+    while is_open || !resending.is_empty() {
         tokio::select! {
             () = stop.cancelled() => return,
-            collector = arrivals.recv(), if more && served.len() < MAX_COLLECTORS => match collector {
-                Some(collector) => served.push(Box::pin(serve(&sent, transport.as_ref(), collector))),
-                None => more = false,
+            collector = arrivals.recv(), if is_open && resending.len() < MAX_COLLECTORS => match collector {
+                Some(collector) => resending.push(Box::pin(resend_to(&sent, transport.as_ref(), collector))),
+                None => is_open = false,
             },
-            Some(()) = served.next(), if !served.is_empty() => {}
+            Some(()) = resending.next(), if !resending.is_empty() => {}
         }
     }
 }
 
-async fn serve(sent: &Sent, transport: &dyn Transport, collector: [u8; 20]) {
+async fn resend_to(sent: &Sent, transport: &dyn Transport, collector: [u8; 20]) {
     let mut taken = 0u64;
     for ballot in sent.open() {
         match transport.send_vote_to(collector, ballot.bytes.clone()).await {

@@ -17,7 +17,7 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::messages::{Ballot, Judged};
 use crate::slashing_protection::{Entry, Journal};
 
-/// The stage. It is CPU-bound: hashing to the curve, one multiplication, and a shared fsync.
+/// The sign stage. It is CPU-bound: hashing to the curve, one multiplication, and a shared fsync.
 pub struct Sign {
     pub key: SecretKey,
     /// The slashing protection.
@@ -74,7 +74,7 @@ impl Work for Sign {
             }
         };
         if !part {
-            self.count(context.slot, &allowed.0);
+            self.count_verdicts(context.slot, &allowed.0);
         } else if allowed != verdicts {
             // A part is signed exactly as requested, or not at all.
             return "abstained";
@@ -95,8 +95,9 @@ impl Work for Sign {
             }
             return "abstained";
         }
-        let own = context.set.members.get(index).map(|member| member.controller);
-        if own.is_some_and(|own| self.attention.silences(own, context.start_seconds, &batch.tasks, &verdicts)) {
+        if let Some(own) = context.set.members.get(index)
+            && self.attention.silences(own.controller, context.start_seconds, &batch.tasks, &verdicts)
+        {
             tracing::debug!("staying silent about this batch: the attention test");
             self.stats.participation.note(context.slot, |record| record.may_abstain = true);
             return "silent";
@@ -104,8 +105,13 @@ impl Work for Sign {
         let digest = self.domain.verdict_digest_on(id.proposal, &batch.tasks, &hashes, &verdicts);
         let signature = Bls12381::sign(&self.key, &digest, Purpose::Vote);
         let Ok(attester) = u32::try_from(index) else { return "malformed" };
-        let (set_id, signature) = (context.set.id, signature.to_bytes());
-        let vote = Vote { batch: id, set_id, attester, verdicts: verdicts.clone(), signature };
+        let vote = Vote {
+            batch: id,
+            set_id: context.set.id,
+            attester,
+            verdicts: verdicts.clone(),
+            signature: signature.to_bytes(),
+        };
         let Ok(bytes) = vote.encode() else { return "malformed" };
         let ballot =
             Ballot { slot: context.slot, id, batch, hashes, verdicts, bytes, gossiped: AtomicBool::new(false) };
@@ -115,10 +121,9 @@ impl Work for Sign {
 }
 
 impl Sign {
-    fn count(&self, slot: u64, verdicts: &[Verdict]) {
-        let of = |kind: fn(&Verdict) -> bool| verdicts.iter().filter(|verdict| kind(verdict)).count() as u64;
-        let approved = of(|verdict| *verdict == Verdict::Approve);
-        let abstained = of(|verdict| *verdict == Verdict::Abstain);
+    fn count_verdicts(&self, slot: u64, verdicts: &[Verdict]) {
+        let approved = verdicts.iter().filter(|verdict| **verdict == Verdict::Approve).count() as u64;
+        let abstained = verdicts.iter().filter(|verdict| **verdict == Verdict::Abstain).count() as u64;
         let rejected = verdicts.len() as u64 - approved - abstained;
         for (label, count) in [("approve", approved), ("reject", rejected), ("abstain", abstained)] {
             if count > 0 {

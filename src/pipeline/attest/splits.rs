@@ -16,9 +16,9 @@ use crate::pipeline::messages::SlotContext;
 const ECONOMIC_TASKS: usize = 5;
 /// Every performer is expected to send messages of this size: a quarter of the default.
 const MESSAGE_BYTES: usize = 64 * 1024;
-/// Two batches count as fitting within one of this many parts of the limits on gas and on compressed bytes, because
-/// operators' estimates of those differ.
-const ESTIMATE_PARTS: u16 = 2;
+/// The limits on gas and on compressed bytes are divided by this when checking whether two batches would fit into one,
+/// because operators' estimates of those limits differ.
+const ESTIMATE_MARGIN: u16 = 2;
 
 /// The accepted batches of a slot.
 #[derive(Default)]
@@ -27,48 +27,60 @@ pub(super) struct Splits(HashMap<BatchId, Shape>);
 struct Shape {
     load: Load,
     limits: Load,
-    /// `None` if its operations have different ones.
+    /// The tip of its operations; `None` if they have different tips.
     tip: Option<u128>,
+    /// Whether it is the last batch of its proposal.
     is_last: bool,
 }
 
 impl Splits {
     pub fn add(&mut self, rules: &NetworkConfig, context: &SlotContext, id: BatchId, batch: &ProposedBatch) {
         let is_last = usize::from(id.index) + 1 >= batch.batch_hashes.len();
-        self.0.extend(Shape::of(rules, context, &batch.tasks, is_last).map(|shape| (id, shape)));
+        if let Some(shape) = Shape::new(rules, context, &batch.tasks, is_last) {
+            self.0.insert(id, shape);
+        }
     }
 
     /// Whether a batch is cut correctly; `None` while that depends on a neighbour that has not arrived.
     pub fn is_sound(&self, id: BatchId) -> Option<bool> {
         let Some(own) = self.0.get(&id) else { return Some(true) };
-        if own.tip.is_none() || own.load.tasks >= ECONOMIC_TASKS.min(own.limits.tasks) {
-            return Some(own.tip.is_some());
+        if own.tip.is_none() {
+            return Some(false);
         }
-        let at = |index| self.0.get(&BatchId { index, ..id });
-        let follows = id.index == 0 || at(id.index - 1)?.may_precede(own);
-        Some(follows && (own.is_last || own.may_precede(at(id.index + 1)?)))
+        if own.load.tasks >= ECONOMIC_TASKS.min(own.limits.tasks) {
+            return Some(true);
+        }
+        let neighbour = |index| self.0.get(&BatchId { index, ..id });
+        if id.index > 0 && !neighbour(id.index - 1)?.may_precede(own) {
+            return Some(false);
+        }
+        Some(own.is_last || own.may_precede(neighbour(id.index + 1)?))
     }
 }
 
 impl Shape {
-    /// `None` before the sixth edition.
-    fn of(rules: &NetworkConfig, context: &SlotContext, tasks: &[Task], is_last: bool) -> Option<Self> {
-        let first = tasks.first().filter(|_| context.edition.rules().binding_prices)?;
+    /// `None` for an empty batch, and before the sixth edition.
+    fn new(rules: &NetworkConfig, context: &SlotContext, tasks: &[Task], is_last: bool) -> Option<Self> {
+        if !context.edition.rules().binding_prices {
+            return None;
+        }
+        let first = tasks.first()?;
         let limits = Load::limits(rules, context, first, MESSAGE_BYTES);
         let tip = first.op.max_priority_fee;
         let compressed_bytes = if context.edition.rules().splits_by_bytes {
-            limits.compressed_bytes / usize::from(ESTIMATE_PARTS)
+            limits.compressed_bytes / usize::from(ESTIMATE_MARGIN)
         } else {
             usize::MAX
         };
         Some(Self {
             load: tasks.iter().fold(Load::empty(), |load, task| load.with(rules, task)),
-            limits: Load { gas: limits.gas / u64::from(ESTIMATE_PARTS), compressed_bytes, ..limits },
+            limits: Load { gas: limits.gas / u64::from(ESTIMATE_MARGIN), compressed_bytes, ..limits },
             tip: tasks.iter().all(|task| task.op.max_priority_fee == tip).then_some(tip),
             is_last,
         })
     }
 
+    /// Whether the next batch is justified: it has a lower tip, or the same tip and would not fit into this one.
     fn may_precede(&self, next: &Self) -> bool {
         self.tip > next.tip || (self.tip == next.tip && !self.load.merged(next.load).is_within(self.limits))
     }
@@ -100,7 +112,8 @@ mod tests {
         };
         let mut splits = Splits::default();
         for (index, tips) in batches.iter().enumerate() {
-            let shape = Shape::of(&rules, &context, &Vec::from_iter(tips.iter().map(task)), index + 1 == batches.len());
+            let shape =
+                Shape::new(&rules, &context, &Vec::from_iter(tips.iter().map(task)), index + 1 == batches.len());
             splits.0.extend(shape.map(|shape| (id(index), shape)));
         }
         (0..batches.len()).filter(|index| !batches[*index].is_empty()).map(|index| splits.is_sound(id(index))).collect()

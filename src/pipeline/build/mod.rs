@@ -29,10 +29,11 @@ use crate::pipeline::messages::{Due, LocalResult, Simulated, Trouble};
 use crate::pipeline::script::{DueScript, Runs, time_factor};
 
 /// Most characters that the history keeps of a reason, because any contract may have written it.
-const WHY: usize = 300;
+const MAX_REASON_CHARS: usize = 300;
 /// Most workflows whose last gas limit is kept: about 2 MB.
-const CALL_GAS_LIMITS: usize = 100_000;
+const MAX_CALL_GAS_ENTRIES: usize = 100_000;
 
+/// The build stage.
 pub struct Build {
     /// The network's rules.
     pub network: Arc<NetworkConfig>,
@@ -83,7 +84,8 @@ impl Handler for Build {
 impl Build {
     /// Counts a run for the readiness check.
     fn count_run(&self, outcome: &Result<ditto_sandbox::Outcome, Trouble>, due: &Due) {
-        let (failures, slot) = (&self.finish.stats.failures, due.context.slot);
+        let failures = &self.finish.stats.failures;
+        let slot = due.context.slot;
         match outcome {
             Ok(ditto_sandbox::Outcome::ReadFailed) => {
                 failures.failed(Work::Runs, slot, &"the endpoint fails their reads")
@@ -134,7 +136,7 @@ impl Build {
         let Built { mut task, certificate, gas_used, reads, .. } = built;
         task.evidence = due.evidence.to_vec();
         task.inputs = due.events.inputs.bytes();
-        let (context, workflow) = (&due.context, &due.workflow);
+        let Due { context, workflow, .. } = due;
         let hash = self.domain.user_op_hash(&task);
         let run = ProofOfTask {
             occurrence: due.occurrence,
@@ -171,18 +173,19 @@ impl Build {
         LocalResult::Operation { task: Box::new(task), hash, certificate, is_doubtful: self.is_doubtful(due) }
     }
 
-    /// A wrong expectation costs two dry runs, so there is one only where a right one saves a round trip.
+    /// Remembers an operation's gas limit as the guess for the next one. A wrong guess costs two dry runs, so it is kept only
+    /// where a right one saves a round trip.
     fn remember_call_gas(&self, due: &Due, gas: u64) {
-        let mut known = self.call_gas.lock();
+        let mut call_gas = self.call_gas.lock();
         if due.context.round_trip.is_zero() || self.node.runs_calls() {
-            known.remove(&due.workflow.id);
+            call_gas.remove(&due.workflow.id);
             return;
         }
-        if known.len() >= CALL_GAS_LIMITS {
+        if call_gas.len() >= MAX_CALL_GAS_ENTRIES {
             let mut keep = keep_most();
-            known.retain(|_, _| keep());
+            call_gas.retain(|_, _| keep());
         }
-        known.insert(due.workflow.id, gas);
+        call_gas.insert(due.workflow.id, gas);
     }
 
     /// Whether an operation that this operator approved for the workflow should have executed by now, and has not.
@@ -207,7 +210,7 @@ impl Build {
         // The simulate stage has recorded how the script failed.
         if !matches!(refusal, Refusal::Script(_)) {
             tracing::debug!(reason = refusal.reason().label(), why = %refusal, "not executable");
-            let event = || Event::Refused { why: refusal.to_string().chars().take(WHY).collect() };
+            let event = || Event::Refused { why: refusal.to_string().chars().take(MAX_REASON_CHARS).collect() };
             self.finish.stats.record(due.occurrence, slot, event);
         }
         LocalResult::Refused(refusal.reason())

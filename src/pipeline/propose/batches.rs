@@ -33,7 +33,7 @@ impl Cutter<'_> {
     pub fn cut(&self, mut tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
         tasks.sort_by_key(|(task, _)| Reverse(task.op.max_priority_fee));
         let by_tip = tasks.chunk_by(|(one, _), (next, _)| one.op.max_priority_fee == next.op.max_priority_fee);
-        let mut batches: Vec<_> = by_tip.flat_map(|tasks| self.of_one_tip(tasks)).collect();
+        let mut batches: Vec<_> = by_tip.flat_map(|tasks| self.cut_equal_tips(tasks)).collect();
         if batches.len() > MAX_BATCHES {
             let left: usize = batches.drain(MAX_BATCHES..).map(|batch| batch.len()).sum();
             tracing::warn!(
@@ -44,14 +44,15 @@ impl Cutter<'_> {
         batches
     }
 
-    fn of_one_tip(&self, tasks: &[OwnTask]) -> Vec<Vec<OwnTask>> {
+    /// Cuts tasks that all have the same tip.
+    fn cut_equal_tips(&self, tasks: &[OwnTask]) -> Vec<Vec<OwnTask>> {
         let Some((first, _)) = tasks.first() else { return Vec::new() };
         let mut limits = Load::limits(self.rules, self.context, first, self.max_message_bytes);
         // Attesters enforce this limit on the priced batch. Twice the surcharge also covers its margins.
         limits.gas =
             limits.gas.min(self.rules.batch_gas.max(NetworkConfig::TRANSACTION_GAS).saturating_sub(2 * self.surcharge));
         let mut batches = self.fill(limits, tasks);
-        // Attesters of earlier editions would take the further batches for needless.
+        // Attesters of earlier editions would regard the additional batches as needless splits.
         let may_split = self.context.edition.rules().splits_by_bytes || limits.compressed_bytes == usize::MAX;
         if !may_split && batches.len() > self.fill(Load { compressed_bytes: usize::MAX, ..limits }, tasks).len() {
             batches.truncate(1);
@@ -99,21 +100,23 @@ impl Cutter<'_> {
 
 /// The tasks that their accounts or paymasters can pay for together; each dry run checked only one task. Each payer also
 /// needs funds for one `surcharge`. The remaining tasks return in a later slot.
-pub(super) fn covered(
+pub(super) fn funded_tasks(
     mut tasks: Vec<OwnTask>,
     context: &SlotContext,
     surcharge: impl Fn(&Task) -> u64,
 ) -> Vec<OwnTask> {
-    let mut left = context.funds.lock().clone();
+    let mut funds = context.funds.lock().clone();
     let mut surcharged = HashSet::new();
     tasks.retain(|(task, _)| {
         let payer = task.op.payer();
-        let Some(left) = left.get_mut(&payer) else { return true };
+        let Some(balance) = funds.get_mut(&payer) else { return true };
         let surcharge = if surcharged.contains(&payer) { 0 } else { surcharge(task) };
         let prefund = U256::from(task.op.gas().saturating_add(surcharge)).saturating_mul(U256::from(task.op.max_fee));
-        let Some(rest) = left.checked_sub(prefund) else { return false };
-        *left = rest;
-        surcharged.extend((surcharge > 0).then_some(payer));
+        let Some(rest) = balance.checked_sub(prefund) else { return false };
+        *balance = rest;
+        if surcharge > 0 {
+            surcharged.insert(payer);
+        }
         true
     });
     tasks

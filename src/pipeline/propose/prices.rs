@@ -11,7 +11,7 @@ use ditto_protocol::internal::{BatchSize, CertificateCost};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
 
-use super::batches::{OwnTask, covered};
+use super::batches::{OwnTask, funded_tasks};
 use crate::pipeline::messages::{LocalResult, SlotContext};
 use crate::pipeline::seen_task::SeenTask;
 
@@ -48,8 +48,11 @@ impl Prices<'_> {
                 *batch = priced;
                 continue;
             }
-            for (own, priced) in batch.iter_mut().zip(priced).filter(|(own, _)| self.cost(&own.0).is_binding()) {
-                *own = priced;
+            // The batch cannot afford all surcharges, so it gets only the binding ones.
+            for (own, priced) in batch.iter_mut().zip(priced) {
+                if self.cost(&own.0).is_binding() {
+                    *own = priced;
+                }
             }
         }
     }
@@ -67,7 +70,8 @@ impl Prices<'_> {
         !context.room.needs_surplus() && !batch.iter().any(is_doubtful)
     }
 
-    fn priced(&self, (task, hashes): &OwnTask, pre_verification_gas: u64) -> OwnTask {
+    fn priced(&self, own: &OwnTask, pre_verification_gas: u64) -> OwnTask {
+        let (task, hashes) = own;
         let mut priced = task.clone();
         if pre_verification_gas == task.op.pre_verification_gas {
             return (priced, *hashes);
@@ -93,5 +97,5 @@ impl Prices<'_> {
 /// Whether a batch with surcharges stays within its limits and its payers' funds.
 fn is_affordable(batch: &[OwnTask], rules: &NetworkConfig, context: &SlotContext) -> bool {
     let tasks: Vec<Task> = batch.iter().map(|(task, _)| task.clone()).collect();
-    rules.fits(&tasks) && covered(batch.to_vec(), context, |_| 0).len() == batch.len()
+    rules.fits(&tasks) && funded_tasks(batch.to_vec(), context, |_| 0).len() == batch.len()
 }

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 
 use ditto_protocol::task::{Occurrence, TaskHashes, WorkflowId};
 
-use super::batches::{OwnTask, covered};
+use super::batches::{OwnTask, funded_tasks};
 use super::prices::Prices;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{LocalResult, SlotContext};
@@ -14,7 +14,7 @@ use crate::pipeline::unexecuted::Earlier;
 
 /// A later rank adds nothing to proposals that fill this much of the chain's room.
 const FILLED_PERCENT: usize = 75;
-/// A workflow whose approved operations have not executed for this many attempts holds no place against others.
+/// A workflow whose approved operations have not executed for this many attempts loses its priority over others.
 const PATIENT_ATTEMPTS: u64 = 2;
 
 /// A slot's results, and what others have proposed.
@@ -43,7 +43,7 @@ impl Selection<'_> {
         let mut tasks = self.unproposed(tipped, tipped_room);
         tasks.extend(self.unproposed(routine, routine_room));
         tasks.sort_by_cached_key(|(task, _)| self.never_executes(task.occurrence.workflow));
-        covered(tasks, context, |task| self.prices.binding_surcharge(task))
+        funded_tasks(tasks, context, |task| self.prices.binding_surcharge(task))
     }
 
     /// Of the operations in flight, those that may execute before this proposal: one for each nonce.
@@ -55,7 +55,8 @@ impl Selection<'_> {
         steps
     }
 
-    /// An operation that passes only in simulations costs nothing, and could otherwise keep a pool drained in all of them.
+    /// Whether a workflow's approved operations keep failing to execute. An operation that succeeds only in simulations
+    /// costs nothing, and could otherwise drain a pool in every simulation, so that competing operations are left out.
     fn never_executes(&self, workflow: WorkflowId) -> bool {
         self.in_flight.has_unexecuted(workflow, self.context.slot, PATIENT_ATTEMPTS * self.attempt_every)
     }
@@ -69,7 +70,7 @@ impl Selection<'_> {
         })
     }
 
-    /// The first tasks that other proposals lack, up to `fitting` together with theirs.
+    /// The first tasks that nobody has proposed. Together with the proposed ones, they are at most `fitting`.
     fn unproposed(&self, mut tasks: Vec<OwnTask>, fitting: usize) -> Vec<OwnTask> {
         let all = tasks.len();
         tasks.retain(|task| !self.prices.is_proposed(task, self.seen));

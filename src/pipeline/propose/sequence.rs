@@ -19,11 +19,11 @@ use crate::pipeline::messages::SlotContext;
 use crate::pipeline::unexecuted::{Earlier, Unexecuted};
 
 /// Most bytes of new steps in one call, and of repeated ones. In hexadecimal, both fit a request of a megabyte.
-const MOST_BYTES: usize = 192 * 1024;
+const MAX_BYTES: usize = 192 * 1024;
 /// The encoding of a step, besides its call data.
 const STEP_BYTES: usize = 7 * 32;
-/// Repeated steps use about one of this many parts of a call's gas, so that each call tries new ones.
-const REPEATED_PARTS: u64 = 2;
+/// Repeated steps use about a call's gas divided by this, so that each call has gas for new ones.
+const REPEATED_GAS_DIVISOR: u64 = 2;
 /// Most calls in progress. An endpoint takes eight batches at once, unless it is configured otherwise.
 const CALLS_AT_ONCE: usize = 6;
 
@@ -38,7 +38,7 @@ pub(crate) struct Sequencer {
 impl Sequencer {
     /// Marks the operations that a slot's pin shows as executed.
     ///
-    /// Behind a remote endpoint, it also makes the others' calls, which loads their state before the proposal needs it.
+    /// Behind a remote endpoint, it also runs the remaining operations' calls, which loads their state before the proposal needs it.
     pub(super) async fn prune(
         &self,
         unexecuted: &Unexecuted,
@@ -46,16 +46,23 @@ impl Sequencer {
         context: &SlotContext,
     ) -> Result<(), RpcError> {
         if context.round_trip.is_zero() {
-            steps.iter_mut().for_each(|step| *step = Step { callGas: U256::ZERO, callData: Bytes::new(), ..*step });
+            for step in &mut steps {
+                step.callGas = U256::ZERO;
+                step.callData = Bytes::new();
+            }
         }
         let head = context.head;
         let pin = head.hash;
         let gas = self.dry_runs.storage_price(pin).await?.trial_gas();
         let mut rest = &steps[..];
         while !rest.is_empty() {
-            let results = self.run(rest[..fitting(rest.iter(), u64::MAX).max(1)].to_vec(), pin, gas).await?;
-            let used = rest.iter().zip(&results).filter(|(_, result)| **result == StepResult::NonceUsed);
-            used.for_each(|(step, _)| unexecuted.executed(step, head.timestamp));
+            let count = fitting(rest.iter(), u64::MAX).max(1);
+            let results = self.run(rest[..count].to_vec(), pin, gas).await?;
+            for (step, result) in rest.iter().zip(&results) {
+                if *result == StepResult::NonceUsed {
+                    unexecuted.executed(step, head.timestamp);
+                }
+            }
             rest = &rest[results.len().clamp(1, rest.len())..];
         }
         Ok(())
@@ -149,37 +156,42 @@ async fn simulate<F: Future<Output = Result<Vec<StepResult>, RpcError>>>(
     run: impl Fn(Vec<Step>) -> F,
     passes: &mut Vec<bool>,
 ) -> Result<(), RpcError> {
-    // The steps for which a call has had gas, while no step has reverted.
+    // The number of steps that one call's gas suffices for. `None` before the first call, and once a step has reverted.
     let mut capacity: Option<usize> = None;
     while passes.len() < steps.len() {
         let mut calls = Vec::new();
         let mut assumed = earlier.clone();
         let mut open = &steps[passes.len()..];
-        let count = capacity.map_or(1, |_| CALLS_AT_ONCE);
-        while !open.is_empty() && calls.len() < count {
-            let repeated = fitting(assumed.iter().rev(), gas / REPEATED_PARTS);
+        let max_calls = if capacity.is_some() { CALLS_AT_ONCE } else { 1 };
+        while !open.is_empty() && calls.len() < max_calls {
+            let repeated = fitting(assumed.iter().rev(), gas / REPEATED_GAS_DIVISOR);
             // A tenth less, because steps differ in their gas. The last call measures the capacity again.
-            let known = capacity.filter(|_| calls.len() + 1 < count);
-            let most = known.map_or(usize::MAX, |capacity| (capacity - capacity / 10).saturating_sub(repeated));
-            let (new, later) = open.split_at(fitting(open.iter(), u64::MAX).min(most).max(1));
+            let is_last_call = calls.len() + 1 == max_calls;
+            let max_new = match capacity {
+                Some(capacity) if !is_last_call => (capacity - capacity / 10).saturating_sub(repeated),
+                _ => usize::MAX,
+            };
+            let (new, later) = open.split_at(fitting(open.iter(), u64::MAX).min(max_new).max(1));
             let call = run([&assumed[assumed.len() - repeated..], new].concat());
             calls.push(call.map_ok(move |results| (new, repeated, results)));
             assumed.extend_from_slice(new);
             open = later;
         }
         for (new, repeated, mut results) in try_join_all(calls).await? {
-            // A step that is too large to follow the others stands on its own dry run.
+            // A step that is too large to follow the others counts as succeeding, because it passed its own dry run.
             results.resize(results.len().max(repeated + 1), StepResult::Succeeds);
             for (step, result) in new.iter().zip(&results[repeated..]) {
-                // So does the first one, which guarantees progress.
+                // So does a step without predecessors, which guarantees progress.
                 let succeeds = *result != StepResult::Reverts || earlier.is_empty();
-                earlier.extend(succeeds.then(|| step.clone()));
+                if succeeds {
+                    earlier.push(step.clone());
+                }
                 passes.push(succeeds);
             }
             let is_cut_short = results.len() < repeated + new.len();
-            let known = if is_cut_short { results.len() } else { capacity.unwrap_or(usize::MAX).max(results.len()) };
-            capacity = (!passes.contains(&false)).then_some(known);
-            // The further calls have assumed other steps before theirs.
+            let measured = if is_cut_short { results.len() } else { capacity.unwrap_or(usize::MAX).max(results.len()) };
+            capacity = if passes.contains(&false) { None } else { Some(measured) };
+            // The remaining calls' results are void, because they assumed that all of these steps succeed.
             if is_cut_short || capacity.is_none() {
                 break;
             }
@@ -188,14 +200,14 @@ async fn simulate<F: Future<Output = Result<Vec<StepResult>, RpcError>>>(
     Ok(())
 }
 
-/// The number of first steps within [`MOST_BYTES`], and within this sum of gas limits.
-fn fitting<'a>(steps: impl Iterator<Item = &'a Step>, most_gas: u64) -> usize {
+/// The number of first steps within [`MAX_BYTES`], and within this sum of gas limits.
+fn fitting<'a>(steps: impl Iterator<Item = &'a Step>, max_gas: u64) -> usize {
     let mut bytes = 0;
     let mut gas = 0_u64;
     let fits = |step: &&Step| {
         bytes += STEP_BYTES + step.callData.len();
         gas = gas.saturating_add(step.callGas.saturating_to());
-        bytes <= MOST_BYTES && gas <= most_gas
+        bytes <= MAX_BYTES && gas <= max_gas
     };
     steps.take_while(fits).count()
 }

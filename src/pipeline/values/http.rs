@@ -36,7 +36,7 @@ use crate::pipeline::messages::ValueInput;
 /// Hexadecimal digits, with room for `0x` and white space.
 const MAX_BODY: usize = 2 * MAX_INPUT_BYTES + 16;
 /// Anybody may deliver, so only this many requests are verified per [`PERIOD`]. That leaves room for gossip and proposals.
-const REQUESTS: usize = 64;
+const REQUESTS_PER_PERIOD: usize = 64;
 const PERIOD: Duration = Duration::from_millis(250);
 
 type Failure = (StatusCode, String);
@@ -49,7 +49,7 @@ pub struct Deliveries {
 
 impl Default for Deliveries {
     fn default() -> Self {
-        Self { pipeline: OnceLock::new(), requests: Arc::new(Semaphore::new(REQUESTS)) }
+        Self { pipeline: OnceLock::new(), requests: Arc::new(Semaphore::new(REQUESTS_PER_PERIOD)) }
     }
 }
 
@@ -77,9 +77,11 @@ async fn deliver(
     Path(feed): Path<B256>,
     body: Result<String, StringRejection>,
 ) -> Result<StatusCode, Failure> {
-    let wrong = |status| (status, format!("send the signed value in hexadecimal; it may have {MAX_INPUT_BYTES} bytes"));
-    let body = body.map_err(|rejection| wrong(rejection.status()))?;
-    let bytes = hex::decode(body.trim_start_matches('\u{feff}').trim()).map_err(|_| wrong(StatusCode::BAD_REQUEST))?;
+    let malformed =
+        |status| (status, format!("send the signed value in hexadecimal; it may have {MAX_INPUT_BYTES} bytes"));
+    let body = body.map_err(|rejection| malformed(rejection.status()))?;
+    let bytes =
+        hex::decode(body.trim_start_matches('\u{feff}').trim()).map_err(|_| malformed(StatusCode::BAD_REQUEST))?;
     let (_, stage) = deliveries.pipeline.get().ok_or_else(busy)?;
     let permit = deliveries.requests.clone().try_acquire_owned().map_err(|_| busy())?;
     tokio::spawn(async move {
@@ -88,7 +90,10 @@ async fn deliver(
     });
     let (reply, answer) = oneshot::channel();
     stage.offer_now(ValueInput::Delivered { feed, bytes, reply }, Deadline::none());
-    if answer.await.map_err(|_| busy())?.map_err(|refusal| refused(&refusal))?.conflicts {
+    // A stage whose queue is full drops the reply's sender.
+    let result = answer.await.map_err(|_| busy())?;
+    let added = result.map_err(|refusal| refused(&refusal))?;
+    if added.conflicts {
         let why =
             "another signed value's period overlaps this one's, and neither is used there: sign in one place only";
         return Err((StatusCode::CONFLICT, why.to_owned()));

@@ -16,13 +16,14 @@ use crate::feeds::{Added, Feeds, FeedsFile, Refusal};
 use crate::pipeline::messages::{Due, JudgeInput, ValueInput};
 pub use http::Deliveries;
 
+/// The feeds stage.
 pub struct Verify {
     pub feeds: Arc<Feeds>,
     pub(crate) file: Arc<FeedsFile>,
     pub transport: Arc<dyn Transport>,
     /// Occurrences that run again.
     pub simulate: Outbox<Due>,
-    /// Is notified of those that do not.
+    /// Is notified of the occurrences that cannot run again.
     pub judge: Outbox<JudgeInput>,
 }
 
@@ -39,7 +40,7 @@ impl Handler for Verify {
                 if let Ok(Added { value, gossip: true, .. }) = &added {
                     publish(&*self.transport, feed, &value.bytes).await;
                 }
-                // The client delivers a value only until it is accepted.
+                // Saved before the reply, because the client does not deliver an accepted value again.
                 self.file.save().await;
                 let outcome = outcome(&added);
                 // The client may have left.
@@ -64,7 +65,9 @@ impl Handler for Verify {
 
 impl Verify {
     fn rerun(&self, mut due: Due, carried: &[Bytes], now: Instant) -> Outcome {
-        let (slot, occurrence, until) = (due.context.slot, due.occurrence, due.context.results_until);
+        let slot = due.context.slot;
+        let occurrence = due.occurrence;
+        let until = due.context.results_until;
         if let Some(inputs) = self.feeds.proposed(&due.workflow, due.events.inputs.time, carried, now) {
             due.events.inputs = inputs;
             if self.simulate.try_send(due, until).is_ok() {

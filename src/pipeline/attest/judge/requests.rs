@@ -16,9 +16,10 @@ const MAX_WAITING_REQUESTS: usize = 64;
 
 impl OpenSlot {
     /// The parts of a request that this operator signs.
-    pub(super) fn parts(&mut self, split: &Split, asker: usize) -> Vec<Judged> {
-        let (Some(context), Some(voted)) = (&self.context, self.voted.get_mut(&split.batch)) else { return Vec::new() };
-        let parts = voted.parts(split, asker);
+    pub(super) fn parts(&mut self, split: &Split, requester: usize) -> Vec<Judged> {
+        let Some(context) = &self.context else { return Vec::new() };
+        let Some(voted) = self.voted.get_mut(&split.batch) else { return Vec::new() };
+        let parts = voted.parts(split, requester);
         let judged = |verdicts| Judged {
             context: context.clone(),
             batch: voted.batch.clone(),
@@ -34,49 +35,51 @@ impl OpenSlot {
 impl Judge {
     /// Handles a request for votes in parts, from the aggregator or one of the first standbys: signs the parts that
     /// match this operator's verdicts, now or once the batch is judged.
-    pub(super) async fn asked(&mut self, split: Split, token: Option<MessageToken>) -> Outcome {
+    pub(super) async fn on_request(&mut self, split: Split, token: Option<MessageToken>) -> Outcome {
         let id = split.batch;
-        let of_batch =
+        let has_batch =
             |open: &OpenSlot| open.voted.contains_key(&id) || open.waiting.iter().any(|waiting| waiting.id == id);
-        let open = self.open.iter().find(|(_, open)| of_batch(open)).map(|(slot, open)| (*slot, &open.context));
+        let open = self.open.iter().find(|(_, open)| has_batch(open)).map(|(slot, open)| (*slot, &open.context));
         let signer = split.signer(&self.domain);
         let aggregators = match open {
             Some((slot, _)) => vec![self.network.at(slot).aggregator],
             None => self.network.aggregators(self.clock.current().unwrap_or_default()),
         };
-        let asker = if signer.is_some_and(|signer| aggregators.contains(&signer)) {
+        let requester = if signer.is_some_and(|signer| aggregators.contains(&signer)) {
             AGGREGATOR
         } else {
-            let member = |set: &Arc<OperatorSet>| set.members.iter().any(|member| Some(member.signer) == signer);
+            let has_signer = |set: &Arc<OperatorSet>| set.members.iter().any(|member| Some(member.signer) == signer);
             let rank = |slot, set: &OperatorSet| set.standby_rank(slot, signer?).filter(|rank| *rank < FIRST_STANDBYS);
             match open {
                 Some((slot, Some(context))) if let Some(rank) = rank(slot, &context.set) => AGGREGATOR + 1 + rank,
-                _ if self.last_set.as_ref().is_some_and(member) => {
-                    self.answer(token, Acceptance::Ignore);
+                _ if self.last_set.as_ref().is_some_and(has_signer) => {
+                    self.report(token, Acceptance::Ignore);
                     return "asked_out_of_turn";
                 }
                 _ => {
                     // An unknown requester may be known to nodes with another operator set.
-                    self.answer(token, if signer.is_none() { Acceptance::Reject } else { Acceptance::Ignore });
+                    self.report(token, if signer.is_none() { Acceptance::Reject } else { Acceptance::Ignore });
                     return "forged";
                 }
             }
         };
         let slot = open.map(|(slot, _)| slot);
-        self.answer(token, Acceptance::Accept);
+        self.report(token, Acceptance::Accept);
         let Some(open) = slot.and_then(|slot| self.open.get_mut(&slot)) else { return "asked_in_vain" };
         if !open.voted.contains_key(&id) {
-            if open.asked.len() >= MAX_WAITING_REQUESTS {
+            if open.pending_requests.len() >= MAX_WAITING_REQUESTS {
                 return "asked_in_vain";
             }
-            open.asked.push((split, asker));
+            open.pending_requests.push((split, requester));
             return "asked_early";
         }
-        let parts = open.parts(&split, asker);
-        let signed = !parts.is_empty();
+        let parts = open.parts(&split, requester);
+        if parts.is_empty() {
+            return "asked_in_vain";
+        }
         for judged in parts {
             self.send_to_sign(judged).await;
         }
-        if signed { "asked" } else { "asked_in_vain" }
+        "asked"
     }
 }

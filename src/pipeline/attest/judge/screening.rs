@@ -27,27 +27,26 @@ pub(super) struct ReceivedProposal {
 
 impl OpenSlot {
     /// Records a batch, if there is room for it. Returns the performer's other proposal when this is its second one.
-    fn hear(&mut self, batch: &ProposedBatch, id: BatchId) -> Result<Option<SignedProposal>, Outcome> {
-        let proposals = self.heard.entry(batch.proposal.performer).or_default();
-        let others = if proposals.contains_key(&id.proposal) { 0 } else { proposals.len() };
-        if others >= PROPOSALS {
+    fn record_batch(&mut self, batch: &ProposedBatch, id: BatchId) -> Result<Option<SignedProposal>, Outcome> {
+        let proposals = self.proposals.entry(batch.proposal.performer).or_default();
+        let is_new = !proposals.contains_key(&id.proposal);
+        if is_new && proposals.len() >= PROPOSALS {
             return Err("too_many");
         }
-        let other = proposals.values().next().filter(|_| others > 0).map(|heard| heard.signed.clone());
-        let heard = proposals.entry(id.proposal);
-        let heard =
-            heard.or_insert_with(|| ReceivedProposal { signed: SignedProposal::from(batch), batches: HashSet::new() });
-        // A proposal has at most [`MAX_BATCHES`](ditto_protocol::proposal::MAX_BATCHES) batches: their indices are
-        // already checked.
-        if heard.batches.insert(id.index) { Ok(other) } else { Err("duplicate") }
+        let conflicting = if is_new { proposals.values().next().map(|other| other.signed.clone()) } else { None };
+        let received = proposals
+            .entry(id.proposal)
+            .or_insert_with(|| ReceivedProposal { signed: SignedProposal::from(batch), batches: HashSet::new() });
+        // The index is already checked, so a proposal has at most `MAX_BATCHES` entries.
+        if received.batches.insert(id.index) { Ok(conflicting) } else { Err("duplicate") }
     }
 
-    /// Has the plan run the batch's occurrences that have no result yet. Without one, this operator abstains.
+    /// Asks the plan stage to run the batch's occurrences that have no result yet. Without one, this operator abstains.
     fn request_results(&mut self, batch: &ProposedBatch) {
         let Some(context) = &self.context else { return };
         let Some(plan) = &context.unplanned else { return };
-        let open = batch.tasks.iter().filter(|task| !self.results.contains_key(&task.occurrence));
-        let occurrences: Vec<_> = open.map(|task| (task.occurrence, task.inputs.clone())).collect();
+        let without_result = batch.tasks.iter().filter(|task| !self.results.contains_key(&task.occurrence));
+        let occurrences: Vec<_> = without_result.map(|task| (task.occurrence, task.inputs.clone())).collect();
         self.due.extend(occurrences.iter().map(|(occurrence, _)| occurrence));
         if !occurrences.is_empty() && plan.try_send(Unplanned { context: context.clone(), occurrences }).is_err() {
             tracing::warn!("no room to request the runs of a proposed batch");
@@ -56,13 +55,14 @@ impl OpenSlot {
 }
 
 impl Judge {
-    pub(super) fn proposed(&mut self, batch: ProposedBatch, from: Option<(PeerId, MessageToken)>) -> Outcome {
+    /// Handles a proposed batch: screens it if its slot is planned, and parks it otherwise.
+    pub(super) fn on_proposal(&mut self, batch: ProposedBatch, from: Option<(PeerId, MessageToken)>) -> Outcome {
         let (peer, token) = from.unzip();
         let (id, hashes) = match batch.check_and_hash(&self.domain) {
             Ok(checked) => checked,
             Err(error) => {
                 tracing::info!(slot = batch.proposal.slot, %error, ?peer, "refused a malformed proposal");
-                self.answer(token, Acceptance::Reject);
+                self.report(token, Acceptance::Reject);
                 return "malformed";
             }
         };
@@ -70,11 +70,11 @@ impl Judge {
         let slot = batch.proposal.slot;
         let _batch = spans::batch(slot, id).entered();
         if slot > now + 1 || self.network.expiry(slot) <= now {
-            self.answer(token, Acceptance::Ignore);
+            self.report(token, Acceptance::Ignore);
             return "out_of_time";
         }
-        let Some(open) = self.slot(slot) else {
-            self.answer(token, Acceptance::Ignore);
+        let Some(open) = self.open_slot(slot) else {
+            self.report(token, Acceptance::Ignore);
             return "out_of_time";
         };
         if let Some(context) = open.context.clone() {
@@ -82,23 +82,24 @@ impl Judge {
         }
         // The performers are known once the slot is planned; until then, only members' proposals may wait.
         let performer = batch.proposal.performer;
-        let member = self.last_set.as_ref().is_some_and(|set| set.members.iter().any(|m| m.signer == performer));
-        let heard = if !member {
+        let is_member =
+            self.last_set.as_ref().is_some_and(|set| set.members.iter().any(|member| member.signer == performer));
+        let recorded = if !is_member {
             Err("not_elected")
-        } else if self.is_of_other_engine(&batch) {
+        } else if self.has_other_engine(&batch) {
             Err("other_engine")
         } else {
-            self.hear(&batch, id)
+            self.record_batch(&batch, id)
         };
-        match heard {
+        match recorded {
             Ok(()) => {
                 if let Some(open) = self.open.get_mut(&slot) {
-                    open.unplanned.push((Checked { batch, id, hashes }, token));
+                    open.parked.push((Checked { batch, id, hashes }, token));
                 }
                 "taken"
             }
             Err(outcome) => {
-                self.answer(token, Acceptance::Ignore);
+                self.report(token, Acceptance::Ignore);
                 outcome
             }
         }
@@ -110,12 +111,13 @@ impl Judge {
         context: &SlotContext,
         checked: Checked,
         token: Option<MessageToken>,
-        parked: bool,
+        was_parked: bool,
     ) -> Outcome {
-        let (performer, is_others) = (checked.batch.proposal.performer, token.is_some());
-        let outcome = self.screened(context, checked, token, parked);
+        let performer = checked.batch.proposal.performer;
+        let is_from_peer = token.is_some();
+        let outcome = self.check_against_plan(context, checked, token, was_parked);
         // Proposals of non-members are not counted.
-        if is_others && context.set.members.iter().any(|member| member.signer == performer) {
+        if is_from_peer && context.set.members.iter().any(|member| member.signer == performer) {
             self.stats.agreement.proposal(context.slot, performer, outcome);
             self.stats.participation.proposal(context.slot, outcome);
         }
@@ -123,66 +125,70 @@ impl Judge {
     }
 
     /// Checks a batch against the slot's plan: performer, time, pins and engine.
-    fn screened(
+    fn check_against_plan(
         &mut self,
         context: &SlotContext,
         checked: Checked,
         token: Option<MessageToken>,
-        parked: bool,
+        was_parked: bool,
     ) -> Outcome {
         let batch = &checked.batch;
-        let (proposal, slot) = (&batch.proposal, context.slot);
+        let proposal = &batch.proposal;
+        let slot = context.slot;
         let rank = context.ranks.iter().position(|index| context.set.members[*index].signer == proposal.performer);
-        let right_header = proposal.setId == context.set.id
+        let has_expected_header = proposal.setId == context.set.id
             && proposal.taskDefinitionId == self.network.task_definition
             && proposal.aggregator == self.network.at(slot).aggregator;
-        let Some(rank) = rank.filter(|_| right_header) else {
-            tracing::info!(performer = %proposal.performer, "ignored a proposal: its performer is not elected");
-            // Sets change and members are jailed, which nodes do not see at the same moment: do not blame the
-            // forwarder.
-            let member = context.set.members.iter().any(|member| member.signer == proposal.performer);
-            let blame = !member && proposal.setId == context.set.id;
-            self.answer(token, if blame { Acceptance::Reject } else { Acceptance::Ignore });
-            return "not_elected";
+        let rank = match rank {
+            Some(rank) if has_expected_header => rank,
+            _ => {
+                tracing::info!(performer = %proposal.performer, "ignored a proposal: its performer is not elected");
+                // Nodes do not see a new set or a jailed member at the same moment. So the forwarder is blamed only if
+                // the proposal names our set, and its performer is not in that.
+                let is_member = context.set.members.iter().any(|member| member.signer == proposal.performer);
+                let is_invalid = !is_member && proposal.setId == context.set.id;
+                self.report(token, if is_invalid { Acceptance::Reject } else { Acceptance::Ignore });
+                return "not_elected";
+            }
         };
-        let opens = (rank as u64).saturating_mul(self.network.at(slot).fallback_delay_ms);
-        if self.clock.since_ms(slot) + SKEW_MS < opens {
-            self.answer(token, Acceptance::Ignore);
+        let earliest_ms = (rank as u64).saturating_mul(self.network.at(slot).fallback_delay_ms);
+        if self.clock.since_ms(slot) + SKEW_MS < earliest_ms {
+            self.report(token, Acceptance::Ignore);
             return "too_early";
         }
         if proposal.pins != context.signed_pins(self.network.target_chain) {
             tracing::warn!(performer = %proposal.performer, "the proposal was simulated at other blocks than ours");
-            self.answer(token, Acceptance::Ignore);
+            self.report(token, Acceptance::Ignore);
             return "wrong_pin";
         }
-        if self.is_of_other_engine(batch) {
-            self.answer(token, Acceptance::Ignore);
+        if self.has_other_engine(batch) {
+            self.report(token, Acceptance::Ignore);
             return "other_engine";
         }
-        let heard = if parked { Ok(()) } else { self.hear(batch, checked.id) };
-        if let Err(outcome) = heard {
-            self.answer(token, Acceptance::Ignore);
+        // A parked batch was recorded when it arrived.
+        if !was_parked && let Err(outcome) = self.record_batch(batch, checked.id) {
+            self.report(token, Acceptance::Ignore);
             return outcome;
         }
         if !self.network.at(slot).fits(&batch.tasks) || !batch.is_known_in(context.edition) {
             tracing::info!(performer = %batch.proposal.performer, "refused a batch that exceeds the network's limits");
-            self.answer(token, Acceptance::Reject);
+            self.report(token, Acceptance::Reject);
             return "too_large";
         }
-        self.answer(token, Acceptance::Accept);
-        self.take(context, checked);
+        self.report(token, Acceptance::Accept);
+        self.accept(context, checked);
         "taken"
     }
 
-    /// Lets an accepted batch, and those that waited for it, wait for their results if they are cut correctly.
-    fn take(&mut self, context: &SlotContext, checked: Checked) {
+    /// Queues a batch for judging if it is split correctly, and likewise the small batches that waited for it.
+    fn accept(&mut self, context: &SlotContext, checked: Checked) {
         let Some(mut open) = self.open.remove(&context.slot) else { return };
         open.splits.add(&self.network.at(context.slot), context, checked.id, &checked.batch);
         for checked in std::mem::take(&mut open.incomplete).into_iter().chain([checked]) {
             match open.splits.is_sound(checked.id) {
                 None => open.incomplete.push(checked),
                 Some(true) => {
-                    self.cover(context, &open, &checked);
+                    self.announce_tasks(context, &open, &checked);
                     open.request_results(&checked.batch);
                     open.waiting.push(checked);
                 }
@@ -198,40 +204,45 @@ impl Judge {
 
     /// Whether the batch names another engine. The performer does not sign its engine's id, so any forwarder can
     /// change it: such a copy must not displace the original, and is not forwarded.
-    fn is_of_other_engine(&self, batch: &ProposedBatch) -> bool {
+    fn has_other_engine(&self, batch: &ProposedBatch) -> bool {
         let ours = self.engines.of(self.network.edition(batch.proposal.slot));
-        let other = batch.engine_id != ours;
-        if other && EDITIONS.iter().any(|edition| self.engines.of(*edition) == batch.engine_id) {
+        if batch.engine_id == ours {
+            return false;
+        }
+        if EDITIONS.iter().any(|edition| self.engines.of(*edition) == batch.engine_id) {
             tracing::warn!(
                 "a proposal by another edition of the protocol: `network.edition_2_from`, or that of a later edition, is not what the \
                  network announced, here or there. `ditto-operator doctor` compares"
             );
-        } else if other {
+        } else {
             tracing::warn!(
                 theirs = %batch.engine_id, %ours,
                 "a proposal of another engine; if all of a performer's are, one of us must upgrade"
             );
         }
-        other
+        true
     }
 
-    fn hear(&mut self, batch: &ProposedBatch, id: BatchId) -> Result<(), Outcome> {
+    /// Records a batch, and stores evidence if its performer has signed two proposals for the slot.
+    fn record_batch(&mut self, batch: &ProposedBatch, id: BatchId) -> Result<(), Outcome> {
         let open = self.open.get_mut(&batch.proposal.slot).ok_or("out_of_time")?;
-        let Some(other) = open.hear(batch, id)? else { return Ok(()) };
+        let Some(other) = open.record_batch(batch, id)? else { return Ok(()) };
         tracing::warn!(performer = %batch.proposal.performer, "the performer signed a second proposal for one slot");
         metrics::counter!("ditto_operator_equivocations_total").increment(1);
         let set = open.context.as_ref().map(|context| &context.set).or(self.last_set.as_ref());
-        if let (Some(evidence), Some(set)) = (self.evidence.clone(), set) {
-            let found = Evidence::of_proposals(&self.domain, set, other, batch, self.clock.now_ms());
+        if let Some(evidence) = self.evidence.clone()
+            && let Some(set) = set
+        {
+            let proof = Evidence::of_proposals(&self.domain, set, other, batch, self.clock.now_ms());
             // Durable writes take long on some disks, and votes do not wait for them.
-            tokio::task::spawn_blocking(move || evidence.keep(&found));
+            tokio::task::spawn_blocking(move || evidence.keep(&proof));
         }
         Ok(())
     }
 
     /// Records a batch's operations as in flight, and notifies the proposer of its tasks. Does not wait for the proposer,
     /// because it may be waiting for this stage.
-    fn cover(&self, context: &SlotContext, open: &OpenSlot, checked: &Checked) {
+    fn announce_tasks(&self, context: &SlotContext, open: &OpenSlot, checked: &Checked) {
         // An operator without a part in the slot gets no results to compare.
         if context.unplanned.is_some() {
             let view = context.view();
