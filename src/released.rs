@@ -3,6 +3,7 @@
 //! They exist for programs that use this library; the operator itself does not use them. `testing/released` names each
 //! of them.
 
+pub(crate) mod listen;
 mod methods;
 
 pub use crate::commands::{arguments, check, run, source, top};

@@ -1,11 +1,13 @@
 //! Passes messages of the network to the pipeline.
 
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
 use ditto_p2p::admission::AcceptedSets;
-use ditto_p2p::{Acceptance, Event, Topic, Transport};
+use ditto_p2p::{Acceptance, Event, MessageToken, PeerId, Topic, Transport};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::wire::{self, Split};
 use ditto_runtime::stage::{Deadline, Outbox, Refused};
-use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -15,125 +17,157 @@ use crate::feeds::Feeds;
 use crate::load::offers::Offers;
 use crate::pipeline::messages::{JudgeInput, ValueInput};
 
-#[allow(clippy::too_many_arguments)] // called once, by the pipeline
-/// Reads the network's events until it ends. Proposals are decoded and sent to the judge. Gossiped votes are for
-/// the aggregator: they are forwarded, and also given to the standby in this process.
-pub(crate) async fn forward(
-    mut events: mpsc::Receiver<Event>,
-    transport: Arc<dyn Transport>,
-    sets: AcceptedSets,
-    judge: Outbox<JudgeInput>,
-    collectors: mpsc::Sender<[u8; 20]>,
-    standby: Feed,
-    internal: stake::Feed,
-    offers: Option<Arc<Offers>>,
-    values: Option<(Outbox<ValueInput>, Arc<Feeds>)>,
-    stopping: CancellationToken,
-) {
-    loop {
-        let event = tokio::select! {
-            () = stopping.cancelled() => return,
-            event = events.recv() => event,
-        };
+#[doc(hidden)]
+pub use crate::released::listen::listen;
+
+/// Sends each of the network's events to the part that handles it.
+pub(crate) struct Router {
+    /// Takes the verdicts on gossip.
+    pub transport: Arc<dyn Transport>,
+    /// The operators whose votes are forwarded.
+    pub sets: AcceptedSets,
+    /// Gets proposals, and requests for votes in parts.
+    pub judge: Outbox<JudgeInput>,
+    /// Gets the address of each collector that connects, so that the open votes are sent to it again.
+    pub collectors: mpsc::Sender<[u8; 20]>,
+    /// Gets the votes on batches. They are meant for the aggregator, so gossiped ones are also forwarded.
+    pub standby: Feed,
+    /// Gets the votes on operator sets.
+    pub stake: stake::Feed,
+    /// `None` in the operator, which ignores offers. Only [`listen`] has them.
+    pub offers: Option<Arc<Offers>>,
+    /// `None` only in [`listen`].
+    pub feeds: Option<FeedsRoute>,
+}
+
+/// The receivers of events that concern signed values.
+pub(crate) struct FeedsRoute {
+    /// Verifies gossiped values.
+    pub stage: Outbox<ValueInput>,
+    /// Is notified of new peers, which may have missed values.
+    pub store: Arc<Feeds>,
+}
+
+impl Router {
+    /// Routes events until the network or the judge ends, or until `stopping`.
+    pub(crate) async fn run(self, mut events: mpsc::Receiver<Event>, stopping: CancellationToken) {
+        loop {
+            let event = tokio::select! {
+                () = stopping.cancelled() => return,
+                event = events.recv() => event,
+            };
+            let Some(event) = event else { return };
+            if self.route(event).is_break() {
+                return;
+            }
+        }
+    }
+
+    /// Breaks if the judge has ended.
+    fn route(&self, event: Event) -> ControlFlow<()> {
         match event {
-            None => return,
-            Some(Event::Gossip { topic: Topic::Proposals, bytes, from, token, .. }) => match wire::decode_batch(&bytes)
-            {
-                Ok(batch) => {
-                    let slot = batch.proposal.slot;
-                    let item = JudgeInput::Proposed { batch: Box::new(batch), from: Some((from, token)) };
-                    match judge.try_send(item, Deadline::none()) {
-                        Ok(()) => {}
-                        Err(Refused::Closed(_)) => return,
-                        // The stage counts it. A dropped token means *ignore*: nobody is blamed for our load.
-                        Err(_) => tracing::warn!(slot, "the judge's queue is full: a proposal was dropped"),
-                    }
-                }
-                Err(error) => {
-                    tracing::info!(%from, %error, "not a proposal");
-                    metrics::counter!("ditto_operator_undecodable_total").increment(1);
-                    transport.report(token, Acceptance::Reject);
-                }
-            },
-            Some(Event::Gossip { topic: Topic::Votes, bytes, from, role, token }) => {
-                let (acceptance, batch) = validate_vote(&bytes, &sets);
-                transport.report(token, acceptance);
-                if let (Acceptance::Accept, Some(batch)) = (acceptance, batch) {
-                    standby.gossiped(batch, bytes, from, role);
+            Event::Gossip { topic: Topic::Proposals, bytes, from, token, .. } => {
+                return self.route_proposal(&bytes, from, token);
+            }
+            Event::Gossip { topic: Topic::Splits, bytes, from, token, .. } => {
+                return self.route_vote_request(&bytes, from, token);
+            }
+            Event::Gossip { topic: Topic::Votes, bytes, from, role, token } => {
+                let (acceptance, batch) = validate_vote(&bytes, &self.sets);
+                self.transport.report(token, acceptance);
+                if acceptance == Acceptance::Accept
+                    && let Some(batch) = batch
+                {
+                    self.standby.gossiped(batch, bytes, from, role);
                 }
             }
-            Some(Event::Gossip { topic: Topic::Splits, bytes, from, token, .. }) => match wire::Split::decode(&bytes) {
-                Ok(split) => {
-                    let item = JudgeInput::Asked { split: Box::new(split), token: Some(token) };
-                    match judge.try_send(item, Deadline::none()) {
-                        Ok(()) => {}
-                        Err(Refused::Closed(_)) => return,
-                        Err(_) => tracing::warn!("the judge's queue is full: a request for votes in parts was dropped"),
-                    }
-                }
-                Err(error) => {
-                    tracing::info!(%from, %error, "not a request for votes in parts");
-                    metrics::counter!("ditto_operator_undecodable_total").increment(1);
-                    transport.report(token, Acceptance::Reject);
-                }
-            },
-            Some(Event::Gossip { topic: Topic::Internal, bytes, from, token, .. }) => {
-                internal.gossiped(&bytes, from, token, &*transport);
+            Event::Gossip { topic: Topic::Internal, bytes, from, token, .. } => {
+                self.stake.gossiped(&bytes, from, token, &*self.transport);
             }
-            Some(Event::Gossip { topic: Topic::Offers, bytes, role, token, .. }) => {
-                transport.report(token, offers.as_ref().map_or(Acceptance::Ignore, |offers| offers.hear(&bytes, role)));
+            Event::Gossip { topic: Topic::Offers, bytes, role, token, .. } => {
+                let acceptance = self.offers.as_ref().map_or(Acceptance::Ignore, |offers| offers.hear(&bytes, role));
+                self.transport.report(token, acceptance);
             }
-            Some(Event::Gossip { topic: Topic::Feeds, bytes, token, .. }) => {
-                if let Some((values, _)) = &values {
-                    values.offer_now(ValueInput::Gossiped { bytes, token }, Deadline::none());
+            Event::Gossip { topic: Topic::Feeds, bytes, token, .. } => {
+                if let Some(feeds) = &self.feeds {
+                    feeds.stage.offer_now(ValueInput::Gossiped { bytes, token }, Deadline::none());
                 }
             }
-            Some(Event::Vote { bytes, from, role, reply }) => standby.direct(bytes, from, role, reply),
+            Event::Vote { bytes, from, role, reply } => self.standby.direct(bytes, from, role, reply),
             // The network logs both events itself.
-            Some(Event::PeerAdmitted { peer, role }) => {
-                values.iter().for_each(|(_, feeds)| feeds.peer_connected(std::time::Instant::now()));
+            Event::PeerAdmitted { peer, role } => {
+                if let Some(feeds) = &self.feeds {
+                    feeds.store.peer_connected(std::time::Instant::now());
+                }
                 // If the queue is full, this collector gets the votes at its next connection.
-                if role.collects() && collectors.try_send(role.address()).is_err() {
+                if role.collects() && self.collectors.try_send(role.address()).is_err() {
                     tracing::debug!(%peer, "too many collectors connected at once");
                 }
             }
-            Some(Event::PeerLost { .. }) => {}
+            Event::PeerLost { .. } => {}
         }
+        ControlFlow::Continue(())
+    }
+
+    fn route_proposal(&self, bytes: &[u8], from: PeerId, token: MessageToken) -> ControlFlow<()> {
+        match wire::decode_batch(bytes) {
+            Ok(batch) => {
+                let slot = batch.proposal.slot;
+                let item = JudgeInput::Proposed { batch: Box::new(batch), from: Some((from, token)) };
+                match self.judge.try_send(item, Deadline::none()) {
+                    Ok(()) => {}
+                    Err(Refused::Closed(_)) => return ControlFlow::Break(()),
+                    // The stage counts it. A dropped token means *ignore*: nobody is blamed for our load.
+                    Err(_) => tracing::warn!(slot, "the judge's queue is full: a proposal was dropped"),
+                }
+            }
+            Err(error) => {
+                tracing::info!(%from, %error, "not a proposal");
+                self.reject_undecodable(token);
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn route_vote_request(&self, bytes: &[u8], from: PeerId, token: MessageToken) -> ControlFlow<()> {
+        match Split::decode(bytes) {
+            Ok(split) => {
+                let item = JudgeInput::Asked { split: Box::new(split), token: Some(token) };
+                match self.judge.try_send(item, Deadline::none()) {
+                    Ok(()) => {}
+                    Err(Refused::Closed(_)) => return ControlFlow::Break(()),
+                    Err(_) => tracing::warn!("the judge's queue is full: a request for votes in parts was dropped"),
+                }
+            }
+            Err(error) => {
+                tracing::info!(%from, %error, "not a request for votes in parts");
+                self.reject_undecodable(token);
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn reject_undecodable(&self, token: MessageToken) {
+        metrics::counter!("ditto_operator_undecodable_total").increment(1);
+        self.transport.report(token, Acceptance::Reject);
     }
 }
 
-// Released signature, without feeds.
-#[doc(hidden)]
-#[allow(clippy::too_many_arguments)]
-pub async fn listen(
-    events: mpsc::Receiver<Event>,
-    transport: Arc<dyn Transport>,
-    sets: AcceptedSets,
-    judge: Outbox<JudgeInput>,
-    collectors: mpsc::Sender<[u8; 20]>,
-    standby: Feed,
-    internal: stake::Feed,
-    offers: Arc<Offers>,
-    stopping: CancellationToken,
-) {
-    forward(events, transport, sets, judge, collectors, standby, internal, Some(offers), None, stopping).await;
-}
-
-/// Reject undecodable votes, which penalises the sender. Ignore votes of unknown members: another node may know
+/// Rejects undecodable votes, which penalises the sender. Ignores votes of unknown members: another node may know
 /// their set. The aggregator checks signatures, in groups.
 fn validate_vote(bytes: &[u8], sets: &AcceptedSets) -> (Acceptance, Option<BatchId>) {
     let Ok(vote) = wire::Vote::decode(bytes) else { return (Acceptance::Reject, None) };
-    let worth = sets.get().member(vote.set_id, vote.attester).is_some_and(|member| member.power > 0);
-    (if worth { Acceptance::Accept } else { Acceptance::Ignore }, Some(vote.batch))
+    let has_power = sets.get().member(vote.set_id, vote.attester).is_some_and(|member| member.power > 0);
+    (if has_power { Acceptance::Accept } else { Acceptance::Ignore }, Some(vote.batch))
 }
 
 /// Passes this standby's own requests for votes to the judge, until `stop`.
-pub async fn questions(mut asked: mpsc::Receiver<Split>, judge: Outbox<JudgeInput>, stop: CancellationToken) {
+pub async fn questions(mut requests: mpsc::Receiver<Split>, judge: Outbox<JudgeInput>, stop: CancellationToken) {
     loop {
         let split = tokio::select! {
             () = stop.cancelled() => return,
             // Without a standby, only wait for `stop`.
-            Some(split) = asked.recv() => split,
+            Some(split) = requests.recv() => split,
         };
         judge.offer_now(JudgeInput::Asked { split: Box::new(split), token: None }, Deadline::none());
     }
@@ -145,7 +179,7 @@ mod tests {
     use super::*;
     use alloy::primitives::{Address, B256};
     use ditto_core::telemetry::measured;
-    use ditto_p2p::{MessageToken, NullTransport, PeerId, Role};
+    use ditto_p2p::{NullTransport, Role};
     use ditto_protocol::bls::SecretKey;
     use ditto_protocol::clock::SlotClock;
     use ditto_protocol::operators::{Member, OperatorSet};

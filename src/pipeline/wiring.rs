@@ -11,13 +11,13 @@ use ditto_protocol::bls::SecretKey;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::{Outbox, Pipeline};
+use ditto_runtime::stage::Outbox;
 use ditto_settlement::evidence;
 use ditto_settlement::submit::ContractDeadline;
 use ditto_tx::Signer;
 use ditto_workflow::dry_run::{self, DryRuns};
 use ditto_workflow::internal::Codes;
-use ditto_workflow::reads::{ReadCache, prefetch};
+use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::Registry;
 use ditto_workflow::slot::Chains;
 use tokio::sync::{Mutex, Notify, mpsc};
@@ -34,17 +34,16 @@ use crate::load::control::LoadControl;
 use crate::load::costs::Costs;
 use crate::load::resource::Machine;
 use crate::load::visits::Visits;
-use crate::messages::ValueInput;
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::attest::Judge;
 use crate::pipeline::attest::late_gossip::Reveal;
 use crate::pipeline::attest::resend::Sent;
+use crate::pipeline::attest::{Cast, Judge, Sign};
 use crate::pipeline::build::Build;
 use crate::pipeline::ending::Finish;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
-use crate::pipeline::messages::{Due, JudgeInput, Judged, ProposeInput, Simulated, Unplanned};
-use crate::pipeline::plan::{Ahead, Begun, Checks, Delegation, Opener, Plan, Scheduler};
+use crate::pipeline::messages::{Ballot, Due, JudgeInput, Judged, ProposeInput, Simulated, Unplanned, ValueInput};
+use crate::pipeline::plan::{Ahead, Begun, Checks, Delegation, Opener, PROPOSED_QUEUE, Plan, Scheduler};
 use crate::pipeline::propose::Propose;
 use crate::pipeline::propose::sequence::Sequencer;
 use crate::pipeline::simulate::{Runs, Simulate};
@@ -52,6 +51,7 @@ use crate::pipeline::values::Deliveries;
 use crate::slashing_protection::Journal;
 use crate::workers::Fleet;
 
+/// The parts that several stages or tasks share. It holds no outbox, so it keeps no stage open.
 pub(super) struct Wiring {
     pub config: Arc<OperatorConfig>,
     pub network: Arc<NetworkConfig>,
@@ -62,20 +62,42 @@ pub(super) struct Wiring {
     pub heads: Arc<BTreeMap<u64, Heads>>,
     pub consensus: SecretKey,
     pub signer: Signer,
-    pub journal: Journal,
     pub transport: Arc<dyn Transport>,
-    pub attention: Arc<Attention>,
     pub stats: Arc<SlotStats>,
     pub feeds: Arc<Feeds>,
-    pub budget: Arc<Budget>,
-    chains: Arc<Chains>,
-    admitted: AcceptedSets,
+    pub deliveries: Arc<Deliveries>,
+    pub chains: Arc<Chains>,
+    pub admitted: AcceptedSets,
+    /// The votes that were cast and may still count.
+    pub sent: Sent,
+    budget: Arc<Budget>,
+    journal: Journal,
+    attention: Arc<Attention>,
+    sandbox: Arc<dyn Runs>,
     set_changed: Arc<Notify>,
     workers: Option<Arc<Fleet>>,
     in_flight: Arc<InFlight>,
     engines: Engines,
     /// The dry runs of the build stage.
     operations: DryRuns,
+}
+
+/// What the plan stage needs besides the shared parts.
+pub(super) struct PlanInputs {
+    pub reads: Arc<ReadCache>,
+    pub sets: SetReader,
+    pub checks: Checks,
+    pub simulate: Outbox<Due>,
+    pub finish: Finish,
+}
+
+/// The plan stage, and the channels from which its helper tasks take their work.
+pub(super) struct Planner {
+    pub stage: Arc<Plan>,
+    /// The proposed occurrences for which the judge needs results.
+    pub proposed: mpsc::Receiver<Unplanned>,
+    /// The slots that the stage has opened.
+    pub open_slots: mpsc::Receiver<Begun>,
 }
 
 impl Wiring {
@@ -118,8 +140,11 @@ impl Wiring {
             attention: deps.attention.clone(),
             stats: deps.stats.clone(),
             feeds: Arc::new(Feeds::new(network.target_chain, config.feeds)),
+            deliveries: deps.deliveries.clone(),
             chains: chains.clone(),
             admitted: admitted.clone(),
+            sent: Sent::default(),
+            sandbox: deps.sandbox.clone(),
             set_changed: deps.set_changed.clone(),
             workers: deps.workers.clone(),
             in_flight: deps.turns.clone(),
@@ -135,9 +160,9 @@ impl Wiring {
         Finish { in_flight: self.in_flight.clone(), stats: self.stats.clone(), propose, judge }
     }
 
-    pub(super) fn reveal(&self, sent: Sent) -> Reveal {
+    pub(super) fn reveal(&self) -> Reveal {
         Reveal {
-            sent,
+            sent: self.sent.clone(),
             transport: self.transport.clone(),
             rpc: self.target.rpc().clone(),
             heads: self.heads[&self.network.target_chain].clone(),
@@ -151,37 +176,20 @@ impl Wiring {
         }
     }
 
-    /// The cache of runs' reads, with a source for each chain that fills it at new pins.
-    pub(super) fn prefetching_reads(&self, pipeline: &mut Pipeline) -> Arc<ReadCache> {
-        let reads = ReadCache::new(self.chains.clone(), &self.config.reads);
-        for (&chain_id, heads) in self.heads.iter() {
-            let (cache, clock, heads) = (reads.clone(), self.clock.clone(), heads.clone());
-            let lag = self.config.chains.get(&chain_id).map_or(0, |chain| chain.pin_lag_seconds);
-            let network = self.network.clone();
-            let pin_time = move |slot| network.pin_times(chain_id, lag).at(slot);
-            pipeline.source("prefetch", move |stopping| {
-                prefetch::follow_pins(cache, clock, chain_id, pin_time, heads, stopping)
-            });
-        }
-        reads
-    }
-
-    pub(super) fn plan(
-        &self,
-        (reads, sets, checks): (Arc<ReadCache>, SetReader, Checks),
-        unplanned: mpsc::Sender<Unplanned>,
-        begun: mpsc::Sender<Begun>,
-        simulate: Outbox<Due>,
-        finish: Finish,
-    ) -> Plan {
+    pub(super) fn plan(&self, inputs: PlanInputs) -> Planner {
+        let PlanInputs { reads, sets, checks, simulate, finish } = inputs;
         let Self { config, network, clock, target, chains, in_flight, stats, feeds, .. } = self;
-        let (contracts, configs) = (self.contracts, Arc::new(config.chains.clone()));
-        let (store, first_block) = (open_index(&config.state_dir, network, contracts), config.registry_first_block);
+        let (unplanned, proposed) = mpsc::channel(PROPOSED_QUEUE);
+        let (begun, open_slots) = mpsc::channel(1);
+        let contracts = self.contracts;
+        let configs = Arc::new(config.chains.clone());
+        let store = open_index(&config.state_dir, network, contracts);
+        let first_block = config.registry_first_block;
         let registry = match store.clone() {
             Some(store) => Registry::stored(contracts.registry, first_block, store),
             None => Registry::new(contracts.registry, first_block),
         };
-        Plan {
+        let stage = Plan {
             unplanned,
             begun,
             codes: Codes::of(&registry),
@@ -233,15 +241,23 @@ impl Wiring {
             clock: clock.clone(),
             checks,
             stats: stats.clone(),
+        };
+        Planner { stage: Arc::new(stage), proposed, open_slots }
+    }
+
+    pub(super) fn simulate(&self, finish: Finish, build: Outbox<Simulated>) -> Simulate {
+        Simulate {
+            network: self.network.clone(),
+            registry: self.contracts.registry,
+            sandbox: self.sandbox.clone(),
+            budget: self.budget.clone(),
+            finish,
+            stats: self.stats.clone(),
+            build,
         }
     }
 
-    pub(super) fn simulate(&self, sandbox: Arc<dyn Runs>, finish: Finish, build: Outbox<Simulated>) -> Simulate {
-        let (network, budget, stats) = (self.network.clone(), self.budget.clone(), self.stats.clone());
-        Simulate { network, registry: self.contracts.registry, sandbox, budget, finish, stats, build }
-    }
-
-    pub(super) fn build(&self, sandbox: Arc<dyn Runs>, finish: Finish) -> Build {
+    pub(super) fn build(&self, finish: Finish) -> Build {
         Build {
             network: self.network.clone(),
             contracts: self.contracts,
@@ -249,7 +265,7 @@ impl Wiring {
             engines: self.engines,
             dry_runs: self.operations.clone(),
             node: self.target.clone(),
-            sandbox,
+            sandbox: self.sandbox.clone(),
             costs: self.budget.costs.clone(),
             policies: Default::default(),
             call_gas: Default::default(),
@@ -304,6 +320,21 @@ impl Wiring {
             open: BTreeMap::new(),
             last_set: None,
         }
+    }
+
+    pub(super) fn sign(&self, cast: Outbox<Ballot>) -> Sign {
+        Sign {
+            key: self.consensus.clone(),
+            journal: self.journal.clone(),
+            domain: self.domain,
+            attention: self.attention.clone(),
+            stats: self.stats.clone(),
+            cast,
+        }
+    }
+
+    pub(super) fn cast(&self, standby: standby::Feed) -> Cast {
+        Cast { transport: self.transport.clone(), sent: self.sent.clone(), standby, stats: self.stats.clone() }
     }
 }
 

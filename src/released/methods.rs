@@ -27,13 +27,8 @@ use crate::slashing_protection::journal::{Journal, JournalError};
 
 #[doc(hidden)]
 impl LoadControl {
-    pub async fn place(
-        self: &Arc<Self>,
-        name: (Slot, Occurrence),
-        useful: Deadline,
-        until: Deadline,
-    ) -> Option<Permit> {
-        self.acquire(name, useful, until).await.ok()
+    pub async fn place(self: &Arc<Self>, run: (Slot, Occurrence), useful: Deadline, until: Deadline) -> Option<Permit> {
+        self.acquire(run, useful, until).await.ok()
     }
 }
 

@@ -86,8 +86,9 @@ async fn publish(transport: &dyn Transport, feed: B256, value: &[u8]) {
 }
 
 /// Each second, saves the values, and gossips those that a peer may have missed.
-pub(crate) async fn keep(
-    (feeds, file): (Arc<Feeds>, Arc<FeedsFile>),
+pub(crate) async fn save_and_repeat(
+    feeds: Arc<Feeds>,
+    file: Arc<FeedsFile>,
     transport: Arc<dyn Transport>,
     stopping: CancellationToken,
 ) {
