@@ -30,7 +30,7 @@ use crate::pipeline::messages::SlotContext;
 use crate::pipeline::script::DueScript;
 
 /// Most policies kept in memory.
-const POLICIES: usize = 4_096;
+const MAX_POLICIES: usize = 4_096;
 
 /// The content behind the hash in a session.
 #[derive(Clone, Debug)]
@@ -55,6 +55,7 @@ pub enum NoPolicy {
     Rpc(RpcError),
 }
 
+/// The chain reads and dry runs that the evaluator needs, at one slot's pin.
 pub(crate) struct AtPin<'a> {
     pub node: &'a Batcher,
     pub dry_runs: &'a DryRuns,
@@ -162,7 +163,7 @@ impl AtPin<'_> {
     /// The policy that a session's hash stands for: its own, or the one of its curator that is in force at the pin.
     async fn policy_in_force(&self, hash: B256) -> Result<Result<Arc<Policy>, Breach>, RpcError> {
         let context = self.context;
-        let follow = match self.signed(hash, context.head.hash).await? {
+        let follow = match self.signed_content(hash, context.head.hash).await? {
             Ok(Signed::Policy(policy)) => return Ok(Ok(policy)),
             // In the first edition, no operator can read it.
             Ok(Signed::Follow(follow)) if context.edition.rules().curators => follow,
@@ -171,30 +172,31 @@ impl AtPin<'_> {
         };
         let version = curated::at_pin(self.node, self.contracts.registry, &follow, &context.head).await?;
         let Some(version) = version else { return Ok(Err(Breach::Unreadable)) };
-        Ok(match self.signed(version.policy, context.head.hash).await? {
+        Ok(match self.signed_content(version.policy, context.head.hash).await? {
             Ok(Signed::Policy(policy)) => Ok(Arc::new(policy.within(&follow.within))),
             Ok(Signed::Follow(_)) => Err(Breach::Unreadable),
             Err(breach) => Err(breach),
         })
     }
 
-    async fn signed(&self, hash: B256, block: B256) -> Result<Result<Signed, Breach>, RpcError> {
-        let fresh = || read_policy(self.node.clone(), self.contracts.registry, hash, block);
-        let (at, reading) = {
+    /// The content behind a hash, from the cache or else from the registry at `block`.
+    async fn signed_content(&self, hash: B256, block: B256) -> Result<Result<Signed, Breach>, RpcError> {
+        let read_afresh = || read_policy(self.node.clone(), self.contracts.registry, hash, block);
+        let (read_at, reading) = {
             let mut policies = self.policies.lock();
-            if policies.len() >= POLICIES && !policies.contains_key(&hash) {
+            if policies.len() >= MAX_POLICIES && !policies.contains_key(&hash) {
                 let mut keep = keep_most();
                 policies.retain(|_, _| keep());
             }
-            policies.entry(hash).or_insert_with(|| (block, fresh().boxed().shared())).clone()
+            policies.entry(hash).or_insert_with(|| (block, read_afresh().boxed().shared())).clone()
         };
         let mut read = reading.clone().await;
         if read.is_err() {
-            // The next one reads the policy again.
+            // Failures are not cached.
             self.forget(hash, &reading);
             // It may be missing at another block and exist at this one.
-            if at != block {
-                read = fresh().await;
+            if read_at != block {
+                read = read_afresh().await;
             }
         }
         match read {
@@ -204,9 +206,10 @@ impl AtPin<'_> {
         }
     }
 
+    /// Removes a failed read from the cache, unless another one has replaced it.
     fn forget(&self, hash: B256, reading: &Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>) {
         let mut policies = self.policies.lock();
-        if policies.get(&hash).is_some_and(|(_, kept)| kept.ptr_eq(reading)) {
+        if policies.get(&hash).is_some_and(|(_, cached)| cached.ptr_eq(reading)) {
             policies.remove(&hash);
         }
     }
@@ -214,11 +217,13 @@ impl AtPin<'_> {
 
 async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) -> Result<Signed, NoPolicy> {
     let call = WorkflowRegistry::policyOfCall { policyHash: hash };
-    // No other call reads a policy's state, and loading it takes five round trips. But loads share their requests.
+    // Running this call locally takes five round trips to load state that no other call needs, so a remote node runs it.
+    // Under a rate limit the local call is still better, because loads share their requests.
     let asks_node = round_trip(node.rpc()) >= REMOTE && !is_waiting_for_rate(node.rpc());
-    let answer = match asks_node {
-        true => node.call_at_node(registry, &call, block).await,
-        false => node.call(registry, &call, block, None).await,
+    let answer = if asks_node {
+        node.call_at_node(registry, &call, block).await
+    } else {
+        node.call(registry, &call, block, None).await
     };
     let bytes = match answer {
         Ok(bytes) if keccak256(&bytes) == hash => bytes,

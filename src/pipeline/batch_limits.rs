@@ -8,7 +8,7 @@ use ditto_protocol::task::Task;
 use super::messages::SlotContext;
 use crate::load::byte_limit::has_sequencer;
 
-/// Size of a message without call data, per task and in total: the encodings, rounded up.
+/// The encoded sizes of a message's parts, rounded up. A task's excludes its call data and inputs.
 const TASK_BYTES: usize = 320;
 const OBSERVATION_BYTES: usize = 96;
 const HEADER_BYTES: usize = 8 * 1024;
@@ -55,6 +55,7 @@ impl Load {
         }
     }
 
+    /// The load after adding a task.
     pub fn with(self, rules: &NetworkConfig, task: &Task) -> Self {
         let inputs: usize = task.inputs.iter().map(|input| input.len()).sum();
         let message_bytes = TASK_BYTES + task.op.call_data.len() + inputs + OBSERVATION_BYTES * task.evidence.len();

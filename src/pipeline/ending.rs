@@ -41,19 +41,23 @@ pub(crate) struct Run {
     pub workflow: Arc<Workflow>,
     pub occurrence: Occurrence,
     pub due_slot: Slot,
-    /// Whether the last success left events.
+    /// Whether the last successful operation left events unhandled.
     pub follows_backlog: bool,
 }
 
 impl From<&Due> for Run {
     fn from(due: &Due) -> Self {
         let Due { workflow, occurrence, due_slot, events, .. } = due;
-        let (workflow, follows_backlog) = (workflow.clone(), events.owed.follows_backlog);
-        Self { workflow, occurrence: *occurrence, due_slot: *due_slot, follows_backlog }
+        Self {
+            workflow: workflow.clone(),
+            occurrence: *occurrence,
+            due_slot: *due_slot,
+            follows_backlog: events.owed.follows_backlog,
+        }
     }
 }
 
-/// Everything that learns of a run's end.
+/// Ends runs: records the ending, and sends the result to the propose and judge stages.
 #[derive(Clone)]
 pub struct Finish {
     /// Records the due times that had nothing to do.
@@ -77,7 +81,9 @@ impl Finish {
             matches!(ending, Ending::Result(LocalResult::Operation { .. })) && self.was_closed(run, context);
         let ending = if is_withdrawn { Ending::Result(LocalResult::Trouble(Trouble::Trigger)) } else { ending };
         remember(&self.in_flight, run, &ending, context).await;
-        let (stats, slot, occurrence) = (&self.stats, context.slot, run.occurrence);
+        let stats = &self.stats;
+        let slot = context.slot;
+        let occurrence = run.occurrence;
         let refuse = |why: &str| stats.record(occurrence, slot, || Event::Refused { why: why.to_owned() });
         if !matches!(ending, Ending::Result(_)) {
             tracing::debug!(slot, %occurrence, ?ending, "not run");
@@ -93,7 +99,7 @@ impl Finish {
                 refuse("its paymaster refuses a trial operation, and its account has no funds");
                 LocalResult::Trouble(Trouble::Deferred)
             }
-            // It would fill the history, and the earlier operation's entry says more.
+            // Not recorded: it would fill the history, and the earlier operation's entry says more.
             Ending::InFlight => LocalResult::Trouble(Trouble::InFlight),
             Ending::Deferred(deferral) => {
                 stats.defer(slot, deferral, [occurrence]);
@@ -130,7 +136,7 @@ impl Finish {
         self.note(Note::Found { slot: context.slot, occurrence, result: Arc::new(result) }, context).await;
     }
 
-    /// Tells them that these occurrences get no result, unless a performer proposes them.
+    /// Tells the judge and propose stages that these occurrences get no result, unless a performer proposes them.
     pub(crate) async fn skip(&self, occurrences: Vec<Occurrence>, context: &SlotContext) {
         if !occurrences.is_empty() {
             self.note(Note::Skipped { slot: context.slot, occurrences: occurrences.into() }, context).await;
@@ -146,7 +152,8 @@ impl Finish {
 /// short or lacked an answer from the endpoint has no result, and neither has an operation until the chain shows it.
 fn starts_back_off(workflow: &Workflow, ending: &Ending, context: &SlotContext) -> bool {
     match ending {
-        // This saves a due time's checks. Other workflows are checked in every slot, or can get a new value in any.
+        // Backing off saves repeated checks of a due time. Workflows without a schedule are checked in every slot anyway,
+        // and those with feeds can get a new value in any slot.
         Ending::NotDue(_) => workflow.is_scheduled() && !workflow.uses_feeds(),
         Ending::Unfunded | Ending::Unsponsored => true,
         Ending::Result(LocalResult::Refused(_) | LocalResult::Trouble(Trouble::Listed | Trouble::Crashed)) => true,
@@ -162,7 +169,8 @@ fn starts_back_off(workflow: &Workflow, ending: &Ending, context: &SlotContext) 
 /// workflow may sleep.
 pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Ending, context: &SlotContext) {
     let Run { workflow, occurrence, due_slot, .. } = run;
-    let (is_serial, has_events) = (workflow.is_serial(context.edition), workflow.events().next().is_some());
+    let is_serial = workflow.is_serial(context.edition);
+    let has_events = workflow.events().next().is_some();
     let hint = match *ending {
         Ending::NotDue(NotDue::NoEvents | NotDue::EventsIgnored) => Some(Hint::NoEvents),
         Ending::NotDue(NotDue::NoCrossing) => Some(Hint::NoCrossing),
@@ -172,14 +180,18 @@ pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Endi
         }
         _ => None,
     };
-    hint.into_iter().for_each(|hint| context.hints.add(workflow, hint));
+    if let Some(hint) = hint {
+        context.hints.add(workflow, hint);
+    }
     if context.edition.rules().attempts_every_slot
         && starts_back_off(workflow, ending, context)
         && let Some(derived) = context.derived.get()
     {
         let id = workflow.id;
         let slot = context.slot;
-        let record = async move { _ = derived.results.update(id, |last| slot.max(last.copied().unwrap_or(slot))) };
+        let record = async move {
+            derived.results.update(id, |last| last.map_or(slot, |last| slot.max(*last)));
+        };
         context.gate.pass(record).await;
     }
     match ending {
@@ -193,12 +205,14 @@ pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Endi
         Ending::Result(LocalResult::Nothing) if is_serial && (workflow.is_scheduled() || has_events) => {
             close(in_flight, vec![(workflow.id, *due_slot)], context).await;
             if !workflow.is_scheduled() && !run.follows_backlog {
-                let (hints, workflow) = (context.hints.clone(), workflow.clone());
+                let hints = context.hints.clone();
+                let workflow = workflow.clone();
                 context.gate.pass(async move { hints.add(&workflow, Hint::NoEvents) }).await;
             }
         }
         Ending::Result(LocalResult::Nothing) if !is_serial && context.edition.rules().empty_run_is_final => {
-            let (in_flight, occurrence) = (in_flight.clone(), *occurrence);
+            let in_flight = in_flight.clone();
+            let occurrence = *occurrence;
             context.gate.pass(async move { in_flight.record_empty_occurrence(occurrence) }).await;
         }
         _ => {}

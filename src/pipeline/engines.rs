@@ -20,8 +20,8 @@ impl Engines {
     /// The engines of a sandbox with these limits.
     #[must_use]
     pub fn with(limits: &Limits) -> Self {
-        let of = |edition| B256::from(ditto_sandbox::engine_id_of(edition, limits));
-        Self { one: of(ditto_sandbox::Edition::One), two: of(ditto_sandbox::Edition::Two) }
+        let engine_id = |edition| B256::from(ditto_sandbox::engine_id_of(edition, limits));
+        Self { one: engine_id(ditto_sandbox::Edition::One), two: engine_id(ditto_sandbox::Edition::Two) }
     }
 
     /// The engine of an edition.
@@ -36,7 +36,8 @@ impl Engines {
                     LazyLock::new(|| ditto_sandbox::engine_id_of(ditto_sandbox::Edition::Three, &Limits::default()));
                 keccak256([self.two.as_slice(), SDK.as_slice(), TIME_ZONE_DATA.as_bytes()].concat())
             }
-            // The same engine. Another id tells operators that disagree about the edition why they do.
+            // These editions keep the engine. Their ids still differ, so that operators notice when they disagree about the
+            // edition.
             Edition::Four => keccak256(self.of(Edition::Three)),
             Edition::Five => keccak256(self.of(Edition::Four)),
             Edition::Six => keccak256(self.of(Edition::Five)),

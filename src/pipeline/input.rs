@@ -32,17 +32,25 @@ pub struct SlotInput {
 impl SlotInput {
     #[must_use]
     pub fn new(network: &NetworkConfig, registry: Address, context: &SlotContext) -> Self {
-        let (schedule, later, rules) = (network.schedule(), network.later(), context.edition.rules());
-        let second = later.edition_2_from.filter(|_| rules.second_sdk);
-        let third = later.edition_3_from.max(second).filter(|_| rules.third_sdk);
-        // Unlike the second SDK, the third also covers publications from before the network's first slot.
-        let third = third.map(|from| (Edition::Three, if from == 0 { 0 } else { schedule.start_seconds(from) }));
+        let schedule = network.schedule();
+        let later = network.later();
+        let rules = context.edition.rules();
+        let second_from = if rules.second_sdk { later.edition_2_from } else { None };
+        let mut sdks = Vec::new();
+        if rules.third_sdk
+            && let Some(from) = later.edition_3_from.max(second_from)
+        {
+            // Unlike the second SDK, the third also covers publications from before the network's first slot.
+            sdks.push((Edition::Three, if from == 0 { 0 } else { schedule.start_seconds(from) }));
+        }
+        if let Some(from) = second_from {
+            sdks.push((Edition::Two, schedule.start_seconds(from)));
+        }
         // A script that reads a chain without a pin must fail as on any endpoint that does not answer.
-        let chains = match rules.separate_chains {
-            true => {
-                context.reads.configured_chains().filter(|chain| reads_chain(network, *chain, context.slot)).collect()
-            }
-            false => context.reads.chain_ids(),
+        let chains = if rules.separate_chains {
+            context.reads.configured_chains().filter(|chain| reads_chain(network, *chain, context.slot)).collect()
+        } else {
+            context.reads.chain_ids()
         };
         Self {
             slot: context.slot,
@@ -52,14 +60,14 @@ impl SlotInput {
             target_chain: network.target_chain,
             registry,
             priority_fee_wei: context.terms.priority_fee_wei,
-            sdks: third.into_iter().chain(second.map(|from| (Edition::Two, schedule.start_seconds(from)))).collect(),
+            sdks,
         }
     }
 
     /// An occurrence's input, without events and values of feeds.
     #[must_use]
     pub fn of(&self, workflow: &Workflow, occurrence: Occurrence) -> Input {
-        let first = Input {
+        let base = Input {
             workflow: workflow.id.to_string(),
             occurrence: occurrence.number().to_string(),
             account: workflow.account.to_string(),
@@ -70,7 +78,7 @@ impl SlotInput {
             ..Input::default()
         };
         if self.sdks.is_empty() {
-            return Input { args_json: workflow.args.clone(), ..first };
+            return Input { args_json: workflow.args.clone(), ..base };
         }
         let sdk = self.sdks.iter().find(|(_, from)| workflow.published_at >= *from);
         let store = Store { registry: self.registry, session_key: workflow.session_key };
@@ -79,7 +87,7 @@ impl SlotInput {
             args_json: workflow.script_args().to_owned(),
             edition: sdk.map_or(Edition::One, |(sdk, _)| *sdk),
             priority_fee_wei: self.priority_fee_wei,
-            ..first
+            ..base
         }
     }
 }
@@ -97,8 +105,11 @@ pub(crate) fn run_input(due: &Due, network: &NetworkConfig, registry: Address) -
 
 /// Tells the SDK which items of a list are handled. Earlier SDKs have no lists, and take no additions.
 pub(crate) fn leave_out_handled(input: &mut Input, progress: &Progress) {
-    let handled = progress.handled_keys().filter(|_| input.edition >= Edition::Three);
-    // It replaces the keys of the run, which do not apply to the list of later events.
+    // The input may have the keys of the run's earlier operations, which do not apply to the list of later events.
     input.additions.remove("handled");
-    input.additions.extend(handled.map(|(name, keys)| (name, keys.into())));
+    if input.edition >= Edition::Three
+        && let Some((name, keys)) = progress.handled_keys()
+    {
+        input.additions.insert(name, keys.into());
+    }
 }

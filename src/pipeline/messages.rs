@@ -200,8 +200,9 @@ impl Note {
     /// Sends it to the judge and propose stages, once the slot has begun. A stage that refuses it counts the refusal, and other
     /// operators, or a later slot, attempt the occurrences.
     pub async fn send(self, context: &SlotContext, judge: &Outbox<JudgeInput>, propose: &Outbox<ProposeInput>) {
-        let (judge, propose) = (judge.clone(), propose.clone());
-        let (votes_until, results_until) = (context.votes_until, context.results_until);
+        let judge = judge.clone();
+        let propose = propose.clone();
+        let SlotContext { votes_until, results_until, .. } = *context;
         let sending = async move {
             // The proposer must know a slot before the judge reports other performers' proposals. A result goes to the judge
             // first, so that the journal covers an approval before the performer proposes the operation.
@@ -253,7 +254,7 @@ pub enum JudgeInput {
         /// The pending gossip verdict.
         token: Option<MessageToken>,
     },
-    /// An occurrence that may have to run again with a proposal's values. It precedes the first result.
+    /// An occurrence that may have to run again with a proposal's values. This message precedes its first result.
     UsesFeeds(Box<Due>),
     /// An occurrence does not run with a proposal's values, and keeps its result.
     NoRerun { slot: Slot, occurrence: Occurrence },
@@ -264,7 +265,7 @@ pub enum JudgeInput {
 pub enum ValueInput {
     /// From a client of the server for authors.
     Delivered { feed: B256, bytes: Vec<u8>, reply: oneshot::Sender<Result<Added, Refusal>> },
-    /// From another operator, after the feed's id.
+    /// From another operator. The bytes are the feed's id, followed by the value.
     Gossiped { bytes: Vec<u8>, token: MessageToken },
     /// From a proposal, for an occurrence that is to run with them.
     Proposed { due: Box<Due>, inputs: Vec<Bytes> },
