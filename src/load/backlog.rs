@@ -16,8 +16,8 @@ pub(crate) struct Backlog {
 }
 
 impl Backlog {
-    /// Whether to skip a slot. `is_waiting` tells if a later slot could be planned now. A slot is skipped once `max_waiting`
-    /// later ones wait; while catching up, one suffices unless the slot is preferred.
+    /// Whether to skip a slot. `is_waiting` tells if a later slot could be planned now. A slot is skipped once
+    /// `max_waiting` later ones wait; while catching up, one suffices unless the slot is preferred.
     pub(crate) fn skips(&self, slot: Slot, max_waiting: Slot, is_waiting: impl Fn(Slot) -> bool) -> bool {
         if is_waiting(slot + max_waiting) {
             self.catches_up_until.store(slot + CATCH_UP_SLOTS, Ordering::Relaxed);

@@ -130,8 +130,8 @@ impl Budget {
         });
     }
 
-    /// Whether a run is expensive, and so starts after the others of its part. This does not apply on a full chain, where the
-    /// last runs never get room.
+    /// Whether a run is expensive, and so starts after the others of its part. This does not apply on a full chain,
+    /// where the last runs never get room.
     pub(crate) fn goes_last(&self, workflow: WorkflowId, context: &SlotContext) -> bool {
         !context.room.is_scarce() && self.costs.are_high(workflow)
     }
@@ -161,8 +161,8 @@ impl Budget {
     }
 }
 
-/// Whether a workflow's runs wait while the chain is full. Runs with a tip compete for separate room, which the performer
-/// allocates.
+/// Whether a workflow's runs wait while the chain is full. Runs with a tip compete for separate room, which the
+/// performer allocates.
 pub(crate) fn needs_room(workflow: &Workflow) -> bool {
     RunOptions::of(workflow).tip_wei.is_none()
 }

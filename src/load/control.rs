@@ -114,8 +114,8 @@ impl State {
         self.slots.entry(slot).or_default()
     }
 
-    /// The number of runs that end within `time`, at the higher of this slot's and the previous slot's rates. From idle, it
-    /// doubles with every round of runs.
+    /// The number of runs that end within `time`, at the higher of this slot's and the previous slot's rates. From
+    /// idle, it doubles with every round of runs.
     fn draining(&self, time: Duration, slot: Duration) -> usize {
         let elapsed = self.since.map_or(time, |since| since.elapsed().max(time));
         let at_current_rate = self.done as f64 * time.div_duration_f64(elapsed);

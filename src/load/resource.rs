@@ -8,7 +8,8 @@ use std::time::Duration;
 
 /// This many runs may be in progress whatever the load, so that a few slow ones do not stop the others.
 pub(super) const BASE: usize = 16;
-/// This many runs may be in progress even if the chain has room for fewer operations, because most runs may produce none.
+/// This many runs may be in progress even if the chain has room for fewer operations, because most runs may produce
+/// none.
 const BASE_OF_ROOM: usize = 8;
 /// The scripts that compute or are ready to, for each processor. More would only queue in the sandbox.
 const COMPUTING_PER_PROCESSOR: usize = 4;

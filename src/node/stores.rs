@@ -14,8 +14,8 @@ pub(super) fn journal(config: &OperatorConfig, keys: &NodeKeys, clock: &SlotCloc
     Ok(Journal::open(&config.state_dir, &identity, &config.journal, clock.current().unwrap_or_default())?)
 }
 
-/// Opens the record of due times without an operation. Without it, an operator follows the majority, so neither a damaged file nor a
-/// full disk stops it.
+/// Opens the record of due times without an operation. Without it, an operator follows the majority, so neither a
+/// damaged file nor a full disk stops it.
 pub(super) fn in_flight(config: &OperatorConfig, keys: &NodeKeys) -> InFlight {
     let network = format!("{}/eip155:{}", config.network.name, config.network.target_chain);
     let key = alloy::hex::encode(keys.consensus.public().to_bytes());

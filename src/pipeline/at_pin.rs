@@ -217,8 +217,8 @@ impl AtPin<'_> {
 
 async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) -> Result<Signed, NoPolicy> {
     let call = WorkflowRegistry::policyOfCall { policyHash: hash };
-    // Running this call locally takes five round trips to load state that no other call needs, so a remote node runs it.
-    // Under a rate limit the local call is still better, because loads share their requests.
+    // Running this call locally takes five round trips to load state that no other call needs, so a remote node runs
+    // it. Under a rate limit the local call is still better, because loads share their requests.
     let asks_node = round_trip(node.rpc()) >= REMOTE && !is_waiting_for_rate(node.rpc());
     let answer = if asks_node {
         node.call_at_node(registry, &call, block).await

@@ -60,8 +60,8 @@ pub(super) fn start_slot_timers(pipeline: &mut Pipeline, wiring: &Wiring, plan_q
     pipeline.source("log_slots", |stopping| slot_stats::log_slots(stats.clone(), clock.clone(), stopping));
 }
 
-/// Starts the tasks that send votes again: to a collector that connects, and to everybody after the aggregator's deadline.
-/// Returns the channel that takes the addresses of connecting collectors.
+/// Starts the tasks that send votes again: to a collector that connects, and to everybody after the aggregator's
+/// deadline. Returns the channel that takes the addresses of connecting collectors.
 pub(super) fn start_vote_redelivery(pipeline: &mut Pipeline, wiring: &Wiring) -> mpsc::Sender<[u8; 20]> {
     let Wiring { sent, transport, .. } = wiring;
     let (collectors, arrivals) = resend::arrivals();
@@ -154,7 +154,8 @@ pub(super) struct GossipQueues {
     pub stake: stake::Feed,
 }
 
-/// Starts the tasks that pass messages into the pipeline: the own standby's requests for votes, and the network's events.
+/// Starts the tasks that pass messages into the pipeline: the own standby's requests for votes, and the network's
+/// events.
 pub(super) fn start_gossip(pipeline: &mut Pipeline, wiring: &Wiring, queues: GossipQueues) {
     let GossipQueues { events, judge, feeds, collectors, standby, stake } = queues;
     let standby::Ends { feed, questions } = standby;

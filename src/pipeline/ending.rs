@@ -152,8 +152,8 @@ impl Finish {
 /// short or lacked an answer from the endpoint has no result, and neither has an operation until the chain shows it.
 fn starts_back_off(workflow: &Workflow, ending: &Ending, context: &SlotContext) -> bool {
     match ending {
-        // Backing off saves repeated checks of a due time. Workflows without a schedule are checked in every slot anyway,
-        // and those with feeds can get a new value in any slot.
+        // Backing off saves repeated checks of a due time. Workflows without a schedule are checked in every slot
+        // anyway, and those with feeds can get a new value in any slot.
         Ending::NotDue(_) => workflow.is_scheduled() && !workflow.uses_feeds(),
         Ending::Unfunded | Ending::Unsponsored => true,
         Ending::Result(LocalResult::Refused(_) | LocalResult::Trouble(Trouble::Listed | Trouble::Crashed)) => true,

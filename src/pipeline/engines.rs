@@ -36,8 +36,8 @@ impl Engines {
                     LazyLock::new(|| ditto_sandbox::engine_id_of(ditto_sandbox::Edition::Three, &Limits::default()));
                 keccak256([self.two.as_slice(), SDK.as_slice(), TIME_ZONE_DATA.as_bytes()].concat())
             }
-            // These editions keep the engine. Their ids still differ, so that operators notice when they disagree about the
-            // edition.
+            // These editions keep the engine. Their ids still differ, so that operators notice when they disagree about
+            // the edition.
             Edition::Four => keccak256(self.of(Edition::Three)),
             Edition::Five => keccak256(self.of(Edition::Four)),
             Edition::Six => keccak256(self.of(Edition::Five)),

@@ -33,7 +33,13 @@ impl CheckedNonces {
     {
         let reading = read(slots.clone());
         // In a task, because the request would otherwise keep its permit after all checks have given up.
-        let loading = async move { AbortOnDropHandle::new(tokio::spawn(reading)).await.ok()?.map(Arc::from) };
+        let loading = async move {
+            match AbortOnDropHandle::new(tokio::spawn(reading)).await {
+                Ok(values) => values.map(Arc::from),
+                // The task panicked or was cancelled. Each check then reads its own nonce, and reports its own error.
+                Err(_) => None,
+            }
+        };
         let loading: Loading = loading.boxed().shared();
         self.loaded.lock().extend(slots.into_iter().enumerate().map(|(index, slot)| (slot, (loading.clone(), index))));
     }
@@ -51,7 +57,7 @@ impl CheckedNonces {
     /// Records a reading. A slot may read a lane twice, and the lower result counts.
     pub(crate) fn record(&self, account: Address, lane: u32, operations: u64) {
         let mut lanes = self.lanes.lock();
-        lanes.entry((account, lane)).and_modify(|known| *known = operations.min(*known)).or_insert(operations);
+        lanes.entry((account, lane)).and_modify(|lowest| *lowest = operations.min(*lowest)).or_insert(operations);
     }
 
     /// Whether an operation with this nonce would follow an execution that the slot has not read.

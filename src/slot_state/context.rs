@@ -118,9 +118,10 @@ impl SlotContext {
 
     /// The `pins` of this slot's proposals.
     pub(crate) fn signed_pins(&self, target_chain: u64) -> B256 {
-        match self.edition.rules().checked_pins {
-            true => ditto_protocol::internal::checked_pins(&self.pins, self.pins_hash, target_chain),
-            false => self.pins_hash,
+        if self.edition.rules().checked_pins {
+            ditto_protocol::internal::checked_pins(&self.pins, self.pins_hash, target_chain)
+        } else {
+            self.pins_hash
         }
     }
 
@@ -211,8 +212,11 @@ pub(crate) async fn close(in_flight: &Arc<InFlight>, due_times: Vec<(WorkflowId,
     if !due_times.is_empty() {
         let in_flight = in_flight.clone();
         let slot = context.slot;
-        let record =
-            async move { due_times.into_iter().for_each(|(id, due_slot)| in_flight.close(id, due_slot, slot)) };
+        let record = async move {
+            for (id, due_slot) in due_times {
+                in_flight.close(id, due_slot, slot);
+            }
+        };
         context.gate.pass(record).await;
     }
 }

@@ -9,17 +9,17 @@ use ditto_protocol::network::NetworkConfig;
 
 /// The most slots whose work is in progress at once.
 pub(crate) const OPEN_SLOTS: usize = 16;
-/// With slots of a second, a longer delay would exceed [`OPEN_SLOTS`].
-const LONGEST: Duration = Duration::from_secs(12);
+/// The longest delay. With slots of a second, a longer one would exceed [`OPEN_SLOTS`].
+const MAX_DELAY: Duration = Duration::from_secs(12);
 /// From this round trip on, an endpoint is remote, and saving a round trip is worth a request.
 pub(crate) const REMOTE: Duration = Duration::from_millis(25);
 /// The consecutive requests that a run gets time for: the plan's, a script's reads, and the dry runs of a list.
 const ROUND_TRIPS: u32 = 16;
 /// A submitter needs two round trips, and pays for a batch that expires on its way.
 const SUBMISSION_ROUND_TRIPS: u32 = 2;
-/// Polling can deliver the blocks of this many round trips at once.
+/// Polling can deliver at once all blocks that were produced during this many round trips.
 const BURST_ROUND_TRIPS: u32 = 6;
-/// A long slot absorbs a delay as long as it leaves this much for the work itself.
+/// The time for a slot's work. A long slot absorbs any delay that leaves this much of it.
 const WORK: Duration = Duration::from_millis(3_500);
 
 /// After the last vote, a submitter may have to request votes in parts, and then simulates and sends its transaction.
@@ -38,7 +38,7 @@ pub(crate) struct Delay {
 
 impl Delay {
     /// The delay of a slot whose plan begins this long after its start.
-    pub(crate) fn of(network: &NetworkConfig, slot: Slot, lateness: Duration, round_trip: Duration) -> Self {
+    pub(crate) fn new(network: &NetworkConfig, slot: Slot, lateness: Duration, round_trip: Duration) -> Self {
         let round_trip = if round_trip < REMOTE { Duration::ZERO } else { round_trip };
         if !network.edition(slot).rules().late_plans {
             return Self { extension: Duration::ZERO, round_trip };
@@ -48,7 +48,7 @@ impl Delay {
         let needed = (lateness + ROUND_TRIPS * round_trip).saturating_sub(absorbed);
         let available = validity(network, slot)
             .saturating_sub(Self::default().last_proposal(network) + SUBMISSION_ROUND_TRIPS * round_trip);
-        Self { extension: needed.min(available).min(LONGEST), round_trip }
+        Self { extension: needed.min(available).min(MAX_DELAY), round_trip }
     }
 
     /// The time from a slot's start until its last proposal has arrived, and a quick attester has run it.
@@ -64,7 +64,7 @@ impl Delay {
         if !network.edition(slot).rules().late_plans {
             return self.last_proposal(network);
         }
-        self.last_proposal(network).max((validity(network, slot) / 2).min(LONGEST))
+        self.last_proposal(network).max((validity(network, slot) / 2).min(MAX_DELAY))
     }
 
     /// The Unix time of a block that should show a slot's operations. Submitters queue them for half of their validity.
@@ -89,7 +89,7 @@ impl Delay {
 /// The milliseconds after a slot's start until which its plan can begin. A third of the validity remains for the work.
 pub(crate) fn last_plan_ms(network: &NetworkConfig, slot: Slot) -> u64 {
     let has_late_plans = network.edition(slot).rules().late_plans;
-    let late = if has_late_plans { (validity(network, slot) * 2 / 3).min(LONGEST) } else { Duration::ZERO };
+    let late = if has_late_plans { (validity(network, slot) * 2 / 3).min(MAX_DELAY) } else { Duration::ZERO };
     late.max(Duration::from_secs(network.slot_seconds)).as_millis() as u64
 }
 
@@ -112,7 +112,7 @@ mod tests {
     }
 
     fn extension(network: &NetworkConfig, slot: Slot, lateness: u64, round_trip: u64) -> u128 {
-        let delay = Delay::of(network, slot, Duration::from_millis(lateness), Duration::from_millis(round_trip));
+        let delay = Delay::new(network, slot, Duration::from_millis(lateness), Duration::from_millis(round_trip));
         delay.extension.as_millis()
     }
 

@@ -72,9 +72,9 @@ struct State {
 }
 
 impl Lineage {
-    /// That of a slot; the newest one if the slot's plan has not begun.
-    pub(crate) fn derived(&self, of_slot: Option<&DerivedCell>) -> Arc<Derived> {
-        of_slot.and_then(DerivedCell::get).unwrap_or_else(|| self.0.lock().derived.clone())
+    /// A slot's [`Derived`], or the newest one if the slot's plan has not begun.
+    pub(crate) fn derived(&self, cell: Option<&DerivedCell>) -> Arc<Derived> {
+        cell.and_then(DerivedCell::get).unwrap_or_else(|| self.0.lock().derived.clone())
     }
 
     /// Moves to a slot's pin. Unless that is known to descend from the last one, this drops what was derived, undoes the
@@ -87,30 +87,37 @@ impl Lineage {
         in_flight: &InFlight,
         until: Deadline,
     ) -> Option<Vec<WorkflowId>> {
+        let (pin_slot, pin_block) = pin;
         let earlier: Vec<_> = self.0.lock().pins.iter().rev().copied().collect();
         let mut first_replaced = None;
-        let mut is_known = true;
+        let mut is_ancestry_known = true;
         for (slot, block) in earlier {
-            match until.within(rpc.is_ancestor(block, pin.1)).await {
+            match until.within(rpc.is_ancestor(block, pin_block)).await {
                 Some(Ok(true)) => break,
                 Some(Ok(false)) => first_replaced = Some(slot),
-                // A cache may be dropped on suspicion. A record may not, because its due time would be attempted again.
+                // The ancestry is unknown. That suffices to drop the caches, but not to undo records, whose due times
+                // would be attempted again.
                 Some(Err(_)) | None => {
-                    is_known = false;
+                    is_ancestry_known = false;
                     break;
                 }
             }
         }
-        let is_reorganised = first_replaced.is_some() || !is_known;
+        let is_reorganised = first_replaced.is_some() || !is_ancestry_known;
         let state = &mut *self.0.lock();
         if is_reorganised {
             state.derived = Arc::default();
         }
-        let kept = first_replaced.unwrap_or(Slot::MAX);
-        state.pins.retain(|(slot, _)| *slot < kept && slot + REPLACEABLE_SLOTS >= pin.0 && *slot < pin.0);
-        state.pins.extend(is_known.then_some(pin));
+        let keep_before = first_replaced.unwrap_or(Slot::MAX);
+        state.pins.retain(|(slot, _)| *slot < keep_before && slot + REPLACEABLE_SLOTS >= pin_slot && *slot < pin_slot);
+        if is_ancestry_known {
+            state.pins.push_back(pin);
+        }
         cell.0.get_or_init(|| state.derived.clone());
-        is_reorganised.then(|| first_replaced.map(|first| in_flight.forget_from(first)).unwrap_or_default())
+        if !is_reorganised {
+            return None;
+        }
+        Some(first_replaced.map(|first| in_flight.forget_from(first)).unwrap_or_default())
     }
 }
 

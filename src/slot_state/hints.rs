@@ -57,7 +57,7 @@ impl Hints {
         self.0.lock().hints.push((workflow.clone(), hint));
     }
 
-    /// Records a run. `is_pure` says that it observed nothing of its slot but the answers to its reads.
+    /// Records a run. `is_pure` says that its result depends on its slot only through the answers to its reads.
     pub fn ran(&self, workflow: &Arc<Workflow>, report: &Report, is_pure: bool) {
         match report.outcome {
             Outcome::NothingToDo if is_pure && are_few(&report.reads) => {

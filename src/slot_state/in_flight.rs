@@ -47,14 +47,14 @@ pub(crate) const REPLACEABLE_SLOTS: Slot = 64;
 /// This operator's local records of workflows.
 #[derive(Default)]
 pub struct InFlight {
-    known: Mutex<Records>,
+    records: Mutex<Records>,
     writer: Option<Writer>,
     pub(crate) unexecuted: Unexecuted,
 }
 
 #[derive(Default)]
 struct Records {
-    under_way: HashMap<WorkflowId, UnderWay>,
+    in_flight: HashMap<WorkflowId, PendingOperations>,
     /// The last slot in which a workflow had an operation here, unless one was approved since.
     unproposed: HashMap<WorkflowId, Slot>,
     /// The last slot in which a workflow's run began, unless the chain shows its operation.
@@ -63,8 +63,10 @@ struct Records {
     overloaded: Option<Slot>,
     /// The last slot that had more work than time.
     late: Option<Slot>,
-    nothing: HashMap<WorkflowId, Slot>,
-    /// The recent changes of `nothing`, in order: the slot whose pin they rest on, the workflow, and its record before.
+    /// The last due time at which a workflow had nothing to do.
+    last_empty: HashMap<WorkflowId, Slot>,
+    /// The recent changes of `last_empty`, in order: the slot at whose pin each was made, the workflow, and its
+    /// previous record.
     undo: VecDeque<(Slot, WorkflowId, Slot)>,
     /// Changes that are not on the disk yet.
     unsaved: HashMap<WorkflowId, Slot>,
@@ -75,7 +77,7 @@ struct Records {
 
 /// A workflow's correct operations in proposals, since the chain last showed one. All have the same nonce.
 #[derive(Clone, Copy)]
-struct UnderWay {
+struct PendingOperations {
     first: Slot,
     last: Slot,
     /// A block of this Unix time should show the last one.
@@ -88,13 +90,13 @@ impl InFlight {
     /// # Errors
     /// When the file cannot be read, or belongs to another operator.
     pub fn open(state_dir: &Path, network: &str, key: &str) -> Result<Self, StoreError> {
-        let (network, key) = (network.to_owned(), key.to_owned());
-        let identity = StoreIdentity { network, key, kind: "moments".into(), schema: SCHEMA };
+        let identity =
+            StoreIdentity { network: network.to_owned(), key: key.to_owned(), kind: "moments".into(), schema: SCHEMA };
         let path = state_dir.join(FILE);
         // A disk failure does not stop the operator, so the store must recover by itself when the disk works again.
         let open = move || Store::open(&path, &identity);
         let writer = Writer::reopening("moments", &WriterConfig::default(), open)?;
-        let nothing = writer.store().read(|tx| match tx.open_table(NOTHING) {
+        let last_empty = writer.store().read(|tx| match tx.open_table(NOTHING) {
             Ok(table) => {
                 let entries = table.iter()?.map(|entry| entry.map(|(id, slot)| (id.value(), slot.value())));
                 Ok(entries.collect::<Result<HashMap<_, _>, _>>()?)
@@ -107,8 +109,8 @@ impl InFlight {
             Err(redb::TableError::TableDoesNotExist(_)) => Ok(BTreeSet::new()),
             Err(error) => Err(error.into()),
         });
-        let known = Records { nothing: nothing?, occurrences: occurrences?, ..Records::default() };
-        Ok(Self { known: Mutex::new(known), writer: Some(writer), unexecuted: Unexecuted::default() })
+        let records = Records { last_empty: last_empty?, occurrences: occurrences?, ..Records::default() };
+        Ok(Self { records: Mutex::new(records), writer: Some(writer), unexecuted: Unexecuted::default() })
     }
 
     /// Starts with an empty file, and renames the old one.
@@ -143,9 +145,10 @@ impl InFlight {
 
     /// Records a correct operation in a slot's proposal, which a block of the Unix time `expected_by` should show.
     pub(crate) fn expect(&self, workflow: WorkflowId, slot: Slot, expected_by: u64) {
-        let mut known = self.known();
-        known.unproposed.remove(&workflow);
-        let record = known.under_way.entry(workflow).or_insert(UnderWay { first: slot, last: slot, expected_by });
+        let mut records = self.records();
+        records.unproposed.remove(&workflow);
+        let record =
+            records.in_flight.entry(workflow).or_insert(PendingOperations { first: slot, last: slot, expected_by });
         record.first = record.first.min(slot);
         if slot > record.last {
             record.last = slot;
@@ -155,56 +158,60 @@ impl InFlight {
 
     /// Whether an operation of one of these slots may still be on its way at a pin of this Unix time.
     pub(crate) fn is_awaited(&self, workflow: WorkflowId, slots: Range<Slot>, pin_time: u64) -> bool {
-        let record = self.known().under_way.get(&workflow).copied();
+        let record = self.records().in_flight.get(&workflow).copied();
         record.is_some_and(|record| slots.contains(&record.last) && pin_time < record.expected_by)
     }
 
     /// Records that a workflow had an operation in a slot. Returns whether none has been approved since.
     pub(crate) fn built(&self, workflow: WorkflowId, slot: Slot) -> bool {
-        let mut known = self.known();
-        let is_unproposed = known.under_way.get(&workflow).is_none_or(|record| record.last < slot);
-        known.unproposed.extend(is_unproposed.then_some((workflow, slot)));
+        let mut records = self.records();
+        let is_unproposed = records.in_flight.get(&workflow).is_none_or(|record| record.last < slot);
+        if is_unproposed {
+            records.unproposed.insert(workflow, slot);
+        }
         is_unproposed
     }
 
     /// Whether a workflow had an operation in slot `since` or later, which no performer proposed.
     pub(crate) fn is_unproposed(&self, workflow: WorkflowId, since: Slot) -> bool {
-        self.known().unproposed.get(&workflow).is_some_and(|built| *built >= since)
+        self.records().unproposed.get(&workflow).is_some_and(|built| *built >= since)
     }
 
     /// Records the workflows that this operator attempts in an overloaded slot.
     pub fn attempts(&self, slot: Slot, workflows: impl IntoIterator<Item = WorkflowId>) {
         self.lacked_time(slot);
-        workflows.into_iter().for_each(|workflow| self.began(workflow, slot));
+        for workflow in workflows {
+            self.began(workflow, slot);
+        }
     }
 
     /// Records that a workflow's run of a slot began.
     pub(crate) fn began(&self, workflow: WorkflowId, slot: Slot) {
-        let mut known = self.known();
-        let last = known.begun.entry(workflow).or_default();
+        let mut records = self.records();
+        let last = records.begun.entry(workflow).or_default();
         *last = newer(*last, slot);
     }
 
     /// Records that a slot had more work than time or room.
     pub(crate) fn overloaded(&self, slot: Slot) {
-        advance(&mut self.known().overloaded, slot);
+        advance(&mut self.records().overloaded, slot);
     }
 
     /// As [`Self::overloaded`], for a lack of time. The slot's last operations are then proposed after the next plan.
     pub(crate) fn lacked_time(&self, slot: Slot) {
         self.overloaded(slot);
-        advance(&mut self.known().late, slot);
+        advance(&mut self.records().late, slot);
     }
 
     /// Whether this slot or a later one was overloaded.
     pub(crate) fn was_overloaded(&self, since: Slot) -> bool {
-        self.known().overloaded >= Some(since)
+        self.records().overloaded >= Some(since)
     }
 
     /// Whether the previous slot lacked time, and began a run of a workflow that the chain does not show yet.
     pub(crate) fn was_just_attempted(&self, workflow: WorkflowId, slot: Slot) -> bool {
-        let known = self.known();
-        known.begun.get(&workflow).is_some_and(|begun| begun + 1 == slot && known.late >= Some(*begun))
+        let records = self.records();
+        records.begun.get(&workflow).is_some_and(|begun| begun + 1 == slot && records.late >= Some(*begun))
     }
 
     /// Whether a workflow's check in a slot will probably find an operation that is in flight, or has just executed.
@@ -215,23 +222,23 @@ impl InFlight {
 
     /// The slot of a workflow's last correct operation in a proposal, unless the chain shows one with its nonce.
     pub(crate) fn last_approved(&self, workflow: WorkflowId) -> Option<Slot> {
-        self.known().under_way.get(&workflow).map(|record| record.last)
+        self.records().in_flight.get(&workflow).map(|record| record.last)
     }
 
     /// Records the slot of a workflow's operation that the chain shows.
     pub(crate) fn executed(&self, workflow: WorkflowId, slot: Option<Slot>) {
-        let mut known = self.known();
-        if known.under_way.get(&workflow).is_some_and(|record| slot >= Some(record.first)) {
-            known.under_way.remove(&workflow);
+        let mut records = self.records();
+        if records.in_flight.get(&workflow).is_some_and(|record| slot >= Some(record.first)) {
+            records.in_flight.remove(&workflow);
         }
-        if known.begun.get(&workflow).is_some_and(|begun| slot >= Some(*begun)) {
-            known.begun.remove(&workflow);
+        if records.begun.get(&workflow).is_some_and(|begun| slot >= Some(*begun)) {
+            records.begun.remove(&workflow);
         }
     }
 
     /// The slot of the first operation with the same nonce as the [last one](Self::last_approved).
     pub(crate) fn first_approved(&self, workflow: WorkflowId) -> Option<Slot> {
-        self.known().under_way.get(&workflow).map(|record| record.first)
+        self.records().in_flight.get(&workflow).map(|record| record.first)
     }
 
     /// Whether an operation was approved more than `patience` slots before `slot`, and none is known to have executed since.
@@ -241,24 +248,26 @@ impl InFlight {
 
     /// Records that there was nothing to do for a workflow at a due time.
     pub fn record_empty_run(&self, workflow: WorkflowId, due_slot: Slot) {
-        let known = &mut *self.known();
-        let last = known.nothing.entry(workflow).or_default();
+        let records = &mut *self.records();
+        let last = records.last_empty.entry(workflow).or_default();
         if due_slot > *last {
             *last = due_slot;
             if self.writer.is_some() {
-                known.unsaved.insert(workflow, due_slot);
+                records.unsaved.insert(workflow, due_slot);
             }
         }
     }
 
-    /// As [`Self::record_empty_run`], for a finding at the pin of `slot`.
+    /// As [`Self::record_empty_run`], for a finding at the pin of `slot`, which a reorganisation can undo.
     pub(crate) fn close(&self, workflow: WorkflowId, due_slot: Slot, slot: Slot) {
         {
-            let known = &mut *self.known();
-            let before = known.nothing.get(&workflow).copied().unwrap_or_default();
-            let old = known.undo.partition_point(|(of, ..)| of + REPLACEABLE_SLOTS < slot);
-            known.undo.drain(..old);
-            known.undo.extend((due_slot > before).then_some((slot, workflow, before)));
+            let records = &mut *self.records();
+            let before = records.last_empty.get(&workflow).copied().unwrap_or_default();
+            let expired = records.undo.partition_point(|(changed_in, ..)| changed_in + REPLACEABLE_SLOTS < slot);
+            records.undo.drain(..expired);
+            if due_slot > before {
+                records.undo.push_back((slot, workflow, before));
+            }
         }
         self.record_empty_run(workflow, due_slot);
     }
@@ -266,17 +275,19 @@ impl InFlight {
     /// Undoes the records of the slots from `first` on, whose pins were replaced. Returns the workflows that had some.
     pub(crate) fn forget_from(&self, first: Slot) -> Vec<WorkflowId> {
         self.unexecuted.forget_from(first);
-        let known = &mut *self.known();
+        let records = &mut *self.records();
         let mut undone = Vec::new();
-        for &(_, workflow, before) in known.undo.iter().rev().filter(|(slot, ..)| *slot >= first) {
-            known.nothing.insert(workflow, before);
-            known.unsaved.extend(self.writer.is_some().then_some((workflow, before)));
+        for &(_, workflow, before) in records.undo.iter().rev().filter(|(slot, ..)| *slot >= first) {
+            records.last_empty.insert(workflow, before);
+            if self.writer.is_some() {
+                records.unsaved.insert(workflow, before);
+            }
             undone.push(workflow);
         }
-        known.undo.retain(|(slot, ..)| *slot < first);
-        undone.extend(known.under_way.extract_if(|_, record| record.first >= first).map(|(workflow, _)| workflow));
-        undone.extend(known.occurrences.split_off(&(first, 0)).into_iter().map(|(_, workflow)| workflow));
-        known.unsaved_occurrences.retain(|(slot, _)| *slot < first);
+        records.undo.retain(|(slot, ..)| *slot < first);
+        undone.extend(records.in_flight.extract_if(|_, record| record.first >= first).map(|(workflow, _)| workflow));
+        undone.extend(records.occurrences.split_off(&(first, 0)).into_iter().map(|(_, workflow)| workflow));
+        records.unsaved_occurrences.retain(|(slot, _)| *slot < first);
         undone
     }
 
@@ -287,14 +298,14 @@ impl InFlight {
 
     /// The last due time at which a workflow had nothing to do.
     pub(crate) fn last_empty(&self, workflow: WorkflowId) -> Option<Slot> {
-        self.known().nothing.get(&workflow).copied()
+        self.records().last_empty.get(&workflow).copied()
     }
 
     /// Records an occurrence without result, of a workflow with several operations in flight.
     pub fn record_empty_occurrence(&self, occurrence: Occurrence) {
-        let known = &mut *self.known();
+        let records = &mut *self.records();
         let oldest = occurrence.slot.saturating_sub(RETENTION_SLOTS);
-        for occurrences in [&mut known.occurrences, &mut known.unsaved_occurrences] {
+        for occurrences in [&mut records.occurrences, &mut records.unsaved_occurrences] {
             occurrences.insert((occurrence.slot, occurrence.workflow));
             *occurrences = occurrences.split_off(&(oldest, 0));
         }
@@ -302,14 +313,14 @@ impl InFlight {
 
     /// Whether an occurrence had no result.
     pub(crate) fn occurrence_is_over(&self, occurrence: Occurrence) -> bool {
-        self.known().occurrences.contains(&(occurrence.slot, occurrence.workflow))
+        self.records().occurrences.contains(&(occurrence.slot, occurrence.workflow))
     }
 
     /// Saves the changes. A failed save is retried with the next change; until then, a restart would lose them.
     pub async fn save(&self) {
         let Some(writer) = &self.writer else { return };
-        let changes = std::mem::take(&mut self.known().unsaved);
-        let occurrences = std::mem::take(&mut self.known().unsaved_occurrences);
+        let changes = std::mem::take(&mut self.records().unsaved);
+        let occurrences = std::mem::take(&mut self.records().unsaved_occurrences);
         if changes.is_empty() && occurrences.is_empty() {
             return;
         }
@@ -331,22 +342,22 @@ impl InFlight {
         });
         if let Err(error) = written.await {
             tracing::warn!(%error, "cannot save the due times that produced no operation");
-            let mut known = self.known();
-            known.unsaved_occurrences.extend(occurrences);
+            let mut records = self.records();
+            records.unsaved_occurrences.extend(occurrences);
             for (workflow, slot) in changes {
-                known.unsaved.entry(workflow).or_insert(slot);
+                records.unsaved.entry(workflow).or_insert(slot);
             }
         }
     }
 
-    fn known(&self) -> parking_lot::MutexGuard<'_, Records> {
-        self.known.lock()
+    fn records(&self) -> parking_lot::MutexGuard<'_, Records> {
+        self.records.lock()
     }
 }
 
 /// The later of two slots whose work overlaps. A much earlier `new` one means that the clock was set back.
-fn newer(known: Slot, new: Slot) -> Slot {
-    if (new..new + OPEN_SLOTS as Slot).contains(&known) { known } else { new }
+fn newer(recorded: Slot, new: Slot) -> Slot {
+    if (new..new + OPEN_SLOTS as Slot).contains(&recorded) { recorded } else { new }
 }
 
 /// Records a slot, unless the recorded one is [`newer`].
@@ -455,7 +466,9 @@ mod tests {
         let over = |in_flight: &InFlight| [10, 11, 12].map(|slot| in_flight.occurrence_is_over(at(slot)));
         for (slots, expected) in [([12, 10], [true, false, true]), ([11 + RETENTION_SLOTS; 2], [false, false, true])] {
             let in_flight = open();
-            slots.into_iter().for_each(|slot| in_flight.record_empty_occurrence(at(slot)));
+            for slot in slots {
+                in_flight.record_empty_occurrence(at(slot));
+            }
             in_flight.save().await;
             assert_eq!(over(&in_flight), expected);
             drop(in_flight);

@@ -17,9 +17,9 @@ use parking_lot::Mutex;
 
 use crate::slot_state::hints::Hints;
 
-/// More than a chain executes within a validity. It limits the verified and the unverified ones apart, so that a
-/// performer cannot displace the former. Their call data is shared with the judge's batches.
-const MOST_OPERATIONS: usize = 16_384;
+/// More than a chain executes within a validity. The limit applies to verified and to unverified operations separately,
+/// so that a performer cannot displace the former. Their call data is shared with the judge's batches.
+const MAX_OPERATIONS: usize = 16_384;
 
 #[derive(Default)]
 pub(crate) struct Unexecuted(Mutex<State>);
@@ -73,7 +73,7 @@ struct Verified {
 struct Unverified {
     proposed: Proposed,
     occurrence: Occurrence,
-    /// Has this operator's own list of that slot, which may be made after a proposal has arrived.
+    /// Contains this operator's own list of that slot, which may be completed after a proposal has arrived.
     hints: Arc<Hints>,
     results_until: Deadline,
 }
@@ -89,10 +89,11 @@ impl Unverified {
 }
 
 impl State {
-    /// Numbers a task's operation, and removes those that have had their time.
+    /// Gives a task's operation the next number. At each new pin, also removes the expired operations.
     fn admit(&mut self, task: &Task, view: &SlotView) -> Proposed {
         let pin_time = view.pin_time;
-        if std::mem::replace(&mut self.pruned_at, pin_time) != pin_time {
+        if self.pruned_at != pin_time {
+            self.pruned_at = pin_time;
             self.verified.retain(|_, verified| pin_time < verified.valid_until);
             self.unverified.retain(|_, unverified| pin_time < unverified.proposed.expected_by);
         }
@@ -104,8 +105,11 @@ impl State {
 
     fn insert(&mut self, proposed: Proposed, valid_until: u64) {
         let Step { account, nonce, .. } = proposed.operation.step;
-        let has_room = self.verified.len() < MOST_OPERATIONS;
-        if self.verified.get(&(account, nonce)).map_or(has_room, |known| known.proposed.slot < proposed.slot) {
+        let should_insert = match self.verified.get(&(account, nonce)) {
+            Some(existing) => existing.proposed.slot < proposed.slot,
+            None => self.verified.len() < MAX_OPERATIONS,
+        };
+        if should_insert {
             self.verified.insert((account, nonce), Verified { proposed, valid_until, executed_by: None });
         }
     }
@@ -122,7 +126,7 @@ impl Unexecuted {
     pub fn proposed(&self, task: &Task, view: &SlotView) {
         let state = &mut *self.0.lock();
         let proposed = state.admit(task, view);
-        if state.unverified.len() >= MOST_OPERATIONS {
+        if state.unverified.len() >= MAX_OPERATIONS {
             return;
         }
         let hints = view.hints.clone();
@@ -146,7 +150,7 @@ impl Unexecuted {
         state.insert(proposed, task.terms.valid_until);
     }
 
-    /// Whether an operation of another slot has the same nonce as a task, and has not had its time by this slot's pin.
+    /// Whether an operation of another slot has the same nonce as a task, and is not yet overdue at this slot's pin.
     pub fn is_awaited(&self, task: &Task, view: &SlotView) -> bool {
         let state = self.0.lock();
         let is_recent = |proposed: &Proposed| {

@@ -5,8 +5,8 @@
 //! planned yet is parked, if a member of the last known set signed it.
 //!
 //! All memory is bounded: the number of open slots, and per slot the batches of two proposals per member. (A second
-//! proposal is a fault, but its batches may be honest work.) Further batches are dropped and counted, and never displace
-//! another performer's.
+//! proposal is a fault, but its batches may be honest work.) Further batches are dropped and counted, and never
+//! displace another performer's.
 
 mod requests;
 mod screening;
@@ -119,8 +119,8 @@ struct Checked {
 }
 
 impl OpenSlot {
-    /// Removes and returns the waiting batches whose tasks all have their results, or all batches if `is_past_deadline`.
-    /// Also requests reruns with the batches' signed values.
+    /// Removes and returns the waiting batches whose tasks all have their results, or all batches if
+    /// `is_past_deadline`. Also requests reruns with the batches' signed values.
     fn take_ready(&mut self, is_past_deadline: bool, values: &Outbox<ValueInput>) -> Vec<Checked> {
         let (ready, waiting) = std::mem::take(&mut self.waiting).into_iter().partition(|checked: &Checked| {
             self.reruns.request(&checked.batch, values);
@@ -347,7 +347,8 @@ impl Judge {
         self.sign.offer(judged, until).instrument(span).await;
     }
 
-    /// Returns a slot's state, and opens the slot if necessary. At the limit, a new slot replaces an older one or is refused.
+    /// Returns a slot's state, and opens the slot if necessary. At the limit, a new slot replaces an older one or is
+    /// refused.
     fn open_slot(&mut self, slot: Slot) -> Option<&mut OpenSlot> {
         // The validity may have changed since the oldest open slot.
         let oldest_validity = self.open.keys().next().map_or(0, |oldest| self.network.validity_in(*oldest));

@@ -46,7 +46,8 @@ const STANDBY_TIMEOUT: Duration = Duration::from_secs(1);
 const SUBMISSION: Duration = Duration::from_secs(1);
 /// The aggregator's round trips: its simulation, its transaction, and one by which other operators' votes may be later.
 const AGGREGATOR_ROUND_TRIPS: u32 = 3;
-/// A takeover's round trips: this module's check, and a standby's check for pending transactions, its simulation and its transaction.
+/// A takeover's round trips: this module's check, and a standby's check for pending transactions, its simulation and
+/// its transaction.
 const STANDBY_ROUND_TRIPS: u32 = 4;
 
 /// Publishes the votes that the aggregator has not submitted in time.
@@ -116,7 +117,8 @@ impl Reveal {
         Ok(())
     }
 
-    /// Handles the votes concurrently, so that an operator that accepts a vote without answering does not delay the others.
+    /// Handles the votes concurrently, so that an operator that accepts a vote without answering does not delay the
+    /// others.
     ///
     /// Votes on parts come last, because a collector takes the first vote that arrives for the one on the whole batch.
     async fn handle_votes(&self, past: &[(Arc<Ballot>, bool)], finished: &HashSet<B256>) {

@@ -173,8 +173,8 @@ impl Build {
         LocalResult::Operation { task: Box::new(task), hash, certificate, is_doubtful: self.is_doubtful(due) }
     }
 
-    /// Remembers an operation's gas limit as the guess for the next one. A wrong guess costs two dry runs, so it is kept only
-    /// where a right one saves a round trip.
+    /// Remembers an operation's gas limit as the guess for the next one. A wrong guess costs two dry runs, so it is
+    /// kept only where a right one saves a round trip.
     fn remember_call_gas(&self, due: &Due, gas: u64) {
         let mut call_gas = self.call_gas.lock();
         if due.context.round_trip.is_zero() || self.node.runs_calls() {

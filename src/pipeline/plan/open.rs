@@ -98,7 +98,7 @@ impl Opener {
     /// The delay of a slot whose plan begins now.
     pub(super) fn delay(&self, slot: Slot) -> Delay {
         let lateness = Duration::from_millis(self.clock.since_ms(slot));
-        Delay::of(&self.network, slot, lateness, self.round_trip(self.network.target_chain))
+        Delay::new(&self.network, slot, lateness, self.round_trip(self.network.target_chain))
     }
 
     pub(super) fn round_trip(&self, chain: u64) -> Duration {

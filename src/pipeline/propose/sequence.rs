@@ -38,7 +38,8 @@ pub(crate) struct Sequencer {
 impl Sequencer {
     /// Marks the operations that a slot's pin shows as executed.
     ///
-    /// Behind a remote endpoint, it also runs the remaining operations' calls, which loads their state before the proposal needs it.
+    /// Behind a remote endpoint, it also runs the remaining operations' calls, which loads their state before the
+    /// proposal needs it.
     pub(super) async fn prune(
         &self,
         unexecuted: &Unexecuted,
