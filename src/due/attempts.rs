@@ -27,12 +27,28 @@ pub(crate) enum Origin {
     Proposed,
 }
 
-/// What a caller knows when it asks about an attempt.
+/// What the caller knows of a workflow's last execution.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum LastExecution {
+    Unread,
+    /// Its slot, or `None` if the workflow has never executed.
+    Read(Option<Slot>),
+}
+
+impl LastExecution {
+    fn slot(self) -> Option<Slot> {
+        match self {
+            Self::Unread => None,
+            Self::Read(slot) => slot,
+        }
+    }
+}
+
+/// The inputs of a decision whether a slot attempts a workflow.
 #[derive(Clone, Copy)]
 pub(super) struct AttemptInputs {
     pub origin: Origin,
-    /// The slot of the workflow's last execution, or `None` if that has not been read.
-    pub executed: Option<Option<Slot>>,
+    pub executed: LastExecution,
 }
 
 impl Occurrences {
@@ -43,42 +59,42 @@ impl Occurrences {
         due_slot: Slot,
         could_act: Slot,
         slot: Slot,
-        known: AttemptInputs,
+        inputs: AttemptInputs,
     ) -> bool {
         let every = self.network.attempt_every_in(due_slot);
         let first = workflow.first_attempt(could_act, &self.pace(workflow));
         let is_attempt = if self.network.edition(slot).rules().attempts_every_slot {
-            is_attempt_after(self.last_result(workflow.id, known), workflow.id, first, slot, every)
-                && !self.needs_no_check(workflow.id, first, slot, known)
+            is_attempt_after(self.last_result(workflow.id, inputs), workflow.id, first, slot, every)
+                && !self.needs_no_check(workflow.id, first, slot, inputs)
         } else {
-            self.is_earlier_attempt(workflow.id, first, slot, every, known.executed)
+            self.is_earlier_attempt(workflow.id, first, slot, every, inputs.executed)
         };
         // A predecessor that had nothing to do at a scheduled time owes nothing. Events keep waiting after such a run.
         let inherits = workflow.takeover().is_some() && workflow.is_scheduled();
         let predecessors = if inherits { &workflow.predecessors[..] } else { &[] };
         let mut versions = predecessors.iter().map(|publication| publication.id).chain([workflow.id]);
         // A record of this very slot may be the scheduler's, which full evaluation must be able to contradict.
-        let recorded = due_slot + u64::from(due_slot == slot);
+        let recorded = if due_slot == slot { due_slot + 1 } else { due_slot };
         is_attempt && !versions.any(|id| self.in_flight.is_over(id, recorded))
     }
 
     /// Whether a run whose last success has the slot `last` is attempted in a slot.
-    pub(super) fn is_continued(&self, workflow: WorkflowId, last: Slot, slot: Slot, known: AttemptInputs) -> bool {
-        is_continued(&self.network, workflow, last, self.last_result(workflow, known), slot)
+    pub(super) fn is_continued(&self, workflow: WorkflowId, last: Slot, slot: Slot, inputs: AttemptInputs) -> bool {
+        is_continued(&self.network, workflow, last, self.last_result(workflow, inputs), slot)
     }
 
     /// The slot of the last result that counts for an attempt.
-    fn last_result(&self, workflow: WorkflowId, known: AttemptInputs) -> Option<Slot> {
-        let executed = known.executed.flatten();
-        match known.origin {
+    fn last_result(&self, workflow: WorkflowId, inputs: AttemptInputs) -> Option<Slot> {
+        let executed = inputs.executed.slot();
+        match inputs.origin {
             Origin::Own => executed.max(self.lineage.derived(None).results.get(&workflow)),
             Origin::Proposed => executed,
         }
     }
 
-    /// Whether the own list leaves out a run without a check, because its operation is on its way.
-    fn needs_no_check(&self, workflow: WorkflowId, first: Slot, slot: Slot, known: AttemptInputs) -> bool {
-        if known.origin == Origin::Proposed || known.executed.is_some() {
+    /// Whether the operator's own list omits a run without checking it, because its operation is in flight.
+    fn needs_no_check(&self, workflow: WorkflowId, first: Slot, slot: Slot, inputs: AttemptInputs) -> bool {
+        if inputs.origin == Origin::Proposed || inputs.executed != LastExecution::Unread {
             return false;
         }
         let pin_time = self.pin_times(self.network.target_chain).at(slot);
@@ -97,7 +113,7 @@ impl Occurrences {
             || self.in_flight.was_just_attempted(workflow, slot)
     }
 
-    /// Older operations have expired, even if the chain has made no block since.
+    /// The oldest slot whose operations may still execute. Older ones have expired, even if the chain has made no block since.
     fn oldest_awaited(&self, slot: Slot) -> Slot {
         (slot + 1).saturating_sub(self.network.attempt_every_in(slot))
     }
@@ -109,15 +125,16 @@ impl Occurrences {
         first: Slot,
         slot: Slot,
         every: u64,
-        executed: Option<Option<Slot>>,
+        executed: LastExecution,
     ) -> bool {
         let edition = self.network.edition(slot);
         // An operator that has tried it waits for the result, and a revert waits for its retry.
         let was_missed = || {
             let attempted = self.lineage.derived(None).attempted.get(&workflow);
-            let has_tried =
-                |(tried, seen): (Slot, _)| (first..slot).contains(&tried) && executed.is_none_or(|now| now == seen);
-            !attempted.is_some_and(has_tried) && executed.flatten() < Some(first)
+            let has_tried = attempted.is_some_and(|(tried, seen)| {
+                (first..slot).contains(&tried) && (executed == LastExecution::Unread || executed.slot() == seen)
+            });
+            !has_tried && executed.slot() < Some(first)
         };
         // Further attempts would only add to an overload.
         let has_time = || !self.in_flight.was_overloaded(first);
@@ -126,14 +143,14 @@ impl Occurrences {
         let was_left_out = || {
             self.in_flight.is_unproposed(workflow, recently.max(first))
                 && !self.in_flight.was_overloaded(recently)
-                && executed.flatten() < Some(recently.max(first))
+                && executed.slot() < Some(recently.max(first))
         };
         is_attempt(edition, workflow, first, slot, every)
             || (is_prompt_retry(edition, first, slot, every) && has_time() && was_missed())
             || (edition.rules().retries_unproposed && was_left_out())
     }
 
-    /// Records that this operator has taken a workflow up in a slot, so that it needs no prompt retry.
+    /// Records that this operator has attempted a workflow in a slot, so that it needs no prompt retry.
     pub(super) fn note_attempt(&self, workflow: &Workflow, executed: Option<Slot>, context: &SlotContext) {
         let rules = context.edition.rules();
         // The first slots after a start lead to no vote.
@@ -149,7 +166,7 @@ impl Occurrences {
         }
     }
 
-    /// Records that a workflow's operation of a slot was not proposed, and returns whether that is so.
+    /// Records that a workflow had an operation in a slot. Returns `true` if that operation was not proposed.
     pub(crate) fn note_unproposed(&self, workflow: WorkflowId, slot: Slot) -> bool {
         self.in_flight.built(workflow, slot)
     }

@@ -37,11 +37,12 @@ impl DueSlots {
             return Some(slot);
         }
         // After the clock was set back, compute it again.
-        let applies =
-            |known: &Searched| known.triggers == workflow.trigger_hash && known.first <= earliest && known.last <= slot;
-        let known = self.0.get(&workflow.id).filter(applies);
-        let from = known.map_or(earliest, |known| earliest.max(known.last.saturating_add(1)));
-        let found = workflow.last_due_time(from, slot, schedule).or(known.and_then(|known| known.found));
+        let applies = |cached: &Searched| {
+            cached.triggers == workflow.trigger_hash && cached.first <= earliest && cached.last <= slot
+        };
+        let cached = self.0.get(&workflow.id).filter(applies);
+        let from = cached.map_or(earliest, |cached| earliest.max(cached.last.saturating_add(1)));
+        let found = workflow.last_due_time(from, slot, schedule).or(cached.and_then(|cached| cached.found));
         self.0.insert(workflow.id, Searched { triggers: workflow.trigger_hash, first: earliest, last: slot, found });
         found.filter(|found| *found >= earliest)
     }

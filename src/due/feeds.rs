@@ -48,7 +48,10 @@ impl Occurrences {
     /// Whether every feed trigger has a value that no run has handled. `is_served` tells whether a run has succeeded in a slot
     /// or later.
     pub(super) fn has_new_values(&self, workflow: &Workflow, slot: Slot, is_served: impl Fn(Slot) -> bool) -> bool {
-        workflow.feed_triggers().filter(|_| !self.assumes_values).all(|feed| {
+        if self.assumes_values {
+            return true;
+        }
+        workflow.feed_triggers().all(|feed| {
             let Ok(value) = self.feeds.at(feed, self.feed_time(slot)) else { return false };
             let first = self.pin_times(self.network.target_chain).first_showing(value.from);
             !self.in_flight.is_over(workflow.id, first) && !is_served(first)

@@ -28,9 +28,11 @@ impl Occurrences {
             if pin.chain_id == self.network.target_chain && self.network.edition(slot).rules().one_in_flight {
                 self.executions.follow(BlockNumHash::new(pin.number, pin.hash));
             }
-            let Some(index) = self.events.get(&pin.chain_id).filter(|index| index.triggers() > 0).cloned() else {
+            let Some(index) = self.events.get(&pin.chain_id) else { continue };
+            if index.triggers() == 0 {
                 continue;
-            };
+            }
+            let index = index.clone();
             let mut advance = async move { drop(tokio::time::timeout(limit, index.advance(pin, true)).await) }.boxed();
             // Its searches begin at once, so that they share the registry's request.
             if (&mut advance).now_or_never().is_none() {
@@ -43,6 +45,7 @@ impl Occurrences {
     pub(crate) async fn read_nonces(&self, sleepers: &[Arc<Workflow>], slot: Slot, pin: B256) {
         let serial = sleepers.iter().map(Arc::as_ref).filter(|workflow| workflow.is_serial(self.network.edition(slot)));
         let reading = self.executions.read_nonces(serial.collect(), pin);
+        // After a timeout, the checks read the nonces themselves.
         tokio::time::timeout(Duration::from_secs(self.network.slot_seconds), reading).await.ok();
     }
 
@@ -53,8 +56,11 @@ impl Occurrences {
         if triggers == 0 {
             return Ok(index.take_changed());
         }
-        let advanced = context.end.within(index.advance(pin, true)).await;
-        if advanced.and_then(|advanced| advanced.map_err(|error| self.without_logs(&error)).ok()).is_none() {
+        let advanced = match context.end.within(index.advance(pin, true)).await {
+            Some(advanced) => advanced.map_err(|error| self.report_log_error(&error)),
+            None => Err(Unknown),
+        };
+        if advanced.is_err() {
             self.failures.count_watched(Work::Events, context.slot, 0, triggers);
             metrics::counter!("ditto_operator_triggers_unknown_total").increment(triggers);
             return Err(Unknown);
@@ -65,18 +71,18 @@ impl Occurrences {
 
     /// Whether a workflow has event triggers, and [`Self::new_events`] reports every change of their events.
     pub(crate) fn follows_events(&self, workflow: &Arc<Workflow>) -> bool {
-        let is_live = |at, chain| self.events.get(&chain).is_some_and(|index| index.is_live(workflow, at));
-        workflow.events().map(|(at, event)| is_live(at, event.chain_id)).min() == Some(true)
+        let is_live = |trigger, chain| self.events.get(&chain).is_some_and(|index| index.is_live(workflow, trigger));
+        workflow.events().next().is_some() && workflow.events().all(|(trigger, event)| is_live(trigger, event.chain_id))
     }
 
     /// Follows the events of a workflow that waits for other triggers. When those fire, the logs may be pruned.
     pub(crate) fn expect_events(&self, workflow: &Arc<Workflow>, context: &SlotContext) {
-        for (at, event) in workflow.events() {
+        for (trigger, event) in workflow.events() {
             let Some(index) = self.events.get(&event.chain_id) else { continue };
-            index.expect(workflow, at, || {
+            index.expect(workflow, trigger, || {
                 let start =
                     events_start(workflow).max(self.at(context).expired(workflow, &Past::default(), event.chain_id));
-                // Older starts share the searches for their blocks.
+                // Old start times are rounded down to a day, so that many triggers share one search for the block.
                 if start + DAY_SECONDS < context.start_seconds { start - start % DAY_SECONDS } else { start }
             });
         }
@@ -84,25 +90,29 @@ impl Occurrences {
 
     /// Stops following the events of a workflow that cannot run.
     pub(crate) fn forget_events(&self, workflow: &Arc<Workflow>) {
-        for (at, event) in workflow.events() {
+        for (trigger, event) in workflow.events() {
             if let Some(index) = self.events.get(&event.chain_id) {
-                index.forget(workflow, at);
+                index.forget(workflow, trigger);
             }
         }
     }
 
     /// Drops the stored events of workflows that are no longer published.
     pub(crate) fn retain_events(&self, is_published: impl Fn(WorkflowId) -> bool) {
-        self.events.values().for_each(|index| index.retain(&is_published));
+        for index in self.events.values() {
+            index.retain(&is_published);
+        }
     }
 
     /// Whether a workflow's events are unknown until the search in the background has read them.
     pub(crate) fn awaits_events(&self, workflow: &Arc<Workflow>) -> bool {
-        let awaits = |at, chain| self.events.get(&chain).is_some_and(|index| index.awaits_backfill(workflow, at));
-        workflow.events().any(|(at, event)| awaits(at, event.chain_id))
+        let awaits =
+            |trigger, chain| self.events.get(&chain).is_some_and(|index| index.awaits_backfill(workflow, trigger));
+        workflow.events().any(|(trigger, event)| awaits(trigger, event.chain_id))
     }
 
-    pub(super) fn without_logs(&self, error: &RpcError) -> Unknown {
+    /// Reports why logs could not be read.
+    pub(super) fn report_log_error(&self, error: &RpcError) -> Unknown {
         self.failures.explain("cannot read the logs of event triggers", error);
         Unknown
     }

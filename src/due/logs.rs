@@ -14,7 +14,7 @@ use ditto_workflow::registry::triggers::EventFilter;
 pub(super) async fn seen(
     reads: &ReadCache,
     event: &EventFilter,
-    at: u8,
+    trigger: u8,
     window: Window,
 ) -> Result<Vec<Observation>, Unknown> {
     let mut seen = Vec::new();
@@ -28,7 +28,7 @@ pub(super) async fn seen(
                 return Err(Unknown);
             }
             seen.push(Observation {
-                trigger: at,
+                trigger,
                 chain_id: event.chain_id,
                 block_number: log.block_number,
                 block_hash: log.block_hash,

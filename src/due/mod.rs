@@ -92,7 +92,7 @@ pub type Checked = (Occurrence, Option<Candidate>);
 pub(crate) struct Changes {
     /// Whether blocks of the target chain may have been replaced.
     pub is_reorganised: bool,
-    /// The workflows whose records were undone, or whose run goes on.
+    /// The workflows whose records were undone, or whose run has a further operation.
     pub woken: Vec<WorkflowId>,
 }
 
@@ -108,7 +108,7 @@ pub struct Occurrences {
     entry_point: Address,
     module: Address,
     due_slots: DueSlots,
-    /// By chain.
+    /// The event index of each chain.
     events: BTreeMap<u64, Arc<EventIndex>>,
     /// Permits for adding a workflow with `overlap` to these indexes.
     indexing: Semaphore,
@@ -172,7 +172,7 @@ impl Occurrences {
         self.in_flight.attempts(slot, due.iter().filter(|due| !due.in_flight).map(|due| due.workflow.id));
     }
 
-    /// Drops what rests on replaced blocks, and lets the indexes follow a slot's pins.
+    /// Drops the data that was derived from replaced blocks, and lets the indexes follow a slot's pins.
     pub(crate) async fn begin(&self, context: &SlotContext) -> Changes {
         let pin = (context.slot, BlockNumHash::new(context.head.number, context.head.hash));
         let undone = self.lineage.follow(self.node.rpc(), pin, &context.derived, &self.in_flight, context.end).await;
@@ -181,12 +181,12 @@ impl Occurrences {
         Changes { is_reorganised, woken: [undone.unwrap_or_default(), self.executions.take_with_parts()].concat() }
     }
 
-    /// The workflows whose runs have got further since the last call, or since [`Self::begin`].
+    /// The workflows whose multi-operation runs have progressed since the last call, or since [`Self::begin`].
     pub(crate) fn take_with_parts(&self) -> Vec<WorkflowId> {
         self.executions.take_with_parts()
     }
 
-    /// Adds a workflow to those.
+    /// Adds a workflow to the result of the next [`Self::take_with_parts`].
     pub(crate) fn wake_with_parts(&self, workflow: WorkflowId) {
         self.executions.add_with_parts(workflow);
     }
@@ -214,23 +214,39 @@ impl Occurrences {
     pub(crate) async fn decide(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, NotDue> {
         let deciding = async {
             self.require_chains(&check.workflow, context)?;
-            match check.workflow.is_serial(context.edition) {
-                true => self.serial(check, context).await,
-                false => self.overlapping(check, context).await,
+            if check.workflow.is_serial(context.edition) {
+                self.serial(check, context).await
+            } else {
+                self.overlapping(check, context).await
             }
         };
+        let deadline = check.until.unwrap_or(context.end);
         // Pinned, because each move of this future would add its size to the enclosing future.
-        let late = || if check.work() == Work::Conditions { Stop::Condition } else { Stop::Unknown };
-        let decided = check.until.unwrap_or(context.end).within(pin!(deciding)).await.unwrap_or_else(|| Err(late()));
-        let is_known = !matches!(decided, Err(Stop::Unknown | Stop::Condition | Stop::NotFinal));
-        let (succeeded, failed) = (is_known.into(), (!is_known).into());
+        let decided = deadline.within(pin!(deciding)).await.unwrap_or_else(|| Err(check.unanswered()));
+        self.record_health(check, decided.as_ref().err(), context);
+        match decided {
+            Ok(due) => Ok(due),
+            Err(Stop::NotDue(why)) => Err(why),
+            Err(Stop::InFlight) => Ok(Candidate { in_flight: true, ..check.candidate(Err(Unknown)) }),
+            Err(Stop::Unknown | Stop::Condition | Stop::NotFinal) => {
+                metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
+                Ok(check.candidate(Err(Unknown)))
+            }
+        }
+    }
+
+    /// Counts a check as answered or failed, for the readiness checks. `stop` is `None` if the occurrence is due.
+    fn record_health(&self, check: &TriggerCheck, stop: Option<&Stop>, context: &SlotContext) {
+        let is_known = !matches!(stop, Some(Stop::Unknown | Stop::Condition | Stop::NotFinal));
+        let succeeded = is_known.into();
+        let failed = (!is_known).into();
         // An author can make a condition fail, and a sleeper's check needs few reads: neither shows whether due work can be done.
         let only_watches =
-            matches!(decided, Err(Stop::Condition | Stop::NotFinal)) || context.hints.is_rechecked(check.workflow.id);
-        let old_state = match decided {
+            matches!(stop, Some(Stop::Condition | Stop::NotFinal)) || context.hints.is_rechecked(check.workflow.id);
+        let old_state = match stop {
             _ if is_known => None,
             // Where finality takes longer than nodes keep state, every block that can be read ends here.
-            Err(Stop::NotFinal) if check.workflow.conditions().next().is_some() => {
+            Some(Stop::NotFinal) if check.workflow.conditions().next().is_some() => {
                 Some("the endpoint has not finalized the block that was read".to_owned())
             }
             _ => check.old_reads.failure(),
@@ -241,15 +257,6 @@ impl Occurrences {
             None if !is_known && self.awaits_events(&check.workflow) => {}
             None if only_watches => self.failures.count_watched(check.work(), context.slot, succeeded, failed),
             None => self.failures.count(check.work(), context.slot, succeeded, failed),
-        }
-        match decided {
-            Ok(due) => Ok(due),
-            Err(Stop::NotDue(why)) => Err(why),
-            Err(Stop::InFlight) => Ok(Candidate { in_flight: true, ..check.candidate(Err(Unknown)) }),
-            Err(Stop::Unknown | Stop::Condition | Stop::NotFinal) => {
-                metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
-                Ok(check.candidate(Err(Unknown)))
-            }
         }
     }
 
@@ -316,7 +323,12 @@ impl TriggerCheck {
         }
     }
 
-    /// Whether it has called a condition at an earlier block in vain.
+    /// Why the check stops if its reads get no answer.
+    fn unanswered(&self) -> Stop {
+        if self.work() == Work::Conditions { Stop::Condition } else { Stop::Unknown }
+    }
+
+    /// Whether a call of a condition at a block before the pin has failed.
     pub(crate) fn lacks_old_state(&self) -> bool {
         self.old_reads.failure().is_some()
     }
@@ -331,12 +343,11 @@ impl TriggerCheck {
     }
 
     fn candidate(&self, evidence: Result<Vec<Observation>, Unknown>) -> Candidate {
-        let (workflow, due_slot, evidence) = (self.workflow.clone(), self.due_slot(), evidence.map(Arc::from));
         Candidate {
             occurrence: self.occurrence,
-            workflow,
-            due_slot,
-            evidence,
+            workflow: self.workflow.clone(),
+            due_slot: self.due_slot(),
+            evidence: evidence.map(Arc::from),
             events: Events::default(),
             in_flight: false,
         }

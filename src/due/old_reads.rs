@@ -8,6 +8,8 @@ use std::sync::{Arc, OnceLock};
 
 use ditto_chain::RpcError;
 
+use super::Unknown;
+
 /// The calls of one check at earlier blocks.
 #[derive(Default)]
 pub(super) struct OldReads {
@@ -17,16 +19,29 @@ pub(super) struct OldReads {
 }
 
 impl OldReads {
-    pub(super) async fn track<T>(&self, read: impl Future<Output = Result<T, Arc<RpcError>>>) -> Option<T> {
+    /// Awaits a read. If it fails, the first error is kept for [`Self::failure`].
+    pub(super) async fn track<T>(&self, read: impl Future<Output = Result<T, Arc<RpcError>>>) -> Result<T, Unknown> {
         self.unanswered.fetch_add(1, Ordering::Relaxed);
-        let answer = read.await.map_err(|error| self.error.set(error)).ok()?;
-        self.unanswered.fetch_sub(1, Ordering::Relaxed);
-        Some(answer)
+        match read.await {
+            Ok(answer) => {
+                self.unanswered.fetch_sub(1, Ordering::Relaxed);
+                Ok(answer)
+            }
+            Err(error) => {
+                self.error.get_or_init(|| error);
+                Err(Unknown)
+            }
+        }
     }
 
-    /// Why one of them has no answer.
+    /// Why a call has no answer; `None` if all were answered.
     pub(super) fn failure(&self) -> Option<String> {
-        let late = || "the endpoint did not answer in time".to_owned();
-        (self.unanswered.load(Ordering::Relaxed) > 0).then(|| self.error.get().map_or_else(late, ToString::to_string))
+        if self.unanswered.load(Ordering::Relaxed) == 0 {
+            return None;
+        }
+        Some(match self.error.get() {
+            Some(error) => error.to_string(),
+            None => "the endpoint did not answer in time".to_owned(),
+        })
     }
 }

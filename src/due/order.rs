@@ -13,7 +13,7 @@ use std::collections::HashMap;
 use alloy::primitives::{B256, U256, keccak256};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::paymaster::Payer;
-use ditto_protocol::task::Occurrence;
+use ditto_protocol::task::{Occurrence, WorkflowId};
 
 use crate::load::costs::Costs;
 use crate::slot_state::context::SlotContext;
@@ -39,7 +39,8 @@ impl Position {
         if !context.edition.rules().quotas {
             return Self::default();
         }
-        let (slot, seed) = (context.slot, context.seed(workflow.id));
+        let slot = context.slot;
+        let seed = context.seed(workflow.id);
         // Work on a workflow whose last operation is in flight is wasted. So a workflow that may have been due
         // recently is first in every third slot, and last in the slot after that.
         let part = if workflow.is_serial(context.edition) && is_frequent(workflow, slot, schedule) {
@@ -56,6 +57,26 @@ impl Position {
     }
 }
 
+/// An item with its sort keys.
+struct Ranked<T> {
+    /// Its turn among the payers, from the third edition on.
+    turn: f64,
+    position: Position,
+    occurrence: Occurrence,
+    item: T,
+}
+
+/// One payer's turns in a slot.
+#[derive(Default)]
+struct PayerTurns {
+    /// `None` if the payer has several workflows in the slot.
+    only_workflow: Option<WorkflowId>,
+    /// The turns that its cheap and its slow workflows have used. They are counted separately, because a sponsor's users
+    /// may be strangers, whose slow scripts must not delay the others.
+    cheap: f64,
+    slow: f64,
+}
+
 /// Puts items in the slot's order. `describe` returns an item's workflow, its occurrence, and whether it takes any work.
 pub fn sort<T>(
     items: &mut Vec<T>,
@@ -64,38 +85,44 @@ pub fn sort<T>(
     context: &SlotContext,
     schedule: &SlotSchedule,
 ) {
-    let position = |item: T| {
+    let rank = |item: T| {
         let (workflow, occurrence, _) = describe(&item);
-        (0.0, (Position::of(workflow, occurrence, context, schedule), occurrence), item)
+        let position = Position::of(workflow, occurrence, context, schedule);
+        Ranked { turn: 0.0, position, occurrence, item }
     };
-    let mut sorted: Vec<(f64, _, T)> = items.drain(..).map(position).collect();
-    sorted.sort_unstable_by_key(|(_, key, _)| *key);
+    let mut sorted: Vec<Ranked<T>> = items.drain(..).map(rank).collect();
+    sorted.sort_unstable_by_key(|ranked| (ranked.position, ranked.occurrence));
     if context.edition.rules().fair_order {
-        // For each payer: its only workflow, unless it has several, and the turns that its cheap and its slow ones
-        // have used. A sponsor's users may be strangers, so slow scripts must not delay the others.
-        let mut payers: HashMap<Payer, (Option<u64>, [f64; 2])> = HashMap::new();
-        for (workflow, ..) in sorted.iter().map(|(.., item)| describe(item)) {
-            let (only, _) = payers.entry(context.payer(workflow)).or_insert((Some(workflow.id), [0.0; 2]));
-            *only = only.filter(|only| *only == workflow.id);
+        let mut payers: HashMap<Payer, PayerTurns> = HashMap::new();
+        for ranked in &sorted {
+            let (workflow, ..) = describe(&ranked.item);
+            let first = PayerTurns { only_workflow: Some(workflow.id), ..PayerTurns::default() };
+            let turns = payers.entry(context.payer(workflow)).or_insert(first);
+            if turns.only_workflow != Some(workflow.id) {
+                turns.only_workflow = None;
+            }
         }
         // On a full chain, processor time is not what payers compete for.
         let is_weighted = !context.room.is_scarce();
-        for (turn, (position, _), item) in &mut sorted {
+        for Ranked { turn, position, item, .. } in &mut sorted {
             let (workflow, _, takes_work) = describe(item);
             let payer = context.payer(workflow);
-            let (only, used) = payers.entry(payer).or_default();
+            let turns = payers.entry(payer).or_default();
             // One draw for each payer: the best of many workflows' positions would always come first.
-            let draw = if only.is_some() { position.fraction() } else { draw(payer, context) };
+            let draw = if turns.only_workflow.is_some() { position.fraction() } else { draw(payer, context) };
             let weight = if is_weighted { costs.weight(workflow.account, workflow.id) as f64 } else { 1.0 };
-            let used = &mut used[usize::from(weight > 1.0)];
+            let used = if weight > 1.0 { &mut turns.slow } else { &mut turns.cheap };
             *turn = used.max(f64::from(position.is_carried)) + weight * draw;
-            *used += if takes_work { weight } else { 0.0 };
+            if takes_work {
+                *used += weight;
+            }
         }
-        sorted.sort_by(|one, other| one.0.total_cmp(&other.0));
+        sorted.sort_by(|one, other| one.turn.total_cmp(&other.turn));
     }
-    items.extend(sorted.into_iter().map(|(.., item)| item));
+    items.extend(sorted.into_iter().map(|ranked| ranked.item));
 }
 
+/// A payer's pseudo-random number from 0 to 1 in a slot.
 fn draw(payer: Payer, context: &SlotContext) -> f64 {
     let (Payer::Account(address) | Payer::Paymaster(address)) = payer;
     fraction(keccak256([&context.slot.to_be_bytes()[..], address.as_slice(), context.pins_hash.as_slice()].concat()))
@@ -110,6 +137,7 @@ fn part_of(hash: B256) -> u64 {
     (U256::from_be_bytes(hash.0) % U256::from(PARTS)).to()
 }
 
+/// Whether a workflow may have been due so recently that its operation is still in flight.
 fn is_frequent(workflow: &Workflow, slot: Slot, schedule: &SlotSchedule) -> bool {
     !workflow.is_scheduled()
         || (slot.saturating_sub(PARTS - 1)..slot).any(|slot| workflow.schedule_names(slot, schedule))

@@ -7,13 +7,14 @@ use std::time::Duration;
 use alloy::primitives::B256;
 use ditto_evaluator::internal::overlapping_attempts;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::Region;
+
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::registry::{REVERTS, Workflow};
 
 use super::{Candidate, NotDue, Occurrences, Stop, TriggerCheck, Unknown, pin_of};
-use crate::index::executions::SPENT;
-use crate::observe::failures::Work;
+use crate::index::events::EventQuery;
+use crate::index::executions::{BitmapRange, SPENT};
+
 use crate::slot_state::context::SlotContext;
 
 /// Workflows that wait for the index at the same time: half of the checks in progress, so that due ones get through.
@@ -41,7 +42,7 @@ impl Occurrences {
         futures::future::join_all(chunks).await.concat()
     }
 
-    /// For one chunk. If the endpoint does not answer in time, it is unknown whether these are due, but others are
+    /// [`Self::unspent`] for one call. If the endpoint does not answer in time, it is unknown whether these are due, but others are
     /// not affected.
     async fn unspent_of(&self, chunk: &[Candidate], block: B256, until: Deadline) -> Vec<Candidate> {
         let (accounts, numbers) =
@@ -82,7 +83,7 @@ impl Occurrences {
                 Err(NotDue::NoEvents.into())
             }
             Ok(None) => Err(NotDue::Idle.into()),
-            Err(Unknown) => Err(if check.work() == Work::Conditions { Stop::Condition } else { Stop::Unknown }),
+            Err(Unknown) => Err(check.unanswered()),
         }
     }
 
@@ -93,8 +94,7 @@ impl Occurrences {
             return;
         }
         let schedule = self.network.schedule();
-        let key = (workflow.id, Region::Whole);
-        let reading = self.executions.bitmap.of(key, workflow.account, workflow.published_at, &schedule, context);
+        let reading = self.executions.bitmap.read(BitmapRange::whole_runs(workflow), &schedule, context);
         // The run must not miss its slot for this.
         let patience = context.end.remaining().map_or(Duration::MAX, |left| left / 4);
         if let Ok(Ok(executed)) = tokio::time::timeout(patience, reading).await {
@@ -122,9 +122,10 @@ impl Occurrences {
 
     /// Whether a workflow can sleep until its next event.
     async fn may_sleep(&self, workflow: &Arc<Workflow>, context: &SlotContext) -> bool {
-        let Some(_permit) = workflow.events().next().and_then(|_| self.indexing.try_acquire().ok()) else {
+        if workflow.events().next().is_none() {
             return false;
-        };
+        }
+        let Ok(_permit) = self.indexing.try_acquire() else { return false };
         let wait = Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT);
         // A timeout must not use up the rest of the slot, because the check's result would then be unknown.
         let wait = context.end.remaining().map_or(wait, |left| wait.min(left / 2));
@@ -141,10 +142,12 @@ impl Occurrences {
             // The first slot's window begins with the chain.
             return Ok(false);
         }
-        let triggers = workflow.events().map(|(at, event)| async move {
+        let triggers = workflow.events().map(|(trigger, event)| async move {
             let (pin, index) = pin_of(context, event.chain_id).zip(self.events.get(&event.chain_id)).ok_or(Unknown)?;
             let from = self.at(context).position_after(pin, self.pin_times(pin.chain_id).at(oldest - 1)).await?;
-            index.since(workflow, (at, event), (from, pin), 0).await.map_err(|_| Unknown)
+            let query = EventQuery { workflow, index: trigger, filter: event, from, pin, runs: 0 };
+            // After an error the workflow only stays awake, and its checks read their own logs.
+            index.events(query).await.map_err(|_| Unknown)
         });
         Ok(futures::future::try_join_all(triggers).await?.iter().any(Vec::is_empty))
     }

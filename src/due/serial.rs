@@ -9,7 +9,7 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::triggers::Span;
 
-use super::attempts::AttemptInputs;
+use super::attempts::{AttemptInputs, LastExecution};
 use super::{Candidate, Events, NotDue, Occurrences, Origin, REVERTS, SETTLED_SECONDS, Stop, TriggerCheck, Unknown};
 use crate::slot_state::context::SlotContext;
 use crate::slot_state::derived::LastPart;
@@ -17,7 +17,7 @@ use crate::slot_state::hints::Hint;
 
 impl Occurrences {
     /// The occurrence to check in a slot for a serial workflow: if its last due time is open and attempted now, or its last
-    /// run goes on.
+    /// run has a further operation.
     pub(super) fn serial_check(&self, workflow: &Arc<Workflow>, slot: Slot, origin: Origin) -> Option<TriggerCheck> {
         let pace = self.pace(workflow);
         if workflow.options.is_err()
@@ -31,11 +31,13 @@ impl Occurrences {
             return None;
         }
         let due_slot = self.open_due_time(workflow, slot);
-        let known = AttemptInputs { origin, executed: None };
+        let inputs = AttemptInputs { origin, executed: LastExecution::Unread };
         let is_attempted =
-            due_slot.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, slot, known));
+            due_slot.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, slot, inputs));
         let is_due = is_attempted && self.has_new_values(workflow, slot, |_| false);
-        if !is_due && !self.last_part(workflow, slot).is_some_and(|last| self.goes_on(workflow, last, slot, known)) {
+        if !is_due
+            && !self.last_part(workflow, slot).is_some_and(|last| self.continues_run(workflow, last, slot, inputs))
+        {
             return None;
         }
         let occurrence = Occurrence { workflow: workflow.id, slot };
@@ -68,6 +70,7 @@ impl Occurrences {
         self.known_part(workflow, slot)
     }
 
+    /// The last operation before a slot of a run that has several, from the index or from earlier checks.
     fn known_part(&self, workflow: &Workflow, slot: Slot) -> Option<LastPart> {
         let checked = self.lineage.derived(None).parts.get(&workflow.id).flatten();
         self.executions.last_part(workflow).into_iter().chain(checked).filter(|last| last.slot < slot).max()
@@ -79,24 +82,25 @@ impl Occurrences {
     }
 
     /// Whether a scheduled workflow is known to have a run that this slot or a later one may continue.
-    pub(crate) fn may_go_on(&self, workflow: &Workflow, slot: Slot) -> bool {
+    pub(crate) fn may_continue(&self, workflow: &Workflow, slot: Slot) -> bool {
         self.last_part(workflow, slot).is_some_and(|last| slot <= self.last_slot_after(workflow, last))
     }
 
     /// Whether a slot attempts the rest of a run, or a due time that had to wait for its end.
-    pub(super) fn goes_on(&self, workflow: &Workflow, last: LastPart, slot: Slot, known: AttemptInputs) -> bool {
-        slot <= self.last_slot_after(workflow, last) && self.is_continued(workflow.id, last.slot, slot, known)
+    pub(super) fn continues_run(&self, workflow: &Workflow, last: LastPart, slot: Slot, inputs: AttemptInputs) -> bool {
+        slot <= self.last_slot_after(workflow, last) && self.is_continued(workflow.id, last.slot, slot, inputs)
     }
 
-    /// The last slot for which [`Self::goes_on`] can hold.
+    /// The last slot for which [`Self::continues_run`] can hold.
     pub(super) fn last_slot_after(&self, workflow: &Workflow, last: LastPart) -> Slot {
-        match last.is_unfinished {
-            true => last_chance(&self.network, workflow, last.slot),
-            false => last_prompt_slot(&self.network, last.slot),
+        if last.is_unfinished {
+            last_chance(&self.network, workflow, last.slot)
+        } else {
+            last_prompt_slot(&self.network, last.slot)
         }
     }
 
-    /// The times at a workflow's publication, so that a later change does not move its first slots.
+    /// The network's timing as of a workflow's publication, so that a later change does not move its first slots.
     pub(super) fn pace(&self, workflow: &Workflow) -> Pace {
         pace(&self.network, &self.pin_times(self.network.target_chain), workflow)
     }
@@ -126,7 +130,9 @@ impl Occurrences {
             return Err(NotDue::Served.into());
         }
         let past = self.past(workflow, context).await?;
-        past.last.into_iter().for_each(|last| context.hints.add(workflow, Hint::Executed(last)));
+        if let Some(last) = past.last {
+            context.hints.add(workflow, Hint::Executed(last));
+        }
         let decided = match rules.decide(workflow, &past, check.spans.first().map(|span| span.last)).await {
             Err(Stop::NotDue(NotDue::Ended)) => return Err(self.end(workflow, &past, context).into()),
             decided => decided?,
@@ -145,8 +151,12 @@ impl Occurrences {
         if has_succeeded && workflow.paymaster(context.edition).is_some() {
             context.sponsors.has_paid(workflow.id);
         }
-        let last = past.handled.filter(|_| past.part().is_some());
-        let last = last.map(|(last, share)| LastPart { slot: last.slot, is_unfinished: share.leaves_events() });
+        let last = match past.handled {
+            Some((last, share)) if past.part().is_some() => {
+                Some(LastPart { slot: last.slot, is_unfinished: share.leaves_events() })
+            }
+            _ => None,
+        };
         let derived = self.derived(context);
         if derived.parts.get(&workflow.id).flatten() != last {
             derived.parts.insert(workflow.id, last);
@@ -158,7 +168,8 @@ impl Occurrences {
     fn end(&self, workflow: &Workflow, past: &Past, context: &SlotContext) -> NotDue {
         let last = self.network.schedule().start_seconds(past.last.unwrap_or_default());
         let is_settled = last + SETTLED_SECONDS <= context.start_seconds;
-        if is_settled && self.derived(context).ended.update(workflow.id, |_| ()).is_none() {
+        let is_newly_ended = is_settled && self.derived(context).ended.update(workflow.id, |_| ()).is_none();
+        if is_newly_ended {
             tracing::info!(
                 workflow = workflow.id,
                 is_suspended = past.reverted >= REVERTS,

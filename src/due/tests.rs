@@ -174,7 +174,9 @@ impl Operator {
         for id in (0..ID + 100).filter(|id| workflows.iter().all(|workflow| workflow.id != *id)) {
             scheduler.set(id, None);
         }
-        workflows.iter().for_each(|workflow| scheduler.set(workflow.id, Some(workflow)));
+        for workflow in workflows {
+            scheduler.set(workflow.id, Some(workflow));
+        }
         scheduler.run(&self.occurrences, &self.visits, context, sender).await;
         std::iter::from_fn(|| checks.try_recv().ok()).collect()
     }

@@ -6,7 +6,7 @@ use ditto_evaluator::internal::MAX_BACKOFF_PERIODS;
 use ditto_protocol::clock::Slot;
 use ditto_workflow::registry::{Trigger, Workflow};
 
-use super::attempts::AttemptInputs;
+use super::attempts::{AttemptInputs, LastExecution};
 use super::{Occurrences, Origin, SETTLED_SECONDS, TriggerCheck};
 use crate::slot_state::context::SlotContext;
 
@@ -33,7 +33,7 @@ impl Occurrences {
         checks
     }
 
-    /// A slot from `from` on before which a workflow has no check; `None` if it never has one again.
+    /// A lower bound, `from` or later, for the slot of a workflow's next check; `None` if it never has one again.
     pub(crate) fn next_check(&self, workflow: &Workflow, from: Slot, context: &SlotContext) -> Option<Slot> {
         let pace = self.pace(workflow);
         let schedule = &pace.schedule;
@@ -54,8 +54,11 @@ impl Occurrences {
             return Some(workflow.next_due_time(first, last, schedule).unwrap_or(last).max(from));
         }
         let first = workflow.first_turn(&pace);
-        if !is_serial || !workflow.is_scheduled() || from <= first {
-            return Some(if is_serial { from.max(first) } else { from });
+        if !is_serial {
+            return Some(from);
+        }
+        if !workflow.is_scheduled() || from <= first {
+            return Some(from.max(first));
         }
         let soon = from + pace.attempt_every;
         let due = workflow.next_due_time(from, soon, schedule);
@@ -73,22 +76,24 @@ impl Occurrences {
         let mut slots = from..=due.unwrap_or(from + every * (1 + MAX_BACKOFF_PERIODS));
         let last_part = self.last_part(workflow, from).filter(|last| from <= self.last_slot_after(workflow, *last));
         // A slow check can end the wait for an operation at any time, so that wait must not delay the timer.
-        let executed = if context.edition.rules().attempts_every_slot { Some(None) } else { None };
-        let known = AttemptInputs { origin: Origin::Own, executed };
+        let executed =
+            if context.edition.rules().attempts_every_slot { LastExecution::Read(None) } else { LastExecution::Unread };
+        let inputs = AttemptInputs { origin: Origin::Own, executed };
         // A served due time needs only its regular attempts, because a reorganisation makes the scheduler ask again.
         let is_served = context.edition.rules().attempts_every_slot
             && open.is_some_and(|due_slot| self.executions.served_in(workflow, due_slot, context).is_some());
-        let of_due_time = if is_served { AttemptInputs { executed: Some(Some(from - 1)), ..known } } else { known };
+        let due_time_inputs =
+            if is_served { AttemptInputs { executed: LastExecution::Read(Some(from - 1)), ..inputs } } else { inputs };
         let is_retry = |slot: &Slot| {
-            open.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, *slot, of_due_time))
-                || last_part.is_some_and(|last| self.goes_on(workflow, last, *slot, known))
+            open.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, *slot, due_time_inputs))
+                || last_part.is_some_and(|last| self.continues_run(workflow, last, *slot, inputs))
         };
         let retry = if open.is_some() || last_part.is_some() { slots.find(is_retry) } else { None };
         let last = retry.or(due).unwrap_or(from + HORIZON_SECONDS / schedule.slot_seconds.max(1));
         Some(workflow.next_due_time(soon + 1, last, schedule).unwrap_or(last))
     }
 
-    /// A slot from which on a workflow has no checks, if its validity ends.
+    /// The slot at which a workflow's checks end; `None` if it is valid forever.
     pub(crate) fn expiry(&self, workflow: &Workflow, context: &SlotContext) -> Option<Slot> {
         // Other workflows carry occurrences beyond their validity.
         let grace = if workflow.is_serial(context.edition) { 1 } else { HORIZON_SECONDS };
@@ -100,7 +105,7 @@ impl Occurrences {
         self.pace(workflow).slot_from(seconds)
     }
 
-    /// Whether a skipped slot needs no record, because no due time of the workflow stays open until a retry.
+    /// Whether a workflow gets a new due time before an old one would be retried. Skipping a slot then needs no record.
     pub(crate) fn is_continuous(&self, workflow: &Workflow, slot: Slot) -> bool {
         let triggers = workflow.triggers.as_deref().unwrap_or_default().iter();
         let mut schedules = triggers.filter(|trigger| {

@@ -34,7 +34,7 @@ impl BlockStore {
         let seconds = self.0.read(|tx| {
             let table = tx.open_table(BLOCKS)?;
             let mut keys = table.iter()?.rev().map_while(Result::ok).map(|(key, _)| key.value());
-            Ok(keys.find_map(|(seconds, of)| (of == chain).then_some(seconds)))
+            Ok(keys.find(|(_, chain_id)| *chain_id == chain).map(|(seconds, _)| seconds))
         });
         self.get(chain, seconds??)
     }
@@ -53,9 +53,9 @@ fn write(tx: &WriteTransaction, changes: &[Change]) -> Result<(), redb::Error> {
     for change in changes {
         match change {
             Change::Found { seconds, block } => {
-                drop(table.insert((*seconds, block.chain_id), (block.number, block.hash.0))?)
+                table.insert((*seconds, block.chain_id), (block.number, block.hash.0))?;
             }
-            Change::Clear { chain } => table.retain(|(_, of), _| of != *chain)?,
+            Change::Clear { chain } => table.retain(|(_, chain_id), _| chain_id != *chain)?,
         }
     }
     while table.len()? > MAX_STORED {

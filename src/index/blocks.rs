@@ -4,7 +4,8 @@
 //! position of an earlier result is tried first. A recent result is checked again for every pin, so a reorganisation
 //! leaves no stale data. A search that outlasts its slot continues between the blocks that it has seen.
 //!
-//! Old times are searched a few at once, and beyond the slot's end. At a rate limit, all of them together would never finish.
+//! Searches for old times run in the background, a few at a time, and may outlast the slot. On a rate-limited endpoint,
+//! none would finish if all ran at once.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -34,11 +35,12 @@ const MAX_CACHED_BLOCKS: usize = 100_000;
 const MAX_PINS: usize = 1_024;
 /// Most blocks that searches remember as starting points. A search adds at most a few dozen.
 const MAX_SEEN_BLOCKS: usize = 4_096;
-/// Searches of old times in progress, for each purpose. More would fill a second of a small plan.
+/// Concurrent searches for old times, for each purpose. More would use up the rate limit of a small RPC subscription.
 const OLD_SEARCHES: usize = 4;
-/// Most of them that wait. A check that finds no room is repeated in a later slot.
+/// Most searches that are queued or running. A check that finds the queue full is repeated in a later slot.
 const MAX_WAITING: usize = 1_024;
-/// A time this soon after a seen block is extrapolated. The time up to which events have expired moves by a minute.
+/// The block of a time this soon after a seen block is extrapolated. This covers the expiry time of events, which
+/// advances a minute at a time.
 const NEAR_SECONDS: u64 = 120;
 
 type OldSearch = Shared<BoxFuture<'static, Result<Option<Pin>, Unknown>>>;
@@ -54,16 +56,16 @@ pub(crate) struct Blocks {
     reads: Arc<ReadCache>,
     /// By time and chain: the last block at that time.
     cache: Cache<(u64, u64), CachedBlock, MAX_CACHED_BLOCKS>,
-    /// The same for the times of slots' pins, which would fill that cache with entries that are soon useless.
+    /// Like `cache`, for the times of slots' pins. They would fill `cache` with entries that are soon useless.
     pins: Cache<(u64, u64), CachedBlock, MAX_PINS>,
     /// The blocks that searches have read, by chain, time and number. They may have been replaced since.
     seen: Mutex<BTreeMap<(u64, u64, u64), Block>>,
-    /// By time and chain.
+    /// The searches that are queued or running, by time and chain.
     old_searches: Mutex<BTreeMap<(u64, u64), OldSearch>>,
-    /// By purpose.
+    /// Limits the running searches, for each [`Purpose`].
     permits: [Semaphore; 2],
     store: Option<BlockStore>,
-    /// By chain: whether the stored blocks have survived the time in which the operator was down.
+    /// By chain: whether the stored blocks are still canonical after the operator's downtime.
     is_store_valid: BTreeMap<u64, OnceCell<bool>>,
 }
 
@@ -106,6 +108,7 @@ impl Blocks {
         self.at_for(Purpose::Trigger, pin, seconds).await
     }
 
+    /// Like [`Self::at`], for a purpose with its own limit of concurrent searches.
     pub(crate) async fn at_for(
         self: &Arc<Self>,
         purpose: Purpose,
@@ -114,7 +117,9 @@ impl Blocks {
     ) -> Result<Option<Pin>, Unknown> {
         let key = (seconds, pin.chain_id);
         let cached = self.pins.get(&key).or_else(|| self.cache.get(&key));
-        if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == Some(id_of(pin))) {
+        if let Some(cached) = cached
+            && (cached.is_final || cached.found_from == Some(id_of(pin)))
+        {
             return Ok(Some(cached.block));
         }
         if cached.is_none()
@@ -145,7 +150,7 @@ impl Blocks {
             // The semaphore is never closed.
             let _permit = blocks.permits[purpose as usize].acquire().await;
             if blocks.extrapolate(pin, seconds).await != Ok(true) {
-                // After an error, the check searches with guards.
+                // This only saves requests: if it fails, `check` does the whole search with anchored reads.
                 blocks.approach(pin, seconds).await.ok();
             }
             let found = blocks.check(pin, seconds).await;
@@ -160,7 +165,10 @@ impl Blocks {
     /// surround it.
     async fn extrapolate(&self, pin: Pin, seconds: u64) -> Result<bool, Unknown> {
         let (before, _) = self.nearest_seen(pin, seconds);
-        let Some(before) = before.filter(|before| seconds - before.timestamp <= NEAR_SECONDS) else { return Ok(false) };
+        let Some(before) = before else { return Ok(false) };
+        if seconds - before.timestamp > NEAR_SECONDS {
+            return Ok(false);
+        }
         let passed = self.time(pin, pin.number).await?.saturating_sub(before.timestamp);
         let blocks = pin.number - before.number;
         // Where blocks share timestamps, no prediction is exact.
@@ -174,12 +182,18 @@ impl Blocks {
         Ok(block.timestamp <= seconds && seconds < next.timestamp)
     }
 
-    /// Reads the blocks around an old time without guards, which would triple the requests. They count only as seen.
+    /// Narrows the search for an old time with reads that are not anchored at the pin, because anchoring triples the
+    /// requests. These blocks serve only as starting points.
     async fn approach(&self, pin: Pin, seconds: u64) -> Result<(), Unknown> {
         let rpc = self.reads.chains().get(&pin.chain_id).ok_or(Unknown)?.rpc();
         let read = |number| async move {
-            let block = rpc.ask_for::<Block>(Request::block(number)).await.ok().filter(|block| block.number == number);
-            block.inspect(|block| self.remember(pin, *block)).ok_or(Unknown)
+            match rpc.ask_for::<Block>(Request::block(number)).await {
+                Ok(block) if block.number == number => {
+                    self.remember(pin, block);
+                    Ok(block)
+                }
+                Ok(_) | Err(_) => Err(Unknown),
+            }
         };
         let (before, after) = self.nearest_seen(pin, seconds);
         last_at(after.unwrap_or(self.block(pin, pin.number).await?), before, seconds, read).await.map(drop)
@@ -188,8 +202,8 @@ impl Blocks {
     /// Checks the remembered result at this pin, or searches.
     async fn check(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let key = (seconds, pin.chain_id);
-        let of_slot = self.pins.get(&key);
-        let cached = of_slot.or_else(|| self.cache.get(&key));
+        let cached_pin = self.pins.get(&key);
+        let cached = cached_pin.or_else(|| self.cache.get(&key));
         let found = match cached {
             Some(cached) if self.holds_at(&cached, pin) => Some(cached.block),
             _ => self.find(pin, cached.map(|cached| cached.block.number), seconds).await?,
@@ -197,14 +211,19 @@ impl Blocks {
         if let Some(block) = found {
             let is_final = block.number + FINAL_DEPTH <= pin.number;
             let checked = CachedBlock { block, found_from: Some(id_of(pin)), is_final };
-            if let Some(store) = self.store.as_ref().filter(|_| is_final && of_slot.is_none()) {
-                store.insert(seconds, block);
+            if cached_pin.is_some() {
+                self.pins.insert(key, checked);
+            } else {
+                if is_final && let Some(store) = &self.store {
+                    store.insert(seconds, block);
+                }
+                self.cache.insert(key, checked);
             }
-            if of_slot.is_some() { self.pins.insert(key, checked) } else { self.cache.insert(key, checked) }
         }
         Ok(found)
     }
 
+    /// Looks a time up on disk. The first call for a chain clears its stored blocks if they are no longer canonical.
     async fn stored(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let chain = pin.chain_id;
         let Some((store, is_valid)) = self.store.as_ref().zip(self.is_store_valid.get(&chain)) else { return Ok(None) };
@@ -216,7 +235,10 @@ impl Blocks {
             }
             Ok::<_, Unknown>(is_valid)
         };
-        Ok(is_valid.get_or_try_init(check).await?.then(|| store.get(chain, seconds)).flatten())
+        if !*is_valid.get_or_try_init(check).await? {
+            return Ok(None);
+        }
+        Ok(store.get(chain, seconds))
     }
 
     /// Whether cached headers show that a result and its successor are ancestors of this pin too.
@@ -228,6 +250,7 @@ impl Blocks {
         cached.block.number < older.number && node.rpc().descends(newer, older) == Some(true)
     }
 
+    /// Tries the `likely` block number first, and searches if that is wrong.
     async fn find(&self, pin: Pin, likely: Option<u64>, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let found = match self.around(pin, likely, seconds).await? {
             Some(found) => Some(found),
@@ -299,7 +322,7 @@ impl Blocks {
         match self.reads.at(pin, Read::Block { number: Some(number) }).await {
             ReadAnswer::Ok(json) => {
                 let block: Block = serde_json::from_str(&json).map_err(|_| Unknown)?;
-                (block.number == number).then_some(block).ok_or(Unknown)
+                if block.number == number { Ok(block) } else { Err(Unknown) }
             }
             ReadAnswer::Reverted(_) | ReadAnswer::Failed => Err(Unknown),
         }

@@ -6,7 +6,7 @@ use ditto_runtime::store::{ReadTransaction, WriteTransaction, Writer, redb};
 use tokio::sync::mpsc;
 use tokio_util::task::AbortOnDropHandle;
 
-/// Most entries that wait: more than the operations of a pause on a full chain.
+/// Capacity of the queue: more than the operations that a full chain executes during one [`PAUSE`].
 const QUEUE: usize = 16_384;
 /// Pause after a write, so that entries share a transaction.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -21,12 +21,12 @@ impl<T: Send + 'static> WriteBehind<T> {
     /// Needs a tokio runtime.
     pub(super) fn start(writer: Writer, write: fn(&WriteTransaction, &[T]) -> Result<(), redb::Error>) -> Self {
         let (queue, mut waiting) = mpsc::channel(QUEUE);
-        let own = writer.clone();
+        let task_writer = writer.clone();
         let task = tokio::spawn(async move {
             let mut entries = Vec::new();
             while waiting.recv_many(&mut entries, QUEUE).await > 0 {
                 let entries = std::mem::take(&mut entries);
-                if let Err(error) = own.write(move |tx| write(tx, &entries)).await {
+                if let Err(error) = task_writer.write(move |tx| write(tx, &entries)).await {
                     tracing::warn!(%error, "cannot write the index; the next start will take longer");
                 }
                 tokio::time::sleep(PAUSE).await;

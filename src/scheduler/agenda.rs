@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
-use ditto_chain::ContractsConfig;
+
 use ditto_chain::bindings::EntryPoint::balanceOfCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::QueryId;
@@ -29,19 +29,19 @@ use super::answer::Answer;
 use super::backlog::Backlog;
 use super::entry::{Entry, Reads, Skip, State};
 use super::rotation::Rotation;
-use super::slot::{Now, Step};
+use super::slot::{Now, Step, TargetChain};
 use crate::slot_state::hints::{Hint, Sleep};
 
 /// A recheck reads a sleeper's funds again after this many slots.
 const FUNDED_SLOTS: Slot = 1_800;
 /// A slot's proposals may be judged while this many later plans are made.
 const JUDGED_PLANS: u64 = 2;
-/// Workflows whose events have a gap are checked in one of this many slots, together. Their start may have passed the gap.
+/// Workflows whose events have a gap are checked together, once in this many slots, because the events in the gap may
+/// have expired meanwhile.
 const GAP_CHECK_SLOTS: Slot = 32;
 
 pub(super) struct Agenda {
-    /// The target chain, and Ditto's contracts there.
-    target: (u64, ContractsConfig),
+    target: TargetChain,
     entries: BTreeMap<WorkflowId, Box<Entry>>,
     pub with_feeds: BTreeMap<WorkflowId, Arc<Workflow>>,
     /// The workflows that were removed in the last plans, by id and the number of the plan before.
@@ -51,38 +51,38 @@ pub(super) struct Agenda {
     timers: BTreeMap<Slot, BTreeSet<WorkflowId>>,
     /// The workflows to visit now.
     woken: Vec<WorkflowId>,
-    /// Those that the next plan visits, or adds to the rotation.
+    /// The workflows that the next plan visits, or adds to the rotation.
     added: Vec<WorkflowId>,
     pub rotation: Rotation,
-    /// Those visited in this plan. A second plan of the same slot visits them again.
+    /// The workflows visited in this plan. A second plan of the same slot visits them again.
     visited: Vec<WorkflowId>,
     /// Workflows whose event triggers have yet to search their past.
     pub backlog: Backlog,
+    /// The workflows that wait for the answer to a read.
     waiting: BTreeSet<(QueryId, WorkflowId)>,
-    /// By their payers' funds, because a lower base fee wakes them too.
+    /// The workflows whose payers lack funds, sorted by those funds, because a lower base fee wakes them too.
     unfunded: BTreeSet<(u64, WorkflowId)>,
     /// The number of the present plan.
     plan: u64,
-    /// The last plan whose findings may rest on replaced blocks or other rules.
+    /// The last plan whose hints may be based on replaced blocks or on other rules.
     outdated: u64,
     /// The last sleeper that was rechecked.
     rechecked: WorkflowId,
 }
 
 impl Agenda {
-    pub(super) fn new(target: (u64, ContractsConfig)) -> Self {
-        let (entries, with_feeds, reads, timers, woken, visited, backlog, waiting, unfunded) = Default::default();
+    pub(super) fn new(target: TargetChain) -> Self {
         Self {
             target,
-            entries,
-            with_feeds,
-            reads,
-            timers,
-            woken,
-            visited,
-            backlog,
-            waiting,
-            unfunded,
+            entries: BTreeMap::new(),
+            with_feeds: BTreeMap::new(),
+            reads: Reads::default(),
+            timers: BTreeMap::new(),
+            woken: Vec::new(),
+            visited: Vec::new(),
+            backlog: Backlog::default(),
+            waiting: BTreeSet::new(),
+            unfunded: BTreeSet::new(),
             added: Vec::new(),
             rotation: Rotation::default(),
             removed: BTreeMap::new(),
@@ -130,11 +130,13 @@ impl Agenda {
         let Some(workflow) = workflow else { return };
         self.entries.insert(id, Box::new(Entry::new(workflow.clone())));
         self.rotation.count(workflow.account, 1);
-        self.with_feeds.extend(workflow.uses_feeds().then(|| (id, workflow.clone())));
+        if workflow.uses_feeds() {
+            self.with_feeds.insert(id, workflow.clone());
+        }
         self.added.push(id);
     }
 
-    /// Whether a finding about a workflow still holds, although this many plans have come after its own.
+    /// Whether a hint about a workflow is still valid after this many later plans.
     pub(super) fn is_unchanged(&self, id: WorkflowId, later_plans: u64) -> bool {
         let plan = self.plan.saturating_sub(later_plans);
         self.outdated < plan && self.entries.get(&id).is_some_and(|entry| entry.woken_in < plan)
@@ -142,26 +144,29 @@ impl Agenda {
 
     /// Applies a hint of an earlier plan. `is_current` says that no later plan has seen a change.
     pub(super) fn hint(&mut self, workflow: &Arc<Workflow>, hint: Hint, is_current: bool, now: Now<'_>) {
-        // A follower runs as a copy with its curator's code, which may change.
         let Some(entry) = self.entries.get_mut(&workflow.id) else { return };
+        // A follower runs as a copy with its curator's code, which may change.
         let is_own = Arc::ptr_eq(&entry.workflow, workflow);
-        // Waiting for finality ends with no change that would wake it.
+        // A workflow that waits for finality must not sleep, because nothing wakes it when a block becomes final.
         let may_sleep = is_current && is_own && now.rules.is_continuous(workflow) && finality(workflow) == 0;
         let is_soon = || now.rules.next_check(workflow, now.slot).is_some_and(|next| next <= now.slot + WATCH_SLOTS);
         match hint {
             Hint::NoEvents if now.rules.follows_events(workflow) => {
-                entry.quiet = may_sleep.then_some(NonZero::<Slot>::MAX)
+                entry.quiet_until = may_sleep.then_some(NonZero::<Slot>::MAX)
             }
             Hint::NoCrossing if entry.watches_crossing(&self.reads) => {
-                entry.quiet = may_sleep.then_some(NonZero::<Slot>::MAX)
+                entry.quiet_until = may_sleep.then_some(NonZero::<Slot>::MAX)
             }
-            Hint::NotBefore(until) => entry.quiet = NonZero::new(until).filter(|_| may_sleep),
-            Hint::Executed(slot) => return entry.executed_in = entry.executed_in.max(slot),
+            Hint::NotBefore(until) => entry.quiet_until = if may_sleep { NonZero::new(until) } else { None },
+            Hint::Executed(slot) => {
+                entry.executed_in = entry.executed_in.max(slot);
+                return;
+            }
             Hint::IdleScript(reads) if is_own && depends_only_on_reads(workflow, now.edition) && is_soon() => {
                 entry.watch_script(&mut self.reads, reads, now.rules.payer(workflow));
-                entry.is_doubtful |= entry.funded_in.is_none();
+                entry.needs_funding_check |= entry.funded_in.is_none();
             }
-            Hint::Doubtful => entry.is_doubtful = true,
+            Hint::Doubtful => entry.needs_funding_check = true,
             Hint::Overslept(_) => entry.never_sleeps = true,
             Hint::NoEvents | Hint::NoCrossing | Hint::IdleScript(_) => {}
         }
@@ -169,7 +174,7 @@ impl Agenda {
         self.woken.push(workflow.id);
     }
 
-    /// Begins a plan: wakes the workflows whose time has come, and `most` of the rotation.
+    /// Begins a plan: wakes the workflows whose timers have expired, and about `most` of the rotation.
     pub(super) fn begin(&mut self, now: Now<'_>, is_repeated: bool, most: usize) -> Step {
         self.plan += 1;
         let mut step = Step::default();
@@ -180,7 +185,10 @@ impl Agenda {
             }
         }
         self.reads.watched.begin(now.slot);
-        self.woken.extend(std::mem::take(&mut self.visited).into_iter().filter(|_| is_repeated));
+        let visited = std::mem::take(&mut self.visited);
+        if is_repeated {
+            self.woken.extend(visited);
+        }
         let later = self.timers.split_off(&(now.slot + 1));
         for (slot, ids) in std::mem::replace(&mut self.timers, later) {
             for id in ids {
@@ -188,7 +196,11 @@ impl Agenda {
                     continue;
                 };
                 entry.timer = None;
-                if entry.state == State::Awake { &mut self.added } else { &mut self.woken }.push(id);
+                if entry.state == State::Awake {
+                    self.added.push(id);
+                } else {
+                    self.woken.push(id);
+                }
             }
         }
         for id in std::mem::take(&mut self.added) {
@@ -210,7 +222,8 @@ impl Agenda {
     /// Starts as many searches of the backlog as `allowed` returns for the numbers of started and unfinished ones.
     pub(super) fn search(&mut self, now: Now<'_>, allowed: impl FnOnce(usize, usize) -> usize) {
         let is_unfinished = |entry: &Entry| {
-            let is_awake = entry.state == State::Waiting || (entry.state == State::Awake && entry.quiet.is_none());
+            let is_awake =
+                entry.state == State::Waiting || (entry.state == State::Awake && entry.quiet_until.is_none());
             is_awake && !now.rules.follows_events(&entry.workflow)
         };
         let is_unfinished = |id| self.entries.get(&id).is_some_and(|entry| is_unfinished(entry));
@@ -221,7 +234,7 @@ impl Agenda {
     pub(super) fn wake(&mut self, ids: impl IntoIterator<Item = WorkflowId>) {
         for id in ids {
             if let Some(entry) = self.entries.get_mut(&id) {
-                entry.quiet = None;
+                entry.quiet_until = None;
                 entry.woken_in = self.plan;
                 self.woken.push(id);
             }
@@ -239,10 +252,11 @@ impl Agenda {
         self.wake(ids);
     }
 
-    /// Wakes the workflows whose sleep may rest on an execution in this slot or later; with 0, on any evaluation.
+    /// Wakes the workflows that may sleep because of an execution in slot `since` or later. With 0, it wakes all that
+    /// sleep because of an evaluation.
     pub(super) fn wake_quiet(&mut self, since: Slot) {
         self.outdated = self.plan;
-        let recent = self.entries.iter().filter(|(_, entry)| entry.quiet.is_some() && entry.executed_in >= since);
+        let recent = self.entries.iter().filter(|(_, entry)| entry.quiet_until.is_some() && entry.executed_in >= since);
         self.wake(recent.map(|(id, _)| *id).collect::<Vec<_>>());
     }
 
@@ -280,42 +294,46 @@ impl Agenda {
         }
         let waiting = self.waiting.extract_if((id, 0)..=(id, WorkflowId::MAX), |_| true);
         let waiting: Vec<_> = waiting.map(|(_, workflow)| workflow).collect();
-        let doubted = self.reads.watched.funds_check(id).and_then(|number| self.reads.subscribers.in_turn(id, number));
+        let doubted =
+            self.reads.watched.funds_check(id).and_then(|number| self.reads.subscribers.round_robin(id, number));
         // A workflow that may act now must not wait for further reads. Its funds are read before it runs.
         if let Some(workflow) = doubted.filter(|workflow| !affected.contains(workflow) && !waiting.contains(workflow)) {
-            self.entries.entry(workflow).and_modify(|entry| entry.is_doubtful = true);
+            self.entries.entry(workflow).and_modify(|entry| entry.needs_funding_check = true);
             self.woken.push(workflow);
         }
         self.wake(affected);
         self.woken.extend(waiting);
     }
 
-    /// Whether a call's cost at the node is not known. The checks of sessions and funds are always light.
+    /// Whether a call must be tried at the node to learn its cost. The checks of sessions and funds are always light.
     pub(super) fn needs_trial(&self, id: QueryId, chain: u64, to: Address, data: &[u8]) -> bool {
-        let (target, contracts) = &self.target;
+        let contracts = &self.target.contracts;
         let own =
             [(contracts.validator_module, sessionOfCall::SELECTOR), (contracts.entry_point, balanceOfCall::SELECTOR)];
-        let is_own =
-            chain == *target && own.iter().any(|(contract, selector)| *contract == to && data.starts_with(selector));
+        let is_own = chain == self.target.id
+            && own.iter().any(|(contract, selector)| *contract == to && data.starts_with(selector));
         !is_own && self.reads.watched.is_unknown(id)
     }
 
     /// The EntryPoint, if this is the target chain.
     pub(super) fn entry_point(&self, chain: u64) -> Option<Address> {
-        let (target, contracts) = &self.target;
-        (chain == *target).then_some(contracts.entry_point)
+        (chain == self.target.id).then_some(self.target.contracts.entry_point)
     }
 
     /// Visits the woken workflows.
     pub(super) fn visit(&mut self, now: Now<'_>) -> Step {
-        let (mut woken, mut step) = (std::mem::take(&mut self.woken), Step::default());
+        let mut woken = std::mem::take(&mut self.woken);
         woken.sort_unstable();
         woken.dedup();
-        woken.iter().for_each(|id| _ = self.visit_one(*id, now, &mut step));
+        let mut step = Step::default();
+        for id in woken {
+            self.visit_one(id, now, &mut step);
+        }
         step
     }
 
-    /// The checks of the next `count` workflows, as far as they sleep. Call it when all changes are known.
+    /// Samples the next `count` workflows, and returns the checks of the sleeping ones, which verify that they sleep
+    /// rightly. Call it when all changes are known.
     pub(super) fn recheck(&mut self, count: usize, now: Now<'_>) -> Step {
         let mut step = Step::default();
         let ids: Vec<WorkflowId> = self.recheck_order().take(count).map(|(id, _)| *id).collect();
@@ -335,14 +353,14 @@ impl Agenda {
                 // Nothing woke it, although it had no reason to sleep.
                 step.sleepers.push((id, Sleep::Trigger));
             } else if let Some(Skip::Asleep(sleep)) = skip
-                && (entry.quiet.is_none() || entry.is_current(&self.reads))
+                && (entry.quiet_until.is_none() || entry.is_current(&self.reads))
             {
                 step.sleepers.push((id, sleep));
                 let is_heavy = entry.has_heavy_condition(&self.reads);
                 let checks = now.rules.checks(&entry.workflow);
                 step.checks.extend(checks.into_iter().map(|check| check.weighted(is_heavy)));
                 if entry.funded_in.is_some_and(|slot| slot.get() + FUNDED_SLOTS < now.slot) {
-                    entry.is_doubtful = true;
+                    entry.needs_funding_check = true;
                     self.woken.push(id);
                 }
             }
@@ -368,17 +386,14 @@ impl Agenda {
         self.unfunded.remove(&(entry.funds(), id));
         let checks = now.rules.checks(&entry.workflow);
         let mut timer = now.rules.next_check(&entry.workflow, now.slot + 1);
-        let mut skip = None;
-        if !checks.is_empty() {
-            skip = may_act(entry, &mut self.reads, self.target, now).err().or_else(|| {
-                let searches = sleeps_on_events(&entry.workflow, now.edition, now.pins)
-                    && !now.rules.follows_events(&entry.workflow);
-                if searches && now.rules.awaits_events(&entry.workflow) {
-                    return (!now.slot.is_multiple_of(GAP_CHECK_SLOTS)).then_some(Skip::Gap);
-                }
-                (searches && !self.backlog.admits(id)).then_some(Skip::Queued)
-            });
-        }
+        let skip = if checks.is_empty() {
+            None
+        } else {
+            match may_act(entry, &mut self.reads, self.target, now) {
+                Ok(()) => wait_for_search(&entry.workflow, &mut self.backlog, now),
+                Err(skip) => Some(skip),
+            }
+        };
         entry.state = match skip {
             None if checks.is_empty() => State::Timer,
             None => State::Awake,
@@ -391,7 +406,7 @@ impl Agenda {
             || (checks.is_empty() && timer.is_none())
         {
             step.unsubscribe.push(entry.workflow.clone());
-            entry.quiet = None;
+            entry.quiet_until = None;
             entry.woken_in = self.plan;
         } else if has_waiting_events(&entry.workflow, now.edition) {
             step.subscribe.push(entry.workflow.clone());
@@ -411,7 +426,7 @@ impl Agenda {
                 timer = None;
             }
             Some(Skip::Asleep(_)) if now.rules.is_continuous(&entry.workflow) => {
-                timer = entry.quiet.map(NonZero::get).filter(|until| *until != Slot::MAX);
+                timer = entry.quiet_until.map(NonZero::get).filter(|until| *until != Slot::MAX);
             }
             Some(Skip::Asleep(_)) => step.empty_runs.extend(checks.iter().map(|check| (id, check.due_slot()))),
             Some(Skip::Paused(until)) => {
@@ -419,13 +434,15 @@ impl Agenda {
                 timer = Some(now.rules.slot_from(&entry.workflow, until));
             }
             Some(Skip::NoSession | Skip::Unfunded(_)) => {
-                self.unfunded.extend((skip != Some(Skip::NoSession)).then_some((entry.funds(), id)));
+                if matches!(skip, Some(Skip::Unfunded(_))) {
+                    self.unfunded.insert((entry.funds(), id));
+                }
                 entry.release_triggers(&mut self.reads);
                 timer = None;
             }
         }
         if skip.is_some() {
-            // Its reads are released then.
+            // The visit at its expiry releases its reads.
             timer = timer.into_iter().chain(now.rules.expiry(&entry.workflow)).min();
         }
         set_timer(&mut self.timers, entry, timer);
@@ -436,10 +453,14 @@ impl Agenda {
 fn set_timer(timers: &mut BTreeMap<Slot, BTreeSet<WorkflowId>>, entry: &mut Entry, timer: Option<Slot>) {
     let id = entry.workflow.id;
     let timer = timer.map(|slot| slot.max(1));
-    if let Some(old) = std::mem::replace(&mut entry.timer, timer.and_then(NonZero::new)).map(NonZero::get)
-        && timers.get_mut(&old).is_some_and(|bucket| bucket.remove(&id) && bucket.is_empty())
+    let old = std::mem::replace(&mut entry.timer, timer.and_then(NonZero::new));
+    if let Some(old) = old.map(NonZero::get)
+        && let Some(bucket) = timers.get_mut(&old)
     {
-        timers.remove(&old);
+        let was_listed = bucket.remove(&id);
+        if was_listed && bucket.is_empty() {
+            timers.remove(&old);
+        }
     }
     if let Some(slot) = timer {
         timers.entry(slot).or_default().insert(id);
@@ -447,19 +468,19 @@ fn set_timer(timers: &mut BTreeMap<Slot, BTreeSet<WorkflowId>>, entry: &mut Entr
 }
 
 /// Looks for a reason not to evaluate a workflow, from the cheapest to the most expensive.
-fn may_act(entry: &mut Entry, reads: &mut Reads, target: (u64, ContractsConfig), now: Now<'_>) -> Result<(), Skip> {
+fn may_act(entry: &mut Entry, reads: &mut Reads, target: TargetChain, now: Now<'_>) -> Result<(), Skip> {
     let workflow = &entry.workflow;
     let has_pins = has_pins(workflow, now.pins);
     // Other schedules must record their due times at which there was nothing to do, with or without funds.
     let needs_funds = now.rules.is_continuous(workflow);
-    if entry.is_doubtful && needs_funds && now.edition.rules().checks_funds {
+    if entry.needs_funding_check && needs_funds && now.edition.rules().checks_funds {
         entry.check_funding(reads, target, now)?;
     }
     if entry.never_sleeps || !has_pins {
         return Ok(());
     }
-    entry.quiet = entry.quiet.filter(|until| now.slot < until.get());
-    if entry.quiet.is_some() {
+    entry.quiet_until = entry.quiet_until.filter(|until| now.slot < until.get());
+    if entry.quiet_until.is_some() {
         return Err(Skip::Asleep(Sleep::Trigger));
     }
     if entry.may_rearm(reads, target, now)? {
@@ -467,6 +488,17 @@ fn may_act(entry: &mut Entry, reads: &mut Reads, target: (u64, ContractsConfig),
     }
     entry.check_conditions(reads, now)?;
     entry.check_script(reads)
+}
+
+/// Skips a workflow whose past events have yet to be searched, unless it may search now. This may add it to the backlog.
+fn wait_for_search(workflow: &Arc<Workflow>, backlog: &mut Backlog, now: Now<'_>) -> Option<Skip> {
+    if !sleeps_on_events(workflow, now.edition, now.pins) || now.rules.follows_events(workflow) {
+        return None;
+    }
+    if now.rules.awaits_events(workflow) {
+        return if now.slot.is_multiple_of(GAP_CHECK_SLOTS) { None } else { Some(Skip::Gap) };
+    }
+    if backlog.admit(workflow.id) { None } else { Some(Skip::Queued) }
 }
 
 /// Whether a run that returns nothing has no other input than its reads, and no effect.

@@ -16,6 +16,7 @@ pub(super) enum Answer {
 }
 
 impl Answer {
+    /// Converts the returned or the revert data of a call in the local EVM.
     pub(super) fn local(returned: Result<Bytes, Bytes>) -> Self {
         match returned {
             Ok(data) if data.len() <= MAX_BYTES => Self::Returned(data[..].into()),
@@ -24,6 +25,7 @@ impl Answer {
         }
     }
 
+    /// Converts the node's answer.
     pub(super) fn remote(query: &Query, answer: ReadAnswer) -> Self {
         let returned = match (answer, query) {
             (ReadAnswer::Ok(json), Query::Balance(_)) => {

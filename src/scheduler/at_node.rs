@@ -1,4 +1,4 @@
-//! Asks the node for watched reads. Nothing is known about the inputs of its answers, so they count for one slot.
+//! Polls watched reads at the node. It is unknown which state they depend on, so each answer is valid for one slot.
 //!
 //! To learn what a new call costs, it is tried with rising gas limits. Heavy calls then run last, a few at a time. A
 //! contract that is cheap in that test and expensive later can delay other conditions on its chain.
@@ -38,8 +38,8 @@ pub(super) async fn poll_by_gas(pin: Pin, queue: Vec<(Job, u64)>, heavy_until: &
     let ask = |job: Job| async move {
         if lacks_gas(pin, &job, pass).await { (job, None) } else { read(pin, job, pass).await }
     };
-    let in_a_while = || Deadline::after(pass.scheduler.slot * HEAVY_PERCENT / 100);
-    let until = if gas > LIGHT_GAS { *heavy_until.get_or_insert_with(in_a_while) } else { Deadline::none() };
+    let heavy_deadline = || Deadline::after(pass.scheduler.slot_duration * HEAVY_PERCENT / 100);
+    let until = if gas > LIGHT_GAS { *heavy_until.get_or_insert_with(heavy_deadline) } else { Deadline::none() };
     let concurrent = (CONCURRENT * LIGHT_GAS / gas) as usize;
     tokio::join!(poll(jobs, ask, concurrent, until, pass), poll_nonces(pin, entry_point, nonces, pass));
 }
@@ -70,17 +70,16 @@ async fn poll_nonces(pin: Pin, entry_point: Option<Address>, jobs: Vec<Job>, pas
     }
 }
 
-/// For the calls that a chain's mirror cannot answer.
+/// Polls the calls that a chain's mirror cannot answer.
 pub(super) async fn poll_unmetered(pin: Pin, jobs: Vec<Job>, pass: &Pass<'_>) {
-    let until = Deadline::after(pass.scheduler.slot * UNMETERED_PERCENT / 100);
+    let until = Deadline::after(pass.scheduler.slot_duration * UNMETERED_PERCENT / 100);
     poll(jobs, |job| read(pin, job, pass), UNMETERED, until, pass).await;
 }
 
 /// Tries a new call with its gas limit. That only shows its cost, because its answer may depend on the gas.
 async fn lacks_gas(pin: Pin, job: &Job, pass: &Pass<'_>) -> bool {
-    let (Query::Call { from, to, data }, Some(node)) = (&*job.query, pass.scheduler.chains.get(&pin.chain_id)) else {
-        return false;
-    };
+    let Query::Call { from, to, data } = &*job.query else { return false };
+    let Some(node) = pass.scheduler.chains.get(&pin.chain_id) else { return false };
     let is_tried = job.gas < FULL_GAS && pass.agenda().needs_trial(job.id, pin.chain_id, *to, data);
     is_tried && node.lacks_gas((*from, *to), data, pin.hash, job.gas).await
 }
@@ -100,12 +99,18 @@ async fn poll<F: Future<Output = (Job, Option<Answer>)>>(
     pass: &Pass<'_>,
 ) {
     pass.unanswered.fetch_add(jobs.len(), Ordering::Relaxed);
-    let (optional, mut jobs) = (jobs.len().saturating_sub(concurrent), jobs.into_iter());
+    let optional = jobs.len().saturating_sub(concurrent);
+    let mut jobs = jobs.into_iter();
     let in_time = std::iter::from_fn(|| if until.expired() && jobs.len() <= optional { None } else { jobs.next() });
     let mut answers = futures::stream::iter(in_time).map(ask).buffer_unordered(concurrent).ready_chunks(concurrent);
-    while let Some(answers) = answers.next().await.filter(|_| !pass.slot.context.gate.is_void()) {
+    while let Some(answers) = answers.next().await {
+        if pass.slot.context.gate.is_void() {
+            break;
+        }
         for (job, answer) in answers {
-            pass.unanswered.fetch_sub(usize::from(answer != Some(Answer::Unknown)), Ordering::Relaxed);
+            if answer != Some(Answer::Unknown) {
+                pass.unanswered.fetch_sub(1, Ordering::Relaxed);
+            }
             match answer {
                 Some(answer) => pass.agenda().answered(job.id, answer, true),
                 None => pass.agenda().reads.watched.needs_gas(job.id),

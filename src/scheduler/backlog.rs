@@ -1,4 +1,4 @@
-//! Lets event triggers search their past a part at a time, because all at once would stall every slot.
+//! Limits how many workflows search their past events at a time, because all at once would stall every slot.
 //!
 //! New logs are normally fetched for all triggers together. A trigger needs its own search when it is new to the
 //! operator, or when that shared request has failed. The newest workflows go first, and the number of searches in a
@@ -17,7 +17,7 @@ const COUNTED_SLOTS: u8 = 8;
 pub(super) struct Backlog {
     queue: VecDeque<WorkflowId>,
     queued: HashSet<WorkflowId>,
-    /// With the number of slots since their start.
+    /// The searches in progress, with the number of slots since their start.
     started: HashMap<WorkflowId, u8>,
     /// The searches of this slot that did not wait in the queue.
     unqueued: usize,
@@ -41,7 +41,7 @@ impl Backlog {
 
     /// Whether a workflow may search now; otherwise it is queued. Some may do so without waiting, so that one failed
     /// request delays nothing on a small network.
-    pub(super) fn admits(&mut self, id: WorkflowId) -> bool {
+    pub(super) fn admit(&mut self, id: WorkflowId) -> bool {
         if self.started.contains_key(&id) {
             return true;
         }
@@ -86,7 +86,9 @@ mod tests {
 
     fn backlog(count: WorkflowId) -> Backlog {
         let mut backlog = Backlog::default();
-        (0..count).for_each(|id| backlog.push_new(id));
+        for id in 0..count {
+            backlog.push_new(id);
+        }
         backlog
     }
 
@@ -107,7 +109,7 @@ mod tests {
     #[test]
     fn a_new_workflow_comes_first_and_a_repeated_search_last() {
         let mut backlog = backlog(2);
-        assert_eq!((100..358).chain([357]).filter(|id| backlog.admits(*id)).count(), FIRST_SEARCHES);
+        assert_eq!((100..358).chain([357]).filter(|id| backlog.admit(*id)).count(), FIRST_SEARCHES);
         backlog.push_new(2);
         assert_eq!(next_part(&mut backlog, &Visits::new(1), |_| false), [2, 1, 0, 356, 357]);
     }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use alloy::primitives::U256;
 use alloy::sol_types::SolCall;
-use ditto_chain::ContractsConfig;
+
 use ditto_chain::bindings::EntryPoint::balanceOfCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::{Query, QueryId};
@@ -22,7 +22,7 @@ use ditto_workflow::registry::triggers::Condition;
 use ditto_workflow::watching::{call, query_of};
 
 use super::answer::Answer;
-use super::slot::Now;
+use super::slot::{Now, TargetChain};
 use super::subscribers::Subscribers;
 use super::watched::Watched;
 use crate::slot_state::hints::Sleep;
@@ -59,18 +59,18 @@ pub(super) enum Skip {
     Waits(QueryId),
     /// Its event triggers wait for their turn to search the past.
     Queued,
-    /// They wait for the search in the background.
+    /// Its events have a gap, which the backfill has yet to search.
     Gap,
 }
 
-/// What the last visit made of a workflow.
+/// A workflow's state after its last visit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
     /// It has no check before its timer.
     Timer,
     /// It has no work until a read's answer changes, an event arrives or its timer expires.
     Asleep,
-    /// The same, or until this many wei of its payer cover an operation.
+    /// Like `Asleep`, but it also wakes when fees fall so far that this many wei cover an operation.
     Unfunded(u64),
     /// It lacks a read's answer.
     Waiting,
@@ -96,7 +96,7 @@ struct Dependencies {
 struct CrossingReads {
     rearm: Condition,
     value: QueryId,
-    /// They change with each execution.
+    /// The nonces of its lane, which change with each execution.
     nonces: Vec<QueryId>,
 }
 
@@ -112,52 +112,50 @@ pub(super) struct Entry {
     pub woken_in: u64,
     pub state: State,
     /// Its last evaluation showed that it is not due before this slot, unless it is woken.
-    pub quiet: Option<NonZero<Slot>>,
+    pub quiet_until: Option<NonZero<Slot>>,
     /// The slot of the last execution that an evaluation has seen, or 0.
     pub executed_in: Slot,
     /// Whether its session and funds are checked before its triggers.
-    pub is_doubtful: bool,
-    /// The slot in which they last sufficed.
+    pub needs_funding_check: bool,
+    /// The last slot in which its session and funds were found sufficient.
     pub funded_in: Option<NonZero<Slot>>,
-    /// It once slept wrongly.
+    /// Set for good once it had work while it slept.
     pub never_sleeps: bool,
-    on: Dependencies,
+    dependencies: Dependencies,
 }
 
 impl Entry {
     pub(super) fn new(workflow: Arc<Workflow>) -> Self {
         // A schedule costs nothing to check, and funds are read before every run.
-        let is_doubtful = workflow.chains().next().is_some();
-        let on = Dependencies::default();
+        let needs_funding_check = workflow.chains().next().is_some();
+
         Self {
             workflow,
             timer: None,
             evaluated_in: 0,
             woken_in: 0,
             state: State::Timer,
-            quiet: None,
+            quiet_until: None,
             executed_in: 0,
-            is_doubtful,
+            needs_funding_check,
             funded_in: None,
             never_sleeps: false,
-            on,
+            dependencies: Dependencies::default(),
         }
     }
 
-    /// Its payer's wei, if they do not suffice.
+    /// Its payer's wei if it is unfunded, and otherwise 0.
     pub(super) fn funds(&self) -> u64 {
         if let State::Unfunded(funds) = self.state { funds } else { 0 }
     }
 
     /// Checks the session, and that the payer can pay for an operation. A failed read does not count against the workflow.
-    pub(super) fn check_funding(
-        &mut self,
-        reads: &mut Reads,
-        (chain, contracts): (u64, ContractsConfig),
-        now: Now<'_>,
-    ) -> Result<(), Skip> {
-        let (payer, owner, least) = (self.workflow.payer(now.edition), now.rules.payer(&self.workflow), now.prefund);
-        if self.on.funding.is_empty() {
+    pub(super) fn check_funding(&mut self, reads: &mut Reads, target: TargetChain, now: Now<'_>) -> Result<(), Skip> {
+        let TargetChain { id: chain, contracts } = target;
+        let payer = self.workflow.payer(now.edition);
+        // This differs from `payer` until a paymaster has consented.
+        let charged = now.rules.payer(&self.workflow);
+        if self.dependencies.funding.is_empty() {
             let (Payer::Account(account) | Payer::Paymaster(account)) = payer;
             let session = sessionOfCall { account: self.workflow.account, sessionKey: self.workflow.session_key };
             let queries = [
@@ -165,39 +163,41 @@ impl Entry {
                 Some(call(contracts.entry_point, balanceOfCall { account }.abi_encode().into())),
                 matches!(payer, Payer::Account(_)).then_some(Query::Balance(account)),
             ];
-            let ids = queries.into_iter().flatten().map(|query| reads.watched.add(chain, query, owner)).collect();
-            self.change(reads, |on| on.funding = ids);
+            let ids = queries.into_iter().flatten().map(|query| reads.watched.add(chain, query, charged)).collect();
+            self.change(reads, |dependencies| dependencies.funding = ids);
         }
-        let Some((session, balances)) = self.on.funding.split_first() else { return Ok(()) };
+        let Some((session, balances)) = self.dependencies.funding.split_first() else { return Ok(()) };
         if let Some(skip) = closed_session(reads.last(*session)?, now.start_seconds) {
             reads.require_current(&[*session])?;
             return Err(skip);
         }
         let mut funds = U256::ZERO;
         for id in balances {
-            funds = funds.saturating_add(reads.last(*id)?.word(0).unwrap_or(least));
+            funds = funds.saturating_add(reads.last(*id)?.word(0).unwrap_or(now.prefund));
         }
         reads.watched.set_funds(payer, funds);
-        if funds < least {
+        if funds < now.prefund {
             reads.require_current(balances)?;
             return Err(Skip::Unfunded(funds.saturating_to()));
         }
-        (self.is_doubtful, self.funded_in) = (false, NonZero::new(now.slot));
-        self.change(reads, |on| on.funding = Box::default());
+        self.needs_funding_check = false;
+        self.funded_in = NonZero::new(now.slot);
+        self.change(reads, |dependencies| dependencies.funding = Box::default());
         Ok(())
     }
 
     /// Fails unless all conditions may hold.
     pub(super) fn check_conditions(&mut self, reads: &mut Reads, now: Now<'_>) -> Result<(), Skip> {
-        if self.on.conditions.is_empty() && self.workflow.conditions().next().is_some() {
+        if self.dependencies.conditions.is_empty() && self.workflow.conditions().next().is_some() {
             let payer = now.rules.payer(&self.workflow);
-            let watch =
-                |(_, of): (u8, &Condition)| reads.watched.add(of.chain_id, call(of.target, of.data.clone()), payer);
+            let watch = |(_, condition): (u8, &Condition)| {
+                reads.watched.add(condition.chain_id, call(condition.target, condition.data.clone()), payer)
+            };
             let ids = self.workflow.conditions().map(watch).collect();
-            self.change(reads, |on| on.conditions = ids);
+            self.change(reads, |dependencies| dependencies.conditions = ids);
         }
         let mut result = Ok(());
-        for ((_, condition), id) in self.workflow.conditions().zip(&self.on.conditions) {
+        for ((_, condition), id) in self.workflow.conditions().zip(&self.dependencies.conditions) {
             let may_hold = |answer: &Answer| answer.returned().is_none_or(|returned| condition.holds(returned));
             if reads.last(*id).is_ok_and(may_hold) {
                 continue;
@@ -211,13 +211,9 @@ impl Entry {
     }
 
     /// Whether it has a crossing whose value may re-arm it. Then neither its conditions nor its script matter.
-    pub(super) fn may_rearm(
-        &mut self,
-        reads: &mut Reads,
-        (chain, contracts): (u64, ContractsConfig),
-        now: Now<'_>,
-    ) -> Result<bool, Skip> {
-        if self.on.crossing.is_none()
+    pub(super) fn may_rearm(&mut self, reads: &mut Reads, target: TargetChain, now: Now<'_>) -> Result<bool, Skip> {
+        let TargetChain { id: chain, contracts } = target;
+        if self.dependencies.crossing.is_none()
             && let Some(Crossing { rearm, .. }) = self.workflow.crossing()
         {
             let payer = now.rules.payer(&self.workflow);
@@ -226,9 +222,11 @@ impl Entry {
                 let nonce = Query::Storage(contracts.entry_point, nonce_slot(self.workflow.account, key));
                 reads.watched.add(chain, nonce, payer)
             });
-            self.change(reads, |on| on.crossing = Some(CrossingReads { rearm, value, nonces: nonces.into() }.into()));
+            self.change(reads, |dependencies| {
+                dependencies.crossing = Some(CrossingReads { rearm, value, nonces: nonces.into() }.into())
+            });
         }
-        let Some(crossing) = &self.on.crossing else { return Ok(false) };
+        let Some(crossing) = &self.dependencies.crossing else { return Ok(false) };
         // The evaluation may let it sleep until the value changes, so both must have seen the same one.
         reads.require_current(&[crossing.value])?;
         Ok(reads.last(crossing.value)?.returned().is_none_or(|returned| crossing.rearm.holds(returned)))
@@ -236,13 +234,13 @@ impl Entry {
 
     /// Whether a change of its crossing wakes it. A nonce only grows, so even an outdated one shows the next execution.
     pub(super) fn watches_crossing(&self, reads: &Reads) -> bool {
-        let value = self.on.crossing.as_ref().and_then(|crossing| reads.watched.current(crossing.value));
+        let value = self.dependencies.crossing.as_ref().and_then(|crossing| reads.watched.current(crossing.value));
         value.is_some_and(|(_, answer)| answer.returned().is_some())
     }
 
     /// Fails if the script would get the same answers as in a run that returned nothing.
     pub(super) fn check_script(&self, reads: &Reads) -> Result<(), Skip> {
-        let Some(script) = &self.on.script else { return Ok(()) };
+        let Some(script) = &self.dependencies.script else { return Ok(()) };
         let has_changed = |(id, hash): &ScriptRead| {
             reads.watched.last(*id).is_some_and(|(query, answer)| answer.hash(query) != Some(*hash))
         };
@@ -259,58 +257,75 @@ impl Entry {
     }
 
     pub(super) fn has_heavy_condition(&self, reads: &Reads) -> bool {
-        self.on
-            .conditions
-            .iter()
-            .chain(self.on.crossing.iter().map(|of| &of.value))
-            .any(|id| reads.watched.is_heavy(*id))
+        let crossing = self.dependencies.crossing.iter().map(|crossing| &crossing.value);
+        self.dependencies.conditions.iter().chain(crossing).any(|id| reads.watched.is_heavy(*id))
     }
 
     /// Watches the reads of a run that returned nothing.
-    pub(super) fn watch_script(&mut self, reads: &mut Reads, of_run: Vec<(ReadRequest, [u8; 32])>, payer: Payer) {
+    pub(super) fn watch_script(&mut self, reads: &mut Reads, run_reads: Vec<(ReadRequest, [u8; 32])>, payer: Payer) {
         let parse = |(request, hash): (ReadRequest, _)| Some((request.chain_id, query_of(request.read().ok()?)?, hash));
-        let queries: Option<Vec<_>> = of_run.into_iter().map(parse).collect();
+        let queries: Option<Vec<_>> = run_reads.into_iter().map(parse).collect();
         let watch = |(chain, query, hash)| (reads.watched.add(chain, query, payer), hash);
         let script = queries.map(|queries| queries.into_iter().map(watch).collect());
-        self.change(reads, |on| on.script = script);
+        self.change(reads, |dependencies| dependencies.script = script);
     }
 
     /// Stops watching the reads of its conditions and script.
     pub(super) fn release_triggers(&mut self, reads: &mut Reads) {
-        self.change(reads, |on| (on.conditions, on.crossing, on.script) = Default::default());
+        self.change(reads, |dependencies| {
+            dependencies.conditions = Box::default();
+            dependencies.crossing = None;
+            dependencies.script = None;
+        });
     }
 
-    /// Returns whether a run was remembered.
+    /// Stops watching the reads of its script. Returns whether they were watched.
     pub(super) fn release_script(&mut self, reads: &mut Reads) -> bool {
-        self.on.script.is_some().then(|| self.change(reads, |on| on.script = None)).is_some()
+        let was_watched = self.dependencies.script.is_some();
+        if was_watched {
+            self.change(reads, |dependencies| dependencies.script = None);
+        }
+        was_watched
     }
 
     pub(super) fn release(&mut self, reads: &mut Reads) {
-        self.change(reads, |on| *on = Dependencies::default());
+        self.change(reads, |dependencies| *dependencies = Dependencies::default());
     }
 
     /// Changes the dependencies. Renews all subscriptions, because two dependencies may share one.
     fn change(&mut self, reads: &mut Reads, change: impl FnOnce(&mut Dependencies)) {
         let workflow = self.workflow.id;
         let old: Vec<QueryId> = self.subscriptions().map(|(id, _)| id).collect();
-        self.subscriptions().for_each(|(id, condition)| reads.subscribers.remove(id, condition, workflow));
-        change(&mut self.on);
-        if self.workflow.has_crossing() && self.on.crossing.is_none() {
-            // Nothing would wake it.
-            self.quiet = None;
+        for (id, condition) in self.subscriptions() {
+            reads.subscribers.remove(id, condition, workflow);
         }
-        self.subscriptions().for_each(|(id, condition)| reads.subscribers.add(id, condition, workflow));
-        old.into_iter().filter(|id| !reads.subscribers.has(*id)).for_each(|id| reads.watched.remove(id));
+        change(&mut self.dependencies);
+        if self.workflow.has_crossing() && self.dependencies.crossing.is_none() {
+            // Nothing would wake it.
+            self.quiet_until = None;
+        }
+        for (id, condition) in self.subscriptions() {
+            reads.subscribers.add(id, condition, workflow);
+        }
+        for id in old {
+            if !reads.subscribers.has(id) {
+                reads.watched.remove(id);
+            }
+        }
     }
 
     fn subscriptions(&self) -> impl Iterator<Item = (QueryId, Option<&Condition>)> {
-        let conditions = self.on.conditions.iter().zip(self.workflow.conditions()).map(|(id, (_, of))| (*id, Some(of)));
-        let others = self.on.funding.iter().chain(self.on.script.iter().flatten().map(|(id, _)| id));
-        let crossing = self
-            .on
-            .crossing
+        let conditions = self
+            .dependencies
+            .conditions
             .iter()
-            .flat_map(|of| of.nonces.iter().map(|id| (*id, None)).chain([(of.value, Some(&of.rearm))]));
+            .zip(self.workflow.conditions())
+            .map(|(id, (_, condition))| (*id, Some(condition)));
+        let others =
+            self.dependencies.funding.iter().chain(self.dependencies.script.iter().flatten().map(|(id, _)| id));
+        let crossing = self.dependencies.crossing.iter().flat_map(|crossing| {
+            crossing.nonces.iter().map(|id| (*id, None)).chain([(crossing.value, Some(&crossing.rearm))])
+        });
         conditions.chain(crossing).chain(others.map(|id| (*id, None)))
     }
 }

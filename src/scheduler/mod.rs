@@ -42,7 +42,7 @@ use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 
 use crate::config::WatchersConfig;
-use crate::due::{Changes, Occurrences, Origin, TriggerCheck};
+use crate::due::{Changes, Occurrences, Origin, TriggerCheck, Unknown};
 use crate::index::SETTLED_SECONDS;
 use crate::load::visits::Visits;
 use crate::observe::failures::Work;
@@ -53,7 +53,8 @@ use crate::slot_state::hints::{Hint, Hints, Sleep};
 use agenda::Agenda;
 pub(crate) use agenda::depends_only_on_reads;
 use refresh::{Mirrored, Refresh};
-use slot::{Now, Step, Timetable};
+use slot::{Now, Step, TargetChain, Timetable};
+use watched::ReadCounts;
 
 /// Most sleepers whose nonces are read when a slot is opened, which waits for them.
 const EARLY_RECHECKS: usize = 16;
@@ -61,7 +62,7 @@ const EARLY_RECHECKS: usize = 16;
 /// Selects the workflows that each slot evaluates.
 pub struct Scheduler {
     config: WatchersConfig,
-    slot: Duration,
+    slot_duration: Duration,
     chains: Chains,
     stats: Arc<SlotStats>,
     agenda: Mutex<Agenda>,
@@ -69,12 +70,14 @@ pub struct Scheduler {
     followed: Arc<tokio::sync::Mutex<Followed>>,
 }
 
+/// The state that one plan at a time may change.
 struct Followed {
     mirrors: BTreeMap<u64, Mirrored>,
     /// The last plans, the newest first.
     plans: VecDeque<Planned>,
 }
 
+/// What later plans need to know of an earlier one.
 struct Planned {
     slot: Slot,
     /// Whether its edition has serial workflows.
@@ -89,7 +92,7 @@ pub(crate) struct Reserved {
     followed: tokio::sync::OwnedMutexGuard<Followed>,
 }
 
-/// The rules in one slot.
+/// Answers the agenda's questions about one slot.
 #[derive(Clone, Copy)]
 struct InSlot<'a> {
     occurrences: &'a Occurrences,
@@ -164,10 +167,10 @@ impl Scheduler {
             chains.iter().map(|(id, node)| (*id, Mirrored::new(node.rpc().mirror(config.trace_from)))).collect();
         Self {
             config,
-            slot: Duration::from_secs(network.slot_seconds),
+            slot_duration: Duration::from_secs(network.slot_seconds),
             chains: chains.clone(),
             stats,
-            agenda: Mutex::new(Agenda::new((network.target_chain, contracts))),
+            agenda: Mutex::new(Agenda::new(TargetChain { id: network.target_chain, contracts })),
             followed: tokio::sync::Mutex::new(Followed { mirrors, plans: VecDeque::new() }).into(),
         }
     }
@@ -177,7 +180,7 @@ impl Scheduler {
         Reserved { scheduler: self.clone(), followed: self.followed.clone().lock_owned().await }
     }
 
-    /// `None` while another plan uses it.
+    /// Like [`Self::reserve`], but returns `None` instead of waiting.
     pub(crate) fn try_reserve(self: &Arc<Self>) -> Option<Reserved> {
         Some(Reserved { scheduler: self.clone(), followed: self.followed.clone().try_lock_owned().ok()? })
     }
@@ -211,7 +214,7 @@ impl Scheduler {
 impl Reserved {
     /// Reads the chains' changes before a slot is open. [`Self::run`] reads what is missing after `patience`.
     pub(crate) async fn read_early(&mut self, occurrences: &Occurrences, slot: Slot, pins: &[Pin], patience: Duration) {
-        occurrences.read_early(slot, pins, self.scheduler.slot + patience);
+        occurrences.read_early(slot, pins, self.scheduler.slot_duration + patience);
         if patience.is_zero() {
             return;
         }
@@ -220,7 +223,9 @@ impl Reserved {
         for (chain, mirrored) in &mut self.followed.mirrors {
             let pin = pins.iter().find(|pin| pin.chain_id == *chain);
             // A trace that is cancelled counts as failed.
-            if let Some(pin) = pin.filter(|_| (1..trace_from).contains(&mirrored.mirror.entries())) {
+            if let Some(pin) = pin
+                && (1..trace_from).contains(&mirrored.mirror.entries())
+            {
                 advances.push(mirrored.advance_early(*pin));
             }
         }
@@ -232,7 +237,9 @@ impl Reserved {
         let changed = registry.take_changes().unwrap_or_else(|| {
             self.scheduler.agenda.lock().ids().chain(registry.workflows().map(|workflow| workflow.id)).collect()
         });
-        changed.into_iter().for_each(|id| self.set(id, registry.workflow(id)));
+        for id in changed {
+            self.set(id, registry.workflow(id));
+        }
     }
 
     /// Adds, replaces or removes a workflow.
@@ -256,7 +263,9 @@ impl Reserved {
         let pin = |chain: u64| context.pins.iter().find(|pin| pin.chain_id == chain).copied();
         let mut chains = Vec::new();
         for (chain, mirror) in &mut self.followed.mirrors {
-            chains.extend(pin(*chain).map(|pin| Refresh::new(pin, mirror)));
+            if let Some(pin) = pin(*chain) {
+                chains.push(Refresh::new(pin, mirror));
+            }
         }
         let refresh = async {
             let events = join_all(context.pins.iter().map(|pin| pass.follow_events(*pin)));
@@ -265,27 +274,29 @@ impl Reserved {
             while chains.iter().any(|chain| chain.has_work(&pass)) {
                 join_all(chains.iter_mut().map(|chain| chain.run(&pass))).await;
             }
-            !events.contains(&false)
+            events.iter().all(Result::is_ok)
         };
         if context.end.within(refresh).await == Some(true) && !context.gate.is_void() {
             // The index of executions has usually reached the pin by now, so a run continues in this slot already.
             pass.agenda().wake_with_successors(occurrences.take_with_parts());
             pass.visit().await;
             let sleepers = pass.agenda().recheck(scheduler.config.recheck, slot.now());
-            pass.send(sleepers).await;
+            pass.apply(sleepers).await;
         }
         pass.report(chains.iter().filter_map(Refresh::change_source).collect());
     }
 
     /// Applies the hints of the last plans, and wakes the workflows whose reasons to sleep no longer apply.
     fn begin(&mut self, in_slot: InSlot<'_>, visits: &Visits, changes: Changes) {
-        let (Self { scheduler, followed }, InSlot { occurrences, context }, now) = (self, in_slot, in_slot.now());
+        let Self { scheduler, followed } = self;
+        let InSlot { occurrences, context } = in_slot;
+        let now = in_slot.now();
         let Followed { mirrors, plans } = &mut **followed;
         let slot = context.slot;
         let chains: Vec<u64> = context.pins.iter().map(|pin| pin.chain_id).collect();
         let has_serial = context.edition.rules().one_in_flight;
         let mut agenda = scheduler.agenda.lock();
-        let mut is_wrong = false;
+        let mut has_overslept = false;
         for (age, plan) in plans.iter().enumerate().rev() {
             for (workflow, hint) in plan.hints.take() {
                 if let Hint::Overslept(sleep) = hint {
@@ -296,7 +307,7 @@ impl Reserved {
                         "a sleeping workflow had work to do; it no longer sleeps"
                     );
                     count_difference(if sleep == Sleep::Script { "script" } else { "trigger" });
-                    is_wrong = true;
+                    has_overslept = true;
                 }
                 let is_current = age == 0 || agenda.is_unchanged(workflow.id, age as u64);
                 agenda.hint(&workflow, hint, is_current, now);
@@ -310,19 +321,25 @@ impl Reserved {
         }
         if last.is_some_and(|last| last.has_serial != has_serial) {
             // Serial workflows search a longer past, and have to take turns at that.
-            agenda.workflows().for_each(|workflow| occurrences.forget_events(workflow));
+            for workflow in agenda.workflows() {
+                occurrences.forget_events(workflow);
+            }
         }
         let is_repeated = last.is_some_and(|last| last.slot == slot);
         let has_other_rules = last.is_some_and(|last| last.slot > slot || !occurrences.has_same_rules(last.slot, slot));
-        if let Some(last) = last.filter(|last| has_other_rules || last.chains != chains) {
+        if let Some(last) = last
+            && (has_other_rules || last.chains != chains)
+        {
             let has_changed = |chain| last.chains.contains(&chain) != chains.contains(&chain);
             agenda.revisit(|workflow| has_other_rules || workflow.chains().any(has_changed));
             plans.clear();
         }
-        if is_wrong {
-            mirrors.values_mut().for_each(|mirrored| mirrored.mirror.distrust_traces());
+        if has_overslept {
+            for mirrored in mirrors.values_mut() {
+                mirrored.mirror.distrust_traces();
+            }
         }
-        let settled_slots = SETTLED_SECONDS / scheduler.slot.as_secs().max(1);
+        let settled_slots = SETTLED_SECONDS / scheduler.slot_duration.as_secs().max(1);
         if has_other_rules {
             agenda.wake_quiet(0);
         } else if changes.is_reorganised && has_serial {
@@ -336,7 +353,9 @@ impl Reserved {
         }
         agenda.wake_with_successors(changes.woken);
         let step = agenda.begin(now, is_repeated, visits.awake);
-        step.unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
+        for workflow in &step.unsubscribe {
+            occurrences.forget_events(workflow);
+        }
         agenda.search(now, |started, unfinished| visits.searches(started, unfinished));
         plans.truncate(OPEN_SLOTS - 1);
         plans.push_front(Planned { slot, has_serial, chains, hints: context.hints.clone() });
@@ -348,28 +367,39 @@ impl Pass<'_> {
         self.scheduler.agenda.lock()
     }
 
+    /// Visits the woken workflows, and carries out the resulting step.
     async fn visit(&self) {
         let step = self.agenda().visit(self.slot.now());
         let workflows = step.checks.chunk_by(|one, next| one.workflow.id == next.workflow.id);
         self.awake.fetch_add(workflows.count(), Ordering::Relaxed);
-        self.send(step).await;
+        self.apply(step).await;
     }
 
-    async fn send(&self, Step { checks, sleepers, empty_runs, subscribe, unsubscribe }: Step) {
+    /// Carries out a step of the agenda.
+    async fn apply(&self, step: Step) {
+        let Step { checks, sleepers, empty_runs, subscribe, unsubscribe } = step;
         let InSlot { occurrences, context } = self.slot;
-        unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
-        subscribe.iter().for_each(|workflow| occurrences.expect_events(workflow, context));
-        sleepers.into_iter().for_each(|(id, sleep)| context.hints.expect(id, sleep));
-        // An operator that has no part in the slot stops listening.
-        checks.into_iter().for_each(|check| drop(self.checks.send(check)));
+        for workflow in &unsubscribe {
+            occurrences.forget_events(workflow);
+        }
+        for workflow in &subscribe {
+            occurrences.expect_events(workflow, context);
+        }
+        for (id, sleep) in sleepers {
+            context.hints.expect(id, sleep);
+        }
+        for check in checks {
+            // The receiver is gone if this operator has no part in the slot.
+            drop(self.checks.send(check));
+        }
         close(&occurrences.in_flight, empty_runs, context).await;
     }
 
-    /// Wakes the workflows with new events on a chain. Returns whether its logs could be read.
-    async fn follow_events(&self, pin: Pin) -> bool {
+    /// Wakes the workflows with new events on a chain. Fails if its logs could not be read.
+    async fn follow_events(&self, pin: Pin) -> Result<(), Unknown> {
         let InSlot { occurrences, context } = self.slot;
         let woken = occurrences.new_events(pin, context).await;
-        let is_read = woken.is_ok();
+        let result = if woken.is_ok() { Ok(()) } else { Err(Unknown) };
         // Only serial workflows catch up on old events. The others have to search with their own filters now.
         let cannot_wait = |workflow: &&Arc<Workflow>| {
             !workflow.is_serial(context.edition) && workflow.events().any(|(_, event)| event.chain_id == pin.chain_id)
@@ -378,15 +408,18 @@ impl Pass<'_> {
             .unwrap_or_else(|_| self.agenda().workflows().filter(cannot_wait).map(|workflow| workflow.id).collect());
         self.agenda().wake(woken);
         self.visit().await;
-        is_read
+        result
     }
 
+    /// Publishes the plan's numbers of workflows and reads. `changes` says how each chain's changes were learned.
     fn report(&self, changes: BTreeMap<u64, String>) {
         let agenda = self.agenda();
         let queued = agenda.backlog.len() + agenda.rotation.len();
-        let [current, stale, unknown] = agenda.reads.watched.counts();
-        let (awake, unanswered) = (self.awake.load(Ordering::Relaxed), self.unanswered.load(Ordering::Relaxed));
-        let (succeeded, failed) = ((current + stale).saturating_sub(unanswered), unknown + unanswered);
+        let ReadCounts { current, stale, unknown } = agenda.reads.watched.counts();
+        let awake = self.awake.load(Ordering::Relaxed);
+        let unanswered = self.unanswered.load(Ordering::Relaxed);
+        let succeeded = (current + stale).saturating_sub(unanswered);
+        let failed = unknown + unanswered;
         self.scheduler.stats.failures.count_watched(
             Work::Conditions,
             self.slot.context.slot,

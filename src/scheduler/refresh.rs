@@ -39,15 +39,17 @@ pub(super) struct Refresh<'a> {
     pin: Pin,
     mirror: &'a mut Mirror,
     early: &'a mut Option<Step>,
-    /// Set if the mirror is at the pin.
+    /// The deadline for beginning local reads. `None` unless the mirror is at the pin.
     local_until: Option<Deadline>,
-    /// Set when the first heavy read goes to the node.
+    /// The deadline for beginning heavy reads at the node. Set when the first one begins.
     heavy_until: Option<Deadline>,
+    /// How the chain's changes were learned, for the status.
     changes: Option<&'static str>,
 }
 
 impl<'a> Refresh<'a> {
-    pub(super) fn new(pin: Pin, Mirrored { mirror, early }: &'a mut Mirrored) -> Self {
+    pub(super) fn new(pin: Pin, mirrored: &'a mut Mirrored) -> Self {
+        let Mirrored { mirror, early } = mirrored;
         Self { pin, mirror, early, local_until: None, heavy_until: None, changes: None }
     }
 
@@ -64,9 +66,11 @@ impl<'a> Refresh<'a> {
     pub(super) async fn run(&mut self, pass: &Pass<'_>) {
         let chain = self.pin.chain_id;
         while self.has_work(pass) {
-            let dropped = std::mem::take(&mut pass.agenda().reads.watched.on(chain).dropped);
-            dropped.into_iter().for_each(|id| self.mirror.forget(id));
-            if !pass.agenda().reads.watched.on(chain).is_advanced {
+            let dropped = std::mem::take(&mut pass.agenda().reads.watched.chain_mut(chain).dropped);
+            for id in dropped {
+                self.mirror.forget(id);
+            }
+            if !pass.agenda().reads.watched.chain_mut(chain).is_advanced {
                 self.advance(pass).await;
             }
             let queue = pass.agenda().reads.watched.queue(chain);
@@ -80,6 +84,7 @@ impl<'a> Refresh<'a> {
         }
     }
 
+    /// Moves the mirror to the pin, and tells the agenda which reads have become stale.
     async fn advance(&mut self, pass: &Pass<'_>) {
         let mut step = self.mirror.advance(BlockNumHash::new(self.pin.number, self.pin.hash)).await;
         if let Some(step) = &mut step
@@ -97,16 +102,18 @@ impl<'a> Refresh<'a> {
             ChangeSource::Traces => "traces",
             ChangeSource::Reloading => "reloading",
         });
-        self.local_until = step.is_some().then(|| Deadline::after(pass.scheduler.slot * LOCAL_PERCENT / 100));
+        self.local_until = step.is_some().then(|| Deadline::after(pass.scheduler.slot_duration * LOCAL_PERCENT / 100));
         pass.agenda().advanced(self.pin.chain_id, step.map(|step| step.stale));
         pass.visit().await;
     }
 
-    /// Returns the reads that the node has to answer.
+    /// Runs reads on the mirror. Returns those that the node has to answer.
     async fn run_locally(&mut self, queue: Vec<(Job, u64)>, until: Deadline, pass: &Pass<'_>) -> Vec<Job> {
-        let (mut queue, mut remote) = (queue.into_iter().peekable(), Vec::new());
+        let mut queue = queue.into_iter().peekable();
+        let mut remote = Vec::new();
         while queue.peek().is_some() && !until.expired() && !pass.slot.context.gate.is_void() {
-            let (mut chunk, mut gas) = (Vec::new(), 0);
+            let mut chunk = Vec::new();
+            let mut gas = 0;
             while let Some((job, expected)) = queue.next_if(|(_, expected)| gas == 0 || gas + expected <= CHUNK_GAS) {
                 chunk.push(job);
                 gas += expected;
@@ -133,7 +140,7 @@ impl<'a> Refresh<'a> {
             pass.visit().await;
             // The reads of the workflows that this has woken do not wait behind heavy ones.
             if queue.peek().is_some_and(|(job, _)| job.gas > LIGHT_GAS)
-                && pass.agenda().reads.watched.on(self.pin.chain_id).has_new
+                && pass.agenda().reads.watched.chain_mut(self.pin.chain_id).has_new
             {
                 pass.agenda().reads.watched.requeue(self.pin.chain_id, queue.map(|(job, _)| job.id));
                 break;

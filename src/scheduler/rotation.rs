@@ -24,8 +24,9 @@ const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
 /// The workflows that wait for their turn. Below the limit, none is left after a slot.
 #[derive(Default)]
 pub(super) struct Rotation {
-    /// Those of small and of large accounts, by hash.
+    /// The workflows of small and of large accounts, sorted by the hash of their id.
     waiting: [BTreeSet<(u64, WorkflowId)>; 2],
+    /// The number of each account's workflows.
     published: AddressMap<u32>,
 }
 
@@ -41,7 +42,9 @@ impl Rotation {
     /// Changes the number of an account's workflows.
     pub(super) fn count(&mut self, account: Address, change: i32) {
         let count = self.published.remove(&account).unwrap_or_default().saturating_add_signed(change);
-        self.published.extend((count > 0).then_some((account, count)));
+        if count > 0 {
+            self.published.insert(account, count);
+        }
     }
 
     pub(super) fn push(&mut self, workflow: &Workflow) {
@@ -54,7 +57,8 @@ impl Rotation {
         self.waiting.iter_mut().flat_map(move |waiting| {
             let parts = waiting.len().div_ceil(most).next_power_of_two();
             // With reversed bits, the part of an operator that counts more workflows lies within that of the others.
-            let (position, width) = (slot.reverse_bits(), u64::MAX >> parts.ilog2());
+            let position = slot.reverse_bits();
+            let width = u64::MAX >> parts.ilog2();
             waiting.extract_if((position & !width, 0)..=(position | width, WorkflowId::MAX), |_| true).map(|(_, id)| id)
         })
     }
@@ -73,7 +77,9 @@ mod tests {
         let mut rotation = Rotation::default();
         rotation.count(Address::ZERO, count as i32);
         rotation.push(&Workflow { account: Address::repeat_byte(1), ..Workflow::bare(0) });
-        (1..=count).for_each(|id| rotation.push(&Workflow::bare(id)));
+        for id in 1..=count {
+            rotation.push(&Workflow::bare(id));
+        }
         rotation.take(slot, 100).collect()
     }
 

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::U256;
+use ditto_chain::ContractsConfig;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::Payer;
@@ -14,23 +15,30 @@ use ditto_workflow::registry::Workflow;
 use crate::due::TriggerCheck;
 use crate::slot_state::hints::Sleep;
 
-/// What the rules say about a workflow in the slot. No answer waits or has an effect.
+/// The target chain, and Ditto's contracts there.
+#[derive(Clone, Copy)]
+pub(super) struct TargetChain {
+    pub id: u64,
+    pub contracts: ContractsConfig,
+}
+
+/// What the trigger rules say about a workflow in the slot. No method blocks or has a side effect.
 pub(super) trait Timetable: Sync {
     /// Its checks in this slot.
     fn checks(&self, workflow: &Arc<Workflow>) -> Vec<TriggerCheck>;
-    /// A slot from `from` on before which it has no check; `None` if it never has one again.
+    /// A lower bound, `from` or later, for the slot of its next check; `None` if it never has one again.
     fn next_check(&self, workflow: &Workflow, from: Slot) -> Option<Slot>;
-    /// A slot from which on it has no checks, if its validity ends.
+    /// The slot at which its checks end; `None` if it is valid forever.
     fn expiry(&self, workflow: &Workflow) -> Option<Slot>;
     /// The first slot that starts at this second or later.
     fn slot_from(&self, workflow: &Workflow, second: u64) -> Slot;
-    /// Whether a skipped slot needs no record, because none of its due times stays open until a retry.
+    /// Whether it gets a new due time before an old one would be retried. Skipping a slot then needs no record.
     fn is_continuous(&self, workflow: &Workflow) -> bool;
     /// Whether it has event triggers, and every change of their events wakes it.
     fn follows_events(&self, workflow: &Arc<Workflow>) -> bool;
     /// Whether its events are unknown until a search in the background ends, which wakes it.
     fn awaits_events(&self, workflow: &Arc<Workflow>) -> bool;
-    /// Whose turns and allowance its reads use.
+    /// The payer to which its reads are charged.
     fn payer(&self, workflow: &Workflow) -> Payer;
 }
 
@@ -51,7 +59,7 @@ pub(super) struct Now<'a> {
 pub(super) struct Step {
     /// Evaluate these.
     pub checks: Vec<TriggerCheck>,
-    /// Of their workflows, expect these to have no work.
+    /// The workflows in `checks` that are only rechecked, and are expected to have no work.
     pub sleepers: Vec<(WorkflowId, Sleep)>,
     /// Close these due times of sleepers, so that they are not retried.
     pub empty_runs: Vec<(WorkflowId, Slot)>,

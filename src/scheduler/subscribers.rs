@@ -19,6 +19,7 @@ enum Part {
     Word { position: u8, is_signed: bool },
 }
 
+/// A read, the part of its answer that matters, a threshold for that part, and the subscriber.
 type Key = (QueryId, Part, U256, WorkflowId);
 
 #[derive(Default)]
@@ -31,20 +32,22 @@ impl Subscribers {
     }
 
     pub(super) fn remove(&mut self, query: QueryId, condition: Option<&Condition>, workflow: WorkflowId) {
-        keys(query, condition, workflow).iter().for_each(|key| _ = self.0.remove(key));
+        for key in keys(query, condition, workflow) {
+            self.0.remove(&key);
+        }
     }
 
     pub(super) fn has(&self, query: QueryId) -> bool {
-        self.of(query).next().is_some()
+        self.workflows(query).next().is_some()
     }
 
     /// One of a read's subscribers. Consecutive numbers reach all of them.
-    pub(super) fn in_turn(&self, query: QueryId, number: usize) -> Option<WorkflowId> {
-        self.of(query).nth(number.checked_rem(self.of(query).count())?)
+    pub(super) fn round_robin(&self, query: QueryId, number: usize) -> Option<WorkflowId> {
+        self.workflows(query).nth(number.checked_rem(self.workflows(query).count())?)
     }
 
     /// A read's subscribers, with duplicates.
-    fn of(&self, query: QueryId) -> impl Iterator<Item = WorkflowId> {
+    fn workflows(&self, query: QueryId) -> impl Iterator<Item = WorkflowId> {
         self.0.range((query, Part::Whole, U256::ZERO, 0)..).take_while(move |key| key.0 == query).map(|key| key.3)
     }
 

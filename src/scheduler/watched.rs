@@ -57,11 +57,21 @@ impl Watch {
     }
 }
 
+/// A payer's share of the mirrored state.
 #[derive(Default)]
 struct Usage {
     /// The allowance beyond [`FREE_ENTRIES`].
     funded: usize,
     entries: usize,
+}
+
+/// The numbers of watched reads, by their state.
+#[derive(Default)]
+pub(super) struct ReadCounts {
+    pub current: usize,
+    pub stale: usize,
+    /// Those on chains that have not advanced to the slot's pin.
+    pub unknown: usize,
 }
 
 /// The reads of one chain.
@@ -98,13 +108,14 @@ impl Watched {
     pub(super) fn begin(&mut self, slot: Slot) {
         self.slot = slot;
         for chain in self.chains.values_mut() {
-            (chain.is_advanced, chain.tried) = (false, BTreeSet::new());
+            chain.is_advanced = false;
+            chain.tried = BTreeSet::new();
             let volatile = std::mem::take(&mut chain.volatile).into_iter();
             chain.stale.extend(volatile.filter(|id| self.watches.contains_key(id)).map(|id| (id, slot)));
         }
     }
 
-    pub(super) fn on(&mut self, chain: u64) -> &mut OnChain {
+    pub(super) fn chain_mut(&mut self, chain: u64) -> &mut OnChain {
         self.chains.entry(chain).or_default()
     }
 
@@ -112,18 +123,20 @@ impl Watched {
         self.payers.entry(payer).or_default().funded = (wei / U256::from(WEI_PER_ENTRY)).saturating_to();
     }
 
+    /// Watches a read, or returns the id of an equal one. A richer payer takes over its cost.
     pub(super) fn add(&mut self, chain: u64, query: Query, payer: Payer) -> QueryId {
         let on_chain = self.chains.entry(chain).or_default();
         let Some((id, watch)) = on_chain.ids.get(&query).and_then(|id| Some((*id, self.watches.get_mut(id)?))) else {
             self.last_id += 1;
-            let (id, query, answer) = (self.last_id, Arc::new(query), Answer::Unknown);
+            let id = self.last_id;
+            let query = Arc::new(query);
             on_chain.ids.insert(query.clone(), id);
             on_chain.stale.insert(id, self.slot);
             on_chain.has_new = true;
             let watch = Watch {
                 chain,
                 query,
-                answer,
+                answer: Answer::Unknown,
                 is_answered: false,
                 payer,
                 gas: USUAL_GAS,
@@ -146,7 +159,7 @@ impl Watched {
     pub(super) fn remove(&mut self, id: QueryId) {
         let Some(watch) = self.watches.remove(&id) else { return };
         self.payers.entry(watch.payer).or_default().entries -= watch.entries;
-        let chain = self.on(watch.chain);
+        let chain = self.chain_mut(watch.chain);
         chain.ids.remove(&watch.query);
         chain.stale.remove(&id);
         chain.dropped.push(id);
@@ -201,11 +214,16 @@ impl Watched {
     pub(super) fn queue(&mut self, chain: u64) -> Vec<(Job, u64)> {
         let OnChain { stale, tried, has_new, .. } = self.chains.entry(chain).or_default();
         *has_new = false;
-        let entry = |(id, since): (&QueryId, &Slot)| {
-            let watch = self.watches.get(id)?;
-            Some((watch.gas / (self.slot.saturating_sub(*since) + 1), *id, watch))
-        };
-        let mut queue: Vec<_> = stale.iter().filter(|(id, _)| tried.insert(**id)).filter_map(entry).collect();
+
+        let mut queue = Vec::new();
+        for (id, since) in stale.iter() {
+            if tried.insert(*id)
+                && let Some(watch) = self.watches.get(id)
+            {
+                let cost = watch.gas / (self.slot.saturating_sub(*since) + 1);
+                queue.push((cost, *id, watch));
+            }
+        }
         queue.sort_unstable_by_key(|(cost, id, _)| (*cost, *id));
         let mut used: HashMap<Payer, u64> = HashMap::default();
         for (cost, _, watch) in &mut queue {
@@ -222,8 +240,10 @@ impl Watched {
 
     /// Returns reads to the next queue.
     pub(super) fn requeue(&mut self, chain: u64, ids: impl Iterator<Item = QueryId>) {
-        let tried = &mut self.on(chain).tried;
-        ids.for_each(|id| _ = tried.remove(&id));
+        let tried = &mut self.chain_mut(chain).tried;
+        for id in ids {
+            tried.remove(&id);
+        }
     }
 
     /// Gives a call more gas from now on, and another turn in this slot.
@@ -241,7 +261,8 @@ impl Watched {
         let usage = self.payers.entry(watch.payer).or_default();
         let others = usage.entries - watch.entries;
         let fits = !is_crowded || others + entries <= usage.funded.saturating_add(FREE_ENTRIES);
-        (watch.gas, watch.entries) = (gas, if fits { entries } else { 0 });
+        watch.gas = gas;
+        watch.entries = if fits { entries } else { 0 };
         usage.entries = others + watch.entries;
         fits
     }
@@ -253,11 +274,13 @@ impl Watched {
         chain.stale.remove(&id);
         watch.spent += watch.gas;
         watch.is_answered = true;
-        chain.volatile.extend(is_volatile.then_some(id));
+        if is_volatile {
+            chain.volatile.push(id);
+        }
         Some((std::mem::replace(&mut watch.answer, answer), &watch.answer))
     }
 
-    /// The number of the check of funds that a read's last run makes due, if any.
+    /// If a read's last run has crossed a multiple of [`GAS_PER_FUNDS_CHECK`], the sequence number of that check.
     pub(super) fn funds_check(&self, id: QueryId) -> Option<usize> {
         let watch = self.watches.get(&id)?;
         // The offset spreads the checks of reads that began together.
@@ -267,16 +290,21 @@ impl Watched {
 
     /// Puts first the reads that have been stale the longest.
     pub(super) fn sort_by_age(&mut self, chain: u64, jobs: &mut [Job]) {
-        let stale = &self.on(chain).stale;
+        let stale = &self.chain_mut(chain).stale;
         jobs.sort_by_cached_key(|job| stale.get(&job.id).copied());
     }
 
-    /// The number of reads with a current answer, of stale ones, and of those whose chain has not advanced.
-    pub(super) fn counts(&self) -> [usize; 3] {
-        self.chains.values().fold([0; 3], |[current, stale, unknown], chain| match chain.is_advanced {
-            true => [current + chain.ids.len() - chain.stale.len(), stale + chain.stale.len(), unknown],
-            false => [current, stale, unknown + chain.ids.len()],
-        })
+    pub(super) fn counts(&self) -> ReadCounts {
+        let mut counts = ReadCounts::default();
+        for chain in self.chains.values() {
+            if chain.is_advanced {
+                counts.current += chain.ids.len() - chain.stale.len();
+                counts.stale += chain.stale.len();
+            } else {
+                counts.unknown += chain.ids.len();
+            }
+        }
+        counts
     }
 }
 
@@ -312,7 +340,9 @@ mod tests {
         let mut watched = Watched::default();
         for number in 0..10_000 {
             let id = watch(&mut watched, number, number % 1_000);
-            (0..3).for_each(|_| watched.needs_gas(id));
+            for _ in 0..3 {
+                watched.needs_gas(id);
+            }
         }
         // The time in which one core runs each of them once.
         watched.begin(370);

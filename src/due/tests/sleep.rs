@@ -213,7 +213,9 @@ async fn a_sleeper_that_a_recheck_contradicts_is_counted_and_stays_awake() {
     for slot in 300..304 {
         let context = operator.context(slot);
         let checks = operator.awake(&workflows, &context).await;
-        checks.iter().for_each(|check| context.hints.add(&check.workflow, idle_at(0)));
+        for check in &checks {
+            context.hints.add(&check.workflow, idle_at(0));
+        }
         context.hints.ran(&workflows[1], &Report::without_run(Outcome::Calls(Vec::new())), true);
         awake.push(checks.iter().map(|check| check.workflow.id - ID).collect::<Vec<_>>());
     }

@@ -23,7 +23,7 @@ use super::warning::warning;
 use super::watches::{ALTERNATIVES, Group, TriggerId, Watches, group_of};
 use crate::observe::failures::Failures;
 
-/// A page with this many unwanted logs of one event costs more than a separate search would.
+/// If a response has this many logs of one event that no trigger wants, separate queries are cheaper.
 const UNWANTED_LOGS: usize = 1_000;
 /// After this many refusals in a row, a filter is split.
 const REFUSALS: u8 = 2;
@@ -36,11 +36,19 @@ const LOG_INTERVAL: Duration = Duration::from_secs(30);
 /// The triggers that can share a filter.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Class {
-    /// All whose first filtered topic has this position, or 0.
+    /// All triggers with this [`Group::position`].
     Shared(usize),
+    /// The triggers of one contract and event.
     Group(Group),
-    /// With all of its topics.
+    /// A single trigger, whose filter has all of its topics.
     Alone(TriggerId),
+}
+
+/// The narrower class to which a trigger has moved from the shared one.
+#[derive(Clone, Copy)]
+enum Separation {
+    Group,
+    Alone,
 }
 
 /// The state of a class's search.
@@ -72,11 +80,12 @@ pub(super) struct Backfill {
     rpc: Arc<Rpc>,
     watches: Arc<Mutex<Watches>>,
     failures: Arc<Failures>,
-    /// The triggers that have left the shared class, and whether each is alone.
-    separated: BTreeMap<TriggerId, bool>,
+    /// The triggers that have left the shared class.
+    separated: BTreeMap<TriggerId, Separation>,
     progress: BTreeMap<Class, Progress>,
     /// Classes take turns, so that a slow one delays the others by one page at a time.
     last_class: Option<Class>,
+    /// When the warning was last logged.
     logged: Option<Instant>,
 }
 
@@ -102,11 +111,12 @@ impl Backfill {
                     Some(search) => self.step(&search).await,
                     None => Ok(()),
                 };
-                let error = searched.and(self.date_one().await).err();
+                let error = searched.and(self.resolve_start_time().await).err();
                 self.report(error.as_ref());
-                match error {
-                    Some(_) => tokio::time::sleep(RETRY_DELAY).await,
-                    None => tokio::task::yield_now().await,
+                if error.is_some() {
+                    tokio::time::sleep(RETRY_DELAY).await;
+                } else {
+                    tokio::task::yield_now().await;
                 }
             }
             self.separated.clear();
@@ -125,14 +135,15 @@ impl Backfill {
         watches.next_undated().is_some() || watches.incomplete().any(|(_, watch)| watch.known.next_gap().is_some())
     }
 
-    /// Finds the block at which the next undated triggers begin. It decides nothing: a check adds any blocks that are missing.
-    async fn date_one(&self) -> Result<(), RpcError> {
+    /// Converts the start time of the next undated triggers into a block number. The result need not be exact, because a
+    /// check adds any blocks that are missing.
+    async fn resolve_start_time(&self) -> Result<(), RpcError> {
         let tip = self.watches.lock().tip;
         let seconds = self.watches.lock().next_undated();
         let Some((tip, seconds)) = tip.zip(seconds) else { return Ok(()) };
         yield_to_due_work(&self.rpc).await;
         let after = block_at(&self.rpc, tip.number, seconds).await?;
-        self.watches.lock().date(seconds, after.unwrap_or_default());
+        self.watches.lock().set_start(seconds, after.unwrap_or_default());
         Ok(())
     }
 
@@ -143,9 +154,9 @@ impl Backfill {
             let Some(gap) = watch.known.next_gap() else { continue };
             let (group, _) = group_of(&watch.filter);
             let class = match self.separated.get(&id) {
-                None => Class::Shared(group.2),
-                Some(false) => Class::Group(group),
-                Some(true) => Class::Alone(id),
+                None => Class::Shared(group.position),
+                Some(Separation::Group) => Class::Group(group),
+                Some(Separation::Alone) => Class::Alone(id),
             };
             classes.entry(class).or_default().push(Member { id, filter: watch.filter.clone(), gap });
         }
@@ -154,7 +165,7 @@ impl Backfill {
         self.last_class = Some(class);
         let mut members = classes.remove(&class)?;
         let first = members.first()?.filter.clone();
-        let ((.., position), _) = group_of(&first);
+        let (Group { position, .. }, _) = group_of(&first);
         let mut filter = shared_filter(&mut members, position)?;
         if matches!(class, Class::Alone(_)) {
             filter.topics = first.log_topics();
@@ -162,9 +173,10 @@ impl Backfill {
         Some(Search { class, position, members, filter, tip: watches.tip?, rewinds: watches.rewinds })
     }
 
+    /// Queries the newest block range of a search, and applies the result.
     async fn step(&mut self, search: &Search) -> Result<(), RpcError> {
         let Search { filter, tip, .. } = search;
-        // The newest blocks are those that a restart has missed, so they are due work themselves.
+        // Only old ranges yield. The newest blocks are those missed during a restart, and due runs wait for them.
         if filter.to + LOG_RANGE_BLOCKS < tip.number {
             yield_to_due_work(&self.rpc).await;
         }
@@ -181,10 +193,14 @@ impl Backfill {
             }
             Err(error) if error.is_pruned() => self.mark_pruned(|gap| gap.is_pruned || gap.after < filter.to),
             Err(error) => {
-                progress.refusals += u8::from(is_filters_fault(&self.rpc, *tip, filter.to, &error).await);
+                if is_filters_fault(&self.rpc, *tip, filter.to, &error).await {
+                    progress.refusals += 1;
+                }
                 if progress.refusals == REFUSALS {
                     progress.refusals = 0;
-                    search.members.iter().for_each(|member| self.separate(member.id, search.class));
+                    for member in &search.members {
+                        self.separate(member.id, search.class);
+                    }
                 }
                 return Err(error);
             }
@@ -192,16 +208,17 @@ impl Backfill {
         Ok(())
     }
 
-    /// Bisects the members' first blocks, of which the oldest is pruned.
+    /// Finds the newest of the members' first blocks whose logs are pruned. The oldest one is known to be.
     async fn last_pruned_start(&self, search: &Search) -> Result<u64, RpcError> {
         let starts = Vec::from_iter(search.members.iter().map(|member| member.gap.after + 1).collect::<BTreeSet<_>>());
         let mut pruned = 0;
         let mut kept = starts.len();
         while pruned + 1 < kept {
             let middle = pruned.midpoint(kept);
-            match has_pruned_logs(&self.rpc, starts[middle], search.tip.number).await? {
-                true => pruned = middle,
-                false => kept = middle,
+            if has_pruned_logs(&self.rpc, starts[middle], search.tip.number).await? {
+                pruned = middle;
+            } else {
+                kept = middle;
             }
         }
         Ok(starts[pruned])
@@ -215,7 +232,8 @@ impl Backfill {
         // By group: the value in the group's topic of each log that no trigger wants.
         let mut unwanted: BTreeMap<Group, Vec<B256>> = BTreeMap::new();
         for log in page.logs.into_iter().filter_map(LogEntry::from_log) {
-            let group = (log.address, log.topics.first().copied().unwrap_or_default(), search.position);
+            let signature = log.topics.first().copied().unwrap_or_default();
+            let group = Group { emitter: log.address, signature, position: search.position };
             let value = log.topics.get(search.position).copied();
             if !watches.add(group, &event(self.rpc.chain(), log)) {
                 unwanted.entry(group).or_default().extend(value);
@@ -228,31 +246,39 @@ impl Backfill {
         }
         drop(watches);
         for (group, values) in unwanted.into_iter().filter(|(_, values)| values.len() >= UNWANTED_LOGS) {
-            self.avoid(search, group, &values.into_iter().collect());
+            self.separate_noisy(search, group, &values.into_iter().collect());
         }
     }
 
-    /// Separates the members through which a filter has matched unwanted logs: those that asked for them by their first
-    /// topic, or else those whose contract was combined with another member's event or value.
-    fn avoid(&mut self, search: &Search, group: Group, values: &BTreeSet<B256>) {
-        let has_asked = |member: &&Member| {
+    /// Separates the members that made a filter match unwanted logs. These are the members whose first filtered topic
+    /// accepts the logs. If there are none, their contract was combined with another member's event or value, and all
+    /// members with that contract are separated.
+    fn separate_noisy(&mut self, search: &Search, group: Group, values: &BTreeSet<B256>) {
+        let accepts_logs = |member: &&Member| {
             let (own, accepted) = group_of(&member.filter);
             own == group && accepted.iter().any(|value| values.contains(value))
         };
-        let askers: Vec<TriggerId> = search.members.iter().filter(has_asked).map(|member| member.id).collect();
-        if askers.is_empty() {
-            let of_contract = search.members.iter().filter(|member| member.filter.emitter == group.0);
-            self.separated.extend(of_contract.map(|member| (member.id, false)));
+        let accepting: Vec<TriggerId> = search.members.iter().filter(accepts_logs).map(|member| member.id).collect();
+        if accepting.is_empty() {
+            let same_contract = search.members.iter().filter(|member| member.filter.emitter == group.emitter);
+            self.separated.extend(same_contract.map(|member| (member.id, Separation::Group)));
         }
-        self.separated.extend(askers.into_iter().map(|id| (id, true)));
+        self.separated.extend(accepting.into_iter().map(|id| (id, Separation::Alone)));
     }
 
-    /// Gives a trigger a narrower filter. If even its own is refused, its checks search, and report the error.
+    /// Moves a trigger to a narrower class. If the endpoint refuses even the trigger's own filter, the trigger is detached:
+    /// its checks then query the logs themselves, and report the error.
     fn separate(&mut self, id: TriggerId, class: Class) {
-        self.separated.insert(id, !matches!(class, Class::Shared(_)));
+        let separation = match class {
+            Class::Shared(_) => Separation::Group,
+            Class::Group(_) | Class::Alone(_) => Separation::Alone,
+        };
+        self.separated.insert(id, separation);
         let mut watches = self.watches.lock();
         let gap = watches.get(id).and_then(|watch| watch.known.gaps.first().copied());
-        if let Some(gap) = gap.filter(|_| matches!(class, Class::Alone(_))) {
+        if let Some(gap) = gap
+            && matches!(class, Class::Alone(_))
+        {
             watches.detach(id, gap.after);
         }
     }
@@ -260,11 +286,15 @@ impl Backfill {
     fn mark_pruned(&self, is_pruned: impl Fn(&Gap) -> bool) {
         let mut watches = self.watches.lock();
         for id in watches.incomplete().map(|(id, _)| id).collect::<Vec<_>>() {
-            watches.edit(id, |known| known.gaps.iter_mut().for_each(|gap| gap.is_pruned = is_pruned(gap)));
+            watches.edit(id, |known| {
+                for gap in &mut known.gaps {
+                    gap.is_pruned = is_pruned(gap);
+                }
+            });
         }
     }
 
-    /// Says on which workflows the operator abstains, and for how many blocks.
+    /// Logs and publishes the warning about workflows with gaps, or clears it.
     fn report(&mut self, error: Option<&RpcError>) {
         let chain = self.rpc.chain();
         let warning = warning(&self.watches.lock(), chain, error);
@@ -278,7 +308,7 @@ impl Backfill {
     }
 }
 
-/// The filter for the members with the newest gaps, as many as fit into one. It removes the others.
+/// Builds one filter for as many members as fit, those with the newest gaps first. Removes the other members.
 fn shared_filter(members: &mut Vec<Member>, position: usize) -> Option<LogFilter> {
     members.sort_by_key(|member| Reverse(member.gap.to));
     let Gap { mut after, to, .. } = members.first()?.gap;

@@ -1,4 +1,4 @@
-//! What is known of one trigger's events.
+//! One trigger's indexed events, and the block ranges that have yet to be searched.
 
 use ditto_chain::LogEntry;
 use ditto_sandbox::Event;
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 /// Each restart or outage during a long search adds a gap. Beyond this number, the newest two are joined.
 const MAX_GAPS: usize = 8;
 
-/// The blocks after one block, up to another, that have not been searched.
+/// The blocks `after + 1..=to`, which have not been searched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Gap {
     pub after: u64,
@@ -17,9 +17,9 @@ pub(super) struct Gap {
     pub is_pruned: bool,
 }
 
-/// The events of a trigger after one block, up to another, except those in the gaps.
+/// A trigger's events in the blocks `after + 1..=to`, except those in the gaps.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Known {
+pub(super) struct KnownEvents {
     pub after: u64,
     pub to: u64,
     /// By block and index.
@@ -28,8 +28,8 @@ pub(super) struct Known {
     pub gaps: Vec<Gap>,
 }
 
-impl Known {
-    pub(super) fn nothing(after: u64) -> Self {
+impl KnownEvents {
+    pub(super) fn empty(after: u64) -> Self {
         Self { after, to: after, logs: Vec::new(), gaps: Vec::new() }
     }
 
@@ -51,7 +51,7 @@ impl Known {
         }
     }
 
-    /// Moves the beginning, in either direction.
+    /// Moves the start of the range. Moving it back adds a gap, and moving it forward drops events.
     pub(super) fn begin_after(&mut self, after: u64) {
         if after < self.after {
             match self.gaps.first_mut() {
@@ -63,7 +63,9 @@ impl Known {
         self.to = self.to.max(after);
         self.logs.retain(|log| log.block_number > after);
         self.gaps.retain(|gap| gap.to > after);
-        if let Some(first) = self.gaps.first_mut().filter(|first| first.after < after) {
+        if let Some(first) = self.gaps.first_mut()
+            && first.after < after
+        {
             *first = Gap { after, to: first.to, is_pruned: false };
         }
     }
@@ -85,7 +87,7 @@ impl Known {
         }
     }
 
-    /// Shortens the gaps that end in these blocks, whose logs have been added.
+    /// Records that the blocks `from..=to` have been searched, which shortens the gaps that end in them.
     pub(super) fn searched(&mut self, from: u64, to: u64) {
         for gap in self.gaps.iter_mut().filter(|gap| (from..=to).contains(&gap.to)) {
             gap.to = from.saturating_sub(1);
@@ -115,7 +117,7 @@ mod tests {
     proptest! {
         #[test]
         fn a_block_outside_the_gaps_has_been_searched(steps in prop::collection::vec((0..5, 1..100_u64, 0..20_u64), 0..80)) {
-            let mut known = Known::nothing(50);
+            let mut known = KnownEvents::empty(50);
             let mut searched = BTreeSet::new();
             for (kind, block, length) in steps {
                 match kind {

@@ -3,10 +3,10 @@
 //! The logs of new blocks are requested once for all triggers of an event. So requests do not grow with the number of
 //! triggers, and an idle trigger needs no evaluation. `store` keeps the result across restarts.
 //!
-//! A check searches a short past by itself. A long past, or the blocks that the operator has missed, become a gap that
+//! A check queries a short range by itself. A long range, or the blocks that the operator has missed, become a gap that
 //! `backfill` searches for all triggers together. Until then, the operator abstains on the workflows with gaps.
 //!
-//! Not every answer can be verified, so late logs get further chances: the next slot reads each block again.
+//! An endpoint may return a block's logs late, which cannot always be detected. So the next slot reads each block again.
 
 mod backfill;
 mod known;
@@ -33,7 +33,7 @@ use tokio::task::JoinSet;
 use super::blocks::REORG_DEPTH;
 use super::executions::IndexOptions;
 use backfill::Backfill;
-use known::{Known, event};
+use known::{KnownEvents, event};
 use own_search::OwnSearch;
 use store::EventStore;
 use watches::{SHORT_BLOCKS, Watches};
@@ -46,16 +46,32 @@ const ATTEMPTS: u8 = 4;
 
 /// Why a trigger's events are unknown.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum Unread {
+pub(crate) enum EventsError {
     #[error("some of its blocks are not searched yet")]
     Gap,
     #[error(transparent)]
     Rpc(#[from] RpcError),
 }
 
+/// A request for one trigger's events.
+#[derive(Clone, Copy)]
+pub(crate) struct EventQuery<'a> {
+    pub workflow: &'a Arc<Workflow>,
+    /// The trigger's index in the workflow.
+    pub index: u8,
+    pub filter: &'a EventFilter,
+    /// The first position of interest.
+    pub from: Position,
+    /// The last block of interest.
+    pub pin: Pin,
+    /// The search may stop once it has more events than this many runs can handle.
+    pub runs: usize,
+}
+
+/// The outcome of the last calls of [`EventIndex::advance`].
 #[derive(Default)]
 struct LastAdvance {
-    /// The block after which the last complete one began.
+    /// The block after which the last complete advance began.
     after: Option<u64>,
     /// The attempts since then that were cancelled, or are in progress.
     unfinished: u8,
@@ -63,12 +79,13 @@ struct LastAdvance {
     outage: Option<RpcError>,
 }
 
+/// The events of all triggers on one chain.
 pub(crate) struct EventIndex {
     node: Batcher,
     watches: Arc<Mutex<Watches>>,
     /// Locked during an advance.
     advancing: tokio::sync::RwLock<LastAdvance>,
-    /// Wakes the search of the gaps. Without one, checks search them.
+    /// Wakes the backfill task. `None` if there is none, and checks search the gaps themselves.
     backfill: Option<Arc<Notify>>,
     _tasks: JoinSet<()>,
 }
@@ -117,14 +134,14 @@ impl EventIndex {
         let is_reorganised = !self.node.rpc().is_ancestor(tip, pin).await?;
         let after = if is_reorganised { self.last_kept(tip, pin, previous.after.is_none()).await? } else { tip.number };
         let oldest = after.saturating_sub(REORG_DEPTH);
-        let again = previous.after.unwrap_or(after).clamp(oldest, after);
-        let rereads = tip.number / REREAD_BLOCKS != pin.number / REREAD_BLOCKS;
-        // A restart has no headers to rule out searches, and the shared search needs far fewer requests.
-        let is_shared = (previous.after.is_none() || unfinished >= ATTEMPTS) && self.backfill.is_some();
-        let is_short = !is_shared && self.is_short(after, pin, unfinished == 0).await?;
-        let filters = if is_short { self.watches.lock().filters(again + 1, pin.number) } else { Vec::new() };
+        let reread_after = previous.after.unwrap_or(after).clamp(oldest, after);
+        let rereads_all = tip.number / REREAD_BLOCKS != pin.number / REREAD_BLOCKS;
+        // After a restart, no cached headers can rule out queries, and the backfill needs far fewer requests.
+        let leaves_to_backfill = (previous.after.is_none() || unfinished >= ATTEMPTS) && self.backfill.is_some();
+        let is_short = !leaves_to_backfill && self.is_short(after, pin, unfinished == 0).await?;
+        let filters = if is_short { self.watches.lock().filters(reread_after + 1, pin.number) } else { Vec::new() };
         let searches = filters.into_iter().map(|(group, mut filter)| async move {
-            if rereads && filter.topics.len() > group.2 {
+            if rereads_all && filter.topics.len() > group.position {
                 filter.from = oldest + 1;
             }
             (group, self.node.logs(pin, &filter).await)
@@ -145,12 +162,17 @@ impl EventIndex {
         }
         for (group, logs) in found {
             match logs {
-                Ok(logs) => logs.into_iter().for_each(|log| _ = watches.add(group, &self.event(log))),
+                Ok(logs) => {
+                    for log in logs {
+                        watches.add(group, &self.event(log));
+                    }
+                }
+                // The blocks become a gap, whose search reports the error if it persists.
                 Err(_) => watches.skip_group(group, after, pin.number),
             }
         }
         if !is_short {
-            watches.skip(again.min(after.saturating_sub(REREAD_BLOCKS)), pin.number);
+            watches.skip(reread_after.min(after.saturating_sub(REREAD_BLOCKS)), pin.number);
         }
         watches.reach(pin);
         self.wake_backfill();
@@ -160,11 +182,12 @@ impl EventIndex {
     /// Whether an advance reads the blocks after this one. Otherwise they become a gap. A long slot may have many blocks.
     async fn is_short(&self, after: u64, pin: BlockNumHash, keeps_up: bool) -> Result<bool, RpcError> {
         let rpc = self.node.rpc();
-        let most = if keeps_up { page_blocks(rpc).clamp(SHORT_BLOCKS, LOG_RANGE_BLOCKS) } else { SHORT_BLOCKS };
-        Ok(pin.number - after <= most && !has_pruned_logs(rpc, after + 1, pin.number).await?)
+        let max_blocks = if keeps_up { page_blocks(rpc).clamp(SHORT_BLOCKS, LOG_RANGE_BLOCKS) } else { SHORT_BLOCKS };
+        Ok(pin.number - after <= max_blocks && !has_pruned_logs(rpc, after + 1, pin.number).await?)
     }
 
-    /// The last block whose events hold, after a reorganisation has replaced the tip. It may be deep if the operator was down.
+    /// The last block whose events stay valid after a reorganisation has replaced the tip. If the operator was down, the
+    /// reorganisation may have any depth.
     async fn last_kept(&self, tip: BlockNumHash, pin: BlockNumHash, was_down: bool) -> Result<u64, RpcError> {
         let usual = tip.number.min(pin.number).saturating_sub(REORG_DEPTH);
         let checkpoints = self.watches.lock().checkpoints.clone();
@@ -184,7 +207,9 @@ impl EventIndex {
     }
 
     fn wake_backfill(&self) {
-        self.backfill.iter().for_each(|backfill| backfill.notify_one());
+        if let Some(backfill) = &self.backfill {
+            backfill.notify_one();
+        }
     }
 
     pub(crate) fn triggers(&self) -> usize {
@@ -217,7 +242,11 @@ impl EventIndex {
     /// Drops the stored triggers of workflows that were cancelled while the operator was down.
     pub(crate) fn retain(&self, is_published: impl Fn(WorkflowId) -> bool) {
         let mut watches = self.watches.lock();
-        watches.ids().into_iter().filter(|(workflow, _)| !is_published(*workflow)).for_each(|id| watches.retire(id));
+        for (workflow, index) in watches.ids() {
+            if !is_published(workflow) {
+                watches.retire((workflow, index));
+            }
+        }
     }
 
     /// Drops a trigger, which then has to search its past again.
@@ -231,38 +260,32 @@ impl EventIndex {
         std::mem::take(&mut self.watches.lock().changed).into_iter().collect()
     }
 
-    /// A trigger's events from a position up to the pin, by block and index: all of them, or more than this many runs can
-    /// get.
-    pub(crate) async fn since(
-        &self,
-        workflow: &Arc<Workflow>,
-        (index, filter): (u8, &EventFilter),
-        (from, pin): (Position, Pin),
-        runs: usize,
-    ) -> Result<Vec<Event>, Unread> {
+    /// Returns a trigger's events, ordered by block and log index.
+    pub(crate) async fn events(&self, query: EventQuery<'_>) -> Result<Vec<Event>, EventsError> {
+        let EventQuery { workflow, index, filter, from, pin, runs } = query;
         self.advance(pin, false).await?;
         let after = from.block.saturating_sub(1);
-        let mut known = Known::nothing(after);
+        let mut known = KnownEvents::empty(after);
         // The known events are on this block's chain. A later slot may have moved the index beyond the pin.
         let mut tip = anchor(pin);
         if self.backfill.is_some() && !self.is_live(workflow, index) {
             // An advance in progress has chosen its requests, and would miss a new trigger.
             let _no_advance = self.advancing.read().await;
-            if let Some(mut watches) = self.reaching(&mut tip) {
-                watches.subscribe(workflow, (index, filter), after);
+            if let Some(mut watches) = self.lock_at_or_after(&mut tip) {
+                watches.subscribe(workflow, index, filter, after);
             }
         }
-        if let Some(mut watches) = self.reaching(&mut tip) {
-            let is_claimed = watches.claim(workflow, (index, filter), after);
+        if let Some(mut watches) = self.lock_at_or_after(&mut tip) {
+            let is_claimed = watches.claim(workflow, index, filter, after);
             known = watches.known((workflow.id, index), filter, after);
             let has_long_gap = watches.has_long_gap(workflow, index);
             drop(watches);
             if is_claimed && known.to >= tip.number {
-                return Ok(self.up_to(workflow, known, (from, pin), tip));
+                return Ok(self.select(query, known, tip));
             }
             if is_claimed && has_long_gap && self.backfill.is_some() {
                 self.wake_backfill();
-                return Err(Unread::Gap);
+                return Err(EventsError::Gap);
             }
         }
         let mut catching_up = None;
@@ -273,25 +296,27 @@ impl EventIndex {
                 None => self.advancing.read().await,
             };
             let mut is_kept = false;
-            if let Some(mut watches) = self.reaching(&mut tip)
+            if let Some(mut watches) = self.lock_at_or_after(&mut tip)
                 && (tip == anchor(pin) || !watches.is_live(workflow, index))
             {
-                watches.keep(workflow, (index, filter), known.clone());
+                watches.keep(workflow, index, filter, known.clone());
                 is_kept = true;
             }
-            // Behind a remote endpoint, the index would move on during every search. So it waits for the last one.
+            // With a remote endpoint, the index would advance during every query, and the trigger would never catch up.
+            // So the guard is held during the last query.
             catching_up = (is_kept && (pin.number..tip.number).contains(&known.to)).then_some(no_advance);
             let handled = known.logs.partition_point(|log| Position::of(log) < from);
             if (known.to >= pin.number && catching_up.is_none()) || are_enough(&known.logs[handled..], runs) {
-                return Ok(self.up_to(workflow, known, (from, pin), tip));
+                return Ok(self.select(query, known, tip));
             }
             search.extend(&mut known, tip).await?;
         }
     }
 
-    /// The known events from a position up to the pin. If later ones may exist, the workflow is woken again.
-    fn up_to(&self, workflow: &Workflow, known: Known, (from, pin): (Position, Pin), tip: BlockNumHash) -> Vec<Event> {
-        let Known { mut logs, to, .. } = known;
+    /// Selects the known events in a query's range. If later ones may exist, the workflow is woken again.
+    fn select(&self, query: EventQuery<'_>, known: KnownEvents, tip: BlockNumHash) -> Vec<Event> {
+        let EventQuery { workflow, from, pin, .. } = query;
+        let KnownEvents { mut logs, to, .. } = known;
         let has_later = logs.last().is_some_and(|log| log.block_number > pin.number);
         if has_later || (pin.number..tip.number).contains(&to) {
             self.watches.lock().changed.insert(workflow.id);
@@ -300,8 +325,8 @@ impl EventIndex {
         logs
     }
 
-    /// The triggers, if they are matched up to this block or a descendant. Then it moves `block` there.
-    fn reaching(&self, block: &mut BlockNumHash) -> Option<MutexGuard<'_, Watches>> {
+    /// Locks the triggers if the index's tip is `block` or a descendant, and sets `block` to that tip.
+    fn lock_at_or_after(&self, block: &mut BlockNumHash) -> Option<MutexGuard<'_, Watches>> {
         let watches = self.watches.lock();
         *block = watches.tip.filter(|tip| self.node.rpc().descends(*tip, *block) == Some(true))?;
         Some(watches)
@@ -316,7 +341,7 @@ fn anchor(pin: Pin) -> BlockNumHash {
     BlockNumHash { number: pin.number, hash: pin.hash }
 }
 
-/// Whether these logs alone are more than this many runs can get.
+/// Whether logs remain after this many runs have taken their share.
 fn are_enough(mut logs: &[Event], runs: usize) -> bool {
     for _ in 0..runs {
         (_, logs) = next_run(logs);

@@ -1,4 +1,6 @@
-//! One trigger's search from its oldest unknown block on: for a short past, and for more events than are kept.
+//! Queries the logs of a single trigger, forwards from its oldest unknown block.
+//!
+//! Used when the range is short, or when the trigger has more events than the index keeps.
 
 use alloy::eips::BlockNumHash;
 use ditto_chain::internal::{Pager, page_blocks, require_logs};
@@ -6,11 +8,11 @@ use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
 use ditto_sandbox::LOG_RANGE_BLOCKS;
 use ditto_workflow::registry::triggers::EventFilter;
 
-use super::known::{Known, event};
+use super::known::{KnownEvents, event};
 
 /// A busy trigger needs only a few blocks for its next runs, so a long search begins with this many.
 const FIRST_BLOCKS: u64 = 256;
-/// The search then reaches a month of the fastest chain in five steps.
+/// The factor by which the range grows with each query. Five queries cover a month of the fastest chain.
 const GROWTH: u64 = 16;
 
 pub(super) struct OwnSearch<'a> {
@@ -26,14 +28,14 @@ impl<'a> OwnSearch<'a> {
     }
 
     /// Adds the next page on the chain that ends in `tip`.
-    pub(super) async fn extend(&mut self, known: &mut Known, tip: BlockNumHash) -> Result<(), RpcError> {
+    pub(super) async fn extend(&mut self, known: &mut KnownEvents, tip: BlockNumHash) -> Result<(), RpcError> {
         let rpc = self.node.rpc();
         let from = known.to + 1;
         require_logs(rpc, from, tip.number).await?;
         let mut filter =
             LogFilter { address: vec![self.trigger.emitter], topics: self.trigger.log_topics(), from, to: tip.number };
-        let short = if known.logs.is_empty() { LOG_RANGE_BLOCKS.min(page_blocks(rpc)) } else { 0 };
-        let is_short = tip.number - known.to <= short.max(FIRST_BLOCKS);
+        let short_blocks = if known.logs.is_empty() { LOG_RANGE_BLOCKS.min(page_blocks(rpc)) } else { 0 };
+        let is_short = tip.number - known.to <= short_blocks.max(FIRST_BLOCKS);
         // New triggers begin together, and their short searches share a request.
         let shared = if is_short { Some(self.node.logs(tip, &filter).await) } else { None };
         let logs = match shared {

@@ -14,7 +14,7 @@ use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-use super::known::Known;
+use super::known::KnownEvents;
 use super::watches::{TriggerId, Watch, Watches};
 
 /// Chain, workflow and trigger index -> [`StoredTrigger`] as JSON.
@@ -29,7 +29,7 @@ struct StoredTrigger {
     emitter: Address,
     signature: B256,
     topics: Vec<Vec<B256>>,
-    known: Known,
+    known: KnownEvents,
     is_live: bool,
 }
 
@@ -64,7 +64,7 @@ impl EventStore {
         }
     }
 
-    /// After a failure, the next write repeats everything.
+    /// Writes the changes. After a failure, the next write replaces all of the chain's triggers.
     pub(super) async fn save(&mut self, watches: &Mutex<Watches>) {
         let Self { chain, saved, .. } = *self;
         let Some((stored, triggers)) = self.take_changes(&mut watches.lock()) else { return };
@@ -146,7 +146,7 @@ fn read(tx: &ReadTransaction, chain_id: u64) -> Result<Option<Watches>, redb::Er
             Watch::new(EventFilter { chain_id, emitter, signature, topics }, known, is_live),
         );
     }
-    // The record of a trigger that found no room would miss later events.
+    // Triggers that were evicted while loading must be deleted from the store, or their records would miss later events.
     ids.retain(|id| watches.get(*id).is_none());
     watches.unsaved = Some(ids);
     Ok(Some(watches))

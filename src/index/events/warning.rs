@@ -1,4 +1,4 @@
-//! Says on which workflows an operator abstains because their events have gaps.
+//! The warning that lists the workflows on which the operator abstains, because their events have gaps.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use super::watches::Watches;
 /// Most workflows that a warning names.
 const NAMED: usize = 5;
 
-/// `error` is that of the search's last request.
+/// `None` if no trigger has a gap. `error` is the error of the backfill's last request.
 pub(super) fn warning(watches: &Watches, chain: u64, error: Option<&RpcError>) -> Option<String> {
     let mut pruned = BTreeSet::new();
     let mut searching = BTreeSet::new();
@@ -36,8 +36,11 @@ pub(super) fn warning(watches: &Watches, chain: u64, error: Option<&RpcError>) -
             named(&pruned)
         ));
     }
+    if causes.is_empty() {
+        return None;
+    }
     let error = error.map(|error| format!(" ({error})")).unwrap_or_default();
-    (!causes.is_empty()).then(|| format!("this operator abstains {}{error}", causes.join(", and ")))
+    Some(format!("this operator abstains {}{error}", causes.join(", and ")))
 }
 
 fn named(workflows: &BTreeSet<u64>) -> String {

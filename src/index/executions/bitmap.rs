@@ -1,8 +1,8 @@
 //! Reads executions from the module's bitmap of spent occurrences: which carried-over occurrences have executed,
 //! and how often and when a workflow last executed.
 //!
-//! An occurrence's bit is set when its operation is validated, so executions that reverted count too. Slots of long
-//! ago do not change any more, so their words are counted once.
+//! An occurrence's bit is set when its operation is validated, so executions that reverted count too. The words of
+//! settled slots do not change any more, so they are read only once.
 
 use std::sync::Arc;
 
@@ -27,8 +27,25 @@ pub(super) const WORDS: u64 = 2_048;
 /// A read of more words than this covers hours of history, as after a start.
 const LONG_READ_WORDS: u64 = 64;
 /// Most words of long reads that are requested at once. With many more, the reads would share the endpoint until the
-/// slot's end, and none would finish a call. A check that finds no room does not wait, because it would hold up others.
+/// slot's end, and none would finish a call. A check that exceeds the budget fails at once, so as not to hold up others.
 const LONG_READ_BUDGET: usize = 8 * WORDS as usize;
+
+/// The part of the bitmap that holds one kind of a publication's executions.
+#[derive(Clone, Copy)]
+pub(crate) struct BitmapRange {
+    pub workflow: WorkflowId,
+    pub account: Address,
+    pub region: Region,
+    /// There are no executions before this Unix time.
+    pub since: u64,
+}
+
+impl BitmapRange {
+    /// The range of a workflow's runs that took a single operation.
+    pub(crate) fn whole_runs(workflow: &Workflow) -> Self {
+        Self { workflow: workflow.id, account: workflow.account, region: Region::Whole, since: workflow.published_at }
+    }
+}
 
 pub(crate) struct Bitmap {
     node: Batcher,
@@ -50,7 +67,7 @@ impl Bitmap {
         numbers: Vec<U256>,
         block: B256,
     ) -> Result<Vec<bool>, RpcError> {
-        spent(&self.node, self.module, (accounts, numbers), block).await
+        spent(&self.node, self.module, accounts, numbers, block).await
     }
 
     /// Whether a workflow is known to have used up its count, so that no request is necessary any more.
@@ -59,37 +76,36 @@ impl Bitmap {
         limit.count != 0 && self.records.get(key).executed.count >= limit.count
     }
 
-    /// A workflow's executions for an account at the slot's pin, from one part of the bitmap. There are none before
-    /// `since`, in Unix seconds.
-    pub(crate) async fn of(
+    /// Reads the executions in a range, at the slot's pin.
+    pub(crate) async fn read(
         &self,
-        (workflow, region): (WorkflowId, Region),
-        account: Address,
-        since: u64,
+        range: BitmapRange,
         schedule: &SlotSchedule,
         context: &SlotContext,
     ) -> Result<Executed, Unknown> {
-        let of = (workflow, account, region);
+        let BitmapRange { workflow, account, region, since } = range;
         let first = schedule.slot_at_ms(since.saturating_mul(1_000)).unwrap_or_default() / region.slots();
         let key = (workflow, account, Source::Bitmap(region));
         let Record { next, mut executed, .. } = self.records.get(key);
         let mut word = next.max(first);
         let last = context.slot / region.slots();
         let is_settled = |word: u64| {
-            let over = schedule.start_seconds((word + 1).saturating_mul(region.slots()));
-            over.saturating_add(SETTLED_SECONDS) < context.start_seconds
+            let end_seconds = schedule.start_seconds((word + 1).saturating_mul(region.slots()));
+            end_seconds.saturating_add(SETTLED_SECONDS) < context.start_seconds
         };
         let is_long = is_settled(word.saturating_add(LONG_READ_WORDS));
         let per_call = WORDS.min(last.saturating_sub(word)) as u32;
-        let _permit = is_long.then(|| self.long_reads.try_acquire_many(per_call)).transpose().map_err(|_| Unknown)?;
+        let _permit =
+            if is_long { Some(self.long_reads.try_acquire_many(per_call).map_err(|_| Unknown)?) } else { None };
         while word <= last {
             let end = word + WORDS.min(last - word + 1);
-            for bits in self.words(of, word, end - word, context).await? {
+            for bits in self.words((workflow, account, region), word, end - word, context).await? {
                 if !bits.is_zero() {
-                    let found = region.executed(word, bits);
-                    found.for_each(|(slot, share)| executed.push(Execution { slot, share, success: None }));
+                    for (slot, share) in region.executed(word, bits) {
+                        executed.push(Execution { slot, share, success: None });
+                    }
                 }
-                // After each call, because the slot's end may cancel the next one.
+                // Progress is saved after each call, because the slot's end may cancel the next one.
                 if is_settled(word) && (word + 1 == end || !is_settled(word + 1)) {
                     self.records.set(key, Record { next: word + 1, executed: executed.clone(), ..Record::default() });
                 }
@@ -120,7 +136,8 @@ impl Bitmap {
 pub(super) async fn spent(
     node: &Batcher,
     module: Address,
-    (accounts, numbers): (Vec<Address>, Vec<U256>),
+    accounts: Vec<Address>,
+    numbers: Vec<U256>,
     block: B256,
 ) -> Result<Vec<bool>, RpcError> {
     let call = DittoValidatorModule::spentCall { accounts, sessionNonces: numbers };

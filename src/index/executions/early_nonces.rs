@@ -1,4 +1,4 @@
-//! Reads the nonces that a slot's recheck of sleepers will need, in the request with which the slot is opened.
+//! Prefetches the nonces that the recheck of sleeping workflows will need, in the batch request that opens a slot.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -17,10 +17,11 @@ pub(super) type NonceKey = (Address, U256);
 pub(super) struct EarlyNonces(Mutex<HashMap<(B256, NonceKey), U256>>);
 
 impl EarlyNonces {
-    /// After an error, the check reads them again and reports it.
+    /// Replaces the stored nonces with those of `keys` at a block.
     pub(super) async fn read(&self, rpc: &Arc<Rpc>, entry_point: Address, keys: Vec<NonceKey>, block: B256) {
         let call = |(sender, key): &NonceKey| getNonceCall { sender: *sender, key: key.wrapping_to() };
         let calls: Vec<getNonceCall> = keys.iter().map(call).collect();
+        // After an error nothing is stored, so the check reads the nonces again and reports the cause.
         let nonces = routine_calls(rpc, entry_point, &calls, block).await.unwrap_or_default();
         *self.0.lock() = keys.into_iter().map(|key| (block, key)).zip(nonces).collect();
     }

@@ -38,7 +38,7 @@ const GAP_BLOCKS: u64 = 8;
 /// A longer history is skipped, and the workflows that ran in it read the bitmap. In pages of 10,000 blocks, this is a year of
 /// Ethereum or six days of Base.
 const MAX_PAGES: u64 = 256;
-/// So is the rest of a history with more batches, each of which needs a search.
+/// The rest of the history is also skipped after this many batches, because each needs its own query.
 const MAX_OLD_BATCHES: usize = 1_024;
 /// Concurrent requests for one page.
 const CONCURRENT: usize = 8;
@@ -71,7 +71,8 @@ struct Operation {
 impl Follower {
     /// Follows the pins page by page, always towards the newest one.
     pub(super) async fn run(self, mut pins: watch::Receiver<BlockNumHash>) {
-        let (mut pager, mut saved) = (LogPager::default(), self.index.borrow().settled);
+        let mut pager = LogPager::default();
+        let mut saved = self.index.borrow().settled;
         let mut is_behind = false;
         let mut old_batches = 0;
         while is_behind || pins.changed().await.is_ok() {
@@ -97,7 +98,8 @@ impl Follower {
         }
     }
 
-    /// Indexes one page on the pin's chain, and returns its last block. `old_batches` counts those since it fell behind.
+    /// Indexes one page on the pin's chain, and returns its last block. `old_batches` counts the batches
+    /// that were read since the index fell behind.
     async fn step(&self, pager: &mut LogPager, old_batches: &mut usize, pin: BlockNumHash) -> Result<u64, RpcError> {
         let rpc = self.node.rpc();
         let from = loop {
@@ -122,8 +124,12 @@ impl Follower {
         } else if pages > 0 {
             yield_to_due_work(rpc).await;
         }
-        let (address, topics) = (vec![self.contracts.attestation_center], vec![vec![BatchCertified::SIGNATURE_HASH]]);
-        let filter = LogFilter { address, topics, from, to };
+        let filter = LogFilter {
+            address: vec![self.contracts.attestation_center],
+            topics: vec![vec![BatchCertified::SIGNATURE_HASH]],
+            from,
+            to,
+        };
         let page = match self.batches(pager, &filter, pin).await {
             Err(error) if error.is_pruned() && from < last_final => return self.skip(pin, last_final).await,
             page => page?,
@@ -155,7 +161,7 @@ impl Follower {
         pager.page(self.node.rpc(), pin, filter).await
     }
 
-    /// Continues after this block. A record that lacks an execution stays behind its lane's nonce, so it is not used.
+    /// Skips all blocks up to `last_final`. A record that lacks an execution stays behind its lane's nonce, so it is not used.
     async fn skip(&self, pin: BlockNumHash, last_final: u64) -> Result<u64, RpcError> {
         let last = self.node.rpc().ancestor(pin, last_final).await?;
         self.index.send_modify(|index| {
@@ -167,7 +173,8 @@ impl Follower {
 
     /// The operations of these `BatchCertified` logs, in the chain's order.
     async fn operations(&self, logs: &[Log], pin: BlockNumHash) -> Result<Vec<Operation>, RpcError> {
-        let (mut batches, mut ranges) = (Batches::new(), Vec::<(u64, u64)>::new());
+        let mut batches = Batches::new();
+        let mut ranges: Vec<(u64, u64)> = Vec::new();
         for log in logs {
             let Ok(batch) = BatchCertified::decode_log(&log.inner) else { continue };
             // The reader returns only logs with a position.
@@ -178,24 +185,27 @@ impl Follower {
                 _ => ranges.push((block, block)),
             }
         }
-        let searches = futures::stream::iter(ranges).map(|range| self.search(range, &batches, pin));
+        let searches = futures::stream::iter(ranges).map(|(from, to)| self.search(from, to, &batches, pin));
         let mut operations = searches.buffered(CONCURRENT).try_concat().await?;
-        for some in operations.chunks_mut(SPENT * CONCURRENT) {
-            futures::future::try_join_all(some.chunks_mut(SPENT).map(|some| self.confirm(some, pin))).await?;
+        for round in operations.chunks_mut(SPENT * CONCURRENT) {
+            futures::future::try_join_all(round.chunks_mut(SPENT).map(|chunk| self.confirm(chunk, pin))).await?;
         }
         Ok(operations)
     }
 
+    /// Reads the batches' operations in the blocks `from..=to`, and caches the trailers that were logged there.
     async fn search(
         &self,
-        range: (u64, u64),
+        from: u64,
+        to: u64,
         batches: &Batches,
         pin: BlockNumHash,
     ) -> Result<Vec<Operation>, RpcError> {
         let address = vec![self.contracts.entry_point, self.contracts.validator_module];
         let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH, CursorRecorded::SIGNATURE_HASH]];
-        let mut filter = LogFilter { address, topics, from: range.0, to: range.1 };
-        let (mut pager, mut operations) = (LogPager::default(), Vec::new());
+        let mut filter = LogFilter { address, topics, from, to };
+        let mut pager = LogPager::default();
+        let mut operations = Vec::new();
         while filter.from <= filter.to {
             if filter.to + SAVE_BLOCKS + REORG_DEPTH < pin.number {
                 yield_to_due_work(self.node.rpc()).await;
@@ -203,13 +213,16 @@ impl Follower {
             let page = pager.page(self.node.rpc(), pin, &filter).await?;
             let is_cursor = |log: &&Log| log.topic0() == Some(&CursorRecorded::SIGNATURE_HASH);
             let (cursors, outcomes): (Vec<&Log>, Vec<&Log>) = page.logs.iter().partition(is_cursor);
-            cursors.into_iter().for_each(|log| drop(self.trailers.note(log.topics(), &log.data().data)));
+            for log in cursors {
+                self.trailers.note(log.topics(), &log.data().data);
+            }
             operations.extend(outcomes.into_iter().filter_map(|log| self.operation(log, batches)));
             filter.from = page.last.number + 1;
         }
         Ok(operations)
     }
 
+    /// Decodes a `UserOperationEvent`. `None` unless it belongs to a certified batch and to a workflow's lane.
     fn operation(&self, log: &Log, batches: &Batches) -> Option<Operation> {
         let (_, slot) = batches.get(&log.transaction_hash?)?.iter().find(|(index, _)| Some(*index) > log.log_index)?;
         let outcome = OutcomeDecoder::default().decode(log.topics(), &log.data().data)?;
@@ -224,18 +237,25 @@ impl Follower {
         })
     }
 
-    /// Finds the number that each operation spent. Nearly all are found with the first call.
+    /// Finds each operation's share, by asking the module which number it spent. The first call finds nearly all.
     async fn confirm(&self, operations: &mut [Operation], pin: BlockNumHash) -> Result<(), RpcError> {
         for share in [Share::Whole, Share::Discarded, Share::Part, Share::Idle] {
-            let open: Vec<&mut Operation> =
+            let unconfirmed: Vec<&mut Operation> =
                 operations.iter_mut().filter(|operation| operation.share.is_none()).collect();
-            if open.is_empty() {
+            if unconfirmed.is_empty() {
                 break;
             }
-            let number = |one: &Operation| (U256::from(one.key.0) << 64) | U256::from(share.code(one.slot));
-            let numbers = open.iter().map(|operation| (operation.key.1, number(operation))).collect();
-            let spent = spent(&self.node, self.contracts.validator_module, numbers, pin.hash).await?;
-            open.into_iter().zip(spent).for_each(|(operation, is_spent)| operation.share = is_spent.then_some(share));
+            let account_and_number = |operation: &&mut Operation| {
+                let (workflow, account, _) = operation.key;
+                (account, (U256::from(workflow) << 64) | U256::from(share.code(operation.slot)))
+            };
+            let (accounts, numbers): (Vec<_>, Vec<U256>) = unconfirmed.iter().map(account_and_number).unzip();
+            let spent = spent(&self.node, self.contracts.validator_module, accounts, numbers, pin.hash).await?;
+            for (operation, is_spent) in unconfirmed.into_iter().zip(spent) {
+                if is_spent {
+                    operation.share = Some(share);
+                }
+            }
         }
         Ok(())
     }

@@ -54,7 +54,7 @@ pub(super) struct Index {
     recent: HashMap<Key, Vec<(u64, Change)>>,
     /// A pin whose chain contains all indexed blocks.
     pub anchor: Option<BlockNumHash>,
-    /// A pin up to which the index is complete, or will not be soon.
+    /// The last pin for which checks need not wait: the index has reached it, or has failed or is far behind.
     pub finished: Option<BlockNumHash>,
     /// The workflows with a new operation that may be one of several in its run, until the scheduler takes them.
     pub with_parts: BTreeSet<WorkflowId>,
@@ -84,7 +84,9 @@ impl Index {
     /// A lane's record at the tip.
     pub(super) fn record(&self, key: Key) -> Record {
         let mut record = self.records.get(key);
-        self.recent.get(&key).into_iter().flatten().for_each(|(_, change)| change.apply(&mut record));
+        for (_, change) in self.recent.get(&key).into_iter().flatten() {
+            change.apply(&mut record);
+        }
         record
     }
 
@@ -100,8 +102,9 @@ impl Index {
     /// A higher nonce must come with a further execution. Otherwise it may be from the next block, and the record would
     /// hide that block's execution, so that the run is paid again.
     pub(super) fn seed(&mut self, key: Key, block: BlockNumHash, seed: Record) -> bool {
-        let known = self.record(key);
-        let is_explained = seed.next <= known.next || !seed.executed.recent.iter().all(|one| known.has(one));
+        let current = self.record(key);
+        let is_explained =
+            seed.next <= current.next || !seed.executed.recent.iter().all(|execution| current.has(execution));
         let is_taken = is_explained && self.tip() == Some(block);
         if is_taken {
             self.add(key, block.number, Change::Seed(seed));
@@ -119,7 +122,9 @@ impl Index {
             let count = changes.partition_point(|(block, _)| *block <= settled.number);
             if count > 0 {
                 let mut record = self.records.get(*key);
-                changes.drain(..count).for_each(|(_, change)| change.apply(&mut record));
+                for (_, change) in changes.drain(..count) {
+                    change.apply(&mut record);
+                }
                 self.records.set(*key, record);
             }
             !changes.is_empty()

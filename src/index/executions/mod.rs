@@ -41,11 +41,11 @@ use crate::observe::failures::Failures;
 use crate::slot_state::context::SlotContext;
 use crate::slot_state::derived::LastPart;
 use bitmap::Bitmap;
-pub(crate) use bitmap::SPENT;
+pub(crate) use bitmap::{BitmapRange, SPENT};
 use early_nonces::EarlyNonces;
 use follower::{Follower, LANES};
 use index::Index;
-use records::{Executed, Record, Records, Source};
+use records::{Executed, Key, Record, Records, Source};
 pub(crate) use store::open_index;
 pub(crate) use tail::Needs;
 use tail::{Lane, Tails, WORD_SLOTS};
@@ -53,7 +53,7 @@ use trailers::Trailers;
 
 /// A check waits for the follower during this part of a slot. Reading the bitmap usually takes longer.
 const WAIT_PERCENT: u64 = 50;
-/// It also waits for one of this many parts of a remote endpoint's time.
+/// With a remote endpoint, it also waits for the slot's allowance for waiting, divided by this number.
 const WAITING_PARTS: u32 = 4;
 
 /// Where executions and events are indexed from, stored and reported.
@@ -63,10 +63,12 @@ pub(crate) struct IndexOptions {
     pub first_block: u64,
     pub store: Option<Writer>,
     pub failures: Arc<Failures>,
-    /// Whether a check ends as unknown instead of searching a long past for events. A verifier has no later slot to wait for.
+    /// Whether long ranges of events are searched in the background, while their checks end as unknown. A verifier turns
+    /// this off, because it has no later slot to wait for.
     pub searches_in_background: bool,
 }
 
+/// Answers which operations of a workflow have executed.
 pub(crate) struct Executions {
     pub bitmap: Bitmap,
     pub trailers: Arc<Trailers>,
@@ -152,9 +154,9 @@ impl Executions {
         for version in workflow.predecessors.iter().filter(|version| version.id != workflow.id) {
             recent.extend(index.record((version.id, workflow.account, Source::Lane)).executed.recent);
         }
-        recent.sort_by_key(|one| one.slot);
-        let successes = recent.iter().rev().filter(|one| one.success != Some(false));
-        let first = successes.take_while(|one| one.share.leaves_events()).last().unwrap_or(&last);
+        recent.sort_by_key(|execution| execution.slot);
+        let successes = recent.iter().rev().filter(|execution| execution.success != Some(false));
+        let first = successes.take_while(|execution| execution.share.leaves_events()).last().unwrap_or(&last);
         (is_on_chain && first.slot >= due_slot).then_some(last.slot)
     }
 
@@ -165,16 +167,15 @@ impl Executions {
         let mut last: Vec<(Slot, bool)> = Vec::new();
         for id in versions.chain([workflow.id]) {
             let recent = index.record((id, workflow.account, Source::Lane)).executed.recent;
-            let successes = recent.iter().rev().filter(|one| one.success != Some(false));
-            last.extend(successes.take(2).map(|one| (one.slot, one.share.leaves_events())));
+            let successes = recent.iter().rev().filter(|execution| execution.success != Some(false));
+            last.extend(successes.take(2).map(|execution| (execution.slot, execution.share.leaves_events())));
         }
         last.sort_unstable();
         let (slot, is_unfinished) = last.pop()?;
         (is_unfinished || last.pop()?.1).then_some(LastPart { slot, is_unfinished })
     }
 
-    /// The workflows with an operation that may be one of several in its run, as far as the index has seen those since
-    /// the last call.
+    /// Takes the workflows for which the index has seen an operation that may be one of several in its run.
     pub(crate) fn take_with_parts(&self) -> Vec<WorkflowId> {
         let mut workflows = Vec::new();
         self.index.send_if_modified(|index| {
@@ -185,6 +186,7 @@ impl Executions {
         workflows
     }
 
+    /// Adds a workflow to the result of the next [`Self::take_with_parts`].
     pub(crate) fn add_with_parts(&self, workflow: WorkflowId) {
         self.index.send_if_modified(|index| {
             index.with_parts.insert(workflow);
@@ -193,7 +195,7 @@ impl Executions {
         });
     }
 
-    /// [`Index::gaps`], once the index has reached a pin, or will not soon.
+    /// How often the index has lost blocks; `None` until it has finished with its first pin.
     pub(crate) fn gaps(&self) -> Option<u64> {
         let index = self.index.borrow();
         index.finished.is_some().then_some(index.gaps)
@@ -201,7 +203,7 @@ impl Executions {
 
     /// The modules of the networks that this one succeeds, the newest first. They cannot change once it is announced.
     pub(crate) async fn predecessors(&self, context: &SlotContext) -> Result<&[Address], Unknown> {
-        let of = |module| async move {
+        let predecessor_of = |module| async move {
             match self.node.call_at_node(module, &predecessorCall {}, context.head.hash).await {
                 Ok(earlier) => Ok(Some(earlier)),
                 Err(RpcError::Reverted(_)) => Ok(None),
@@ -211,12 +213,12 @@ impl Executions {
                 }
             }
         };
-        let read = || ditto_evaluator::internal::predecessors(self.contracts.validator_module, of);
+        let read = || ditto_evaluator::internal::predecessors(self.contracts.validator_module, predecessor_of);
         self.predecessors.get_or_try_init(read).await.map(Vec::as_slice)
     }
 
-    /// A publication's executions at the slot's pin.
-    pub(crate) async fn of<F: Future<Output = Result<bool, Unknown>>>(
+    /// Reads a publication's executions at the slot's pin, from the cheapest source that has all of them.
+    pub(crate) async fn read<F: Future<Output = Result<bool, Unknown>>>(
         &self,
         publication: Publication,
         needs: Needs<impl Fn(Slot) -> F>,
@@ -243,40 +245,33 @@ impl Executions {
         if next == 0 && was_always_serial {
             return Ok(Executed::default());
         }
-        let (key, pin) = ((publication.id, publication.account, Source::Lane), pin(context));
+        let key = (publication.id, publication.account, Source::Lane);
         let is_complete = |record: &Record| {
             record.next == next && (was_always_serial || record.is_seeded) && !(record.is_partial && needs.count)
         };
-        let (mut index, mut complete) = (self.index.subscribe(), None);
-        // On one chain, a lane's nonce determines its executions. So the index may be before or after the pin.
-        let follows_pin = |block| self.node.rpc().descends(block, pin) == Some(true);
-        let is_on_chain = |block| follows_pin(block) || self.node.rpc().descends(pin, block) == Some(true);
-        let indexed = index.wait_for(|index| {
-            complete = index.anchor.is_some_and(is_on_chain).then(|| index.record(key)).filter(is_complete);
-            complete.is_some() || index.finished.is_some_and(follows_pin)
-        });
-        let usual = Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT);
-        drop(tokio::time::timeout(usual + context.delay().waiting() / WAITING_PARTS, indexed).await);
-        if let Some(record) = complete {
+        if let Some(record) = self.wait_for_record(key, is_complete, context).await {
             return Ok(record.executed);
         }
-        let word_of = |slot: Slot| slot - slot % WORD_SLOTS;
+        let word_start = |slot: Slot| slot - slot % WORD_SLOTS;
         let lane = Lane {
             workflow: publication.id,
             account: publication.account,
-            first: word_of(published.unwrap_or_default()),
+            first: word_start(published.unwrap_or_default()),
         };
-        let settled = word_of(context.slot.saturating_sub(SETTLED_SECONDS / self.network.slot_seconds + 1));
+        let settled = word_start(context.slot.saturating_sub(SETTLED_SECONDS / self.network.slot_seconds + 1));
         let mut tail = None;
         if was_always_serial && lane.first < settled {
             // A record that is behind still has results whose logs may be pruned.
-            let known = &Some(self.index.borrow())
-                .filter(|index| index.anchor.is_some_and(is_on_chain))
-                .map(|index| index.record(key))
-                .unwrap_or_default();
+            let indexed = &self.record_on_chain(&self.index.borrow(), key, context).unwrap_or_default();
             let read = &needs.succeeded;
             let succeeded = |slot| async move {
-                match known.executed.recent.iter().find(|one| one.slot == slot).and_then(|one| one.success) {
+                match indexed
+                    .executed
+                    .recent
+                    .iter()
+                    .find(|execution| execution.slot == slot)
+                    .and_then(|execution| execution.success)
+                {
                     Some(success) => Ok(success),
                     None => read(slot).await,
                 }
@@ -296,13 +291,43 @@ impl Executions {
             return Err(Unknown);
         }
         self.index.send_if_modified(|index| {
-            if index.seed(key, pin, record.clone()) {
+            if index.seed(key, pin(context), record.clone()) {
                 self.tails.forget(lane);
             }
             // No other check waits for this record.
             false
         });
         Ok(record.executed)
+    }
+
+    /// Waits for the index to have a complete record. `None` if it finishes with the slot's pin without one, or takes too long.
+    async fn wait_for_record(
+        &self,
+        key: Key,
+        is_complete: impl Fn(&Record) -> bool,
+        context: &SlotContext,
+    ) -> Option<Record> {
+        let mut index = self.index.subscribe();
+        let mut complete = None;
+        let includes_pin = |block| self.node.rpc().descends(block, pin(context)) == Some(true);
+        let indexed = index.wait_for(|index| {
+            complete = self.record_on_chain(index, key, context).filter(&is_complete);
+            complete.is_some() || index.finished.is_some_and(includes_pin)
+        });
+        let usual = Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT);
+        // After a timeout, `complete` is `None`.
+        drop(tokio::time::timeout(usual + context.delay().waiting() / WAITING_PARTS, indexed).await);
+        complete
+    }
+
+    /// A lane's record, if the index is on the same chain as the slot's pin. It may be before or after the pin, because on
+    /// one chain a lane's nonce determines its executions.
+    fn record_on_chain(&self, index: &Index, key: Key, context: &SlotContext) -> Option<Record> {
+        let anchor = index.anchor?;
+        let rpc = self.node.rpc();
+        let is_on_chain =
+            rpc.descends(anchor, pin(context)) == Some(true) || rpc.descends(pin(context), anchor) == Some(true);
+        is_on_chain.then(|| index.record(key))
     }
 
     /// For a serial workflow with executions outside its lane. The lane's nonce still limits that of its next operation.
@@ -330,7 +355,7 @@ impl Executions {
         }
     }
 
-    /// The same, without using state that was loaded before.
+    /// Like [`Self::sequence`], but always asks the node.
     async fn sequence_at_node(
         &self,
         module: Address,
@@ -351,20 +376,24 @@ impl Executions {
 
     /// Reads a publication's executions from all regions of the bitmap that can have some.
     async fn scan(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
-        let (schedule, later) = (self.network.schedule(), self.network.later());
+        let schedule = self.network.schedule();
+        let later = self.network.later();
+        let parts_from = if publication.has_events { later.edition_2_from } else { None };
+        let discards_from = if publication.has_discards { later.edition_3_from } else { None };
         let regions = [
             (Region::Whole, Some(0)),
             // From the fifth edition on, any script can return a list.
-            (Region::Parts, later.edition_2_from.filter(|_| publication.has_events).or(later.edition_5_from)),
-            (Region::Discards, later.edition_3_from.filter(|_| publication.has_discards).or(later.edition_5_from)),
+            (Region::Parts, parts_from.or(later.edition_5_from)),
+            (Region::Discards, discards_from.or(later.edition_5_from)),
         ];
         let reads = regions.map(|(region, from)| async move {
             let Some(from) = from else { return Ok(Executed::default()) };
             let since = schedule.start_seconds(from).max(publication.published_at);
-            self.bitmap.of((publication.id, region), publication.account, since, &schedule, context).await
+            let range = BitmapRange { workflow: publication.id, account: publication.account, region, since };
+            self.bitmap.read(range, &schedule, context).await
         });
         let mut all = Executed::default();
-        // A read that has to wait does not cancel the others.
+        // A read that fails does not cancel the others, which save their progress.
         for executed in futures::future::join_all(reads).await {
             let Executed { count, recent } = executed?;
             all.count += count;

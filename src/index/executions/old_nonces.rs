@@ -1,4 +1,5 @@
-//! Dates an old operation by its lane's nonce at old blocks, so that the empty words after it need not be read.
+//! Finds the time of an old operation by bisecting its lane's nonce over historical state. The empty words of the bitmap
+//! after that time then need not be read.
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::EntryPoint::getNonceCall;
@@ -23,6 +24,7 @@ pub(super) struct OldNonces<'a> {
 impl OldNonces<'_> {
     /// A Unix time shortly after the lane's nonce reached this number. `None` if the endpoint's state does not show one.
     pub(super) async fn time_of(mut self, nonce: u64, head: u64) -> Result<Option<u64>, RpcError> {
+        // Keys that were never used need no further requests.
         let mut at_head = self.read(&[head]).await?.into_iter();
         self.keys.retain(|_| at_head.next() != Some(vec![Some(0)]));
         let mut before = 0;
@@ -55,11 +57,11 @@ impl OldNonces<'_> {
 
     /// Each key's sequence number at each block.
     async fn read(&self, blocks: &[u64]) -> Result<Vec<Vec<Option<u64>>>, RpcError> {
-        let of_key = |key: U256| async move {
+        let read_key = |key: U256| async move {
             let call = getNonceCall { sender: self.account, key: key.wrapping_to() };
             let nonces = call_at(self.rpc, self.entry_point, &call, blocks).await?;
             Ok(nonces.into_iter().map(|nonce| Some(nonce?.wrapping_to())).collect())
         };
-        try_join_all(self.keys.iter().copied().map(of_key)).await
+        try_join_all(self.keys.iter().copied().map(read_key)).await
     }
 }

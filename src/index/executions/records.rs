@@ -54,7 +54,7 @@ pub(super) struct Record {
 impl Record {
     /// Whether this is one of its latest executions, with any result.
     pub(super) fn has(&self, execution: &Execution) -> bool {
-        self.executed.recent.iter().any(|known| (known.slot, known.share) == (execution.slot, execution.share))
+        self.executed.recent.iter().any(|recent| recent.slot == execution.slot && recent.share == execution.share)
     }
 }
 
@@ -68,7 +68,7 @@ pub(super) struct Records {
 struct Cache {
     records: HashMap<Key, Record>,
     unsaved: HashSet<Key>,
-    /// Whether the other stored records equal those here. If not, the next write replaces them all.
+    /// Whether the store matches `records`, apart from `unsaved`. If not, the next write replaces all stored records.
     is_stored: bool,
 }
 
@@ -107,12 +107,15 @@ impl Records {
     /// Writes the changes in one transaction. `block` is the one up to which the lanes' records are complete.
     pub(super) async fn save(&self, block: BlockNumHash) {
         let Some(writer) = &self.writer else { return };
-        let (was_stored, changed): (bool, Vec<_>) = {
+        let was_stored;
+        let changed: Vec<_> = {
             let cache = &mut *self.cache.lock();
             let unsaved = std::mem::take(&mut cache.unsaved);
-            match std::mem::replace(&mut cache.is_stored, true) {
-                true => (true, unsaved.iter().filter_map(|key| cache.records.get_key_value(key)).map(encode).collect()),
-                false => (false, cache.records.iter().map(encode).collect()),
+            was_stored = std::mem::replace(&mut cache.is_stored, true);
+            if was_stored {
+                unsaved.iter().filter_map(|key| Some(encode(*key, cache.records.get(key)?))).collect()
+            } else {
+                cache.records.iter().map(|(key, record)| encode(*key, record)).collect()
             }
         };
         let written = writer.write(move |tx| {
@@ -138,14 +141,21 @@ impl Records {
     }
 }
 
-fn encode((&(workflow, account, source), record): (&Key, &Record)) -> (StoredKey, StoredRecord) {
-    let source = SOURCES.iter().position(|known| *known == source).unwrap_or_default() as u8;
+fn encode(key: Key, record: &Record) -> (StoredKey, StoredRecord) {
+    let (workflow, account, source) = key;
+    let source = SOURCES.iter().position(|listed| *listed == source).unwrap_or_default() as u8;
     let source = if record.is_partial { PARTIAL_LANE } else { source };
-    let recent = record.executed.recent.iter().map(|one| (one.share.code(one.slot), one.success)).collect();
+    let recent = record
+        .executed
+        .recent
+        .iter()
+        .map(|execution| (execution.share.code(execution.slot), execution.success))
+        .collect();
     ((workflow, account.into_array(), source), (record.next, record.is_seeded, record.executed.count, recent))
 }
 
-fn decode((workflow, account, source): StoredKey, stored: StoredRecord) -> Option<(Key, Record)> {
+fn decode(key: StoredKey, stored: StoredRecord) -> Option<(Key, Record)> {
+    let (workflow, account, source) = key;
     let (next, is_seeded, count, recent) = stored;
     let execution = |(code, success)| {
         let (slot, share) = Share::read(code);
@@ -189,7 +199,7 @@ mod tests {
                 record.executed.push(Execution { slot, share: SHARES[share], success });
             }
             let key = (7, Address::repeat_byte(1), SOURCES[source]);
-            let (stored_key, stored) = encode((&key, &record));
+            let (stored_key, stored) = encode(key, &record);
             prop_assert_eq!(decode(stored_key, stored), Some((key, record)));
         }
     }
@@ -198,8 +208,10 @@ mod tests {
     fn discards_do_not_displace_the_last_success() {
         let mut executed = Executed::default();
         executed.push(Execution { slot: 0, share: Share::Whole, success: Some(true) });
-        (1..=300).for_each(|slot| executed.push(Execution { slot, share: Share::Discarded, success: Some(true) }));
+        for slot in 1..=300 {
+            executed.push(Execution { slot, share: Share::Discarded, success: Some(true) });
+        }
         assert_eq!(executed.count, 1);
-        assert!(executed.recent.iter().map(|one| one.slot).eq([0].into_iter().chain(45..=300)));
+        assert!(executed.recent.iter().map(|execution| execution.slot).eq([0].into_iter().chain(45..=300)));
     }
 }

@@ -31,9 +31,9 @@ pub(super) const WORD_SLOTS: Slot = 256;
 /// The slots of the first step back. Later steps grow by a factor, up to one call for the densest region.
 const FIRST_SLOTS: Slot = 64 * WORD_SLOTS;
 const GROWTH: Slot = 4;
-const MOST_SLOTS: Slot = WORDS * WORD_SLOTS / 2;
-/// Dating an execution takes about as many requests as reading this many slots.
-const DATING_SLOTS: Slot = 8 * MOST_SLOTS;
+const MAX_SLOTS: Slot = WORDS * WORD_SLOTS / 2;
+/// Finding an execution's time from old nonces takes about as many requests as reading this many slots.
+const DATING_SLOTS: Slot = 8 * MAX_SLOTS;
 /// Reads in progress. Each keeps a node's thread busy.
 const CONCURRENT: usize = 4;
 /// Most reads that wait, or whose result no check has used yet.
@@ -46,7 +46,7 @@ const REGIONS: [Region; 3] = [Region::Whole, Region::Parts, Region::Discards];
 
 /// What a check needs of a publication's executions.
 pub(crate) struct Needs<S> {
-    /// Their number, and not only the last ones.
+    /// Whether it needs their total number, and not only the last ones.
     pub count: bool,
     /// Reads the result of the execution in a slot.
     pub succeeded: S,
@@ -71,10 +71,12 @@ struct Tail {
     failures: u8,
 }
 
-/// The executions that a tail should get, and all that it can have by the nonce.
+/// How far to extend a tail.
 #[derive(Clone, Copy)]
 struct Goal {
+    /// The number of executions at which the read stops.
     wanted: usize,
+    /// The number of executions that exist, according to the nonce.
     all: usize,
 }
 
@@ -124,7 +126,7 @@ impl Tails {
             return Ok(None);
         }
         let unsettled = tail.slots.end..(context.slot + 1).next_multiple_of(WORD_SLOTS);
-        let newest = self.read(lane, unsettled, context.head.hash).await.map_err(|error| self.unread(&error))?;
+        let newest = self.read(lane, unsettled, context.head.hash).await.map_err(|error| self.report_error(&error))?;
         loop {
             let mut executions = [&newest[..], &tail.executions[..]].concat();
             let is_whole = executions.len() >= all || tail.slots.start <= lane.first;
@@ -133,7 +135,9 @@ impl Tails {
                 if reads_results { add_results(&mut executions, &needs.succeeded).await } else { Ok(false) };
             if is_whole || has_last_run == Ok(true) {
                 let mut executed = Executed::default();
-                executions.into_iter().rev().for_each(|execution| executed.push(execution));
+                for execution in executions.into_iter().rev() {
+                    executed.push(execution);
+                }
                 return Ok(Some(Record { next, is_seeded: true, is_partial: !is_whole, executed }));
             }
             if has_last_run.is_err() {
@@ -144,9 +148,8 @@ impl Tails {
                 return Ok(None);
             }
             let wanted = if needs_all { all } else { all.min(executions.len().max(1) + 1) };
-            tail = self
-                .extend(lane, shared.clone(), Goal { wanted: wanted - newest.len(), all: all - newest.len() }, context)
-                .await?;
+            let goal = Goal { wanted: wanted - newest.len(), all: all - newest.len() };
+            tail = self.extend(lane, shared.clone(), goal, context).await?;
         }
     }
 
@@ -163,7 +166,7 @@ impl Tails {
         let empty = || Arc::new(Tail { slots: settled..settled, executions: Vec::new(), failures: 0 }.into());
         let tail = tails.entry(lane).or_insert_with(empty);
         // A verifier may go back in time, and the slots since an abandoned read must fit into one call.
-        if tail.try_lock().is_ok_and(|tail| !(tail.slots.end..tail.slots.end + MOST_SLOTS / 2).contains(&settled)) {
+        if tail.try_lock().is_ok_and(|tail| !(tail.slots.end..tail.slots.end + MAX_SLOTS / 2).contains(&settled)) {
             *tail = empty();
         }
         tail.clone()
@@ -180,7 +183,7 @@ impl Tails {
         let mut tail = tail.try_lock_owned().map_err(|_| Unknown)?;
         let tails = self.clone();
         let reading = tokio::spawn(async move {
-            tails.read_back(lane, &mut tail, goal).await.map_err(|error| tails.unread(&error))?;
+            tails.read_back(lane, &mut tail, goal).await.map_err(|error| tails.report_error(&error))?;
             Ok(tail.clone())
         });
         // The rest of the slot belongs to the other checks.
@@ -192,28 +195,30 @@ impl Tails {
     async fn read_back(&self, lane: Lane, tail: &mut Tail, goal: Goal) -> Result<(), RpcError> {
         let rpc = self.node.rpc();
         let mut step = FIRST_SLOTS;
+        // The last nonce whose time was looked up.
         let mut dated = None;
         while tail.executions.len() < goal.wanted && tail.slots.start > lane.first {
             // One step at a time, so that short reads pass long ones. The semaphore is never closed.
             let _permit = self.permits.acquire().await;
-            // A due run waits for this, so only a read that old state could not shorten counts as history.
-            if dated.is_some() && step == MOST_SLOTS {
+            // A due run waits for this read. So it yields only if it is still long after old nonces were tried.
+            if dated.is_some() && step == MAX_SLOTS {
                 yield_to_due_work(rpc).await;
             }
             self.pins.has_changed().map_err(|_| RpcError::Late { chain: rpc.chain() })?;
             // A full node keeps only recent state, and every later block has the same words.
             let pin = *self.pins.borrow();
             let Range { mut start, end } = tail.slots;
-            let empty = tail.executions.last().map_or(end, |oldest| oldest.slot) - start;
+            let empty_slots = tail.executions.last().map_or(end, |oldest| oldest.slot) - start;
             let nonce = (goal.all - tail.executions.len()) as u64;
-            if empty >= MOST_SLOTS && start - lane.first > DATING_SLOTS && dated.replace(nonce) != Some(nonce) {
+            if empty_slots >= MAX_SLOTS && start - lane.first > DATING_SLOTS && dated != Some(nonce) {
+                dated = Some(nonce);
                 start = self.slot_after(lane, nonce, pin).await?.unwrap_or(start).min(start);
                 step = FIRST_SLOTS;
             }
             let from = start.saturating_sub(step).max(lane.first);
             tail.executions.extend(self.read(lane, from..start, pin.hash).await?);
             tail.slots.start = from;
-            step = MOST_SLOTS.min(GROWTH * step);
+            step = MAX_SLOTS.min(GROWTH * step);
         }
         Ok(())
     }
@@ -254,7 +259,7 @@ impl Tails {
         Ok(executions)
     }
 
-    fn unread(&self, error: &RpcError) -> Unknown {
+    fn report_error(&self, error: &RpcError) -> Unknown {
         self.failures.explain("cannot count executions", error);
         Unknown
     }

@@ -17,7 +17,7 @@ const MAX_CURSORS: usize = 262_144;
 const MAX_PARTS: usize = 4_096;
 /// The stored cursors of a publication: that of its last success, and those of the reverts that may follow.
 const STORED_CURSORS: usize = 8;
-/// Its stored parts: those of a list of 10,000 items, at 40 items each.
+/// The stored parts of a publication: those of a list of 10,000 items, at 40 items each.
 const STORED_PARTS: usize = 256;
 
 /// Account, workflow, whether it is a part, and slot.
@@ -29,7 +29,7 @@ const TRAILERS: TableDefinition<'static, Key, Logged> = TableDefinition::new("tr
 /// An occurrence has only one certified operation, so no reorganisation makes an entry wrong.
 #[derive(Default)]
 pub(crate) struct Trailers {
-    /// The last one of each publication.
+    /// The last cursor of each publication.
     cursors: Cache<(Address, WorkflowId), (Slot, Arc<Trailer>), MAX_CURSORS>,
     /// A list's next operation needs all earlier ones.
     parts: Cache<(Address, Occurrence), Arc<Trailer>, MAX_PARTS>,
@@ -88,8 +88,8 @@ fn write(tx: &WriteTransaction, trailers: &[(Key, Logged)]) -> Result<(), redb::
         table.insert(key, logged)?;
         let (account, workflow, is_part, _) = *key;
         let kept = if is_part { STORED_PARTS } else { STORED_CURSORS };
-        let of_publication = (account, workflow, is_part, 0)..=(account, workflow, is_part, Slot::MAX);
-        let surplus = table.range(of_publication)?.nth_back(kept).transpose()?.map(|(key, _)| key.value());
+        let publication_keys = (account, workflow, is_part, 0)..=(account, workflow, is_part, Slot::MAX);
+        let surplus = table.range(publication_keys)?.nth_back(kept).transpose()?.map(|(key, _)| key.value());
         if let Some(oldest) = surplus {
             table.remove(oldest)?;
         }

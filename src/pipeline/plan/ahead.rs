@@ -19,7 +19,7 @@ pub use crate::pipeline::plan::early::Ahead;
 /// The work of an early plan counts as early until this part of the slot, in thousandths. Then it ends before the performer's cut-off.
 const EARLY_PERMILLE: u64 = 500;
 
-/// Plans each slot early whose predecessor is finished early.
+/// Plans the next slot early whenever the present one finishes early.
 pub async fn plan_ahead(plan: Arc<Plan>, stopping: CancellationToken) {
     let mut planned = plan.ahead.planned.subscribe();
     let planning = async {
@@ -61,8 +61,8 @@ impl Plan {
         };
         let Some((gate, made)) = self.ahead.enter(slot, &pins) else { return };
         self.stats.prepare(slot);
-        match self.plan_at(slot, (head, pins), gate).await {
-            // A void plan has no receiver.
+        match self.plan_at(slot, head, pins, gate).await {
+            // A discarded plan has no receiver.
             Ok(context) => drop(made.send(context)),
             Err(error) => tracing::debug!(slot, %error, "no early plan"),
         }

@@ -44,7 +44,7 @@ const NEW_CODES: usize = 64;
 
 type Checked = (Occurrence, Result<Candidate, Ending>);
 
-/// Checks that began together, until each has ended or made its run ready.
+/// A batch of checks that began together. It lasts until each has ended or made its run ready.
 struct Part<'a> {
     plan: &'a Plan,
     queue: &'a RunQueue,
@@ -130,7 +130,7 @@ impl Plan {
 
     async fn check(&self, check: TriggerCheck, queue: &RunQueue, origin: Origin) -> Checked {
         let context = &queue.context;
-        // With a limit, because the check that has the turn is not polled while its part fetches code.
+        // The wait is limited, because the check that holds the lock is not polled while its part fetches code.
         let turn = || tokio::time::timeout(self.part_of_slot(CHECKS_PERCENT), queue.heavy_check.lock());
         let _turn = if check.is_heavy { Some(turn().await) } else { None };
         if context.is_pin_assumed && check.workflow.chains().next().is_some() {
@@ -190,7 +190,9 @@ impl<'a> Part<'a> {
     fn start(&self, mut checks: Vec<TriggerCheck>) -> BoxStream<'a, Checked> {
         let Self { plan, queue, origin, until, .. } = *self;
         let context = &queue.context;
-        checks.iter_mut().for_each(|check| check.until = Some(until));
+        for check in &mut checks {
+            check.until = Some(until);
+        }
         let start = |checks: Vec<TriggerCheck>, concurrent| {
             let in_time = checks.into_iter().take_while(move |_| !until.expired() && !context.gate.is_void());
             // Boxed, because the stream moves each future several times.
@@ -211,17 +213,21 @@ impl<'a> Part<'a> {
         let mut carried = Vec::new();
         let mut ended = Vec::new();
         for (occurrence, result) in checked {
-            match (result, self.pending.remove(&occurrence)) {
-                (Ok(candidate), _) if occurrence.slot == context.slot => due.push(candidate),
-                (Ok(candidate), _) => carried.push(candidate),
-                (Err(ending), run) => ended.extend(run.map(|run| (run, ending))),
+            let run = self.pending.remove(&occurrence);
+            match result {
+                Ok(candidate) if occurrence.slot == context.slot => due.push(candidate),
+                Ok(candidate) => carried.push(candidate),
+                Err(ending) => ended.extend(run.map(|run| (run, ending))),
             }
         }
         let mut spent: BTreeMap<_, _> =
             carried.iter().map(|carried| (carried.occurrence, Run::from(carried))).collect();
         let open = plan.occurrences.unspent(carried, context.head.hash, self.until).await;
         metrics::counter!("ditto_operator_carried_over_total").increment(open.len() as u64);
-        due.extend(open.into_iter().inspect(|open| drop(spent.remove(&open.occurrence))));
+        for candidate in &open {
+            spent.remove(&candidate.occurrence);
+        }
+        due.extend(open);
         ended.extend(spent.into_values().map(|run| (run, Ending::NotDue(NotDue::Served))));
         for candidate in due.iter().filter(|candidate| candidate.evidence.is_ok()) {
             context.hints.found_work(&candidate.workflow, Sleep::Trigger);
@@ -250,8 +256,8 @@ impl<'a> Part<'a> {
         if !due.is_empty() {
             record_step("due", &context.head);
         }
-        let (known, new): (Vec<_>, Vec<_>) = due.into_iter().partition(|due| plan.codes.has(due.workflow.code_hash));
-        self.add_with_code(known).await;
+        let (cached, new): (Vec<_>, Vec<_>) = due.into_iter().partition(|due| plan.codes.has(due.workflow.code_hash));
+        self.add_with_code(cached).await;
         let mut new = new.into_iter();
         while new.len() > 0 {
             // After the deadline nothing is fetched, so one log line covers the rest.
@@ -260,6 +266,7 @@ impl<'a> Part<'a> {
         }
     }
 
+    /// Fetches the runs' code, and adds those with code and signed values to the queue. Ends the others.
     async fn add_with_code(&self, due: Vec<Candidate>) {
         let plan = self.plan;
         let context = &self.queue.context;
@@ -314,7 +321,8 @@ impl<'a> Part<'a> {
         false
     }
 
-    /// Ends a run. If only this operator's own records or time speak against it, a proposal can still have it run.
+    /// Ends a run. If the reason is local, such as this operator's records or a lack of time, it is only skipped, and still
+    /// runs if it is proposed.
     async fn end(&mut self, run: Run, ending: Ending) {
         let context = &self.queue.context;
         let is_local = matches!(
@@ -340,20 +348,20 @@ impl<'a> Part<'a> {
 /// check does not delay its lane's next part.
 async fn collect_most<S: Stream + Unpin>(count: usize, time: Duration, results: &mut S) -> Vec<S::Item> {
     let began = tokio::time::Instant::now();
-    let mut known = collect_for(time, &mut results.take(count - count / SLOW_ONE_IN)).await;
+    let mut items = collect_for(time, &mut results.take(count - count / SLOW_ONE_IN)).await;
     let taken = began.elapsed();
-    known.extend(collect_for(taken.min(time.saturating_sub(taken)), results).await);
-    known
+    items.extend(collect_for(taken.min(time.saturating_sub(taken)), results).await);
+    items
 }
 
 /// Collects a stream's items for some time, or until its end. Later items remain in the stream.
 pub(super) async fn collect_for<S: Stream + Unpin>(time: Duration, stream: &mut S) -> Vec<S::Item> {
     let until = tokio::time::Instant::now() + time;
-    let mut known = Vec::new();
+    let mut items = Vec::new();
     while let Ok(Some(item)) = tokio::time::timeout_at(until, stream.next()).await {
-        known.push(item);
+        items.push(item);
     }
-    known
+    items
 }
 
 #[cfg(test)]

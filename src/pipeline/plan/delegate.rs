@@ -18,6 +18,7 @@ use crate::due::TriggerCheck;
 use crate::pipeline::input::SlotInput;
 use crate::pipeline::plan::Plan;
 pub use crate::pipeline::plan::stage::Delegation;
+use crate::scheduler::depends_only_on_reads;
 use crate::slot_state::context::SlotContext;
 use crate::slot_state::context::close;
 use crate::slot_state::hints::Hint;
@@ -32,11 +33,12 @@ impl Plan {
     /// Passes the checks from `woken` to `local`, except those whose scripts return nothing on a worker.
     pub(super) async fn delegate(
         &self,
-        Delegation { fleet, in_flight }: &Delegation,
+        workers: &Delegation,
         mut woken: UnboundedReceiver<TriggerCheck>,
         local: UnboundedSender<TriggerCheck>,
         context: &Arc<SlotContext>,
     ) {
+        let Delegation { fleet, in_flight } = workers;
         let input = SlotInput::new(&self.network, self.contracts.registry, context);
         // Scripts run alike since the third edition, and released workers know no later one.
         let edition = context.edition.min(Edition::Three);
@@ -46,11 +48,15 @@ impl Plan {
         let until = Instant::now() + left.max(fleet.deadline / 2);
         let empty_runs = Mutex::new(Vec::new());
         let done = |check: TriggerCheck, idle: Option<Idle>| {
-            let Some(idle) = idle else { return drop(local.send(check)) };
+            let Some(idle) = idle else {
+                // The receiver is gone only once the slot's list has ended.
+                drop(local.send(check));
+                return;
+            };
             if !self.occurrences.is_continuous(&check.workflow, context.slot) {
                 empty_runs.lock().push((check.occurrence, check.due_slot()));
             }
-            self.note_idle(&check, idle, context);
+            self.note_idle(&check.workflow, idle, context);
         };
         let batches = stream::poll_fn(|task| {
             let mut batch = Vec::new();
@@ -61,7 +67,7 @@ impl Plan {
             for check in batch {
                 // The end of a run that has begun is recorded on the chain.
                 let has_begun = self.occurrences.last_part(&check.workflow, context.slot).is_some();
-                if !has_begun && self.may_delegate(&check, in_flight, context) {
+                if !has_begun && self.may_delegate(&check.workflow, in_flight, context) {
                     remote.push((check.workflow.id, check));
                 } else {
                     done(check, None);
@@ -76,22 +82,20 @@ impl Plan {
 
     /// Whether an occurrence may be "not due" only because a worker found nothing to do at its due time. That is no
     /// ground for signing a rejection.
-    pub(super) fn may_rest_on_worker(&self, occurrence: Occurrence, context: &SlotContext) -> bool {
-        let Some(workers) = self.workers.as_ref().filter(|_| occurrence.slot == context.slot) else { return false };
+    pub(super) fn may_depend_on_worker(&self, occurrence: Occurrence, context: &SlotContext) -> bool {
+        let Some(workers) = &self.workers else { return false };
+        if occurrence.slot != context.slot {
+            return false;
+        }
         let workflow = self.scheduler.workflow(occurrence.workflow);
         workflow
             .is_some_and(|workflow| is_closed(&workflow, context.slot, &self.network.schedule(), &workers.in_flight))
     }
 
-    fn may_delegate(
-        &self,
-        TriggerCheck { workflow, .. }: &TriggerCheck,
-        in_flight: &InFlight,
-        context: &SlotContext,
-    ) -> bool {
+    fn may_delegate(&self, workflow: &Workflow, in_flight: &InFlight, context: &SlotContext) -> bool {
         // Its operation may be in flight, and it is likely to act again.
         let has_just_acted = |sent: Slot| context.slot <= self.network.next_attempt(sent);
-        crate::scheduler::depends_only_on_reads(workflow, context.edition)
+        depends_only_on_reads(workflow, context.edition)
             && !workflow.has_crossing()
             && (workflow.paymaster(context.edition).is_none() || context.sponsors.consents(workflow.id))
             && !mix(context.slot, workflow.id).is_multiple_of(LOCAL_ONE_IN)
@@ -99,12 +103,9 @@ impl Plan {
             && !context.hints.is_rechecked(workflow.id)
     }
 
-    fn note_idle(
-        &self,
-        TriggerCheck { workflow, .. }: &TriggerCheck,
-        Idle { cpu_ms, reads }: Idle,
-        context: &SlotContext,
-    ) {
+    /// Records a worker's run that returned nothing: its cost, and the reads on which the workflow may sleep.
+    fn note_idle(&self, workflow: &Arc<Workflow>, idle: Idle, context: &SlotContext) {
+        let Idle { cpu_ms, reads } = idle;
         let took = Duration::from_millis(cpu_ms.unwrap_or_default().into());
         self.budget.costs.charge(workflow.account, workflow.id, took, true);
         if cpu_ms.is_some() {
@@ -114,11 +115,8 @@ impl Plan {
             let reads = reads
                 .into_iter()
                 .map(|(chain_id, method, params, answer)| (ReadRequest { chain_id, method, params }, answer.0));
-            context.hints.ran(
-                workflow,
-                &Report { reads: reads.collect(), ..Report::without_run(Outcome::NothingToDo) },
-                true,
-            );
+            let report = Report { reads: reads.collect(), ..Report::without_run(Outcome::NothingToDo) };
+            context.hints.ran(workflow, &report, true);
         }
     }
 }

@@ -30,7 +30,7 @@ pub(crate) struct Early {
     slot: Slot,
     pins: Vec<Pin>,
     gate: Arc<Gate>,
-    /// Fails if there is no plan. Then nothing has reached the gate.
+    /// Receives the finished plan. If planning fails, the sender is dropped, and nothing has reached the gate.
     made: oneshot::Receiver<Arc<SlotContext>>,
 }
 
@@ -78,7 +78,8 @@ impl Ahead {
         if state.begun != slot.checked_sub(1) {
             return None;
         }
-        let (gate, (sender, made)) = (Arc::new(Gate::shut()), oneshot::channel());
+        let gate = Arc::new(Gate::shut());
+        let (sender, made) = oneshot::channel();
         state.early = Some(Early { slot, pins: pins.to_vec(), gate: gate.clone(), made });
         Some((gate, sender))
     }

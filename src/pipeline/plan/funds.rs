@@ -58,8 +58,8 @@ pub(super) async fn unaffordable(
     unfunded
 }
 
-/// Those of these payers that are known to lack the funds for an operation.
-pub(super) async fn short(
+/// Returns the payers that are known to lack the funds for an operation.
+pub(super) async fn unfunded_payers(
     node: &Batcher,
     contracts: ContractsConfig,
     payers: BTreeSet<Payer>,
@@ -77,7 +77,7 @@ pub(super) async fn can_pay(node: &Batcher, contracts: ContractsConfig, payer: P
     funds.get(&payer).is_some_and(|funds| *funds >= least_prefund(context))
 }
 
-/// The payers' funds at the pin; `None` if they do not matter, or cannot be read.
+/// The payers' funds at the pin; `None` if they do not matter, or cannot be read in time. An endpoint's error is logged.
 async fn read(
     node: &Batcher,
     contracts: ContractsConfig,
@@ -88,7 +88,7 @@ async fn read(
         return None;
     }
     let payers: Vec<Payer> = payers.into_iter().collect();
-    let (hook, entry_point) = (contracts.hook, contracts.entry_point);
+    let ContractsConfig { hook, entry_point, .. } = contracts;
     let asking = payers.chunks(PAYERS_PER_CALL).map(|payers| async move {
         let accounts = payers.iter().map(address).collect();
         let call = DryRun::fundsCall { entryPoint: entry_point, accounts };

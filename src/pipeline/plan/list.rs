@@ -23,7 +23,7 @@ use crate::slot_state::unexecuted::SlotView;
 
 /// The list waits for the scheduler during this part of a slot. Workflows that wake later are added to its end.
 const SCHEDULER_PERCENT: u32 = 15;
-/// Pause between two looks at whether an earlier slot's proposed runs have ended.
+/// Interval for polling whether an earlier slot's proposed runs have ended.
 const VERIFY_POLL: Duration = Duration::from_millis(20);
 
 /// Works on the open slots. It does so beside the stage, so that the next slot does not wait for them.
@@ -35,8 +35,11 @@ pub(crate) async fn find_runs(plan: Arc<Plan>, mut begun: mpsc::Receiver<Begun>,
 }
 
 impl Plan {
-    async fn work(&self, Begun { context, scheduler }: Begun) {
-        if let Some(previous) = self.queues.get(context.slot.saturating_sub(1)).filter(|queue| queue.has_backlog()) {
+    async fn work(&self, begun: Begun) {
+        let Begun { context, scheduler } = begun;
+        if let Some(previous) = self.queues.get(context.slot.saturating_sub(1))
+            && previous.has_backlog()
+        {
             self.budget.note_shortage(previous.context.slot, Deferral::NoTime);
         }
         self.budget.open(&context);
@@ -73,6 +76,7 @@ impl Plan {
         );
     }
 
+    /// Fills the own lane with the woken workflows' checks, and works through it.
     async fn work_on_list(&self, mut woken: impl Stream<Item = TriggerCheck> + Unpin, queue: &RunQueue) {
         let context = &queue.context;
         let first = collect_for(self.part_of_slot(SCHEDULER_PERCENT), &mut woken).await;
@@ -121,10 +125,10 @@ impl Plan {
         parts.for_each_concurrent(None, move |part| self.check_part(part, queue, origin, on_ready)).boxed()
     }
 
-    /// Adds checks to the own lane, in the slot's order. Returns those that an earlier slot has proposed, and that this
-    /// operator has not run.
+    /// Adds checks to the own lane, in the slot's order. Returns those that it postpones: their workflows were proposed in
+    /// an earlier slot, and this operator has not verified that proposal yet.
     ///
-    /// Those who have run them leave them out. So this operator's list matches theirs only if it does too.
+    /// Operators that have verified it omit the workflow, so this operator's list matches theirs only if it does too.
     fn list(&self, mut checks: Vec<TriggerCheck>, queue: &RunQueue) -> Vec<TriggerCheck> {
         let context = &queue.context;
         self.order(&mut checks, context);
@@ -134,8 +138,8 @@ impl Plan {
         postponed
     }
 
-    /// Adds them at the end, once their earlier proposals can get no vote from this operator. If the quorum needed its
-    /// vote, nobody else knows yet that they will not execute.
+    /// Appends the postponed checks, once their earlier proposals can get no vote from this operator. If the quorum needed
+    /// its vote, nobody else knows yet that they will not execute.
     async fn list_last(&self, mut postponed: Vec<TriggerCheck>, queue: &RunQueue) {
         let context = &queue.context;
         let view = context.view();
@@ -160,7 +164,8 @@ impl Plan {
         let rules = context.edition.rules();
         // The first edition's order is by id, which would never reach the newest workflows.
         if !rules.quotas {
-            return checks.sort_by_cached_key(|check| context.seed(check.workflow.id));
+            checks.sort_by_cached_key(|check| context.seed(check.workflow.id));
+            return;
         }
         // Sleepers and those that have just had their turn are rarely due, so they take no turn from their payers.
         let takes_work = |id| !self.finish.in_flight.is_recent(id, context.slot) && !context.hints.is_rechecked(id);

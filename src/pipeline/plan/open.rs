@@ -21,11 +21,12 @@ use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::terms::Terms;
-use ditto_runtime::stage::Deadline;
+use ditto_runtime::stage::{Deadline, Outcome};
 use ditto_workflow::reads::ReadCache;
 use ditto_workflow::slot::Chains;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
+use tracing::Level;
 
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::at_pin::terms_at;
@@ -58,6 +59,34 @@ impl NoPlan {
     pub(super) fn is_transient(&self) -> bool {
         matches!(self, Self::Rpc(_) | Self::Set(SetError::Rpc(_)))
     }
+
+    /// The stage's outcome, for its metrics.
+    pub(super) fn outcome(&self) -> Outcome {
+        match self {
+            Self::NoPin(_) | Self::Behind => "no_pin",
+            Self::Set(_) => "no_set",
+            Self::Rpc(_) | Self::NoRules => "rpc",
+        }
+    }
+
+    /// Distinguishes faults in the log. Being behind has the outcome of a missing pin, but is another fault.
+    pub(super) fn fault(&self) -> &'static str {
+        match self {
+            Self::Behind => "behind",
+            _ => self.outcome(),
+        }
+    }
+
+    /// The level and the text with which a new fault is logged. `trouble` says why no endpoint answers, if none does.
+    ///
+    /// Skipping a slot to catch up is normal, unless the endpoints are down.
+    pub(super) fn log_entry(&self, trouble: Option<&str>) -> (Level, String) {
+        match (self, trouble) {
+            (Self::Behind, None) => (Level::INFO, self.to_string()),
+            (Self::Behind, Some(trouble)) => (Level::WARN, format!("{self}; {trouble}")),
+            _ => (Level::WARN, self.to_string()),
+        }
+    }
 }
 
 /// Opens slots.
@@ -84,7 +113,7 @@ pub struct Opener {
     pub set_changed: Arc<Notify>,
     /// This operator's consensus key.
     pub own_key: PublicKey,
-    /// Signs nothing for some slots after a pause.
+    /// The slashing-protection journal, which signs nothing for some slots after a pause.
     pub journal: Journal,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
@@ -109,7 +138,8 @@ impl Opener {
     pub(super) async fn open(
         &self,
         slot: Slot,
-        (head, pins): (Head, Vec<Pin>),
+        head: Head,
+        pins: Vec<Pin>,
         delay: Delay,
     ) -> Result<SlotContext, NoPlan> {
         let target = &self.chains[&self.network.target_chain];
@@ -126,9 +156,9 @@ impl Opener {
         // Later, the slot's results are not used, and the next slot must not wait for an endpoint's pause.
         let timeout = self.clock.until(slot, delay.last_proposal(&self.network).as_millis() as u64);
         let read = tokio::time::timeout(timeout, reading).await;
-        let ((set, before), rule, terms) = read.unwrap_or_else(|_| Err(NoPlan::NoPin(self.why_no_head())))?;
+        let ((set, earlier_sets), rule, terms) = read.unwrap_or_else(|_| Err(NoPlan::NoPin(self.why_no_head())))?;
         // Former members stay admitted as long as their earlier votes count.
-        if self.admitted.replace(std::iter::once(set.clone()).chain(before).collect()) {
+        if self.admitted.replace(std::iter::once(set.clone()).chain(earlier_sets).collect()) {
             tracing::info!(set = set.id, members = set.members.len(), "the admitted operators have changed");
             // Once for every set, because waiting for governance may take days.
             if set.by_key(&self.own_key).is_none() {
@@ -167,7 +197,10 @@ impl Opener {
         let rank = set.and_then(|(set, own)| {
             performers(set, slot, self.network.at(slot).ranks).iter().position(|rank| *rank == own)
         });
-        self.stats.note(slot, |counts| (counts.rank, counts.missed) = (rank, true));
+        self.stats.note(slot, |counts| {
+            counts.rank = rank;
+            counts.missed = true;
+        });
     }
 
     /// Why the target chain cannot be read.

@@ -54,14 +54,14 @@ pub(super) struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Reads the executions of the next workflows, and wakes those whose run goes on.
+    /// Reads the executions of the next workflows, and wakes those with an unfinished run.
     pub(super) async fn run(&self, context: &SlotContext) {
         let Some(gaps) = self.occurrences.index_gaps() else { return };
         if !context.edition.rules().parts {
             return;
         }
         let entries = self.next_entries(gaps, context);
-        let look = |entry: Entry| async move {
+        let inspect = |entry: Entry| async move {
             if context.end.within(self.has_no_open_run(entry.workflow, context)).await == Some(true) {
                 return;
             }
@@ -69,9 +69,10 @@ impl Search<'_> {
             let again = Entry { not_before: context.slot + entry.pause, pause, ..entry };
             self.open_runs.0.lock().queue.push_back(again);
         };
-        futures::stream::iter(entries).for_each_concurrent(CONCURRENT, look).await;
+        futures::stream::iter(entries).for_each_concurrent(CONCURRENT, inspect).await;
     }
 
+    /// Takes this slot's entries from the queue, which is filled anew whenever the index has lost blocks.
     fn next_entries(&self, gaps: u64, context: &SlotContext) -> Vec<Entry> {
         let state = &mut *self.open_runs.0.lock();
         if state.gaps.replace(gaps) != Some(gaps) {
@@ -92,19 +93,21 @@ impl Search<'_> {
         due
     }
 
-    /// Whether that is certain. A run that was found stays in the queue, because a reorganisation drops what was read.
+    /// Whether a workflow certainly has no unfinished run.
+    ///
+    /// A run that was found stays in the queue, because a reorganisation drops what was read.
     async fn has_no_open_run(&self, id: WorkflowId, context: &SlotContext) -> bool {
         let Some(workflow) = self.scheduler.workflow(id) else { return true };
-        if !self.occurrences.may_go_on(&workflow, context.slot) {
+        if !self.occurrences.may_continue(&workflow, context.slot) {
             yield_to_due_work(self.rpc).await;
             if self.occurrences.past(&workflow, context).await.is_err() || context.gate.is_void() {
                 return false;
             }
         }
-        let may_go_on = self.occurrences.may_go_on(&workflow, context.slot);
-        if may_go_on {
+        let may_continue = self.occurrences.may_continue(&workflow, context.slot);
+        if may_continue {
             self.occurrences.wake_with_parts(id);
         }
-        !may_go_on
+        !may_continue
     }
 }

@@ -1,13 +1,13 @@
 //! Logs slots without a plan: once for each cause, and not in every slot while it lasts.
 
 use ditto_protocol::clock::Slot;
-use ditto_runtime::stage::Outcome;
+
 use parking_lot::Mutex;
 
-/// What tells one fault from another. The errors' texts do not, because they contain times and blocks.
+/// Identifies a fault. The errors' texts cannot be compared, because they contain times and blocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Cause {
-    pub outcome: Outcome,
+    pub fault: &'static str,
     /// An endpoint that hangs looks like a chain without blocks, until a request has timed out.
     pub is_endpoint_down: bool,
 }
@@ -49,12 +49,12 @@ mod tests {
     #[test]
     fn a_lasting_cause_is_new_only_once() {
         let outage = Outage::default();
-        let no_block = Cause { outcome: "no_pin", is_endpoint_down: false };
+        let no_block = Cause { fault: "no_pin", is_endpoint_down: false };
         let no_endpoint = Cause { is_endpoint_down: true, ..no_block };
         assert_eq!(outage.end(4), None);
         assert!(outage.extend(5, no_block));
         assert!(outage.extend(6, no_endpoint));
-        assert!(!outage.extend(7, Cause { outcome: "behind", ..no_endpoint }));
+        assert!(!outage.extend(7, Cause { fault: "behind", ..no_endpoint }));
         assert_eq!(outage.end(8), Some(3));
         assert!(outage.extend(9, no_endpoint));
     }

@@ -45,7 +45,7 @@ const OVERDUE_PERMILLE: u64 = 1_150;
 const REQUEST_ROUND_TRIPS: u32 = 2;
 /// The same for a contract's first call, which loads its account and code.
 const FIRST_CALL_ROUND_TRIPS: u32 = 6;
-/// Pause between two looks at whether the announcement has been read. A look makes no request.
+/// Interval for polling whether the announcement has been read. Polling makes no request.
 const RULES_PAUSE: Duration = Duration::from_millis(10);
 
 impl Opener {
@@ -56,12 +56,12 @@ impl Opener {
             // The block that gives the slot a pin also starts a reading of the announcement, which may change the pins.
             Box::pin(self.pins_by_adopted_rules(slot, deadline)).await?;
             tracing::debug!(slot, "waiting for the announcement");
-            let known = async {
+            let rules_known = async {
                 while !knows_rules(&self.network, slot) {
                     tokio::time::sleep(RULES_PAUSE).await;
                 }
             };
-            deadline.within(known).await.ok_or(NoPlan::NoRules)?;
+            deadline.within(rules_known).await.ok_or(NoPlan::NoRules)?;
         }
         self.pins_by_adopted_rules(slot, deadline).await
     }
@@ -69,34 +69,9 @@ impl Opener {
     /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
     async fn pins_by_adopted_rules(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
         let read = self.heads.iter().filter(|(chain, _)| reads_chain(&self.network, **chain, slot));
-        let waits = read.map(|(chain_id, heads)| async move {
-            let at = self.pin_time(*chain_id, slot);
-            let may_pause =
-                *chain_id != self.network.target_chain && self.network.edition(slot).rules().skips_paused_chains;
-            let is_paused =
-                || may_pause && heads.latest().is_none_or(|head| head.timestamp.saturating_add(PAUSE_SECONDS) < at);
-            if may_pause && self.network.edition(slot).rules().separate_chains {
-                let pin = if is_paused() { None } else { self.other_pin(*chain_id, heads, slot).await };
-                return Ok(pin.map(|pin| (*chain_id, pin)));
-            }
-            if is_paused() {
-                let timeout = self.clock.until(slot, self.network.slot_seconds * PAUSE_PERMILLE);
-                // The first block after a pause ends it.
-                return match tokio::time::timeout(timeout, heads.pin(at)).await {
-                    Ok(Some(pin)) if !is_paused() => Ok(Some((*chain_id, pin))),
-                    _ => Ok(None),
-                };
-            }
-            let known = self.pin(*chain_id, heads, slot);
-            let pin = match deadline.instant() {
-                Some(instant) => tokio::time::timeout_at(instant.into(), known).await.ok().flatten(),
-                None => known.await,
-            };
-            match pin {
-                Some(head) => Ok(Some((*chain_id, head))),
-                None if is_paused() => Ok(None),
-                None => Err(NoPlan::NoPin(self.why_no_pin(*chain_id, heads))),
-            }
+        let waits = read.map(|(chain, heads)| async move {
+            let pin = self.wait_for_pin(*chain, heads, slot, deadline).await?;
+            Ok::<_, NoPlan>(pin.map(|head| (*chain, head)))
         });
         let heads: Vec<(u64, Head)> = futures::future::try_join_all(waits).await?.into_iter().flatten().collect();
         let target = heads.iter().find(|(chain_id, _)| *chain_id == self.network.target_chain);
@@ -105,7 +80,41 @@ impl Opener {
         Ok((head, heads.iter().map(pin).collect()))
     }
 
-    /// Blames the lag only if the chain and its endpoints keep their pace.
+    /// One chain's pin, or `None` if the slot leaves the chain out.
+    async fn wait_for_pin(
+        &self,
+        chain: u64,
+        heads: &Heads,
+        slot: Slot,
+        deadline: Deadline,
+    ) -> Result<Option<Head>, NoPlan> {
+        let at = self.pin_time(chain, slot);
+        let may_pause = chain != self.network.target_chain && self.network.edition(slot).rules().skips_paused_chains;
+        let is_paused =
+            || may_pause && heads.latest().is_none_or(|head| head.timestamp.saturating_add(PAUSE_SECONDS) < at);
+        if may_pause && self.network.edition(slot).rules().separate_chains {
+            return Ok(if is_paused() { None } else { self.other_pin(chain, heads, slot).await });
+        }
+        if is_paused() {
+            let timeout = self.clock.until(slot, self.network.slot_seconds * PAUSE_PERMILLE);
+            // The first block after a pause ends it.
+            return match tokio::time::timeout(timeout, heads.pin(at)).await {
+                Ok(Some(pin)) if !is_paused() => Ok(Some(pin)),
+                _ => Ok(None),
+            };
+        }
+        let waiting = self.pin(chain, heads, slot);
+        let pin = match deadline.instant() {
+            Some(instant) => tokio::time::timeout_at(instant.into(), waiting).await.unwrap_or(None),
+            None => waiting.await,
+        };
+        if pin.is_none() && !is_paused() {
+            return Err(NoPlan::NoPin(self.why_no_pin(chain, heads)));
+        }
+        Ok(pin)
+    }
+
+    /// Explains a missing pin. It blames the configured lag only if the chain and its endpoints keep their pace.
     fn why_no_pin(&self, chain: u64, heads: &Heads) -> String {
         let now_ms = self.clock.now_ms();
         let times = [0, 1, 2].map(|successors| heads.followed_by(successors).map(|head| head.timestamp));
@@ -134,11 +143,11 @@ impl Opener {
         let least = Duration::from_millis(self.network.slot_seconds * PAUSE_PERMILLE);
         let has_block = heads.latest().is_some_and(|head| head.timestamp > at);
         let least = if has_block { least + REQUEST_ROUND_TRIPS * self.round_trip(chain) } else { least };
-        let mut pin = tokio::time::timeout(until.max(least), heads.pin(at)).await.ok().flatten();
+        let mut pin = tokio::time::timeout(until.max(least), heads.pin(at)).await.unwrap_or(None);
         let previous = self.pin_time(chain, slot.saturating_sub(1));
         if pin.is_none() && heads.latest().is_some_and(|head| head.timestamp > previous) {
             let longer = self.clock.until(slot, self.network.slot_seconds * SLOW_CHAIN_PERMILLE);
-            pin = tokio::time::timeout(longer, heads.pin(at)).await.ok().flatten();
+            pin = tokio::time::timeout(longer, heads.pin(at)).await.unwrap_or(None);
         }
         if pin.is_none() {
             fail_over_if_behind(self.chains[&chain].rpc(), heads, at);
@@ -150,10 +159,12 @@ impl Opener {
         self.network.pin_times(chain, self.configs[&chain].pin_lag_seconds).at(slot)
     }
 
+    /// Waits for a chain's pin. Meanwhile it may switch to another endpoint, or assume that the block was missed.
     async fn pin(&self, chain: u64, heads: &Heads, slot: Slot) -> Option<Head> {
         // Before its slot there is time to wait for a successor.
         let is_urgent = chain == self.network.target_chain && self.clock.until(slot, 0).is_zero();
-        let (at, may_be_head) = (self.pin_time(chain, slot), is_urgent && self.is_pin_checked(heads, slot).await);
+        let at = self.pin_time(chain, slot);
+        let may_be_head = is_urgent && self.is_pin_checked(heads, slot).await;
         let pin = async |at| if may_be_head { unconfirmed_pin(heads, at).await } else { heads.pin(at).await };
         let until = |permille| self.clock.until(slot, self.network.slot_seconds * permille);
         if let Ok(pin) = tokio::time::timeout(until(FAIL_OVER_PERMILLE), pin(at)).await {
@@ -181,11 +192,13 @@ impl Opener {
         }
     }
 
-    /// An endpoint whose blocks are always late has missed none. So this waits for a slot after its last block.
+    /// Waits until more than a slot has passed since the last block arrived, because an endpoint that delivers every block
+    /// late has not missed one.
     async fn wait_until_overdue(&self, heads: &Heads, slot: Slot) {
-        let Some(arrival) = head_arrival(heads).filter(|_| self.network.edition(slot).rules().late_plans) else {
+        let Some(arrival) = head_arrival(heads) else { return };
+        if !self.network.edition(slot).rules().late_plans {
             return;
-        };
+        }
         let overdue = Duration::from_millis(self.network.slot_seconds * OVERDUE_PERMILLE);
         let polling = REQUEST_ROUND_TRIPS * self.round_trip(self.network.target_chain);
         tokio::time::sleep_until((arrival + overdue + polling).into()).await;
@@ -194,10 +207,12 @@ impl Opener {
     /// Whether the contract refuses a slot's batches once their pin is replaced. The contracts that do so were released
     /// together with the module that records cursors.
     async fn is_pin_checked(&self, heads: &Heads, slot: Slot) -> bool {
-        let (true, Some(head)) = (self.network.edition(slot).rules().checked_pins, heads.latest()) else {
+        if !self.network.edition(slot).rules().checked_pins {
             return false;
-        };
-        let (node, module) = (self.chains[&self.network.target_chain].rpc(), self.contracts.validator_module);
+        }
+        let Some(head) = heads.latest() else { return false };
+        let node = self.chains[&self.network.target_chain].rpc();
+        let module = self.contracts.validator_module;
         let asking = self.checks_pins.get_or_try_init(async || {
             match node.call(module, &DittoValidatorModule::recordsCursorsCall {}, head.hash).await {
                 Ok(_) => Ok(true),
@@ -207,6 +222,7 @@ impl Opener {
         });
         let patience = self.clock.until(slot, self.network.slot_seconds * FAIL_OVER_PERMILLE);
         let patience = patience.max(FIRST_CALL_ROUND_TRIPS * self.round_trip(self.network.target_chain));
+        // Without an answer, the slot takes the safe way and waits for a later block. The next slot asks again.
         matches!(tokio::time::timeout(patience, asking).await, Ok(Ok(true)))
     }
 }

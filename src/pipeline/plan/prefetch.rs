@@ -26,8 +26,8 @@ const MOST_CHECKS: usize = 4_096;
 const GRANTS_SLOT: u64 = 3;
 
 impl Plan {
-    /// Requests the state that these runs' operations will read: each its nonce and session, and much the same as its
-    /// account's last one. Without this, every few operations would cost a request.
+    /// Requests the state that these runs' operations will read: their nonces and sessions, and what each account's last
+    /// operation read. Without this, every few operations would cost a request.
     pub(super) fn prefetch(&self, due: &[Due], context: &SlotContext) {
         // Twice the room, because some are in flight or have nothing to do.
         let most = if context.room.is_scarce() { context.room.operations_left().saturating_mul(2) } else { due.len() };
@@ -53,7 +53,9 @@ impl Plan {
             self.expect(awake.clone().map(|check| (&*check.workflow, check.occurrence)), context);
         }
         if count <= FEW_CHECKS && !self.target.runs_calls() {
-            awake.clone().for_each(|check| self.prefetch_session(check, context));
+            for check in awake.clone() {
+                self.prefetch_session(check, context);
+            }
         }
         let payers = awake.map(|check| check.workflow.payer(context.edition)).collect();
         Some(EarlyFunds::read(self.target.clone(), self.contracts, payers, context.clone()))
@@ -103,6 +105,7 @@ impl Plan {
         });
     }
 
+    /// Tells the local EVM which state these runs will read.
     fn expect<'a>(&self, runs: impl Iterator<Item = (&'a Workflow, Occurrence)> + Clone, context: &SlotContext) {
         let contracts = self.contracts;
         let entries = runs.clone().flat_map(|(workflow, occurrence)| {
@@ -119,7 +122,7 @@ impl Plan {
 
 /// The module's storage slots with a session's terms and the hash of its policy.
 fn session_slots(workflow: &Workflow) -> [U256; 2] {
-    let of_key = keccak256((workflow.session_key, GRANTS_SLOT).abi_encode());
-    let terms: U256 = keccak256((workflow.account, of_key).abi_encode()).into();
+    let key_slot = keccak256((workflow.session_key, GRANTS_SLOT).abi_encode());
+    let terms: U256 = keccak256((workflow.account, key_slot).abi_encode()).into();
     [terms, terms.wrapping_add(U256::ONE)]
 }

@@ -1,4 +1,4 @@
-//! Queues proposed occurrences that have no result yet. A verdict never rests on the scheduler, or on this operator's
+//! Queues proposed occurrences that have no result yet. A verdict never depends on the scheduler, or on this operator's
 //! reasons to leave a workflow out of its own list.
 
 use std::sync::Arc;
@@ -29,7 +29,8 @@ pub async fn evaluate_proposed(plan: Arc<Plan>, mut proposed: mpsc::Receiver<Unp
 }
 
 impl Plan {
-    async fn add_proposed(&self, Unplanned { context, occurrences }: Unplanned) {
+    async fn add_proposed(&self, unplanned: Unplanned) {
+        let Unplanned { context, occurrences } = unplanned;
         let Some(queue) = self.queues.get(context.slot) else { return };
         let mut proposed = Vec::new();
         let mut without_record = Vec::new();
@@ -43,7 +44,7 @@ impl Plan {
                 // Verifying a batch's signatures can take a second.
                 tokio::task::yield_now().await;
             }
-            // A worker's empty result then closes no due time.
+            // Marks the occurrence as seen, so that a worker's empty result does not close its due time.
             context.hints.is_new(occurrence);
             match (self.proposed_check(occurrence, &context), self.with_possible_parts(occurrence, &context)) {
                 (None, Some(workflow)) => without_record.push((occurrence, workflow)),
@@ -86,7 +87,7 @@ impl Plan {
         let is_unknown = self.has_passed(context)
             || context.hints.is_listed(occurrence)
             || self.scheduler.is_uncertain(occurrence.workflow)
-            || self.may_rest_on_worker(occurrence, context);
+            || self.may_depend_on_worker(occurrence, context);
         let result =
             if is_unknown { LocalResult::Trouble(Trouble::Trigger) } else { LocalResult::Refused(Reason::NotDue) };
         self.finish.answer(occurrence, result, context).await;

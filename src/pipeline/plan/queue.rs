@@ -59,7 +59,7 @@ struct State {
     spare: HashMap<Occurrence, TriggerCheck>,
     /// The runs that are due.
     ready: HashMap<Occurrence, Due>,
-    /// Those whose state has been requested.
+    /// The runs whose chain state has been prefetched.
     prefetched: HashSet<Occurrence>,
     /// Whether nothing more is added to the own lane.
     is_listed: bool,
@@ -70,8 +70,9 @@ struct Lane {
     unchecked: VecDeque<TriggerCheck>,
     /// The number of checks in progress.
     checking: usize,
-    /// The number of checks that ended in time for their part, and that of the runs that any have found.
+    /// The number of checks that ended in time for their part.
     checked: usize,
+    /// The number of runs that all checks have found, including late ones.
     found: usize,
     /// The order in which its runs begin.
     places: HashMap<Occurrence, usize>,
@@ -124,7 +125,8 @@ impl Lane {
         }
     }
 
-    /// The size of its next part, or 0 while half of `lookahead` waits. It is larger if few checks have found a run.
+    /// The size of its next part, or 0 while more than half of `lookahead` runs are ready or being checked.
+    /// It is larger if few checks have found a run.
     fn next_part(&self, lookahead: usize) -> usize {
         let waiting = self.checking + self.ready.len();
         if waiting > lookahead / 2 {
@@ -210,11 +212,12 @@ impl RunQueue {
                 if !state.proposed.place(occurrence) {
                     continue;
                 }
-                match check {
-                    _ if state.ready.contains_key(&occurrence) => state.proposed.add_ready(occurrence),
-                    Some(check) => state.proposed.unchecked.push_back(check),
-                    None if state.claimed.insert(occurrence) => unanswered.push(occurrence),
-                    None => {}
+                if state.ready.contains_key(&occurrence) {
+                    state.proposed.add_ready(occurrence);
+                } else if let Some(check) = check {
+                    state.proposed.unchecked.push_back(check);
+                } else if state.claimed.insert(occurrence) {
+                    unanswered.push(occurrence);
                 }
             }
             unanswered
@@ -323,7 +326,8 @@ impl RunQueue {
         self.ready.notify_waiters();
     }
 
-    /// Unless a run's state has been requested: it and up to `most` of the lane's next ones, whose state has not either.
+    /// Selects the runs whose state to prefetch: `next`, and up to `most` later ones of the lane that were not prefetched
+    /// yet. Returns none if `next` was.
     pub(super) fn to_prefetch(&self, origin: Origin, next: &Due, most: impl Fn() -> usize) -> Vec<Due> {
         if self.state.borrow().prefetched.contains(&next.occurrence) {
             return Vec::new();

@@ -20,13 +20,17 @@ impl Plan {
     /// An endpoint's failure counts against it only if its paymaster has refused.
     pub(super) async fn is_paid_for(&self, due: &Candidate, context: &SlotContext) -> bool {
         let workflow = &due.workflow;
-        let runs = due.evidence.is_ok();
-        let Some(paymaster) = workflow.paymaster(context.edition).filter(|_| runs) else { return true };
+        let Some(paymaster) = workflow.paymaster(context.edition) else { return true };
+        // Its script does not run anyway.
+        if due.evidence.is_err() {
+            return true;
+        }
         let need = context.sponsors.need(workflow.id, context.slot);
         // Boxed, so that the checks of other workflows stay small.
         let asking = Box::pin(async {
             let has_consent = match need {
                 Need::Nothing => true,
+                // An endpoint's error is no refusal.
                 Need::Trial => self.ask(paymaster, due, context).await.unwrap_or(true),
                 Need::Funds => false,
             };
@@ -38,7 +42,9 @@ impl Plan {
 
     /// Tries an operation without calls, and returns whether the script should run.
     async fn ask(&self, paymaster: &Paymaster, due: &Candidate, context: &SlotContext) -> Result<bool, RpcError> {
-        let (workflow, block, base_fee) = (&due.workflow, context.head.hash, context.head.base_fee);
+        let workflow = &due.workflow;
+        let block = context.head.hash;
+        let base_fee = context.head.base_fee;
         let lane = workflow.lane(due.occurrence, context.edition);
         let standing = self.dry_runs.standing(workflow.account, workflow.session_key, lane, block);
         let (standing, storage) = tokio::try_join!(standing, self.dry_runs.storage_price(block))?;
@@ -50,8 +56,12 @@ impl Plan {
             fee_cap: context.terms.least_fee(base_fee),
             paymaster: Some(paymaster),
         });
-        let (valid_after, valid_until) = (context.head.timestamp, self.network.valid_until(context.slot));
-        let terms = ConsentTerms { session_key: workflow.session_key, valid_after, valid_until, share: Share::Whole };
+        let terms = ConsentTerms {
+            session_key: workflow.session_key,
+            valid_after: context.head.timestamp,
+            valid_until: self.network.valid_until(context.slot),
+            share: Share::Whole,
+        };
         let task =
             Task { occurrence: due.occurrence, op, terms, evidence: Vec::new(), inputs: Vec::new(), run: B256::ZERO };
         let Trial::Fails(data) = self.dry_runs.dry_run(&self.domain, &task, block).await? else {

@@ -22,6 +22,7 @@ use ditto_workflow::registry::{Registry, Workflow};
 use futures::FutureExt;
 use futures::future::{OptionFuture, join4};
 use tokio::sync::{Mutex, mpsc};
+use tracing::Level;
 
 use crate::due::Occurrences;
 use crate::feeds::Feeds;
@@ -54,6 +55,17 @@ pub struct Checks {
     pub chain: Check,
     /// Whether the operator set is known.
     pub set: Check,
+}
+
+impl Checks {
+    /// The check that fails because of a slot without a plan, if any.
+    fn failed_by(&self, error: &NoPlan) -> Option<&Check> {
+        match error {
+            NoPlan::NoPin(_) | NoPlan::NoRules | NoPlan::Rpc(_) => Some(&self.chain),
+            NoPlan::Set(_) => Some(&self.set),
+            NoPlan::Behind => None,
+        }
+    }
 }
 
 /// The first stage: turns a slot into the occurrences to simulate.
@@ -124,6 +136,7 @@ impl QueuedSlot {
 
 impl Drop for QueuedSlot {
     fn drop(&mut self) {
+        // Adding zero registers the counter.
         metrics::counter!("ditto_operator_slots_missed_total").increment(u64::from(!self.has_begun));
     }
 }
@@ -159,28 +172,20 @@ impl Plan {
     /// Records a slot without a plan, and logs its cause if that is new.
     fn miss(&self, slot: Slot, error: &NoPlan) -> Outcome {
         self.opener.record_missed(slot);
-        let (outcome, check) = match error {
-            NoPlan::Behind => ("no_pin", None),
-            NoPlan::NoPin(_) => ("no_pin", Some(&self.checks.chain)),
-            NoPlan::Set(_) => ("no_set", Some(&self.checks.set)),
-            NoPlan::Rpc(_) | NoPlan::NoRules => ("rpc", Some(&self.checks.chain)),
-        };
-        if let Some(check) = check {
+        if let Some(check) = self.checks.failed_by(error) {
             check.not_ready(error.to_string());
         }
-        let is_behind = matches!(error, NoPlan::Behind);
         let trouble = self.target.rpc().trouble();
-        let cause = Cause { outcome: if is_behind { "behind" } else { outcome }, is_endpoint_down: trouble.is_some() };
-        if !self.outage.extend(slot, cause) {
-            tracing::debug!(slot, %error, "the slot has no plan");
-        } else if !is_behind {
-            tracing::warn!(slot, %error, "the slot has no plan");
-        } else if let Some(trouble) = trouble {
-            tracing::warn!(slot, error = %format_args!("{error}; {trouble}"), "the slot has no plan");
+        let is_new = self.outage.extend(slot, Cause { fault: error.fault(), is_endpoint_down: trouble.is_some() });
+        if is_new {
+            match error.log_entry(trouble.as_deref()) {
+                (Level::INFO, error) => tracing::info!(slot, %error, "the slot has no plan"),
+                (_, error) => tracing::warn!(slot, %error, "the slot has no plan"),
+            }
         } else {
-            tracing::info!(slot, %error, "the slot has no plan");
+            tracing::debug!(slot, %error, "the slot has no plan");
         }
-        outcome
+        error.outcome()
     }
 }
 
@@ -217,22 +222,23 @@ impl Plan {
     }
 
     async fn plan(&self, slot: Slot, deadline: Deadline) -> Result<Arc<SlotContext>, NoPlan> {
-        let pins = self.opener.pins(slot, deadline).await?;
+        let (head, pins) = self.opener.pins(slot, deadline).await?;
         if self.opener.is_behind(slot, &self.budget.backlog) {
             return Err(NoPlan::Behind);
         }
-        self.plan_at(slot, pins, Default::default()).await
+        self.plan_at(slot, head, pins, Arc::default()).await
     }
 
     /// Plans a slot at these pins. After an error, no other stage has been notified.
     pub(super) async fn plan_at(
         &self,
         slot: Slot,
-        pins: (Head, Vec<Pin>),
+        head: Head,
+        pins: Vec<Pin>,
         gate: Arc<Gate>,
     ) -> Result<Arc<SlotContext>, NoPlan> {
-        record_step("block_seen", &pins.0);
-        let (context, scheduler) = self.open(slot, pins).await?;
+        record_step("block_seen", &head);
+        let (context, scheduler) = self.open(slot, head, pins).await?;
         let unplanned = (!sits_out(&context)).then(|| self.unplanned.clone());
         let early_until = self.early_until(slot);
         let sponsors = self.budget.sponsors.clone();
@@ -240,21 +246,21 @@ impl Plan {
         self.occurrences.follow_feeds(self.scheduler.with_feeds().iter(), &context);
         self.opener.record_role(&context);
         self.occurrences.signs_from.store(self.opener.journal.opens().unwrap_or_default(), Ordering::Relaxed);
-        // It is closed only while the pipeline stops.
+        // The channel is closed only while the pipeline stops.
         drop(self.begun.send(Begun { context: context.clone(), scheduler }).await);
         Ok(context)
     }
 
     /// Opens a slot, and gives the scheduler the workflows at its pin.
-    async fn open(&self, slot: Slot, (head, pins): (Head, Vec<Pin>)) -> Result<(SlotContext, Reserved), NoPlan> {
+    async fn open(&self, slot: Slot, head: Head, pins: Vec<Pin>) -> Result<(SlotContext, Reserved), NoPlan> {
         let mut registry = self.registry.lock().await;
         let delay = self.opener.delay(slot);
-        let opening = self.opener.open(slot, (head, pins.clone()), delay).boxed();
+        let opening = self.opener.open(slot, head, pins.clone(), delay).boxed();
         let syncing = self.sync(&mut registry, &head).boxed();
         let sleepers = self.scheduler.next_rechecked();
         let rechecking = self.occurrences.read_nonces(&sleepers, slot, head.hash).boxed();
         let mut reserved = self.scheduler.try_reserve();
-        // The scheduler's reads do not depend on these either.
+        // The scheduler's reads are independent of the three above, so all four share requests.
         let patience = EARLY_ROUND_TRIPS * delay.round_trip;
         let reading =
             reserved.as_mut().map(|scheduler| scheduler.read_early(&self.occurrences, slot, &pins, patience).boxed());
@@ -288,9 +294,9 @@ impl Plan {
     /// Tells the store of signed values which payers can pay, for the next few of them.
     pub(super) async fn read_funds_of_feeds(&self, context: &SlotContext) {
         let payers = self.feeds.next_payers(funds::PAYERS_PER_CALL);
-        let reading = funds::short(&self.target, self.contracts, payers.clone(), context);
-        if let Some(short) = context.end.within(reading).await {
-            self.feeds.set_funded(payers.into_iter().map(|payer| (payer, !short.contains(&payer))));
+        let reading = funds::unfunded_payers(&self.target, self.contracts, payers.clone(), context);
+        if let Some(unfunded) = context.end.within(reading).await {
+            self.feeds.set_funded(payers.into_iter().map(|payer| (payer, !unfunded.contains(&payer))));
         }
     }
 }
@@ -301,11 +307,11 @@ impl Plan {
 pub(super) fn must_be_known(network: &NetworkConfig, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
     let schedule = network.schedule();
     let has_next_slot = network.edition(slot + 1).rules().attempts_every_slot;
-    let mut before_that = slot + 1..=if has_next_slot { slot + 1 } else { network.next_attempt(slot) };
+    let next_attempt = if has_next_slot { slot + 1 } else { network.next_attempt(slot) };
     due_slot == slot
         && workflow.is_scheduled()
         && workflow.is_serial(network.edition(slot))
-        && !before_that.any(|next| workflow.schedule_names(next, &schedule))
+        && !(slot + 1..=next_attempt).any(|next| workflow.schedule_names(next, &schedule))
 }
 
 /// Whether this operator runs almost nothing in a slot, because its votes would not count and no other operator waits

@@ -178,7 +178,7 @@ impl Bench {
         }));
         let world = World { slot: 1_000, input: 1, prefund: 10, ..World::default() };
         let (workflows, rung, hints, answers, searches) = Default::default();
-        let agenda = Agenda::new((CHAIN, contracts.unwrap()));
+        let agenda = Agenda::new(TargetChain { id: CHAIN, contracts: contracts.unwrap() });
         Self { world, agenda, workflows, rung, hints, answers, most: (100, 100, 0), searches, polls: None }
     }
 
@@ -209,7 +209,9 @@ impl Bench {
         let (Self { world, agenda, answers, searches, most, hints, rung, .. }, mut planned) =
             (&mut *self, Planned::default());
         let mut apply = |step: Step, world: &mut World| {
-            step.unsubscribe.iter().for_each(|workflow| _ = world.followed.remove(&workflow.id));
+            for workflow in &step.unsubscribe {
+                world.followed.remove(&workflow.id);
+            }
             planned.evaluated.extend(step.checks.iter().map(|check| check.workflow.id));
             planned.closed.extend(step.empty_runs.iter().map(|(id, _)| *id));
         };
@@ -223,7 +225,7 @@ impl Bench {
         agenda.wake(rung.drain(..).filter(|id| world.followed.contains(id)));
         apply(agenda.visit(world.now()), world);
         while agenda.reads.watched.has_work(CHAIN) {
-            if !agenda.reads.watched.on(CHAIN).is_advanced {
+            if !agenda.reads.watched.chain_mut(CHAIN).is_advanced {
                 let stale = answers.iter().filter(|(_, (query, old))| world.answer(query) != *old);
                 agenda.advanced(CHAIN, is_mirrored.then(|| stale.map(|(id, _)| *id).collect()));
                 apply(agenda.visit(world.now()), world);
@@ -238,7 +240,9 @@ impl Bench {
         assert!(rechecks.sleepers.iter().map(|(id, _)| *id).eq(rechecks.checks.iter().map(|check| check.workflow.id)));
         planned.rechecked = rechecks.sleepers.iter().map(|(id, _)| *id).collect();
         planned.evaluated.sort_unstable();
-        planned.evaluated.iter().for_each(|id| self.evaluate(*id));
+        for id in &planned.evaluated {
+            self.evaluate(*id);
+        }
         planned
     }
 
@@ -262,7 +266,8 @@ impl Bench {
     }
 
     fn watched(&self) -> usize {
-        self.agenda.reads.watched.counts().iter().sum()
+        let counts = self.agenda.reads.watched.counts();
+        counts.current + counts.stale + counts.unknown
     }
 }
 

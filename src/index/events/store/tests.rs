@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use ditto_runtime::store::{Store, StoreIdentity, WriterConfig};
 use ditto_sandbox::Event;
 
+use super::super::watches::Group;
 use super::*;
 use crate::test_disk::{Disk, Power, Rng};
 
@@ -31,7 +32,7 @@ async fn live(store: Store, saved: &mut u64) {
     assert!(tip >= *saved, "block {saved} was stored, but the tip is {tip}");
     for workflow in 0..3 {
         if tip == 0 {
-            watches.insert((workflow, 0), Watch::new(filter(workflow), Known::nothing(0), true));
+            watches.insert((workflow, 0), Watch::new(filter(workflow), KnownEvents::empty(0), true));
         }
         let known = watches.known((workflow, 0), &filter(workflow), 0);
         assert_eq!(known.to, tip);
@@ -41,7 +42,7 @@ async fn live(store: Store, saved: &mut u64) {
     for block_number in tip + 1..=tip + 3 {
         let address = filter(block_number % 3).emitter;
         watches.lock().add(
-            (address, B256::ZERO, 0),
+            Group { emitter: address, signature: B256::ZERO, position: 0 },
             &Event { address, topics: vec![B256::ZERO], block_number, ..Event::default() },
         );
         watches.lock().reach(BlockNumHash::new(block_number, B256::ZERO));

@@ -13,7 +13,7 @@ use ditto_sandbox::Event;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::EventFilter;
 
-use super::known::Known;
+use super::known::KnownEvents;
 use crate::index::blocks::REORG_DEPTH;
 
 /// Most bytes of events that are kept for one chain. Others are read again.
@@ -28,19 +28,26 @@ pub(super) const SHORT_BLOCKS: u64 = 2 * REORG_DEPTH;
 /// A workflow, and the index of one of its event triggers.
 pub(super) type TriggerId = (WorkflowId, u8);
 
-/// The triggers that share a request: their contract, their event, and the first topic that they filter, or 0.
-pub(super) type Group = (Address, B256, usize);
+/// Identifies the triggers that share a request.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Group {
+    pub emitter: Address,
+    pub signature: B256,
+    /// The position of the first topic that they filter by, or 0 if they accept all logs of the event.
+    pub position: usize,
+}
 
 /// A group's triggers, each with a value that it accepts.
 type Members = BTreeSet<(B256, TriggerId)>;
 const LAST: TriggerId = (WorkflowId::MAX, u8::MAX);
 
+/// One trigger in the index.
 pub(super) struct Watch {
     /// `None` until a check has used a stored trigger.
     workflow: Option<Arc<Workflow>>,
     pub filter: Arc<EventFilter>,
     /// For a live trigger, the tip replaces its `to`.
-    pub known: Known,
+    pub known: KnownEvents,
     /// The block after which the last check began.
     wanted: u64,
     /// Whether new blocks are matched against it. Only a live trigger has gaps.
@@ -48,12 +55,12 @@ pub(super) struct Watch {
 }
 
 impl Watch {
-    pub(super) fn new(filter: EventFilter, known: Known, is_live: bool) -> Self {
+    pub(super) fn new(filter: EventFilter, known: KnownEvents, is_live: bool) -> Self {
         Self { workflow: None, filter: filter.into(), wanted: known.after, known, is_live }
     }
 
-    /// After a reorganisation, its id may belong to another workflow.
-    fn is_of(&self, workflow: &Arc<Workflow>) -> bool {
+    /// Compares by identity, because after a reorganisation the id may belong to another workflow.
+    fn belongs_to(&self, workflow: &Arc<Workflow>) -> bool {
         self.workflow.as_ref().is_some_and(|own| Arc::ptr_eq(own, workflow))
     }
 }
@@ -70,7 +77,7 @@ pub(super) struct Watches {
     pub unsaved: Option<BTreeSet<TriggerId>>,
     /// The triggers that become live at the next tip, with the Unix time after which their events may wait.
     pub expected: BTreeMap<TriggerId, (Arc<Workflow>, u64)>,
-    /// Those that are live now, by that time, until its block is found.
+    /// Formerly expected triggers, by that time, until the backfill has found the time's block.
     undated: BTreeMap<u64, Vec<TriggerId>>,
     /// The number of live triggers.
     pub live: usize,
@@ -84,8 +91,9 @@ pub(super) struct Watches {
     skipped_to: u64,
     /// The triggers with gaps.
     incomplete: BTreeSet<TriggerId>,
-    /// The oldest first.
+    /// Dropped triggers, whose events an edited or resumed workflow can inherit. The oldest comes first.
     retired: VecDeque<(WorkflowId, Watch)>,
+    /// The size of all events in `watches`.
     bytes: usize,
 }
 
@@ -105,12 +113,12 @@ impl Watches {
     /// Whether all of a trigger's events are known, up to the tip.
     pub(super) fn is_live(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
         let watch = self.get((workflow.id, index));
-        watch.is_some_and(|watch| watch.is_live && watch.known.gaps.is_empty() && watch.is_of(workflow))
+        watch.is_some_and(|watch| watch.is_live && watch.known.gaps.is_empty() && watch.belongs_to(workflow))
     }
 
-    /// Whether a trigger lacks more of the blocks that its last check needed than a check searches, or blocks that all lack.
+    /// Whether a trigger's first gap is left to the backfill: it is too old for a check to search, or all triggers have it.
     pub(super) fn has_long_gap(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
-        let watch = self.get((workflow.id, index)).filter(|watch| watch.is_of(workflow));
+        let watch = self.get((workflow.id, index)).filter(|watch| watch.belongs_to(workflow));
         let gap = watch.and_then(|watch| watch.known.gaps.first());
         gap.zip(self.tip).is_some_and(|(gap, tip)| gap.after + SHORT_BLOCKS < tip.number || gap.to <= self.skipped_to)
     }
@@ -120,21 +128,24 @@ impl Watches {
     }
 
     /// The known events of a trigger after a block, up to the first gap.
-    pub(super) fn known(&self, id: TriggerId, filter: &EventFilter, after: u64) -> Known {
+    pub(super) fn known(&self, id: TriggerId, filter: &EventFilter, after: u64) -> KnownEvents {
         let watch = self.get(id).filter(|watch| *watch.filter == *filter && watch.known.after <= after);
-        let mut known = watch.map_or(Known::nothing(after), |watch| self.known_of(watch));
+        let mut known = watch.map_or(KnownEvents::empty(after), |watch| self.copy_events(watch));
         known.begin_after(after);
         known.end_at_gap();
         known
     }
 
-    fn known_of(&self, watch: &Watch) -> Known {
-        let to = self.tip.filter(|_| watch.is_live).map_or(watch.known.to, |tip| tip.number);
-        Known { to, ..watch.known.clone() }
+    fn copy_events(&self, watch: &Watch) -> KnownEvents {
+        let to = match self.tip {
+            Some(tip) if watch.is_live => tip.number,
+            _ => watch.known.to,
+        };
+        KnownEvents { to, ..watch.known.clone() }
     }
 
     /// Stores a trigger's events. If they reach the tip, it gets those of new blocks from now on.
-    pub(super) fn keep(&mut self, workflow: &Arc<Workflow>, (index, filter): (u8, &EventFilter), known: Known) {
+    pub(super) fn keep(&mut self, workflow: &Arc<Workflow>, index: u8, filter: &EventFilter, known: KnownEvents) {
         let is_live = self.tip.is_some_and(|tip| tip.number == known.to);
         let watch = Watch { workflow: Some(workflow.clone()), ..Watch::new(filter.clone(), known, is_live) };
         self.insert((workflow.id, index), watch);
@@ -153,20 +164,30 @@ impl Watches {
             self.groups.entry(group).or_default().extend(values.iter().map(|value| (*value, id)));
         }
         self.bytes += watch.known.bytes();
-        self.incomplete.extend(watch.known.gaps.first().map(|_| id));
-        self.unsaved.iter_mut().for_each(|unsaved| _ = unsaved.insert(id));
+        if !watch.known.gaps.is_empty() {
+            self.incomplete.insert(id);
+        }
+        self.mark_unsaved(id);
         self.watches.insert(id, watch.into());
     }
 
+    fn mark_unsaved(&mut self, id: TriggerId) {
+        if let Some(unsaved) = &mut self.unsaved {
+            unsaved.insert(id);
+        }
+    }
+
     /// Changes what is known of a trigger. Its workflow is woken when its first gap opens, and when its last one closes.
-    pub(super) fn edit(&mut self, id: TriggerId, change: impl FnOnce(&mut Known)) {
+    pub(super) fn edit(&mut self, id: TriggerId, change: impl FnOnce(&mut KnownEvents)) {
         let Some(Watch { known, .. }) = self.watches.get_mut(&id).map(Box::as_mut) else { return };
         self.bytes -= known.bytes();
         change(known);
         self.bytes += known.bytes();
-        let has_turned = if known.gaps.is_empty() { self.incomplete.remove(&id) } else { self.incomplete.insert(id) };
-        self.changed.extend(has_turned.then_some(id.0));
-        self.unsaved.iter_mut().for_each(|unsaved| _ = unsaved.insert(id));
+        let has_toggled = if known.gaps.is_empty() { self.incomplete.remove(&id) } else { self.incomplete.insert(id) };
+        if has_toggled {
+            self.changed.insert(id.0);
+        }
+        self.mark_unsaved(id);
     }
 
     /// Records that the live triggers are matched up to this block.
@@ -189,7 +210,8 @@ impl Watches {
 
     /// The requests that find the logs of all live triggers in these blocks.
     pub(super) fn filters(&self, from: u64, to: u64) -> Vec<(Group, LogFilter)> {
-        let filters = self.groups.iter().map(|(&(emitter, signature, position), members)| {
+        let filters = self.groups.iter().map(|(group, members)| {
+            let Group { emitter, signature, position } = *group;
             let distinct = std::iter::successors(members.first(), |(value, _)| members.range((*value, LAST)..).next());
             let values: Vec<B256> = distinct.map(|(value, _)| *value).take(ALTERNATIVES + 1).collect();
             let mut topics = vec![vec![signature]];
@@ -197,14 +219,14 @@ impl Watches {
                 topics.resize(position, Vec::new());
                 topics.push(values);
             }
-            ((emitter, signature, position), LogFilter { address: vec![emitter], topics, from, to })
+            (*group, LogFilter { address: vec![emitter], topics, from, to })
         });
         filters.collect()
     }
 
-    /// Hands a group's log to the triggers that it matches, unless they have it. Returns whether it matches any.
+    /// Adds a group's log to the triggers that it matches, unless they already have it. Returns whether it matches any.
     pub(super) fn add(&mut self, group: Group, log: &Event) -> bool {
-        let Some((value, members)) = log.topics.get(group.2).zip(self.groups.get(&group)) else { return false };
+        let Some((value, members)) = log.topics.get(group.position).zip(self.groups.get(&group)) else { return false };
         let ids: Vec<TriggerId> = members.range((*value, (0, 0))..=(*value, LAST)).map(|(_, id)| *id).collect();
         let mut is_matched = false;
         for id in ids {
@@ -221,10 +243,12 @@ impl Watches {
             } else {
                 self.bytes += log.bytes();
                 // Most triggers have one event, and a vector would begin with room for four.
-                watch.known.logs.reserve_exact(usize::from(watch.known.logs.is_empty()));
+                if watch.known.logs.is_empty() {
+                    watch.known.logs.reserve_exact(1);
+                }
                 watch.known.logs.insert(index, log.clone());
                 self.changed.insert(id.0);
-                self.unsaved.iter_mut().for_each(|unsaved| _ = unsaved.insert(id));
+                self.mark_unsaved(id);
             }
         }
         is_matched
@@ -233,14 +257,18 @@ impl Watches {
     /// Gives a group's triggers a gap from a block up to the new tip.
     pub(super) fn skip_group(&mut self, group: Group, after: u64, to: u64) {
         let ids: BTreeSet<TriggerId> = self.groups.get(&group).into_iter().flatten().map(|(_, id)| *id).collect();
-        ids.into_iter().for_each(|id| self.edit(id, |known| known.extend(after, to)));
+        for id in ids {
+            self.edit(id, |known| known.extend(after, to));
+        }
     }
 
     /// Forgets the events after a block, which a reorganisation may have replaced.
     pub(super) fn rewind(&mut self, to: u64) {
         self.rewinds += 1;
         self.checkpoints.retain(|checkpoint| checkpoint.number <= to);
-        self.retired.iter_mut().for_each(|(_, watch)| watch.known.end_at(to));
+        for (_, watch) in &mut self.retired {
+            watch.known.end_at(to);
+        }
         self.retired.retain(|(_, watch)| watch.known.after <= to);
         for id in self.ids() {
             let Some(Watch { known, wanted, .. }) = self.get(id) else { continue };
@@ -252,10 +280,13 @@ impl Watches {
             } else if has_events || known.to > to || !known.gaps.is_empty() {
                 self.edit(id, |known| known.end_at(to));
             }
-            self.changed.extend((has_events || has_moved).then_some(id.0));
+            if has_events || has_moved {
+                self.changed.insert(id.0);
+            }
         }
     }
 
+    /// Removes a trigger without waking its workflow.
     fn remove_silently(&mut self, id: TriggerId) {
         let was_changed = self.changed.contains(&id.0);
         self.remove(id);
@@ -278,7 +309,9 @@ impl Watches {
         }
         let (key, values) = group_of(&watch.filter);
         let Some(group) = self.groups.get_mut(&key) else { return };
-        values.iter().for_each(|value| _ = group.remove(&(*value, id)));
+        for value in values {
+            group.remove(&(*value, id));
+        }
         if group.is_empty() {
             self.groups.remove(&key);
         }
@@ -307,7 +340,9 @@ impl Watches {
 /// A trigger's group, and the values that it accepts in the group's topic.
 pub(super) fn group_of(filter: &EventFilter) -> (Group, &[B256]) {
     let filtered = (1..).zip(&filter.topics).find(|(_, values)| !values.is_empty());
-    let (position, values) =
-        filtered.map_or((0, std::slice::from_ref(&filter.signature)), |(position, values)| (position, values));
-    ((filter.emitter, filter.signature, position), values)
+    let (position, values) = match filtered {
+        Some((position, values)) => (position, values.as_slice()),
+        None => (0, std::slice::from_ref(&filter.signature)),
+    };
+    (Group { emitter: filter.emitter, signature: filter.signature, position }, values)
 }

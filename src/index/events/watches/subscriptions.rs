@@ -7,7 +7,7 @@ use ditto_sandbox::LOG_RANGE_BLOCKS;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::EventFilter;
 
-use super::{BACKLOG, Known, TriggerId, Watch, Watches};
+use super::{BACKLOG, KnownEvents, TriggerId, Watch, Watches};
 
 /// Most dropped triggers whose events are kept for an edit or the end of a pause, and the most bytes of each: 16 MB in all.
 const RETIRED: usize = 1_024;
@@ -16,7 +16,7 @@ const RETIRED_BYTES: usize = 16 << 10;
 impl Watches {
     /// Records that a check needs a live trigger's events after this block. Returns `false` if there is no such trigger,
     /// or if the check should search the few blocks that it lacks.
-    pub(crate) fn claim(&mut self, workflow: &Arc<Workflow>, (index, filter): (u8, &EventFilter), after: u64) -> bool {
+    pub(crate) fn claim(&mut self, workflow: &Arc<Workflow>, index: u8, filter: &EventFilter, after: u64) -> bool {
         let id = (workflow.id, index);
         let is_near = self.is_near(after);
         let Some(watch) = self.watches.get_mut(&id) else { return false };
@@ -28,10 +28,12 @@ impl Watches {
         let known = &watch.known;
         // The last run's events stay, because a reorganisation may undo that run when their logs are pruned.
         let keeps_last_run = known.gaps.is_empty() && known.logs.len() < BACKLOG / 2;
-        let begin = match previous.cmp(&after) {
-            std::cmp::Ordering::Less if keeps_last_run => previous,
-            _ if keeps_last_run => known.after.min(after),
-            _ => after,
+        let begin = if !keeps_last_run {
+            after
+        } else if previous < after {
+            previous
+        } else {
+            known.after.min(after)
         };
         let has_effect = !known.gaps.is_empty() || known.logs.first().is_some_and(|log| log.block_number <= begin);
         if begin < known.after || (begin > known.after && has_effect) {
@@ -41,13 +43,14 @@ impl Watches {
     }
 
     /// Adds a new trigger, with the events that an earlier version has followed. If much is missing, that becomes a gap.
-    pub(crate) fn subscribe(&mut self, workflow: &Workflow, (index, filter): (u8, &EventFilter), after: u64) {
+    pub(crate) fn subscribe(&mut self, workflow: &Workflow, index: u8, filter: &EventFilter, after: u64) {
         let id = (workflow.id, index);
         let Some(tip) = self.tip.map(|tip| tip.number) else { return };
         if self.get(id).is_some_and(|watch| *watch.filter == *filter) || self.is_near(after) {
             return;
         }
-        let mut known = self.inherited(workflow, filter).map_or(Known::nothing(after), |watch| self.known_of(watch));
+        let mut known =
+            self.inherited(workflow, filter).map_or(KnownEvents::empty(after), |watch| self.copy_events(watch));
         known.begin_after(after);
         let is_live = !known.gaps.is_empty() || !self.is_near(known.to);
         if is_live {
@@ -74,19 +77,22 @@ impl Watches {
     pub(super) fn add_expected(&mut self, tip: BlockNumHash) {
         for (id, (workflow, seconds)) in std::mem::take(&mut self.expected) {
             let filter = workflow.events().find(|(index, _)| *index == id.1).map(|(_, filter)| filter);
-            let Some(filter) = filter.filter(|_| self.get(id).is_none()) else { continue };
-            let inherited = self.inherited(&workflow, filter).map(|watch| self.known_of(watch));
+            let Some(filter) = filter else { continue };
+            if self.get(id).is_some() {
+                continue;
+            }
+            let inherited = self.inherited(&workflow, filter).map(|watch| self.copy_events(watch));
             if inherited.is_none() {
                 self.undated.entry(seconds).or_default().push(id);
             }
-            let mut known = inherited.unwrap_or(Known::nothing(tip.number));
+            let mut known = inherited.unwrap_or(KnownEvents::empty(tip.number));
             known.extend(known.to, tip.number);
             self.insert(id, Watch::new(filter.clone(), known, true));
         }
     }
 
-    /// Gives the undated triggers of a time their gaps, unless a check has shown what they need.
-    pub(crate) fn date(&mut self, seconds: u64, after: u64) {
+    /// Sets the start block of the triggers that begin at this time, unless a check has already set it.
+    pub(crate) fn set_start(&mut self, seconds: u64, after: u64) {
         for id in self.undated.remove(&seconds).unwrap_or_default() {
             if self.get(id).is_some_and(|watch| watch.is_live && watch.workflow.is_none() && after < watch.known.after)
             {
@@ -95,7 +101,7 @@ impl Watches {
         }
     }
 
-    /// The latest time whose block a trigger still needs.
+    /// The latest start time whose block has yet to be found.
     pub(crate) fn next_undated(&mut self) -> Option<u64> {
         let is_unclaimed = |id: &TriggerId| self.watches.get(id).is_some_and(|watch| watch.workflow.is_none());
         self.undated.retain(|_, ids| ids.iter().any(is_unclaimed));
@@ -106,15 +112,17 @@ impl Watches {
     pub(crate) fn forget(&mut self, workflow: &Arc<Workflow>, index: u8) {
         let id = (workflow.id, index);
         self.expected.remove(&id);
-        if self.get(id).is_some_and(|watch| watch.workflow.is_none() || watch.is_of(workflow)) {
+        if self.get(id).is_some_and(|watch| watch.workflow.is_none() || watch.belongs_to(workflow)) {
             self.retire(id);
         }
     }
 
-    /// The same for a trigger of any workflow.
+    /// Drops a trigger without reporting a change, whichever workflow it belongs to. A small one can still be inherited.
     pub(crate) fn retire(&mut self, id: TriggerId) {
-        if let Some(watch) = self.get(id).filter(|watch| watch.known.bytes() <= RETIRED_BYTES) {
-            let copy = Watch::new(EventFilter::clone(&watch.filter), self.known_of(watch), false);
+        if let Some(watch) = self.get(id)
+            && watch.known.bytes() <= RETIRED_BYTES
+        {
+            let copy = Watch::new(EventFilter::clone(&watch.filter), self.copy_events(watch), false);
             self.retired.push_back((id.0, copy));
         }
         if self.retired.len() > RETIRED {
