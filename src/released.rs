@@ -103,16 +103,28 @@ pub mod history {
     };
 }
 pub mod ingest {
+    use ditto_protocol::clock::{Slot, SlotClock};
+    use ditto_runtime::stage::Outbox;
+    use tokio_util::sync::CancellationToken;
+
+    /// Emits every slot at its start, beginning with the next one. A slot that ends before there is room is missed.
+    pub async fn slots<T: From<Slot> + Send + 'static>(clock: SlotClock, plan: Outbox<T>, stopping: CancellationToken) {
+        let slot_ms = clock.schedule().slot_seconds.saturating_mul(1_000);
+        crate::pipeline::plan::emit_slots(clock, move |_| slot_ms, plan, stopping).await;
+    }
+
     pub mod due {
+        #[doc(hidden)]
+        pub type Checked = (ditto_protocol::task::Occurrence, Option<Candidate>);
+        pub use self::{Checked as Looked, TriggerCheck as Look};
         pub use crate::pipeline::in_flight::InFlight as Turns;
         pub use crate::pipeline::plan::due::{
-            Candidate, Checked, Events, InFlight, Occurrences, Position, REVERTS, TriggerCheck, Unknown,
+            Candidate, Events, InFlight, Occurrences, Position, REVERTS, TriggerCheck, Unknown,
         };
-        pub use crate::pipeline::plan::due::{Checked as Looked, TriggerCheck as Look};
     }
     pub use crate::pipeline::plan::{
         Admission, Ahead, Checks, Delegation, Finder, Opener, PROPOSED_QUEUE, Plan, QueuedSlot, Scheduler,
-        evaluate_proposed, plan_ahead, slots,
+        evaluate_proposed, plan_ahead,
     };
     pub use ditto_workflow::registry::{
         CodeError, PublishedTrigger, Registry, Trigger, TriggerError, Workflow, options, triggers,

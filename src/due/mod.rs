@@ -84,10 +84,6 @@ pub struct Events {
     pub owed: Owed,
 }
 
-// Released name.
-#[doc(hidden)]
-pub type Checked = (Occurrence, Option<Candidate>);
-
 /// What has changed for the scheduler since the last plan.
 pub(crate) struct Changes {
     /// Whether blocks of the target chain may have been replaced.
@@ -165,11 +161,6 @@ impl Occurrences {
     /// Saves what this operator must know after a restart.
     pub async fn save(&self) {
         self.in_flight.save().await;
-    }
-
-    /// Records the occurrences that are attempted in an overloaded slot.
-    pub fn attempts(&self, slot: Slot, due: &[Candidate]) {
-        self.in_flight.attempts(slot, due.iter().filter(|due| !due.in_flight).map(|due| due.workflow.id));
     }
 
     /// Drops the data that was derived from replaced blocks, and lets the indexes follow a slot's pins.

@@ -13,7 +13,8 @@ use ditto_runtime::store::StoreError;
 use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::Workflow;
 
-use crate::due::{Checked, Occurrences, Origin, TriggerCheck};
+use super::ingest::due::Checked;
+use crate::due::{Candidate, Occurrences, Origin, TriggerCheck};
 use crate::index::IndexOptions;
 use crate::load::control::{LoadControl, Permit};
 use crate::load::costs::{CostPermit, Costs};
@@ -106,6 +107,11 @@ impl Occurrences {
         in_flight: Arc<InFlight>,
     ) -> Self {
         Self::with_index(network, configs, reads, node, contracts, in_flight, IndexOptions::default())
+    }
+
+    /// Records the occurrences that are attempted in an overloaded slot.
+    pub fn attempts(&self, slot: Slot, due: &[Candidate]) {
+        self.in_flight.attempts(slot, due.iter().filter(|due| !due.in_flight).map(|due| due.workflow.id));
     }
 
     /// The checks of all these workflows, without a scheduler.

@@ -1,6 +1,6 @@
 //! Plan: turns each slot into the occurrences to simulate.
 //!
-//! [`slots`] is the pipeline's source, and emits every slot at its start. [`Plan`] takes it through these steps:
+//! `emit_slots` is the pipeline's source, and emits every slot at its start. [`Plan`] takes it through these steps:
 //!
 //! ```text
 //!                   proposed ─┐
@@ -50,21 +50,20 @@ pub use stage::{Checks, Plan, QueuedSlot};
 
 /// Finds the occurrences that are due in a slot.
 pub mod due {
-    pub use crate::due::{Candidate, Checked, Events, InFlight, Occurrences, Position, REVERTS, TriggerCheck, Unknown};
+    pub use crate::due::{Candidate, Events, InFlight, Occurrences, Position, REVERTS, TriggerCheck, Unknown};
+    #[doc(hidden)]
+    pub use crate::released::ingest::due::Checked;
 }
 
 // Released names of two parts of the stage.
 #[doc(hidden)]
 pub use stage::{Plan as Admission, Plan as Finder};
 
-/// Emits every slot at its start, beginning with the next one. A slot that ends before there is room is
-/// missed. If a clock that was ahead is corrected, the slots follow it back.
-pub async fn slots<T: From<Slot> + Send + 'static>(clock: SlotClock, plan: Outbox<T>, stopping: CancellationToken) {
-    let slot_ms = clock.schedule().slot_seconds.saturating_mul(1_000);
-    emit_slots(clock, move |_| slot_ms, plan, stopping).await;
-}
+#[doc(hidden)]
+pub use crate::released::ingest::slots;
 
-/// As [`slots`], but a slot is missed only `last_plan_ms` after its start.
+/// Emits every slot at its start, beginning with the next one. A slot is missed if the stage's queue has no room for it
+/// within `last_plan_ms` of its start. If a clock that was ahead is corrected, the slots follow it back.
 pub(crate) async fn emit_slots<T: From<Slot> + Send + 'static>(
     clock: SlotClock,
     last_plan_ms: impl Fn(Slot) -> u64,
