@@ -34,8 +34,8 @@ use crate::duties::activation::Presence;
 use crate::duties::standby::Standby;
 use crate::duties::vaults;
 pub use crate::keyring::Keys;
-use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::{self, Deps};
+use crate::slot_state::in_flight::InFlight;
 
 /// The pipeline's connection to the network.
 pub struct Ends {

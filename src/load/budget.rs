@@ -17,8 +17,8 @@ use crate::load::control::{Deferral, LoadControl, Permit};
 use crate::load::costs::{CostPermit, Costs};
 use crate::load::sponsors::Sponsors;
 use crate::load::visits::Visits;
-use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, SlotContext};
+use crate::slot_state::in_flight::InFlight;
 
 /// The first performer's cut-off, less the time for which a run may queue, as a percentage of the slot.
 const LAST_START_PERCENT: u64 = 70;

@@ -117,7 +117,7 @@ pub struct Timing {
     pub now: Instant,
     /// The time until the slot begins.
     pub until_start: Duration,
-    /// How long before their slots pins are known, so that the operator can work ahead.
+    /// How long before its slot a pin is known, so that the operator can work ahead.
     pub ahead: Duration,
 }
 

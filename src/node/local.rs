@@ -10,8 +10,8 @@ use tokio::sync::watch;
 use super::process::Process;
 use super::stores;
 use crate::observe::checks::neighbour::{self, Neighbour};
-use crate::pipeline::in_flight::InFlight;
 use crate::slashing_protection::Journal;
+use crate::slot_state::in_flight::InFlight;
 use crate::workers::Fleet;
 
 pub(super) struct Local {

@@ -5,8 +5,8 @@ use ditto_runtime::store::StoreError;
 
 use crate::config::OperatorConfig;
 use crate::keyring::NodeKeys;
-use crate::pipeline::in_flight::InFlight;
 use crate::slashing_protection::Journal;
+use crate::slot_state::in_flight::InFlight;
 
 pub(super) fn journal(config: &OperatorConfig, keys: &NodeKeys, clock: &SlotClock) -> anyhow::Result<Journal> {
     let identity = Journal::identity(&config.network.name, config.network.target_chain, &keys.consensus.public());

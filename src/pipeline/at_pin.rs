@@ -25,9 +25,9 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
 
-use crate::pipeline::delay::REMOTE;
 use crate::pipeline::messages::SlotContext;
 use crate::pipeline::script::DueScript;
+use crate::slot_state::delay::REMOTE;
 
 /// Most policies kept in memory.
 const MAX_POLICIES: usize = 4_096;

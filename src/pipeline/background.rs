@@ -17,12 +17,12 @@ use crate::duties::{stake, standby};
 use crate::feeds::FeedsFile;
 use crate::observe::slot_stats;
 use crate::pipeline::attest::{late_gossip, resend};
-use crate::pipeline::delay;
 use crate::pipeline::gossip::{self, FeedsRoute, Router};
 use crate::pipeline::messages::{Due, JudgeInput, ValueInput};
 use crate::pipeline::plan::{self, QueuedSlot};
 use crate::pipeline::values::{self, Verify};
 use crate::pipeline::wiring::{Planner, Wiring};
+use crate::slot_state::delay;
 
 /// The queues around the feeds stage. It gets only feedback handles of the outboxes, so it keeps no stage open.
 pub(super) struct FeedQueues<'a> {

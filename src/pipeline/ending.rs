@@ -14,10 +14,10 @@ use ditto_workflow::registry::Workflow;
 use crate::load::control::Deferral;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::hints::Hint;
-use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, SlotContext, Trouble};
 use crate::slot_state::context::close;
+use crate::slot_state::hints::Hint;
+use crate::slot_state::in_flight::InFlight;
 
 /// How a run ends.
 #[derive(Debug)]

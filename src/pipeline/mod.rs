@@ -84,7 +84,7 @@ use self::background::{FeedQueues, GossipQueues};
 pub use self::wiring::Deps;
 use self::wiring::{PlanInputs, Wiring};
 
-pub(crate) use crate::slot_state::{checked_nonces, delay, derived, unexecuted};
+// Released paths.
 pub use crate::slot_state::{gate, hints, in_flight};
 
 #[doc(hidden)]

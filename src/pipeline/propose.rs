@@ -36,13 +36,13 @@ use self::selection::Selection;
 use self::sequence::Sequencer;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::engines::Engines;
-use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
 use crate::pipeline::seen_task::SeenTask;
-use crate::pipeline::unexecuted::Earlier;
 use crate::slashing_protection::Journal;
+use crate::slot_state::delay::OPEN_SLOTS;
+use crate::slot_state::in_flight::InFlight;
+use crate::slot_state::unexecuted::Earlier;
 
 /// The first rank's cut-off, as a percentage of the slot. It waits for its own simulations until then at most.
 const CUT_OFF_PERCENT: u64 = 85;

@@ -41,7 +41,6 @@ use crate::pipeline::attest::{Cast, Judge, Sign};
 use crate::pipeline::build::Build;
 use crate::pipeline::ending::Finish;
 use crate::pipeline::engines::Engines;
-use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Ballot, Due, JudgeInput, Judged, ProposeInput, Simulated, Unplanned, ValueInput};
 use crate::pipeline::plan::{Ahead, Begun, Checks, Delegation, Opener, PROPOSED_QUEUE, Plan, Scheduler};
 use crate::pipeline::propose::Propose;
@@ -49,6 +48,7 @@ use crate::pipeline::propose::sequence::Sequencer;
 use crate::pipeline::simulate::{Runs, Simulate};
 use crate::pipeline::values::Deliveries;
 use crate::slashing_protection::Journal;
+use crate::slot_state::in_flight::InFlight;
 use crate::workers::Fleet;
 
 /// The parts that several stages or tasks share. It holds no outbox, so it keeps no stage open.

@@ -202,7 +202,8 @@ pub struct Unplanned {
 
 /// The least funds for an operation at the pin: the network's gas for validation and submission, at the chain's fee.
 pub(crate) fn least_prefund(context: &SlotContext) -> U256 {
-    let (terms, base_fee) = (context.terms, context.head.base_fee);
+    let terms = context.terms;
+    let base_fee = context.head.base_fee;
     let gas = terms.verification_gas.saturating_add(terms.pre_verification(&[], base_fee));
     U256::from(gas).saturating_mul(U256::from(terms.least_fee(base_fee)))
 }

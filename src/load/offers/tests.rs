@@ -67,7 +67,9 @@ proptest! {
         let (network, total) = (Network::of(&powers), powers.iter().sum::<u128>());
         prop_assume!(total > 0);
         for (member, (_, quota)) in (0..).zip(&members) {
-            quota.iter().for_each(|quota| network.hears(member, NOW, *quota));
+            if let Some(quota) = quota {
+                network.hears(member, NOW, *quota);
+            }
         }
         let has_quorum = |wanted: &u32| {
             let able = members.iter().filter(|(_, quota)| quota.is_none_or(|quota| quota >= *wanted));

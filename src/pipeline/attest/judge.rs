@@ -41,10 +41,10 @@ use super::splits::Splits;
 use crate::load::byte_limit::ByteLimit;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
-use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{
     JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, ValueInput,
 };
+use crate::slot_state::in_flight::InFlight;
 
 /// Slots that stay open in addition to those whose operations are valid: one for peers whose clocks are ahead, and some
 /// in case a clock is set back.

@@ -37,8 +37,8 @@ use tracing::Instrument;
 use super::resend::Sent;
 use crate::load::control::LoadControl;
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::delay::REMOTE;
 use crate::pipeline::messages::{Ballot, FIRST_STANDBYS};
+use crate::slot_state::delay::REMOTE;
 
 /// How long the first standbys may take to answer before a vote is gossiped: a round trip on a busy machine.
 const STANDBY_TIMEOUT: Duration = Duration::from_secs(1);

@@ -7,10 +7,10 @@ use ditto_protocol::task::{Occurrence, TaskHashes, WorkflowId};
 
 use super::batches::{OwnTask, funded_tasks};
 use super::prices::Prices;
-use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{LocalResult, SlotContext};
 use crate::pipeline::seen_task::SeenTask;
-use crate::pipeline::unexecuted::Earlier;
+use crate::slot_state::in_flight::InFlight;
+use crate::slot_state::unexecuted::Earlier;
 
 /// A later rank adds nothing to proposals that fill this much of the chain's room.
 const FILLED_PERCENT: usize = 75;

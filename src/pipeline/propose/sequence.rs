@@ -16,7 +16,7 @@ use futures::future::try_join_all;
 
 use super::batches::OwnTask;
 use crate::pipeline::messages::SlotContext;
-use crate::pipeline::unexecuted::{Earlier, Unexecuted};
+use crate::slot_state::unexecuted::{Earlier, Unexecuted};
 
 /// Most bytes of new steps in one call, and of repeated ones. In hexadecimal, both fit a request of a megabyte.
 const MAX_BYTES: usize = 192 * 1024;

@@ -156,7 +156,9 @@ impl Bench {
             (task.occurrence, SeenTask { id, pre_verification_gas: task.op.pre_verification_gas, batch })
         };
         let covered = tasks.iter().map(seen).collect();
-        tasks.iter().for_each(|task| self.propose.in_flight.unexecuted.approved(task, &SlotContext::bare(SLOT).view()));
+        for task in tasks {
+            self.propose.in_flight.unexecuted.approved(task, &SlotContext::bare(SLOT).view());
+        }
         self.propose.handle(ProposeInput::Seen { slot: SLOT, covered }, Deadline::none()).await;
     }
 

@@ -9,7 +9,7 @@ use ditto_workflow::dry_run::{BENEFICIARY, DryRuns};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::pipeline::unexecuted::SlotView;
+use crate::slot_state::unexecuted::SlotView;
 
 /// An endpoint at which the first three operations of a sequence succeed.
 #[derive(Debug)]
@@ -51,7 +51,9 @@ async fn in_shallow_pool_after(earlier: SlotView, rank: usize, in_flight: &[Task
     let dry_runs = DryRuns::start(&node, contracts, BENEFICIARY);
     let mut bench = Bench::new(rank, 5).await;
     bench.propose.sequencer = Some(Sequencer { node, dry_runs, entry_point: Address::repeat_byte(2) });
-    in_flight.iter().for_each(|task| bench.propose.in_flight.unexecuted.approved(task, &earlier));
+    for task in in_flight {
+        bench.propose.in_flight.unexecuted.approved(task, &earlier);
+    }
     for workflow in 1..=5 {
         bench.find(task(workflow)).await;
     }
