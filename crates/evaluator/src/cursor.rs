@@ -29,7 +29,7 @@ impl Position {
         Self { block: log.block_number, index: u32::try_from(log.log_index).unwrap_or(u32::MAX) }
     }
 
-    /// The first one after a block.
+    /// The first position after a block.
     #[must_use]
     pub fn after(block: u64) -> Self {
         Self { block: block.saturating_add(1), index: 0 }
@@ -65,7 +65,7 @@ impl Cursor {
         self
     }
 
-    /// This cursor, but nowhere beyond another. On a chain that the other lacks, it stays at `start`.
+    /// The minimum of this cursor and `other` on each chain. On a chain that `other` lacks, `start` is the bound.
     #[must_use]
     pub(crate) fn not_after(mut self, other: &Self, start: &Self) -> Self {
         for (chain, position) in &mut self.0 {
@@ -80,7 +80,7 @@ impl Cursor {
         self.on(log.chain_id).is_some_and(|position| Position::of(log) < position)
     }
 
-    /// Whether it is nowhere behind another, on its own chains.
+    /// Whether this cursor is at or past `other` on each of its own chains.
     #[must_use]
     pub(crate) fn has_reached(&self, other: &Self) -> bool {
         self.0.iter().all(|(chain, position)| other.on(*chain).is_none_or(|other| other <= *position))
@@ -91,13 +91,16 @@ impl Cursor {
         self.0.is_empty()
     }
 
-    /// This cursor, but nowhere behind another.
+    /// The maximum of this cursor and `other`, on each of its own chains.
     #[must_use]
     pub fn not_before(mut self, other: &Self) -> Self {
-        self.0.iter_mut().for_each(|(chain, position)| *position = other.on(*chain).unwrap_or_default().max(*position));
+        for (chain, position) in &mut self.0 {
+            *position = other.on(*chain).unwrap_or_default().max(*position);
+        }
         self
     }
 
+    /// The position on a chain.
     #[must_use]
     pub fn on(&self, chain_id: u64) -> Option<Position> {
         self.0.iter().find(|(chain, _)| *chain == chain_id).map(|(_, position)| *position)

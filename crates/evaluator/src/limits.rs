@@ -66,7 +66,7 @@ fn matches(rule: &CallRule, call: &Call) -> bool {
         && rule
             .arguments
             .iter()
-            .all(|of| word(call, of.number).is_some_and(|word| (of.least..=of.most).contains(&word)))
+            .all(|range| word(call, range.number).is_some_and(|word| (range.least..=range.most).contains(&word)))
         && (rule.budget == 0 || amount(rule, call).is_some())
         && (rule.recipients.is_empty() || word(call, rule.recipientArgument).is_some_and(is_listed))
 }

@@ -11,7 +11,7 @@ use ditto_sandbox_api::{Call, Event};
 
 /// Most items of a run. Each of its operations runs the script with the keys of all earlier ones.
 pub const MAX_ITEMS: usize = 10_000;
-/// A hash as hex text.
+/// The longest key: a hash as hex text.
 const MAX_KEY_BYTES: usize = 66;
 /// The data of the first call, followed by whether the list has an item that is handled. Its value is the number of
 /// open items.
@@ -43,7 +43,7 @@ impl Key {
         Self::new(&format!("{}:{}:{}", event.chain_id, event.block_number, event.log_index))
     }
 
-    /// Whether it stands for the calls that precede the items.
+    /// Whether this is the key of the *opening*: the calls that precede a list's items.
     #[must_use]
     pub fn is_opening(&self) -> bool {
         self.0.is_empty()
@@ -133,7 +133,7 @@ impl List {
     }
 }
 
-/// The data after a marker's prefix.
+/// The data after the prefix, if the call is such a marker.
 fn marked<'a>(call: &'a Call, prefix: &[u8]) -> Option<&'a [u8]> {
-    call.data.strip_prefix(prefix).filter(|_| call.to == [0; 20])
+    if call.to == [0; 20] { call.data.strip_prefix(prefix) } else { None }
 }

@@ -11,6 +11,7 @@ use crate::cursor::Cursor;
 use crate::list::Key;
 use crate::trailer::{Narrowing, Spent};
 
+/// The input of a due run's next operation.
 #[derive(Clone, Debug, Default)]
 pub struct Owed {
     /// The events that the script receives, ordered by chain, block and index.
@@ -59,7 +60,7 @@ pub struct Progress {
     pub reverts: usize,
     /// [`Past::follows_reverts`](crate::due::past::Past::follows_reverts).
     pub follows_reverts: bool,
-    /// That of the run's last success.
+    /// The search for a reverting item that the run's last success has recorded.
     pub narrowing: Option<Narrowing>,
     /// The items of the last operation, if that reverted and the next one may skip an item for it.
     pub reverted_items: Vec<Key>,

@@ -56,7 +56,7 @@ pub enum Refusal {
     #[error("the operation does not fit into one transaction: it needs {gas} gas, of at most {most}")]
     Transaction { gas: u64, most: u64 },
     /// The calls failed with `gas`.
-    #[error("{}", revert_in_words(data, *gas))]
+    #[error("{}", describe_revert(data, *gas))]
     Reverts { data: Bytes, gas: u64 },
     /// The EntryPoint refuses the operation.
     #[error("{}", decode_revert(data))]
@@ -64,7 +64,7 @@ pub enum Refusal {
     #[error("token {token} returns false")]
     ReturnsFalse { token: Address },
     /// Without a token, ether is missing. `payer` is the address from which the account takes the tokens.
-    #[error("{}", lack_in_words(*token, *payer))]
+    #[error("{}", describe_missing_funds(*token, *payer))]
     LacksFunds { token: Option<Address>, payer: Option<Address> },
     #[error("token {token} refuses every transfer of the account; it may be paused")]
     TokenStopped { token: Address },
@@ -74,7 +74,7 @@ pub enum Refusal {
 }
 
 impl Refusal {
-    /// The verdict of attesters.
+    /// The reason with which attesters reject the operation.
     #[must_use]
     pub fn reason(&self) -> Reason {
         match self.cause() {
@@ -181,7 +181,7 @@ fn limit_name(budget: Option<usize>) -> String {
     budget.map_or("`max_value`".to_owned(), |budget| format!("budget {budget}"))
 }
 
-fn lack_in_words(token: Option<Address>, payer: Option<Address>) -> String {
+fn describe_missing_funds(token: Option<Address>, payer: Option<Address>) -> String {
     match (token, payer) {
         (None, _) => "the account lacks ether".to_owned(),
         (Some(token), None) => format!("the account lacks funds in token {token}"),
@@ -196,7 +196,7 @@ fn subject(key: &Key) -> String {
 }
 
 /// Running out of gas leaves no revert data.
-fn revert_in_words(data: &Bytes, gas: u64) -> String {
+fn describe_revert(data: &Bytes, gas: u64) -> String {
     if data.is_empty() {
         return format!("a call reverts without a reason, or the calls need more than {gas} gas");
     }
@@ -209,7 +209,7 @@ mod tests {
 
     #[test]
     fn a_failure_without_data_names_the_gas_cap() {
-        assert!(revert_in_words(&Bytes::new(), 5_000).ends_with("more than 5000 gas"));
-        assert_eq!(revert_in_words(&Bytes::from_static(&[1, 2]), 5_000), "0x0102");
+        assert!(describe_revert(&Bytes::new(), 5_000).ends_with("more than 5000 gas"));
+        assert_eq!(describe_revert(&Bytes::from_static(&[1, 2]), 5_000), "0x0102");
     }
 }

@@ -15,7 +15,7 @@ use ditto_sandbox_api::Call;
 use crate::cursor::Cursor;
 use crate::list::Key;
 
-/// No cursor begins with it, because chain ids are below 2^63 (EIP-2294).
+/// The first byte of a trailer with a part. No plain cursor begins with it, because chain ids are below 2^63 (EIP-2294).
 const MARKER: u8 = 0xff;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -67,7 +67,7 @@ pub struct Spent {
     pub value: U256,
     /// By the index of the session's budget.
     pub budgets: Vec<U256>,
-    /// Whether it has taken its funds from a wallet's grant.
+    /// Whether the run has taken its funds from a wallet's grant.
     pub has_redeemed: bool,
     /// Whether its calls take tokens from several addresses, so that none of them funds the run.
     pub has_several_payers: bool,

@@ -19,7 +19,7 @@ use crate::list::Key;
 use crate::refusal::Refusal;
 use crate::trailer::{Failure, Skipped, Spent};
 
-/// `ItemMeter`'s causes.
+/// The values of `Outcome::cause` in `ItemMeter`: the item itself fails, funds are missing, or the token refuses all transfers.
 const ITEM: u8 = 1;
 const FUNDS: u8 = 2;
 const TOKEN: u8 = 3;
@@ -43,11 +43,12 @@ pub(super) struct Fault {
     pub blame: Blame,
 }
 
+/// Whose fault a failure is. That decides whether the item may be skipped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Blame {
-    /// The item's own, for certain.
+    /// The item is certainly at fault.
     Item(Failure),
-    /// The item's own, if another one works.
+    /// The item is at fault if another item works.
     Unproven {
         failure: Failure,
         /// The contract whose call failed for an unknown cause. It may be paused.
@@ -58,7 +59,8 @@ pub(super) enum Blame {
 }
 
 impl Fault {
-    pub(super) fn of_run(refusal: Refusal) -> Self {
+    /// A fault that any item would have, so that skipping does not help.
+    pub(super) fn blocking_run(refusal: Refusal) -> Self {
         Self { refusal, blame: Blame::Run }
     }
 
@@ -82,7 +84,7 @@ impl Fault {
         matches!(self.blame, Blame::Unproven { .. })
     }
 
-    /// The cause for which it may be skipped, given whether another item works.
+    /// The failure for which the item may be skipped, given whether another item works.
     pub(super) fn failure(&self, another_works: bool) -> Option<Failure> {
         match self.blame {
             Blame::Item(failure) => Some(failure),
@@ -109,20 +111,21 @@ impl Fault {
     }
 
     /// The fault in a failed trial of these calls.
-    pub(super) fn of_outcome(outcome: &Outcome, calls: &[Call], gas: u64) -> Self {
+    pub(super) fn from_outcome(outcome: &Outcome, calls: &[Call], gas: u64) -> Self {
         let call = calls.get(outcome.call.saturating_to::<usize>());
         let token = call.map(|call| Address::from(call.to)).unwrap_or_default();
         let sends_ether = call.is_some_and(|call| call.value != [0; 32]);
-        let (refusal, failure) = match outcome.returnedFalse {
-            true => (Refusal::ReturnsFalse { token }, Failure::ReturnedFalse),
-            false => (Refusal::Reverts { data: outcome.reason.clone(), gas }, Failure::Reverted),
+        let (refusal, failure) = if outcome.returnedFalse {
+            (Refusal::ReturnsFalse { token }, Failure::ReturnedFalse)
+        } else {
+            (Refusal::Reverts { data: outcome.reason.clone(), gas }, Failure::Reverted)
         };
         match outcome.cause {
-            FUNDS => Self::of_run(Refusal::LacksFunds {
+            FUNDS => Self::blocking_run(Refusal::LacksFunds {
                 token: (!sends_ether).then_some(token),
                 payer: call.and_then(payer_of),
             }),
-            TOKEN => Self::of_run(Refusal::TokenStopped { token }),
+            TOKEN => Self::blocking_run(Refusal::TokenStopped { token }),
             ITEM => Self::certain(refusal, failure),
             _ => Self { refusal, blame: Blame::Unproven { failure, contract: call.map(|call| call.to.into()) } },
         }
@@ -157,12 +160,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         self.permit(session, calls).map_err(not_allowed)?;
         match totals_after(&session.policy, &session.limits, spent, calls) {
             Ok(after) => Ok(Spent { has_redeemed: spent.has_redeemed || calls.iter().any(redeems_grant), ..after }),
-            Err(refusal @ Refusal::RunLimit { fits_new_run: true, .. }) => Err(Fault::of_run(refusal)),
+            Err(refusal @ Refusal::RunLimit { fits_new_run: true, .. }) => Err(Fault::blocking_run(refusal)),
             Err(refusal) => Err(not_allowed(refusal)),
         }
     }
 
-    /// Tries items in order. The outcomes end where an operation's gas does.
+    /// Tries items in order. Items beyond an operation's gas get no outcome.
     pub(super) async fn try_items(&self, session: &Session, items: &[&[Call]]) -> Result<Vec<Outcome>, RpcError> {
         if items.is_empty() {
             return Ok(Vec::new());

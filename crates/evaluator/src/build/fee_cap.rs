@@ -1,7 +1,7 @@
 //! Shrinks a part of a run until a node with the default cap on fees accepts its transaction.
 //!
 //! The cap never refuses a run or skips an item: other nodes have a higher one, and fees fall again. If no smaller
-//! operation fits, the original one stands.
+//! operation fits, the original one is kept.
 
 use ditto_protocol::internal::FeeCap;
 use ditto_protocol::network::NetworkConfig;
@@ -19,16 +19,16 @@ pub fn lone_gas(built: &Built) -> u64 {
 }
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
-    /// `whole` has `count` items or events, and `with_first` builds the operation for fewer.
+    /// Shrinks `whole`, which has `count` items or events, to fit the fee cap. `with_first` builds the operation for fewer.
     pub(super) async fn within_fee_cap<F: Future<Output = Result<Built, Failed>>>(
         &self,
         whole: Built,
         count: usize,
         with_first: impl Fn(usize) -> F,
     ) -> Result<Built, Failed> {
-        let most = FeeCap::DEFAULT.planned_gas(self.pricing.base_fee, whole.task.op.max_priority_fee);
+        let max_gas = FeeCap::DEFAULT.planned_gas(self.pricing.base_fee, whole.task.op.max_priority_fee);
         let mut gas = lone_gas(&whole);
-        if gas <= most || !self.pricing.edition.rules().parts_within_fee_cap {
+        if gas <= max_gas || !self.pricing.edition.rules().parts_within_fee_cap {
             return Ok(whole);
         }
         let fixed = NetworkConfig::transaction_gas(&[])
@@ -43,11 +43,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             if too_few + 1 >= too_many {
                 break;
             }
-            let by_proportion = too_many as u64 * most.saturating_sub(fixed) / gas.saturating_sub(fixed).max(1);
+            let by_proportion = too_many as u64 * max_gas.saturating_sub(fixed) / gas.saturating_sub(fixed).max(1);
             let size = if too_few == 0 { by_proportion as usize } else { too_few.midpoint(too_many) };
             let size = size.clamp(too_few + 1, too_many - 1);
             match Box::pin(with_first(size)).await {
-                Ok(built) if lone_gas(&built) <= most => return Ok(built),
+                Ok(built) if lone_gas(&built) <= max_gas => return Ok(built),
                 Ok(built) => {
                     gas = lone_gas(&built);
                     too_many = size;
@@ -57,9 +57,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 Err(failed) => return Err(failed),
             }
         }
-        // Nothing leaves room for a rise. The smallest operation may still fit at the pin's own fee.
+        // No size leaves room for a rising base fee. The smallest operation may still fit at the pin's own fee.
         let fee = self.pricing.base_fee.saturating_add(whole.task.op.max_priority_fee);
         let fits = |built: &Built| u128::from(FeeCap::DEFAULT.most_fee(lone_gas(built))) >= fee;
-        Ok(smallest.filter(|smallest| fits(smallest) && !fits(&whole)).map_or(whole, |smallest| *smallest))
+        match smallest {
+            Some(smallest) if fits(&smallest) && !fits(&whole) => Ok(*smallest),
+            _ => Ok(whole),
+        }
     }
 }

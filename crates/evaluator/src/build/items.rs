@@ -8,7 +8,7 @@ use super::failures::{Blame, Fault, estimated_limit};
 use super::part::{Listed, Work};
 use super::session::Session;
 use super::simulator::{Script, Simulator, redeems_grant};
-use super::trials::Tried;
+use super::trials::ItemTrial;
 use super::witness::Witnesses;
 use super::{Built, Evaluator, Failed};
 use crate::list::{Item, List, MAX_ITEMS};
@@ -17,21 +17,21 @@ use crate::trailer::{Failure, Skipped, Spent};
 
 /// Most sizes that are tried for one operation. The last is a single item.
 const MAX_SIZES: u32 = 6;
-/// The part of the size by proportion that is tried next, in percent, because an operation also has fixed costs.
+/// The next size is this percentage of the proportional estimate, because an operation also has fixed costs.
 const PROPORTION_PERCENT: u64 = 95;
 /// The bytes of a call in a batch, besides its data: offset, target, value, the data's offset and its length.
 const CALL_BYTES: usize = 5 * 32;
 
 /// What an operation does with an item.
 enum Step<'a> {
-    /// With what the run has spent afterwards.
+    /// Executes the item. Holds what the run has spent after it.
     Execute(&'a Item, Spent),
     Skip(Skipped),
 }
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The operation for the list that the script returned for this many of the run's first events.
-    pub(super) async fn of_list(&self, calls: Vec<Call>, events: usize, reads: B256) -> Result<Built, Failed> {
+    pub(super) async fn build_for_list(&self, calls: Vec<Call>, events: usize, reads: B256) -> Result<Built, Failed> {
         let progress = self.progress().ok_or(Refusal::ItemsUnknown)?;
         let own = self.own_calls(&calls);
         let mut list = List::read(own).ok_or(Refusal::Script("bad_output"))?;
@@ -60,7 +60,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let session = self.session_for(own, true).await?;
         let steps = self.steps(&session, &list, events).await?;
         let with_first = |count: usize| {
-            let mut work = self.work_of(&steps[..count], list.open(), events);
+            let mut work = self.work_for_steps(&steps[..count], list.open(), events);
             if count == list.open() {
                 // The script must see the same state until its list is finished.
                 work.calls.extend_from_slice(&calls[own.len()..]);
@@ -73,7 +73,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             sizes += 1;
             match with_first(count).await {
                 Err(Failed::Refused(refusal)) if count > 1 && refusal.depends_on_calls() => {
-                    count = if sizes + 1 < MAX_SIZES { smaller(count, &refusal, sizes) } else { 1 };
+                    count = if sizes + 1 < MAX_SIZES { reduced_count(count, &refusal, sizes) } else { 1 };
                 }
                 Err(Failed::Refused(refusal)) if count == 1 => {
                     return Err(refusal.at(list.items[0].key.clone()).into());
@@ -83,9 +83,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         }
     }
 
-    /// The work of these steps, out of `open` items.
-    fn work_of(&self, steps: &[Step<'_>], open: usize, events: usize) -> Work {
-        let mut work = self.no_work();
+    /// The work of an operation that takes these steps, in a list with `open` unhandled items.
+    fn work_for_steps(&self, steps: &[Step<'_>], open: usize, events: usize) -> Work {
+        let mut work = self.empty_work();
         let mut executed = Vec::new();
         for step in steps {
             match step {
@@ -124,34 +124,34 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let mut tried = self.try_list(session, items).await?;
         let mut witnesses = Witnesses::default();
         if self.isolates_failures() {
-            let faults: Vec<Option<Fault>> = tried.iter().map(|tried| self.fault_of(session, tried)).collect();
+            let faults: Vec<Option<Fault>> = tried.iter().map(|tried| self.item_fault(session, tried)).collect();
             witnesses = Box::pin(self.witnesses(session, list, events, &faults)).await?;
             self.try_after_failures(session, items, &witnesses, &mut tried).await?;
         }
-        // An opening alone is no progress. Earlier editions know that only of a repeated one, which would take the grant's
-        // amount in every run.
+        // An operation with only the opening makes no progress. Earlier editions apply that rule only to a repeated opening,
+        // which would take the grant's amount in every run.
         let is_repeated = self.progress().is_some_and(|progress| progress.redeems_again());
-        let no_progress = usize::from(first.key.is_opening() && (waiting_lists || is_repeated));
+        let opening_steps = usize::from(first.key.is_opening() && (waiting_lists || is_repeated));
         let mut steps = Vec::new();
-        let mut spent = self.no_work().spent;
+        let mut spent = self.empty_work().spent;
         let mut gas = 0;
         let mut calls = 0;
-        for (item, outcome) in items.iter().zip(&tried).take(self.most_after_reverts()) {
+        for (item, outcome) in items.iter().zip(&tried).take(self.max_size_after_reverts()) {
             let fault = match (outcome, self.spend(session, &spent, &item.calls)) {
                 (_, Err(fault)) => fault,
-                (Tried::Fails(fault), _) => fault.clone(),
-                (Tried::WorksAlone(_), _) if calls > 0 => break,
-                (Tried::Works(own) | Tried::WorksAlone(own), Ok(after)) => {
+                (ItemTrial::Fails(fault), _) => fault.clone(),
+                (ItemTrial::WorksAlone(_), _) if calls > 0 => break,
+                (ItemTrial::Works(own) | ItemTrial::WorksAlone(own), Ok(after)) => {
                     let limit = estimated_limit(gas + own, calls + item.calls.len());
                     if limit > session.gas && calls > 0 {
                         break;
                     }
-                    if self.fault_of(session, outcome).is_none() {
+                    if self.item_fault(session, outcome).is_none() {
                         gas += own;
                         calls += item.calls.len();
                         spent.clone_from(&after);
                         steps.push(Step::Execute(item, after));
-                        if matches!(outcome, Tried::WorksAlone(_)) {
+                        if matches!(outcome, ItemTrial::WorksAlone(_)) {
                             break;
                         }
                         continue;
@@ -163,10 +163,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             let may_skip = self.skips_failures() && !item.key.is_opening();
             match fault.skipped(item.key.clone(), &item.calls, is_proven) {
                 Some(skipped) if may_skip => steps.push(Step::Skip(skipped)),
-                _ if steps.len() > no_progress => break,
+                _ if steps.len() > opening_steps => break,
                 _ => {
                     let may_be_proven = may_skip && waiting_lists && fault.needs_witness();
-                    let is_hopeless = witnesses.rule_out_any() && self.run.owed.logs.is_empty();
+                    let is_hopeless = witnesses.all_items_fail() && self.run.owed.logs.is_empty();
                     let refusal = fault.refusal.at(item.key.clone());
                     return Err(if may_be_proven && !is_hopeless { Failed::Unproven(refusal) } else { refusal.into() });
                 }
@@ -191,22 +191,21 @@ fn within_call_data(items: &[Item]) -> &[Item] {
 }
 
 /// The fifth edition's proof: another item works. After a revert it must call the same contracts, which then are not paused.
-fn has_witness(failed: &Item, fault: &Fault, items: &[Item], tried: &[Tried]) -> bool {
+fn has_witness(failed: &Item, fault: &Fault, items: &[Item], tried: &[ItemTrial]) -> bool {
     let needs_target =
         matches!(fault.blame, Blame::Unproven { failure: Failure::Reverted | Failure::ReturnedFalse, .. });
     let calls_all = |other: &Item| failed.calls.iter().all(|own| other.calls.iter().any(|call| call.to == own.to));
-    let is_witness = |(other, tried): (&Item, &Tried)| {
-        let works = matches!(tried, Tried::Works(_) | Tried::WorksAlone(_));
+    items.iter().zip(tried).any(|(other, trial)| {
+        let works = matches!(trial, ItemTrial::Works(_) | ItemTrial::WorksAlone(_));
         works && other.key != failed.key && !other.key.is_opening() && (!needs_target || calls_all(other))
-    };
-    items.iter().zip(tried).any(is_witness)
+    })
 }
 
 /// The number of steps to try after `count` were refused, as the `attempt`-th size.
-pub(super) fn smaller(count: usize, refusal: &Refusal, attempt: u32) -> usize {
-    let smaller = match refusal.excess() {
+pub(super) fn reduced_count(count: usize, refusal: &Refusal, attempt: u32) -> usize {
+    let reduced = match refusal.excess() {
         Some((most, needed)) => (count as u64 * most / needed.max(1) * PROPORTION_PERCENT / 100) as usize,
         None => count >> attempt,
     };
-    smaller.clamp(1, count - 1)
+    reduced.clamp(1, count - 1)
 }

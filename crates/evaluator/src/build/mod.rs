@@ -10,9 +10,14 @@
 //! | calls, for events | the calls for as many events as fit: `events` |
 //! | a list | as many items as fit: `items` |
 //!
-//! `failures` finds the calls that fail for both, `fee_cap` shrinks them at high fees, and `part` records what the operation leaves.
-//! `trials` tries a list's first items.
-//! `witness` searches for the proof that a failure may be skipped, and `narrowing` isolates one that dry runs do not show.
+//! The other modules support these three:
+//!
+//! - `failures` finds the calls that fail, and whose fault that is.
+//! - `trials` tries a list's first items.
+//! - `witness` searches for the proof that a failure may be skipped.
+//! - `narrowing` isolates a failure that dry runs do not show.
+//! - `fee_cap` shrinks an operation at high fees.
+//! - `part` records what an operation leaves to the next one.
 
 mod events;
 pub(crate) mod failures;
@@ -53,7 +58,7 @@ pub struct Pricing {
     pub terms: Terms,
     /// The timestamp of the target chain's pin.
     pub timestamp: u64,
-    /// Its base fee, in wei.
+    /// The pin's base fee, in wei.
     pub base_fee: u128,
     /// The size of the operator set.
     pub members: usize,
@@ -80,9 +85,9 @@ pub struct Ran {
 /// An operation whose dry runs have passed.
 #[derive(Clone, Debug)]
 pub struct Built {
-    /// Without evidence, signed values and proof.
+    /// The task, still without evidence, signed values and proof.
     pub task: Task,
-    /// Sets its `preVerificationGas` in a batch.
+    /// The certificate's cost, which determines the operation's `preVerificationGas` in a batch.
     pub certificate: CertificateCost,
     /// The gas that the EntryPoint used for it.
     pub gas_used: u64,
@@ -93,11 +98,12 @@ pub struct Built {
     pub depends_on_gas: bool,
     /// [`Ran::reads`] of the run that returned its calls.
     pub reads: B256,
-    /// Its calls, and what it records.
     pub calls: Vec<Call>,
+    /// What it records on the chain about its run.
     pub trailer: Trailer,
 }
 
+/// The result of evaluating an occurrence.
 #[derive(Clone, Debug)]
 pub enum Evaluation {
     Operation(Box<Built>),
@@ -160,15 +166,15 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let mut built = self.operation(ran).await;
         if self.must_end(&built) {
             match Box::pin(self.ending(reads)).await {
-                // The first reason says more.
+                // Keep the original result, which is more informative.
                 Err(Failed::Refused(_)) => {}
                 ending => built = ending,
             }
         }
-        evaluation_of(built)
+        into_evaluation(built)
     }
 
-    /// The operation for calls and a record that are taken as given, because the script cannot run again.
+    /// The operation for calls and a trailer that are taken as given, because the script cannot run again.
     ///
     /// # Errors
     /// When the endpoint fails.
@@ -178,7 +184,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             self.permit(&session, &calls)?;
             self.assemble(&session, Work { calls, ..Work::default() }, share, trailer).await
         };
-        evaluation_of(building.await)
+        into_evaluation(building.await)
     }
 
     /// The number of these calls that would fit one operation, if they have to be atomic.
@@ -203,10 +209,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let Run { owed, is_declared, .. } = self.run;
         // Boxed, so that plain runs stay small.
         if owed.progress.is_some() && !owed.logs.is_empty() && !is_declared {
-            return Box::pin(self.of_events(ran)).await;
+            return Box::pin(self.build_for_events(ran)).await;
         }
         let calls = match ran.outcome {
-            Outcome::Calls(calls) if List::is_list(&calls) => return Box::pin(self.of_list(calls, 0, ran.reads)).await,
+            Outcome::Calls(calls) if List::is_list(&calls) => {
+                return Box::pin(self.build_for_list(calls, 0, ran.reads)).await;
+            }
             Outcome::Calls(calls) if calls.is_empty() && !self.pricing.edition.rules().discards => {
                 return Err(Refusal::DiscardUnknown.into());
             }
@@ -216,7 +224,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Outcome::Calls(calls) => calls,
             // Otherwise these events would hide the later ones.
             Outcome::NothingToDo if owed.part => Vec::new(),
-            other => return Err(failure_of(&other)),
+            other => return Err(outcome_failure(&other)),
         };
         self.require_no_items(&calls)?;
         self.atomic(calls, ran.reads).await
@@ -225,7 +233,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The operation with all of these calls, for all events.
     async fn atomic(&self, calls: Vec<Call>, reads: B256) -> Result<Built, Failed> {
         let session = self.session(false).await?;
-        let work = Work { calls, events: self.run.owed.logs.len(), reads, ..self.no_work() };
+        let work = Work { calls, events: self.run.owed.logs.len(), reads, ..self.empty_work() };
         self.build(&session, work).await
     }
 
@@ -261,7 +269,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The empty operation that ends a run. Its events keep waiting.
     async fn ending(&self, reads: B256) -> Result<Built, Failed> {
         let session = self.session(false).await?;
-        self.build(&session, Work { gives_up: true, reads, ..self.no_work() }).await
+        self.build(&session, Work { gives_up: true, reads, ..self.empty_work() }).await
     }
 
     /// Runs the script with `count` of the run's events.
@@ -289,7 +297,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     }
 }
 
-fn evaluation_of(built: Result<Built, Failed>) -> Result<Evaluation, RpcError> {
+fn into_evaluation(built: Result<Built, Failed>) -> Result<Evaluation, RpcError> {
     Ok(match built {
         Ok(built) => Evaluation::Operation(Box::new(built)),
         Err(Failed::Nothing) => Evaluation::Nothing,
@@ -300,7 +308,7 @@ fn evaluation_of(built: Result<Built, Failed>) -> Result<Evaluation, RpcError> {
 }
 
 /// Why an outcome without calls has no operation.
-fn failure_of(outcome: &Outcome) -> Failed {
+fn outcome_failure(outcome: &Outcome) -> Failed {
     match outcome {
         Outcome::NothingToDo => Failed::Nothing,
         outcome if outcome.trouble() => Failed::Trouble(outcome.kind()),

@@ -24,12 +24,13 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if self.isolates_failures() { progress.narrowed_reverts() } else { progress.reverts }
     }
 
+    /// The search that the run's last success has recorded, if it applies.
     fn carried(&self) -> Option<Narrowing> {
-        self.progress()?.narrowing.filter(|_| self.isolates_failures())
+        if self.isolates_failures() { self.progress()?.narrowing } else { None }
     }
 
     /// The most items or events of this operation.
-    pub(super) fn most_after_reverts(&self) -> usize {
+    pub(super) fn max_size_after_reverts(&self) -> usize {
         AFTER_REVERTS[self.reverts().min(AFTER_REVERTS.len() - 1)]
     }
 

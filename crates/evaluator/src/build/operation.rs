@@ -45,19 +45,23 @@ struct Outline<'a> {
     logging: u64,
 }
 
-/// An operation whose dry runs have succeeded, with its certificate's cost and the gas that it used.
-type Accepted = (Task, CertificateCost, u64);
+/// An operation whose dry runs have succeeded.
+struct Accepted {
+    task: Task,
+    certificate: CertificateCost,
+    gas_used: u64,
+}
 
 /// The dry runs of an operation with one gas limit for its calls.
-struct Limited {
+struct LimitTrial {
     call_gas: u64,
     /// `None` if the calls are known to do the same as with all gas.
     calls: Option<Trial>,
     whole: Result<Accepted, Failed>,
 }
 
-impl Limited {
-    /// Whether the calls fail, or do less than with all gas, of which they `used` this much.
+impl LimitTrial {
+    /// Whether the calls fail under this limit, or do less than they did with all gas, when they `used` this much.
     fn is_starved(&self, used: u64) -> bool {
         match self.calls {
             Some(Trial::Works { gas }) => gas.saturating_add(LEAST_WORK_GAS) < used,
@@ -79,7 +83,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The session for a run that may be divided, whose script has returned these calls.
     pub(super) async fn session_for(&self, calls: &[Call], with_limits: bool) -> Result<Session, Failed> {
         let has_several = self.progress().is_some_and(|progress| progress.spent.has_several_payers);
-        let payers = if has_several { Payers::Several } else { Payers::of(self.account(), calls) };
+        let payers = if has_several { Payers::Several } else { Payers::from_calls(self.account(), calls) };
         Ok(Session { payers, ..self.session(with_limits).await? })
     }
 
@@ -105,10 +109,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     pub(super) async fn assemble(
         &self,
         session: &Session,
-        Work { calls, is_divisible, reads, .. }: Work,
+        work: Work,
         share: Share,
         trailer: Trailer,
     ) -> Result<Built, Failed> {
+        let Work { calls, is_divisible, reads, .. } = work;
         let encoded = trailer.encode();
         let call_data = call_data(&calls, &encoded, session.is_kernel);
         if call_data.len() > MAX_CALL_DATA {
@@ -162,7 +167,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if depends_on_gas && may_use_all {
             tried = Box::pin(self.try_all_gas(&outline, measured)).await?;
         }
-        let (task, certificate, gas_used) = tried.accepted()?;
+        let Accepted { task, certificate, gas_used } = tried.accepted()?;
         Ok(Built { task, certificate, gas_used, call_gas_used, depends_on_gas, reads, calls, trailer })
     }
 
@@ -171,7 +176,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         &self,
         outline: &Outline<'_>,
         measured: Option<Result<u64, Refusal>>,
-    ) -> Result<Limited, RpcError> {
+    ) -> Result<LimitTrial, RpcError> {
         let all = outline.session.gas;
         let mut tried = self.try_limit(outline, all, Some(all), measured.clone()).await?;
         for _ in 0..TRANSACTION_LIMITS {
@@ -189,7 +194,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         call_gas: u64,
         enough_gas: Option<u64>,
         measured: Option<Result<u64, Refusal>>,
-    ) -> Result<Limited, RpcError> {
+    ) -> Result<LimitTrial, RpcError> {
         let calls = async {
             if enough_gas.is_some_and(|enough| enough <= call_gas) {
                 return Ok(None);
@@ -212,7 +217,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         // Both run to their end, so that the result does not depend on which one fails first.
         match futures::join!(calls, whole) {
             (_, Err(Failed::Rpc(error))) | (Err(error), _) => Err(error),
-            (Ok(calls), whole) => Ok(Limited { call_gas, calls, whole }),
+            (Ok(calls), whole) => Ok(LimitTrial { call_gas, calls, whole }),
         }
     }
 
@@ -276,7 +281,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 return Err(Refusal::Transaction { gas, most }.into());
             }
             return match self.chain.dry_run(&alone).await? {
-                Trial::Works { gas } => Ok((task, certificate, gas)),
+                Trial::Works { gas } => Ok(Accepted { task, certificate, gas_used: gas }),
                 Trial::Fails(data) => Err(Refusal::Validation { data }.into()),
             };
         }
@@ -284,10 +289,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             && rules.fits(std::slice::from_ref(&alone))
             && let Trial::Works { gas } = self.chain.dry_run(&alone).await?
         {
-            return Ok((task, certificate, gas));
+            return Ok(Accepted { task, certificate, gas_used: gas });
         }
         match self.chain.dry_run(&task).await? {
-            Trial::Works { gas } => Ok((task, certificate.without_surcharge(), gas)),
+            Trial::Works { gas } => Ok(Accepted { task, certificate: certificate.without_surcharge(), gas_used: gas }),
             Trial::Fails(data) => Err(Refusal::Validation { data }.into()),
         }
     }
@@ -296,14 +301,14 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let Pricing { edition, terms, base_fee, members, .. } = self.pricing;
         let storage = session.storage.validation_gas(0, false);
         let cost = CertificateCost::new(self.network.target_chain, edition, &terms, base_fee, members, storage);
-        let known = self.published_rules();
-        if known.binding_prices {
+        let published = self.published_rules();
+        if published.binding_prices {
             return cost.binding();
         }
-        if known.surcharges { cost } else { cost.without_surcharge() }
+        if published.surcharges { cost } else { cost.without_surcharge() }
     }
 
-    /// The gas of the calls; none for an operation without calls.
+    /// Measures the gas of the calls. An operation without calls uses none, and needs no request.
     pub(super) async fn meter(&self, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError> {
         if call_data.is_empty() {
             return Ok(Metered { trial: Trial::Works { gas: 0 }, enough_gas: Some(0) });

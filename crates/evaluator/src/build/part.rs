@@ -1,4 +1,5 @@
-//! What an operation does of its run, and how the chain records that: in the number that it spends, and in its trailer.
+//! An operation's part of its run. The chain records it in the operation's share, which selects the occurrence number that
+//! it spends, and in its trailer.
 
 use alloy::primitives::B256;
 use ditto_protocol::task::Share;
@@ -28,6 +29,7 @@ pub(super) struct Work {
     pub reads: B256,
 }
 
+/// An operation's progress in a list.
 #[derive(Clone, Debug)]
 pub(super) struct Listed {
     pub executed: Vec<Key>,
@@ -39,7 +41,7 @@ pub(super) struct Listed {
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// An operation without calls that consumes nothing.
-    pub(super) fn no_work(&self) -> Work {
+    pub(super) fn empty_work(&self) -> Work {
         Work { spent: self.progress().map(|progress| progress.spent.clone()).unwrap_or_default(), ..Work::default() }
     }
 
@@ -48,11 +50,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let Run { owed, is_declared, .. } = self.run;
         let left = work.list.as_ref().map_or(0, |list| list.left);
         let leaves_events = !is_declared && (owed.part || work.events < owed.logs.len());
-        let leaves = !work.gives_up && (leaves_events || left > 0);
+        let leaves_work = !work.gives_up && (leaves_events || left > 0);
         let was_counted = self.progress().is_some_and(|progress| progress.is_counted);
         // Saving state counts towards no limit.
         let counts = !was_counted && !self.own_calls(&work.calls).is_empty();
-        let share = match (counts, leaves) {
+        let share = match (counts, leaves_work) {
             (true, false) => Share::Whole,
             (true, true) => Share::Part,
             (false, true) => Share::Idle,
@@ -60,28 +62,30 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         };
         let cursor = if is_declared && !work.gives_up { owed.end.clone() } else { self.cursor_after(work.events) };
         // Operators read the part of an operation that leaves something, and of the next one. Authors read the others.
-        let has_part = leaves || owed.follows_backlog || work.list.is_some() || !work.skipped.is_empty();
-        let part = self.progress().filter(|_| has_part).map(|progress| {
-            let listed_until = match &work.list {
-                _ if !cursor.has_reached(&progress.listed_until) => progress.listed_until.clone(),
-                Some(list) if list.left > 0 => self.cursor_after(list.events),
-                _ => Cursor::default(),
-            };
-            Part {
-                due: progress.due,
-                first: progress.first.unwrap_or(self.run.occurrence.slot),
-                is_counted: was_counted || counts,
-                end: owed.end.clone(),
-                listed_until,
-                previous: progress.previous,
-                spent: work.spent.clone(),
-                left: left as u64,
-                executed: work.list.as_ref().map(|list| list.executed.clone()).unwrap_or_default(),
-                skipped: work.skipped.clone(),
-                narrowing: self.narrowing_after(work).filter(|_| leaves),
-            }
-        });
-        (share, Trailer { cursor, part })
+        let has_part = leaves_work || owed.follows_backlog || work.list.is_some() || !work.skipped.is_empty();
+        let progress = match self.progress() {
+            Some(progress) if has_part => progress,
+            _ => return (share, Trailer { cursor, part: None }),
+        };
+        let listed_until = match &work.list {
+            _ if !cursor.has_reached(&progress.listed_until) => progress.listed_until.clone(),
+            Some(list) if list.left > 0 => self.cursor_after(list.events),
+            _ => Cursor::default(),
+        };
+        let part = Part {
+            due: progress.due,
+            first: progress.first.unwrap_or(self.run.occurrence.slot),
+            is_counted: was_counted || counts,
+            end: owed.end.clone(),
+            listed_until,
+            previous: progress.previous,
+            spent: work.spent.clone(),
+            left: left as u64,
+            executed: work.list.as_ref().map(|list| list.executed.clone()).unwrap_or_default(),
+            skipped: work.skipped.clone(),
+            narrowing: if leaves_work { self.narrowing_after(work) } else { None },
+        };
+        (share, Trailer { cursor, part: Some(part) })
     }
 
     /// The cursor after this many of the run's first events.

@@ -17,11 +17,11 @@ use crate::refusal::Refusal;
 /// An open session at the pin, with its policy.
 pub(super) struct Session {
     pub policy: Arc<Policy>,
-    /// Without rules if it has none, or if they were not asked for.
+    /// Empty if the session has no limits, or if they were not read.
     pub limits: Limits,
     /// The most gas of an operation's calls.
     pub gas: u64,
-    /// Those of the run, as far as its calls are known.
+    /// The run's payers, as far as its calls are known.
     pub payers: Payers,
     pub nonce: U256,
     pub is_kernel: bool,
@@ -49,9 +49,10 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
         let pricing = self.pricing;
         let lane = workflow.lane(self.run.occurrence, pricing.edition);
         let limits = async {
-            match with_limits {
-                true => self.chain.limits(workflow.account, workflow.session_key).await,
-                false => Ok(Limits { rules: Vec::new(), budgets: Vec::new() }),
+            if with_limits {
+                self.chain.limits(workflow.account, workflow.session_key).await
+            } else {
+                Ok(Limits { rules: Vec::new(), budgets: Vec::new() })
             }
         };
         let standing = self.chain.standing(workflow.account, workflow.session_key, lane);

@@ -66,7 +66,7 @@ pub trait Script {
     /// Runs it with some of the occurrence's events. `more` is `ctx.moreEvents`.
     async fn run(&self, events: &[Event], more: bool) -> Ran;
 
-    /// The same at a later state of the run, for which the SDK returns a long list's further items.
+    /// Like [`Self::run`], at a later state of the run, for which the SDK returns a long list's further items.
     async fn run_after(&self, events: &[Event], more: bool, _progress: &Progress) -> Ran {
         self.run(events, more).await
     }
@@ -90,7 +90,7 @@ pub fn item_meter_call(items: &[&[Call]], gas: u64, payer: Option<Address>) -> I
 /// The addresses from which a run's calls take tokens.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Payers {
-    /// None, or the tokens go to the account.
+    /// No call takes tokens, or the tokens go to the account.
     #[default]
     Unknown,
     /// This one pays for everything, as a treasury does.
@@ -100,7 +100,7 @@ pub(super) enum Payers {
 }
 
 impl Payers {
-    pub(super) fn of(account: Address, calls: &[Call]) -> Self {
+    pub(super) fn from_calls(account: Address, calls: &[Call]) -> Self {
         let mut transfers = calls.iter().filter_map(|call| transferFromCall::abi_decode(&call.data).ok());
         let Some(first) = transfers.next() else { return Self::Unknown };
         if transfers.any(|other| other.from != first.from) {

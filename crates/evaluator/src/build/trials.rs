@@ -14,13 +14,13 @@ use crate::trailer::Spent;
 
 /// Most reverting items that one operation skips. Each needs its own dry run.
 const MAX_REVERTED: usize = 64;
-/// An opening is cheap if it uses at most one of this many parts of an operation's gas. The item after it is tried with that
-/// much more, because it may have an operation of its own.
-const OPENING_PARTS: u64 = 4;
+/// An opening is cheap if it uses at most an operation's gas divided by this. The item after it is tried with that much
+/// more gas, because it may get an operation of its own.
+const OPENING_GAS_DIVISOR: u64 = 4;
 
 /// The result of trying an item after the ones before it.
-pub(super) enum Tried {
-    /// With its gas.
+pub(super) enum ItemTrial {
+    /// It works, and uses this much gas.
     Works(u64),
     /// It works only as the first of an operation: it needs the account's own code or all the gas, or an earlier item gets
     /// in its way.
@@ -28,7 +28,7 @@ pub(super) enum Tried {
     Fails(Fault),
 }
 
-impl Tried {
+impl ItemTrial {
     fn fault(&self) -> Option<&Fault> {
         match self {
             Self::Fails(fault) => Some(fault),
@@ -38,22 +38,22 @@ impl Tried {
 }
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
-    /// A few failures that burn their gas end a trial. If it has nothing else, this adds the failures that follow.
+    /// Extends a trial that has only skippable failures by the failures that follow: a few that burn their gas end a trial early.
     /// Each is tried alone, which gives the same result while all before it fail.
     pub(super) async fn try_after_failures(
         &self,
         session: &Session,
         items: &[Item],
         witnesses: &Witnesses,
-        tried: &mut Vec<Tried>,
+        tried: &mut Vec<ItemTrial>,
     ) -> Result<(), RpcError> {
         let is_skipped =
-            |outcome: &Tried| outcome.fault().is_some_and(|fault| fault.failure(witnesses.proves(fault)).is_some());
+            |outcome: &ItemTrial| outcome.fault().is_some_and(|fault| fault.failure(witnesses.proves(fault)).is_some());
         if tried.is_empty() || !tried.iter().all(is_skipped) || items[0].key.is_opening() {
             return Ok(());
         }
         let mut trials = Vec::new();
-        for item in items.iter().take(MAX_REVERTED.min(self.most_after_reverts())).skip(tried.len()) {
+        for item in items.iter().take(MAX_REVERTED.min(self.max_size_after_reverts())).skip(tried.len()) {
             trials.push(self.try_list(session, std::slice::from_ref(item)));
         }
         for mut alone in futures::future::try_join_all(trials).await? {
@@ -64,7 +64,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     }
 
     /// Tries the first items in order, leaving out those that the session does not allow.
-    pub(super) async fn try_list(&self, session: &Session, items: &[Item]) -> Result<Vec<Tried>, RpcError> {
+    pub(super) async fn try_list(&self, session: &Session, items: &[Item]) -> Result<Vec<ItemTrial>, RpcError> {
         let nothing = Spent::default();
         let faults: Vec<Option<Fault>> =
             items.iter().map(|item| self.spend(session, &nothing, &item.calls).err()).collect();
@@ -88,8 +88,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             if let Ok(Outcome { ok, gasUsed, .. }) = &outcome {
                 let gas: u64 = gasUsed.saturating_to();
                 // It may only have run out of the gas that the items before it left. The next operation shows that.
-                let follows_cheap_opening =
-                    opening.is_some() && trials.len() == 1 && session.gas - gas_left <= session.gas / OPENING_PARTS;
+                let follows_cheap_opening = opening.is_some()
+                    && trials.len() == 1
+                    && session.gas - gas_left <= session.gas / OPENING_GAS_DIVISOR;
                 if !ok && gas_left < session.gas && gas >= gas_left / 2 && !follows_cheap_opening {
                     break;
                 }
@@ -111,17 +112,17 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         opening: Option<&Item>,
         item: &Item,
         outcome: Result<Outcome, Fault>,
-    ) -> Result<Tried, RpcError> {
+    ) -> Result<ItemTrial, RpcError> {
         let outcome = match outcome {
             Ok(outcome) if outcome.ok => {
                 return self.confirm_size(session, item, outcome.gasUsed.saturating_to()).await;
             }
             Ok(outcome) => outcome,
-            Err(fault) => return Ok(Tried::Fails(fault)),
+            Err(fault) => return Ok(ItemTrial::Fails(fault)),
         };
-        let fault = Fault::of_outcome(&outcome, &item.calls, session.gas);
+        let fault = Fault::from_outcome(&outcome, &item.calls, session.gas);
         if outcome.returnedFalse || fault.blame == Blame::Run {
-            return Ok(Tried::Fails(fault));
+            return Ok(ItemTrial::Fails(fault));
         }
         let mut gas = self.gas_alone(&item.calls, session.gas).await?;
         if let Some(opening) = opening
@@ -129,27 +130,29 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             && !item.key.is_opening()
         {
             let calls = [&opening.calls[..], &item.calls].concat();
-            gas = self.gas_alone(&calls, session.gas + session.gas / OPENING_PARTS).await?;
+            gas = self.gas_alone(&calls, session.gas + session.gas / OPENING_GAS_DIVISOR).await?;
         }
-        Ok(gas.map_or(Tried::Fails(fault), Tried::WorksAlone))
+        Ok(gas.map_or(ItemTrial::Fails(fault), ItemTrial::WorksAlone))
     }
 
     /// An item that worked with this `gas` may still leave no room for the margin. A new publication executes it alone.
-    async fn confirm_size(&self, session: &Session, item: &Item, gas: u64) -> Result<Tried, RpcError> {
+    async fn confirm_size(&self, session: &Session, item: &Item, gas: u64) -> Result<ItemTrial, RpcError> {
         if estimated_limit(gas, 0) <= session.gas || !self.published_rules().full_call_gas {
-            return Ok(Tried::Works(gas));
+            return Ok(ItemTrial::Works(gas));
         }
-        Ok(self.gas_alone(&item.calls, session.gas).await?.map_or(Tried::Works(gas), Tried::WorksAlone))
+        Ok(self.gas_alone(&item.calls, session.gas).await?.map_or(ItemTrial::Works(gas), ItemTrial::WorksAlone))
     }
 
     /// The fault of an item that does not work, or that is too large for an operation.
-    pub(super) fn fault_of(&self, session: &Session, tried: &Tried) -> Option<Fault> {
+    pub(super) fn item_fault(&self, session: &Session, tried: &ItemTrial) -> Option<Fault> {
         match *tried {
-            Tried::Fails(ref fault) => Some(fault.clone()),
-            Tried::WorksAlone(_) if self.published_rules().full_call_gas => None,
+            ItemTrial::Fails(ref fault) => Some(fault.clone()),
+            ItemTrial::WorksAlone(_) if self.published_rules().full_call_gas => None,
             // The estimate is high, so the dry run decides about an item that is near the limit.
-            Tried::Works(gas) | Tried::WorksAlone(gas) if estimated_limit(gas, 0) <= session.gas => None,
-            Tried::Works(gas) | Tried::WorksAlone(gas) => Some(Fault::too_large(estimated_limit(gas, 1), session.gas)),
+            ItemTrial::Works(gas) | ItemTrial::WorksAlone(gas) if estimated_limit(gas, 0) <= session.gas => None,
+            ItemTrial::Works(gas) | ItemTrial::WorksAlone(gas) => {
+                Some(Fault::too_large(estimated_limit(gas, 1), session.gas))
+            }
         }
     }
 }

@@ -36,7 +36,7 @@ pub(super) struct Witnesses {
     /// Before the seventh edition, any working item proves every failure.
     is_by_contract: bool,
     /// Whether an item works.
-    any: bool,
+    has_working_item: bool,
     /// The contracts that a working item calls.
     working: HashSet<Address>,
     /// The first item that calls each contract. Another list may use its key for other calls.
@@ -50,19 +50,20 @@ pub(super) struct Witnesses {
 }
 
 impl Witnesses {
-    /// Whether a failure is its item's own.
+    /// Whether the witnesses prove that the failing item itself is at fault.
     pub(super) fn proves(&self, fault: &Fault) -> bool {
         match fault.contract() {
             Some(contract) if self.is_by_contract => {
-                self.working.contains(&contract) || (self.any && self.is_exhausted && !self.shared.contains(&contract))
+                self.working.contains(&contract)
+                    || (self.has_working_item && self.is_exhausted && !self.shared.contains(&contract))
             }
-            _ => self.any,
+            _ => self.has_working_item,
         }
     }
 
     /// Whether all open items are known to fail.
-    pub(super) fn rule_out_any(&self) -> bool {
-        !self.any && !self.has_untried_items
+    pub(super) fn all_items_fail(&self) -> bool {
+        !self.has_working_item && !self.has_untried_items
     }
 
     fn add_callers(&mut self, items: &[Item]) {
@@ -77,7 +78,7 @@ impl Witnesses {
 
     fn add_working(&mut self, item: &Item) {
         if !item.key.is_opening() {
-            self.any = true;
+            self.has_working_item = true;
             self.working.extend(contracts(item));
         }
     }
@@ -97,13 +98,13 @@ impl Search<'_> {
         self.faults.iter().all(|fault| self.found.proves(fault))
     }
 
-    /// Whether it would prove more if this item works.
+    /// Whether trying this item could prove more.
     fn needs(&self, item: &Item) -> bool {
         let is_open = |contract: Address| {
             !self.found.working.contains(&contract)
                 && self.faults.iter().any(|fault| fault.contract() == Some(contract))
         };
-        !self.found.any || item.key.is_opening() || contracts(item).any(is_open)
+        !self.found.has_working_item || item.key.is_opening() || contracts(item).any(is_open)
     }
 }
 
@@ -130,7 +131,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         }
         // In the sixth edition, the list of earlier events needs no proof once later events wait for its end.
         if !is_by_contract && owed.more && self.progress().is_some_and(|progress| !progress.listed_until.is_empty()) {
-            search.found.any = true;
+            search.found.has_working_item = true;
         }
         if search.is_done() {
             return Ok(search.found);
@@ -171,7 +172,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 break;
             }
             progress = progress.after(page.items.iter().map(|item| item.key.clone()).filter(|key| !key.is_opening()));
-            let calls = calls_of(self.script.run_after(events, more, &progress).await)?;
+            let calls = into_calls(self.script.run_after(events, more, &progress).await)?;
             match List::read(self.own_calls(&calls)) {
                 Some(next) if next.further < page.further => page = next,
                 _ => break,
@@ -184,19 +185,19 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// Searches the lists that the script will return for later events.
     async fn search_later_events(&self, search: &mut Search<'_>, mut later: &[Event]) -> Result<(), Failed> {
         search.runs_left = MAX_PAGES;
-        let mut most = usize::MAX;
+        let mut max_events = usize::MAX;
         while !later.is_empty() && !search.is_done() && search.runs_left > 0 {
-            let (events, rest) = later.split_at(next_run(later).0.len().min(most));
+            let (events, rest) = later.split_at(next_run(later).0.len().min(max_events));
             let more = !rest.is_empty();
             let ran = self.script.run_after(events, more, &Progress::default()).await;
             let has_failed = !matches!(ran.outcome, Outcome::Calls(_) | Outcome::NothingToDo);
-            match List::read(self.own_calls(&calls_of(ran)?)) {
+            match List::read(self.own_calls(&into_calls(ran)?)) {
                 Some(list) => self.search_list(search, list, events, more, Progress::default()).await?,
                 None => search.runs_left -= 1,
             }
             // The script may get through fewer events.
             if has_failed && events.len() > 1 {
-                most = events.len() / 2;
+                max_events = events.len() / 2;
             } else {
                 later = rest;
             }
@@ -210,7 +211,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         later.sort_by_cached_key(|index| self.rank(*index));
         let mut trials = Vec::new();
         for index in later.into_iter().take(MAX_EVENTS) {
-            let calls = self.own_calls(&calls_of(self.run_with(index, 1).await)?).to_vec();
+            let calls = self.own_calls(&into_calls(self.run_with(index, 1).await)?).to_vec();
             if !calls.is_empty() && self.is_allowed(session, &calls) {
                 trials.push(async move { self.try_items(session, &[&calls]).await });
             }
@@ -246,7 +247,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         self.spend(session, &Spent::default(), calls).is_ok()
     }
 
-    /// A position's place in this slot's order.
+    /// The sort key of an item or event in this slot's pseudo-random order.
     fn rank(&self, index: usize) -> B256 {
         keccak256([self.pricing.slot.to_be_bytes(), (index as u64).to_be_bytes()].concat())
     }
@@ -261,7 +262,7 @@ fn works(outcome: &ItemMeter::Outcome, session: &Session) -> bool {
 }
 
 /// A run's calls, or none if it failed. A failure that depends on the machine decides nothing.
-fn calls_of(ran: Ran) -> Result<Vec<Call>, Failed> {
+fn into_calls(ran: Ran) -> Result<Vec<Call>, Failed> {
     match ran.outcome {
         Outcome::Calls(calls) => Ok(calls),
         outcome if outcome.trouble() => Err(Failed::Trouble(outcome.kind())),

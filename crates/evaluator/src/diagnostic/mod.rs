@@ -153,7 +153,7 @@ impl Serialize for Diagnostic {
     }
 }
 
-/// The diagnostics as the released string fields have them.
+/// Renders diagnostics for the released fields that hold strings.
 pub fn rendered<'a>(diagnostics: impl IntoIterator<Item = &'a Diagnostic>) -> Vec<String> {
     diagnostics.into_iter().map(ToString::to_string).collect()
 }

@@ -31,7 +31,7 @@ pub fn is_attempt(edition: Edition, workflow: WorkflowId, first: Slot, slot: Slo
     behind == 0 || (behind >= every && behind.wrapping_add(workflow).is_multiple_of(pause))
 }
 
-/// Whether the seventh edition attempts that run in `slot`, if its workflow's last result has the slot `result`.
+/// Like [`is_attempt`], from the seventh edition on. `result` is the slot of the workflow's last result.
 ///
 /// A result pauses the run until its next regular attempt. Every other slot attempts it, so a deferral or a missed quorum
 /// causes no pause, and a run has no more results than regular attempts.

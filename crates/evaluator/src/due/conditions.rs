@@ -10,18 +10,18 @@ use ditto_workflow::registry::triggers::Condition;
 use super::history::{History, Unknown};
 use super::{AtSlot, Stop};
 
-/// The result of one or more triggers: `None`, or evidence that they fired.
+/// The result of one or more triggers: evidence that they fired, or `None` if they did not.
 pub type Fired = Option<Vec<Observation>>;
 
-/// Combines results: a trigger that did not fire decides first, then an unknown one.
+/// Combines the results of triggers. If one did not fire, the result is `None`, even if others are unknown.
 ///
 /// # Errors
 /// When one is unknown and all others fired.
 pub fn all_fired(fired: impl IntoIterator<Item = Result<Fired, Unknown>>) -> Result<Fired, Unknown> {
     let mut evidence = Vec::new();
     let mut is_unknown = false;
-    for one in fired {
-        match one {
+    for result in fired {
+        match result {
             Ok(Some(seen)) => evidence.extend(seen),
             Ok(None) => return Ok(None),
             Err(Unknown) => is_unknown = true,
@@ -71,7 +71,7 @@ impl<H: History> AtSlot<'_, H> {
             return false;
         }
         let age = finality(workflow);
-        self.conditions(workflow, age).await == Ok(None) && self.returned(workflow, age).await == Ok(None)
+        self.conditions(workflow, age).await == Ok(None) && self.rearm_evidence(workflow, age).await == Ok(None)
     }
 
     /// The result of a workflow's conditions.
@@ -82,7 +82,7 @@ impl<H: History> AtSlot<'_, H> {
     }
 
     /// Evidence that the workflow has a crossing whose value is on the side that re-arms it.
-    pub(super) async fn returned(&self, workflow: &Workflow, age: u64) -> Result<Fired, Stop> {
+    pub(super) async fn rearm_evidence(&self, workflow: &Workflow, age: u64) -> Result<Fired, Stop> {
         let Some(crossing) = workflow.crossing() else { return Ok(None) };
         // Boxed, so that the checks of other workflows stay small.
         let holds = Box::pin(self.holds(&crossing.rearm, crossing.trigger, self.slot, age));

@@ -9,7 +9,7 @@ use ditto_workflow::internal::{RunOptions, events_start, finality};
 use ditto_workflow::registry::Workflow;
 
 use super::attempts::{last_chance, last_prompt_slot};
-use super::events::SEARCHED_RUNS;
+use super::events::{EventQuery, SEARCHED_RUNS};
 use super::history::History;
 use super::past::Past;
 use super::{AtSlot, Decided, NotDue, Stop, require};
@@ -21,7 +21,10 @@ impl<H: History> AtSlot<'_, H> {
     /// The last operation of a run that this version has to continue.
     #[must_use]
     pub fn unfinished<'p>(&self, workflow: &Workflow, past: &'p Past) -> Option<&'p Part> {
-        let part = past.part().filter(|_| past.has_backlog())?;
+        if !past.has_backlog() {
+            return None;
+        }
+        let part = past.part()?;
         let (last, _) = past.handled?;
         let has_events = workflow.events().next().is_some();
         // Events have their own expiry.
@@ -40,10 +43,14 @@ impl<H: History> AtSlot<'_, H> {
         !part.end.is_empty() && events_start(workflow) < began && (has_due_time || !workflow.is_scheduled())
     }
 
-    /// A schedule's latest due time that came while the last run was in progress, shortly after that run's end.
+    /// The schedule's latest due time that came while the last run was in progress. It stays open only shortly after that
+    /// run's end.
     pub(super) fn delayed_due_time(&self, workflow: &Workflow, past: &Past) -> Option<Slot> {
-        let part = past.part().filter(|_| workflow.is_scheduled())?;
-        let (last, _) = past.handled.filter(|(last, _)| self.slot <= last_prompt_slot(self.network, last.slot))?;
+        let part = past.part()?;
+        let (last, _) = past.handled?;
+        if !workflow.is_scheduled() || self.slot > last_prompt_slot(self.network, last.slot) {
+            return None;
+        }
         self.next_due_time(workflow, part).filter(|due| *due <= last.slot + self.network.attempt_every_in(last.slot))
     }
 
@@ -53,6 +60,7 @@ impl<H: History> AtSlot<'_, H> {
         workflow.last_due_time(first, self.slot, &self.network.schedule())
     }
 
+    /// Decides whether the next operation of an unfinished run is due. `part` is the run's last one.
     pub(super) async fn continuation(
         &self,
         workflow: &Arc<Workflow>,
@@ -69,7 +77,8 @@ impl<H: History> AtSlot<'_, H> {
         // it drains them.
         let mut is_triggered_again = true;
         if !part.end.is_empty() {
-            let mut waiting = self.waiting(workflow, past, finality(workflow), SEARCHED_RUNS, true).await?;
+            let query = EventQuery { age: finality(workflow), runs: SEARCHED_RUNS, is_continuing: true };
+            let mut waiting = self.waiting(workflow, past, query).await?;
             is_triggered_again =
                 waiting.cut_at(&part.end) || workflow.is_scheduled() || RunOptions::of(workflow).drain_events;
             if waiting.logs.is_empty() {
@@ -83,7 +92,7 @@ impl<H: History> AtSlot<'_, H> {
         }
         let has_successor = is_triggered_again && self.may_run_again(workflow, past, part);
         require(self.attempts_rest(workflow, past, due_time), NotDue::BetweenAttempts)?;
-        let Some(evidence) = self.confirmed(workflow, &owed, self.age(workflow, part.due)).await? else {
+        let Some(evidence) = self.confirm_triggers(workflow, &owed, self.age(workflow, part.due)).await? else {
             return self.while_interrupted(workflow, past, due_time).await;
         };
         let progress = Progress {
@@ -94,7 +103,7 @@ impl<H: History> AtSlot<'_, H> {
             has_successor,
             narrowing: part.narrowing,
             follows_restart: part.left > 0 && part.keys().next().is_none(),
-            ..self.beginning(past, part.due)
+            ..self.initial_progress(past, part.due)
         };
         Ok(Decided { due_slot: part.due, evidence, owed: self.with_progress(workflow, past, owed, progress).await? })
     }

@@ -59,7 +59,8 @@ impl<H: History> AtSlot<'_, H> {
         let oldest = self.oldest(workflow, past.success, self.network.target_chain, self.slot);
         let is_too_old = |last: &Slot| self.network.schedule().start_seconds(*last) < oldest;
         let given_up = past.parts.last().filter(|last| past.parts.len() >= PARTS || is_too_old(last));
-        let (served, parts) = given_up.map_or((past.whole, &past.parts[..]), |last| (Some(*last), &[]));
+        let served = given_up.copied().or(past.whole);
+        let parts: &[Slot] = if given_up.is_some() { &[] } else { &past.parts };
         // Every part must count from the same event, so the first one's edition applies.
         let first = parts.first().copied().unwrap_or(self.slot);
         let from = |pin: Pin| {
@@ -78,8 +79,10 @@ impl<H: History> AtSlot<'_, H> {
         let mut later = self.logs(workflow, &start, &end, parts.len() + 1, false).await?;
         let mut part = 0;
         let mut in_range = Vec::new();
-        while let Some(opener) = parts.get(part).filter(|_| !later.is_empty()) {
-            (in_range, later) = self.up_to(later, *opener).await?;
+        while !later.is_empty()
+            && let Some(opener) = parts.get(part)
+        {
+            (in_range, later) = self.split_at_slot(later, *opener).await?;
             // A reorganisation removed its events.
             part += usize::from(in_range.is_empty());
             while part < parts.len() && !in_range.is_empty() {
@@ -100,7 +103,7 @@ impl<H: History> AtSlot<'_, H> {
     }
 
     /// Splits events at the pins of a slot.
-    async fn up_to(&self, logs: Vec<Event>, slot: Slot) -> Result<(Vec<Event>, Vec<Event>), Unknown> {
+    async fn split_at_slot(&self, logs: Vec<Event>, slot: Slot) -> Result<(Vec<Event>, Vec<Event>), Unknown> {
         let mut ends = BTreeMap::new();
         for pin in self.pins {
             if logs.iter().any(|log| log.chain_id == pin.chain_id) {

@@ -1,8 +1,8 @@
 //! Selects the events for a workflow's next operation: the oldest that follow its start and its [`Cursor`], and have not
 //! expired.
 //!
-//! An operation that leaves events spends another kind of number, so that the next one follows. It is made even with
-//! nothing to do, or a few hundred worthless events would hide the ones after them.
+//! An operation that leaves events records that in its share, so that the next operation follows. It is made even if the
+//! script has nothing to do, or a few hundred worthless events would hide the ones after them.
 
 use std::sync::Arc;
 
@@ -19,8 +19,19 @@ use super::past::{Past, version};
 use crate::cursor::{Cursor, Position};
 use crate::owed::Owed;
 
-/// The events of this many runs are searched: for a later event behind a run that continues, or for an item that works.
+/// How many runs' events are read when looking for a later event behind a continuing run, or for an item that works.
 pub(super) const SEARCHED_RUNS: usize = 20;
+
+/// Which of a workflow's waiting events to read.
+#[derive(Clone, Copy)]
+pub(super) struct EventQuery {
+    /// The age in seconds that an event's block must have.
+    pub age: u64,
+    /// At least the events of this many runs are read.
+    pub runs: usize,
+    /// Whether a run continues, so that its triggers have fired already.
+    pub is_continuing: bool,
+}
 
 /// The events that wait for a workflow.
 pub(super) struct Waiting {
@@ -28,15 +39,16 @@ pub(super) struct Waiting {
     pub logs: Vec<Event>,
     /// Those that [`Self::cut_at`] has left to later runs.
     pub behind: Vec<Event>,
-    /// No earlier event waits.
+    /// Where the waiting events begin.
     pub start: Cursor,
     /// The end of the blocks that its triggers see.
     pub end: Cursor,
     pub follows_backlog: bool,
 }
 
+/// Where a workflow's waiting events begin.
 struct Start {
-    /// No earlier event waits.
+    /// No event before this cursor waits.
     first: Cursor,
     /// The cursor of the last success, unless that is too old to matter.
     cursor: Cursor,
@@ -71,28 +83,28 @@ impl Waiting {
     }
 }
 
-/// The events of the first [`SEARCHED_RUNS`] runs, without those of this `run`. All operators have found these, and some have
-/// found more.
+/// The events of the first [`SEARCHED_RUNS`] runs, without those of this `run`. Some operators have read more, but only
+/// these are known to all of them.
 fn searched_after(run: &[Event], waiting: [Vec<Event>; 3]) -> Vec<Event> {
     let mut all: Vec<Event> = waiting.into_iter().flatten().collect();
-    all.sort_by_key(place);
+    all.sort_by_key(log_order);
     let mut count = 0;
     for _ in 0..SEARCHED_RUNS {
         count += next_run(&all[count..]).0.len();
     }
     all.truncate(count);
-    all.retain(|log| run.binary_search_by_key(&place(log), place).is_err());
+    all.retain(|log| run.binary_search_by_key(&log_order(log), log_order).is_err());
     all
 }
 
-/// An event's place in the order of all events.
-fn place(log: &Event) -> (u64, Position) {
+/// The sort key of events: chain, block and index.
+fn log_order(log: &Event) -> (u64, Position) {
     (log.chain_id, Position::of(log))
 }
 
 impl<H: History> AtSlot<'_, H> {
     /// Whether this slot's operations record trailers. That needs the edition, and a module that logs them.
-    pub(super) async fn has_cursors(&self) -> Result<bool, Unknown> {
+    pub(super) async fn records_cursors(&self) -> Result<bool, Unknown> {
         Ok(self.edition.rules().cursors && self.history.logs_trailers().await?)
     }
 
@@ -101,15 +113,14 @@ impl<H: History> AtSlot<'_, H> {
         self.edition.rules().waiting_lists && RunOptions::of(workflow).skip_failures
     }
 
-    /// The waiting events of this age: none unless the event triggers fire. It finds at least those of `runs` runs.
+    /// The waiting events. There are none unless the event triggers fire.
     pub(super) async fn waiting(
         &self,
         workflow: &Arc<Workflow>,
         past: &Past,
-        age: u64,
-        runs: usize,
-        is_continuing: bool,
+        query: EventQuery,
     ) -> Result<Waiting, Unknown> {
+        let EventQuery { age, runs, is_continuing } = query;
         let Start { first: start, cursor, follows_backlog } =
             self.start(workflow, past, |chain| self.expired(workflow, past, chain)).await?;
         // This version's triggers have all fired for its own backlog. An edit may have added one.
@@ -117,10 +128,12 @@ impl<H: History> AtSlot<'_, H> {
         let has_fired = is_continuing || (is_own_backlog && past.part().is_none());
         let end = Cursor::after(workflow, &self.horizons(workflow, age).await?);
         let logs = self.logs(workflow, &start, &end, runs, has_fired).await?;
-        let end = match (self.edition.rules().parts, finality(workflow)) {
-            (true, _) => end.not_before(&start),
-            (false, 0) => end,
-            (false, _) => end.not_before(&cursor),
+        let end = if self.edition.rules().parts {
+            end.not_before(&start)
+        } else if finality(workflow) == 0 {
+            end
+        } else {
+            end.not_before(&cursor)
         };
         Ok(Waiting { logs, behind: Vec::new(), start, end, follows_backlog })
     }
@@ -130,7 +143,8 @@ impl<H: History> AtSlot<'_, H> {
     /// # Errors
     /// When an endpoint does not answer.
     pub async fn waiting_events(&self, workflow: &Arc<Workflow>, past: &Past) -> Result<Vec<Event>, Unknown> {
-        Ok(self.waiting(workflow, past, finality(workflow), 1, false).await?.logs)
+        let query = EventQuery { age: finality(workflow), runs: 1, is_continuing: false };
+        Ok(self.waiting(workflow, past, query).await?.logs)
     }
 
     /// The first of the events since the last success that have expired.
@@ -139,8 +153,8 @@ impl<H: History> AtSlot<'_, H> {
     /// When an endpoint does not answer.
     pub async fn expired_events(&self, workflow: &Arc<Workflow>, past: &Past) -> Result<Vec<Event>, Unknown> {
         let expired = |chain| self.expired(workflow, past, chain);
-        let seen = |chain| past.handled.map_or(0, |(last, _)| self.history.pin_times(chain).at(last.slot));
-        let has_gap = |chain| expired(chain) >= seen(chain).max(events_start(workflow));
+        let last_success_time = |chain| past.handled.map_or(0, |(last, _)| self.history.pin_times(chain).at(last.slot));
+        let has_gap = |chain| expired(chain) >= last_success_time(chain).max(events_start(workflow));
         if !workflow.events().any(|(_, event)| has_gap(event.chain_id)) {
             return Ok(Vec::new());
         }
@@ -157,9 +171,9 @@ impl<H: History> AtSlot<'_, H> {
         expired: impl Fn(u64) -> u64,
     ) -> Result<Start, Unknown> {
         let oldest = |chain| events_start(workflow).max(expired(chain));
-        let seen = |chain| past.handled.map_or(0, |(last, _)| self.history.pin_times(chain).at(last.slot));
-        let is_recent = workflow.events().any(|(_, event)| seen(event.chain_id) > oldest(event.chain_id));
-        let last = past.handled.filter(|_| is_recent);
+        let last_success_time = |chain| past.handled.map_or(0, |(last, _)| self.history.pin_times(chain).at(last.slot));
+        let is_recent = workflow.events().any(|(_, event)| last_success_time(event.chain_id) > oldest(event.chain_id));
+        let last = if is_recent { past.handled } else { None };
         let follows_backlog = last.is_some() && past.has_backlog();
         let cursor = match last {
             Some((last, share))
@@ -176,7 +190,7 @@ impl<H: History> AtSlot<'_, H> {
         let is_behind = follows_backlog || past.part().is_some();
         let start_on = |pin: Pin| {
             let position = cursor.on(pin.chain_id);
-            let handled = seen(pin.chain_id);
+            let handled = last_success_time(pin.chain_id);
             async move {
                 let Some(position) = position else {
                     return self.position_after(pin, oldest(pin.chain_id).max(handled)).await;
@@ -214,8 +228,8 @@ impl<H: History> AtSlot<'_, H> {
         Ok(Position::after(self.history.block_at(pin, time).await?.map_or(0, |block| block.number)))
     }
 
-    /// The matching logs between two cursors, by chain, block and index: all of them, or more than `runs` can get. None if
-    /// a trigger has none, unless one trigger suffices.
+    /// The matching logs between two cursors, by chain, block and index: all of them, or more than `runs` runs can take.
+    /// Empty if some trigger has no log, unless one trigger suffices.
     pub(super) async fn logs(
         &self,
         workflow: &Arc<Workflow>,
@@ -233,15 +247,15 @@ impl<H: History> AtSlot<'_, H> {
         let waiting = futures::future::try_join_all(triggers).await?;
         let one_suffices = one_suffices || workflow.options.as_ref().is_ok_and(|options| options.any_event);
         let mut logs = if one_suffices || !waiting.iter().any(Vec::is_empty) { waiting.concat() } else { Vec::new() };
-        logs.sort_by_key(place);
+        logs.sort_by_key(log_order);
         // Two triggers may match the same log.
-        logs.dedup_by_key(|log| place(log));
+        logs.dedup_by_key(|log| log_order(log));
         Ok(logs)
     }
 
-    /// The slot whose window contains the last of these events; without any, the present slot. They count `age` seconds
-    /// late.
-    pub(super) async fn emitted(&self, logs: &[Event], age: u64) -> Result<Slot, Unknown> {
+    /// The slot whose window contains the last of these events; without any, the present slot. An event counts as
+    /// emitted `age` seconds after its block.
+    pub(super) async fn last_event_slot(&self, logs: &[Event], age: u64) -> Result<Slot, Unknown> {
         let mut last = None;
         for pin in self.pins {
             let Some(log) = logs.iter().rev().find(|log| log.chain_id == pin.chain_id) else { continue };

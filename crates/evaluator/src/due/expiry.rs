@@ -14,7 +14,7 @@ const DAY: u64 = 24 * HOUR;
 pub const LONGEST_WAIT_DAYS: u64 = 100;
 /// Events wait this long beyond `late_hours`. An operation in flight or a backlog delays them on a healthy network too.
 pub(super) const GRACE_SECONDS: u64 = 300;
-/// The same with a schedule: an hourly one must see its hour, and a daily one a day of 25 hours.
+/// The grace period with a schedule. An hourly run must see the events of its whole hour, and a day can have 25 hours.
 const SCHEDULED_GRACE_SECONDS: u64 = HOUR;
 /// Events expire in steps of this length, because each step's block must be searched for.
 const EXPIRY_STEP_SECONDS: u64 = 60;
@@ -52,7 +52,7 @@ impl<H: History> AtSlot<'_, H> {
         self.expired_in(self.slot, workflow, past.success, chain)
     }
 
-    /// The same in any slot, given the last success before it.
+    /// Like [`Self::expired`], in any slot, given the last success before it.
     pub(super) fn expired_in(&self, slot: Slot, workflow: &Workflow, success: Option<Slot>, chain: u64) -> u64 {
         let pins = self.history.pin_times(chain);
         let late = self.expired_by_lateness(workflow, chain, slot);
@@ -75,10 +75,10 @@ impl<H: History> AtSlot<'_, H> {
         } else {
             late
         };
-        missed.max(longest).max(self.expired_earlier(workflow, chain)).min(late)
+        missed.max(longest).max(self.expired_before_upgrade(workflow, chain)).min(late)
     }
 
-    /// The same if waiting counts from the event itself, as before the fifth edition.
+    /// The expiry time if waiting counts from the event itself, as before the fifth edition.
     fn expired_by_lateness(&self, workflow: &Workflow, chain: u64, slot: u64) -> u64 {
         let time = self.history.pin_times(chain).at(slot).saturating_sub(lateness(workflow));
         time / EXPIRY_STEP_SECONDS * EXPIRY_STEP_SECONDS
@@ -86,7 +86,7 @@ impl<H: History> AtSlot<'_, H> {
 
     /// What had expired before the fifth edition or before this version stays expired, because its owner may have paid it
     /// by hand.
-    fn expired_earlier(&self, workflow: &Workflow, chain: u64) -> u64 {
+    fn expired_before_upgrade(&self, workflow: &Workflow, chain: u64) -> u64 {
         let later = self.network.later();
         let starts = [later.edition_2_from, later.edition_3_from, later.edition_4_from, later.edition_5_from];
         let fifth = starts.into_iter().flatten().max().unwrap_or_default();

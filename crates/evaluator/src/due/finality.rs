@@ -23,7 +23,7 @@ pub(super) fn needs_finalized(workflow: &Workflow) -> bool {
     workflow.options.as_ref().is_ok_and(|options| options.finality_seconds.is_some())
 }
 
-/// The age in a slot: the option's in half of them, a quarter more in a quarter, three quarters more in an eighth, and so on.
+/// The age that a slot draws: the option's value in half of all slots, 25% more in a quarter, 75% more in an eighth, and so on.
 fn drawn_age(option: u64, slot: Slot) -> u64 {
     let doublings = keccak256(slot.to_be_bytes())[31].trailing_zeros().min(MAX_DOUBLINGS);
     option + (option * ((1 << doublings) - 1)).div_ceil(4)
@@ -58,7 +58,10 @@ impl<H: History> AtSlot<'_, H> {
         seen: &[Observation],
         logs: &[Event],
     ) -> Result<(), Stop> {
-        for pin in self.pins.iter().filter(|_| needs_finalized(workflow)) {
+        if !needs_finalized(workflow) {
+            return Ok(());
+        }
+        for pin in self.pins {
             let observed = seen.iter().map(|seen| (seen.chain_id, seen.block_number));
             let blocks = observed.chain(logs.iter().map(|log| (log.chain_id, log.block_number)));
             let Some((chain, last)) = blocks.filter(|(chain, _)| *chain == pin.chain_id).max() else { continue };

@@ -45,7 +45,7 @@ pub struct Executed {
 }
 
 impl Executed {
-    /// Adds a later execution. Each share has its own room, so a long run does not push out its first operation.
+    /// Adds a later execution. Each share has its own capacity, so a long run does not push out its first operation.
     pub fn push(&mut self, execution: Execution) {
         self.count += u64::from(execution.share.makes_calls());
         self.recent.push(execution);
@@ -58,8 +58,9 @@ impl Executed {
     }
 }
 
-/// The result in a log of the EntryPoint, if that is of an occurrence's lane at this module. The first such log after the
-/// occurrence's pin belongs to it, because the next operation in that lane is decided only when this one is visible.
+/// Whether the operation in a log of the EntryPoint succeeded; `None` unless it used the occurrence's lane at this module.
+/// The first such log after the occurrence's pin belongs to that occurrence, because the next operation in the lane is
+/// decided only when this one is visible.
 #[must_use]
 pub fn outcome_in(module: Address, topics: &[B256], data: &[u8], occurrence: Occurrence) -> Option<bool> {
     let outcome = OutcomeDecoder::default().decode(topics, data)?;
@@ -70,15 +71,15 @@ pub fn outcome_in(module: Address, topics: &[B256], data: &[u8], occurrence: Occ
 
 /// The chains at one slot's pins.
 ///
-/// The methods with a default describe a caller without records of its own, which asks what is owed and not in which slot
-/// operators attempt it.
+/// The default methods suit a caller that keeps no records, and only asks what is owed. Operators override them to decide in
+/// which slot they attempt it.
 pub trait History {
     fn pin_times(&self, chain: u64) -> PinTimes<'_>;
 
     /// Whether the module logs trailers.
     async fn logs_trailers(&self) -> Result<bool, Unknown>;
 
-    async fn executions(&self, of: Publication) -> Result<Executed, Unknown>;
+    async fn executions(&self, publication: Publication) -> Result<Executed, Unknown>;
 
     /// The result of an execution that [`Self::executions`] reports without one.
     async fn succeeded(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown>;
@@ -108,7 +109,7 @@ pub trait History {
         runs: usize,
     ) -> Result<Vec<Event>, Unknown>;
 
-    /// What a condition's call returns at a block; nothing if it reverts.
+    /// The return data of a condition's call at a block; empty if it reverts.
     async fn answer(&self, condition: &Condition, block: Pin) -> Result<Bytes, Unknown>;
 
     /// Whether the endpoint has finalized a chain's block.

@@ -7,17 +7,20 @@ use super::history::Unknown;
 /// Each of them adds a call to every `isSpent`, so a network cannot have many.
 const MAX_PREDECESSORS: usize = 8;
 
-/// The modules before this one, the newest first. `of` reads a module's `predecessor`, which early ones lack.
+/// The modules before this one, the newest first. `read_predecessor` reads a module's `predecessor`, which early ones lack.
 ///
 /// # Errors
 /// When an endpoint does not answer.
-pub async fn predecessors<F>(mut module: Address, of: impl Fn(Address) -> F) -> Result<Vec<Address>, Unknown>
+pub async fn predecessors<F>(
+    mut module: Address,
+    read_predecessor: impl Fn(Address) -> F,
+) -> Result<Vec<Address>, Unknown>
 where
     F: Future<Output = Result<Option<Address>, Unknown>>,
 {
     let mut modules = Vec::new();
     while modules.len() < MAX_PREDECESSORS
-        && let Some(earlier) = of(module).await?.filter(|earlier| !earlier.is_zero())
+        && let Some(earlier) = read_predecessor(module).await?.filter(|earlier| !earlier.is_zero())
     {
         modules.push(earlier);
         module = earlier;

@@ -33,6 +33,7 @@ use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::{REVERTS, Workflow};
 
 pub use self::conditions::{Fired, all_fired};
+use self::events::EventQuery;
 use self::history::{History, Unknown};
 use self::past::Past;
 use crate::cursor::Cursor;
@@ -44,7 +45,7 @@ pub struct AtSlot<'a, H> {
     pub network: &'a NetworkConfig,
     pub slot: Slot,
     pub edition: Edition,
-    /// Those of all chains that the workflow's triggers read.
+    /// The pins of all chains that the workflow's triggers read.
     pub pins: &'a [Pin],
 }
 
@@ -81,7 +82,7 @@ pub enum Stop {
     NotFinal,
     /// The endpoint does not answer a condition's call.
     Condition,
-    /// It does not answer another read.
+    /// The endpoint does not answer another read.
     Unknown,
 }
 
@@ -107,8 +108,8 @@ pub struct Decided {
     pub owed: Owed,
 }
 
-/// The times at a workflow's publication, so that a later change does not move its first slots. `pins` are the target
-/// chain's.
+/// The network's timing at a workflow's publication, so that a later change does not move its first slots. `pins` are the
+/// target chain's.
 #[must_use]
 pub fn pace(network: &NetworkConfig, pins: &PinTimes<'_>, workflow: &Workflow) -> Pace {
     let attempt_every = network.attempt_every_in(pins.first_showing(workflow.published_at));
@@ -123,7 +124,7 @@ impl<H: History> AtSlot<'_, H> {
     /// Decides whether a workflow with this past is due. `due_time` is its latest one, if that is open.
     ///
     /// # Errors
-    /// Why it is not.
+    /// The reason why it is not due, or why that is unknown.
     pub async fn decide(&self, workflow: &Arc<Workflow>, past: &Past, due_time: Option<Slot>) -> Result<Decided, Stop> {
         if let Some(end) = past.last.and_then(|last| reverts::pause_ends(self.network, past.reverted, last)) {
             require(past.reverted < reverts::suspending_reverts(workflow), NotDue::Ended)?;
@@ -144,10 +145,10 @@ impl<H: History> AtSlot<'_, H> {
         }
         let delayed = self.delayed_due_time(workflow, past);
         let due_slot = due_time.max(delayed).ok_or(NotDue::Served)?;
-        // This closes nothing, because a reorganisation may reopen a served due time.
+        // A served due time is not closed for good, because a reorganisation may reopen it.
         require(past.whole < Some(due_slot), NotDue::Served)?;
         let age = self.age(workflow, due_slot);
-        match self.triggered(workflow, past, due_slot, delayed.is_some(), age).await {
+        match self.check_triggers(workflow, past, due_slot, delayed.is_some(), age).await {
             // An older block says nothing about the due time.
             Err(Stop::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)) if age != finality(workflow) => {
                 Err(NotDue::BetweenAttempts.into())
@@ -157,7 +158,7 @@ impl<H: History> AtSlot<'_, H> {
     }
 
     /// Checks the limit and the triggers at an open due time.
-    async fn triggered(
+    async fn check_triggers(
         &self,
         workflow: &Arc<Workflow>,
         past: &Past,
@@ -167,12 +168,12 @@ impl<H: History> AtSlot<'_, H> {
     ) -> Result<Decided, Stop> {
         // `interval` does not delay re-arming.
         if workflow.has_crossing() {
-            match (workflow.is_armed(past.success, past.whole), self.returned(workflow, age).await?) {
+            match (workflow.is_armed(past.success, past.whole), self.rearm_evidence(workflow, age).await?) {
                 (true, None) => {}
                 (false, Some(evidence)) => {
                     self.require_final(workflow, &evidence, &[]).await?;
                     let owed = Owed { rearms: true, ..Owed::default() };
-                    let owed = self.with_progress(workflow, past, owed, self.beginning(past, due_slot)).await?;
+                    let owed = self.with_progress(workflow, past, owed, self.initial_progress(past, due_slot)).await?;
                     return Ok(Decided { due_slot, evidence, owed });
                 }
                 (true, Some(_)) | (false, None) => return Err(NotDue::NoCrossing.into()),
@@ -184,41 +185,43 @@ impl<H: History> AtSlot<'_, H> {
             return Err(NotDue::Limited(self.interval_ends(workflow, past).map(|end| end.saturating_sub(every))).into());
         }
         let has_events = workflow.events().next().is_some();
-        let (owed, listed_until) = match has_events {
-            true => Box::pin(self.first_events(workflow, past, age)).await?,
-            false => Default::default(),
+        let (owed, listed_until) = if has_events {
+            Box::pin(self.first_events(workflow, past, age)).await?
+        } else {
+            (Owed::default(), Cursor::default())
         };
         require(!has_events || !owed.logs.is_empty(), NotDue::NoEvents)?;
         // Leftover events are old and need not wait.
-        let is_of_events = !(workflow.is_scheduled() || owed.part || owed.follows_backlog);
-        let due_slot = if is_of_events { self.emitted(&owed.logs, finality(workflow)).await? } else { due_slot };
+        let is_due_by_events = !(workflow.is_scheduled() || owed.part || owed.follows_backlog);
+        let due_slot =
+            if is_due_by_events { self.last_event_slot(&owed.logs, finality(workflow)).await? } else { due_slot };
         let could_act = if is_delayed { self.slot } else { self.could_act(workflow, past, due_slot) };
         if !self.history.is_attempted(workflow, due_slot, could_act, past.last) {
-            let is_over = is_of_events && self.history.had_nothing_to_do(workflow.id, due_slot);
+            let is_over = is_due_by_events && self.history.had_nothing_to_do(workflow.id, due_slot);
             return Err(if is_over { NotDue::EventsIgnored } else { NotDue::BetweenAttempts }.into());
         }
-        let evidence = self.confirmed(workflow, &owed, age).await?.ok_or(NotDue::Idle)?;
-        let progress = Progress { listed_until, ..self.beginning(past, due_slot) };
+        let evidence = self.confirm_triggers(workflow, &owed, age).await?.ok_or(NotDue::Idle)?;
+        let progress = Progress { listed_until, ..self.initial_progress(past, due_slot) };
         Ok(Decided { due_slot, evidence, owed: self.with_progress(workflow, past, owed, progress).await? })
     }
 
     /// The events of a new run, and the end of an unfinished list that they belong to.
     async fn first_events(&self, workflow: &Arc<Workflow>, past: &Past, age: u64) -> Result<(Owed, Cursor), Unknown> {
-        if !self.has_cursors().await? {
+        if !self.records_cursors().await? {
             // Without a cursor, a run would count the younger events as handled.
             let owed = if age == 0 { self.next_part(workflow, past).await? } else { Owed::default() };
             return Ok((owed, Cursor::default()));
         }
         let keeps_later = self.skips_on_evidence(workflow);
         let runs = if keeps_later { events::SEARCHED_RUNS } else { 1 };
-        let waiting = self.waiting(workflow, past, age, runs, false).await?;
+        let waiting = self.waiting(workflow, past, EventQuery { age, runs, is_continuing: false }).await?;
         let listed_until = past.part().map(|part| &part.listed_until).filter(|until| waiting.is_listed(until));
         let listed_until = listed_until.cloned().unwrap_or_default();
         Ok((waiting.next(&listed_until, keeps_later), listed_until))
     }
 
     /// The evidence for a run with these events, if its conditions hold.
-    async fn confirmed(&self, workflow: &Workflow, owed: &Owed, age: u64) -> Result<Fired, Stop> {
+    async fn confirm_triggers(&self, workflow: &Workflow, owed: &Owed, age: u64) -> Result<Fired, Stop> {
         let held = self.conditions(workflow, age).await?;
         let Some(evidence) = all_fired([Ok(Some(events::evidence(workflow, &owed.logs))), Ok(held)])? else {
             return Ok(None);
@@ -228,7 +231,7 @@ impl<H: History> AtSlot<'_, H> {
     }
 
     /// The state of a run before its first operation.
-    fn beginning(&self, past: &Past, due_slot: Slot) -> Progress {
+    fn initial_progress(&self, past: &Past, due_slot: Slot) -> Progress {
         let Past { reverted: reverts, follows_reverts, .. } = *past;
         Progress { due: due_slot.min(self.slot), reverts, follows_reverts, ..Progress::default() }
     }

@@ -28,7 +28,7 @@ pub struct Window {
     pub to: Option<Pin>,
 }
 
-/// What only these rules read.
+/// The reads that only the rules of this module need.
 pub trait Windows: History {
     /// Evidence of a trigger's logs in a window; none if it has no such log.
     async fn seen(

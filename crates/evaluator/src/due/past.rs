@@ -1,4 +1,4 @@
-//! What a workflow's executions have settled.
+//! Summarises a workflow's executions: which due times are served, what is left, and how many have reverted.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -84,9 +84,10 @@ impl<H: History> AtSlot<'_, H> {
         let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.count);
         let last = executed.last().map(|(occurrence, _)| occurrence.slot);
         let mut past = Past { last, successes: total.saturating_add(earlier), ..Past::default() };
-        let has_parts = self.edition.rules().parts && executed.iter().any(|(_, one)| one.share.leaves_events());
-        // Whether the success before the last one left something.
-        let mut follows_part = (!has_parts).then_some(false);
+        let has_parts =
+            self.edition.rules().parts && executed.iter().any(|(_, execution)| execution.share.leaves_events());
+        // Whether the success before the last one left something; `None` until that is known.
+        let mut follows_part = if has_parts { None } else { Some(false) };
         for (occurrence, Execution { share, success, .. }) in executed.iter().copied().rev() {
             let knows_last_run = past.whole.is_some() && follows_part.is_some();
             if knows_last_run && past.success.is_some() && (count == 0 || past.successes < count) {
@@ -100,7 +101,9 @@ impl<H: History> AtSlot<'_, H> {
                 None => self.history.succeeded(workflow.account, occurrence).await?,
             };
             if success {
-                follows_part = follows_part.or(past.handled.map(|_| share.leaves_events()));
+                if follows_part.is_none() && past.handled.is_some() {
+                    follows_part = Some(share.leaves_events());
+                }
                 past.add_earlier_success(occurrence, share);
                 continue;
             }
@@ -151,26 +154,32 @@ impl<H: History> AtSlot<'_, H> {
     /// The recent executions of all versions in order, and the number of those that count.
     async fn executions(&self, workflow: &Workflow) -> Result<(Vec<(Occurrence, Execution)>, u64), Unknown> {
         let predecessor = |id: &WorkflowId| {
-            // Without facts about it, the whole bitmap is read.
-            let unknown = Publication { id: *id, published_at: 0, overlap: true, ..workflow.publication() };
-            match workflow.predecessors.iter().find(|known| known.id == *id) {
+            // If the predecessor's publication is unknown, its whole bitmap is read.
+            let fallback = Publication { id: *id, published_at: 0, overlap: true, ..workflow.publication() };
+            match workflow.predecessors.iter().find(|version| version.id == *id) {
                 // In the second edition, runs that left events count only for a version with event triggers.
-                Some(known) if known.has_events && !unknown.has_events && !self.edition.rules().takeovers => {
-                    Publication { published_at: known.published_at, ..unknown }
+                Some(version) if version.has_events && !fallback.has_events && !self.edition.rules().takeovers => {
+                    Publication { published_at: version.published_at, ..fallback }
                 }
-                known => known.copied().unwrap_or(unknown),
+                version => version.copied().unwrap_or(fallback),
             }
         };
         let versions = workflow.replaces().iter().map(predecessor).chain([workflow.publication()]);
-        let reads =
-            versions.map(|of| async move { self.history.executions(of).await.map(|executed| (of.id, executed)) });
+        let reads = versions.map(|version| async move {
+            self.history.executions(version).await.map(|executed| (version.id, executed))
+        });
         let mut all = Vec::new();
         let mut total = 0;
         // A failed read does not cancel the others, which keep their progress.
         for read in futures::future::join_all(reads).await {
             let (id, executed) = read?;
             total += executed.count;
-            all.extend(executed.recent.into_iter().map(|one| (Occurrence { workflow: id, slot: one.slot }, one)));
+            all.extend(
+                executed
+                    .recent
+                    .into_iter()
+                    .map(|execution| (Occurrence { workflow: id, slot: execution.slot }, execution)),
+            );
         }
         all.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
         Ok((all, total))
@@ -195,13 +204,13 @@ impl<H: History> AtSlot<'_, H> {
     pub(super) async fn reads_trailer(
         &self,
         workflow: &Workflow,
-        of: Occurrence,
+        execution: Occurrence,
         share: Share,
     ) -> Result<bool, Unknown> {
-        if !self.history.is_inherited(workflow.account, of, share).await? {
+        if !self.history.is_inherited(workflow.account, execution, share).await? {
             return Ok(true);
         }
-        Ok(self.edition.rules().parts && Box::pin(self.history.has_trailer(workflow.account, of)).await?)
+        Ok(self.edition.rules().parts && Box::pin(self.history.has_trailer(workflow.account, execution)).await?)
     }
 
     /// The items that this version's last operation tried to execute, with any result.
@@ -226,7 +235,9 @@ impl<H: History> AtSlot<'_, H> {
         let mut handled = BTreeSet::new();
         let mut next = past.handled.map(|(last, _)| last);
         progress.previous = next;
-        while let Some(operation) = next.filter(|_| handled.len() <= MAX_ITEMS) {
+        while handled.len() <= MAX_ITEMS
+            && let Some(operation) = next
+        {
             let trailer = self.history.trailer(workflow.account, operation).await?;
             let part = trailer.part.as_ref().ok_or(Unknown)?;
             if handled.is_empty() {
@@ -244,9 +255,10 @@ impl Past {
     fn add_earlier_success(&mut self, occurrence: Occurrence, share: Share) {
         self.handled = self.handled.or(Some((occurrence, share)));
         if self.whole.is_none() {
-            match share.leaves_events() {
-                false => self.whole = Some(occurrence.slot),
-                true => self.parts.push(occurrence.slot),
+            if share.leaves_events() {
+                self.parts.push(occurrence.slot);
+            } else {
+                self.whole = Some(occurrence.slot);
             }
         }
         if share.makes_calls() {
