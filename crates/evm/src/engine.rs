@@ -15,7 +15,7 @@ use revm::interpreter::interpreter_types::Jumps;
 use revm::interpreter::{CreateScheme, FrameInput, Instruction, InstructionExecResult, InstructionResult};
 use revm::primitives::eip7825::TX_GAS_LIMIT_CAP;
 
-use crate::inputs::{self, Running};
+use crate::inputs::{self, OpcodeContext};
 use crate::trace::Trace;
 use crate::view::{UNKNOWN_NONCE, View};
 use crate::{Block, Call, Elsewhere, GasProfile, Limits, Outcome, Rules, State, StateKey, Step};
@@ -23,9 +23,9 @@ use crate::{Block, Call, Elsewhere, GasProfile, Limits, Outcome, Rules, State, S
 type Machine<'call> = MainnetEvm<MainnetContext<View<'call>>>;
 
 /// The price of the instruction GAS, in all forks.
-const GAS_PRICE: u16 = 2;
-/// That of KECCAK256, before its words are counted.
-const KECCAK_PRICE: u16 = 30;
+const GAS_OPCODE_COST: u16 = 2;
+/// The price of KECCAK256, before its words are counted.
+const KECCAK_BASE_COST: u16 = 30;
 /// Most frames that a thread keeps. Each has a stack of 32 KiB, and few calls nest deeper.
 const KEPT_FRAMES: usize = 16;
 
@@ -72,7 +72,7 @@ fn run(
     gas_profile: &mut GasProfile,
     trace: Option<&mut Trace>,
 ) -> Result<Outcome, Elsewhere> {
-    // Nodes differ in what they give a call that names no gas, so its result cannot depend on it.
+    // Nodes differ in their default gas limit, so callers cannot rely on a particular one.
     let gas = call.gas.unwrap_or_else(|| rules.usual_gas(block).min(limits.gas));
     if gas > limits.gas {
         return Err(Elsewhere::TooLarge);
@@ -87,7 +87,7 @@ fn run(
     if call.overrides.keys().any(|address| precompiles.contains(address)) {
         return Err(Elsewhere::Request);
     }
-    let view = View { call, block, rules, state, coded: Vec::new(), lacks: Vec::new(), read_gas: false };
+    let view = View { call, block, rules, state, code_owners: Vec::new(), missing: Vec::new(), read_gas: false };
     let mut context: MainnetContext<View<'_>> = Context::new(view, rules.spec());
     context.modify_cfg(|cfg| {
         cfg.chain_id = rules.chain;
@@ -129,16 +129,16 @@ fn run(
     // BLOBBASEFEE follows a schedule that changes without a fork, and Base's nodes have their own.
     machine.instruction.insert_instruction(opcode::BLOBBASEFEE, Instruction::new(leave_to_node), 0);
     machine.instruction.instruction_table_mut()[usize::from(opcode::SLOTNUM)] = Instruction::new(slot_number);
-    machine.instruction.insert_instruction(opcode::GAS, Instruction::new(gas_left), GAS_PRICE);
-    machine.instruction.insert_instruction(opcode::KECCAK256, Instruction::new(keccak), KECCAK_PRICE);
+    machine.instruction.insert_instruction(opcode::GAS, Instruction::new(gas_left), GAS_OPCODE_COST);
+    machine.instruction.insert_instruction(opcode::KECCAK256, Instruction::new(keccak), KECCAK_BASE_COST);
     inputs::report(machine.instruction.instruction_table_mut());
-    let result = Calls { trace, gas_profile, depth: 0, of: PhantomData }.run(&mut machine);
+    let result = CallHandler { trace, gas_profile, depth: 0, view: PhantomData }.run(&mut machine);
     gas_profile.spent = result.as_ref().map_or(gas, |result| result.gas().total_gas_spent());
     if gas_profile.deepest < KEPT_FRAMES {
         FRAMES.set(Some(machine.frame_stack));
     }
-    let state_keys = std::mem::take(&mut machine.ctx.journaled_state.db_mut().lacks);
-    let outcome = match ended(result, limits) {
+    let state_keys = std::mem::take(&mut machine.ctx.journaled_state.db_mut().missing);
+    let outcome = match into_outcome(result, limits) {
         Ok(_) if is_capped && gas_profile.depends_on_gas() => Err(Elsewhere::Request),
         outcome => outcome,
     };
@@ -156,7 +156,7 @@ fn run(
 }
 
 /// Converts revm's result.
-fn ended(
+fn into_outcome(
     result: Result<ExecutionResult<HaltReason>, EVMError<Elsewhere>>,
     limits: &Limits,
 ) -> Result<Outcome, Elsewhere> {
@@ -185,19 +185,23 @@ fn ended(
 }
 
 /// SLOTNUM, which [`Block`] does not have. The probe stops right after it, so there the value does not matter.
-fn slot_number(context: Running<'_, '_>) -> InstructionExecResult {
-    let Running { interpreter, host } = context;
-    block_info::slot_num(Running { interpreter, host })?;
-    if interpreter.bytecode.opcode() == opcode::STOP { Ok(()) } else { leave_to_node(Running { interpreter, host }) }
+fn slot_number(context: OpcodeContext<'_, '_>) -> InstructionExecResult {
+    let OpcodeContext { interpreter, host } = context;
+    block_info::slot_num(OpcodeContext { interpreter, host })?;
+    if interpreter.bytecode.opcode() == opcode::STOP {
+        Ok(())
+    } else {
+        leave_to_node(OpcodeContext { interpreter, host })
+    }
 }
 
-fn leave_to_node(context: Running<'_, '_>) -> InstructionExecResult {
+fn leave_to_node(context: OpcodeContext<'_, '_>) -> InstructionExecResult {
     context.host.error = Err(ContextError::Db(Elsewhere::Native));
     Err(InstructionResult::FatalExternalError)
 }
 
 /// GAS; records the read unless the next instruction only forwards the gas.
-fn gas_left(context: Running<'_, '_>) -> InstructionExecResult {
+fn gas_left(context: OpcodeContext<'_, '_>) -> InstructionExecResult {
     let next = context.interpreter.bytecode.opcode();
     if !matches!(next, opcode::CALL | opcode::CALLCODE | opcode::DELEGATECALL | opcode::STATICCALL) {
         context.host.journaled_state.db_mut().read_gas = true;
@@ -206,10 +210,11 @@ fn gas_left(context: Running<'_, '_>) -> InstructionExecResult {
 }
 
 /// KECCAK256; records hashes of two words.
-fn keccak(context: Running<'_, '_>) -> InstructionExecResult {
-    let Running { interpreter, host } = context;
-    let (offset, length) = (interpreter.stack.peek(0)?, interpreter.stack.peek(1)?);
-    system::keccak256(Running { interpreter, host })?;
+fn keccak(context: OpcodeContext<'_, '_>) -> InstructionExecResult {
+    let OpcodeContext { interpreter, host } = context;
+    let offset = interpreter.stack.peek(0)?;
+    let length = interpreter.stack.peek(1)?;
+    system::keccak256(OpcodeContext { interpreter, host })?;
     if length == U256::from(64) {
         // The instruction has succeeded, so the memory has these bytes.
         let bytes = interpreter.memory.slice_len(offset.saturating_to(), 64);
@@ -221,15 +226,15 @@ fn keccak(context: Running<'_, '_>) -> InstructionExecResult {
 }
 
 /// Runs calls as transactions without fees, and aborts where only the node can continue.
-struct Calls<'notes, 'call> {
+struct CallHandler<'notes, 'call> {
     trace: Option<&'notes mut Trace>,
     gas_profile: &'notes mut GasProfile,
     /// The depth of the contract that began last and has not ended.
     depth: usize,
-    of: PhantomData<View<'call>>,
+    view: PhantomData<View<'call>>,
 }
 
-impl<'call> Calls<'_, 'call> {
+impl<'call> CallHandler<'_, 'call> {
     fn begin(&mut self, evm: &mut Machine<'call>, next: &FrameInit) -> Result<(), EVMError<Elsewhere>> {
         self.depth = next.depth;
         self.gas_profile.deepest = self.gas_profile.deepest.max(next.depth);
@@ -265,12 +270,12 @@ impl<'call> Calls<'_, 'call> {
     }
 }
 
-impl<'call> Handler for Calls<'_, 'call> {
+impl<'call> Handler for CallHandler<'_, 'call> {
     type Evm = Machine<'call>;
     type Error = EVMError<Elsewhere>;
     type HaltReason = HaltReason;
 
-    /// As the default, but each frame is noted and checked.
+    /// Like the default loop, but records and checks each frame.
     fn run_exec_loop(&mut self, evm: &mut Self::Evm, first: FrameInit) -> Result<FrameResult, Self::Error> {
         self.begin(evm, &first)?;
         if let ItemOrResult::Result(result) = evm.frame_init(first)? {

@@ -10,7 +10,7 @@ pub struct GasProfile {
     /// The depth of the deepest contract.
     pub(crate) deepest: usize,
     /// The greatest depth at which a contract halted, or read its gas for another purpose than to pass it on.
-    pub(crate) heeds_gas: Option<usize>,
+    pub(crate) gas_sensitive_depth: Option<usize>,
     pub(crate) spent: u64,
     /// State gas returns when a write is undone (EIP-8037), so a contract may need much more than it uses.
     pub(crate) has_state_gas: bool,
@@ -26,18 +26,18 @@ impl GasProfile {
     /// Whether more gas might give another answer.
     #[must_use]
     pub fn depends_on_gas(&self) -> bool {
-        self.heeds_gas.is_some()
+        self.gas_sensitive_depth.is_some()
     }
 
     pub(crate) fn record_gas_read(&mut self, depth: usize) {
-        self.heeds_gas = self.heeds_gas.max(Some(depth));
+        self.gas_sensitive_depth = self.gas_sensitive_depth.max(Some(depth));
     }
 
     /// A gas limit from which on (up to the original limit) the contract at `depth` behaves identically, given that it and
     /// its callees used `used` gas. `None` when that cannot be known without running it.
     #[must_use]
     pub fn enough_gas(&self, depth: usize, used: u64) -> Option<u64> {
-        if self.has_state_gas || self.heeds_gas >= Some(depth) {
+        if self.has_state_gas || self.gas_sensitive_depth >= Some(depth) {
             return None;
         }
         // Each call keeps a 64th of the gas for the caller (EIP-150).

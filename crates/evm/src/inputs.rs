@@ -9,7 +9,7 @@ use revm::interpreter::{Instruction, InstructionContext, InstructionExecResult, 
 
 use crate::view::View;
 
-pub(crate) type Running<'now, 'call> = InstructionContext<'now, MainnetContext<View<'call>>, EthInterpreter>;
+pub(crate) type OpcodeContext<'now, 'call> = InstructionContext<'now, MainnetContext<View<'call>>, EthInterpreter>;
 
 /// Wraps the instructions that read such inputs. Their gas stays the same.
 pub(crate) fn report(table: &mut InstructionTable<EthInterpreter, MainnetContext<View<'_>>>) {
@@ -26,18 +26,18 @@ pub(crate) fn report(table: &mut InstructionTable<EthInterpreter, MainnetContext
     wrap(opcode::SELFDESTRUCT, Instruction::new(|context| host::selfdestruct(volatile(context))));
 }
 
-fn volatile<'now, 'call>(context: Running<'now, 'call>) -> Running<'now, 'call> {
+fn volatile<'now, 'call>(context: OpcodeContext<'now, 'call>) -> OpcodeContext<'now, 'call> {
     context.host.journaled_state.database.state.read_volatile();
     context
 }
 
-fn balance(context: Running<'_, '_>) -> InstructionExecResult {
+fn balance(context: OpcodeContext<'_, '_>) -> InstructionExecResult {
     let address = Address::from_word(context.interpreter.stack.peek(0)?.into());
     context.host.journaled_state.database.state.read_balance(address);
     host::balance(context)
 }
 
-fn own_balance(context: Running<'_, '_>) -> InstructionExecResult {
+fn own_balance(context: OpcodeContext<'_, '_>) -> InstructionExecResult {
     context.host.journaled_state.database.state.read_balance(context.interpreter.input.target_address);
     host::selfbalance(context)
 }

@@ -11,9 +11,9 @@ use alloy_core::primitives::Address;
 use revm::precompile::{Precompile, PrecompileError, PrecompileFn, PrecompileResult, PrecompileSpecId, Precompiles};
 
 use crate::Rules;
-use crate::rules::Nodes;
+use crate::rules::NodeKind;
 
-/// Base's precompiles with a limit: the pairings and the sums of many points. The limits are Jovian's.
+/// Base's precompiles with a limit on their input: the pairings and the multi-scalar multiplications. The limits are Jovian's.
 const BOUNDED: [(u8, PrecompileFn); 4] = [
     (0x08, bounded::<0x08, 81_984>),
     (0x0c, bounded::<0x0c, 288_960>),
@@ -26,12 +26,12 @@ impl Rules {
     pub(crate) fn precompiles(self) -> &'static Precompiles {
         static BASE: OnceLock<Precompiles> = OnceLock::new();
         match self.nodes {
-            Nodes::Ethereum | Nodes::Anvil => Precompiles::new(PrecompileSpecId::from_spec_id(self.spec())),
-            Nodes::Base => BASE.get_or_init(|| {
+            NodeKind::Ethereum | NodeKind::Anvil => Precompiles::new(PrecompileSpecId::from_spec_id(self.spec())),
+            NodeKind::Base => BASE.get_or_init(|| {
                 let mut all = Precompiles::osaka().clone();
-                all.extend(BOUNDED.into_iter().filter_map(|(at, run)| {
-                    let at = Address::with_last_byte(at);
-                    Some(Precompile::new(Precompiles::osaka().get(&at)?.id().clone(), at, run))
+                all.extend(BOUNDED.into_iter().filter_map(|(address, run)| {
+                    let address = Address::with_last_byte(address);
+                    Some(Precompile::new(Precompiles::osaka().get(&address)?.id().clone(), address, run))
                 }));
                 all
             }),
@@ -40,7 +40,7 @@ impl Rules {
 
     /// Whether the node itself runs the account at this address.
     pub(crate) fn is_native(self, address: &Address) -> bool {
-        if self.nodes != Nodes::Base {
+        if self.nodes != NodeKind::Base {
             return false;
         }
         let is_token = address[0] == 0xb2 && address[1..10] == [0; 9];
@@ -54,9 +54,9 @@ impl Rules {
 }
 
 /// Runs Ethereum's precompile at this address, unless the input is too long for Base.
-fn bounded<const AT: u8, const MOST: usize>(input: &[u8], gas: u64, reservoir: u64) -> PrecompileResult {
-    match Precompiles::osaka().get(&Address::with_last_byte(AT)) {
-        Some(precompile) if input.len() <= MOST => precompile.execute(input, gas, reservoir),
+fn bounded<const ADDRESS: u8, const MAX_INPUT: usize>(input: &[u8], gas: u64, reservoir: u64) -> PrecompileResult {
+    match Precompiles::osaka().get(&Address::with_last_byte(ADDRESS)) {
+        Some(precompile) if input.len() <= MAX_INPUT => precompile.execute(input, gas, reservoir),
         _ => Err(PrecompileError::Fatal("only the node knows the result".into())),
     }
 }

@@ -63,7 +63,7 @@ impl Elsewhere {
     }
 }
 
-// The state's view and the frames stop a run with it.
+// Lets `View` and the call handler abort revm with this error.
 impl DBErrorMarker for Elsewhere {}
 
 /// Resource limits of one call. A call that needs more goes to the node, so no limit changes an answer.

@@ -20,27 +20,28 @@ const TABLE: u16 = 33;
 const LOOPS: u16 = TABLE + 4 * 256;
 /// Gas for an instruction: 50,000, more than a new contract costs before Amsterdam.
 const FOR_INSTRUCTION: [u8; 3] = [0x00, 0xc3, 0x50];
-/// Gas for a precompile: 100,000, more than a pairing of nothing costs.
+/// Gas for a precompile: 100,000, more than a pairing with empty input costs.
 const FOR_PRECOMPILE: [u8; 3] = [0x01, 0x86, 0xa0];
 /// The measured price of a new slot before Amsterdam. Only another price changes the result.
 const NEW_SLOT: [u8; 2] = 22_108_u16.to_be_bytes();
 /// Precompiles are looked for up to this address, and at 0x100. Base's node may run other accounts between them itself, and calls of
 /// those go to the node anyway.
-fn last(chain: u64) -> u8 {
+fn last_precompile(chain: u64) -> u8 {
     if Chain::of(chain).is_some_and(|chain| chain.mainnet == BASE_ID) { 0x11 } else { 0xff }
 }
 
 /// The probe's code for a chain, to be placed at an unused address without a balance. A call of it needs some 7 million gas.
 #[must_use]
 pub fn probe(chain: u64) -> Bytes {
-    let ([loops, loops_low], [table, table_low]) = (LOOPS.to_be_bytes(), TABLE.to_be_bytes());
+    let [loops, loops_low] = LOOPS.to_be_bytes();
+    let [table, table_low] = TABLE.to_be_bytes();
     let mut code = vec![CALLER, ADDRESS, EQ, PUSH1, RUN_ONE, JUMPI, PUSH2, loops, loops_low, JUMP];
     // The instruction finds the second word of the call data 17 times on the stack.
     code.extend([JUMPDEST, PUSH1, 0x20, CALLDATALOAD]);
     code.extend([DUP1; 16]);
     code.extend([PUSH0, CALLDATALOAD, JUMP]);
     for instruction in 0..=u8::MAX {
-        // The first ones would take what follows for their data. The price of blobs is not known here.
+        // A PUSH would take the following bytes as its data, and this engine does not know the blob base fee.
         let is_left_out = matches!(instruction, PUSH1..=PUSH32 | BLOBBASEFEE);
         // A later fork's instruction may have data, too.
         code.extend([JUMPDEST, if is_left_out { JUMPDEST } else { instruction }, STOP, STOP]);
@@ -48,7 +49,7 @@ pub fn probe(chain: u64) -> Bytes {
 
     // The remaining gas reveals the transaction's intrinsic cost.
     code.extend([JUMPDEST, GAS, PUSH1, 0x40, MSTORE, PUSH0]);
-    let again = here(&code);
+    let loop_start = next_offset(&code);
     code.extend([JUMPDEST, DUP1, PUSH1, 2, SHL, PUSH2, table, table_low, ADD, PUSH0, MSTORE]);
     // The word is 1, but 0 for CALL: sending something costs more if the receiver does not exist.
     code.extend([DUP1, PUSH1, CALL, XOR, ISZERO, ISZERO, PUSH1, 0x20, MSTORE]);
@@ -56,11 +57,11 @@ pub fn probe(chain: u64) -> Bytes {
     code.extend(FOR_INSTRUCTION);
     code.push(CALL);
     code.extend(COST);
-    code.extend(NOTE);
-    code.extend([DUP1, PUSH2, 1, 0, GT, PUSH2, again[0], again[1], JUMPI]);
+    code.extend(RECORD_COST);
+    code.extend([DUP1, PUSH2, 1, 0, GT, PUSH2, loop_start[0], loop_start[1], JUMPI]);
 
-    let again = here(&code);
-    let last = last(chain);
+    let loop_start = next_offset(&code);
+    let last = last_precompile(chain);
     let [end, end_low] = (257 + u16::from(last)).to_be_bytes();
     // The address after the last one is 0x100.
     code.extend([JUMPDEST, PUSH1, 255, DUP2, SUB, DUP1, PUSH1, last, LT, PUSH1, 255 - last, MUL, ADD]);
@@ -69,8 +70,8 @@ pub fn probe(chain: u64) -> Bytes {
     code.push(STATICCALL);
     code.extend(COST);
     code.extend([SWAP1, POP]);
-    code.extend(NOTE);
-    code.extend([DUP1, PUSH2, end, end_low, GT, PUSH2, again[0], again[1], JUMPI]);
+    code.extend(RECORD_COST);
+    code.extend([DUP1, PUSH2, end, end_low, GT, PUSH2, loop_start[0], loop_start[1], JUMPI]);
 
     code.extend([PUSH1, 5, SHL, PUSH1, 0x20, ADD, PUSH1, 0x40, KECCAK256]);
     // Since Amsterdam, a new slot costs more than an instruction gets above.
@@ -79,13 +80,13 @@ pub fn probe(chain: u64) -> Bytes {
     code.into()
 }
 
-/// From the gas before a call and its success: twice what it cost, and one more if it succeeded.
+/// Replaces the gas before a call and its success flag on the stack with `cost << 1 | success`.
 const COST: [u8; 8] = [SWAP1, GAS, SWAP1, SUB, PUSH1, 1, SHL, OR];
 /// Writes the cost to this round's memory offset, and increments the round.
-const NOTE: [u8; 11] = [DUP2, PUSH1, 5, SHL, PUSH1, 0x60, ADD, MSTORE, PUSH1, 1, ADD];
+const RECORD_COST: [u8; 11] = [DUP2, PUSH1, 5, SHL, PUSH1, 0x60, ADD, MSTORE, PUSH1, 1, ADD];
 
 /// The offset of the next instruction.
-fn here(code: &[u8]) -> [u8; 2] {
+fn next_offset(code: &[u8]) -> [u8; 2] {
     u16::try_from(code.len()).unwrap_or(u16::MAX).to_be_bytes()
 }
 

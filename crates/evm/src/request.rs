@@ -19,11 +19,11 @@ pub struct Call {
     /// `None`: as much as nodes give by default.
     pub gas: Option<u64>,
     pub value: U256,
-    /// Accounts that are different for this call.
+    /// The state overrides, by account.
     pub overrides: BTreeMap<Address, Override>,
 }
 
-/// How an account is different for one call.
+/// A state override of one account.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Override {
     pub nonce: Option<u64>,
@@ -32,7 +32,7 @@ pub struct Override {
     pub storage: Storage,
 }
 
-/// How an account's storage is different for one call.
+/// A state override of an account's storage.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Storage {
     /// These slots have other values (`stateDiff`).
@@ -93,14 +93,15 @@ impl Call {
             (Some(data), Some(input)) if data != input => return Err(Elsewhere::Request),
             (data, input) => data.or(input).unwrap_or_default(),
         };
-        let changed = |(address, fields): (_, OverrideFields)| fields.read(code).map(|changed| (address, changed));
+        let overrides =
+            overrides.into_iter().map(|(address, fields)| fields.read(code).map(|account| (address, account)));
         Ok(Self {
             from: fields.from.unwrap_or_default(),
             to: fields.to,
             data,
             gas: fields.gas.map(|gas| gas.to()),
             value: fields.value.unwrap_or_default(),
-            overrides: overrides.into_iter().map(changed).collect::<Result<_, _>>()?,
+            overrides: overrides.collect::<Result<_, _>>()?,
         })
     }
 }

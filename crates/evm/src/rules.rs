@@ -19,13 +19,13 @@ pub enum Fork {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Rules {
     pub(crate) chain: u64,
-    pub(crate) nodes: Nodes,
+    pub(crate) nodes: NodeKind,
     spec: SpecId,
 }
 
 /// The kinds of nodes that answer calls differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Nodes {
+pub(crate) enum NodeKind {
     Ethereum,
     Base,
     Anvil,
@@ -37,11 +37,11 @@ impl Rules {
     /// # Errors
     /// For other chains, and for blocks with older or later rules.
     pub fn of(chain: u64, block: &Block) -> Result<Self, Elsewhere> {
-        let known = Chain::of(chain).ok_or(Elsewhere::Chain)?;
-        let since = known.osaka_from.ok_or(Elsewhere::Chain)?;
-        let nodes = if known.mainnet == BASE_ID { Nodes::Base } else { Nodes::Ethereum };
+        let facts = Chain::of(chain).ok_or(Elsewhere::Chain)?;
+        let since = facts.osaka_from.ok_or(Elsewhere::Chain)?;
+        let nodes = if facts.mainnet == BASE_ID { NodeKind::Base } else { NodeKind::Ethereum };
         // Base may adopt Amsterdam's header without all of its rules.
-        if (block.is_later && nodes == Nodes::Base) || block.timestamp < since {
+        if (block.is_later && nodes == NodeKind::Base) || block.timestamp < since {
             return Err(Elsewhere::Fork);
         }
         Ok(Self { chain, nodes, spec: if block.is_later { SpecId::AMSTERDAM } else { SpecId::OSAKA } })
@@ -54,7 +54,7 @@ impl Rules {
             Fork::Prague => SpecId::PRAGUE,
             Fork::Osaka => SpecId::OSAKA,
         };
-        Self { chain, nodes: Nodes::Anvil, spec }
+        Self { chain, nodes: NodeKind::Anvil, spec }
     }
 
     pub(crate) fn spec(self) -> SpecId {
@@ -63,7 +63,7 @@ impl Rules {
 
     #[cfg(test)]
     pub(crate) fn ethereum(spec: SpecId) -> Self {
-        Self { chain: 1, nodes: Nodes::Ethereum, spec }
+        Self { chain: 1, nodes: NodeKind::Ethereum, spec }
     }
 
     /// Whether new state is paid with a gas of its own (EIP-8037).
@@ -74,16 +74,16 @@ impl Rules {
     /// The result of BASEFEE in a call without a gas price.
     pub(crate) fn base_fee(self, block: &Block) -> u64 {
         match self.nodes {
-            Nodes::Ethereum | Nodes::Base => 0,
-            Nodes::Anvil => block.base_fee,
+            NodeKind::Ethereum | NodeKind::Base => 0,
+            NodeKind::Anvil => block.base_fee,
         }
     }
 
     /// Gas of a call that names none.
     pub(crate) fn usual_gas(self, block: &Block) -> u64 {
         match self.nodes {
-            Nodes::Ethereum | Nodes::Base => USUAL_GAS,
-            Nodes::Anvil => block.gas_limit,
+            NodeKind::Ethereum | NodeKind::Base => USUAL_GAS,
+            NodeKind::Anvil => block.gas_limit,
         }
     }
 }
@@ -94,7 +94,7 @@ impl Fork {
     pub fn named(name: &str) -> Option<Self> {
         [("prague", Self::Prague), ("osaka", Self::Osaka)]
             .into_iter()
-            .find_map(|(known, fork)| name.eq_ignore_ascii_case(known).then_some(fork))
+            .find_map(|(fork_name, fork)| name.eq_ignore_ascii_case(fork_name).then_some(fork))
     }
 }
 

@@ -42,7 +42,7 @@ pub struct Account {
     /// the node.
     pub nonce: Option<u64>,
     pub balance: U256,
-    /// Keccak-256 of its code; that of nothing for an account without code.
+    /// Keccak-256 of its code, which may be empty.
     pub code_hash: B256,
 }
 

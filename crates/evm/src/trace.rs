@@ -6,8 +6,8 @@ use revm::handler::FrameResult;
 use revm::interpreter::interpreter_action::FrameInit;
 use revm::interpreter::{FrameInput, InstructionResult};
 
-/// Most steps that are noted. Contracts may call each other some hundred thousand times.
-const MOST_STEPS: usize = 1_000;
+/// Most steps that are recorded. Contracts may call each other some hundred thousand times.
+const MAX_STEPS: usize = 1_000;
 
 /// A call of a contract: the traced one, or one that a contract made.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub struct Step {
     pub depth: usize,
     /// The called contract. For a new contract, the one that creates it.
     pub to: Address,
-    /// Where the code is that runs: elsewhere when a contract delegates, `None` for a new contract.
+    /// The address of the code that runs. It differs from `to` in a delegate call, and is `None` for a new contract.
     pub code: Option<Address>,
     pub value: U256,
     /// The call data, or the new contract's constructor.
@@ -37,7 +37,7 @@ pub enum End {
 #[derive(Default)]
 pub(crate) struct Trace {
     pub steps: Vec<Step>,
-    /// The steps that have not ended, by index. `None`: not noted.
+    /// The steps that have not ended, by index. `None` for a step that was not recorded.
     open: Vec<Option<usize>>,
 }
 
@@ -63,7 +63,7 @@ impl Trace {
             FrameInput::Empty => None,
         };
         self.open.push(match step {
-            Some(step) if self.steps.len() < MOST_STEPS => {
+            Some(step) if self.steps.len() < MAX_STEPS => {
                 self.steps.push(step);
                 Some(self.steps.len() - 1)
             }
@@ -77,13 +77,13 @@ impl Trace {
             step.end = match result.result {
                 ended if ended.is_ok() => End::Returned,
                 InstructionResult::Revert => End::Reverted(result.output.clone()),
-                ended => End::Halted(in_words(ended)),
+                ended => End::Halted(describe_halt(ended)),
             };
         }
     }
 }
 
-fn in_words(halt: InstructionResult) -> &'static str {
+fn describe_halt(halt: InstructionResult) -> &'static str {
     match halt {
         InstructionResult::OutOfGas
         | InstructionResult::MemoryOOG

@@ -17,24 +17,25 @@ pub(crate) struct View<'call> {
     pub block: &'call Block,
     pub rules: Rules,
     pub state: &'call dyn State,
-    /// The accounts with code that was not given with them, and its hash.
-    pub coded: Vec<(B256, Address)>,
-    pub lacks: Vec<StateKey>,
+    /// The loaded accounts whose code revm will ask for separately, each with the code's hash.
+    pub code_owners: Vec<(B256, Address)>,
+    /// The entries that the call has read and the state lacks.
+    pub missing: Vec<StateKey>,
     /// The running contract has read its gas for another purpose than to pass it on.
     pub read_gas: bool,
 }
 
 impl View<'_> {
     /// Records a missing entry, and returns the guessed value.
-    fn lack<T: Default>(&mut self, key: StateKey) -> Result<T, Elsewhere> {
-        if self.lacks.len() == MAX_MISSING {
+    fn record_missing<T: Default>(&mut self, key: StateKey) -> Result<T, Elsewhere> {
+        if self.missing.len() == MAX_MISSING {
             return Err(Elsewhere::TooLarge);
         }
-        self.lacks.push(key);
+        self.missing.push(key);
         Ok(T::default())
     }
 
-    fn changed(&self, address: Address) -> Option<&Override> {
+    fn account_override(&self, address: Address) -> Option<&Override> {
         // Most calls have no overrides.
         if self.call.overrides.is_empty() { None } else { self.call.overrides.get(&address) }
     }
@@ -49,7 +50,7 @@ impl Database for View<'_> {
         }
         let account: Account = match self.state.account(address) {
             Some(account) => account,
-            None => self.lack(StateKey::Account(address))?,
+            None => self.record_missing(StateKey::Account(address))?,
         };
         let mut info = AccountInfo {
             nonce: account.nonce.unwrap_or(UNKNOWN_NONCE),
@@ -58,15 +59,16 @@ impl Database for View<'_> {
             code: (account.code_hash == KECCAK256_EMPTY).then(Bytecode::default),
             ..AccountInfo::default()
         };
-        if let Some(changed) = self.changed(address) {
-            info.nonce = changed.nonce.unwrap_or(info.nonce);
-            info.balance = changed.balance.unwrap_or(info.balance);
-            if let Some(code) = &changed.code {
-                (info.code_hash, info.code) = (code.hash(), Some(code.0.clone()));
+        if let Some(account_override) = self.account_override(address) {
+            info.nonce = account_override.nonce.unwrap_or(info.nonce);
+            info.balance = account_override.balance.unwrap_or(info.balance);
+            if let Some(code) = &account_override.code {
+                info.code_hash = code.hash();
+                info.code = Some(code.0.clone());
             }
         }
         if info.code.is_none() {
-            self.coded.push((info.code_hash, address));
+            self.code_owners.push((info.code_hash, address));
         }
         Ok(Some(info))
     }
@@ -75,16 +77,18 @@ impl Database for View<'_> {
         if let Some(code) = self.state.code(hash) {
             return Ok(code.0);
         }
-        let missing = |key: &StateKey| matches!(key, StateKey::Code(_, missing) if *missing == hash);
-        match self.coded.iter().find(|(of, _)| *of == hash).map(|(_, address)| *address) {
+        let is_this_code = |key: &StateKey| matches!(key, StateKey::Code(_, missing) if *missing == hash);
+        match self.code_owners.iter().find(|(code_hash, _)| *code_hash == hash).map(|(_, address)| *address) {
             // Many accounts have the same code.
-            Some(address) if !self.lacks.iter().any(missing) => self.lack(StateKey::Code(address, hash)),
+            Some(address) if !self.missing.iter().any(is_this_code) => {
+                self.record_missing(StateKey::Code(address, hash))
+            }
             _ => Ok(Bytecode::default()),
         }
     }
 
     fn storage(&mut self, address: Address, slot: U256) -> Result<U256, Elsewhere> {
-        match self.changed(address).map(|changed| &changed.storage) {
+        match self.account_override(address).map(|account_override| &account_override.storage) {
             Some(Storage::Replaced(slots)) => return Ok(slots.get(&slot).copied().unwrap_or_default()),
             Some(Storage::Changed(slots)) if slots.contains_key(&slot) => {
                 return Ok(slots.get(&slot).copied().unwrap_or_default());
@@ -93,7 +97,7 @@ impl Database for View<'_> {
         }
         match self.state.slot(address, slot) {
             Some(word) => Ok(word),
-            None => self.lack(StateKey::Slot(address, slot)),
+            None => self.record_missing(StateKey::Slot(address, slot)),
         }
     }
 
@@ -103,7 +107,7 @@ impl Database for View<'_> {
         }
         match self.state.block_hash(number) {
             Some(hash) => Ok(hash),
-            None => self.lack(StateKey::BlockHash(number)),
+            None => self.record_missing(StateKey::BlockHash(number)),
         }
     }
 }
