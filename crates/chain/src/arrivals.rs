@@ -6,9 +6,9 @@ use std::time::Duration;
 use parking_lot::Mutex;
 
 /// Most pauses of one collection, so that a steady stream does not hold up the first request.
-const MOST_PAUSES: usize = 5;
+const MAX_PAUSES: usize = 5;
 /// Most pauses that a [`Hold`] adds. It lasts microseconds, unless its thread has to wait for a processor.
-const MOST_HELD_PAUSES: usize = 25;
+const MAX_HELD_PAUSES: usize = 25;
 
 #[derive(Debug)]
 pub(crate) struct Arrivals<T> {
@@ -44,21 +44,21 @@ impl<T> Arrivals<T> {
         Hold(&self.holds)
     }
 
-    /// Takes all items, once a pause has brought no new one.
+    /// Waits until a pause passes without a new item, and then takes all items.
     pub(crate) async fn collect(&self, pause: Duration) -> Vec<T> {
-        for _ in 0..MOST_HELD_PAUSES {
+        for _ in 0..MAX_HELD_PAUSES {
             if self.holds.load(Ordering::Relaxed) == 0 {
                 break;
             }
             tokio::time::sleep(pause).await;
         }
-        let mut known = 0;
-        for _ in 0..MOST_PAUSES {
+        let mut last_count = 0;
+        for _ in 0..MAX_PAUSES {
             let waiting = self.waiting.lock().len();
-            if waiting == known {
+            if waiting == last_count {
                 break;
             }
-            known = waiting;
+            last_count = waiting;
             tokio::time::sleep(pause).await;
         }
         std::mem::take(&mut *self.waiting.lock())

@@ -105,8 +105,9 @@ impl Batcher {
         self.decode::<C>(to, self.ask_node(request(to, &call.abi_encode(), block, None, CALL_GAS)).await)
     }
 
-    /// Whether a call runs out of this much gas at the node.
-    pub async fn lacks_gas(&self, (from, to): (Address, Address), data: &Bytes, block: B256, gas: u64) -> bool {
+    /// Whether a call from one address to another runs out of this much gas at the node. `false` if the node does not answer.
+    pub async fn lacks_gas(&self, from_to: (Address, Address), data: &Bytes, block: B256, gas: u64) -> bool {
+        let (from, to) = from_to;
         let call =
             serde_json::json!([{ "from": from, "to": to, "data": data, "gas": U64::from(gas) }, super::at(block)]);
         let answer = self.ask_node(Request::new("eth_call", &call).anchored(Anchor::Hash(block))).await;
@@ -126,21 +127,24 @@ impl Batcher {
         self.rpc.runs_calls()
     }
 
-    /// Calls a contract several times in this process, with other code there, each time as if it were the only one. `None`
-    /// stands for a call that the node has to run.
+    /// Runs independent calls of a contract in this process. `contract` is its address, and the code that overrides its own.
+    /// `None` stands for a call that the node has to run.
     pub async fn call_each<C: SolCall>(
         &self,
-        (to, code): (Address, &Bytes),
+        contract: (Address, &Bytes),
         calls: &[C],
         block: B256,
         gas: u64,
     ) -> Vec<Option<(C::Return, GasProfile)>> {
+        let (to, code) = contract;
         let data = calls.iter().map(|call| call.abi_encode().into()).collect();
         let alone = |data: &[u8]| request(to, data, block, Some(code), &format!("{gas:#x}"));
-        let returned = self.rpc.run_each((to, code), data, block, gas, alone).await;
-        let decoded =
-            |(returned, gas_profile): (Bytes, GasProfile)| Some((C::abi_decode_returns(&returned).ok()?, gas_profile));
-        returned.into_iter().map(|returned| decoded(returned?)).collect()
+        let returned = self.rpc.run_each(to, code, data, block, gas, alone).await;
+        let decode = |result: Option<(Bytes, GasProfile)>| {
+            let (output, gas_profile) = result?;
+            Some((C::abi_decode_returns(&output).ok()?, gas_profile))
+        };
+        returned.into_iter().map(decode).collect()
     }
 
     /// Measures the price of a new storage slot at a block.
@@ -163,7 +167,7 @@ pub async fn in_shared_requests<F: Future>(node: &Batcher, future: F) -> F::Outp
     .await
 }
 
-/// A call of a contract, optionally with other code there.
+/// The `eth_call` of a contract, optionally with a state override of its code.
 fn request(to: Address, data: &[u8], block: B256, code_at_to: Option<&Bytes>, gas: &str) -> Request {
     let mut params = serde_json::json!([
         { "from": Address::ZERO, "to": to, "data": alloy::hex::encode_prefixed(data), "gas": gas },

@@ -71,13 +71,13 @@ impl BlockSpace {
         let mut gaps: Vec<u64> =
             blocks.windows(2).map(|two| two[1].timestamp.saturating_sub(two[0].timestamp)).collect();
         // Two long gaps in a row show a chain that has slowed down.
-        let lately = gaps.last_chunk().map_or(0, |&[one, other]| one.min(other).min(3_600));
+        let recent_gap = gaps.last_chunk().map_or(0, |&[one, other]| one.min(other).min(3_600));
         gaps.sort_unstable();
-        // A stall says nothing about the next blocks.
+        // Gaps are capped at twice the median, because a stall does not predict the next blocks.
         let longest = gaps.get(gaps.len() / 2).map_or(1, |median| (*median).clamp(1, 3_600)) * 2;
         let seconds: u64 = gaps.iter().map(|gap| longest.min(*gap)).sum();
         let block_time = Duration::from_millis(seconds * 1_000 / gaps.len().max(1) as u64).max(MIN_BLOCK_TIME);
-        let block_time = block_time.max(Duration::from_secs(lately));
+        let block_time = block_time.max(Duration::from_secs(recent_gap));
         let window = (WINDOW.div_duration_f64(block_time).round() as usize).max(MIN_BLOCKS);
         blocks.drain(..blocks.len().saturating_sub(window));
         Self { blocks, block_time }
@@ -154,10 +154,12 @@ impl BlockSpace {
     /// A sentence for users, if all of the blocks are crowded.
     #[must_use]
     pub fn congestion(&self) -> Option<String> {
-        let (blocks, used) = (self.blocks.len(), self.used_percent());
-        self.blocks.iter().all(|block| used_percent(block) > CROWDED_PERCENT).then(|| {
-            format!("the chain is congested: its last {blocks} blocks are {used}% full, so due runs may have to wait")
-        })
+        if !self.blocks.iter().all(|block| used_percent(block) > CROWDED_PERCENT) {
+            return None;
+        }
+        let blocks = self.blocks.len();
+        let used = self.used_percent();
+        Some(format!("the chain is congested: its last {blocks} blocks are {used}% full, so due runs may have to wait"))
     }
 
     /// The average room in a block for transactions with this tip, in gas.
@@ -180,8 +182,8 @@ impl BlockSpace {
         full.filter_map(|block| block.tips.iter().min()).max().map_or(0, |tip| tip.saturating_add(1))
     }
 
-    fn mean(&self, of: impl Fn(&BlockUsage) -> u64) -> u64 {
-        self.blocks.iter().map(of).fold(0, u64::saturating_add) / self.blocks.len().max(1) as u64
+    fn mean(&self, measure: impl Fn(&BlockUsage) -> u64) -> u64 {
+        self.blocks.iter().map(measure).fold(0, u64::saturating_add) / self.blocks.len().max(1) as u64
     }
 }
 
@@ -215,15 +217,15 @@ mod tests {
 
     #[test]
     fn the_block_time_is_found_for_fast_slow_and_stalled_chains() {
-        let of = |time: fn(u64) -> u64| {
+        let measure = |time: fn(u64) -> u64| {
             let block = |number| BlockUsage { timestamp: time(number), ..BlockUsage::default() };
             let space = BlockSpace::new((0..HEADERS).map(block).collect());
             (space.block_time.as_millis(), space.blocks.len())
         };
-        assert_eq!(of(|number| 12 * number), (12_000, 3));
-        assert_eq!(of(|number| number / 5), (200, 16));
-        assert_eq!(of(|number| number + number / 9 * 600), (1_066, 4));
-        assert_eq!(of(|number| number + number.saturating_sub(13) * 9), (10_000, 3));
-        assert_eq!(of(|_| u64::MAX), (100, 16));
+        assert_eq!(measure(|number| 12 * number), (12_000, 3));
+        assert_eq!(measure(|number| number / 5), (200, 16));
+        assert_eq!(measure(|number| number + number / 9 * 600), (1_066, 4));
+        assert_eq!(measure(|number| number + number.saturating_sub(13) * 9), (10_000, 3));
+        assert_eq!(measure(|_| u64::MAX), (100, 16));
     }
 }

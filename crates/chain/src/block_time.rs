@@ -34,7 +34,7 @@ pub async fn last_at<E, F>(
 where
     F: Future<Output = Result<DatedBlock, E>>,
 {
-    let mut early = before.filter(|_| top.timestamp > seconds).unwrap_or(top);
+    let mut early = if top.timestamp > seconds { before.unwrap_or(top) } else { top };
     let mut late = top;
     let mut step = 1u64;
     while early.timestamp > seconds {
@@ -43,17 +43,19 @@ where
             return Ok(None);
         }
         early = block(late.number.saturating_sub(step)).await?;
-        let (blocks, passed) = (top.number - early.number, top.timestamp.saturating_sub(early.timestamp));
+        let blocks = top.number - early.number;
+        let passed = top.timestamp.saturating_sub(early.timestamp);
         let missing = early.timestamp.saturating_sub(seconds);
         // After a halt of the chain the block time is misleading: go back at least twice as far as before.
         step = step.saturating_mul(2).max(missing.saturating_mul(blocks).div_ceil(passed.max(1)));
     }
-    let mut by_pace = true;
+    let mut interpolates = true;
     while early.number + 1 < late.number {
         let blocks = late.number - early.number;
-        let ahead = match by_pace {
-            true => (seconds - early.timestamp).saturating_mul(blocks) / (late.timestamp - early.timestamp),
-            false => blocks / 2,
+        let ahead = if interpolates {
+            (seconds - early.timestamp).saturating_mul(blocks) / (late.timestamp - early.timestamp)
+        } else {
+            blocks / 2
         };
         let middle = block(early.number + ahead.clamp(1, blocks - 1)).await?;
         if middle.timestamp <= seconds {
@@ -61,8 +63,8 @@ where
         } else {
             late = middle;
         }
-        // Every second request halves the range, in case the block time varies.
-        by_pace = 2 * (late.number - early.number) <= blocks + 1;
+        // Bisect next if this step did not halve the range, which happens when the block time varies.
+        interpolates = 2 * (late.number - early.number) <= blocks + 1;
     }
     Ok(Some(early))
 }

@@ -16,7 +16,7 @@ pub(super) struct BlockCadence {
 
 impl BlockCadence {
     /// Records the arrival of a new block.
-    pub(crate) fn came(&mut self, now: Instant) {
+    pub(crate) fn record_arrival(&mut self, now: Instant) {
         let Some(last) = self.last.replace(now) else { return };
         self.gaps.push_back(now.saturating_duration_since(last));
         if self.gaps.len() > GAPS {
@@ -27,8 +27,10 @@ impl BlockCadence {
     /// How long after a new block no other one is expected: three quarters of the shortest recent time between two. If
     /// the chain gets faster than that, the next gap is shorter, and so is the pause.
     pub(crate) fn pause(&self) -> Duration {
-        let shortest = self.gaps.iter().min().filter(|_| self.gaps.len() == GAPS);
-        shortest.map_or(Duration::ZERO, |gap| *gap * 3 / 4)
+        if self.gaps.len() != GAPS {
+            return Duration::ZERO;
+        }
+        self.gaps.iter().min().map_or(Duration::ZERO, |gap| *gap * 3 / 4)
     }
 }
 
@@ -51,7 +53,7 @@ mod tests {
             now += poll;
             if next <= now {
                 late.push(now - next);
-                cadence.came(now);
+                cadence.record_arrival(now);
                 while blocks.next_if(|block| *block <= now).is_some() {}
                 now += cadence.pause().saturating_sub(poll);
             }

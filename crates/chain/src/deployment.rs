@@ -62,19 +62,20 @@ async fn first_publication(
 ) -> Result<Option<u64>, RpcError> {
     #[cfg(not(target_family = "wasm"))]
     crate::pruning::require_logs(rpc, start, head.number).await?;
-    let of_first = |log: &Log| {
-        log.block_number.filter(|_| WorkflowPublished::decode_log_data(log.data()).is_ok_and(|event| event.id == 1))
+    let first_publication_block = |log: &Log| {
+        let is_first = WorkflowPublished::decode_log_data(log.data()).is_ok_and(|event| event.id == 1);
+        if is_first { log.block_number } else { None }
     };
     let topics = vec![vec![WorkflowPublished::SIGNATURE_HASH]];
     let mut filter = LogFilter { address: vec![contracts.registry], topics, from: start, to: head.number };
     let mut pager = Pager::default();
     while filter.from <= filter.to {
         let page = pager.first(rpc, head, &filter).await?;
-        match page.logs.first().map(of_first) {
+        match page.logs.first().map(first_publication_block) {
             Some(Some(block)) => return Ok(Some(block)),
             Some(None) => break,
             None => filter.from = page.to + 1,
         }
     }
-    rpc.find_last_log(head, &LogFilter { from: 0, to: start, ..filter }, usize::MAX, of_first).await
+    rpc.find_last_log(head, &LogFilter { from: 0, to: start, ..filter }, usize::MAX, first_publication_block).await
 }

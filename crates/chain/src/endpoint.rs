@@ -42,11 +42,11 @@ use super::{Anchor, Request, RpcConfigError, RpcLimits, RpcUrl, at, http};
 
 /// After this time, a request in the batch may be slow by itself. It is many times what an honest endpoint takes,
 /// and a quarter of a short slot.
-const OPEN_LONG: Duration = Duration::from_millis(500);
+const SLOW_AFTER: Duration = Duration::from_millis(500);
 /// If an endpoint returns a balance within this time, it is nearby and not overloaded, so the unanswered request is
 /// slow by itself. Asking for its head would not show this, because an endpoint that is busy with calls still
 /// returns its head.
-const PROMPT: Duration = Duration::from_millis(250);
+const PROBE_TIMEOUT: Duration = Duration::from_millis(250);
 /// From this round trip on, waiting batches are merged. A nearer endpoint answers a slot's batches one by one, which
 /// keeps slow calls apart from the others.
 const MERGING_FROM: Duration = Duration::from_millis(200);
@@ -57,7 +57,7 @@ const PROBE_ADDRESS: Address = Address::repeat_byte(0xff);
 pub(super) const LEFT_OUT: &str = "Until then it is left out: nothing is read from it or sent to it";
 
 /// If a connection is closed on fewer requests than this, the batch size is not the reason.
-const LEAST_GUESSED: usize = 50;
+const MIN_OVERSIZED_BATCH: usize = 50;
 
 /// How a batch is sent.
 #[derive(Clone, Copy, Debug)]
@@ -70,6 +70,17 @@ pub(super) struct Sending {
 
 impl Sending {
     pub(super) const PATIENT: Self = Self { yields: false, waits: true };
+}
+
+/// The settings that all endpoints of a chain share.
+#[derive(Clone, Copy)]
+pub(super) struct EndpointSettings<'a> {
+    pub chain: u64,
+    pub timeout: Duration,
+    pub limits: &'a RpcLimits,
+    /// Most requests in a batch.
+    pub batch: usize,
+    pub mock_transport: Option<&'a Arc<dyn MockTransport>>,
 }
 
 /// The connection to an endpoint.
@@ -88,8 +99,8 @@ pub(super) struct Endpoint {
     limits: RpcLimits,
     permits: Semaphore,
     /// One permit fewer, for requests about a block: untrusted calls may be slow, and must not delay head requests.
-    of_blocks: Semaphore,
-    /// The batches that wait for one of those, and may share it.
+    block_permits: Semaphore,
+    /// The batches that wait for one of `block_permits`, and may be merged to share it.
     queue: Queue,
     round_trips: RoundTrips,
     pacer: Arc<Pacer>,
@@ -99,7 +110,7 @@ pub(super) struct Endpoint {
     /// The last fault since the endpoint last answered.
     trouble: Mutex<Option<(String, Option<Obstacle>)>>,
     /// Most requests in a batch: the configured number, or less if the endpoint refused that.
-    most: AtomicUsize,
+    batch_limit: AtomicUsize,
     pub(super) slow: Slow,
     /// The endpoint returned state that contradicts the block's header, so it is no longer used for state.
     false_state: AtomicBool,
@@ -124,32 +135,16 @@ impl std::fmt::Debug for Endpoint {
 
 impl Endpoint {
     /// A chain's endpoints, in the order of their URLs.
-    pub(super) fn all(
-        chain: u64,
-        urls: &[RpcUrl],
-        timeout: Duration,
-        limits: &RpcLimits,
-        batch: usize,
-        mock_transport: Option<&Arc<dyn MockTransport>>,
-    ) -> Result<Arc<[Self]>, RpcConfigError> {
+    pub(super) fn all(urls: &[RpcUrl], settings: EndpointSettings<'_>) -> Result<Arc<[Self]>, RpcConfigError> {
         if urls.is_empty() {
-            return Err(RpcConfigError::NoEndpoint { chain });
+            return Err(RpcConfigError::NoEndpoint { chain: settings.chain });
         }
-        let new = |(index, url)| Self::new(chain, index, url, urls, timeout, limits, batch, mock_transport);
-        urls.iter().enumerate().map(new).collect()
+        urls.iter().enumerate().map(|(index, url)| Self::new(index, url, urls, settings)).collect()
     }
 
-    #[allow(clippy::too_many_arguments)] // called once, above
-    fn new(
-        chain: u64,
-        index: usize,
-        url: &RpcUrl,
-        all: &[RpcUrl],
-        timeout: Duration,
-        limits: &RpcLimits,
-        batch: usize,
-        mock_transport: Option<&Arc<dyn MockTransport>>,
-    ) -> Result<Self, RpcConfigError> {
+    /// The endpoint at `url`, which has this index among `all` URLs of the chain.
+    fn new(index: usize, url: &RpcUrl, all: &[RpcUrl], settings: EndpointSettings<'_>) -> Result<Self, RpcConfigError> {
+        let EndpointSettings { chain, timeout, limits, batch, mock_transport } = settings;
         let wrong = |cause: String| RpcConfigError::Url { chain, index, cause };
         if !url.expose().contains("://") {
             return Err(wrong("write http:// or https:// before it".into()));
@@ -169,13 +164,13 @@ impl Endpoint {
         let host = url.host_str().unwrap_or("?");
         let name = format!("{host}:{}", url.port_or_known_default().unwrap_or_default());
         // Two entries with the same host are distinguished by their index in the list.
-        let twins = all.iter().enumerate().any(|(other, entry)| {
+        let shares_host = all.iter().enumerate().any(|(other, entry)| {
             other != index
                 && entry.expose().parse::<reqwest::Url>().is_ok_and(|entry| {
                     entry.host_str() == url.host_str() && entry.port_or_known_default() == url.port_or_known_default()
                 })
         });
-        let name = if twins { format!("{name}#{index}") } else { name };
+        let name = if shares_host { format!("{name}#{index}") } else { name };
         let meters = Meters::new(chain, &name, &Fault::KINDS);
         Ok(Self {
             chain,
@@ -184,7 +179,7 @@ impl Endpoint {
             transport,
             limits: *limits,
             permits: Semaphore::new(limits.concurrency),
-            of_blocks: Semaphore::new(limits.concurrency.saturating_sub(1).max(1)),
+            block_permits: Semaphore::new(limits.concurrency.saturating_sub(1).max(1)),
             queue: Queue::new(limits.batch_bytes),
             round_trips: RoundTrips::default(),
             pacer: Pacer::new(NonZeroU32::new(limits.requests_per_second), meters.paced.clone()),
@@ -192,7 +187,7 @@ impl Endpoint {
             kept_logs: Mutex::default(),
             health: Mutex::new(Health::new(limits)),
             trouble: Mutex::default(),
-            most: AtomicUsize::new(batch),
+            batch_limit: AtomicUsize::new(batch),
             slow: Slow::default(),
             false_state: AtomicBool::new(false),
             // A simulated chain never changes its id, and simulations must be deterministic.
@@ -215,7 +210,7 @@ impl Endpoint {
         trouble.as_ref().map(|(trouble, _)| format!("{}: {trouble}", self.name))
     }
 
-    /// The cause of that, if it is a known one.
+    /// The cause of the last fault, if it is a known one.
     pub(super) fn obstacle(&self) -> Option<Obstacle> {
         self.trouble.lock().as_ref()?.1
     }
@@ -224,35 +219,34 @@ impl Endpoint {
         self.false_state.load(Ordering::Relaxed)
     }
 
-    /// Marks it; returns `false` if it was marked before.
-    pub(super) fn gave_false_state(&self) -> bool {
+    /// Records that the endpoint returned false state. Returns whether that is the first time.
+    pub(super) fn mark_false_state(&self) -> bool {
         self.meters.false_state.increment(1);
         !self.false_state.swap(true, Ordering::Relaxed)
     }
 
-    fn note_trouble(&self, fault: Option<&Fault>) {
+    fn set_trouble(&self, fault: Option<&Fault>) {
         *self.trouble.lock() = fault.map(|fault| (fault.to_string(), fault.obstacle()));
     }
 
     /// Most requests in a batch.
-    pub(super) fn most(&self) -> usize {
-        self.most.load(Ordering::Relaxed)
+    pub(super) fn batch_limit(&self) -> usize {
+        self.batch_limit.load(Ordering::Relaxed)
     }
 
     /// How many of these requests fit one batch: two more are needed to check the block if there are requests by
     /// number.
     pub(super) fn capacity(&self, requests: &[&Request]) -> usize {
-        self.most().saturating_sub(guards(requests)).max(1)
+        self.batch_limit().saturating_sub(guards(requests)).max(1)
     }
 
     /// Lowers the batch limit after a batch of this size was refused. `reported_limit` comes from the endpoint.
     fn lower_batch_limit(&self, asked: usize, reported_limit: Option<usize>) {
         let most = reported_limit.filter(|most| (1..asked).contains(most)).unwrap_or(asked / 2).max(1);
-        if self.most.fetch_min(most, Ordering::Relaxed) > most {
-            let (chain, endpoint) = (self.chain, &self.name);
+        if self.batch_limit.fetch_min(most, Ordering::Relaxed) > most {
             tracing::warn!(
-                chain,
-                endpoint,
+                chain = self.chain,
+                endpoint = self.name,
                 most,
                 "an endpoint accepts only smaller batches than configured; sending it smaller ones from now on"
             );
@@ -265,25 +259,25 @@ impl Endpoint {
         if requests.iter().all(|request| request.anchor == Anchor::None) {
             return self.send_batch(requests, sending).await;
         }
-        // Behind a distant endpoint, a batch holds its permit mostly while it travels.
-        let may_merge = self.of_blocks.available_permits() == 0
+        // With a distant endpoint, a batch holds its permit mostly for network latency, so merging raises throughput.
+        let may_merge = self.block_permits.available_permits() == 0
             && self.round_trip() >= MERGING_FROM
-            && !requests.iter().any(|request| self.slow.knows(request));
+            && !requests.iter().any(|request| self.slow.contains(request));
         if may_merge && let Some(replies) = Box::pin(self.send_merged(requests, sending)).await {
             return Ok(replies);
         }
         // The semaphores are never closed.
-        let _permit = self.of_blocks.acquire().await;
+        let _permit = self.block_permits.acquire().await;
         self.send_batch(requests, sending).await
     }
 
-    /// Sends requests together with others that wait. After `None`, each caller sends its own.
+    /// Sends requests merged with other waiting ones. `None` if that fails: each caller then sends its own, and gets its own error.
     async fn send_merged(&self, requests: &[&Request], sending: Sending) -> Option<Vec<Reply>> {
         let send = |merged: Vec<Request>| async move {
             let merged: Vec<&Request> = merged.iter().collect();
             self.send_batch(&merged, Sending { yields: false, ..sending }).await.ok()
         };
-        self.queue.send(requests, &self.of_blocks, self.most(), send).await
+        self.queue.send(requests, &self.block_permits, self.batch_limit(), send).await
     }
 
     /// The time that its quickest recent answer took.
@@ -297,19 +291,19 @@ impl Endpoint {
         let mut asked = requests.to_vec();
         let is_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
         // A request for the chain's id is checked by its caller.
-        let check = is_on_wrong_chain
+        let needs_check = is_on_wrong_chain
             || (!self.chain_id_check.is_right(Instant::now())
                 && requests.iter().all(|request| request.method != chain_id.method));
         // If the chain id is in doubt, verify it before sending anything else.
         let in_doubt = is_on_wrong_chain || requests.iter().any(|request| request.method == "eth_sendRawTransaction");
         // This request also counts towards the limit.
-        let beside = check && !in_doubt && asked.len() < self.most();
-        if beside {
+        let checks_in_batch = needs_check && !in_doubt && asked.len() < self.batch_limit();
+        if checks_in_batch {
             asked.push(&chain_id);
         }
-        self.pacer.wait(asked.len() + usize::from(check && !beside)).await;
+        self.pacer.wait(asked.len() + usize::from(needs_check && !checks_in_batch)).await;
         let began = Instant::now();
-        let first = if check && !beside {
+        let first = if needs_check && !checks_in_batch {
             self.exchange(&[&chain_id]).await.and_then(|mut replies| self.check_chain(replies.pop()))
         } else {
             Ok(())
@@ -319,7 +313,7 @@ impl Endpoint {
             Err(fault) => Err(fault),
         };
         let outcome = answers.and_then(|mut replies| {
-            if beside {
+            if checks_in_batch {
                 self.check_chain(replies.pop())?;
             }
             let is_refused = !replies.is_empty() && replies.iter().all(Reply::is_rate_limit);
@@ -344,32 +338,32 @@ impl Endpoint {
 
     fn answered(&self) {
         self.meters.up.set(1.0);
-        self.note_trouble(None);
+        self.set_trouble(None);
         if self.health().answered() {
             tracing::info!(chain = self.chain, endpoint = self.name, "an endpoint answers again");
         }
     }
 
-    /// Waits for the answers, unless something in a batch that yields takes long. A single request is always waited
-    /// for, and its result is recorded.
+    /// Waits for the answers. A batch that yields is cancelled if the endpoint answers a newer request first. A single request
+    /// is never cancelled, but is then remembered as slow.
     async fn answers(&self, asked: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
-        let block = asked.iter().find_map(|request| request.anchor.hash()).filter(|_| yields);
+        let block = if yields { asked.iter().find_map(|request| request.anchor.hash()) } else { None };
         let Some(block) = block else { return self.exchange(asked).await };
-        let alone = alone(asked);
+        let alone = sole_anchored(asked);
         let exchange = self.exchange(asked);
         tokio::pin!(exchange);
         tokio::select! {
             biased;
             outcome = &mut exchange => {
                 if let (Some(alone), Ok(_)) = (alone, &outcome) {
-                    self.slow.forget(alone);
+                    self.slow.remove(alone);
                 }
                 return outcome;
             }
             () = self.overtaken(block) => {}
         }
         let Some(alone) = alone else { return Err(Fault::Overtaken) };
-        self.slow.note(alone);
+        self.slow.insert(alone);
         exchange.await
     }
 
@@ -377,9 +371,9 @@ impl Endpoint {
     async fn overtaken(&self, block: B256) {
         let balance = Request::new("eth_getBalance", &serde_json::json!([PROBE_ADDRESS, at(block)]));
         loop {
-            tokio::time::sleep(OPEN_LONG + self.round_trip()).await;
+            tokio::time::sleep(SLOW_AFTER + self.round_trip()).await;
             self.pacer.wait(1).await;
-            let answer = tokio::time::timeout(PROMPT, self.exchange(&[&balance])).await;
+            let answer = tokio::time::timeout(PROBE_TIMEOUT, self.exchange(&[&balance])).await;
             if answer.is_ok_and(|answer| answer.is_ok_and(|replies| matches!(replies.as_slice(), [Reply::Result(_)]))) {
                 return;
             }
@@ -401,7 +395,7 @@ impl Endpoint {
             self.meters.up.set(0.0);
         }
         if !matches!(fault, Fault::Overtaken) {
-            self.note_trouble(Some(fault));
+            self.set_trouble(Some(fault));
         }
         let was_healthy = self.health().failed(reason, asked, Instant::now());
         if reason == PauseReason::Limited {
@@ -416,7 +410,7 @@ impl Endpoint {
         }
     }
 
-    /// The endpoint is not used for this block.
+    /// Stops using the endpoint for this block.
     pub(super) fn set_aside(&self, block: B256, why: Aside) {
         let is_new = self.health().set_aside(block, why, Instant::now());
         if !is_new {
@@ -425,7 +419,9 @@ impl Endpoint {
         if let Some(counter) = self.meters.aside.get(why as usize) {
             counter.increment(1);
         }
-        let (chain, endpoint, why) = (self.chain, &self.name, why.label());
+        let chain = self.chain;
+        let endpoint = &self.name;
+        let why = why.label();
         tracing::warn!(chain, endpoint, %block, why, "an endpoint is set aside: it does not have the pinned block");
     }
 
@@ -483,7 +479,7 @@ impl Endpoint {
     /// Sends requests and returns the replies. If there are more than the endpoint accepts at once, which the
     /// checks around a single request may cause, it sends several batches.
     async fn exchange(&self, requests: &[&Request]) -> Result<Vec<Reply>, Fault> {
-        let most = self.most();
+        let most = self.batch_limit();
         if requests.len() <= most {
             return self.exchange_at_once(requests).await;
         }
@@ -543,7 +539,9 @@ impl Endpoint {
             Ok(response) => response,
             Err(error) => {
                 // Older releases of Erigon report a batch that is too large in this way.
-                if requests > LEAST_GUESSED && http::root_cause(&error).contains("closed before message completed") {
+                if requests > MIN_OVERSIZED_BATCH
+                    && http::root_cause(&error).contains("closed before message completed")
+                {
                     self.lower_batch_limit(requests, None);
                     return Err(Fault::TooMany);
                 }
@@ -577,9 +575,9 @@ pub(super) fn guards(requests: &[&Request]) -> usize {
 }
 
 /// The single request about a block, if there is exactly one. The others only check the block.
-fn alone<'a>(asked: &[&'a Request]) -> Option<&'a Request> {
-    let mut of_blocks = asked.iter().copied().filter(|request| request.anchor != Anchor::None);
-    match (of_blocks.next(), of_blocks.next()) {
+fn sole_anchored<'a>(asked: &[&'a Request]) -> Option<&'a Request> {
+    let mut anchored = asked.iter().copied().filter(|request| request.anchor != Anchor::None);
+    match (anchored.next(), anchored.next()) {
         (alone, None) => alone,
         _ => None,
     }

@@ -37,7 +37,9 @@ impl Clients {
                 }
                 let left_out = clients.report(&check);
                 if round.is_multiple_of(REPEAT_EVERY) {
-                    left_out.iter().for_each(|endpoint| tracing::warn!("{endpoint}"));
+                    for endpoint in &left_out {
+                        tracing::warn!("{endpoint}");
+                    }
                 }
             }
         });

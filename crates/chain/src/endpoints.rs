@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use alloy::primitives::B256;
 
-use super::endpoint::{Endpoint, Fault, LEFT_OUT};
+use super::endpoint::{Endpoint, EndpointSettings, Fault, LEFT_OUT};
 use super::health::Aside;
 use super::{Request, Rpc, RpcConfigError, RpcUrl};
 
@@ -13,7 +13,8 @@ impl Rpc {
     /// Briefly directs the requests about a block to the working endpoint whose turn it is, where turn 0 is the
     /// preferred one. Call it before repeating a request whose answer was incomplete.
     pub fn rotate(&self, block: B256, turn: usize) {
-        let (endpoints, now) = (self.endpoints(), Instant::now());
+        let endpoints = self.endpoints();
+        let now = Instant::now();
         let working = endpoints.iter().filter(|endpoint| !endpoint.chain_id_check.is_left_out(now));
         let working: Vec<_> = working.filter(|endpoint| endpoint.health().paused(now).is_none()).collect();
         let (before, rest) = working.split_at(turn.checked_rem(working.len()).unwrap_or(0));
@@ -32,22 +33,24 @@ impl Rpc {
     pub fn ask_another_first(&self) -> bool {
         let endpoints = self.endpoints();
         let now = Instant::now();
-        let here = || endpoints.iter().filter(|endpoint| !endpoint.chain_id_check.is_left_out(now));
-        if here().count() < 2 {
+        let on_right_chain = || endpoints.iter().filter(|endpoint| !endpoint.chain_id_check.is_left_out(now));
+        if on_right_chain().count() < 2 {
             return false;
         }
         self.head_in_doubt.notify_one();
-        let asked = here().find(|endpoint| {
+        let preferred = on_right_chain().find(|endpoint| {
             let health = endpoint.health();
             health.paused(now).is_none() && !health.is_aside(None, now)
         });
+        let Some(preferred) = preferred else { return false };
         // No block has this hash: it stands for the latest block.
-        asked.inspect(|endpoint| endpoint.set_aside(B256::ZERO, Aside::Contradicts)).is_some()
+        preferred.set_aside(B256::ZERO, Aside::Contradicts);
+        true
     }
 
     /// Whether a request is known to be slow for an endpoint.
     pub(super) fn takes_long(&self, request: &Request) -> bool {
-        self.endpoints().iter().any(|endpoint| endpoint.slow.knows(request))
+        self.endpoints().iter().any(|endpoint| endpoint.slow.contains(request))
     }
 
     /// The present endpoints, in the order of the configuration. Callers keep them until they have their answers.
@@ -63,7 +66,7 @@ impl Rpc {
     pub async fn check_chain_ids(&self) -> Result<(), RpcConfigError> {
         let endpoints = self.endpoints();
         for (endpoint, fault) in verify_chain_id(&endpoints).await {
-            self.warn_of(endpoint, &fault);
+            self.warn_unreachable(endpoint, &fault);
         }
         let error: Option<Vec<_>> = endpoints.iter().map(Endpoint::wrong_chain_error).collect();
         error.and_then(|all| all.into_iter().next()).map_or(Ok(()), Err)
@@ -97,14 +100,20 @@ impl Rpc {
     /// When a URL is invalid, an endpoint is on another chain, or none answers. Then the present endpoints stay.
     pub async fn replace_endpoints(&self, urls: &[RpcUrl]) -> Result<(), RpcConfigError> {
         let chain = self.chain();
-        let endpoints =
-            Endpoint::all(chain, urls, self.timeout(), self.limits(), self.batch(), self.mock_transport.as_ref())?;
+        let settings = EndpointSettings {
+            chain,
+            timeout: self.timeout(),
+            limits: self.limits(),
+            batch: self.batch(),
+            mock_transport: self.mock_transport.as_ref(),
+        };
+        let endpoints = Endpoint::all(urls, settings)?;
         let silent = silent(chain, &endpoints).await?;
         if silent.len() == endpoints.len() {
             return Err(RpcConfigError::NoAnswer { chain, cause: causes(&silent).join("; ") });
         }
         for (endpoint, fault) in silent {
-            self.warn_of(endpoint, &fault);
+            self.warn_unreachable(endpoint, &fault);
         }
         *self.endpoints.write() = endpoints;
         Ok(())
@@ -128,11 +137,12 @@ impl Rpc {
     /// Most requests in a batch that every endpoint accepts, as far as known.
     #[must_use]
     pub fn taken_at_once(&self) -> usize {
-        self.endpoints().iter().map(Endpoint::most).min().unwrap_or_default()
+        self.endpoints().iter().map(Endpoint::batch_limit).min().unwrap_or_default()
     }
 
-    fn warn_of(&self, endpoint: &Endpoint, fault: &Fault) {
-        let (chain, endpoint) = (self.chain(), &endpoint.name);
+    fn warn_unreachable(&self, endpoint: &Endpoint, fault: &Fault) {
+        let chain = self.chain();
+        let endpoint = &endpoint.name;
         tracing::warn!(chain, endpoint, %fault, "an endpoint does not answer; trying it again when needed");
     }
 }

@@ -50,19 +50,25 @@ impl CachedHeader {
     /// Reads a node's answer. `None` if the block does not have this hash.
     fn read(chain: u64, json: &RawValue) -> Option<(B256, Self)> {
         let header: Header = serde_json::from_str(json.get()).ok()?;
-        let (hash, inner) = (header.hash, header.inner);
+        let Header { hash, inner, .. } = header;
         if inner.hash_slow() != hash {
             return None;
         }
         let mut fields: BTreeMap<&str, &RawValue> = serde_json::from_str(json.get()).ok()?;
         fields.retain(|name, _| !matches!(*name, "transactions" | "withdrawals" | "uncles"));
-        // A fork may abolish the filter (EIP-7668): then it is empty in all blocks, and not only in those without logs.
+        // A fork may abolish the bloom (EIP-7668): then it is empty in all blocks, and not only in those without logs.
         let has_full_blooms = ditto_protocol::internal::Chain::of(chain).is_some_and(|chain| chain.has_full_blooms);
         let is_exact = has_full_blooms && (inner.gas_used == 0 || !inner.logs_bloom.is_zero());
-        let (number, parent, state_root) = (inner.number, inner.parent_hash, inner.state_root);
-        let json = to_raw_value(&fields).ok()?;
-        let (access_list_hash, bloom) = (inner.block_access_list_hash, inner.logs_bloom);
-        Some((hash, Self { number, parent, state_root, access_list_hash, json, bloom, is_exact }))
+        let header = Self {
+            number: inner.number,
+            parent: inner.parent_hash,
+            state_root: inner.state_root,
+            access_list_hash: inner.block_access_list_hash,
+            json: to_raw_value(&fields).ok()?,
+            bloom: inner.logs_bloom,
+            is_exact,
+        };
+        Some((hash, header))
     }
 
     /// Whether the block may have logs that match the filter.
@@ -91,14 +97,14 @@ impl Headers {
     }
 
     /// Caches a header that a node returned.
-    pub(crate) fn note(&self, block: &RawValue) {
+    pub(crate) fn insert(&self, block: &RawValue) {
         // The head is asked for more often than it changes.
         if block_hash(block).is_none_or(|hash| self.cache.lock().by_hash.contains_key(&hash)) {
             return;
         }
-        let Some((hash, known)) = CachedHeader::read(self.chain, block) else { return };
+        let Some((hash, header)) = CachedHeader::read(self.chain, block) else { return };
         let mut cache = self.cache.lock();
-        if cache.by_hash.insert(hash, Arc::new(known)).is_none() {
+        if cache.by_hash.insert(hash, Arc::new(header)).is_none() {
             cache.order.push_back(hash);
         }
         while cache.order.len() > CAPACITY {
@@ -117,7 +123,7 @@ impl Headers {
     pub(crate) fn answer(&self, request: &Request) -> Option<Box<RawValue>> {
         #[derive(Deserialize)]
         struct Number(#[serde(with = "alloy::serde::quantity")] u64);
-        let known = match request.method {
+        let header = match request.method {
             "eth_getBlockByHash" => {
                 let (hash, false) = serde_json::from_str(&request.params).ok()? else { return None };
                 self.get(hash)?
@@ -125,11 +131,11 @@ impl Headers {
             "eth_getBlockByNumber" => {
                 let Anchor::Chain(anchor) = request.anchor else { return None };
                 let (Number(number), false) = serde_json::from_str(&request.params).ok()? else { return None };
-                self.line(anchor, number).pop().filter(|known| known.number == number)?
+                self.ancestry(anchor, number).pop().filter(|header| header.number == number)?
             }
             _ => return None,
         };
-        Some(known.json.clone())
+        Some(header.json.clone())
     }
 
     /// Whether a block is an ancestor of another one; `None` if that is not known.
@@ -137,24 +143,26 @@ impl Headers {
         if from.number >= block.number {
             return Some(from == block);
         }
-        let child = self.line(block, from.number + 1).pop().filter(|child| child.number == from.number + 1)?;
+        let child = self.ancestry(block, from.number + 1).pop().filter(|child| child.number == from.number + 1)?;
         Some(child.parent == from.hash)
     }
 
     /// The filter without the blocks at both ends of its range that have no such logs; `None` if no block has any. The
     /// range ends at the anchor or before.
     pub(crate) fn narrow(&self, anchor: BlockNumHash, filter: &LogFilter) -> Option<LogFilter> {
-        let line = self.line(anchor, filter.from);
-        let may_have = line.iter().skip_while(|known| known.number > filter.to).map(|known| known.may_have(filter));
+        let ancestry = self.ancestry(anchor, filter.from);
+        let may_have =
+            ancestry.iter().skip_while(|header| header.number > filter.to).map(|header| header.may_have(filter));
         let may_have: Vec<bool> = may_have.collect();
-        let (mut from, mut to) = (filter.from, filter.to);
-        // The line begins at the anchor. Without the anchor's header it is empty.
+        let mut from = filter.from;
+        let mut to = filter.to;
+        // The ancestry begins at the anchor. Without the anchor's header it is empty.
         let empty = may_have.iter().take_while(|may| !**may).count() as u64;
         if empty > to - from.min(to) {
             return None;
         }
         to -= empty;
-        if line.last().is_some_and(|first| first.number == from) {
+        if ancestry.last().is_some_and(|first| first.number == from) {
             from += may_have.iter().rev().take_while(|may| !**may).count() as u64;
         }
         Some(LogFilter { from, to, ..filter.clone() })
@@ -164,20 +172,21 @@ impl Headers {
     /// may fill them with ones; those are left out.
     pub(crate) fn blooms(&self, anchor: BlockNumHash, until: u64) -> Vec<BlockBloom> {
         let mut hash = anchor.hash;
-        let bloom = |known: Arc<CachedHeader>| {
-            let block = BlockNumHash { number: known.number, hash: std::mem::replace(&mut hash, known.parent) };
-            let is_useful = known.is_exact || known.bloom != Bloom::repeat_byte(u8::MAX);
-            is_useful.then_some(BlockBloom { block, bloom: known.bloom, is_exact: known.is_exact })
+        let bloom = |header: Arc<CachedHeader>| {
+            let block = BlockNumHash { number: header.number, hash: std::mem::replace(&mut hash, header.parent) };
+            let is_useful = header.is_exact || header.bloom != Bloom::repeat_byte(u8::MAX);
+            is_useful.then_some(BlockBloom { block, bloom: header.bloom, is_exact: header.is_exact })
         };
-        self.line(anchor, until).into_iter().filter_map(bloom).collect()
+        self.ancestry(anchor, until).into_iter().filter_map(bloom).collect()
     }
 
     /// A block and its known ancestors, down to this number or to the first one that is not known.
-    fn line(&self, block: BlockNumHash, until: u64) -> Vec<Arc<CachedHeader>> {
+    fn ancestry(&self, block: BlockNumHash, until: u64) -> Vec<Arc<CachedHeader>> {
         let cache = self.cache.lock();
-        let next = |known: &&Arc<CachedHeader>| cache.by_hash.get(&known.parent).filter(|_| known.number > until);
+        let next =
+            |header: &&Arc<CachedHeader>| if header.number > until { cache.by_hash.get(&header.parent) } else { None };
         let first =
-            cache.by_hash.get(&block.hash).filter(|known| known.number == block.number && until <= block.number);
+            cache.by_hash.get(&block.hash).filter(|header| header.number == block.number && until <= block.number);
         std::iter::successors(first, next).cloned().collect()
     }
 }
@@ -215,7 +224,7 @@ mod tests {
 
     fn noted(chain: &[(BlockNumHash, Box<RawValue>)]) -> Headers {
         let headers = Headers::new(1);
-        chain.iter().for_each(|(_, json)| headers.note(json));
+        chain.iter().for_each(|(_, json)| headers.insert(json));
         headers
     }
 
@@ -252,10 +261,10 @@ mod tests {
         let mut lie: Value = serde_json::from_str(json.get()).unwrap();
         lie["timestamp"] = json!("0x7");
         let headers = Headers::new(1);
-        headers.note(&to_raw_value(&lie).unwrap());
-        headers.note(&to_raw_value(&Value::Null).unwrap());
+        headers.insert(&to_raw_value(&lie).unwrap());
+        headers.insert(&to_raw_value(&Value::Null).unwrap());
         assert!(headers.get(of.hash).is_none());
-        headers.note(&json);
+        headers.insert(&json);
         assert!(headers.get(of.hash).is_some());
     }
 

@@ -1,8 +1,7 @@
 //! A chain's recent heads, and the pins that follow from them.
 //!
 //! The [`tracker`] keeps the last blocks of the node's canonical chain. A pin is known as soon as a later block has been
-//! seen or, where no two blocks share a
-//! timestamp, as soon as a block has the pin's exact time.
+//! seen or, where no two blocks share a timestamp, as soon as a block has the pin's exact time.
 
 mod poll;
 mod tracker;
@@ -25,10 +24,10 @@ use crate::stall::{Stall, next_block, no_block_since};
 use crate::{ChainConfig, Request, Rpc, RpcError, subscription};
 
 /// After our block was outvoted, how long to wait for the other endpoints' block before checking again.
-const OUTVOTED: Duration = Duration::from_millis(100);
+const OUTVOTED_PAUSE: Duration = Duration::from_millis(100);
 
 /// A chain counts as active if its last block arrived within this time.
-const COMING: Duration = Duration::from_secs(30);
+const ACTIVE_WITHIN: Duration = Duration::from_secs(30);
 
 /// On a healthy chain, a block arrives within this many seconds of its timestamp.
 const FRESH_SECONDS: u64 = 3;
@@ -42,7 +41,7 @@ pub struct Heads {
     rpc: Arc<Rpc>,
     seen: watch::Receiver<Arc<BTreeMap<u64, Head>>>,
     /// When the last two changes arrived.
-    came: Arc<Mutex<[Option<Instant>; 2]>>,
+    arrivals: Arc<Mutex<[Option<Instant>; 2]>>,
     /// The head's time at the last [`Self::next_second`].
     second: u64,
     /// The pin of the slot that was opened last.
@@ -62,10 +61,10 @@ impl Heads {
 
     fn track(rpc: Arc<Rpc>, poll: Duration, announced: Announcements, stop: CancellationToken) -> Self {
         let (publish, seen) = watch::channel(Arc::new(BTreeMap::new()));
-        let came = Arc::new(Mutex::new([None; 2]));
-        let tracker = Tracker::new(rpc.clone(), announced, publish, came.clone(), poll);
+        let arrivals = Arc::new(Mutex::new([None; 2]));
+        let tracker = Tracker::new(rpc.clone(), announced, publish, arrivals.clone(), poll);
         tokio::spawn(stop.run_until_cancelled_owned(tracker.run()));
-        Self { rpc, seen, came, second: 0, opened: watch::Sender::new(None) }
+        Self { rpc, seen, arrivals, second: 0, opened: watch::Sender::new(None) }
     }
 
     #[must_use]
@@ -90,15 +89,17 @@ impl Heads {
             return format!("no endpoint of chain {chain} has returned a block yet");
         };
         let age = (now_ms / 1_000).saturating_sub(timestamp);
-        let came = *self.came.lock();
-        match came.map(|at| at.map(|at| at.elapsed())) {
+        let arrivals = *self.arrivals.lock();
+        match arrivals.map(|at| at.map(|at| at.elapsed())) {
             // The first poll finds a block even on a chain that no longer makes any. A block that was fresh when it came shows that
             // the clock is right.
-            [Some(_), Some(ago)] if ago < COMING && age.saturating_sub(ago.as_secs()) > FRESH_SECONDS => format!(
-                "this machine's clock is ahead of chain {chain}, or the node is behind it: block {number} came {} s ago, and is {age} s old by \
+            [Some(_), Some(ago)] if ago < ACTIVE_WITHIN && age.saturating_sub(ago.as_secs()) > FRESH_SECONDS => {
+                format!(
+                    "this machine's clock is ahead of chain {chain}, or the node is behind it: block {number} came {} s ago, and is {age} s old by \
                  this clock",
-                ago.as_secs()
-            ),
+                    ago.as_secs()
+                )
+            }
             // Only a second block shows whether the clock is right.
             [None, _] => format!(
                 "chain {chain} has had {}: it makes none, its node hears of none, or this machine's clock is ahead. The newest is {number}",
@@ -114,7 +115,7 @@ impl Heads {
     /// Detects a stall of the chain or its node, given the local time `now_ms`.
     #[must_use]
     pub fn stall(&self, now_ms: u64) -> Option<Stall> {
-        let [before, last] = *self.came.lock();
+        let [before, last] = *self.arrivals.lock();
         let age = |head: Head| Duration::from_secs((now_ms / 1_000).saturating_sub(head.timestamp));
         // The first poll finds a block even on a chain that no longer makes any.
         let silence = before.and(last).map(|last| last.elapsed()).or_else(|| self.latest().map(age))?;
@@ -167,7 +168,8 @@ impl Heads {
         self.last_at(seconds, false).await
     }
 
-    /// Whether no block has the timestamp of its parent. A local chain's owner chooses that.
+    /// Whether no block has the timestamp of its parent. A local chain's block time is configurable, so the recent blocks must
+    /// confirm it.
     fn has_unique_times(&self, blocks: &BTreeMap<u64, Head>) -> bool {
         let mut times = blocks.values().rev().map(|head| head.timestamp);
         let span = times.next().zip(times.nth(PACE_BLOCKS as usize - 1)).map(|(last, first)| last.abs_diff(first));
@@ -196,7 +198,7 @@ impl Heads {
                     }
                     // The endpoint that reported our block is set aside by now; the next poll brings the others'
                     // block.
-                    if let Ok(Err(_ended)) = tokio::time::timeout(OUTVOTED, seen.changed()).await {
+                    if let Ok(Err(_ended)) = tokio::time::timeout(OUTVOTED_PAUSE, seen.changed()).await {
                         return None;
                     }
                 }
@@ -217,7 +219,7 @@ pub fn subscribe_heads(rpc: Arc<Rpc>, config: &ChainConfig, stop: CancellationTo
 /// When the newest block arrived. `None` for the first one, which may be of any age.
 #[must_use]
 pub fn head_arrival(heads: &Heads) -> Option<Instant> {
-    let [before, last] = *heads.came.lock();
+    let [before, last] = *heads.arrivals.lock();
     before.and(last)
 }
 
@@ -262,6 +264,7 @@ pub async fn stall(rpc: &Rpc) -> Option<Stall> {
     let age = SystemClock.now_ms().saturating_sub(newest.timestamp.saturating_mul(1_000));
     let stall = Stall::after(Duration::from_millis(age), &blocks)?;
     tokio::time::sleep(next_block(&blocks)).await;
+    // If the node stops answering, no new block is known, so the stall stands.
     let moves = advance(rpc, &mut blocks).await.unwrap_or_default();
     (!moves).then_some(stall)
 }

@@ -9,11 +9,11 @@ use backon::{BackoffBuilder, ExponentialBackoff, ExponentialBuilder};
 use super::RpcLimits;
 
 /// Blocks for which a set-aside endpoint is remembered: more than the pins of overlapping slots.
-const ASIDE: usize = 8;
+const MAX_ASIDE: usize = 8;
 /// An endpoint that is missing a block may only lag, and have it soon.
-const UNKNOWN: Duration = Duration::from_millis(500);
+const UNKNOWN_PAUSE: Duration = Duration::from_millis(500);
 /// An endpoint with another block is on a fork, and stays there for a while.
-const CONTRADICTS: Duration = Duration::from_secs(10);
+const CONTRADICTS_PAUSE: Duration = Duration::from_secs(10);
 
 /// Why an endpoint is paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,7 +46,7 @@ impl Aside {
 
 #[derive(Debug)]
 pub(super) struct Health {
-    rules: ExponentialBuilder,
+    backoff: ExponentialBuilder,
     longest: Duration,
     paused: Option<(PauseReason, Instant)>,
     /// The remaining pauses, while failures follow each other.
@@ -57,27 +57,27 @@ pub(super) struct Health {
 impl Health {
     pub(super) fn new(limits: &RpcLimits) -> Self {
         let longest = Duration::from_millis(limits.backoff_max_ms);
-        let rules = ExponentialBuilder::new()
+        let backoff = ExponentialBuilder::new()
             .with_min_delay(Duration::from_millis(limits.backoff_ms))
             .with_max_delay(longest)
             .with_jitter()
             .without_max_times();
-        Self { rules, longest, paused: None, pauses: None, aside: Vec::new() }
+        Self { backoff, longest, paused: None, pauses: None, aside: Vec::new() }
     }
 
     /// Records a failure: the endpoint is paused, longer with every consecutive failure, and at least as long as it
     /// asked for. Returns whether it was healthy before.
     pub(super) fn failed(&mut self, why: PauseReason, asked: Option<Duration>, now: Instant) -> bool {
-        let well = self.pauses.is_none();
+        let was_healthy = self.pauses.is_none();
         // Concurrent batches that fail together count as one failure.
         if self.paused.is_some_and(|(_, until)| until > now) {
-            return well;
+            return was_healthy;
         }
-        let pause = self.pauses.get_or_insert_with(|| self.rules.build()).next().unwrap_or(self.longest);
+        let pause = self.pauses.get_or_insert_with(|| self.backoff.build()).next().unwrap_or(self.longest);
         // Jitter also ends at twice the longest pause.
         let pause = pause.max(asked.unwrap_or_default()).min(self.longest * 2);
         self.paused = Some((why, now + pause));
-        well
+        was_healthy
     }
 
     /// Records an answer. Returns whether the endpoint had failed before. A pause for a rate limit continues, because
@@ -94,27 +94,27 @@ impl Health {
 
     /// Sets the endpoint aside for this block. Returns whether that is new.
     pub(super) fn set_aside(&mut self, block: B256, why: Aside, now: Instant) -> bool {
-        let is_new = !self.aside.iter().any(|(known, reason, _)| *known == block && *reason == why);
-        self.aside.retain(|(known, ..)| *known != block);
-        if self.aside.len() == ASIDE {
+        let is_new = !self.aside.iter().any(|(hash, reason, _)| *hash == block && *reason == why);
+        self.aside.retain(|(hash, ..)| *hash != block);
+        if self.aside.len() == MAX_ASIDE {
             self.aside.remove(0);
         }
-        let pause = if why == Aside::Unknown { UNKNOWN } else { CONTRADICTS };
+        let pause = if why == Aside::Unknown { UNKNOWN_PAUSE } else { CONTRADICTS_PAUSE };
         self.aside.push((block, why, now + pause));
         is_new
     }
 
     /// Records that the endpoint has this block.
     pub(super) fn agrees(&mut self, block: B256) {
-        self.aside.retain(|(known, ..)| *known != block);
+        self.aside.retain(|(hash, ..)| *hash != block);
     }
 
     /// Whether the endpoint is set aside for this block or, without a block, whether it is on another fork.
     pub(super) fn is_aside(&self, block: Option<B256>, now: Instant) -> bool {
-        self.aside.iter().any(|(known, why, until)| {
+        self.aside.iter().any(|(hash, why, until)| {
             *until > now
                 && match block {
-                    Some(block) => *known == block,
+                    Some(block) => *hash == block,
                     None => *why == Aside::Contradicts,
                 }
         })
@@ -168,12 +168,12 @@ mod tests {
         assert!(!health.is_aside(None, now), "an endpoint that lags may answer all other requests");
         assert!(health.set_aside(one, Aside::Contradicts, now));
         assert!(health.is_aside(None, now), "an endpoint on another fork may answer none");
-        assert!(!health.is_aside(Some(one), now + CONTRADICTS));
+        assert!(!health.is_aside(Some(one), now + CONTRADICTS_PAUSE));
         health.agrees(one);
         assert!(!health.is_aside(Some(one), now) && !health.is_aside(None, now));
         for byte in 0..=u8::MAX {
             health.set_aside(B256::repeat_byte(byte), Aside::Unknown, now);
         }
-        assert_eq!(health.aside.len(), ASIDE);
+        assert_eq!(health.aside.len(), MAX_ASIDE);
     }
 }

@@ -10,7 +10,7 @@ use crate::obstacle::Obstacle;
 
 /// Part of rustls's error if a server answers without TLS.
 const NO_TLS: &str = "InvalidContentType";
-/// Part of all its errors about a server's certificate.
+/// Part of all of rustls's errors about a server's certificate.
 const BAD_CERTIFICATE: &str = "certificate";
 /// Fragments of TLS errors, each with an explanation for operators.
 const CERTIFICATES: [(&str, &str); 5] = [
@@ -91,7 +91,7 @@ fn cause(error: reqwest::Error) -> String {
     let error = error.without_url();
     match root_cause(&error) {
         cause if cause.is_empty() => error.to_string(),
-        cause => in_words(&cause).map_or_else(|| format!("{error}: {cause}"), str::to_owned),
+        cause => explain_tls_error(&cause).map_or_else(|| format!("{error}: {cause}"), str::to_owned),
     }
 }
 
@@ -113,7 +113,7 @@ pub(super) fn obstacle(error: &reqwest::Error) -> Option<Obstacle> {
     }
 }
 
-fn in_words(cause: &str) -> Option<&'static str> {
+fn explain_tls_error(cause: &str) -> Option<&'static str> {
     if cause.contains(NO_TLS) {
         return Some("this address uses plain HTTP: write http:// for https://");
     }
@@ -128,9 +128,9 @@ mod tests {
     fn an_expired_certificate_and_a_wrong_clock_look_the_same() {
         let text = "invalid peer certificate: certificate expired: verification time 1798100000 (UNIX), but certificate is not valid after \
                     1796083200 (2016800 seconds ago)";
-        assert!(in_words(text).is_some_and(|words| words.contains("has expired") && words.contains("clock")));
-        let self_signed = in_words("invalid peer certificate: Other(OtherError(CaUsedAsEndEntity))");
+        assert!(explain_tls_error(text).is_some_and(|words| words.contains("has expired") && words.contains("clock")));
+        let self_signed = explain_tls_error("invalid peer certificate: Other(OtherError(CaUsedAsEndEntity))");
         assert!(self_signed.is_some_and(|words| words.contains("CA:FALSE")));
-        assert_eq!(in_words("connection refused"), None);
+        assert_eq!(explain_tls_error("connection refused"), None);
     }
 }

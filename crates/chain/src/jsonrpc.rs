@@ -76,14 +76,14 @@ pub(super) fn replies(body: &[u8], first: u64, count: usize) -> Result<Vec<Reply
             }
             (id, ResponsePayload::Success(_)) => return Err(Refusal::Garbled(format!("a result with id {id}"))),
             (_, ResponsePayload::Failure(error)) => {
-                return Err(Refusal::Error(unless_in_parts(NodeError::of_batch(&error))?));
+                return Err(Refusal::Error(unless_in_parts(NodeError::for_batch(&error))?));
             }
         };
         by_id
             .entry(id)
-            .and_modify(|known| {
-                if !known.same(&reply) {
-                    *known = Reply::None
+            .and_modify(|earlier| {
+                if !earlier.same(&reply) {
+                    *earlier = Reply::None
                 }
             })
             .or_insert(reply);

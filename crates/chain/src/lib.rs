@@ -149,7 +149,7 @@ pub mod internal {
     pub use crate::intent::Intent;
     pub use crate::old_state::call_at;
     pub use crate::pager::{Page, Pager, page_blocks};
-    pub use crate::refusals::{in_words as refusal_in_words, of_module as refusal_of_module};
+    pub use crate::refusals::{refusal_in_words, refusal_of_module};
     pub use crate::released_code::released;
     pub use crate::spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
     pub use crate::url::optional_list as optional_urls;

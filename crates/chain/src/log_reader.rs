@@ -99,7 +99,7 @@ impl<'a> Reader<'a> {
 impl Unverified {
     /// The answer to a narrower filter.
     pub(super) fn part(&self, filter: &LogFilter) -> Self {
-        let logs = self.logs.iter().filter(|log| filter.admits_log(log)).cloned().collect();
+        let logs = self.logs.iter().filter(|log| filter.matches_log(log)).cloned().collect();
         Self { logs, is_guarded: self.is_guarded }
     }
 }
@@ -148,7 +148,7 @@ impl Rpc {
     /// As [`Self::ask`].
     pub async fn is_ancestor(&self, block: BlockNumHash, anchor: BlockNumHash) -> Result<bool, RpcError> {
         match self.descends(anchor, block) {
-            Some(known) => Ok(known),
+            Some(is_ancestor) => Ok(is_ancestor),
             None => Ok(self.ancestor(anchor, block.number).await? == block),
         }
     }

@@ -1,4 +1,4 @@
-//! The searches of logs that callers use, each a way to turn the [`Pager`]'s pages.
+//! The public searches for logs. Each reads its range in pages, through a [`Pager`].
 
 use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;

@@ -82,7 +82,7 @@ impl LogFilter {
         Request::new("eth_getLogs", &serde_json::json!([filter])).anchored(Anchor::Chain(anchor))
     }
 
-    pub(super) fn admits_log(&self, log: &Log) -> bool {
+    pub(super) fn matches_log(&self, log: &Log) -> bool {
         log.block_number.is_some_and(|block| self.matches(block, log.address(), log.topics()))
     }
 
@@ -99,9 +99,9 @@ impl LogFilter {
     /// Whether a block with this bloom may have matching logs.
     pub(super) fn may_match(&self, bloom: &Bloom) -> bool {
         let has = |bytes: &[u8]| bloom.contains_input(BloomInput::Raw(bytes));
-        let by_one = |topic: &Vec<B256>| topic.is_empty() || topic.iter().any(|value| has(value.as_slice()));
-        let of_one = self.address.is_empty() || self.address.iter().any(|address| has(address.as_slice()));
-        of_one && self.topics.iter().all(by_one)
+        let may_have_topic = |topic: &Vec<B256>| topic.is_empty() || topic.iter().any(|value| has(value.as_slice()));
+        let may_have_address = self.address.is_empty() || self.address.iter().any(|address| has(address.as_slice()));
+        may_have_address && self.topics.iter().all(may_have_topic)
     }
 
     /// Reads, sorts and checks a node's response.
@@ -113,24 +113,24 @@ impl LogFilter {
     pub(super) fn validate(&self, chain: u64, anchor: BlockNumHash, mut logs: Vec<Log>) -> Result<Vec<Log>, RpcError> {
         let wrong = |cause: &str| Err(RpcError::shape(chain, cause));
         for log in &logs {
-            let (false, Some(number), Some(hash), Some(_), Some(_)) =
-                (log.removed, log.block_number, log.block_hash, log.transaction_hash, log.log_index)
-            else {
-                return wrong("a log is removed or has no position in the chain");
+            let has_position = !log.removed && log.transaction_hash.is_some() && log.log_index.is_some();
+            let (number, hash) = match (log.block_number, log.block_hash) {
+                (Some(number), Some(hash)) if has_position => (number, hash),
+                _ => return wrong("a log is removed or has no position in the chain"),
             };
-            if !self.admits_log(log) || (number == anchor.number && hash != anchor.hash) {
+            if !self.matches_log(log) || (number == anchor.number && hash != anchor.hash) {
                 return wrong(&format!("a log of block {number} that was not asked for"));
             }
         }
         logs.sort_by_key(|log| (log.block_number, log.log_index));
-        let twice = logs.windows(2).any(|pair| match pair {
+        let has_duplicates = logs.windows(2).any(|pair| match pair {
             [one, two] => {
                 one.block_number == two.block_number
                     && (one.log_index == two.log_index || one.block_hash != two.block_hash)
             }
             _ => false,
         });
-        if twice {
+        if has_duplicates {
             return wrong("two logs have the same position, or two blocks the same number");
         }
         Ok(logs)

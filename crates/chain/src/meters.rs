@@ -10,12 +10,12 @@ use super::health::Aside;
 
 pub(super) struct Meters {
     pub seconds: Histogram,
-    /// Of the bodies that are sent and received.
+    /// The bytes of the bodies that are sent and received.
     pub bytes: Counter,
     requests: Counter,
-    /// The same by method, because providers charge different prices.
+    /// The requests by method, because providers charge different prices.
     by_method: Mutex<HashMap<&'static str, Counter>>,
-    /// In the order of the kinds.
+    /// One counter for each kind of failure, in the order that [`Self::new`] got.
     pub failures: Vec<Counter>,
     pub aside: [Counter; Aside::ALL.len()],
     pub false_state: Counter,

@@ -6,7 +6,7 @@
 use alloy::primitives::Bytes;
 use alloy::rpc::json_rpc::ErrorPayload;
 
-use crate::refused::{InParts, in_parts, of_whole_batch};
+use crate::refused::{InParts, in_parts, split_for_batch_error};
 
 /// JSON-RPC code of a failed execution (EIP-1474).
 const EXECUTION: i64 = 3;
@@ -77,10 +77,10 @@ impl NodeError {
     }
 
     /// An error that belongs to no single request.
-    pub(crate) fn of_batch(error: &ErrorPayload) -> Self {
+    pub(crate) fn for_batch(error: &ErrorPayload) -> Self {
         let mut classified = Self::new(error);
         if classified.kind == Kind::Other {
-            classified.kind = of_whole_batch(error).map_or(Kind::Other, Kind::InParts);
+            classified.kind = split_for_batch_error(error).map_or(Kind::Other, Kind::InParts);
         }
         classified
     }
@@ -165,7 +165,7 @@ mod tests {
                 (-32_015, "VM execution error: "),
             ] {
                 let error = payload(code, &format!("{preface}{reason}"));
-                for NodeError { kind, code, message } in [NodeError::new(&error), NodeError::of_batch(&error)] {
+                for NodeError { kind, code, message } in [NodeError::new(&error), NodeError::for_batch(&error)] {
                     assert!(matches!(kind, Kind::Reverted(_) | Kind::Execution), "{message}: {kind:?}");
                     assert!(!is_pruned(code, &message), "{message}");
                 }

@@ -1,4 +1,4 @@
-//! The causes of an endpoint's silence that have a remedy of their own.
+//! The known reasons why an endpoint does not answer. Each has its own remedy.
 
 /// Why an endpoint does not answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! Tells a search that fails because of its filter from an endpoint that fails all searches.
+//! Distinguishes a search that fails because of its filter from an outage of the endpoint.
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::Address;

@@ -92,7 +92,10 @@ impl Rejection {
 }
 
 fn decode<E: SolEvent>(topics: &[B256], data: &[u8]) -> Option<E> {
-    (topics.first() == Some(&E::SIGNATURE_HASH)).then(|| E::decode_raw_log(topics.iter().copied(), data).ok())?
+    if topics.first() != Some(&E::SIGNATURE_HASH) {
+        return None;
+    }
+    E::decode_raw_log(topics.iter().copied(), data).ok()
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ use crate::wasm_rpc::Reader;
 use crate::{LogFilter, Rpc, RpcError};
 
 /// Most pages in one batch, where they share a round trip and the two guards. Many endpoints accept ten requests.
-const AT_ONCE: usize = 8;
+const MAX_PAGES_PER_BATCH: usize = 8;
 /// After this many logs, the next batch has one page, to bound its answer.
 const MANY_LOGS: usize = 1_000;
 /// If a page of at most this many blocks gets no answer, an outage is likelier than a timeout. It is not repeated at once.
@@ -41,7 +41,7 @@ pub struct Pager {
     /// A bound after a page without an answer.
     most_blocks: u64,
     /// Pages in the next batch.
-    together: usize,
+    pages_per_batch: usize,
     pages: usize,
     most_pages: usize,
 }
@@ -64,7 +64,7 @@ impl Pager {
     /// For a caller that stops after this many pages.
     #[must_use]
     pub fn limited(most_pages: usize) -> Self {
-        Self { own: None, first_blocks: FIRST_BLOCKS, most_blocks: u64::MAX, together: 1, pages: 0, most_pages }
+        Self { own: None, first_blocks: FIRST_BLOCKS, most_blocks: u64::MAX, pages_per_batch: 1, pages: 0, most_pages }
     }
 
     /// Lets it try the whole range first, unless the endpoint is known to have a limit.
@@ -103,9 +103,9 @@ impl Pager {
             let mut size = self.own.unwrap_or_else(|| *learned.lock());
             let blocks =
                 size.next(self.first_blocks).min(self.most_blocks).min(reader.rpc.limits().log_blocks).min(wanted);
-            let together = if blocks <= size.accepted { self.together } else { 1 };
+            let pages_per_batch = if blocks <= size.accepted { self.pages_per_batch } else { 1 };
             let parts =
-                parts(filter, blocks, end).take(together.min(self.most_pages.saturating_sub(self.pages)).max(1));
+                parts(filter, blocks, end).take(pages_per_batch.min(self.most_pages.saturating_sub(self.pages)).max(1));
             let parts: Vec<LogFilter> = parts.collect();
             let error = match self.join(&parts, reader.read(&parts).await) {
                 Ok(page) => {
@@ -135,7 +135,7 @@ impl Pager {
 
     /// Joins the pages before the first error.
     fn join(&mut self, parts: &[LogFilter], answers: Vec<Result<Vec<Log>, RpcError>>) -> Result<Page, RpcError> {
-        let together = std::mem::replace(&mut self.together, 1);
+        let pages_per_batch = std::mem::replace(&mut self.pages_per_batch, 1);
         let mut page = Page { from: u64::MAX, to: 0, logs: Vec::new() };
         for (index, (part, answer)) in parts.iter().zip(answers).enumerate() {
             let logs = match answer {
@@ -149,7 +149,7 @@ impl Pager {
             self.pages += 1;
         }
         if page.logs.len() < MANY_LOGS {
-            self.together = AT_ONCE.min(2 * together);
+            self.pages_per_batch = MAX_PAGES_PER_BATCH.min(2 * pages_per_batch);
         }
         Ok(page)
     }

@@ -21,7 +21,7 @@ use super::{Answer, Gathering, Request, Rpc, RpcError};
 
 /// Number of parts into which a cancelled batch is split. A hundred requests reach single ones in two steps, and
 /// one slow call among them costs some twenty extra requests.
-const PARTS: usize = 16;
+const SPLIT_PARTS: usize = 16;
 
 /// A request, with its creation time and its caller.
 pub(super) struct Waiting {
@@ -52,7 +52,7 @@ pub(super) fn start(rpc: &Arc<Rpc>, batch: usize) -> mpsc::Sender<Waiting> {
     let permits = rpc.limits().concurrency;
     let slow = open(rpc, 1, permits.div_ceil(4), Vec::new());
     let alone = open(rpc, 1, permits.div_ceil(2), vec![slow.clone()]);
-    let few = open(rpc, batch.div_ceil(PARTS), permits.div_ceil(2), vec![alone, slow.clone()]);
+    let few = open(rpc, batch.div_ceil(SPLIT_PARTS), permits.div_ceil(2), vec![alone, slow.clone()]);
     // Sized for the current endpoints. Each endpoint also has its own limit, including those that a reload adds.
     open(rpc, batch, permits.saturating_mul(rpc.width()), vec![few, slow])
 }
@@ -97,12 +97,12 @@ async fn gather(lane: Arc<Lane>, mut queue: mpsc::Receiver<Waiting>) {
                 _ => by_block.entry(waiting.request.anchor.hash()).or_default().push(waiting),
             }
         }
-        for together in by_block.into_values() {
+        for batch in by_block.into_values() {
             // The semaphore is never closed.
             let Ok(permit) = lane.permits.clone().acquire_owned().await else { return };
             let lane = lane.clone();
             tokio::spawn(async move {
-                lane.ask(together).await;
+                lane.ask(batch).await;
                 drop(permit);
             });
         }
@@ -111,11 +111,11 @@ async fn gather(lane: Arc<Lane>, mut queue: mpsc::Receiver<Waiting>) {
 
 impl Lane {
     /// Sends a batch. The requests of a cancelled batch go to the next lane; a single request is never cancelled.
-    async fn ask(&self, mut together: Vec<Waiting>) {
-        metrics::histogram!("ditto_rpc_batch_requests").record(together.len() as f64);
+    async fn ask(&self, mut batch: Vec<Waiting>) {
+        metrics::histogram!("ditto_rpc_batch_requests").record(batch.len() as f64);
         let answers = {
             let (requests, closed): (Vec<&Request>, Vec<_>) =
-                together.iter_mut().map(|waiting| (&waiting.request, waiting.asker.closed())).unzip();
+                batch.iter_mut().map(|waiting| (&waiting.request, waiting.asker.closed())).unzip();
             let abandoned = async {
                 for closed in closed {
                     closed.await;
@@ -130,9 +130,13 @@ impl Lane {
             }
         };
         if let Some(answers) = answers {
-            together.into_iter().zip(answers).for_each(|(waiting, answer)| waiting.respond(answer));
+            for (waiting, answer) in batch.into_iter().zip(answers) {
+                waiting.respond(answer);
+            }
         } else if let Some(next) = self.next.first() {
-            together.into_iter().for_each(|waiting| self.pass_on(next, waiting));
+            for waiting in batch {
+                self.pass_on(next, waiting);
+            }
         }
     }
 

@@ -5,25 +5,27 @@ use crate::bindings::validator_module::DittoValidatorModule::DittoValidatorModul
 use alloy::sol_types::{Revert, SolError, SolInterface};
 
 /// Longest text from another contract that is shown.
-const SHOWN: usize = 300;
+const MAX_SHOWN_CHARS: usize = 300;
 /// `FailedCall()`: the error of OpenZeppelin's library, which accounts use, for a call that reverted without data.
 const FAILED_CALL: [u8; 4] = [0xd6, 0xbd, 0xa2, 0x75];
 
 /// Explains an error of the EntryPoint or of the validator module; `None` for other data.
 #[must_use]
-pub fn in_words(data: &[u8]) -> Option<String> {
+pub fn refusal_in_words(data: &[u8]) -> Option<String> {
     if let Ok(failed) = FailedOp::abi_decode(data) {
-        return Some(of_entry_point(&failed.reason));
+        return Some(explain_entry_point_code(&failed.reason));
     }
     if let Ok(failed) = FailedOpWithRevert::abi_decode(data) {
-        let why =
-            of_module(&failed.inner).or_else(|| Revert::abi_decode(&failed.inner).ok().map(|revert| revert.reason));
+        let why = refusal_of_module(&failed.inner)
+            .or_else(|| Revert::abi_decode(&failed.inner).ok().map(|revert| revert.reason));
         return Some(match why {
             Some(why) => printable(&why),
-            None if failed.inner.is_empty() => format!("{}, without a reason", of_entry_point(&failed.reason)),
+            None if failed.inner.is_empty() => {
+                format!("{}, without a reason", explain_entry_point_code(&failed.reason))
+            }
             None => {
                 let inner = alloy::hex::encode_prefixed(&failed.inner[..failed.inner.len().min(68)]);
-                format!("{} ({inner})", of_entry_point(&failed.reason))
+                format!("{} ({inner})", explain_entry_point_code(&failed.reason))
             }
         });
     }
@@ -33,11 +35,11 @@ pub fn in_words(data: &[u8]) -> Option<String> {
                 .into(),
         );
     }
-    of_module(data)
+    refusal_of_module(data)
 }
 
 /// The EntryPoint's text, and the meaning of its code.
-fn of_entry_point(reason: &str) -> String {
+fn explain_entry_point_code(reason: &str) -> String {
     let reason = printable(reason);
     let meaning = match reason.get(..4) {
         Some("AA21") => "the account's deposit and balance do not pay for the operation's gas",
@@ -55,21 +57,21 @@ fn of_entry_point(reason: &str) -> String {
 
 /// Explains an error of the validator module. The error's name comes first, so that it can be looked up.
 #[must_use]
-pub fn of_module(data: &[u8]) -> Option<String> {
+pub fn refusal_of_module(data: &[u8]) -> Option<String> {
     let refusal = Refusal::abi_decode(data).ok()?;
     Some(match &refusal {
-        Refusal::BudgetExceeded(of) => format!(
+        Refusal::BudgetExceeded(error) => format!(
             "BudgetExceeded: the run would spend more than budget {} of the session allows, {} (counted: {}). A day's \
              budget begins again at 00:00 UTC",
-            of.budget, of.limit, of.amount
+            error.budget, error.limit, error.amount
         ),
-        Refusal::CallOutOfLimits(of) => format!(
+        Refusal::CallOutOfLimits(error) => format!(
             "CallOutOfLimits: the session's limits do not allow call {}, to {}: its arguments or its value are outside",
-            of.index, of.target
+            error.index, error.target
         ),
-        Refusal::FeeOutOfLimits(of) => format!(
+        Refusal::FeeOutOfLimits(error) => format!(
             "FeeOutOfLimits: the run's gas could cost {} wei, and the session allows {} (`max_fees_per_day` in the policy)",
-            of.fee, of.limit
+            error.fee, error.limit
         ),
         Refusal::WindowTooLong(_) => {
             "WindowTooLong: the operation would be valid for more than a day, which a session with a daily budget refuses"
@@ -83,13 +85,13 @@ pub fn of_module(data: &[u8]) -> Option<String> {
         Refusal::OccurrenceAlreadySpent(_) => {
             "OccurrenceAlreadySpent: this run was executed before, and nothing executes twice".into()
         }
-        Refusal::TargetRefused(of) => format!(
+        Refusal::TargetRefused(error) => format!(
             "TargetRefused: no session may call {}: the account itself, its modules and the EntryPoint are the owner's",
-            of.target
+            error.target
         ),
-        Refusal::TooManySessions(of) => format!(
+        Refusal::TooManySessions(error) => format!(
             "TooManySessions: the account has {} sessions, and the module keeps no more. `workflow revoke` ends all of them",
-            of.limit
+            error.limit
         ),
         Refusal::NotInstalled(_) => "NotInstalled: the account has not installed the DittoValidatorModule".into(),
         Refusal::SessionWindowEmpty(_) => "SessionWindowEmpty: the session would end before it begins".into(),
@@ -103,7 +105,7 @@ pub fn of_module(data: &[u8]) -> Option<String> {
 
 /// One line without control characters: another contract may have written the text.
 fn printable(text: &str) -> String {
-    text.chars().filter(|c| !c.is_control()).take(SHOWN).collect()
+    text.chars().filter(|c| !c.is_control()).take(MAX_SHOWN_CHARS).collect()
 }
 
 #[cfg(test)]
@@ -116,7 +118,7 @@ mod tests {
 
     fn refused(inner: Vec<u8>) -> String {
         let reason = "AA23 reverted".to_owned();
-        in_words(&FailedOpWithRevert { opIndex: U256::ZERO, reason, inner: inner.into() }.abi_encode()).unwrap()
+        refusal_in_words(&FailedOpWithRevert { opIndex: U256::ZERO, reason, inner: inner.into() }.abi_encode()).unwrap()
     }
 
     #[test]
@@ -124,14 +126,14 @@ mod tests {
         let exceeded = Module::BudgetExceeded { budget: U256::from(2), amount: U256::from(30), limit: U256::from(25) };
         let released = "BudgetExceeded: the run would spend more than budget 2 of the session allows, 25 (counted: 30). A day's \
                         budget begins again at 00:00 UTC";
-        assert_eq!(of_module(&exceeded.abi_encode()).unwrap(), released);
+        assert_eq!(refusal_of_module(&exceeded.abi_encode()).unwrap(), released);
     }
 
     #[test]
     fn an_exhausted_budget_is_explained() {
         let (budget, amount, limit) = (U256::from(2), U256::from(30), U256::from(25));
         let exceeded = Module::BudgetExceeded { budget, amount, limit }.abi_encode();
-        for message in [refused(exceeded.clone()), in_words(&exceeded).unwrap()] {
+        for message in [refused(exceeded.clone()), refusal_in_words(&exceeded).unwrap()] {
             assert!(
                 message.contains("budget 2") && message.contains("25") && message.contains("00:00 UTC"),
                 "{message}"
@@ -148,12 +150,13 @@ mod tests {
 
     #[test]
     fn the_entry_point_s_codes_have_a_meaning_and_other_data_has_none() {
-        let failed = |reason: &str| in_words(&FailedOp { opIndex: U256::ZERO, reason: reason.into() }.abi_encode());
+        let failed =
+            |reason: &str| refusal_in_words(&FailedOp { opIndex: U256::ZERO, reason: reason.into() }.abi_encode());
         assert!(failed("AA21 didn't pay prefund").unwrap().starts_with("AA21 didn't pay prefund: the account's"));
         assert_eq!(failed("new\ncode").unwrap(), "newcode");
         assert!(refused(vec![1, 2]).contains("0x0102"));
-        assert_eq!((in_words(&[1, 2, 3, 4]), in_words(&[])), (None, None));
+        assert_eq!((refusal_in_words(&[1, 2, 3, 4]), refusal_in_words(&[])), (None, None));
         let selector = &alloy::primitives::keccak256("FailedCall()")[..4];
-        assert!(in_words(selector).unwrap().contains("not have this function"));
+        assert!(refusal_in_words(selector).unwrap().contains("not have this function"));
     }
 }

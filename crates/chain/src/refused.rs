@@ -40,13 +40,13 @@ pub(super) fn in_parts(error: &ErrorPayload) -> Option<InParts> {
     names_limit.then(|| InParts::TooMany(number(&message).or_else(|| number(data))))
 }
 
-/// The same for an error that belongs to no single request. Whatever it says about a batch, smaller ones may work.
-pub(super) fn of_whole_batch(error: &ErrorPayload) -> Option<InParts> {
+/// Like [`in_parts`], for an error that belongs to no single request. Whatever it says about a batch, smaller ones may work.
+pub(super) fn split_for_batch_error(error: &ErrorPayload) -> Option<InParts> {
     let message = error.message.to_lowercase();
     if message.contains("batch") {
         return Some(InParts::TooMany(number(&message)));
     }
-    // The parts separate the refused search from the other requests.
+    // Splitting the batch separates a refused search for logs from the other requests.
     message.contains("range").then_some(InParts::TooLong)
 }
 
@@ -97,7 +97,7 @@ mod tests {
     #[test]
     fn a_refusal_of_a_whole_batch_need_not_say_why() {
         let of = |message: &str| {
-            of_whole_batch(&serde_json::from_value(json!({ "code": -32600, "message": message })).unwrap())
+            split_for_batch_error(&serde_json::from_value(json!({ "code": -32600, "message": message })).unwrap())
         };
         assert_eq!(of("Your plan has batches of 5"), Some(InParts::TooMany(Some(5))));
         assert_eq!(of("unauthorized"), None);

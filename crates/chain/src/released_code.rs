@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::{Request, Rpc, RpcError, at};
 
-const KNOWN: &str = include_str!("../../../abi/code.txt");
+const RELEASED_CODE: &str = include_str!("../../../abi/code.txt");
 
 /// The values at all uses of immutables, if the address has some release's code for the contract with this name.
 ///
@@ -19,11 +19,14 @@ pub async fn released(rpc: &Rpc, name: &str, address: Address, block: B256) -> R
 }
 
 fn immutables(name: &str, code: &[u8]) -> Option<Vec<B256>> {
-    KNOWN.lines().find_map(|line| {
+    RELEASED_CODE.lines().find_map(|line| {
         let mut fields = line.split(' ').skip(1);
-        fields.next().filter(|known| *known == name)?;
+        if fields.next()? != name {
+            return None;
+        }
         let hash: B256 = fields.next()?.parse().ok()?;
-        let (mut masked, mut values) = (code.to_vec(), Vec::new());
+        let mut masked = code.to_vec();
+        let mut values = Vec::new();
         for offset in fields {
             let word = masked.get_mut(offset.parse::<usize>().ok()?..)?.get_mut(..32)?;
             values.push(B256::from_slice(word));

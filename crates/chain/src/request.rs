@@ -18,7 +18,7 @@ pub const CALL_GAS: &str = "0x1c9c380";
 pub type Answer = Result<Box<RawValue>, RpcError>;
 
 /// Most characters that are kept of an endpoint's error text.
-const TEXT: usize = 200;
+const MAX_ERROR_CHARS: usize = 200;
 /// The cause in [`RpcError::Transport`] after a rate limit has outlasted the wait. The released enum cannot gain a variant.
 pub(crate) const RATE_LIMITED: &str = "its rate limit is reached";
 
@@ -164,7 +164,7 @@ impl RpcError {
     }
 
     /// Converts an endpoint's error.
-    pub(super) fn of(chain: u64, error: &NodeError) -> Self {
+    pub(super) fn from_node_error(chain: u64, error: &NodeError) -> Self {
         match &error.kind {
             Kind::Reverted(data) => Self::Reverted(data.clone()),
             _ => Self::Node { chain, code: error.code, message: cut(&error.message) },
@@ -177,8 +177,9 @@ pub(super) fn decode<T: serde::de::DeserializeOwned>(chain: u64, answer: Answer)
     serde_json::from_str(answer?.get()).map_err(|error| RpcError::shape(chain, error.to_string()))
 }
 
-fn cut(text: &str) -> String {
-    text.chars().take(TEXT).collect()
+/// The beginning of an endpoint's error text.
+pub(super) fn cut(text: &str) -> String {
+    text.chars().take(MAX_ERROR_CHARS).collect()
 }
 
 /// Whether an error's text says "out of gas", as geth and Besu do, or "OutOfGas" or "MemoryOOG", as anvil does.
@@ -194,7 +195,7 @@ mod tests {
     use super::*;
 
     fn error(json: Value) -> RpcError {
-        RpcError::of(1, &NodeError::new(&serde_json::from_value(json).unwrap()))
+        RpcError::from_node_error(1, &NodeError::new(&serde_json::from_value(json).unwrap()))
     }
 
     /// Besu's answer to a call that halted (`MainnetTransactionProcessor.java`, `ExceptionalHaltReason.java`).

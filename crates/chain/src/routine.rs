@@ -37,7 +37,7 @@ pub async fn routine_reads(rpc: &Arc<Rpc>, calls: Vec<ContractCall>, block: B256
     let count = calls.len();
     let (asker, answers) = oneshot::channel();
     if rpc.readings.add(Reading { block, calls, asker }) {
-        // A task of its own: the first caller may give up, and the others still wait.
+        // Spawned, because the first caller may give up while the others still wait.
         tokio::spawn(answer_waiting(rpc.clone()));
     }
     answers.await.unwrap_or_else(|_| vec![Err(rpc.shape("the read has ended")); count])
@@ -64,7 +64,7 @@ pub async fn routine_call<C: SolCall>(
     rpc.returned::<C>(to, routine_read(rpc, (to, call.abi_encode().into()), block).await)
 }
 
-/// The same for several calls of one function.
+/// Like [`routine_call`], for several calls of one function.
 ///
 /// # Errors
 /// As [`Rpc::call`].

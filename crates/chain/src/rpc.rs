@@ -21,7 +21,7 @@ use serde_json::value::RawValue;
 use self::pin_agreement::Agreed;
 use crate::arrivals::Arrivals;
 use crate::behind::{is_behind, lag_pauses};
-use crate::endpoint::{Endpoint, Fault, Sending, batches, excluded, guards, next};
+use crate::endpoint::{Endpoint, EndpointSettings, Fault, Sending, batches, excluded, guards, next};
 use crate::evm::mirror::Mirror;
 use crate::evm::{Evm, OwnCalls};
 use crate::headers::Headers;
@@ -33,9 +33,9 @@ use crate::page_size::Learned;
 use crate::reading::Reading;
 use crate::{Anchor, Answer, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
 
-/// How long history waits for due work, and how often. So it gets a page every five seconds under any load.
-const YIELD: Duration = Duration::from_millis(50);
-const MOST_YIELDS: usize = 100;
+/// How long a search of history pauses for due work, and how often at most. So it gets a page every five seconds under any load.
+const YIELD_PAUSE: Duration = Duration::from_millis(50);
+const MAX_YIELDS: usize = 100;
 
 /// A chain's endpoints.
 #[derive(Debug)]
@@ -57,8 +57,17 @@ pub struct Rpc {
     pub(super) testing_logs: tokio::sync::Mutex<()>,
     /// Runs calls at pins and heads.
     pub(super) evm: Option<Arc<Evm>>,
-    /// The same for mirrors. Simulated chains deliver only the state that those watch.
+    /// Runs the queries of mirrors. Simulated chains deliver only the state that those watch.
     mirrored: Arc<Evm>,
+}
+
+/// What one endpoint's reply means for its request.
+struct Interpreted {
+    answer: Option<Answer>,
+    /// Whether the answer stands. Otherwise the next endpoint is asked.
+    is_final: bool,
+    /// Whether the endpoint lacks the request's block.
+    is_lagging: bool,
 }
 
 /// The time that a cheap request takes at the endpoint that is asked first.
@@ -87,11 +96,11 @@ pub fn obstacle(rpc: &Rpc) -> Option<Obstacle> {
 
 /// Waits until other requests leave a part of the endpoint's rate unused. Searches of history call it before each page.
 pub async fn yield_to_due_work(rpc: &Rpc) {
-    for _ in 0..MOST_YIELDS {
+    for _ in 0..MAX_YIELDS {
         if next(&rpc.endpoints(), None, &[]).is_none_or(|(endpoint, _)| endpoint.has_spare_rate()) {
             return;
         }
-        tokio::time::sleep(YIELD).await;
+        tokio::time::sleep(YIELD_PAUSE).await;
     }
 }
 
@@ -101,7 +110,7 @@ impl Rpc {
     /// # Errors
     /// When there is no endpoint, a URL is invalid, or a limit allows no requests.
     pub fn new(chain: u64, config: &ChainConfig) -> Result<Self, RpcConfigError> {
-        Self::of(chain, config, None)
+        Self::build(chain, config, None)
     }
 
     /// Creates a client for a simulated chain.
@@ -113,10 +122,10 @@ impl Rpc {
         config: &ChainConfig,
         mock_transport: Arc<dyn MockTransport>,
     ) -> Result<Self, RpcConfigError> {
-        Self::of(chain, config, Some(mock_transport))
+        Self::build(chain, config, Some(mock_transport))
     }
 
-    fn of(
+    fn build(
         chain: u64,
         config: &ChainConfig,
         mock_transport: Option<Arc<dyn MockTransport>>,
@@ -148,16 +157,12 @@ impl Rpc {
         let batch = config.batch.min(pace);
         let headers = Arc::new(Headers::new(chain));
         let mirrored = Evm::new(chain, config.evm, limits.batch_bytes, headers.clone());
+        let settings =
+            EndpointSettings { chain, timeout, limits: &limits, batch, mock_transport: mock_transport.as_ref() };
+        let endpoints = Endpoint::all(&config.rpc, settings)?;
         Ok(Self {
             chain,
-            endpoints: RwLock::new(Endpoint::all(
-                chain,
-                &config.rpc,
-                timeout,
-                &limits,
-                batch,
-                mock_transport.as_ref(),
-            )?),
+            endpoints: RwLock::new(endpoints),
             batch,
             timeout,
             limits,
@@ -208,8 +213,8 @@ impl Rpc {
         answers.map(|answer| answer.unwrap_or_else(|| Err(self.shape("no answer")))).collect()
     }
 
-    /// The same, but `None` when the batch `yields`, is about a block, and was cancelled because something in it
-    /// takes long.
+    /// Like [`Self::ask_all`], but always asks the endpoints. `None` if the batch `yields`, is about a block, and was cancelled
+    /// because something in it is slow.
     pub(super) async fn ask_each(&self, requests: &[&Request], yields: bool) -> Option<Vec<Answer>> {
         // Requests about different blocks may need different endpoints.
         let mut by_block: HashMap<Option<B256>, Vec<usize>> = HashMap::new();
@@ -262,10 +267,13 @@ impl Rpc {
         let mut limited = vec![false; endpoints.len()];
         let mut sending = Sending { yields, waits: excluded.iter().filter(|is_excluded| !**is_excluded).count() == 1 };
         let mut last = None;
-        let (mut lag_pauses, mut lags) = (lag_pauses(), false);
+        let mut lag_pauses = lag_pauses();
+        let mut lags = false;
         while !open.is_empty() {
             let Some((endpoint, at)) = next(&endpoints, block, &tried) else {
-                if let Some(pause) = std::mem::take(&mut lags).then(|| lag_pauses.next()).flatten() {
+                if std::mem::take(&mut lags)
+                    && let Some(pause) = lag_pauses.next()
+                {
                     tokio::time::sleep(pause).await;
                     tried.clone_from(&excluded);
                     continue;
@@ -282,38 +290,24 @@ impl Rpc {
             }
             let asked: Vec<_> = open.iter().filter_map(|index| requests.get(*index).copied()).collect();
             let fits = asked.len() <= endpoint.capacity(&asked);
-            let asking =
-                async { if fits { self.ask_of(endpoint, &asked, sending).await } else { Err(Fault::TooMany) } };
-            match asking.await {
+            let result = if fits { self.ask_endpoint(endpoint, &asked, sending).await } else { Err(Fault::TooMany) };
+            match result {
                 Ok(replies) => {
                     let mut left = Vec::new();
                     for (index, reply) in open.into_iter().zip(replies) {
                         if let (Reply::Result(block), Some(request)) = (&reply, requests.get(index))
                             && request.method.starts_with("eth_getBlockBy")
                         {
-                            self.headers.note(block);
+                            self.headers.insert(block);
                         }
-                        // Without an anchor, `null` may be the answer, but an unknown block still shows a lagging backend.
-                        let is_lagging = (block.is_some() || matches!(reply, Reply::Error(_))) && is_behind(&reply);
+                        let Interpreted { answer, is_final, is_lagging } = self.interpret(reply, block.is_some());
                         lags |= is_lagging;
-                        let answer = match reply {
-                            // At an existing block, every request has a value.
-                            Reply::Result(result) if block.is_some() && result.get() == "null" => None,
-                            Reply::Result(result) => Some(Ok(result)),
-                            Reply::Error(error) => Some(Err(RpcError::of(self.chain, &error))),
-                            Reply::None => None,
-                        };
-                        let settled = match &answer {
-                            Some(Ok(_) | Err(RpcError::Reverted(_))) => true,
-                            Some(Err(_)) => block.is_none() && !is_lagging,
-                            None => false,
-                        };
-                        if !settled {
+                        if !is_final {
                             left.push(index);
                         }
                         // An endpoint's own error is kept, in case no other has a better answer.
                         if let (Some(entry), Some(answer)) = (answers.get_mut(index), answer)
-                            && (settled || entry.is_none())
+                            && (is_final || entry.is_none())
                         {
                             *entry = Some(answer);
                         }
@@ -347,9 +341,33 @@ impl Rpc {
         Some(answers.into_iter().map(|answer| answer.unwrap_or_else(|| Err(missing.clone()))).collect())
     }
 
+    /// Interprets the reply to a request, which `is_anchored` if it is about a block.
+    fn interpret(&self, reply: Reply, is_anchored: bool) -> Interpreted {
+        // Without an anchor, `null` may be the answer, but an unknown block still shows a lagging backend.
+        let is_lagging = (is_anchored || matches!(reply, Reply::Error(_))) && is_behind(&reply);
+        let answer = match reply {
+            // At an existing block, every request has a value.
+            Reply::Result(result) if is_anchored && result.get() == "null" => None,
+            Reply::Result(result) => Some(Ok(result)),
+            Reply::Error(error) => Some(Err(RpcError::from_node_error(self.chain, &error))),
+            Reply::None => None,
+        };
+        let is_final = match &answer {
+            Some(Ok(_) | Err(RpcError::Reverted(_))) => true,
+            Some(Err(_)) => !is_anchored && !is_lagging,
+            None => false,
+        };
+        Interpreted { answer, is_final, is_lagging }
+    }
+
     /// Sends requests to one endpoint. If some are by number, the endpoint must show before and after them that it
     /// has the anchored block.
-    async fn ask_of(&self, endpoint: &Endpoint, requests: &[&Request], sending: Sending) -> Result<Vec<Reply>, Fault> {
+    async fn ask_endpoint(
+        &self,
+        endpoint: &Endpoint,
+        requests: &[&Request],
+        sending: Sending,
+    ) -> Result<Vec<Reply>, Fault> {
         let anchor = requests.iter().find_map(|request| match request.anchor {
             Anchor::Chain(block) => Some(block),
             _ => None,
@@ -364,17 +382,18 @@ impl Rpc {
                 asked.extend(requests);
                 asked.push(&guard);
                 let mut replies = endpoint.send(&asked, sending).await?;
-                let (after, before) = (replies.pop(), (!replies.is_empty()).then(|| replies.remove(0)));
-                for shown in [before, after] {
-                    let hash = match &shown {
-                        Some(Reply::Result(shown)) => block_hash(shown),
+                let after = replies.pop();
+                let before = if replies.is_empty() { None } else { Some(replies.remove(0)) };
+                for guard_reply in [before, after] {
+                    let hash = match &guard_reply {
+                        Some(Reply::Result(guard_reply)) => block_hash(guard_reply),
                         _ => None,
                     };
                     if hash != Some(block.hash) {
                         let why = if hash.is_some() { Aside::Contradicts } else { Aside::Unknown };
                         endpoint.set_aside(block.hash, why);
                         // `null` is how an endpoint reports a missing block.
-                        let lags = shown.as_ref().is_some_and(is_behind);
+                        let lags = guard_reply.as_ref().is_some_and(is_behind);
                         let reply = if lags { Reply::Result(RawValue::NULL.to_owned()) } else { Reply::None };
                         return Ok(vec![reply; requests.len()]);
                     }
@@ -434,18 +453,19 @@ impl Rpc {
         self.evm.as_ref().is_some_and(|evm| evm.runs_calls())
     }
 
-    /// Calls a contract several times in this process, with other code there, each time as if it were the only one. `None`
+    /// Runs independent calls of a contract in this process, with `code` overriding its own. `None`
     /// stands for a call that reverts, or that the node has to run.
     pub(super) async fn run_each(
         &self,
-        (to, code): (Address, &Bytes),
+        to: Address,
+        code: &Bytes,
         data: Vec<Bytes>,
         block: B256,
         gas: u64,
         request: impl Fn(&[u8]) -> Request,
     ) -> Vec<Option<(Bytes, GasProfile)>> {
         let Some(evm) = &self.evm else { return vec![None; data.len()] };
-        let changed = Override { code: Some(evm.overriding(code.clone())), ..Override::default() };
+        let changed = Override { code: Some(evm.override_code(code.clone())), ..Override::default() };
         let overrides = BTreeMap::from([(to, changed)]);
         let call = |data| Call { to: Some(to), data, gas: Some(gas), overrides: overrides.clone(), ..Call::default() };
         let calls = data.into_iter().map(call).collect();

@@ -99,7 +99,8 @@ pub struct SetReader {
     rpc: Arc<Rpc>,
     obls: Address,
     settling: Settling,
-    known: Mutex<HashMap<u32, Arc<OperatorSet>>>,
+    /// The sets that have been read, by id.
+    sets: Mutex<HashMap<u32, Arc<OperatorSet>>>,
     /// The times of the blocks with the commits of settled sets.
     committed: Mutex<HashMap<u32, u64>>,
     /// The calls of the last lookup.
@@ -158,8 +159,14 @@ impl SetReader {
     /// A reader of the OBLS at this address; sets take over when they have settled ([`ditto_protocol::network::NetworkConfig::settling`]).
     #[must_use]
     pub fn new(rpc: Arc<Rpc>, obls: Address, settling: impl Into<Settling>) -> Self {
-        let (known, committed, asked) = Default::default();
-        Self { rpc, obls, settling: settling.into(), known, committed, asked }
+        Self {
+            rpc,
+            obls,
+            settling: settling.into(),
+            sets: Mutex::default(),
+            committed: Mutex::default(),
+            asked: Mutex::default(),
+        }
     }
 
     /// Begins a lookup at a block by repeating the calls of the last one.
@@ -217,8 +224,8 @@ impl SetReader {
     pub async fn takes_over(&self, id: u32, committed: u64, head: &Head) -> Result<TakesOver, RpcError> {
         let by_blocks = TakesOver::Block(committed.saturating_add(self.settling.blocks));
         let Some((seconds, since)) = self.settling.seconds else { return Ok(by_blocks) };
-        let known = self.committed.lock().get(&id).copied();
-        let at = match known {
+        let cached = self.committed.lock().get(&id).copied();
+        let at = match cached {
             Some(at) => at,
             None => self
                 .rpc
@@ -267,12 +274,12 @@ impl SetReader {
         if id == 0 {
             return Err(SetError::None { obls: self.obls });
         }
-        let known = self.known.lock().get(&id).cloned();
-        let set = match known {
+        let cached = self.sets.lock().get(&id).cloned();
+        let set = match cached {
             Some(set) => set,
             None => {
                 let set = Arc::new(self.read(id, lookup.block).await?);
-                self.known.lock().insert(id, set.clone());
+                self.sets.lock().insert(id, set.clone());
                 tracing::info!(set = id, members = set.members.len(), power = set.total_power, "operator set read");
                 set
             }

@@ -17,24 +17,24 @@ const REMEMBERED: usize = 4_096;
 pub(super) struct Slow(Mutex<HashSet<B256>>);
 
 impl Slow {
-    pub(super) fn note(&self, request: &Request) {
+    pub(super) fn insert(&self, request: &Request) {
         let key = key(request);
-        let mut known = self.0.lock();
-        if known.len() >= REMEMBERED {
+        let mut keys = self.0.lock();
+        if keys.len() >= REMEMBERED {
             let mut keep = ditto_runtime::eviction::keep_most();
-            known.retain(|_| keep());
+            keys.retain(|_| keep());
         }
-        known.insert(key);
+        keys.insert(key);
     }
 
-    pub(super) fn forget(&self, request: &Request) {
+    pub(super) fn remove(&self, request: &Request) {
         if !self.is_empty() {
             let key = key(request);
             self.0.lock().remove(&key);
         }
     }
 
-    pub(super) fn knows(&self, request: &Request) -> bool {
+    pub(super) fn contains(&self, request: &Request) -> bool {
         if self.is_empty() {
             return false;
         }
@@ -51,12 +51,12 @@ impl Slow {
 /// Identifies a request by its first parameter. The block is in a later one, or is a filter's range.
 fn key(request: &Request) -> B256 {
     let mut params: Value = serde_json::from_str(&request.params).unwrap_or_default();
-    let mut what = params.get_mut(0).map(Value::take).unwrap_or_default();
-    if let Some(filter) = what.as_object_mut() {
+    let mut subject = params.get_mut(0).map(Value::take).unwrap_or_default();
+    if let Some(filter) = subject.as_object_mut() {
         filter.remove("fromBlock");
         filter.remove("toBlock");
     }
-    keccak256(format!("{} {what}", request.method))
+    keccak256(format!("{} {subject}", request.method))
 }
 
 #[cfg(test)]
@@ -73,22 +73,25 @@ mod tests {
     #[test]
     fn only_slow_requests_are_recognised_at_another_block() {
         let slow = Slow::default();
-        slow.note(&call(1, 1));
-        assert!(slow.knows(&call(1, 2)) && !slow.knows(&call(2, 1)));
+        slow.insert(&call(1, 1));
+        assert!(slow.contains(&call(1, 2)) && !slow.contains(&call(2, 1)));
         let logs = |from: &str, topic: u8| {
             Request::new("eth_getLogs", &json!([{ "fromBlock": from, "toBlock": "0x9", "topics": [topic] }]))
         };
-        slow.note(&logs("0x1", 1));
-        assert!(slow.knows(&logs("0x5", 1)) && !slow.knows(&logs("0x1", 2)));
-        slow.forget(&call(1, 3));
-        assert!(!slow.knows(&call(1, 1)) && slow.knows(&logs("0x1", 1)), "a request that got faster is forgotten");
+        slow.insert(&logs("0x1", 1));
+        assert!(slow.contains(&logs("0x5", 1)) && !slow.contains(&logs("0x1", 2)));
+        slow.remove(&call(1, 3));
+        assert!(
+            !slow.contains(&call(1, 1)) && slow.contains(&logs("0x1", 1)),
+            "a request that got faster is forgotten"
+        );
     }
 
     #[test]
     fn the_set_of_slow_requests_is_bounded() {
         let slow = Slow::default();
         for number in 0..=REMEMBERED {
-            slow.note(&Request::new("eth_getBalance", &json!([number, "latest"])));
+            slow.insert(&Request::new("eth_getBalance", &json!([number, "latest"])));
         }
         assert_eq!(slow.0.lock().len(), REMEMBERED - REMEMBERED / 8 + 1);
     }

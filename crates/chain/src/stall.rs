@@ -11,13 +11,13 @@ use chrono::DateTime;
 use super::Head;
 
 /// A chain is stalled after this multiple of its longest recent block interval passes without a block.
-const PAUSES: u32 = 3;
+const STALL_FACTOR: u32 = 3;
 /// Lower bound of the stall threshold, because a node may be briefly busy.
-const LEAST: Duration = Duration::from_secs(10);
+const MIN_STALL: Duration = Duration::from_secs(10);
 /// Upper bound, also used while the block intervals are unknown. No healthy chain pauses this long.
-const MOST: Duration = Duration::from_secs(90);
+const MAX_STALL: Duration = Duration::from_secs(90);
 /// Pause between two blocks of the slowest chain.
-const SLOWEST: Duration = Duration::from_secs(12);
+const SLOWEST_BLOCK_TIME: Duration = Duration::from_secs(12);
 /// Number of blocks needed to estimate the block interval.
 pub(super) const ENOUGH: u64 = 64;
 
@@ -39,7 +39,8 @@ impl Stall {
     #[must_use]
     pub fn after(silence: Duration, blocks: &BTreeMap<u64, Head>) -> Option<Self> {
         let (newest, head) = blocks.last_key_value()?;
-        let patience = longest_pause(blocks).map_or(MOST, |usual| MOST.min(LEAST.max(usual * PAUSES)));
+        let patience =
+            longest_pause(blocks).map_or(MAX_STALL, |usual| MAX_STALL.min(MIN_STALL.max(usual * STALL_FACTOR)));
         let passed = silence.as_millis().checked_div(pace_ms(blocks)).unwrap_or_default();
         let expected = newest.saturating_add(u64::try_from(passed).unwrap_or(u64::MAX));
         (silence > patience).then_some(Self { newest: *newest, since: head.timestamp, silence, expected })
@@ -61,20 +62,22 @@ pub(super) fn no_block_since(seconds: u64, age: u64) -> String {
 
 /// The longest interval between these blocks; `None` if there are too few.
 fn longest_pause(blocks: &BTreeMap<u64, Head>) -> Option<Duration> {
+    if (blocks.len() as u64) < ENOUGH {
+        return None;
+    }
     let times = || blocks.values().map(|head| head.timestamp);
-    let enough = blocks.len() as u64 >= ENOUGH;
     let longest = times().zip(times().skip(1)).map(|(one, next)| next.saturating_sub(one)).max();
-    longest.filter(|_| enough).map(Duration::from_secs)
+    longest.map(Duration::from_secs)
 }
 
 /// The longest time until the next block, on a chain that is not stalled.
 pub(super) fn next_block(blocks: &BTreeMap<u64, Head>) -> Duration {
-    longest_pause(blocks).unwrap_or(SLOWEST).min(SLOWEST) + Duration::from_secs(1)
+    longest_pause(blocks).unwrap_or(SLOWEST_BLOCK_TIME).min(SLOWEST_BLOCK_TIME) + Duration::from_secs(1)
 }
 
 /// The usual time between two blocks, and at most that of the slowest chain. Zero if unknown.
 pub(super) fn usual_pause(blocks: &BTreeMap<u64, Head>) -> Duration {
-    SLOWEST.min(Duration::from_millis(pace_ms(blocks).try_into().unwrap_or(u64::MAX)))
+    SLOWEST_BLOCK_TIME.min(Duration::from_millis(pace_ms(blocks).try_into().unwrap_or(u64::MAX)))
 }
 
 /// The average interval between these blocks, in milliseconds; 0 if unknown.

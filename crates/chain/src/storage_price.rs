@@ -15,12 +15,12 @@ pub const PROBE: [u8; 17] = [0x5a, 0x60, 1, 0x60, 0x77, 0x55, 0x5a, 0x90, 0x03, 
 /// Gas of the call that runs it. With more than 2^24, storage is paid from a reservoir that contracts cannot see.
 pub const PROBE_GAS: u64 = 1_000_000;
 /// The price before the fork; on other chains it differs by a few hundred.
-const USUAL: u64 = 22_100;
+const PRICE_BEFORE_FORK: u64 = 22_100;
 /// The most gas of a call without such a reservoir (EIP-8037, EIP-7825).
-const SEEN: u64 = 1 << 24;
+const GAS_WITHOUT_RESERVOIR: u64 = 1 << 24;
 /// Gas of other calls: about a block's, and less than nodes allow.
-const WHOLE: u64 = 30_000_000;
-/// The most gas for an operation's calls if the dry run has [`SEEN`] gas.
+const FULL_TRIAL_GAS: u64 = 30_000_000;
+/// The most gas for an operation's calls if the dry run has [`GAS_WITHOUT_RESERVOIR`] gas.
 const MOST_CALL_GAS: u64 = 14_000_000;
 
 /// The cost of a new storage slot, in gas.
@@ -29,12 +29,12 @@ pub struct StoragePrice(pub u64);
 
 impl StoragePrice {
     /// Assumed for a chain that does not run the probe.
-    pub const CHEAP: Self = Self(USUAL);
+    pub const CHEAP: Self = Self(PRICE_BEFORE_FORK);
 
     /// Whether validation needs more gas than before.
     #[must_use]
     pub fn is_dear(self) -> bool {
-        self.0 > 2 * USUAL
+        self.0 > 2 * PRICE_BEFORE_FORK
     }
 
     /// Gas for an operation's validation, if `usual` is enough with cheap storage. Validation may write a new word of spent occurrences, the
@@ -46,14 +46,14 @@ impl StoragePrice {
         }
         let slots = if is_first_of_lane { 3 } else { 2 };
         // Rounded up to thousands, so that the probe's own gas does not matter.
-        let more = (self.0 - USUAL).div_ceil(1_000) * 1_000;
+        let more = (self.0 - PRICE_BEFORE_FORK).div_ceil(1_000) * 1_000;
         usual.saturating_add(slots * more)
     }
 
     /// Gas limit of dry-run calls.
     #[must_use]
     pub fn trial_gas(self) -> u64 {
-        if self.is_dear() { SEEN } else { WHOLE }
+        if self.is_dear() { GAS_WITHOUT_RESERVOIR } else { FULL_TRIAL_GAS }
     }
 
     /// The gas limit for an operation's calls, at most `allowed`.
@@ -74,13 +74,13 @@ impl Rpc {
 }
 
 /// An unused address, where calls place code by state override.
-const NOWHERE: Address = address!("d177000000000000000000000000000000000001");
+const PROBE_ADDRESS: Address = address!("d177000000000000000000000000000000000001");
 
 pub(super) fn price_probe(block: B256) -> Request {
     let call = serde_json::json!([
-        { "from": Address::ZERO, "to": NOWHERE, "data": "0x", "gas": U64::from(PROBE_GAS) },
+        { "from": Address::ZERO, "to": PROBE_ADDRESS, "data": "0x", "gas": U64::from(PROBE_GAS) },
         super::at(block),
-        { NOWHERE.to_string(): { "code": Bytes::from_static(&PROBE) } },
+        { PROBE_ADDRESS.to_string(): { "code": Bytes::from_static(&PROBE) } },
     ]);
     Request::new("eth_call", &call).anchored(Anchor::Hash(block))
 }
@@ -93,7 +93,8 @@ pub(super) fn measured_price(chain: u64, answer: Answer) -> Result<StoragePrice,
     };
     let shape = |cause: String| RpcError::shape(chain, cause);
     let returned: Bytes = serde_json::from_str(answer.get()).map_err(|error| shape(error.to_string()))?;
-    let price = U256::try_from_be_slice(&returned).filter(|_| returned.len() == 32);
-    let price = price.ok_or_else(|| shape("it ignores state overrides in eth_call".to_owned()))?;
-    Ok(StoragePrice(price.saturating_to()))
+    if returned.len() != 32 {
+        return Err(shape("it ignores state overrides in eth_call".to_owned()));
+    }
+    Ok(StoragePrice(U256::from_be_slice(&returned).saturating_to()))
 }

@@ -20,7 +20,8 @@ use crate::head::{Head, RawHead};
 use crate::{ChainConfig, Request, Rpc, RpcUrl, http};
 
 const SUBSCRIBE: &str = r#"{"jsonrpc":"2.0","id":1,"method":"eth_subscribe","params":["newHeads"]}"#;
-/// RFC 6455 wants 16 bytes in base64. They only keep caches from answering, and the subscription's answer shows that too.
+/// RFC 6455 wants 16 random bytes in base64, to keep caches from answering. A constant suffices, because no cache could
+/// answer the subscription that follows.
 const HANDSHAKE_KEY: &str = "ZGl0dG8gbmV3IGhlYWRzIQ==";
 /// Some nodes list a block's transaction hashes in the notification.
 const MESSAGE_BYTES: usize = 4 << 20;
@@ -75,7 +76,7 @@ impl Announced {
             number: U64,
         }
         let Ok(Notification { params }) = serde_json::from_str(notification) else { return Self::Nothing };
-        rpc.headers.note(&params.result);
+        rpc.headers.insert(&params.result);
         // The cache holds only headers that match their hashes.
         let verified = crate::jsonrpc::block_hash(&params.result).and_then(|hash| rpc.headers.get(hash));
         if let Some(head) = verified.and_then(|header| serde_json::from_str::<RawHead>(header.json.get()).ok()) {
@@ -87,7 +88,11 @@ impl Announced {
     async fn head(self, rpc: &Rpc) -> Option<Head> {
         match self {
             Self::Header(head) => Some(head),
-            Self::Number(number) => rpc.ask_for::<RawHead>(Request::block(number)).await.ok().map(Head::from),
+            Self::Number(number) => match rpc.ask_for::<RawHead>(Request::block(number)).await {
+                Ok(head) => Some(head.into()),
+                // The tracker then polls, and reports the error if it persists.
+                Err(_) => None,
+            },
             Self::Nothing => None,
         }
     }
@@ -120,6 +125,7 @@ async fn subscribe(rpc: &Rpc, config: ChainConfig, arrived: mpsc::Sender<Announc
             let on_block = |notification: &str| {
                 subscribed.set(1.0);
                 pause = FIRST_PAUSE;
+                // If the queue is full, a poll finds the block.
                 _ = arrived.try_send(Announced::read(rpc, notification));
                 current().contains(url)
             };

@@ -49,7 +49,7 @@ impl Rpc {
     pub async fn ask_all(&self, requests: Vec<Request>) -> Vec<Answer> {
         let answer = |reply| match reply {
             Reply::Result(result) => Ok(result),
-            Reply::Error(error) => Err(RpcError::of(self.chain, &error)),
+            Reply::Error(error) => Err(RpcError::from_node_error(self.chain, &error)),
             Reply::None => Err(self.shape("no answer")),
         };
         match self.exchange(&requests).await {

@@ -32,7 +32,7 @@ type Found = Result<Vec<Log>, RpcError>;
 struct Search {
     anchor: BlockNumHash,
     filter: LogFilter,
-    asker: oneshot::Sender<Found>,
+    reply_to: oneshot::Sender<Found>,
 }
 
 /// The searches that wait for others. Cheap to clone.
@@ -45,9 +45,9 @@ pub(crate) struct Searches {
 impl Searches {
     /// Searches for logs, together with others.
     pub(crate) async fn find(&self, node: &Batcher, anchor: BlockNumHash, filter: LogFilter) -> Found {
-        let (asker, found) = oneshot::channel();
-        if self.waiting.add(Search { anchor, filter, asker }) {
-            // A task of its own: the first caller may give up, and the others still wait.
+        let (reply_to, found) = oneshot::channel();
+        if self.waiting.add(Search { anchor, filter, reply_to }) {
+            // Spawned, because the first caller may give up while the others still wait.
             tokio::spawn(self.clone().answer_waiting(node.clone()));
         }
         found.await.unwrap_or_else(|_| Err(RpcError::shape(node.rpc().chain(), "the search for logs has ended")))
@@ -59,7 +59,7 @@ impl Searches {
 
     async fn answer_waiting(self, node: Batcher) {
         let mut by_anchor: BTreeMap<_, Vec<Search>> = BTreeMap::new();
-        for search in self.waiting.collect(PAUSE).await.into_iter().filter(|search| !search.asker.is_closed()) {
+        for search in self.waiting.collect(PAUSE).await.into_iter().filter(|search| !search.reply_to.is_closed()) {
             by_anchor.entry((search.anchor.number, search.anchor.hash)).or_default().push(search);
         }
         let answers = by_anchor.into_iter().map(|(anchor, searches)| self.answer(&node, anchor.into(), searches));
@@ -76,7 +76,7 @@ impl Searches {
             if wide.as_ref().is_some_and(|wide| wide.members.contains(&index)) {
                 members.push(group);
             } else {
-                others.push(group.settle(node, None));
+                others.push(group.resolve(node, None));
             }
         }
         let shared = wide.map(|wide| self.answer_together(node, anchor, wide, members));
@@ -95,9 +95,14 @@ impl Searches {
             Err(error) if is_filters_fault(node.rpc(), anchor, wide.filter.to, error).await => {
                 self.widening.lock().pause(&wide);
             }
-            Err(error) => return groups.into_iter().for_each(|group| group.deliver(&Err(error.clone()))),
+            Err(error) => {
+                for group in groups {
+                    group.deliver(&Err(error.clone()));
+                }
+                return;
+            }
         }
-        join_all(groups.into_iter().map(|group| group.settle(node, answer.as_ref().ok()))).await;
+        join_all(groups.into_iter().map(|group| group.resolve(node, answer.as_ref().ok()))).await;
     }
 }
 
@@ -124,7 +129,7 @@ fn groups(searches: Vec<Search>) -> Vec<Group> {
 impl Group {
     /// Finds the logs, in a wider filter's answer if there is one. If the merged filter is refused, each search is retried
     /// alone, so that one cannot fail the others.
-    async fn settle(mut self, node: &Batcher, wider: Option<&Unverified>) {
+    async fn resolve(mut self, node: &Batcher, wider: Option<&Unverified>) {
         let Some(anchor) = self.searches.first().map(|search| search.anchor) else { return };
         let filter = self.filter.clone();
         let finding = async {
@@ -143,7 +148,7 @@ impl Group {
             {
                 let alone = self.searches.into_iter().map(|search| async move {
                     let found = node.search(search.anchor, &search.filter).await;
-                    drop(search.asker.send(found));
+                    drop(search.reply_to.send(found));
                 });
                 join_all(alone).await;
             }
@@ -153,22 +158,23 @@ impl Group {
 
     /// Gives each caller its part of the logs.
     fn deliver(self, found: &Found) {
-        for Search { filter, asker, .. } in self.searches {
-            let part = found.as_ref().map(|logs| logs.iter().filter(|log| filter.admits_log(log)).cloned().collect());
+        for Search { filter, reply_to, .. } in self.searches {
+            let part = found.as_ref().map(|logs| logs.iter().filter(|log| filter.matches_log(log)).cloned().collect());
             // The caller may have given up.
-            drop(asker.send(part.map_err(Clone::clone)));
+            drop(reply_to.send(part.map_err(Clone::clone)));
         }
     }
 
     /// Returns when all callers have given up.
     async fn abandoned(&mut self) {
-        join_all(self.searches.iter_mut().map(|search| search.asker.closed())).await;
+        join_all(self.searches.iter_mut().map(|search| search.reply_to.closed())).await;
     }
 }
 
 /// A filter that matches everything that these two match, and little else.
 fn join(one: &LogFilter, other: &LogFilter) -> Option<LogFilter> {
-    let (from, to) = (one.from.min(other.from), one.to.max(other.to));
+    let from = one.from.min(other.from);
+    let to = one.to.max(other.to);
     let blocks = |from: u64, to: u64| (to - from.min(to)).saturating_add(1);
     if one.topics.len() != other.topics.len()
         || blocks(from, to) > blocks(one.from, one.to).saturating_add(blocks(other.from, other.to))

@@ -19,7 +19,7 @@ pub(super) const ALTERNATIVES: usize = 500;
 const MOST_LOGS: usize = 1_000;
 /// Most blocks of a wide filter: those that are read again for late logs, and those of a few slots.
 const MOST_BLOCKS: u64 = 2 * RECENT;
-/// Before the first answer: the blocks of a few slots on the fastest chain.
+/// The initial `cheap_blocks`: the blocks of a few slots on the fastest chain.
 const FIRST_BLOCKS: u64 = 16;
 /// Blocks without wide filters after one has failed, or was too large even without the filters with other topics.
 const PAUSE_BLOCKS: u64 = 256;
@@ -28,7 +28,7 @@ const PAUSE_BLOCKS: u64 = 256;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Wide {
     pub filter: LogFilter,
-    /// The positions of those others.
+    /// The indices of the filters that it covers.
     pub members: BTreeSet<usize>,
     drops_topics: bool,
 }

@@ -34,7 +34,10 @@ impl KeptLogs {
         if self.kept.is_some_and(|test| test.block <= block && test.at.elapsed() < TRUSTED_FOR) {
             return Some(false);
         }
-        self.pruned.filter(|test| block <= test.block && test.at.elapsed() < RETESTED_AFTER).map(|_| true)
+        if self.pruned.is_some_and(|test| block <= test.block && test.at.elapsed() < RETESTED_AFTER) {
+            return Some(true);
+        }
+        None
     }
 
     pub(crate) fn record(&mut self, block: u64, is_pruned: bool) {

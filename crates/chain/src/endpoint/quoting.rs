@@ -1,4 +1,4 @@
-//! Quotes an endpoint's words. Some providers repeat the request's URL or key in their errors.
+//! Quotes an endpoint's error text without credentials. Some providers repeat the request's URL or key in their errors.
 
 use alloy::transports::http::reqwest::Url;
 
@@ -26,7 +26,11 @@ pub(super) fn without_credentials(text: &str, url: &Url) -> String {
     let login = format!("{}:{password}", url.username());
     secrets.extend([login.as_str(), url.path(), query].into_iter().filter(|part| part.len() > 1));
     secrets.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
-    let text = text.split_once(BASIC_AUTH).filter(|_| login != ":").map_or(text, |(before, _)| before);
+    let has_login = login != ":";
+    let text = match text.split_once(BASIC_AUTH) {
+        Some((before, _)) if has_login => before,
+        _ => text,
+    };
     secrets.into_iter().fold(text.to_owned(), |text, secret| text.replace(secret, "…"))
 }
 

@@ -1,4 +1,4 @@
-//! Measures an endpoint's distance.
+//! Measures an endpoint's round-trip time.
 
 use std::time::{Duration, Instant};
 
@@ -40,7 +40,7 @@ impl RoundTrips {
         average.saturating_sub(self.shortest())
     }
 
-    /// The minimum, so that slow calls and queues do not count as distance. Zero before the first answer.
+    /// The minimum, so that slow calls and queues do not count as network latency. Zero before the first answer.
     pub(super) fn shortest(&self) -> Duration {
         self.0.lock().map_or(Duration::ZERO, |minima| minima.current.min(minima.previous))
     }

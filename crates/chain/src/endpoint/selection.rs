@@ -30,15 +30,17 @@ pub(crate) fn next<'e>(
 ) -> Option<(&'e Endpoint, usize)> {
     let now = Instant::now();
     // If all are on the wrong chain, try one anyway to get its error.
-    let lost = endpoints.iter().all(|endpoint| endpoint.chain_id_check.is_left_out(now));
-    let here = |endpoint: &Endpoint| lost || !endpoint.chain_id_check.is_left_out(now);
-    let untried = || (0..).zip(endpoints).filter(|(at, one)| here(one) && !tried.get(*at).is_some_and(|tried| *tried));
-    let alone = endpoints.len() == 1;
-    let usable = |endpoint: &Endpoint| alone || !endpoint.health().is_aside(block, now);
-    let well = untried().find(|(_, endpoint)| endpoint.health().paused(now).is_none() && usable(endpoint));
-    let failed = || {
-        let resting = untried().filter(|(_, endpoint)| block.is_none() || usable(endpoint));
-        resting.min_by_key(|(_, endpoint)| endpoint.health().paused(now).map_or(now, |(_, until)| until))
+    let are_all_left_out = endpoints.iter().all(|endpoint| endpoint.chain_id_check.is_left_out(now));
+    let is_candidate = |endpoint: &Endpoint| are_all_left_out || !endpoint.chain_id_check.is_left_out(now);
+    let untried = || {
+        (0..).zip(endpoints).filter(|(index, one)| is_candidate(one) && !tried.get(*index).is_some_and(|tried| *tried))
     };
-    well.or_else(failed).map(|(at, endpoint)| (endpoint, at))
+    let is_only_endpoint = endpoints.len() == 1;
+    let usable = |endpoint: &Endpoint| is_only_endpoint || !endpoint.health().is_aside(block, now);
+    let healthy = untried().find(|(_, endpoint)| endpoint.health().paused(now).is_none() && usable(endpoint));
+    let least_paused = || {
+        let paused = untried().filter(|(_, endpoint)| block.is_none() || usable(endpoint));
+        paused.min_by_key(|(_, endpoint)| endpoint.health().paused(now).map_or(now, |(_, until)| until))
+    };
+    healthy.or_else(least_paused).map(|(index, endpoint)| (endpoint, index))
 }

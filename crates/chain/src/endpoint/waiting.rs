@@ -22,14 +22,14 @@ impl Endpoint {
         let patience = Duration::from_millis(if sending.waits { self.limits.patience_ms } else { 0 });
         let mut replies = vec![Reply::None; requests.len()];
         let mut open: Vec<usize> = (0..requests.len()).collect();
-        let mut most = requests.len();
+        let mut max_batch = requests.len();
         // Both count from the last answer.
         let mut refusals = 0;
         let mut deadline = Instant::now() + patience;
         while !open.is_empty() {
             self.wait_out_pause(deadline).await?;
             let per_second = self.pacer.rate().map_or(usize::MAX, |rate| rate as usize);
-            let count = open.len().min(most).min(per_second.max(guards(requests) + 1));
+            let count = open.len().min(max_batch).min(per_second.max(guards(requests) + 1));
             let part: Vec<&Request> = open[..count].iter().map(|index| requests[*index]).collect();
             let mut answers = match self.attempt(&part, sending.yields).await {
                 Err(Fault::Limited(_)) if sending.waits => Vec::new(),
@@ -49,7 +49,7 @@ impl Endpoint {
             if open.len() < before {
                 refusals = 0;
                 deadline = Instant::now() + patience;
-                most = most.saturating_mul(2);
+                max_batch = max_batch.saturating_mul(2);
                 continue;
             }
             refusals += 1;
@@ -58,7 +58,7 @@ impl Endpoint {
             }
             // A batch that exceeds the limit by itself would never pass.
             if refusals > 1 {
-                most = count.div_ceil(2);
+                max_batch = count.div_ceil(2);
             }
         }
         Ok(replies)
@@ -93,7 +93,8 @@ impl Endpoint {
 
     /// The configured limit of requests in a second, if batches wait for it.
     pub(crate) fn throttle(&self) -> Option<NonZeroU32> {
-        NonZeroU32::new(self.limits.requests_per_second).filter(|_| self.is_throttled())
+        let limit = NonZeroU32::new(self.limits.requests_per_second)?;
+        self.is_throttled().then_some(limit)
     }
 
     /// Whether a further batch would delay no other one.

@@ -28,7 +28,7 @@ impl Backoff {
     }
 
     /// Records whether a load succeeded. Returns the length of the back-off, if one begins.
-    pub(crate) fn note(&self, succeeded: bool, now: Instant) -> Option<Duration> {
+    pub(crate) fn record(&self, succeeded: bool, now: Instant) -> Option<Duration> {
         let mut loads = self.0.lock();
         if succeeded {
             *loads = Loads::default();
@@ -52,16 +52,16 @@ mod tests {
     #[test]
     fn repeated_failures_lengthen_the_backoff_and_a_success_resets_it() {
         let (backoff, mut now) = (Backoff::default(), Instant::now());
-        assert_eq!([false, false].map(|succeeded| backoff.note(succeeded, now)), [None; 2]);
+        assert_eq!([false, false].map(|succeeded| backoff.record(succeeded, now)), [None; 2]);
         assert!(!backoff.is_active(now));
         for seconds in [10, 20, 40] {
-            assert_eq!(backoff.note(false, now), Some(Duration::from_secs(seconds)));
-            assert_eq!(backoff.note(false, now), None, "it began already");
+            assert_eq!(backoff.record(false, now), Some(Duration::from_secs(seconds)));
+            assert_eq!(backoff.record(false, now), None, "it began already");
             assert!(backoff.is_active(now));
             now += Duration::from_secs(seconds);
             assert!(!backoff.is_active(now));
         }
-        assert_eq!([true, false, false].map(|succeeded| backoff.note(succeeded, now)), [None; 3]);
-        assert_eq!(backoff.note(false, now), Some(Duration::from_secs(10)));
+        assert_eq!([true, false, false].map(|succeeded| backoff.record(succeeded, now)), [None; 3]);
+        assert_eq!(backoff.record(false, now), Some(Duration::from_secs(10)));
     }
 }

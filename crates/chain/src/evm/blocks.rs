@@ -11,44 +11,53 @@ use super::recent::Recent;
 
 /// The last pins, or the last heads.
 pub(super) struct Blocks {
-    most: usize,
+    capacity: usize,
     recent: Arc<Recent>,
-    /// The number of the newest one, and the blocks.
-    last: Mutex<(u64, VecDeque<Arc<Pinned>>)>,
+    kept: Mutex<Kept>,
+}
+
+#[derive(Default)]
+struct Kept {
+    /// How many blocks were ever added. That is the newest one's [`Pinned::number`].
+    added: u64,
+    /// The oldest first.
+    blocks: VecDeque<Arc<Pinned>>,
 }
 
 impl Blocks {
-    /// Keeps `most` blocks, and prefetches a limited number of state entries for each.
-    pub(crate) fn new(most: usize, keys: usize) -> Self {
-        Self { most, recent: Arc::new(Recent::new(keys)), last: Mutex::default() }
+    /// Keeps `capacity` blocks, and prefetches a limited number of state entries for each.
+    pub(crate) fn new(capacity: usize, keys: usize) -> Self {
+        Self { capacity, recent: Arc::new(Recent::new(keys)), kept: Mutex::default() }
     }
 
     /// Adds a block; `None` if it is known.
     pub(crate) fn add(&self, hash: B256) -> Option<Arc<Pinned>> {
-        let mut last = self.last.lock();
-        if last.1.iter().any(|pinned| pinned.hash == hash) {
+        let mut kept = self.kept.lock();
+        if kept.blocks.iter().any(|pinned| pinned.hash == hash) {
             return None;
         }
-        last.0 += 1;
-        let pinned = Arc::new(Pinned::new(hash, last.0, self.recent.clone()));
-        last.1.push_back(pinned.clone());
-        if last.1.len() > self.most {
-            last.1.pop_front();
+        kept.added += 1;
+        let pinned = Arc::new(Pinned::new(hash, kept.added, self.recent.clone()));
+        kept.blocks.push_back(pinned.clone());
+        if kept.blocks.len() > self.capacity {
+            kept.blocks.pop_front();
         }
         Some(pinned)
     }
 
     pub(crate) fn get(&self, hash: B256) -> Option<Arc<Pinned>> {
-        self.last.lock().1.iter().find(|pinned| pinned.hash == hash).cloned()
+        self.kept.lock().blocks.iter().find(|pinned| pinned.hash == hash).cloned()
     }
 
-    /// Whether the block is of this kind.
+    /// Whether the block was added here, which tells a pin from a head.
     pub(crate) fn has(&self, pinned: &Pinned) -> bool {
         Arc::ptr_eq(&self.recent, &pinned.recent)
     }
 
     /// Discards the state of these blocks, because the node returned false state.
-    pub(crate) fn forget(&self) {
-        self.last.lock().1.iter().for_each(|pinned| pinned.forget());
+    pub(crate) fn discard(&self) {
+        for pinned in &self.kept.lock().blocks {
+            pinned.discard();
+        }
     }
 }

@@ -24,9 +24,9 @@ use crate::jsonrpc::Reply;
 use crate::{Request, RpcError};
 
 /// Most concurrent comparisons, so that they do not crowd out other requests.
-const AT_ONCE: usize = 4;
+const MAX_CONCURRENT: usize = 4;
 /// Kinds of calls that are remembered. When there are more, all are forgotten.
-const KINDS: usize = 8_192;
+const MAX_KINDS: usize = 8_192;
 
 /// Calls of one function, with or without state overrides.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -37,7 +37,7 @@ pub(super) struct Kind {
 }
 
 impl Kind {
-    pub(crate) fn of(call: &Call) -> Self {
+    pub(crate) fn from_call(call: &Call) -> Self {
         let selector = call.data.first_chunk().copied().unwrap_or_default();
         Self { to: call.to, selector, has_overrides: !call.overrides.is_empty() }
     }
@@ -46,7 +46,7 @@ impl Kind {
 /// Selects the answers to compare, and counts the results.
 pub(super) struct Checks {
     one_in: u32,
-    known: Mutex<HashSet<Kind>>,
+    seen_kinds: Mutex<HashSet<Kind>>,
     permits: Semaphore,
     same: Counter,
     transient: Counter,
@@ -63,8 +63,8 @@ impl Checks {
         };
         Self {
             one_in,
-            known: Mutex::default(),
-            permits: Semaphore::new(AT_ONCE),
+            seen_kinds: Mutex::default(),
+            permits: Semaphore::new(MAX_CONCURRENT),
             same: counter("same"),
             transient: counter("transient"),
             different: counter("different"),
@@ -76,17 +76,17 @@ impl Checks {
         if self.permits.available_permits() == 0 {
             return false;
         }
-        let mut known = self.known.lock();
-        if known.len() >= KINDS {
+        let mut seen_kinds = self.seen_kinds.lock();
+        if seen_kinds.len() >= MAX_KINDS {
             let mut keep = ditto_runtime::eviction::keep_most();
-            known.retain(|_| keep());
+            seen_kinds.retain(|_| keep());
         }
-        known.insert(kind) || (self.one_in > 0 && rand::random_range(0..self.one_in) == 0)
+        seen_kinds.insert(kind) || (self.one_in > 0 && rand::random_range(0..self.one_in) == 0)
     }
 
     /// Makes the next call of this kind due.
     fn forget(&self, kind: Kind) {
-        self.known.lock().remove(&kind);
+        self.seen_kinds.lock().remove(&kind);
     }
 }
 
@@ -108,13 +108,13 @@ impl Evm {
     /// Discards a block's state after a mismatch, and repeats the comparison on state that is loaded again.
     async fn compare_again(&self, source: &Source, endpoint: &Endpoint, pinned: &Pinned, request: &Request) {
         let Ok(call) = self.read(&request.params) else { return };
-        self.checks.forget(Kind::of(&call));
-        if !pinned.is_false() {
-            pinned.forget();
+        self.checks.forget(Kind::from_call(&call));
+        if !pinned.is_discarded() {
+            pinned.discard();
             self.disproved.fetch_add(1, Ordering::Relaxed);
         }
         let reloaded = Arc::new(pinned.without_state());
-        let rounds = Rounds::of(ROUNDS + LEARNING_ROUNDS);
+        let rounds = Rounds::new(ROUNDS + LEARNING_ROUNDS);
         let ours = self.rounds(source, &reloaded, &[Arc::new(call)], rounds).await.pop().and_then(Result::ok);
         let theirs = self.run_at(endpoint, request).await;
         let Some((ours, theirs)) = ours.zip(theirs).filter(|(ours, theirs)| ours.returned != *theirs) else {
@@ -142,11 +142,12 @@ impl Evm {
         }
     }
 
-    /// The call's result at an endpoint; `None` if the endpoint itself fails.
+    /// The call's result at an endpoint. `None` if the endpoint itself fails: it records its own faults, and there is nothing
+    /// to compare.
     async fn run_at(&self, endpoint: &Endpoint, request: &Request) -> Option<Returned> {
         match endpoint.send(&[request], Sending::PATIENT).await.ok()?.pop()? {
             Reply::Result(result) => serde_json::from_str::<Bytes>(result.get()).ok().map(Ok),
-            Reply::Error(error) => match RpcError::of(self.chain, &error) {
+            Reply::Error(error) => match RpcError::from_node_error(self.chain, &error) {
                 RpcError::Reverted(data) => Some(Err(data)),
                 _ => None,
             },

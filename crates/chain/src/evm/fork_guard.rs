@@ -46,8 +46,8 @@ impl ForkGuard {
         }
     }
 
-    /// The request that shows a block's rules; `None` if they are known. `time` is the block's, if its header is known.
-    pub(crate) fn ask(&self, block: B256, time: Option<u64>, is_pin: bool) -> Option<Request> {
+    /// The probe's request for a block; `None` if its rules are known. `time` is the block's, if its header is known.
+    pub(crate) fn probe_if_needed(&self, block: B256, time: Option<u64>, is_pin: bool) -> Option<Request> {
         let trusted = self.known_until.load(Ordering::Relaxed).saturating_add(if is_pin { 0 } else { HEADS_TRUST });
         let is_known = !self.is_unknown.load(Ordering::Relaxed) && time.is_some_and(|time| time <= trusted);
         (!is_known).then(|| self.request(block))
@@ -55,7 +55,7 @@ impl ForkGuard {
 
     /// Asks for the probe's result.
     pub(crate) fn request(&self, block: B256) -> Request {
-        // Anybody can send something to the address, and then some instructions would cost more.
+        // Anybody can send ether to the address, and then some instructions would cost more.
         let code = json!({ "code": probe(self.chain), "balance": "0x0" });
         // Since Amsterdam, clients differ in what they do with more gas.
         let call =
@@ -64,14 +64,14 @@ impl ForkGuard {
     }
 
     /// Whether the block has these rules, by the probe's result there.
-    pub(crate) fn confirms(&self, rules: Rules, block: &Block, shown: B256) -> bool {
-        self.expected(rules, block) == Some(shown)
+    pub(crate) fn confirms(&self, rules: Rules, block: &Block, probe_result: B256) -> bool {
+        self.expected(rules, block) == Some(probe_result)
     }
 
     fn expected(&self, rules: Rules, block: &Block) -> Option<B256> {
         let mut expected = self.expected.lock();
-        if let Some((_, known)) = expected.as_ref().filter(|(of, _)| *of == rules) {
-            return Some(*known);
+        if let Some((_, hash)) = expected.as_ref().filter(|(cached_rules, _)| *cached_rules == rules) {
+            return Some(*hash);
         }
         let call = Call::read(&self.request(B256::ZERO).params).ok()?;
         // This takes some milliseconds, once.
@@ -83,8 +83,8 @@ impl ForkGuard {
         Some(hash)
     }
 
-    /// Notes whether a block's rules are known, and reports a change.
-    pub(crate) fn note(&self, block: &Block, is_known: bool) {
+    /// Records whether a block's rules are known, and logs a change.
+    pub(crate) fn record(&self, block: &Block, is_known: bool) {
         let newest = self.known_until.load(Ordering::Relaxed);
         if is_known {
             self.known_until.fetch_max(block.timestamp, Ordering::Relaxed);
@@ -94,7 +94,8 @@ impl ForkGuard {
             return;
         }
         self.unknown.set(if is_known { 0.0 } else { 1.0 });
-        let (chain, number) = (self.chain, block.number);
+        let chain = self.chain;
+        let number = block.number;
         if is_known {
             tracing::info!(chain, number, "the chain's rules are known here: calls run in this process again");
         } else {
@@ -117,7 +118,7 @@ mod tests {
     fn the_probe_tells_amsterdam_from_osaka() {
         let [osaka, amsterdam] = [false, true].map(|is_later| {
             let block = Block { timestamp: u64::MAX, is_later, ..Block::default() };
-            ForkGuard::new(1).expected(Rules::of(1, &block).unwrap(), &block).unwrap()
+            ForkGuard::new(1).expected(Rules::cached_rules(1, &block).unwrap(), &block).unwrap()
         });
         assert_ne!(osaka, amsterdam);
     }
@@ -125,16 +126,16 @@ mod tests {
     #[test]
     fn rules_are_checked_at_pins_and_heads_trust_them_for_a_while() {
         let guard = ForkGuard::new(1);
-        let asks = |time, is_pin| guard.ask(B256::ZERO, time, is_pin).is_some();
+        let asks = |time, is_pin| guard.probe_if_needed(B256::ZERO, time, is_pin).is_some();
         assert!(asks(Some(500), true) && asks(Some(500), false) && asks(None, true));
         let at = |timestamp| Block { timestamp, ..Block::default() };
-        guard.note(&at(1_000), true);
+        guard.record(&at(1_000), true);
         assert!(!asks(Some(1_000), true) && !asks(Some(1_000 + HEADS_TRUST), false));
         assert!(asks(Some(1_001), true) && asks(Some(1_001 + HEADS_TRUST), false) && asks(None, false));
-        guard.note(&at(1_010), false);
+        guard.record(&at(1_010), false);
         assert!(asks(Some(1_000), true) && asks(Some(1_011), false));
-        guard.note(&at(900), false);
-        guard.note(&at(1_020), true);
+        guard.record(&at(900), false);
+        guard.record(&at(1_020), true);
         assert!(!asks(Some(1_020), true));
     }
 }

@@ -17,19 +17,19 @@ use parking_lot::Mutex;
 /// Most slots that are guessed for an account. Enough for its session, its own storage and some tokens.
 pub(super) const SLOTS: usize = 24;
 /// Most slots that are guessed in one load: one request. Calls wait for the load, and the next senders can wait for the next one.
-const AT_ONCE: usize = super::load::TOGETHER;
+const MAX_GUESSED_PER_LOAD: usize = super::load::ENTRIES_PER_REQUEST;
 /// A layout is used once it reaches this count and `1 / PART` of the highest count. Rarer ones serve few workflows.
 const COMMON: u32 = 3;
 const PART: u32 = 8;
-/// Most layouts that are counted. Then all counts are halved, and those that were seen once go.
-const COUNTED: usize = 1_024;
+/// Most layouts that are counted. Then all counts are halved, and those that were seen only once are dropped.
+const MAX_LAYOUTS: usize = 1_024;
 /// Most slots and hashes of one call that are examined: an untrusted loop may produce thousands.
 const MAX_EXAMINED: usize = 64;
-const HASHES: usize = 256;
+const MAX_HASHES: usize = 256;
 /// Most slots of a struct in a mapping.
-const FIELDS: u8 = 16;
+const MAX_FIELDS: u8 = 16;
 /// Most mappings inside each other.
-const DEPTH: usize = 4;
+const MAX_DEPTH: usize = 4;
 
 /// An account whose operation is about to be dry-run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,13 +50,13 @@ enum Word {
 }
 
 impl Word {
-    fn of(&self, sender: Sender) -> U256 {
+    fn evaluate(&self, sender: Sender) -> U256 {
         match self {
             Self::Fixed(word) => *word,
             Self::Account => sender.account.into_word().into(),
             Self::Key => sender.key.into_word().into(),
             Self::Entry(parts, field) => {
-                let hash: U256 = keccak256((parts[0].of(sender), parts[1].of(sender)).abi_encode()).into();
+                let hash: U256 = keccak256((parts[0].evaluate(sender), parts[1].evaluate(sender)).abi_encode()).into();
                 hash.wrapping_add(U256::from(*field))
             }
         }
@@ -65,7 +65,11 @@ impl Word {
     /// Calls `visit` with each word that is no hash.
     fn visit(&mut self, visit: &mut impl FnMut(&mut Self)) {
         match self {
-            Self::Entry(parts, _) => parts.iter_mut().for_each(|part| part.visit(visit)),
+            Self::Entry(parts, _) => {
+                for part in parts.iter_mut() {
+                    part.visit(visit);
+                }
+            }
             _ => visit(self),
         }
     }
@@ -81,19 +85,20 @@ impl Word {
 pub(super) struct Hashes(BTreeMap<U256, [U256; 2]>);
 
 impl Hashes {
-    pub(crate) fn note(&mut self, parts: [U256; 2], hash: U256) {
-        if self.0.len() < HASHES {
+    pub(crate) fn record(&mut self, parts: [U256; 2], hash: U256) {
+        if self.0.len() < MAX_HASHES {
             self.0.insert(hash, parts);
         }
     }
 
+    /// How a word was computed from the recorded hashes.
     fn origin(&self, word: U256, depth: usize) -> Word {
-        let below = self.0.range(..=word).next_back().filter(|(hash, _)| word - **hash < U256::from(FIELDS));
-        match below.filter(|_| depth < DEPTH) {
-            Some((hash, parts)) => {
+        let below = self.0.range(..=word).next_back().filter(|(hash, _)| word - **hash < U256::from(MAX_FIELDS));
+        match below {
+            Some((hash, parts)) if depth < MAX_DEPTH => {
                 Word::Entry(Box::new(parts.map(|part| self.origin(part, depth + 1))), (word - *hash).to())
             }
-            None => Word::Fixed(word),
+            _ => Word::Fixed(word),
         }
     }
 }
@@ -108,7 +113,7 @@ pub(super) struct Layout {
 
 impl Layout {
     /// The layout of a slot that belongs to one of these senders, and that sender's account.
-    fn of(contract: Address, mut slot: Word, senders: &Senders) -> Option<(Self, Address)> {
+    fn infer(contract: Address, mut slot: Word, senders: &Senders) -> Option<(Self, Address)> {
         let mut found = senders.get(contract);
         slot.visit(&mut |word| found = found.or_else(|| senders.get(word.address()?)));
         let sender = found?;
@@ -123,7 +128,7 @@ impl Layout {
     }
 
     fn state_key(&self, sender: Sender) -> StateKey {
-        StateKey::Slot(self.contract.unwrap_or(sender.account), self.slot.of(sender))
+        StateKey::Slot(self.contract.unwrap_or(sender.account), self.slot.evaluate(sender))
     }
 }
 
@@ -162,7 +167,7 @@ impl Senders {
         self.layouts.extend(new);
         let mut keys = Vec::new();
         for (sender, asked) in &mut self.order {
-            if keys.len() + self.layouts.len() > AT_ONCE {
+            if keys.len() + self.layouts.len() > MAX_GUESSED_PER_LOAD {
                 break;
             }
             keys.extend(self.layouts.iter().skip(*asked).map(|layout| layout.state_key(*sender)));
@@ -186,17 +191,17 @@ struct Seen {
 impl Layouts {
     /// Learns from the slots with a value that a call read. An empty slot costs no second run, and most are never read again.
     pub(crate) fn learn(&self, slots: impl Iterator<Item = (Address, U256)>, hashes: &Hashes, senders: &Senders) {
-        let layout = |(contract, slot)| Layout::of(contract, hashes.origin(slot, 0), senders);
+        let layout = |(contract, slot)| Layout::infer(contract, hashes.origin(slot, 0), senders);
         let found: Vec<_> = slots.take(MAX_EXAMINED).filter_map(layout).collect();
-        let mut known = self.0.lock();
+        let mut counts = self.0.lock();
         for (layout, account) in found {
-            while known.len() >= COUNTED {
-                known.retain(|_, seen| {
+            while counts.len() >= MAX_LAYOUTS {
+                counts.retain(|_, seen| {
                     seen.count /= 2;
                     seen.count > 0
                 });
             }
-            let seen = known.entry(Arc::new(layout)).or_default();
+            let seen = counts.entry(Arc::new(layout)).or_default();
             seen.count = seen.count.saturating_add(u32::from(seen.last != account));
             seen.last = account;
         }
@@ -204,9 +209,9 @@ impl Layouts {
 
     /// The most frequent ones.
     fn common(&self) -> Vec<Arc<Layout>> {
-        let known = self.0.lock();
-        let least = COMMON.max(known.values().map(|seen| seen.count).max().unwrap_or_default() / PART);
-        let common = known.iter().filter(|(_, seen)| seen.count >= least);
+        let counts = self.0.lock();
+        let least = COMMON.max(counts.values().map(|seen| seen.count).max().unwrap_or_default() / PART);
+        let common = counts.iter().filter(|(_, seen)| seen.count >= least);
         let mut common: Vec<_> = common.map(|(layout, seen)| (Reverse(seen.count), layout)).collect();
         common.sort_unstable();
         common.into_iter().take(SLOTS).map(|(_, layout)| layout.clone()).collect()
@@ -234,7 +239,7 @@ mod tests {
     /// The slot of `mapping[key]`, as Solidity computes it.
     fn entry(hashes: &mut Hashes, key: Address, mapping: U256) -> U256 {
         let hash = keccak256([key.into_word().0, mapping.to_be_bytes()].concat()).into();
-        hashes.note([key.into_word().into(), mapping], hash);
+        hashes.record([key.into_word().into(), mapping], hash);
         hash
     }
 
@@ -256,10 +261,10 @@ mod tests {
 
     #[test]
     fn common_account_slots_are_guessed_once_for_new_senders() {
-        let (layouts, known, mut new) = (Layouts::default(), senders(1..4), senders(9..10));
-        learn(&layouts, &[1, 1, 1, 2, 8], &known);
+        let (layouts, earlier, mut new) = (Layouts::default(), senders(1..4), senders(9..10));
+        learn(&layouts, &[1, 1, 1, 2, 8], &earlier);
         assert_eq!(new.guess(&layouts), [], "two accounts, and one that is no sender");
-        learn(&layouts, &[3], &known);
+        learn(&layouts, &[3], &earlier);
         let (slots, _) = reads(sender(9));
         let expected = BTreeSet::from([0, 3].map(|at| StateKey::Slot(slots[at].0, slots[at].1)));
         assert_eq!(BTreeSet::from_iter(new.guess(&layouts)), expected);
@@ -281,7 +286,7 @@ mod tests {
         read_own(&layouts, 0..21, 100);
         read_own(&layouts, 50..52, 5);
         let loads = [(); 3].map(|()| many.guess(&layouts).len());
-        assert!(loads[0] <= AT_ONCE && loads[0] + loads[1] == 150 * 21 && loads[2] == 0, "{loads:?}");
+        assert!(loads[0] <= MAX_GUESSED_PER_LOAD && loads[0] + loads[1] == 150 * 21 && loads[2] == 0, "{loads:?}");
     }
 
     #[test]
@@ -302,7 +307,7 @@ mod tests {
         for first in (0..100_u64).map(|round| round * 1_000) {
             read_own(&layouts, first..first + 1_000, 3);
             guessed += senders.guess(&layouts).len();
-            assert!(layouts.0.lock().len() <= COUNTED);
+            assert!(layouts.0.lock().len() <= MAX_LAYOUTS);
         }
         assert!((3 * SLOTS..=3 * 2 * SLOTS).contains(&guessed), "{guessed}");
     }

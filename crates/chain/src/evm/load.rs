@@ -14,7 +14,7 @@ use parking_lot::Mutex;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
 
-use super::source::Source;
+use super::source::{LoadError, Source};
 use crate::{Anchor, CALL_GAS, Request, at};
 
 /// An unused address for the code that reads. Calls place code at others, whose storage may have to be read.
@@ -30,9 +30,9 @@ pub(super) const READ_ACCOUNTS: &str = "0x60005b3681101560205780358031828001523f
 pub(super) const READ_CODES: &str =
     "0x600060005b36811015602b578035803b80845280600085602001843c9050602001820191506020016004565b506000f3";
 /// Most state entries per request. Under Glamsterdam, the call data of more slots in separate contracts exceeds the gas cap.
-pub(super) const TOGETHER: usize = 2_500;
+pub(super) const ENTRIES_PER_REQUEST: usize = 2_500;
 /// Most codes in one request: at 24 kB each, 1.5 MB of memory.
-const CODES_TOGETHER: usize = 64;
+const CODES_PER_REQUEST: usize = 64;
 /// Most bytes of codes that are kept. Beyond that all are forgotten, and read again as calls need them.
 const CODE_BYTES: usize = 64 << 20;
 
@@ -69,21 +69,27 @@ impl Layer {
 
 /// Contracts' codes by hash. They never change, so all blocks share them.
 #[derive(Debug, Default)]
-pub(super) struct Codes(Mutex<(usize, HashMap<B256, Code>)>);
+pub(super) struct Codes(Mutex<CodeCache>);
+
+#[derive(Debug, Default)]
+struct CodeCache {
+    bytes: usize,
+    by_hash: HashMap<B256, Code>,
+}
 
 impl Codes {
     fn get(&self, hash: B256) -> Option<Code> {
-        self.0.lock().1.get(&hash).cloned()
+        self.0.lock().by_hash.get(&hash).cloned()
     }
 
     fn keep(&self, code: &Code) {
-        let mut kept = self.0.lock();
+        let mut cache = self.0.lock();
         let length = code.bytes().len();
-        if kept.0 + length > CODE_BYTES {
-            *kept = Default::default();
+        if cache.bytes + length > CODE_BYTES {
+            *cache = Default::default();
         }
-        kept.0 += length;
-        kept.1.insert(code.hash(), code.clone());
+        cache.bytes += length;
+        cache.by_hash.insert(code.hash(), code.clone());
     }
 }
 
@@ -96,7 +102,7 @@ pub(super) struct Loaded {
     pub layer: Layer,
 }
 
-/// Reads state entries of a block from one endpoint, along with other requests about the block. `None` when no
+/// Reads state entries of a block from one endpoint, along with other requests about the block. Fails when no
 /// endpoint answers everything. Hashes of earlier blocks are not read.
 pub(super) async fn load(
     source: &Source,
@@ -104,7 +110,7 @@ pub(super) async fn load(
     keys: &BTreeSet<StateKey>,
     others: Vec<Request>,
     codes: &Codes,
-) -> Option<Loaded> {
+) -> Result<Loaded, LoadError> {
     let accounts: Vec<Address> = keys
         .iter()
         .filter_map(|key| if let StateKey::Account(address) = key { Some(*address) } else { None })
@@ -116,59 +122,62 @@ pub(super) async fn load(
         .collect();
     let mut requests = others;
     let count = requests.len();
-    requests.extend(accounts.chunks(TOGETHER).map(|some| of_accounts(READER, READ_ACCOUNTS, some, block)));
-    requests.extend(slots.chunks(TOGETHER).map(|some| of_slots(READER, some, block)));
+    requests.extend(
+        accounts.chunks(ENTRIES_PER_REQUEST).map(|chunk| accounts_request(READER, READ_ACCOUNTS, chunk, block)),
+    );
+    requests.extend(slots.chunks(ENTRIES_PER_REQUEST).map(|chunk| slots_request(READER, chunk, block)));
     let (endpoint, mut others) = source.ask_one(block, &requests).await?;
     let mut answers = others.split_off(count).into_iter();
+    let mut next_words = |count| answers.next().and_then(|answer| words(&answer, count)).ok_or(LoadError::Malformed);
 
     let mut facts = Vec::with_capacity(accounts.len());
-    for some in accounts.chunks(TOGETHER) {
-        let words = words(&answers.next()?, 2 * some.len())?;
+    for chunk in accounts.chunks(ENTRIES_PER_REQUEST) {
+        let words = next_words(2 * chunk.len())?;
         facts.extend(
-            some.iter().zip(words.chunks_exact(2)).map(|(address, two)| (*address, two[0], B256::from(two[1]))),
+            chunk.iter().zip(words.chunks_exact(2)).map(|(address, two)| (*address, two[0], B256::from(two[1]))),
         );
     }
     let mut layer = Layer::default();
-    for some in slots.chunks(TOGETHER) {
-        layer.slots.extend(some.iter().copied().zip(words(&answers.next()?, some.len())?));
+    for chunk in slots.chunks(ENTRIES_PER_REQUEST) {
+        layer.slots.extend(chunk.iter().copied().zip(next_words(chunk.len())?));
     }
 
-    let mut unknown: BTreeMap<B256, Address> = BTreeMap::new();
+    let mut missing_codes: BTreeMap<B256, Address> = BTreeMap::new();
     for (address, balance, hash) in facts {
         // Zero: an account that does not exist.
         let exists = !hash.is_zero();
         let code_hash = if exists { hash } else { KECCAK256_EMPTY };
-        // Contracts cannot read nonces, except that one that does not exist has none.
+        // The EVM cannot read a nonce, so it is known only for an account that does not exist.
         layer.accounts.insert(address, Account { nonce: (!exists).then_some(0), balance, code_hash });
         if code_hash == KECCAK256_EMPTY {
             continue;
         }
-        match codes.get(code_hash) {
-            Some(code) => drop(layer.codes.insert(code_hash, code)),
-            None => drop(unknown.insert(code_hash, address)),
+        if let Some(code) = codes.get(code_hash) {
+            layer.codes.insert(code_hash, code);
+        } else {
+            missing_codes.insert(code_hash, address);
         }
     }
-    if !unknown.is_empty() {
-        let addresses: Vec<Address> = unknown.values().copied().collect();
-        let requests: Vec<_> =
-            addresses.chunks(CODES_TOGETHER).map(|some| of_accounts(READER, READ_CODES, some, block)).collect();
-        let (_, answers) = source.ask_one(block, &requests).await?;
-        for code in answers
-            .iter()
-            .map(|answers| split_codes(&returned(answers)?))
-            .collect::<Option<Vec<_>>>()?
-            .into_iter()
-            .flatten()
-        {
+    if !missing_codes.is_empty() {
+        let addresses: Vec<Address> = missing_codes.values().copied().collect();
+        for code in load_codes(source, block, &addresses).await?.into_iter().flatten() {
             codes.keep(&code);
             layer.codes.insert(code.hash(), code);
         }
-        // A code with another hash than the account has is no answer.
-        if unknown.keys().any(|hash| !layer.codes.contains_key(hash)) {
-            return None;
+        if missing_codes.keys().any(|hash| !layer.codes.contains_key(hash)) {
+            return Err(LoadError::WrongCode);
         }
     }
-    Some(Loaded { endpoint, others, layer })
+    Ok(Loaded { endpoint, others, layer })
+}
+
+/// Reads the codes of these accounts, grouped by request.
+async fn load_codes(source: &Source, block: B256, addresses: &[Address]) -> Result<Vec<Vec<Code>>, LoadError> {
+    let request = |chunk| accounts_request(READER, READ_CODES, chunk, block);
+    let requests: Vec<_> = addresses.chunks(CODES_PER_REQUEST).map(request).collect();
+    let (_, answers) = source.ask_one(block, &requests).await?;
+    let codes: Option<_> = answers.iter().map(|answer| split_codes(&returned(answer)?)).collect();
+    codes.ok_or(LoadError::Malformed)
 }
 
 /// A call with state overrides.
@@ -177,22 +186,22 @@ pub(crate) fn call(to: Address, data: &[u8], overrides: Map<String, Value>, bloc
     Request::new("eth_call", &json!([call, at(block), overrides])).anchored(Anchor::Hash(block))
 }
 
-/// Runs this code on addresses, at an unused one.
-pub(super) fn of_accounts(reader: Address, code: &str, addresses: &[Address], block: B256) -> Request {
+/// The call that places `code` at the unused address `reader`, and passes it these addresses.
+pub(super) fn accounts_request(reader: Address, code: &str, addresses: &[Address], block: B256) -> Request {
     let data: Vec<u8> = addresses.iter().flat_map(|address| address.into_word().0).collect();
     let overrides = Map::from_iter([(reader.to_string(), json!({ "code": code }))]);
     call(reader, &data, overrides, block)
 }
 
-/// Reads storage by way of an unused address.
-pub(super) fn of_slots(reader: Address, slots: &[(Address, U256)], block: B256) -> Request {
+/// The call that reads these slots, through code at the unused address `reader`.
+pub(super) fn slots_request(reader: Address, slots: &[(Address, U256)], block: B256) -> Request {
     let mut data = Vec::with_capacity(40 * slots.len());
     let mut overrides = Map::new();
-    for of_one in slots.chunk_by(|one, next| one.0 == next.0) {
-        let Some((address, _)) = of_one.first() else { continue };
+    for contract_slots in slots.chunk_by(|one, next| one.0 == next.0) {
+        let Some((address, _)) = contract_slots.first() else { continue };
         data.extend(address.into_word());
-        data.extend(U256::from(32 * of_one.len()).to_be_bytes::<32>());
-        data.extend(of_one.iter().flat_map(|(_, slot)| slot.to_be_bytes::<32>()));
+        data.extend(U256::from(32 * contract_slots.len()).to_be_bytes::<32>());
+        data.extend(contract_slots.iter().flat_map(|(_, slot)| slot.to_be_bytes::<32>()));
         // Without a checksum, which would take a hash for each.
         overrides.insert(hex::encode_prefixed(address), json!({ "code": READ_SLOTS }));
     }
@@ -204,7 +213,7 @@ fn returned(result: &RawValue) -> Option<Bytes> {
     serde_json::from_str(result.get()).ok()
 }
 
-/// Exactly so many words.
+/// The words of a call's output; `None` unless there are exactly `count`.
 fn words(result: &RawValue, count: usize) -> Option<Vec<U256>> {
     let bytes = returned(result)?;
     (bytes.len() == 32 * count).then(|| bytes.chunks_exact(32).map(U256::from_be_slice).collect())
@@ -212,7 +221,8 @@ fn words(result: &RawValue, count: usize) -> Option<Vec<U256>> {
 
 /// Splits the output of [`READ_CODES`].
 pub(super) fn split_codes(returned: &[u8]) -> Option<Vec<Code>> {
-    let (mut codes, mut rest) = (Vec::new(), returned);
+    let mut codes = Vec::new();
+    let mut rest = returned;
     while let Some((length, after)) = rest.split_at_checked(32) {
         let length = usize::try_from(U256::from_be_slice(length)).ok()?;
         let (code, after) = after.split_at_checked(length)?;

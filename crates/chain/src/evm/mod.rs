@@ -14,6 +14,7 @@
 
 mod backoff;
 mod blocks;
+mod client;
 mod compare;
 mod fork_guard;
 mod layouts;
@@ -34,30 +35,28 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes};
-use ditto_evm::{Block, Call, Code, Elsewhere, Fork, GasProfile, Limits, Rules, StateKey, Step};
+use ditto_evm::{Block, Call, Code, Elsewhere, GasProfile, Limits, Rules, StateKey, Step};
 use metrics::Counter;
 use parking_lot::Mutex;
-use serde::Deserialize;
+
 use serde_json::json;
 use tokio::sync::{OnceCell, Semaphore};
 use tokio_util::task::AbortOnDropHandle;
 
 use self::backoff::Backoff;
 use self::blocks::Blocks;
+use self::client::{Client, detect_client};
 use self::compare::{Checks, Kind};
 use self::fork_guard::ForkGuard;
 use self::load::{Codes, load};
 use self::pinned::{Base, Pinned};
 use self::processors::Processors;
-use self::proofs::{Claim, Proof};
+use self::proofs::{Claim, Proof, ProofTarget};
 use self::reads::as_call;
 use self::rounds::{Answered, Ended, Rounds};
-use self::source::Source;
+use self::source::{LoadError, Source};
 use super::endpoint::Endpoint;
-use super::endpoint::Sending;
-use super::endpoint::next;
 use super::headers::Headers;
-use super::jsonrpc::Reply;
 use super::slow::Slow;
 use super::{Anchor, Answer, Request, RpcError};
 
@@ -74,21 +73,21 @@ const HEADS: usize = 3;
 const ROUNDS: usize = 6;
 /// How often more state is loaded after that, so that the next pin has all of it.
 const LEARNING_ROUNDS: usize = 16;
-/// The same for dry runs, which may be heavy. A new operator's first one needs a round or two more than it gets.
-const LEARNING_TRIAL_ROUNDS: usize = 3;
+/// [`LEARNING_ROUNDS`] for dry runs, which may be heavy. A new operator's first one needs a round or two more than it gets.
+const LEARNING_DRY_RUN_ROUNDS: usize = 3;
 /// How long calls wait for the first state of a block. After that the node runs them, so that a slot is not lost.
 const PATIENCE: Duration = Duration::from_secs(1);
 /// A call that takes longer goes to the node next time: anybody may publish a workflow with such calls. Trying the largest
 /// batch of operations takes a tenth of it.
-const LONG: Duration = Duration::from_millis(250);
+const SLOW_CALL: Duration = Duration::from_millis(250);
 /// As much gas as anvil gives a call that names none: a block's. Nodes of public chains give 50 million.
 const LIMITS: Limits = Limits { gas: 100_000_000, memory: 32 << 20, returned: 4 << 20 };
 /// Most calls in learning rounds at the same time.
-const LEARNING: usize = 8;
+const MAX_LEARNING_CALLS: usize = 8;
 /// Most cached override codes. Dry runs use two, and tests a few more.
-const OVERRIDING: usize = 16;
+const MAX_OVERRIDE_CODES: usize = 16;
 /// Pins without proofs after an endpoint has refused one: many serve them for their latest block alone, or not at all.
-const UNPROVED: u64 = 100;
+const PINS_WITHOUT_PROOF: u64 = 100;
 
 /// A chain's calls in this process.
 pub(super) struct Evm {
@@ -101,9 +100,9 @@ pub(super) struct Evm {
     heads: Blocks,
     codes: Codes,
     /// The analysed override codes of dry runs.
-    overriding: Mutex<Vec<Code>>,
+    override_codes: Mutex<Vec<Code>>,
     processors: Processors,
-    /// Calls that took [`LONG`]. A node can isolate them; locally they would delay all other calls.
+    /// Calls that took [`SLOW_CALL`]. A node can isolate them; locally they would delay all other calls.
     slow: Slow,
     learning: Semaphore,
     /// The node runs all calls for a while.
@@ -115,23 +114,16 @@ pub(super) struct Evm {
     /// How often a proof or a comparison has contradicted an endpoint's state.
     disproved: AtomicU64,
     /// The node answers all calls until the next start.
-    off: AtomicBool,
+    is_disabled: AtomicBool,
     answered: Counter,
     repeated: Counter,
     asked: Counter,
 }
 
-/// The node's client software. It determines some details of `eth_call`.
-#[derive(Clone, Copy, Debug)]
-enum Client {
-    Anvil(Fork),
-    Other,
-}
-
 /// Why the node answers a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum AtNode {
-    /// It is about a block that is none of the last pins and heads.
+    /// Its block is not among the recent pins and heads.
     Block,
     /// No endpoint gave its state.
     State,
@@ -171,7 +163,9 @@ impl Evm {
     pub(crate) fn new(chain: u64, config: EvmConfig, batch_bytes: usize, headers: Arc<Headers>) -> Arc<Self> {
         let reasons =
             Elsewhere::ALL.map(AtNode::Engine).into_iter().chain([AtNode::Block, AtNode::State, AtNode::Slow]);
-        reasons.for_each(|reason| at_node(chain, reason).increment(0));
+        for reason in reasons {
+            at_node(chain, reason).increment(0);
+        }
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
         let label = chain.to_string();
         let counter = |counter: Counter| {
@@ -186,16 +180,16 @@ impl Evm {
             pins: Blocks::new(PINS, config.places),
             heads: Blocks::new(HEADS, config.places),
             codes: Codes::default(),
-            overriding: Mutex::default(),
+            override_codes: Mutex::default(),
             processors: Processors::new(threads),
             slow: Slow::default(),
-            learning: Semaphore::new(LEARNING),
+            learning: Semaphore::new(MAX_LEARNING_CALLS),
             backoff: Backoff::default(),
             fork: ForkGuard::new(chain),
             checks: Checks::new(chain, config.compare),
             proof_at: AtomicU64::new(0),
             disproved: AtomicU64::new(0),
-            off: AtomicBool::new(config.calls == CallsAt::Node),
+            is_disabled: AtomicBool::new(config.calls == CallsAt::Node),
             answered: counter(metrics::counter!("ditto_evm_calls_total", "chain" => label.clone())),
             repeated: counter(metrics::counter!("ditto_evm_repeated_total", "chain" => label.clone())),
             asked: counter(metrics::counter!("ditto_evm_state_requests_total", "chain" => label)),
@@ -208,16 +202,17 @@ impl Evm {
 
     /// Begins to load a new pin's state. Needs a tokio runtime.
     pub(crate) fn prepare(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, block: B256) {
-        if !self.off.load(Ordering::Relaxed) && !self.backoff.is_active(Instant::now()) {
+        if self.runs_calls() && !self.backoff.is_active(Instant::now()) {
             self.begin_to_load(endpoints, block);
         }
     }
 
     fn begin_to_load(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, block: B256) {
         let Some(pinned) = self.pins.add(block) else { return };
-        let (evm, source) = (self.clone(), self.source(endpoints));
+        let evm = self.clone();
+        let source = self.source(endpoints);
         tokio::spawn(async move {
-            // Later calls report the error.
+            // `pinned.base` keeps the error, and later calls report it.
             evm.base(&source, &pinned).await.ok();
         });
     }
@@ -229,14 +224,18 @@ impl Evm {
 
     /// Adds these state entries to the pin's next load.
     pub(crate) fn expect(&self, pin: B256, keys: impl Iterator<Item = StateKey>) {
-        if let Some(pinned) = self.pins.get(pin).filter(|_| !self.off.load(Ordering::Relaxed)) {
+        if self.runs_calls()
+            && let Some(pinned) = self.pins.get(pin)
+        {
             pinned.expect(keys);
         }
     }
 
     /// Adds the predicted reads of these senders' operations to the pin's next load.
     pub(crate) fn expect_senders(&self, pin: B256, senders: impl Iterator<Item = Sender>) {
-        if let Some(pinned) = self.pins.get(pin).filter(|_| !self.off.load(Ordering::Relaxed)) {
+        if self.runs_calls()
+            && let Some(pinned) = self.pins.get(pin)
+        {
             pinned.expect_senders(senders);
         }
     }
@@ -244,7 +243,7 @@ impl Evm {
     /// Answers a call at one of the last pins or heads; `None` leaves it to the node.
     pub(crate) async fn answer(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, request: &Request) -> Option<Answer> {
         let Anchor::Hash(block) = request.anchor else { return None };
-        if self.off.load(Ordering::Relaxed) {
+        if !self.runs_calls() {
             return None;
         }
         let (request, form) = as_call(request, block)?;
@@ -256,10 +255,15 @@ impl Evm {
             at_node(self.chain, AtNode::Block).increment(1);
             return None;
         };
-        let (source, request) = (self.source(endpoints), Arc::new(request));
+        let source = self.source(endpoints);
+        let request = Arc::new(request);
         // Spawned, because callers may stop polling without dropping the future, and calls wait for each other's loads.
-        let (evm, of, called) = (self.clone(), source.clone(), request.clone());
-        let running = tokio::spawn(async move { evm.run(&of, pinned, &called).await });
+        let running = tokio::spawn({
+            let evm = self.clone();
+            let source = source.clone();
+            let request = request.clone();
+            async move { evm.run(&source, pinned, &request).await }
+        });
         match AbortOnDropHandle::new(running).await.unwrap_or(Err(AtNode::State)) {
             Ok((ran, kind)) => {
                 self.answered.increment(1);
@@ -289,28 +293,29 @@ impl Evm {
         let call = Arc::new(self.read(&request.params).map_err(AtNode::Engine)?);
         // Dry runs have overrides, and never repeat.
         let recurs = call.overrides.is_empty();
-        if recurs && self.slow.knows(request) {
+        if recurs && self.slow.contains(request) {
             return Err(AtNode::Slow);
         }
         self.base(source, &pinned).await?;
-        match self.rounds(source, &pinned, std::slice::from_ref(&call), Rounds::of(ROUNDS)).await.pop() {
+        match self.rounds(source, &pinned, std::slice::from_ref(&call), Rounds::new(ROUNDS)).await.pop() {
             Some(Ok(Answered { returned: ran, took, .. })) => {
-                if recurs && took > LONG {
-                    self.slow.note(request);
+                if recurs && took > SLOW_CALL {
+                    self.slow.insert(request);
                 }
-                return Ok((ran, Kind::of(&call)));
+                return Ok((ran, Kind::from_call(&call)));
             }
             Some(Err(AtNode::Rounds)) => {}
             Some(Err(reason)) => return Err(reason),
             None => return Err(AtNode::State),
         }
-        self.learn(source, pinned, vec![call], Rounds::of(LEARNING_ROUNDS));
+        self.learn(source, pinned, vec![call], Rounds::new(LEARNING_ROUNDS));
         Err(AtNode::Rounds)
     }
 
     /// Continues calls that ran out of rounds, in the background. The node answers them, so this only finds their reads.
     fn learn(self: &Arc<Self>, source: &Source, pinned: Arc<Pinned>, calls: Vec<Arc<Call>>, rounds: Rounds) {
-        let (evm, source) = (self.clone(), source.clone());
+        let evm = self.clone();
+        let source = source.clone();
         tokio::spawn(async move {
             if let Ok(_permit) = evm.learning.try_acquire_many(calls.len() as u32) {
                 evm.rounds(&source, &pinned, &calls, rounds).await;
@@ -330,13 +335,13 @@ impl Evm {
         let source = self.source(endpoints);
         let calls: Vec<_> = calls.into_iter().map(Arc::new).collect();
         let ended = match self.loaded(&source, block).await {
-            Ok(pinned) => self.run_trials(&source, pinned, &calls).await,
+            Ok(pinned) => self.run_dry_runs(&source, pinned, &calls).await,
             Err(reason) => calls.iter().map(|_| Err(reason)).collect(),
         };
-        let returned = |(ended, call): (Ended, &Arc<Call>)| match ended {
+        let finish = |ended: Ended, call: &Arc<Call>| match ended {
             Ok(Answered { returned: ran, gas_profile, .. }) => {
                 self.answered.increment(1);
-                if self.checks.are_due(Kind::of(call)) {
+                if self.checks.are_due(Kind::from_call(call)) {
                     self.clone().compare(source.clone(), Arc::new(request(call)), ran.clone());
                 }
                 Some((ran.ok()?, gas_profile))
@@ -346,22 +351,22 @@ impl Evm {
                 None
             }
         };
-        ended.into_iter().zip(&calls).map(returned).collect()
+        ended.into_iter().zip(&calls).map(|(ended, call)| finish(ended, call)).collect()
     }
 
-    async fn run_trials(self: &Arc<Self>, source: &Source, pinned: Arc<Pinned>, calls: &[Arc<Call>]) -> Vec<Ended> {
-        let ended = self.rounds(source, &pinned, calls, Rounds { most: ROUNDS, are_trials: true }).await;
+    async fn run_dry_runs(self: &Arc<Self>, source: &Source, pinned: Arc<Pinned>, calls: &[Arc<Call>]) -> Vec<Ended> {
+        let ended = self.rounds(source, &pinned, calls, Rounds { most: ROUNDS, are_dry_runs: true }).await;
         let unfinished = calls.iter().zip(&ended).filter(|(_, ended)| matches!(ended, Err(AtNode::Rounds)));
-        let unfinished: Vec<Arc<Call>> = unfinished.map(|(call, _)| call.clone()).take(LEARNING).collect();
+        let unfinished: Vec<Arc<Call>> = unfinished.map(|(call, _)| call.clone()).take(MAX_LEARNING_CALLS).collect();
         if !unfinished.is_empty() {
-            self.learn(source, pinned, unfinished, Rounds { most: LEARNING_TRIAL_ROUNDS, are_trials: true });
+            self.learn(source, pinned, unfinished, Rounds { most: LEARNING_DRY_RUN_ROUNDS, are_dry_runs: true });
         }
         ended
     }
 
     /// Whether calls run here at all.
     pub(crate) fn runs_calls(&self) -> bool {
-        !self.off.load(Ordering::Relaxed)
+        !self.is_disabled.load(Ordering::Relaxed)
     }
 
     /// The call trace at any block, regardless of where calls normally run. `None` when only the node can run it.
@@ -372,11 +377,12 @@ impl Evm {
         let pinned = self.pinned(block)?;
         self.base(&source, &pinned).await.ok()?;
         let call = Arc::new(self.read(&request.params).ok()?);
-        _ = self
-            .rounds(&source, &pinned, std::slice::from_ref(&call), Rounds::of(ROUNDS + LEARNING_ROUNDS))
-            .await
-            .pop()?
-            .ok()?;
+        // This run only loads the state that the trace needs.
+        let rounds = Rounds::new(ROUNDS + LEARNING_ROUNDS);
+        let ended = self.rounds(&source, &pinned, std::slice::from_ref(&call), rounds).await.pop()?;
+        if ended.is_err() {
+            return None;
+        }
         let traced = move || {
             let base = pinned.base.get()?.as_ref().ok()?;
             let view = pinned.view(base);
@@ -386,20 +392,20 @@ impl Evm {
     }
 
     fn read(&self, params: &str) -> Result<Call, Elsewhere> {
-        Call::read_with(params, &|bytes| self.overriding(bytes))
+        Call::read_with(params, &|bytes| self.override_code(bytes))
     }
 
     /// The analysed override code of a dry run.
-    pub(crate) fn overriding(&self, bytes: Bytes) -> Code {
-        let mut known = self.overriding.lock();
-        if let Some(code) = known.iter().find(|code| code.bytes() == bytes.as_ref()) {
+    pub(crate) fn override_code(&self, bytes: Bytes) -> Code {
+        let mut cached = self.override_codes.lock();
+        if let Some(code) = cached.iter().find(|code| code.bytes() == bytes.as_ref()) {
             return code.clone();
         }
-        if known.len() == OVERRIDING {
-            known.remove(0);
+        if cached.len() == MAX_OVERRIDE_CODES {
+            cached.remove(0);
         }
         let code = Code::new(bytes);
-        known.push(code.clone());
+        cached.push(code.clone());
         code
     }
 
@@ -417,18 +423,23 @@ impl Evm {
         Ok(pinned)
     }
 
-    /// Records whether a state load succeeded.
-    fn note_load(&self, source: &Source, succeeded: bool) {
-        if !succeeded && source.rate_limit(self.chain).is_some() {
+    /// Records the result of a state load: `failure` is `None` if it succeeded. Repeated failures start a back-off, unless a
+    /// rate limit causes them.
+    fn record_load(&self, source: &Source, failure: Option<&LoadError>) {
+        if failure.is_some() && source.rate_limit(self.chain).is_some() {
             return;
         }
-        if let Some(backoff) = self.backoff.note(succeeded, Instant::now()) {
+        let backoff = self.backoff.record(failure.is_none(), Instant::now());
+        if let Some(backoff) = backoff
+            && let Some(cause) = failure
+        {
             let seconds = backoff.as_secs();
             tracing::info!(
-                chain = self.chain,
-                seconds,
-                "no endpoint delivers state for calls; they run at the node for a while"
-            );
+            chain = self.chain,
+            seconds,
+            %cause,
+                            "no endpoint delivers state for calls; they run at the node for a while"
+                        );
         }
     }
 
@@ -436,39 +447,49 @@ impl Evm {
     async fn base(self: &Arc<Self>, source: &Source, pinned: &Arc<Pinned>) -> Result<(), AtNode> {
         let is_throttled = || source.endpoints.iter().any(Endpoint::is_throttled);
         if !pinned.base.initialized() {
-            let (evm, source, of) = (self.clone(), source.clone(), pinned.clone());
+            let evm = self.clone();
+            let source = source.clone();
+            let pinned = pinned.clone();
             // Spawned, so that it continues when all callers are gone.
-            let mut loading = tokio::spawn(async move { _ = of.base.get_or_init(|| evm.begin(&source, &of)).await });
+            let mut loading = tokio::spawn(async move {
+                pinned.base.get_or_init(|| evm.load_base(&source, &pinned)).await;
+            });
             // At a rate limit, a call at the node would only queue behind the load.
             if tokio::time::timeout(PATIENCE, &mut loading).await.is_err() && is_throttled() {
                 drop(loading.await);
             }
         }
         pinned.base.get().ok_or(AtNode::State)?.as_ref().map_err(|reason| *reason)?;
-        if pinned.is_false() { Err(AtNode::State) } else { Ok(()) }
+        if pinned.is_discarded() { Err(AtNode::State) } else { Ok(()) }
     }
 
-    async fn begin(self: &Arc<Self>, source: &Source, pinned: &Pinned) -> Result<Base, AtNode> {
-        let client = *self.client.get_or_try_init(|| client(source, pinned.hash)).await.map_err(|()| AtNode::State)?;
+    /// Makes a block's first load, which fetches its header, the fork probe's result and the prefetched state.
+    async fn load_base(self: &Arc<Self>, source: &Source, pinned: &Pinned) -> Result<Base, AtNode> {
+        // After a failure the node runs this block's calls, and the next block repeats the detection.
+        let Ok(&client) = self.client.get_or_try_init(|| detect_client(source, pinned.hash)).await else {
+            return Err(AtNode::State);
+        };
         let mut header = self.headers.get(pinned.hash);
         let time = header.as_ref().and_then(|header| Block::read(header.json.get())).map(|block| block.timestamp);
         let by_hash = Request::new("eth_getBlockByHash", &json!([pinned.hash, false]));
         let by_hash = header.is_none().then(|| by_hash.anchored(Anchor::Hash(pinned.hash)));
-        let shown = self.fork.ask(pinned.hash, time, self.pins.has(pinned));
-        let shows = shown.is_some();
+        let probe = self.fork.probe_if_needed(pinned.hash, time, self.pins.has(pinned));
+        let is_probed = probe.is_some();
         let keys = pinned.recent.at(pinned.number);
-        let others = by_hash.into_iter().chain(shown).collect();
-        let loaded = load(source, pinned.hash, &keys, others, &self.codes).await;
-        // A node that ignores state overrides shows nothing.
-        let loaded = loaded.and_then(|mut loaded| {
-            let answer = if shows { Some(loaded.others.pop()?) } else { None };
-            let shown = answer.map(|answer| serde_json::from_str::<B256>(answer.get())).transpose().ok()?;
-            Some((loaded, shown))
+        let others = by_hash.into_iter().chain(probe).collect();
+        let loaded = load(source, pinned.hash, &keys, others, &self.codes).await.and_then(|mut loaded| {
+            if !is_probed {
+                return Ok((loaded, None));
+            }
+            let answer = loaded.others.pop().ok_or(LoadError::NoResult)?;
+            // A node that ignores state overrides returns no hash.
+            let hash: B256 = serde_json::from_str(answer.get()).map_err(|_| LoadError::Malformed)?;
+            Ok((loaded, Some(hash)))
         });
-        self.note_load(source, loaded.is_some());
-        let (loaded, shown) = loaded.ok_or(AtNode::State)?;
+        self.record_load(source, loaded.as_ref().err());
+        let Ok((loaded, probe_result)) = loaded else { return Err(AtNode::State) };
         if let Some(answer) = loaded.others.first() {
-            self.headers.note(answer);
+            self.headers.insert(answer);
             header = self.headers.get(pinned.hash);
         }
         let answer = header.as_ref().map(|header| &header.json).or(loaded.others.first()).ok_or(AtNode::State)?;
@@ -477,21 +498,21 @@ impl Evm {
             Client::Anvil(fork) => Ok(Rules::anvil(self.chain, fork)),
             Client::Other => Rules::of(self.chain, &block),
         };
-        let confirmed = |rules: &Rules| shown.is_none_or(|shown| self.fork.confirms(*rules, &block, shown));
+        let confirmed = |rules: &Rules| probe_result.is_none_or(|hash| self.fork.confirms(*rules, &block, hash));
         let rules = match rules {
             Err(Elsewhere::Chain) => {
-                self.off.store(true, Ordering::Relaxed);
+                self.is_disabled.store(true, Ordering::Relaxed);
                 tracing::info!(chain = self.chain, "the node runs this chain's calls: its rules are not known here");
                 return Err(AtNode::Engine(Elsewhere::Chain));
             }
             Ok(rules) if confirmed(&rules) => rules,
             _ => {
-                self.fork.note(&block, false);
+                self.fork.record(&block, false);
                 return Err(AtNode::Engine(Elsewhere::Fork));
             }
         };
-        if shows {
-            self.fork.note(&block, true);
+        if is_probed {
+            self.fork.record(&block, true);
         }
         let Some(header) = header else {
             tracing::warn!(chain = self.chain, block = %pinned.hash, "a header does not have its hash; the node runs this block's calls");
@@ -503,55 +524,38 @@ impl Evm {
             && self.proof_at.load(Ordering::Relaxed) <= pinned.number
             && let Some(claim) = Claim::sample(&loaded.layer)
         {
-            let (evm, source) = (self.clone(), source.clone());
-            let of = (pinned.hash, pinned.number, header.state_root);
-            tokio::spawn(async move { evm.prove(&source, loaded.endpoint, claim, of).await });
+            let evm = self.clone();
+            let source = source.clone();
+            let target = ProofTarget { block: pinned.hash, pin: pinned.number, state_root: header.state_root };
+            tokio::spawn(async move { evm.prove(&source, loaded.endpoint, claim, target).await });
         }
         pinned.add(loaded.layer);
         Ok(Base { block, rules })
     }
 
     /// Verifies an endpoint's state with a Merkle proof. If the proof contradicts it, all its state is discarded.
-    async fn prove(&self, source: &Source, endpoint: usize, claim: Claim, (block, pin, root): (B256, u64, B256)) {
+    async fn prove(&self, source: &Source, endpoint: usize, claim: Claim, target: ProofTarget) {
+        let ProofTarget { block, pin, state_root } = target;
         let Some(endpoint) = source.endpoints.get(endpoint) else { return };
-        let answer = source.ask(endpoint, &[claim.request(block)]).await.and_then(|results| results.into_iter().next());
+        let answer = match source.ask(endpoint, &[claim.request(block)]).await {
+            Ok(results) => results.into_iter().next(),
+            // Many endpoints serve no proofs, so a refusal is only counted.
+            Err(_) => None,
+        };
         let Some(proof) = answer.and_then(|answer| serde_json::from_str::<Proof>(answer.get()).ok()) else {
             metrics::counter!("ditto_evm_proofs_refused_total", "chain" => self.chain.to_string()).increment(1);
-            self.proof_at.store(pin + UNPROVED, Ordering::Relaxed);
+            self.proof_at.store(pin + PINS_WITHOUT_PROOF, Ordering::Relaxed);
             return;
         };
-        let Err(error) = claim.check(root, &proof) else { return };
-        if endpoint.gave_false_state() {
-            let (chain, endpoint, contract) = (self.chain, &endpoint.name, claim.address);
+        let Err(error) = claim.check(state_root, &proof) else { return };
+        if endpoint.mark_false_state() {
+            let chain = self.chain;
+            let endpoint = &endpoint.name;
+            let contract = claim.address;
             tracing::error!(chain, endpoint, %block, %contract, %error, "an endpoint gave state that the block's header contradicts; no state is taken from it until the next start");
         }
-        self.pins.forget();
-        self.heads.forget();
+        self.pins.discard();
+        self.heads.discard();
         self.disproved.fetch_add(1, Ordering::Relaxed);
     }
-}
-
-/// Detects the node's client software.
-async fn client(source: &Source, block: B256) -> Result<Client, ()> {
-    #[derive(Deserialize)]
-    #[serde(rename_all = "camelCase")]
-    struct Info {
-        hard_fork: String,
-    }
-    // `None`: the endpoint refuses the request, as some providers do.
-    let ask = async |method| {
-        let (endpoint, _) = next(&source.endpoints, Some(block), &[]).ok_or(())?;
-        source.asked.increment(1);
-        match endpoint.send(&[&Request::new(method, &json!([]))], Sending::PATIENT).await.map_err(drop)?.pop() {
-            Some(Reply::Result(answer)) => Ok(Some(answer)),
-            Some(Reply::Error(_)) => Ok(None),
-            _ => Err(()),
-        }
-    };
-    let version = ask("web3_clientVersion").await?.and_then(|answer| serde_json::from_str::<String>(answer.get()).ok());
-    if !version.is_some_and(|version| version.to_lowercase().starts_with("anvil")) {
-        return Ok(Client::Other);
-    }
-    let info: Option<Info> = ask("anvil_nodeInfo").await?.and_then(|answer| serde_json::from_str(answer.get()).ok());
-    Ok(info.and_then(|info| Fork::named(&info.hard_fork)).map_or(Client::Other, Client::Anvil))
 }

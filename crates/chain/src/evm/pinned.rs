@@ -20,18 +20,19 @@ use super::load::Layer;
 use super::recent::Recent;
 
 /// Loads at one pin. Operations arrive one by one in a slot of seconds, and a load takes some milliseconds.
-const MOST_LOADS: usize = 500;
+const MAX_LOADS: usize = 500;
 
 /// How long a load waits for more calls with missing state, and how often at most. A node's answer takes longer.
 const WAIT: Duration = Duration::from_millis(2);
-const MOST_WAITS: usize = 10;
+const MAX_WAITS: usize = 10;
 
 /// After a load that served several calls, the next one waits this long per additional call. Many workflows are in
 /// progress then, and fewer, larger loads cost the node and this process less. A single workflow never waits.
 const PAUSE: Duration = Duration::from_millis(6);
 /// An operation that is new here needs some six loads, and their pauses should fit into a sixth of a slot of two seconds.
 const LONGEST_PAUSE: Duration = Duration::from_millis(48);
-/// Most loads in progress. One that takes longer than [`LONGEST_PAUSE`] mostly travels, so the next one begins beside it.
+/// Most loads in progress. One that takes longer than [`LONGEST_PAUSE`] mostly waits for the network, so the next one
+/// begins beside it.
 const LOADS_AT_ONCE: usize = 3;
 
 /// A pinned block.
@@ -54,7 +55,7 @@ pub(super) struct Pinned {
     permits: Semaphore,
     in_progress: Mutex<Vec<Load>>,
     /// The node returned false state for this block.
-    is_false: AtomicBool,
+    is_discarded: AtomicBool,
 }
 
 /// Missing state entries that no load has requested yet.
@@ -110,7 +111,7 @@ impl Pinned {
             loading: tokio::sync::Mutex::new(Instant::now()),
             permits: Semaphore::new(LOADS_AT_ONCE),
             in_progress: Mutex::default(),
-            is_false: AtomicBool::new(false),
+            is_discarded: AtomicBool::new(false),
         }
     }
 
@@ -120,12 +121,13 @@ impl Pinned {
         Self { base, ..Self::new(self.hash, self.number, self.recent.clone()) }
     }
 
-    pub(crate) fn forget(&self) {
-        self.is_false.store(true, Ordering::Relaxed);
+    /// Marks the loaded state as false, so that the node runs this block's calls.
+    pub(crate) fn discard(&self) {
+        self.is_discarded.store(true, Ordering::Relaxed);
     }
 
-    pub(crate) fn is_false(&self) -> bool {
-        self.is_false.load(Ordering::Relaxed)
+    pub(crate) fn is_discarded(&self) -> bool {
+        self.is_discarded.load(Ordering::Relaxed)
     }
 
     /// Adds a loaded layer. Calls search all layers, so layers of similar size are merged: a thousand loads leave ten
@@ -149,7 +151,7 @@ impl Pinned {
     }
 
     /// Returns a call's reads, and learns storage layouts from them.
-    pub(crate) fn reads_of(&self, view: View) -> Vec<StateKey> {
+    pub(crate) fn take_reads(&self, view: View) -> Vec<StateKey> {
         let read = view.read.into_inner();
         if let Some(hashes) = view.hashes {
             let has_value = |slot: &(Address, U256)| {
@@ -185,7 +187,7 @@ impl Pinned {
 
     /// Adds the predicted reads of the rarely seen senders to the next loads.
     pub(crate) fn expect_senders(&self, senders: impl Iterator<Item = Sender>) {
-        self.senders.lock().add(self.recent.worth_a_guess(senders, self.number).into_iter());
+        self.senders.lock().add(self.recent.senders_to_guess(senders, self.number).into_iter());
     }
 
     /// The token of a load in progress that fetches all these entries.
@@ -208,7 +210,7 @@ impl Pinned {
         }
         let loaded = self.missing.lock().add(keys);
         let mut not_before = self.loading.lock().await;
-        // A call that began the next load now would hold up all others that the last one has served.
+        // Another call's load has taken these keys meanwhile. Starting a new load here would delay all calls that it served.
         if !Arc::ptr_eq(&self.missing.lock().loaded, &loaded) {
             drop(not_before);
             loaded.cancelled().await;
@@ -220,13 +222,13 @@ impl Pinned {
             tokio::time::sleep_until(*not_before).await;
         }
         // Calls that are running now will miss state, too.
-        let mut known = 0;
-        for _ in 0..MOST_WAITS {
+        let mut last_count = 0;
+        for _ in 0..MAX_WAITS {
             let missing = self.missing.lock().keys.len();
-            if missing == known {
+            if missing == last_count {
                 break;
             }
-            known = missing;
+            last_count = missing;
             tokio::time::sleep(WAIT).await;
         }
         let (missing, pause) = self.missing.lock().take();
@@ -240,7 +242,7 @@ impl Pinned {
         }
         let guessed = self.senders.lock().guess(&self.recent.layouts);
         missing.extend(guessed.into_iter().filter(|key| !is_known(key)));
-        if self.loads.fetch_add(1, Ordering::Relaxed) >= MOST_LOADS {
+        if self.loads.fetch_add(1, Ordering::Relaxed) >= MAX_LOADS {
             return false;
         }
         self.in_progress.lock().push(Load { keys: missing.clone(), loaded });
@@ -252,9 +254,9 @@ impl Pinned {
             drop(not_before);
             loading.await
         };
-        let brought = layer.is_some();
-        layer.into_iter().for_each(|layer| self.add(layer));
-        brought
+        let Some(layer) = layer else { return false };
+        self.add(layer);
+        true
     }
 }
 
@@ -320,8 +322,8 @@ mod tests {
         };
         assert!(join_all((0..50).map(load_missing)).await.into_iter().all(|brought| brought));
         assert_eq!(loads.load(Ordering::Relaxed), 1);
-        let known: usize = pinned.layers.lock().iter().map(|layer| layer.accounts.len()).sum();
-        assert_eq!(known, 50);
+        let count: usize = pinned.layers.lock().iter().map(|layer| layer.accounts.len()).sum();
+        assert_eq!(count, 50);
     }
 
     #[tokio::test(start_paused = true)]
@@ -390,7 +392,7 @@ mod tests {
     async fn a_failed_load_ends_the_wait() {
         let pinned = pinned();
         assert!(!pinned.load_missing(vec![StateKey::BlockHash(1)], |_| async { None }).await);
-        pinned.loads.store(MOST_LOADS - 1, Ordering::Relaxed);
+        pinned.loads.store(MAX_LOADS - 1, Ordering::Relaxed);
         for expected in [true, false] {
             let key = vec![StateKey::Account(Address::ZERO)];
             assert_eq!(pinned.load_missing(key, |_| async { Some(Layer::default()) }).await, expected);

@@ -22,6 +22,14 @@ pub(super) struct Claim {
     pub slots: Vec<(U256, U256)>,
 }
 
+/// The block against which a claim is verified.
+pub(super) struct ProofTarget {
+    pub block: B256,
+    /// Its number among the pins of this process.
+    pub pin: u64,
+    pub state_root: B256,
+}
+
 /// The fields of an `eth_getProof` response that verification needs.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -46,8 +54,8 @@ impl Claim {
         let exists = |address| layer.accounts.get(address).is_some_and(|account| account.nonce != Some(0));
         let address =
             layer.slots.keys().map(|(address, _)| address).filter(|address| exists(*address)).choose(&mut random)?;
-        let of_it = layer.slots.iter().filter(|((of, _), _)| of == address);
-        let slots = of_it.map(|((_, slot), value)| (*slot, *value)).choose_multiple(&mut random, SLOTS);
+        let own_slots = layer.slots.iter().filter(|((contract, _), _)| contract == address);
+        let slots = own_slots.map(|((_, slot), value)| (*slot, *value)).choose_multiple(&mut random, SLOTS);
         Some(Self { address: *address, account: *layer.accounts.get(address)?, slots })
     }
 

@@ -4,10 +4,10 @@ use alloy::primitives::{Address, B256, Bytes, U256, address};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::value::{RawValue, to_raw_value};
 
-use super::load::{READ_ACCOUNTS, READ_CODES, of_accounts, of_slots, split_codes};
+use super::load::{READ_ACCOUNTS, READ_CODES, accounts_request, slots_request, split_codes};
 use crate::Request;
 
-/// An unused address for the code that reads. Another one reads the state for it.
+/// An unused address for the code that reads. It differs from the loader's, which fetches the state for it.
 const READER: Address = address!("d177000000000000000000000000000000000004");
 
 /// How a call's output maps to the request's result.
@@ -28,17 +28,17 @@ pub(super) fn as_call(request: &Request, block: B256) -> Option<(Request, Form)>
     fn read<T: DeserializeOwned>(request: &Request) -> Option<T> {
         serde_json::from_str(&request.params).ok()
     }
-    let of_account = |code| {
+    let account_request = |code| {
         let (address, _) = read::<(Address, IgnoredAny)>(request)?;
-        Some(of_accounts(READER, code, &[address], block))
+        Some(accounts_request(READER, code, &[address], block))
     };
     Some(match request.method {
         "eth_call" => (request.clone(), Form::Returned),
-        "eth_getBalance" => (of_account(READ_ACCOUNTS)?, Form::Balance),
-        "eth_getCode" => (of_account(READ_CODES)?, Form::Code),
+        "eth_getBalance" => (account_request(READ_ACCOUNTS)?, Form::Balance),
+        "eth_getCode" => (account_request(READ_CODES)?, Form::Code),
         "eth_getStorageAt" => {
             let (address, slot, _) = read::<(Address, U256, IgnoredAny)>(request)?;
-            (of_slots(READER, &[(address, slot)], block), Form::Word)
+            (slots_request(READER, &[(address, slot)], block), Form::Word)
         }
         _ => return None,
     })

@@ -14,12 +14,12 @@ use parking_lot::Mutex;
 use super::layouts::{Layouts, SLOTS, Sender};
 
 /// Pins after which an unread entry is no longer prefetched.
-const IDLE: u64 = 16;
+const IDLE_PINS: u64 = 16;
 /// Most entries that are fetched as part of a group: three requests, and the reads of about 700 operations.
 const MAX_GROUPED: usize = 9_000;
 /// Entries that most recent pins did not read are speculative, and are fetched only up to this number, enough for about
 /// twenty operations. An overloaded operator reads other accounts at every pin, and would fetch all state twice.
-const GUESSED: usize = 512;
+const MAX_SPECULATIVE: usize = 512;
 /// An account's slots are guessed at this many pins in a row, because a burst defers most runs for a slot or two.
 const GUESSING_PINS: u64 = 4;
 
@@ -42,11 +42,11 @@ type Entries = HashMap<StateKey, Read>;
 struct Read {
     /// The number of the last pin at which it was read.
     last: u64,
-    /// A bit for that pin, the lowest, and for each before it at which it was read.
+    /// A bitmap of the pins at which it was read: bit 0 is pin `last`, bit 1 the one before, and so on.
     pins: u8,
     /// The entry was also read at a recent earlier pin. Each operation reads some entries only once: its nonce, and its
-    /// own rows in tables. Those are prefetched needlessly once, not for [`IDLE`] pins.
-    again: bool,
+    /// own rows in tables. Those are prefetched needlessly once, not for [`IDLE_PINS`] pins.
+    is_repeated: bool,
     /// The entry's group: all reads of the last finished call that read it.
     group: Arc<[StateKey]>,
     /// That call was a dry run. Other calls do not replace its group: they read less of it, or the funds of all accounts.
@@ -77,12 +77,12 @@ impl Recent {
     }
 
     /// Records a call's reads at a pin. At capacity, new entries wait for the next pin.
-    pub(crate) fn note(&self, read: impl IntoIterator<Item = StateKey>, pin: u64, is_dry_run: bool) {
+    pub(crate) fn record_finished(&self, read: impl IntoIterator<Item = StateKey>, pin: u64, is_dry_run: bool) {
         self.record(&read.into_iter().collect(), pin, is_dry_run, true);
     }
 
     /// Records the reads of a call that lacked state. They do not replace a longer group, which shows what it will read next.
-    pub(crate) fn note_unfinished(&self, read: &[StateKey], pin: u64, is_dry_run: bool) {
+    pub(crate) fn record_unfinished(&self, read: &[StateKey], pin: u64, is_dry_run: bool) {
         self.record(&read.into(), pin, is_dry_run, false);
     }
 
@@ -99,20 +99,24 @@ impl Recent {
         let mut room = (2 * self.most).saturating_sub(keys.len());
         for key in group.iter() {
             match keys.get_mut(key) {
-                Some(known) => {
-                    if known.last < pin {
-                        known.again = known.last + IDLE >= pin;
-                        known.pins = shifted(known.pins, pin - known.last);
-                        known.last = pin;
+                Some(entry) => {
+                    if entry.last < pin {
+                        entry.is_repeated = entry.last + IDLE_PINS >= pin;
+                        entry.pins = shifted(entry.pins, pin - entry.last);
+                        entry.last = pin;
                     }
-                    known.pins |= shifted(1, known.last - pin);
-                    let knows_more = is_finished || group.len() > known.group.len();
-                    if knows_more && (is_dry_run || !known.is_dry_run) {
-                        (known.group, known.is_dry_run) = (group.clone(), is_dry_run);
+                    entry.pins |= shifted(1, entry.last - pin);
+                    let knows_more = is_finished || group.len() > entry.group.len();
+                    if knows_more && (is_dry_run || !entry.is_dry_run) {
+                        entry.group = group.clone();
+                        entry.is_dry_run = is_dry_run;
                     }
                 }
                 None if room > 0 => {
-                    keys.insert(*key, Read { last: pin, pins: 1, again: false, group: group.clone(), is_dry_run });
+                    keys.insert(
+                        *key,
+                        Read { last: pin, pins: 1, is_repeated: false, group: group.clone(), is_dry_run },
+                    );
                     room -= 1;
                 }
                 None => {}
@@ -124,28 +128,28 @@ impl Recent {
     pub(crate) fn at(&self, pin: u64) -> BTreeSet<StateKey> {
         let mut keys = self.keys.lock();
         // Not every block is a pin.
-        if pin.abs_diff(self.pruned.load(Ordering::Relaxed)) >= IDLE {
+        if pin.abs_diff(self.pruned.load(Ordering::Relaxed)) >= IDLE_PINS {
             self.pruned.store(pin, Ordering::Relaxed);
             drop_superseded(&mut keys, pin);
         }
-        let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);
+        let likely = |read: &Read| read.last + 1 >= pin || (read.is_repeated && read.last + IDLE_PINS >= pin);
         let mut fetched = Vec::new();
         let mut guessed = Vec::new();
         // A workflow that has just acted often acts again, and its state then saves a round trip.
-        let mut of_operations = Vec::new();
+        let mut from_dry_runs = Vec::new();
         for (key, read) in keys.iter() {
             if read.is_regular(pin) {
                 fetched.push((read.last, *key));
-            } else if likely(read) && guessed.len() <= GUESSED {
+            } else if likely(read) && guessed.len() <= MAX_SPECULATIVE {
                 guessed.push((read.last, *key));
-            } else if read.is_dry_run && read.last + IDLE >= pin && of_operations.len() <= GUESSED {
-                of_operations.push((read.last, *key));
+            } else if read.is_dry_run && read.last + IDLE_PINS >= pin && from_dry_runs.len() <= MAX_SPECULATIVE {
+                from_dry_runs.push((read.last, *key));
             }
         }
-        if guessed.len() + of_operations.len() <= GUESSED {
-            fetched.extend(of_operations);
+        if guessed.len() + from_dry_runs.len() <= MAX_SPECULATIVE {
+            fetched.extend(from_dry_runs);
         }
-        if guessed.len() <= GUESSED {
+        if guessed.len() <= MAX_SPECULATIVE {
             fetched.extend(guessed);
         }
         for (_, key) in oldest_beyond(self.most, &mut fetched) {
@@ -162,21 +166,21 @@ impl Recent {
         fetched.into_iter().map(|(_, key)| key).collect()
     }
 
-    /// Extends the missing entries by their groups, which the call will need next. Omits `known` entries.
+    /// Extends the missing entries by their groups, which the call will need next. Omits the entries that are loaded.
     pub(crate) fn with_groups(
         &self,
         mut missing: BTreeSet<StateKey>,
-        known: impl Fn(&StateKey) -> bool,
+        is_loaded: impl Fn(&StateKey) -> bool,
     ) -> BTreeSet<StateKey> {
         let group: Vec<Arc<[StateKey]>> = {
             let keys = self.keys.lock();
             missing.iter().filter_map(|key| keys.get(key)).map(|read| read.group.clone()).collect()
         };
-        missing.retain(|key| !known(key));
+        missing.retain(|key| !is_loaded(key));
         let most = missing.len() + MAX_GROUPED;
         let mut seen = HashSet::new();
         let group = group.iter().filter(|group| seen.insert(group.as_ptr()));
-        for key in group.flat_map(|group| group.iter()).filter(|key| !known(key)) {
+        for key in group.flat_map(|group| group.iter()).filter(|key| !is_loaded(key)) {
             if missing.len() >= most {
                 break;
             }
@@ -185,10 +189,11 @@ impl Recent {
         missing
     }
 
-    /// The first of these senders whose slots are not fetched anyway, and for which the last guess was not in vain: most runs of a
-    /// workflow that watches a price make no operation.
-    pub(crate) fn worth_a_guess(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
-        let (mut idle, keys) = (self.idle.lock(), self.keys.lock());
+    /// The senders whose slots are worth guessing. It leaves out those whose slots are prefetched anyway, and those whose last
+    /// guess was wasted: most runs of a workflow that watches a price make no operation.
+    pub(crate) fn senders_to_guess(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
+        let mut idle = self.idle.lock();
+        let keys = self.keys.lock();
         if idle.len() >= self.most {
             let mut keep = ditto_runtime::eviction::keep_most();
             idle.retain(|_, _| keep());
@@ -205,7 +210,7 @@ impl Recent {
 fn drop_superseded(keys: &mut Entries, pin: u64) {
     let accounts = keys.iter().filter(|(key, _)| matches!(key, StateKey::Account(_)));
     let current: HashSet<*const StateKey> = accounts.map(|(_, read)| read.group.as_ptr()).collect();
-    keys.retain(|_, read| !read.is_dry_run || read.last + IDLE >= pin || current.contains(&read.group.as_ptr()));
+    keys.retain(|_, read| !read.is_dry_run || read.last + IDLE_PINS >= pin || current.contains(&read.group.as_ptr()));
 }
 
 /// Removes and returns the least recently read entries, until at most `most` are left.
@@ -232,14 +237,14 @@ mod tests {
     #[test]
     fn single_reads_are_prefetched_once_and_repeated_reads_until_idle() {
         let recent = Recent::new(10);
-        recent.note(keys(0..4), 1, false);
+        recent.record_finished(keys(0..4), 1, false);
         assert_eq!(recent.at(2), keys(0..4));
-        recent.note(keys(2..6), 2, false);
+        recent.record_finished(keys(2..6), 2, false);
         assert_eq!(recent.at(3), keys(2..6));
-        recent.note(keys(3..7), 3, false);
+        recent.record_finished(keys(3..7), 3, false);
         assert_eq!(recent.at(5), keys(2..6));
-        assert_eq!(recent.at(3 + IDLE), keys(3..6));
-        assert_eq!(recent.at(4 + IDLE), keys(0..0));
+        assert_eq!(recent.at(3 + IDLE_PINS), keys(3..6));
+        assert_eq!(recent.at(4 + IDLE_PINS), keys(0..0));
     }
 
     #[test]
@@ -248,7 +253,7 @@ mod tests {
         let slot = |number: u64| StateKey::Slot(Address::ZERO, U256::from(number));
         for pin in 1..20 {
             let first = pin % 5 * 1_000;
-            recent.note((first..first + 1_000).map(slot).chain(keys(1..4)), pin, true);
+            recent.record_finished((first..first + 1_000).map(slot).chain(keys(1..4)), pin, true);
         }
         assert_eq!(recent.at(20), keys(1..4));
         assert_eq!(recent.at(21), keys(1..4), "a pin whose calls have not run yet changes nothing");
@@ -259,13 +264,13 @@ mod tests {
         let recent = Recent::new(4 * SLOTS);
         let sender = |number| Sender { account: Address::repeat_byte(number), key: Address::ZERO };
         let guessed = |last: u8, pin| -> Vec<u8> {
-            recent.worth_a_guess((1..=last).map(sender), pin).iter().map(|sender| sender.account[0]).collect()
+            recent.senders_to_guess((1..=last).map(sender), pin).iter().map(|sender| sender.account[0]).collect()
         };
         assert_eq!(guessed(3, 1), [1, 2, 3]);
         assert_eq!(guessed(3, 2), [1, 2, 3], "their runs may have been deferred");
-        recent.note(keys(1..3), 1, true);
-        (2..9).for_each(|pin| recent.note(keys(1..2), pin, true));
-        (2..9).for_each(|pin| recent.note(keys(3..4), pin, false));
+        recent.record_finished(keys(1..3), 1, true);
+        (2..9).for_each(|pin| recent.record_finished(keys(1..2), pin, true));
+        (2..9).for_each(|pin| recent.record_finished(keys(3..4), pin, false));
         assert_eq!(guessed(3, 9), [2], "1 has an operation at every pin, and 3 had none");
         assert_eq!(guessed(200, 9), [2, 4, 5, 6], "no more than the configured keys");
     }
@@ -273,10 +278,10 @@ mod tests {
     #[test]
     fn the_latest_entries_are_kept_at_capacity() {
         let recent = Recent::new(4);
-        recent.note(keys(0..8), 1, false);
-        recent.note(keys(0..8), 2, false);
-        recent.note(keys(2..4), 3, false);
-        recent.note(keys(8..200), 3, false);
+        recent.record_finished(keys(0..8), 1, false);
+        recent.record_finished(keys(0..8), 2, false);
+        recent.record_finished(keys(2..4), 3, false);
+        recent.record_finished(keys(8..200), 3, false);
         let kept = recent.at(4);
         assert_eq!(kept.len(), 4);
         assert!(kept.is_superset(&keys(2..4)) && kept.is_subset(&keys(0..8)), "{kept:?}");
@@ -285,10 +290,10 @@ mod tests {
     #[test]
     fn the_old_reads_of_a_call_are_fetched_together() {
         let recent = Recent::new(100);
-        recent.note(keys(0..4), 1, false);
-        recent.note(keys(3..8), 1, false);
+        recent.record_finished(keys(0..4), 1, false);
+        recent.record_finished(keys(3..8), 1, false);
         for pin in 2..100 {
-            recent.note(keys(10..12), pin, false);
+            recent.record_finished(keys(10..12), pin, false);
             recent.at(pin);
         }
         assert_eq!(recent.at(100), keys(10..12));
@@ -301,12 +306,12 @@ mod tests {
     fn a_call_that_lacks_state_keeps_the_group_of_its_last_run() {
         for is_dry_run in [false, true] {
             let recent = Recent::new(100);
-            let unfinished = |read, pin| recent.note_unfinished(&Vec::from_iter(keys(read)), pin, is_dry_run);
+            let unfinished = |read, pin| recent.record_unfinished(&Vec::from_iter(keys(read)), pin, is_dry_run);
             unfinished(0..2, 1);
             unfinished(0..6, 1);
             unfinished(0..2, 50);
             assert_eq!(recent.with_groups(keys(1..2), |_| false), keys(0..6));
-            recent.note(keys(0..4), 50, is_dry_run);
+            recent.record_finished(keys(0..4), 50, is_dry_run);
             unfinished(0..2, 100);
             assert_eq!(recent.with_groups(keys(1..2), |_| false), keys(0..4));
         }
@@ -315,8 +320,8 @@ mod tests {
     #[test]
     fn an_account_fetches_the_unloaded_reads_of_its_last_operation() {
         let recent = Recent::new(100);
-        recent.note(keys(0..4), 1, true);
-        recent.note(keys(0..1).into_iter().chain(keys(10..20)), 2, false);
+        recent.record_finished(keys(0..4), 1, true);
+        recent.record_finished(keys(0..1).into_iter().chain(keys(10..20)), 2, false);
         assert_eq!(recent.with_groups(keys(0..1), |key| keys(0..2).contains(key)), keys(2..4));
     }
 
@@ -326,12 +331,12 @@ mod tests {
         let run = |account: u8, pin: u64| {
             [StateKey::Account(Address::repeat_byte(account)), StateKey::Slot(module, U256::from(pin))]
         };
-        recent.note(run(1, 0), 0, true);
+        recent.record_finished(run(1, 0), 0, true);
         for pin in 1..5_000 {
             recent.at(pin);
-            recent.note(run(2, pin), pin, true);
+            recent.record_finished(run(2, pin), pin, true);
         }
-        assert!(recent.keys.lock().len() < 3 * IDLE as usize);
+        assert!(recent.keys.lock().len() < 3 * IDLE_PINS as usize);
         assert_eq!(
             recent.with_groups([run(1, 0)[0]].into(), |_| false),
             run(1, 0).into(),

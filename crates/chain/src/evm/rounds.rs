@@ -10,8 +10,8 @@ use super::pinned::Pinned;
 use super::source::Source;
 use super::{AtNode, Evm, LIMITS, Returned};
 
-/// Calls for which another thread is woken: it takes as long as to run one or two.
-const LEAST_PART: usize = 8;
+/// Fewer calls are not worth waking another thread, which takes as long as running one or two.
+const MIN_CALLS_PER_THREAD: usize = 8;
 
 /// How calls are run.
 #[derive(Clone, Copy)]
@@ -19,13 +19,13 @@ pub(super) struct Rounds {
     /// How often each may run.
     pub most: usize,
     /// Whether each is a dry run of one operation.
-    pub are_trials: bool,
+    pub are_dry_runs: bool,
 }
 
 impl Rounds {
     /// For calls that are not dry runs.
-    pub(crate) fn of(most: usize) -> Self {
-        Self { most, are_trials: false }
+    pub(crate) fn new(most: usize) -> Self {
+        Self { most, are_dry_runs: false }
     }
 }
 
@@ -33,7 +33,7 @@ impl Rounds {
 #[derive(Clone, Copy)]
 struct Round {
     is_again: bool,
-    are_trials: bool,
+    are_dry_runs: bool,
 }
 
 /// A call's answer, with the duration and gas profile of its last run.
@@ -75,11 +75,12 @@ impl Evm {
         };
         let mut open: Vec<(usize, Arc<Call>)> = calls.iter().cloned().enumerate().collect();
         for round in 0..rounds.most {
-            let (is_again, are_trials) = (round > 0, rounds.are_trials);
+            let is_again = round > 0;
+            let are_dry_runs = rounds.are_dry_runs;
             self.repeated.increment(if is_again { open.len() as u64 } else { 0 });
             let mut missing = Vec::new();
             for Ran { index, call, outcome, took, gas_profile, read } in
-                self.execute(pinned, std::mem::take(&mut open), Round { is_again, are_trials }).await
+                self.execute(pinned, std::mem::take(&mut open), Round { is_again, are_dry_runs }).await
             {
                 let answered = |returned| Answered { returned, took, gas_profile };
                 match outcome {
@@ -102,32 +103,34 @@ impl Evm {
                 return ended;
             }
             for (index, call, keys, if_empty) in missing {
-                match if_empty.filter(|_| pinned.are_empty(&keys)) {
-                    Some((result, read)) => {
-                        pinned.recent.note(read, pinned.number, are_trials);
+                match if_empty {
+                    Some((result, read)) if pinned.are_empty(&keys) => {
+                        pinned.recent.record_finished(read, pinned.number, are_dry_runs);
                         end(&mut ended, index, Ok(result));
                     }
-                    None => open.push((index, call)),
+                    _ => open.push((index, call)),
                 }
             }
         }
-        open.iter().for_each(|(index, _)| end(&mut ended, *index, Err(AtNode::Rounds)));
+        for (index, _) in open {
+            end(&mut ended, index, Err(AtNode::Rounds));
+        }
         ended
     }
 
-    /// Loads state together with that of other calls. Returns whether to look for it again.
+    /// Loads state together with that of other calls. Returns whether the calls should run again.
     pub(super) async fn load_missing(&self, source: &Source, pinned: &Pinned, keys: Vec<StateKey>) -> bool {
         let load = |keys| async move {
             let loaded = load(source, pinned.hash, &keys, Vec::new(), &self.codes).await;
-            self.note_load(source, loaded.is_some());
-            loaded.map(|loaded| loaded.layer)
+            self.record_load(source, loaded.as_ref().err());
+            loaded.ok().map(|loaded| loaded.layer)
         };
-        pinned.load_missing(keys, load).await && !pinned.is_false()
+        pinned.load_missing(keys, load).await && !pinned.is_discarded()
     }
 
     /// Runs calls once, a part of them on each processor.
     async fn execute(&self, pinned: &Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>, round: Round) -> Vec<Ran> {
-        let part = calls.len().div_ceil(self.processors.count).max(LEAST_PART);
+        let part = calls.len().div_ceil(self.processors.count).max(MIN_CALLS_PER_THREAD);
         let parts = calls.chunks(part).map(|calls| self.execute_part(pinned.clone(), calls.to_vec(), round));
         futures::future::join_all(parts).await.into_iter().flatten().collect()
     }
@@ -142,11 +145,11 @@ impl Evm {
                 let (outcome, gas_profile) =
                     ditto_evm::call_with_gas_profile(&call, &base.block, base.rules, &view, &LIMITS);
                 let took = began.elapsed();
-                let mut read = pinned.reads_of(view);
+                let mut read = pinned.take_reads(view);
                 if matches!(outcome, Outcome::Lacks { .. }) {
-                    pinned.recent.note_unfinished(&read, pinned.number, round.are_trials);
+                    pinned.recent.record_unfinished(&read, pinned.number, round.are_dry_runs);
                 } else {
-                    pinned.recent.note(std::mem::take(&mut read), pinned.number, round.are_trials);
+                    pinned.recent.record_finished(std::mem::take(&mut read), pinned.number, round.are_dry_runs);
                 }
                 Ran { index, call, outcome, took, gas_profile, read }
             };

@@ -10,8 +10,25 @@ use crate::behind::{is_behind, lag_pauses};
 use crate::endpoint::{Endpoint, Fault, Sending, batches, next};
 use crate::jsonrpc::Reply;
 use crate::obstacle::Obstacle;
-use crate::request::RATE_LIMITED;
+use crate::request::{RATE_LIMITED, cut};
 use crate::{Request, RpcError};
+
+/// Why an endpoint did not deliver a block's state.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum LoadError {
+    #[error("no endpoint is usable for this block")]
+    NoEndpoint,
+    #[error(transparent)]
+    Fault(#[from] Fault),
+    #[error("the endpoint answered {code}: {message}")]
+    Node { code: i64, message: String },
+    #[error("a request has no result")]
+    NoResult,
+    #[error("an answer has an unexpected form")]
+    Malformed,
+    #[error("a contract's code does not match its hash")]
+    WrongCode,
+}
 
 /// A chain's present endpoints. Cheap to clone.
 #[derive(Clone)]
@@ -31,23 +48,30 @@ impl Source {
         have_all_failed.then(|| RpcError::Transport { chain, urls: limited.name.clone(), cause: RATE_LIMITED.into() })
     }
 
-    /// Results in the order of the requests, all of the endpoint with this index. `None` when no endpoint gives them all.
-    pub(crate) async fn ask_one(&self, block: B256, requests: &[Request]) -> Option<(usize, Vec<Box<RawValue>>)> {
+    /// The index of the first endpoint that answers all requests, and its results in their order. If none does, the error
+    /// is the last one's.
+    pub(crate) async fn ask_one(
+        &self,
+        block: B256,
+        requests: &[Request],
+    ) -> Result<(usize, Vec<Box<RawValue>>), LoadError> {
         let mut tried: Vec<bool> = self.endpoints.iter().map(Endpoint::has_false_state).collect();
+        let mut last_error = LoadError::NoEndpoint;
         while tried.contains(&false) {
-            let (endpoint, at) = next(&self.endpoints, Some(block), &tried)?;
-            if let Some(results) = self.ask(endpoint, requests).await {
-                return Some((at, results));
+            let Some((endpoint, index)) = next(&self.endpoints, Some(block), &tried) else { break };
+            match self.ask(endpoint, requests).await {
+                Ok(results) => return Ok((index, results)),
+                Err(error) => last_error = error,
             }
-            if let Some(tried) = tried.get_mut(at) {
+            if let Some(tried) = tried.get_mut(index) {
                 *tried = true;
             }
         }
-        None
+        Err(last_error)
     }
 
-    /// The endpoint's results of requests about one block; `None` when one of them has none.
-    pub(crate) async fn ask(&self, endpoint: &Endpoint, requests: &[Request]) -> Option<Vec<Box<RawValue>>> {
+    /// The endpoint's results of requests about one block. Fails if one of them has none.
+    pub(crate) async fn ask(&self, endpoint: &Endpoint, requests: &[Request]) -> Result<Vec<Box<RawValue>>, LoadError> {
         self.asked.increment(requests.len() as u64);
         let requests: Vec<&Request> = requests.iter().collect();
         let batches =
@@ -55,10 +79,11 @@ impl Source {
         let mut others = self.endpoints.iter().filter(|other| !std::ptr::eq(*other, endpoint));
         let waits = others.all(|other| other.trouble().is_some() || other.has_false_state());
         let sent = batches.into_iter().map(|batch| send(endpoint, batch, Sending { yields: false, waits }));
-        let replies = futures::future::try_join_all(sent).await.ok()?;
+        let replies = futures::future::try_join_all(sent).await?;
         let results = replies.into_iter().flatten().map(|reply| match reply {
-            Reply::Result(result) if result.get() != "null" => Some(result),
-            _ => None,
+            Reply::Result(result) if result.get() != "null" => Ok(result),
+            Reply::Error(error) => Err(LoadError::Node { code: error.code, message: cut(&error.message) }),
+            Reply::Result(_) | Reply::None => Err(LoadError::NoResult),
         });
         results.collect()
     }
@@ -69,9 +94,9 @@ async fn send(endpoint: &Endpoint, batch: &[&Request], sending: Sending) -> Resu
     let mut pauses = lag_pauses();
     loop {
         let replies = endpoint.send(batch, sending).await?;
-        match pauses.next().filter(|_| replies.iter().any(is_behind)) {
-            Some(pause) => tokio::time::sleep(pause).await,
-            None => return Ok(replies),
+        match pauses.next() {
+            Some(pause) if replies.iter().any(is_behind) => tokio::time::sleep(pause).await,
+            _ => return Ok(replies),
         }
     }
 }

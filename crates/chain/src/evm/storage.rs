@@ -24,20 +24,22 @@ impl Evm {
         let read = || {
             let view = pinned.view(pinned.base.get()?.as_ref().ok()?);
             let values: Vec<U256> = slots.iter().map(|slot| view.slot(contract, *slot)).collect::<Option<_>>()?;
-            pinned.recent.note(pinned.reads_of(view), pinned.number, false);
-            (!pinned.is_false()).then_some(values)
+            pinned.recent.record_finished(pinned.take_reads(view), pinned.number, false);
+            (!pinned.is_discarded()).then_some(values)
         };
         if let Some(values) = read() {
             return Some(values);
         }
         let keys = slots.iter().map(|slot| StateKey::Slot(contract, *slot)).collect();
-        let (evm, at) = (self.clone(), pinned.clone());
+        let evm = self.clone();
+        let at = pinned.clone();
         // Spawned, because other calls wait for its load, and the caller may stop polling.
         AbortOnDropHandle::new(tokio::spawn(async move { evm.load_missing(&source, &at, keys).await })).await.ok()?;
         read()
     }
 
-    /// The values of these slots at any block, even if the node runs the calls. `None` if no endpoint delivers them.
+    /// The values of these slots at any block, even if the node runs the calls. `None` if no endpoint delivers them, as the
+    /// released [`Rpc::load_slots`](crate::Rpc::load_slots) reports it.
     pub(crate) async fn load_slots(
         &self,
         endpoints: &Arc<[Endpoint]>,
@@ -46,7 +48,9 @@ impl Evm {
         slots: &[U256],
     ) -> Option<Vec<U256>> {
         let keys = slots.iter().map(|slot| StateKey::Slot(contract, *slot)).collect();
-        let loaded = load(&self.source(endpoints), block, &keys, Vec::new(), &self.codes).await?;
+        let Ok(loaded) = load(&self.source(endpoints), block, &keys, Vec::new(), &self.codes).await else {
+            return None;
+        };
         slots.iter().map(|slot| loaded.layer.slots.get(&(contract, *slot)).copied()).collect()
     }
 }

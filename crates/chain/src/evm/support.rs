@@ -6,9 +6,10 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_evm::{Block, Elsewhere, Rules};
 use serde_json::json;
 
-use super::load::{READER, TOGETHER, of_slots};
+use super::Evm;
+use super::client::{Client, detect_client};
+use super::load::{ENTRIES_PER_REQUEST, READER, slots_request};
 use super::proofs::Proof;
-use super::{Client, Evm, client};
 use crate::endpoint::Endpoint;
 use crate::request::decode;
 use crate::{Anchor, Answer, Request, RpcError, at};
@@ -20,7 +21,7 @@ pub enum OwnCalls {
     Run { proofs: Result<(), RpcError> },
     /// The node runs them, because the rules of this chain are not known here.
     UnknownChain,
-    /// The same, because the chain has had a fork.
+    /// The node runs them, because the chain has had a fork that this release does not know.
     UnknownRules,
     /// The node does not deliver the state for them.
     NoState(RpcError),
@@ -37,8 +38,9 @@ impl Evm {
         let header =
             ask(Request::new("eth_getBlockByHash", &json!([block, false])).anchored(Anchor::Hash(block))).await?;
         let header = &Block::read(header.get()).ok_or_else(|| shape("the header is missing fields that calls need"))?;
-        let client =
-            client(&self.source(endpoints), block).await.map_err(|()| shape("cannot detect its client software"))?;
+        let client = detect_client(&self.source(endpoints), block)
+            .await
+            .map_err(|cause| shape(&format!("cannot detect its client software: {cause}")))?;
         let rules = match client {
             Client::Anvil(fork) => Rules::anvil(self.chain, fork),
             Client::Other => match Rules::of(self.chain, header) {
@@ -48,14 +50,15 @@ impl Evm {
             },
         };
         // The size of the largest state request.
-        let slots: Vec<_> = (0..TOGETHER).map(|slot| (Address::repeat_byte(0xd1), U256::from(slot))).collect();
-        match decode::<Bytes>(self.chain, ask(of_slots(READER, &slots, block)).await) {
+        let slots: Vec<_> =
+            (0..ENTRIES_PER_REQUEST).map(|slot| (Address::repeat_byte(0xd1), U256::from(slot))).collect();
+        match decode::<Bytes>(self.chain, ask(slots_request(READER, &slots, block)).await) {
             Ok(values) if values.len() == 32 * slots.len() => {}
             Ok(_) => return Ok(OwnCalls::NoState(shape("it ignores state overrides"))),
             Err(error) => return Ok(OwnCalls::NoState(error)),
         }
         match decode::<B256>(self.chain, ask(self.fork.request(block)).await) {
-            Ok(shown) if self.fork.confirms(rules, header, shown) => {}
+            Ok(probe_result) if self.fork.confirms(rules, header, probe_result) => {}
             Ok(_) => return Ok(OwnCalls::UnknownRules),
             Err(error) => return Ok(OwnCalls::NoState(error)),
         }

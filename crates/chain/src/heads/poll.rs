@@ -13,7 +13,7 @@ use crate::{Anchor, Request, Rpc, RpcError};
 /// Blocks that are kept: more than a slot and its lag on any chain, few enough to walk back over in a reorg.
 pub(super) const KEPT: u64 = 256;
 /// Blocks that are read at the start.
-const GAP: u64 = ENOUGH;
+const INITIAL_BLOCKS: u64 = ENOUGH;
 
 /// Brings `blocks` up to the node's head; returns whether anything changed.
 pub(super) async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Result<bool, RpcError> {
@@ -34,8 +34,8 @@ pub(super) async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Resu
             break;
         }
         // At the start, or after a long silence, a few blocks are enough to pin the next slot.
-        let apart = oldest.is_none_or(|oldest| number < oldest);
-        if apart && fresh.len() as u64 >= GAP {
+        let is_before_oldest = oldest.is_none_or(|oldest| number < oldest);
+        if is_before_oldest && fresh.len() as u64 >= INITIAL_BLOCKS {
             break;
         }
         child = match new_heads.remove(&child.parent) {
@@ -68,9 +68,10 @@ async fn latest(rpc: &Rpc, blocks: &BTreeMap<u64, Head>) -> Result<Head, RpcErro
     loop {
         let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]));
         let head = Head::from(rpc.ask_for::<RawHead>(request).await?);
-        match pauses.next().filter(|_| blocks.last_key_value().is_some_and(|(known, _)| head.number < *known)) {
-            Some(pause) => tokio::time::sleep(pause).await,
-            None => return Ok(head),
+        let is_behind = blocks.last_key_value().is_some_and(|(newest, _)| head.number < *newest);
+        match pauses.next() {
+            Some(pause) if is_behind => tokio::time::sleep(pause).await,
+            _ => return Ok(head),
         }
     }
 }
@@ -81,7 +82,7 @@ async fn latest(rpc: &Rpc, blocks: &BTreeMap<u64, Head>) -> Result<Head, RpcErro
 async fn between(rpc: &Rpc, blocks: &BTreeMap<u64, Head>, latest: &Head) -> HashMap<B256, Head> {
     let missing = match blocks.last_key_value() {
         Some((newest, _)) => latest.number.saturating_sub(newest.saturating_add(1)).min(KEPT - 1),
-        None => GAP - 1,
+        None => INITIAL_BLOCKS - 1,
     };
     let id = |head: &Head| BlockNumHash::new(head.number, head.hash);
     let are_cached = blocks.last_key_value().is_some_and(|(_, newest)| rpc.descends(id(latest), id(newest)).is_some());
@@ -91,6 +92,7 @@ async fn between(rpc: &Rpc, blocks: &BTreeMap<u64, Head>, latest: &Head) -> Hash
     }
     let asked = (latest.number.saturating_sub(missing)..latest.number).map(Request::block).collect();
     let answers = rpc.ask_all(asked).await.into_iter();
+    // A block that is missing here is requested again by its hash, which reports the error.
     let answers = answers.filter_map(|block| serde_json::from_str::<RawHead>(block.ok()?.get()).ok());
     answers.map(|block| (block.hash, Head::from(block))).collect()
 }

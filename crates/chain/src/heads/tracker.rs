@@ -21,7 +21,7 @@ use crate::stall::usual_pause;
 use crate::{Rpc, RpcError};
 
 /// Longest pause between two polls while no endpoint answers.
-const DOWN: Duration = Duration::from_secs(2);
+const LONGEST_OUTAGE_PAUSE: Duration = Duration::from_secs(2);
 /// Beside a subscription that delivers, the head is polled once in this many blocks, and not more often than this.
 const AUDIT_BLOCKS: u32 = 16;
 const AUDIT_PAUSE: Duration = Duration::from_secs(20);
@@ -35,7 +35,7 @@ pub(super) struct Tracker {
     announced: Announcements,
     publish: watch::Sender<Arc<Blocks>>,
     /// When the last two changes arrived.
-    came: Arc<Mutex<[Option<Instant>; 2]>>,
+    arrivals: Arc<Mutex<[Option<Instant>; 2]>>,
     blocks: Blocks,
     cadence: BlockCadence,
     next_poll: Instant,
@@ -52,20 +52,21 @@ impl Tracker {
         rpc: Arc<Rpc>,
         announced: Announcements,
         publish: watch::Sender<Arc<Blocks>>,
-        came: Arc<Mutex<[Option<Instant>; 2]>>,
+        arrivals: Arc<Mutex<[Option<Instant>; 2]>>,
         interval: Duration,
     ) -> Self {
         let cadence = BlockCadence::default();
         let blocks = Blocks::new();
         let now = Instant::now();
-        Self { rpc, announced, publish, came, blocks, cadence, next_poll: now, interval, overdue: now, audit: now }
+        Self { rpc, announced, publish, arrivals, blocks, cadence, next_poll: now, interval, overdue: now, audit: now }
     }
 
     /// Runs while anybody reads the blocks.
     pub(super) async fn run(mut self) {
         let interval = self.interval;
         let chain = self.rpc.chain();
-        let longer = ExponentialBuilder::new().with_min_delay(interval).with_max_delay(DOWN.max(interval));
+        let backoff =
+            ExponentialBuilder::new().with_min_delay(interval).with_max_delay(LONGEST_OUTAGE_PAUSE.max(interval));
         // Present during an outage.
         let mut pauses = None;
         while !self.publish.is_closed() {
@@ -83,8 +84,8 @@ impl Tracker {
                     if pauses.is_none() {
                         tracing::warn!(chain, %error, "cannot follow the chain; retrying");
                     }
-                    let pauses = pauses.get_or_insert_with(|| longer.with_jitter().without_max_times().build());
-                    pauses.next().unwrap_or(DOWN)
+                    let pauses = pauses.get_or_insert_with(|| backoff.with_jitter().without_max_times().build());
+                    pauses.next().unwrap_or(LONGEST_OUTAGE_PAUSE)
                 }
             };
             self.listen(self.next_poll.max(Instant::now() + pause)).await;
@@ -117,7 +118,9 @@ impl Tracker {
                 biased;
                 polled = &mut polling => break polled?,
                 Some(head) = self.announced.recv(), if (unlinked.len() as u64) < KEPT => {
-                    unlinked.extend((!self.extend(head)).then_some(head));
+                    if !self.extend(head) {
+                        unlinked.push(head);
+                    }
                 }
             }
         };
@@ -155,11 +158,11 @@ impl Tracker {
 
     fn changed(&mut self) {
         let now = Instant::now();
-        self.cadence.came(now);
+        self.cadence.record_arrival(now);
         self.next_poll = now + self.cadence.pause();
-        let mut came = self.came.lock();
-        *came = [came[1], Some(now)];
-        drop(came);
+        let mut arrivals = self.arrivals.lock();
+        *arrivals = [arrivals[1], Some(now)];
+        drop(arrivals);
         if let Some(head) = newest(&self.blocks) {
             let chain = self.rpc.chain().to_string();
             metrics::gauge!("ditto_chain_head_number", "chain" => chain.clone()).set(head.number as f64);

@@ -19,7 +19,7 @@ impl Reader<'_> {
             return Ok(None);
         }
         let headers = self.rpc.headers.blooms(self.anchor, filter.from);
-        if !span_range(&headers, self.anchor, filter) {
+        if !covers_range(&headers, self.anchor, filter) {
             return Ok(None);
         }
         let is_on_chain = |log: &Log| {
@@ -40,7 +40,7 @@ impl Reader<'_> {
 }
 
 /// Whether these are exact blooms of all blocks from the filter's first one to the anchor.
-pub(super) fn span_range(headers: &[BlockBloom], anchor: BlockNumHash, filter: &LogFilter) -> bool {
+pub(super) fn covers_range(headers: &[BlockBloom], anchor: BlockNumHash, filter: &LogFilter) -> bool {
     let exact = headers.iter().filter(|header| header.is_exact).count() as u64;
     filter.to <= anchor.number && exact > anchor.number.saturating_sub(filter.from)
 }

@@ -16,7 +16,7 @@ use futures::{StreamExt, TryStreamExt};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use super::unguarded::{may_be_lag, span_range};
+use super::unguarded::{covers_range, may_be_lag};
 use super::{LogFilter, Reader};
 use crate::headers::BlockBloom;
 use crate::logs::cache::{AllLogs, Cached, RECENT};
@@ -50,17 +50,17 @@ impl Reader<'_> {
             return Ok(Completed { logs, is_proved: false });
         }
         let mut suspects = self.rpc.headers.blooms(self.anchor, from);
-        let mut is_proved = span_range(&suspects, self.anchor, filter);
+        let mut is_proved = covers_range(&suspects, self.anchor, filter);
         suspects.retain(|header| {
-            header.block.number <= filter.to && expects_more(header, filter, &logs[of_block(&logs, header.block)])
+            header.block.number <= filter.to && expects_more(header, filter, &logs[block_range(&logs, header.block)])
         });
         let fetch =
             |header: BlockBloom| async move { Ok::<_, RpcError>((header.block, self.all_logs(&header).await?)) };
         let blocks: Vec<_> = futures::stream::iter(suspects).map(fetch).buffered(AT_ONCE).try_collect().await?;
         for (block, all) in blocks {
             is_proved &= all.is_some();
-            let matching = all.as_deref().unwrap_or_default().iter().filter(|log| filter.admits_log(log));
-            let answered = of_block(&logs, block);
+            let matching = all.as_deref().unwrap_or_default().iter().filter(|log| filter.matches_log(log));
+            let answered = block_range(&logs, block);
             if matching.clone().count() > answered.len() {
                 tracing::warn!(
                     chain = self.rpc.chain(),
@@ -120,7 +120,8 @@ impl Reader<'_> {
     }
 
     async fn fetch(&self, header: &BlockBloom) -> Result<Fetched, RpcError> {
-        let (chain, block) = (self.rpc.chain(), header.block);
+        let chain = self.rpc.chain();
+        let block = header.block;
         let all = LogFilter { from: block.number, to: block.number, ..LogFilter::default() };
         let read = |answer: Answer| answer.and_then(|json| all.read(chain, block, json.get()));
         // The logs name their block, so guards are needed only to tell a refusal from a missing block.
@@ -159,7 +160,7 @@ impl Reader<'_> {
 }
 
 /// The positions of a block's logs among sorted logs.
-fn of_block(logs: &[Log], block: BlockNumHash) -> std::ops::Range<usize> {
+fn block_range(logs: &[Log], block: BlockNumHash) -> std::ops::Range<usize> {
     let number = Some(block.number);
     logs.partition_point(|log| log.block_number < number)..logs.partition_point(|log| log.block_number <= number)
 }
@@ -190,7 +191,9 @@ fn bloom_of(logs: &[Log]) -> Bloom {
     let topics = logs.iter().flat_map(Log::topics).map(|topic| topic.as_slice());
     let values: HashSet<&[u8]> = addresses.chain(topics).collect();
     let mut bloom = Bloom::ZERO;
-    values.into_iter().for_each(|value| bloom.accrue(BloomInput::Raw(value)));
+    for value in values {
+        bloom.accrue(BloomInput::Raw(value));
+    }
     bloom
 }
 

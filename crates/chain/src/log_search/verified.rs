@@ -1,4 +1,4 @@
-//! The searches of nodes, which know the hashes of the blocks that they have read.
+//! The searches that only native builds have. They verify answers against headers, and know the hashes of the blocks read.
 
 use std::sync::atomic::Ordering;
 

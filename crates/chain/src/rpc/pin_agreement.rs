@@ -38,7 +38,7 @@ pub(super) enum BlockAt {
 
 /// The winning block, and the endpoints to set aside for it. `None` when no endpoint has a block. The answers are
 /// in the order of the configuration.
-pub(super) fn count(answers: &[Option<BlockAt>]) -> Option<(B256, Vec<(usize, Aside)>)> {
+pub(super) fn count_votes(answers: &[Option<BlockAt>]) -> Option<(B256, Vec<(usize, Aside)>)> {
     let mut votes: HashMap<B256, usize> = HashMap::new();
     let reported = || {
         answers.iter().filter_map(|answer| match answer {
@@ -51,9 +51,9 @@ pub(super) fn count(answers: &[Option<BlockAt>]) -> Option<(B256, Vec<(usize, As
     }
     let most = votes.values().copied().max()?;
     let winner = reported().find(|hash| votes.get(hash) == Some(&most))?;
-    let aside = answers.iter().enumerate().filter_map(|(at, answer)| match answer {
-        Some(BlockAt::Has(hash)) if *hash != winner => Some((at, Aside::Contradicts)),
-        Some(BlockAt::Lacks) => Some((at, Aside::Unknown)),
+    let aside = answers.iter().enumerate().filter_map(|(index, answer)| match answer {
+        Some(BlockAt::Has(hash)) if *hash != winner => Some((index, Aside::Contradicts)),
+        Some(BlockAt::Lacks) => Some((index, Aside::Unknown)),
         _ => None,
     });
     Some((winner, aside.collect()))
@@ -75,7 +75,7 @@ impl Rpc {
             return true;
         }
         let answers = self.answers(&endpoints, block.number).await;
-        let Some((winner, aside)) = count(&answers) else {
+        let Some((winner, aside)) = count_votes(&answers) else {
             // No endpoint answers; reads at this block will report the error.
             return true;
         };
@@ -84,8 +84,8 @@ impl Rpc {
                 endpoint.health().agrees(winner);
             }
         }
-        for (at, why) in aside {
-            if let Some(endpoint) = endpoints.get(at) {
+        for (index, why) in aside {
+            if let Some(endpoint) = endpoints.get(index) {
                 endpoint.set_aside(if why == Aside::Unknown { block.hash } else { winner }, why);
             }
         }
@@ -107,24 +107,26 @@ impl Rpc {
         let now = Instant::now();
         let mut answers = vec![None; endpoints.len()];
         let mut asked = FuturesUnordered::new();
-        for (at, endpoint) in endpoints.iter().enumerate() {
+        for (index, endpoint) in endpoints.iter().enumerate() {
             if endpoint.health().paused(now).is_none() && !endpoint.chain_id_check.is_left_out(now) {
                 let endpoints = endpoints.clone();
                 // A separate task, so that a late answer still marks its endpoint as available.
                 let answer = tokio::spawn(async move {
-                    let replies = endpoints.get(at)?.send(&[&Request::block(number)], Sending::PATIENT).await.ok()?;
+                    // An endpoint that fails has no vote. It records the fault itself.
+                    let replies =
+                        endpoints.get(index)?.send(&[&Request::block(number)], Sending::PATIENT).await.ok()?;
                     match replies.into_iter().next()? {
                         Reply::Result(block) => Some(block_hash(&block).map_or(BlockAt::Lacks, BlockAt::Has)),
                         Reply::Error(_) | Reply::None => None,
                     }
                 });
-                asked.push(async move { (at, answer.await.ok().flatten()) });
+                asked.push(async move { (index, answer.await.ok().flatten()) });
             }
         }
         let wait = Duration::from_millis(self.limits.agree_ms).min(self.timeout());
         let end = tokio::time::Instant::now() + wait;
-        while let Ok(Some((at, answer))) = tokio::time::timeout_at(end, asked.next()).await {
-            if let Some(entry) = answers.get_mut(at) {
+        while let Ok(Some((index, answer))) = tokio::time::timeout_at(end, asked.next()).await {
+            if let Some(entry) = answers.get_mut(index) {
                 *entry = answer;
             }
         }
@@ -149,15 +151,15 @@ mod tests {
     #[test]
     fn the_majority_wins_and_the_first_endpoint_breaks_ties() {
         let lacks = Some(BlockAt::Lacks);
-        assert_eq!(count(&[has(A), has(B), has(B)]), Some((B, vec![(0, Aside::Contradicts)])));
-        assert_eq!(count(&[has(A), has(B)]), Some((A, vec![(1, Aside::Contradicts)])));
-        assert_eq!(count(&[None, has(B), has(A)]), Some((B, vec![(2, Aside::Contradicts)])));
+        assert_eq!(count_votes(&[has(A), has(B), has(B)]), Some((B, vec![(0, Aside::Contradicts)])));
+        assert_eq!(count_votes(&[has(A), has(B)]), Some((A, vec![(1, Aside::Contradicts)])));
+        assert_eq!(count_votes(&[None, has(B), has(A)]), Some((B, vec![(2, Aside::Contradicts)])));
         assert_eq!(
-            count(&[lacks, has(B), None]),
+            count_votes(&[lacks, has(B), None]),
             Some((B, vec![(0, Aside::Unknown)])),
             "an endpoint that lags does not decide"
         );
-        assert_eq!(count(&[None, lacks]), None);
+        assert_eq!(count_votes(&[None, lacks]), None);
     }
 
     proptest! {
@@ -169,9 +171,9 @@ mod tests {
                 kind => has(B256::repeat_byte(kind)),
             }).collect();
             let votes = |hash| answers.iter().filter(|answer| **answer == has(hash)).count();
-            if let Some((winner, aside)) = count(&answers) {
-                for (at, answer) in answers.iter().enumerate() {
-                    let useless = aside.iter().any(|(other, _)| *other == at);
+            if let Some((winner, aside)) = count_votes(&answers) {
+                for (index, answer) in answers.iter().enumerate() {
+                    let useless = aside.iter().any(|(other, _)| *other == index);
                     prop_assert_eq!(useless, answer.is_some() && *answer != has(winner));
                     if let Some(BlockAt::Has(hash)) = answer {
                         prop_assert!(votes(*hash) <= votes(winner));

@@ -11,8 +11,9 @@ use alloy::primitives::{Address, B256, U256};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::json;
+use serde_json::value::RawValue;
 
-use super::super::source::Source;
+use super::super::source::{LoadError, Source};
 use crate::headers::Headers;
 use crate::{Anchor, Request};
 
@@ -40,7 +41,8 @@ struct AccountDiff {
 
 /// The blocks after `from`, up to `to`; `None` after a reorganisation or a long gap.
 pub(super) fn blocks_between(headers: &Headers, from: BlockNumHash, to: BlockNumHash) -> Option<Vec<B256>> {
-    let (mut blocks, mut hash) = (Vec::new(), to.hash);
+    let mut blocks = Vec::new();
+    let mut hash = to.hash;
     while hash != from.hash {
         blocks.push(hash);
         hash = headers.get(hash).filter(|header| header.number > from.number && blocks.len() <= MAX_BLOCKS)?.parent;
@@ -48,39 +50,52 @@ pub(super) fn blocks_between(headers: &Headers, from: BlockNumHash, to: BlockNum
     Some(blocks)
 }
 
-/// The slots that these blocks wrote; `None` unless an endpoint returns access lists (EIP-7928) with these hashes.
-pub(super) async fn listed(source: &Source, blocks: &[B256], hashes: &[B256]) -> Option<HashSet<(Address, U256)>> {
+/// The slots that these blocks wrote. Fails unless an endpoint returns access lists (EIP-7928) with these hashes.
+pub(super) async fn from_access_lists(
+    source: &Source,
+    blocks: &[B256],
+    hashes: &[B256],
+) -> Result<HashSet<(Address, U256)>, LoadError> {
     let request = |hash: &B256| Request::new("eth_getBlockAccessList", &json!([hash])).anchored(Anchor::Hash(*hash));
     let requests: Vec<Request> = blocks.iter().map(request).collect();
     let mut slots = HashSet::default();
-    for (answer, hash) in source.ask_one(*blocks.first()?, &requests).await?.1.iter().zip(hashes) {
-        slots.extend(writes(answer.get(), *hash)?);
+    for (answer, hash) in ask(source, blocks, &requests).await?.iter().zip(hashes) {
+        slots.extend(writes(answer.get(), *hash).ok_or(LoadError::Malformed)?);
     }
-    Some(slots)
+    Ok(slots)
+}
+
+/// One endpoint's answers to requests about these blocks, of which the first is the newest.
+async fn ask(source: &Source, blocks: &[B256], requests: &[Request]) -> Result<Vec<Box<RawValue>>, LoadError> {
+    let newest = *blocks.first().ok_or(LoadError::NoResult)?;
+    let (_, answers) = source.ask_one(newest, requests).await?;
+    Ok(answers)
 }
 
 /// The written slots in an access list; `None` if it does not have this hash.
 fn writes(json: &str, hash: B256) -> Option<Vec<(Address, U256)>> {
     let list: Vec<AccountChanges> = serde_json::from_str(json).ok()?;
-    let slots = list.iter().flat_map(|account| account.storage_changes.iter().map(|of| (account.address, of.slot)));
+    let slots =
+        list.iter().flat_map(|account| account.storage_changes.iter().map(|change| (account.address, change.slot)));
     (compute_block_access_list_hash(&list) == hash).then(|| slots.collect())
 }
 
-/// The slots that these blocks wrote; `None` if no endpoint traces them.
-pub(super) async fn traced(source: &Source, blocks: &[B256]) -> Option<HashSet<(Address, U256)>> {
+/// The slots that these blocks wrote. Fails if no endpoint traces them.
+pub(super) async fn from_traces(source: &Source, blocks: &[B256]) -> Result<HashSet<(Address, U256)>, LoadError> {
     let tracer = json!({ "tracer": "prestateTracer", "tracerConfig": { "diffMode": true, "disableCode": true } });
     let request =
         |hash: &B256| Request::new("debug_traceBlockByHash", &json!([hash, tracer])).anchored(Anchor::Hash(*hash));
     let requests: Vec<Request> = blocks.iter().map(request).collect();
     let mut slots = HashSet::default();
-    for answer in source.ask_one(*blocks.first()?, &requests).await?.1 {
-        for Traced { result } in serde_json::from_str::<Vec<Traced>>(answer.get()).ok()? {
+    for answer in ask(source, blocks, &requests).await? {
+        let traces: Vec<Traced> = serde_json::from_str(answer.get()).map_err(|_| LoadError::Malformed)?;
+        for Traced { result } in traces {
             for (address, account) in result.pre.into_iter().chain(result.post) {
                 slots.extend(account.storage.into_keys().map(|slot| (address, U256::from_be_bytes(slot.0))));
             }
         }
     }
-    Some(slots)
+    Ok(slots)
 }
 
 #[cfg(test)]

@@ -25,7 +25,7 @@ use rayon::prelude::*;
 
 use super::load::{Layer, load};
 use super::pinned::Base;
-use super::source::Source;
+use super::source::{LoadError, Source};
 use super::{Evm, ROUNDS};
 use crate::endpoint::Endpoint;
 use query::Input;
@@ -42,8 +42,8 @@ const MAX_MISSING: usize = 16_384;
 /// Steps in a row that may fail or be cancelled. Then the state is too large for its endpoint, and is dropped, so that
 /// the first queries in the caller's order get answers again.
 const UNFINISHED_STEPS: u32 = 3;
-/// Queries for which another thread is woken.
-const LEAST_PART: usize = 32;
+/// Fewer queries are not worth waking another thread.
+const MIN_QUERIES_PER_THREAD: usize = 32;
 
 /// The caller's name for a query.
 pub type QueryId = u64;
@@ -87,14 +87,18 @@ struct Pause {
 }
 
 impl Pause {
-    async fn attempt<T>(&mut self, block: u64, request: impl Future<Output = Option<T>>) -> Option<T> {
+    /// Sends the request unless it is paused. `None` if it is, or if it fails.
+    async fn attempt<T>(&mut self, block: u64, request: impl Future<Output = Result<T, LoadError>>) -> Option<T> {
         if block < self.until {
             return None;
         }
         // Set first, so that a request that outlasts the slot counts as failed.
         self.until = block + UNTRACED_BLOCKS[self.failures];
         self.failures = (self.failures + 1).min(UNTRACED_BLOCKS.len() - 1);
-        request.await.inspect(|_| *self = Self::default())
+        // Most providers refuse these requests. The caller then learns the changes in another way.
+        let Ok(answer) = request.await else { return None };
+        *self = Self::default();
+        Some(answer)
     }
 }
 
@@ -120,17 +124,16 @@ pub struct Mirror {
 
 impl Mirror {
     pub(crate) fn new(evm: Arc<Evm>, endpoints: Endpoints, trace_from: usize) -> Self {
-        let (state, read_sets, lists, traces, changes) = Default::default();
         Self {
             evm,
             endpoints,
             at: None,
-            state,
-            read_sets,
+            state: Arc::default(),
+            read_sets: ReadSets::default(),
             trace_from,
-            lists,
-            traces,
-            changes,
+            lists: Pause::default(),
+            traces: Pause::default(),
+            changes: ChangeSource::default(),
             checked: 0,
             unfinished: 0,
             disproved: 0,
@@ -180,12 +183,14 @@ impl Mirror {
         let (_, reloaded) = tokio::join!(evm.base(&source, &pinned), self.reload(&evm, &source, pin));
         // The first wait may have timed out during the reload.
         evm.base(&source, &pinned).await.ok()?;
-        let (base, (layer, missed_a_change)) = (*pinned.base.get()?.as_ref().ok()?, reloaded?);
+        let base = *pinned.base.get()?.as_ref().ok()?;
+        let (layer, missed_a_change) = reloaded?;
         self.unfinished = 0;
         let (mut stale, changed) = self.apply(layer);
         // The workflows that wake will read these slots at this pin.
         pinned.add(changed);
-        if self.at.replace((pin, base)).is_some_and(|(_, before)| before.rules != base.rules) || starts_again {
+        let previous = self.at.replace((pin, base));
+        if previous.is_some_and(|(_, previous)| previous.rules != base.rules) || starts_again {
             stale.extend(self.read_sets.queries());
         }
         Some(Step { stale, missed_a_change })
@@ -196,14 +201,20 @@ impl Mirror {
     pub async fn run(&mut self, mut jobs: Vec<Job>, until: Deadline) -> Vec<(Job, Ran)> {
         let mut results = Vec::with_capacity(jobs.len());
         for round in 1..=ROUNDS {
-            let Some(((evm, source), (pin, base))) = self.evm().zip(self.at) else { break };
-            let (state, running) = (self.state.clone(), std::mem::take(&mut jobs));
+            let Some((evm, source)) = self.evm() else { break };
+            let Some((pin, base)) = self.at else { break };
+            let state = self.state.clone();
+            let running = std::mem::take(&mut jobs);
             let run_all = move || {
                 let state = &*state.read();
-                // Loaded state is always used, so that a slow endpoint still leads to results.
-                let in_time =
-                    running.into_par_iter().with_min_len(LEAST_PART).filter(|_| round > 1 || !until.expired());
-                in_time.map(|job| (query::run(&job.query, job.gas, state, &base), job)).collect::<Vec<_>>()
+                let run_in_time = |job: Job| {
+                    // Only the first round has a deadline: loaded state is always used, so that a slow endpoint leads to results.
+                    if round == 1 && until.expired() {
+                        return None;
+                    }
+                    Some((query::run(&job.query, job.gas, state, &base), job))
+                };
+                running.into_par_iter().with_min_len(MIN_QUERIES_PER_THREAD).filter_map(run_in_time).collect::<Vec<_>>()
             };
             let mut missing = BTreeSet::new();
             for ((inputs, ran), job) in evm.processors.run(run_all).await.unwrap_or_default() {
@@ -267,7 +278,8 @@ impl Mirror {
         Some((fetch(evm, source, pin, &all).await?, written.is_some()))
     }
 
-    /// The slots that were written since the present pin, if that is worth asking and the node tells.
+    /// The slots that were written since the present pin. `None` if the mirror is too small for tracing to pay, or the node
+    /// does not report them.
     async fn written(&mut self, evm: &Evm, source: &Source, pin: BlockNumHash) -> Option<HashSet<(Address, U256)>> {
         if self.state.read().slots.len() < self.trace_from {
             return None;
@@ -275,24 +287,29 @@ impl Mirror {
         let blocks = diffs::blocks_between(&evm.headers, self.at?.0, pin)?;
         let hashes: Option<Vec<_>> = blocks.iter().map(|block| evm.headers.get(*block)?.access_list_hash).collect();
         if let Some(hashes) = hashes
-            && let Some(written) = self.lists.attempt(pin.number, diffs::listed(source, &blocks, &hashes)).await
+            && let Some(written) =
+                self.lists.attempt(pin.number, diffs::from_access_lists(source, &blocks, &hashes)).await
         {
             self.changes = ChangeSource::AccessLists;
             return Some(written);
         }
         self.changes = ChangeSource::Traces;
-        self.traces.attempt(pin.number, diffs::traced(source, &blocks)).await
+        self.traces.attempt(pin.number, diffs::from_traces(source, &blocks)).await
     }
 
     /// Stores loaded entries, and returns the readers of those that changed, with the changed slots.
     fn apply(&mut self, layer: Layer) -> (Vec<QueryId>, Layer) {
-        let (mut state, mut changed, mut written) = (self.state.write(), Vec::new(), Layer::default());
+        let mut state = self.state.write();
+        let mut changed = Vec::new();
+        let mut written = Layer::default();
         for (address, account) in layer.accounts {
             let Some(old) = state.accounts.insert(address, account) else { continue };
-            changed.extend((old.balance != account.balance).then_some(Input::Balance(address)));
-            changed.extend(
-                ((old.nonce, old.code_hash) != (account.nonce, account.code_hash)).then_some(Input::Account(address)),
-            );
+            if old.balance != account.balance {
+                changed.push(Input::Balance(address));
+            }
+            if old.nonce != account.nonce || old.code_hash != account.code_hash {
+                changed.push(Input::Account(address));
+            }
         }
         for ((address, slot), value) in layer.slots {
             if state.slots.insert((address, slot), value).is_some_and(|old| old != value) {
@@ -326,11 +343,12 @@ fn keys<'a>(state: &Layer, slots: impl Iterator<Item = &'a (Address, U256)>) -> 
     accounts.chain(slots.map(|(address, slot)| StateKey::Slot(*address, *slot))).collect()
 }
 
+/// Loads these entries. `None` after a failure, whose cause goes to [`Evm::record_load`].
 async fn fetch(evm: &Evm, source: &Source, pin: BlockNumHash, keys: &BTreeSet<StateKey>) -> Option<Layer> {
     if keys.is_empty() {
         return Some(Layer::default());
     }
     let loaded = load(source, pin.hash, keys, Vec::new(), &evm.codes).await;
-    evm.note_load(source, loaded.is_some());
-    Some(loaded?.layer)
+    evm.record_load(source, loaded.as_ref().err());
+    loaded.ok().map(|loaded| loaded.layer)
 }

@@ -95,7 +95,7 @@ impl Node {
                 let filter = LogFilter { address, topics, from, to };
                 let indexed = habits.indexed.filter(|_| habits.late_answers != Some(0)).unwrap_or((HEAD, u64::MAX));
                 habits.late_answers = habits.late_answers.map(|left| left.saturating_sub(1));
-                let logs = known().flat_map(|(_, logs)| logs).filter(|log| filter.admits_log(log));
+                let logs = known().flat_map(|(_, logs)| logs).filter(|log| filter.matches_log(log));
                 json!(
                     logs.filter(|log| ((habits.pruned_before, 0)..=indexed).contains(&position(log)))
                         .collect::<Vec<_>>()
