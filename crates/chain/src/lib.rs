@@ -10,105 +10,32 @@
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
-#[cfg(not(target_family = "wasm"))]
-mod arrivals;
 mod ask;
-#[cfg(not(target_family = "wasm"))]
-mod batcher;
-#[cfg(not(target_family = "wasm"))]
-mod behind;
 pub mod bindings;
 mod block_space;
 mod block_time;
-#[cfg(not(target_family = "wasm"))]
-mod cadence;
-#[cfg(not(target_family = "wasm"))]
-mod call_sequence;
-#[cfg(not(target_family = "wasm"))]
-mod chain_id_check;
-#[cfg(not(target_family = "wasm"))]
-mod clients;
 mod config;
 mod crowding;
 mod deployment;
-#[cfg(not(target_family = "wasm"))]
-mod endpoint;
-#[cfg(not(target_family = "wasm"))]
-mod endpoint_watch;
-#[cfg(not(target_family = "wasm"))]
-mod endpoints;
-#[cfg(not(target_family = "wasm"))]
-mod evm;
-#[cfg(not(target_family = "wasm"))]
-#[doc(hidden)]
-pub mod fuzz_api;
-#[cfg(not(target_family = "wasm"))]
-mod gathering;
 mod head;
-#[cfg(not(target_family = "wasm"))]
-mod headers;
-#[cfg(not(target_family = "wasm"))]
-mod heads;
-#[cfg(not(target_family = "wasm"))]
-mod health;
 mod hosted;
-#[cfg(not(target_family = "wasm"))]
-pub mod http;
 mod intent;
 mod jsonrpc;
-#[cfg(not(target_family = "wasm"))]
-mod log_reader;
 mod log_search;
 mod logs;
-#[cfg(not(target_family = "wasm"))]
-mod meters;
-#[cfg(not(target_family = "wasm"))]
-mod metrics;
-#[cfg(not(target_family = "wasm"))]
-mod mock_transport;
 mod node_error;
-#[cfg(not(target_family = "wasm"))]
-mod obstacle;
 mod old_state;
-#[cfg(not(target_family = "wasm"))]
-mod outage;
 mod outcomes;
 mod page_size;
 mod pager;
-#[cfg(not(target_family = "wasm"))]
-mod priority_queues;
-#[cfg(not(target_family = "wasm"))]
-mod pruning;
-#[cfg(not(target_family = "wasm"))]
-mod reading;
 mod refusals;
 mod refused;
-#[cfg(not(target_family = "wasm"))]
-mod registration;
-#[cfg(not(target_family = "wasm"))]
-mod released;
 mod released_code;
 mod request;
-#[cfg(not(target_family = "wasm"))]
-mod routine;
-#[cfg(not(target_family = "wasm"))]
-mod rpc;
-#[cfg(not(target_family = "wasm"))]
-mod rules;
-#[cfg(not(target_family = "wasm"))]
-mod sets;
-#[cfg(not(target_family = "wasm"))]
-mod slow;
 mod spent_words;
-#[cfg(not(target_family = "wasm"))]
-mod stall;
 #[doc(hidden)]
 pub mod storage_price;
-#[cfg(not(target_family = "wasm"))]
-mod subscription;
 mod url;
-#[cfg(target_family = "wasm")]
-mod wasm_rpc;
 
 pub use ditto_protocol::contracts::ContractsConfig;
 
@@ -120,24 +47,70 @@ pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection
 pub use request::{Anchor, Answer, CALL_GAS, Request, RpcError, at};
 pub use storage_price::StoragePrice;
 pub use url::{RpcUrl, list as urls};
-#[cfg(target_family = "wasm")]
-pub use wasm_rpc::{Batcher, Rpc};
-#[cfg(not(target_family = "wasm"))]
-pub use {
-    batcher::Batcher,
-    clients::Clients,
-    ditto_protocol::operators::Settling,
-    evm::{OwnCalls, Sender, mirror},
-    gathering::Gathering,
-    heads::{Heads, stall},
-    log_search::{LogPage, LogPager},
-    metrics::describe,
-    mock_transport::MockTransport,
-    rpc::Rpc,
-    rules::task_rule,
-    sets::{SetError, SetReader, TakesOver},
-    stall::Stall,
-};
+
+cfg_if::cfg_if! {
+    if #[cfg(target_family = "wasm")] {
+        mod wasm_rpc;
+
+        pub use self::wasm_rpc::{Batcher, Rpc};
+    } else {
+        mod arrivals;
+        mod batcher;
+        mod behind;
+        mod cadence;
+        mod call_sequence;
+        mod chain_id_check;
+        mod clients;
+        mod endpoint;
+        mod endpoint_watch;
+        mod endpoints;
+        mod evm;
+        #[doc(hidden)]
+        pub mod fuzz_api;
+        mod gathering;
+        mod headers;
+        mod heads;
+        mod health;
+        pub mod http;
+        mod log_reader;
+        mod meters;
+        mod metrics;
+        mod mock_transport;
+        mod obstacle;
+        mod outage;
+        mod priority_queues;
+        mod pruning;
+        mod reading;
+        mod registration;
+        mod released;
+        mod routine;
+        mod rpc;
+        mod rules;
+        mod sets;
+        mod slow;
+        mod stall;
+        mod subscription;
+
+        pub use ditto_protocol::operators::Settling;
+
+        pub use self::batcher::Batcher;
+        pub use self::clients::Clients;
+        pub use self::evm::{OwnCalls, Sender, mirror};
+        pub use self::gathering::Gathering;
+        pub use self::heads::{Heads, stall};
+        pub use self::log_search::{LogPage, LogPager};
+        pub use self::metrics::describe;
+        pub use self::mock_transport::MockTransport;
+        pub use self::rpc::Rpc;
+        pub use self::rules::task_rule;
+        pub use self::sets::{SetError, SetReader, TakesOver};
+        pub use self::stall::Stall;
+
+        // Released names.
+        #[doc(hidden)]
+        pub use self::{heads::stall as still, mock_transport::MockTransport as Played, stall::Stall as Still};
+    }
+}
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
@@ -170,8 +143,3 @@ pub mod internal {
         rpc::{is_congested, is_waiting_for_rate, obstacle, round_trip, yield_to_due_work},
     };
 }
-
-// Released names.
-#[cfg(not(target_family = "wasm"))]
-#[doc(hidden)]
-pub use {heads::stall as still, mock_transport::MockTransport as Played, stall::Stall as Still};

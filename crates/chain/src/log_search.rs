@@ -3,15 +3,18 @@
 use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
 
-#[cfg(not(target_family = "wasm"))]
-pub use self::verified::{LogPage, LogPager, batched_logs};
 use crate::pager::Pager;
-#[cfg(target_family = "wasm")]
-use crate::{Batcher, LogEntry};
 use crate::{LogFilter, Rpc, RpcError};
 
-#[cfg(not(target_family = "wasm"))]
-mod verified;
+cfg_if::cfg_if! {
+    if #[cfg(target_family = "wasm")] {
+        use crate::{Batcher, LogEntry};
+    } else {
+        mod verified;
+
+        pub use self::verified::{LogPage, LogPager, batched_logs};
+    }
+}
 
 impl Rpc {
     /// Searches a range that may be as long as the chain: at once if the endpoint allows it, otherwise in at most
