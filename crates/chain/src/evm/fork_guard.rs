@@ -118,7 +118,7 @@ mod tests {
     fn the_probe_tells_amsterdam_from_osaka() {
         let [osaka, amsterdam] = [false, true].map(|is_later| {
             let block = Block { timestamp: u64::MAX, is_later, ..Block::default() };
-            ForkGuard::new(1).expected(Rules::cached_rules(1, &block).unwrap(), &block).unwrap()
+            ForkGuard::new(1).expected(Rules::of(1, &block).unwrap(), &block).unwrap()
         });
         assert_ne!(osaka, amsterdam);
     }

@@ -15,7 +15,7 @@ use super::simulator::{Script, Simulator, may_return_false, redeems_grant};
 use super::{Built, Evaluator, Failed, Ran, outcome_failure};
 use crate::list::{Key, List};
 use crate::refusal::Refusal;
-use crate::trailer::{Failure, Skipped, Spent};
+use crate::trailer::{Failure, Skipped};
 
 /// Most runs of the script for one operation. Bisecting 500 events takes nine.
 const MAX_RUNS: usize = 16;
