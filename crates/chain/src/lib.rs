@@ -52,7 +52,7 @@ cfg_if::cfg_if! {
     if #[cfg(target_family = "wasm")] {
         mod wasm_rpc;
 
-        pub use self::wasm_rpc::{Batcher, Rpc};
+        pub use wasm_rpc::{Batcher, Rpc};
     } else {
         mod arrivals;
         mod batcher;
@@ -93,22 +93,23 @@ cfg_if::cfg_if! {
 
         pub use ditto_protocol::operators::Settling;
 
-        pub use self::batcher::Batcher;
-        pub use self::clients::Clients;
-        pub use self::evm::{OwnCalls, Sender, mirror};
-        pub use self::gathering::Gathering;
-        pub use self::heads::{Heads, stall};
-        pub use self::log_search::{LogPage, LogPager};
+        pub use batcher::Batcher;
+        pub use clients::Clients;
+        pub use evm::{OwnCalls, Sender, mirror};
+        pub use gathering::Gathering;
+        pub use heads::{Heads, stall};
+        pub use log_search::{LogPage, LogPager};
+        // `self`, because a dependency has the same name.
         pub use self::metrics::describe;
-        pub use self::mock_transport::MockTransport;
-        pub use self::rpc::Rpc;
-        pub use self::rules::task_rule;
-        pub use self::sets::{SetError, SetReader, TakesOver};
-        pub use self::stall::Stall;
+        pub use mock_transport::MockTransport;
+        pub use rpc::Rpc;
+        pub use rules::task_rule;
+        pub use sets::{SetError, SetReader, TakesOver};
+        pub use stall::Stall;
 
         // Released names.
         #[doc(hidden)]
-        pub use self::{heads::stall as still, mock_transport::MockTransport as Played, stall::Stall as Still};
+        pub use {heads::stall as still, mock_transport::MockTransport as Played, stall::Stall as Still};
     }
 }
 
