@@ -127,7 +127,7 @@ impl Evm {
             );
             return;
         };
-        let is_first = !self.off.swap(true, Ordering::Relaxed);
+        let is_first = !self.is_disabled.swap(true, Ordering::Relaxed);
         self.checks.different.increment(1);
         if is_first {
             tracing::error!(

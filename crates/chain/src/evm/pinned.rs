@@ -290,7 +290,7 @@ impl State for View {
 
     fn hashed(&self, parts: [U256; 2], hash: U256) {
         if let Some(hashes) = &self.hashes {
-            hashes.borrow_mut().note(parts, hash);
+            hashes.borrow_mut().record(parts, hash);
         }
     }
 }
