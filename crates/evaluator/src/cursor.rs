@@ -25,7 +25,7 @@ pub struct Position {
 
 impl Position {
     #[must_use]
-    pub fn of(log: &Event) -> Self {
+    pub fn from_event(log: &Event) -> Self {
         Self { block: log.block_number, index: u32::try_from(log.log_index).unwrap_or(u32::MAX) }
     }
 
@@ -59,7 +59,7 @@ impl Cursor {
     pub fn before<'a>(mut self, left: impl IntoIterator<Item = &'a Event>) -> Self {
         for log in left {
             if let Some((_, first)) = self.0.iter_mut().find(|(chain, _)| *chain == log.chain_id) {
-                *first = Position::of(log).min(*first);
+                *first = Position::from_event(log).min(*first);
             }
         }
         self
@@ -77,7 +77,7 @@ impl Cursor {
     /// Whether an event lies before it.
     #[must_use]
     pub fn has_passed(&self, log: &Event) -> bool {
-        self.on(log.chain_id).is_some_and(|position| Position::of(log) < position)
+        self.on(log.chain_id).is_some_and(|position| Position::from_event(log) < position)
     }
 
     /// Whether this cursor is at or past `other` on each of its own chains.

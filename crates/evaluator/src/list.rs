@@ -39,7 +39,7 @@ impl Key {
 
     /// The key under which a skipped event is recorded: its chain, block and index.
     #[must_use]
-    pub fn of_event(event: &Event) -> Self {
+    pub fn from_event(event: &Event) -> Self {
         Self::new(&format!("{}:{}:{}", event.chain_id, event.block_number, event.log_index))
     }
 

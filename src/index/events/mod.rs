@@ -305,7 +305,7 @@ impl EventIndex {
             // With a remote endpoint, the index would advance during every query, and the trigger would never catch up.
             // So the guard is held during the last query.
             catching_up = (is_kept && (pin.number..tip.number).contains(&known.to)).then_some(no_advance);
-            let handled = known.logs.partition_point(|log| Position::of(log) < from);
+            let handled = known.logs.partition_point(|log| Position::from_event(log) < from);
             if (known.to >= pin.number && catching_up.is_none()) || are_enough(&known.logs[handled..], runs) {
                 return Ok(self.select(query, known, tip));
             }
@@ -321,7 +321,7 @@ impl EventIndex {
         if has_later || (pin.number..tip.number).contains(&to) {
             self.watches.lock().changed.insert(workflow.id);
         }
-        logs.retain(|log| Position::of(log) >= from && log.block_number <= pin.number);
+        logs.retain(|log| Position::from_event(log) >= from && log.block_number <= pin.number);
         logs
     }
 

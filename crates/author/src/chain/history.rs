@@ -296,7 +296,7 @@ impl History for Before<'_> {
         let found = trigger_logs::Search { network, rpc, event, head, horizon }.since(from.block).await;
         self.chains.lacks_events.fetch_or(found.from > from.block, Ordering::Relaxed);
         let events = found.logs.iter().map(|log| holding::as_event(pin.chain_id, log));
-        Ok(events.filter(|event| Position::of(event) >= from && event.block_number <= pin.number).collect())
+        Ok(events.filter(|event| Position::from_event(event) >= from && event.block_number <= pin.number).collect())
     }
 
     async fn answer(&self, condition: &Condition, block: Pin) -> Result<Bytes, Unknown> {

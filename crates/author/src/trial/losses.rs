@@ -341,7 +341,7 @@ impl Losses {
         }
         let count = events.len() as u64;
         let unlisted = events.iter().filter(|event| list.as_ref().is_none_or(|list| !list.events.contains(event)));
-        let events = unlisted.map(|event| Key::of_event(event).to_string()).collect();
+        let events = unlisted.map(|event| Key::from_event(event).to_string()).collect();
         self.given_up.push(Loss { code: "events", count, from, text, events, is_uncertain, list, ..Loss::default() });
     }
 
@@ -355,7 +355,7 @@ impl Losses {
         let Some(part) = past.part() else { return };
         let is_unlisted = |event: &&Event| part.end.has_passed(event) && !part.listed_until.has_passed(event);
         progress.event_keys =
-            waiting.iter().filter(is_unlisted).map(|event| Key::of_event(event).to_string()).collect();
+            waiting.iter().filter(is_unlisted).map(|event| Key::from_event(event).to_string()).collect();
         progress.open_events = progress.event_keys.len() as u64;
         progress.open += progress.open_events;
     }

@@ -158,7 +158,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         failed_calls: FailedCalls,
     ) -> Result<(), Failed> {
         let last = passed.count + count - 1;
-        let key = Key::of_event(&self.run.owed.logs[last]);
+        let key = Key::from_event(&self.run.owed.logs[last]);
         let blocked = Failed::from(failed_calls.fault.refusal.clone().at(key.clone()));
         if !self.skips_failures() || failed_calls.fault.blame == Blame::Run {
             return Err(blocked);

@@ -99,7 +99,7 @@ fn searched_after(run: &[Event], waiting: [Vec<Event>; 3]) -> Vec<Event> {
 
 /// The sort key of events: chain, block and index.
 fn log_order(log: &Event) -> (u64, Position) {
-    (log.chain_id, Position::of(log))
+    (log.chain_id, Position::from_event(log))
 }
 
 impl<H: History> AtSlot<'_, H> {
