@@ -271,7 +271,8 @@ impl OperatorConfig {
         Shared { network: &self.network, chains: &self.chains, first_block: Some(self.registry_first_block) }
     }
 
-    /// The sandbox's settings, with a queue that has room for every run of the simulate stage. So none is refused.
+    /// The sandbox's settings, with a queue that holds every concurrent run of the simulate stage, so that none is
+    /// refused.
     pub(crate) fn sandbox_with_room(&self) -> SandboxConfig {
         SandboxConfig { queue: self.sandbox.queue.max(self.stages.simulate.workers.get()), ..self.sandbox.clone() }
     }

@@ -240,7 +240,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// `false`: there was a problem, which has been printed.
+/// Runs a command. Returns `false` if it has found a problem and printed it.
 fn act(command: Command) -> anyhow::Result<bool> {
     match command {
         Command::Doctor { source, options, require_votes } => {
@@ -280,26 +280,26 @@ fn act(command: Command) -> anyhow::Result<bool> {
             top::run(&flags, || source.listens())?;
         }
         Command::Register { source, options, signature } => match source.entry_point()? {
-            Some(dep) => entry_point::register_signed(&dep, &options, &signature)?,
+            Some(target) => entry_point::register_signed(&target, &options, &signature)?,
             None if !signature.is_empty() => {
                 anyhow::bail!("`--signature` needs a DittoEntryPoint as `--contract-addr`")
             }
             None => keys::register(&options, &source.load()?)?,
         },
         Command::SetSigner { source, options } => match source.entry_point()? {
-            Some(dep) => entry_point::set_signer(&dep, &options)?,
+            Some(target) => entry_point::set_signer(&target, &options)?,
             None => keys::set_signer(&options, &source.load()?)?,
         },
         Command::Deregister { source, options } => match source.entry_point()? {
-            Some(dep) => entry_point::deregister(&dep, &options)?,
+            Some(target) => entry_point::deregister(&target, &options)?,
             None => keys::deregister(&options, &source.load()?)?,
         },
         Command::Activate { source, options } => match source.entry_point()? {
-            Some(dep) => entry_point::set_active(true, &dep, source.overrides(), &options)?,
+            Some(target) => entry_point::set_active(true, &target, source.overrides(), &options)?,
             None => keys::set_active(true, &options, &source.load()?)?,
         },
         Command::Deactivate { source, options } => match source.entry_point()? {
-            Some(dep) => entry_point::set_active(false, &dep, source.overrides(), &options)?,
+            Some(target) => entry_point::set_active(false, &target, source.overrides(), &options)?,
             None => keys::set_active(false, &options, &source.load()?)?,
         },
         Command::Stake { source, operator, what } => stake::act_for(operator, &what, &source.load()?)?,

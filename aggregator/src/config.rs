@@ -140,10 +140,14 @@ pub enum SignerError {
 /// Extends a log filter: a directive for this crate also holds for the crate of the pipeline.
 #[must_use]
 pub fn with_pipeline(filter: &str) -> String {
-    let of_the_pipeline = |directive: &str| directive.trim().strip_prefix("ditto_aggregator").map(str::to_owned);
-    let more = filter.split(',').filter_map(of_the_pipeline).map(|rest| format!("ditto_settlement{rest},"));
-    // First, because a later directive for the same crate replaces an earlier one.
-    more.chain([filter.to_owned()]).collect()
+    let mut extended = String::new();
+    // These come first, because a later directive for the same crate replaces an earlier one.
+    for directive in filter.split(',') {
+        if let Some(rest) = directive.trim().strip_prefix("ditto_aggregator") {
+            extended += &format!("ditto_settlement{rest},");
+        }
+    }
+    extended + filter
 }
 
 impl AggregatorConfig {
@@ -260,7 +264,7 @@ impl AggregatorConfig {
     /// # Errors
     /// Names the key and the fix.
     pub fn signer(&self) -> Result<Signer, SignerError> {
-        self.checked(self.open_signer()?)
+        self.check_signer(self.open_signer()?)
     }
 
     /// Like [`Self::signer`], but also accepts a key to which governance has announced a change.
@@ -272,7 +276,7 @@ impl AggregatorConfig {
         if self.standby.rank == 0 && self.check_submitter(signer.address()).is_err() {
             self.adopt_announcement().await;
         }
-        self.checked(signer)
+        self.check_signer(signer)
     }
 
     /// Opens the submitter's key without comparing it with the network's.
@@ -287,9 +291,12 @@ impl AggregatorConfig {
         })
     }
 
-    fn checked(&self, signer: Signer) -> Result<Signer, SignerError> {
-        let wrong = if self.keys.web3signer.is_some() { SignerError::RemoteKey } else { SignerError::Local };
-        self.check_submitter(signer.address()).map(|()| signer).map_err(wrong)
+    fn check_signer(&self, signer: Signer) -> Result<Signer, SignerError> {
+        match self.check_submitter(signer.address()) {
+            Ok(()) => Ok(signer),
+            Err(error) if self.keys.web3signer.is_some() => Err(SignerError::RemoteKey(error)),
+            Err(error) => Err(SignerError::Local(error)),
+        }
     }
 
     /// Adopts the announced changes, if an endpoint answers.
@@ -314,11 +321,15 @@ impl AggregatorConfig {
 
     fn check_submitter(&self, found: Address) -> Result<(), KeyError> {
         let slot = self.network.schedule().slot_at_ms(SystemClock.now_ms()).unwrap_or_default();
-        match (self.standby.rank, self.network.aggregators(slot).contains(&found)) {
-            (0, false) => Err(KeyError::NotTheAggregator { found, expected: self.network.at(slot).aggregator }),
-            (1.., true) => Err(KeyError::TheAggregator { found }),
-            _ => Ok(()),
+        let is_standby = self.standby.rank != 0;
+        let is_aggregator_key = self.network.aggregators(slot).contains(&found);
+        if !is_standby && !is_aggregator_key {
+            return Err(KeyError::NotTheAggregator { found, expected: self.network.at(slot).aggregator });
         }
+        if is_standby && is_aggregator_key {
+            return Err(KeyError::TheAggregator { found });
+        }
+        Ok(())
     }
 }
 

@@ -144,10 +144,11 @@ impl Source {
     fn loaded(&self) -> Result<Loaded<AggregatorConfig>, ConfigError> {
         let preset = self.preset.iter().map(|name| ("preset".to_owned(), name.clone()));
         let mut overrides: Vec<_> = self.set.iter().cloned().chain(preset).collect();
-        let state_dir = self
-            .contract
-            .contract_addr
-            .and_then(|_| AggregatorConfig::find_state_dir(self.config.as_deref(), &overrides));
+        let state_dir = if self.contract.contract_addr.is_some() {
+            AggregatorConfig::find_state_dir(self.config.as_deref(), &overrides)
+        } else {
+            None
+        };
         let announcement = self.contract.read_with_state(&mut overrides, state_dir.as_deref())?;
         match announcement {
             Some(_) => AggregatorConfig::loaded_with(self.config.as_deref(), &overrides, announcement),
@@ -172,7 +173,7 @@ fn main() -> ExitCode {
         }
         Command::Doctor { source, json } => run_doctor(&source, json),
         Command::Config { what: ConfigCommand::Show { source, json } } => show(source, json),
-        Command::Top { source, url, once, every } => watch(&source, url, once, every),
+        Command::Top { source, url, once, every } => run_top(&source, url, once, every),
         Command::Metrics => {
             print!("{}", table(&catalog(report::describe_all)));
             Ok(ExitCode::SUCCESS)
@@ -188,8 +189,8 @@ fn main() -> ExitCode {
             clap_mangen::generate_to(Cli::command(), directory).map(|()| ExitCode::SUCCESS).map_err(anyhow::Error::from)
         }
         Command::Keys { what } => command::act(&what).map(|()| ExitCode::SUCCESS).map_err(anyhow::Error::from),
-        Command::Ledger { source, json } => list(&source, json),
-        Command::Evidence { source, json, export: None } => faults(&source, json),
+        Command::Ledger { source, json } => list_ledger(&source, json),
+        Command::Evidence { source, json, export: None } => list_faults(&source, json),
         Command::Evidence { source, json, export: Some(directory) } => export_proofs(&source, &directory, json),
     };
     match done {
@@ -217,7 +218,8 @@ fn run(source: &Source) -> anyhow::Result<ExitCode> {
     let signer = runtime.block_on(config.announced_submitter())?;
     let clean = runtime.block_on(async {
         let stop = CancellationToken::new();
-        let (mut term, mut int) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+        let mut terminate = signal(SignalKind::terminate())?;
+        let mut interrupt = signal(SignalKind::interrupt())?;
         let mut hangup = signal(SignalKind::hangup())?;
         let store = |state_dir: &Path| source.contract.store(state_dir);
         let running = node::run_with(config, in_force.clients(), signer, metrics, stop.clone(), store);
@@ -225,8 +227,8 @@ fn run(source: &Source) -> anyhow::Result<ExitCode> {
         loop {
             tokio::select! {
                 clean = &mut running => return anyhow::Ok(clean?),
-                _ = term.recv() => stop.cancel(),
-                _ = int.recv() => stop.cancel(),
+                _ = terminate.recv() => stop.cancel(),
+                _ = interrupt.recv() => stop.cancel(),
                 _ = hangup.recv() => {
                     in_force.reload(|| source.load(), |config| (&config.telemetry.log, &config.chains)).await;
                 }
@@ -249,13 +251,13 @@ fn check(mut source: Source, offline: bool) -> anyhow::Result<ExitCode> {
     let loaded = source.loaded()?;
     let warnings = loaded.doubts.len();
     let AggregatorConfig { network, chains, p2p, .. } = &loaded.value;
-    let mut announced = None;
+    let mut comparison = None;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     if !offline {
         let own = Shared { network, chains, first_block: None };
-        announced = Some(runtime.block_on(ask(own, p2p)).checked(own, |key| loaded.origin(key)));
+        comparison = Some(runtime.block_on(ask(own, p2p)).checked(own, |key| loaded.origin(key)));
     }
-    // Logs a warning for each.
+    // This prints the warnings.
     let config = loaded.into_value();
     log::check(&config.telemetry.log)?;
     for (id, chain) in &config.chains {
@@ -268,13 +270,15 @@ fn check(mut source: Source, offline: bool) -> anyhow::Result<ExitCode> {
     } else {
         runtime.block_on(config.announced_submitter())?
     };
-    if let (ditto_tx::Signer::Remote(remote), false) = (&signer, offline) {
+    if !offline && let ditto_tx::Signer::Remote(remote) = &signer {
         runtime.block_on(remote.probe())?;
     }
     anyhow::ensure!(warnings == 0, "fix the warnings above: the values are well-formed, but almost certainly mistakes");
-    if let Some(announced) = &announced {
-        announced.doubtful.iter().for_each(|doubtful| eprintln!("warning: {doubtful}"));
-        anyhow::ensure!(announced.wrong.is_empty(), "{}", announced.wrong.join("\n"));
+    if let Some(comparison) = &comparison {
+        for warning in &comparison.doubtful {
+            eprintln!("warning: {warning}");
+        }
+        anyhow::ensure!(comparison.wrong.is_empty(), "{}", comparison.wrong.join("\n"));
     }
     if source.contract.has_placeholders() {
         println!("the configuration is good, as far as it can be checked without reading the network's settings");
@@ -286,8 +290,8 @@ fn check(mut source: Source, offline: bool) -> anyhow::Result<ExitCode> {
     }
     println!("chain      {}", config.network.target_chain);
     println!("submitter  {}", signer.address());
-    if let Some(announced) = announced {
-        println!("rules      {}", announced.asked);
+    if let Some(comparison) = comparison {
+        println!("rules      {}", comparison.asked);
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -298,20 +302,26 @@ fn show(mut source: Source, json: bool) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn watch(source: &Source, url: Option<String>, once: bool, every: u64) -> anyhow::Result<ExitCode> {
+fn run_top(source: &Source, url: Option<String>, once: bool, every: u64) -> anyhow::Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let configured = || Some(top::url_of(source.loaded().ok()?.value.telemetry.listen));
-    let url = url.or_else(configured).map_or_else(|| runtime.block_on(nearest()), Into::into);
+    let url = match url {
+        Some(url) => url.into(),
+        None => match source.loaded() {
+            Ok(loaded) => top::url_of(loaded.value.telemetry.listen).into(),
+            // `top` also works for a user who may not read the configuration.
+            Err(_) => runtime.block_on(find_local_url()),
+        },
+    };
     runtime.block_on(top::run(&TopOptions { url, once, every: Duration::from_millis(every) }))?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// Finds this machine's aggregator: at the port in the packages' configuration, or at the default one. An operator
 /// may use either.
-async fn nearest() -> RpcUrl {
-    let [packaged, default] = ["http://127.0.0.1:9401", "http://127.0.0.1:9400"].map(RpcUrl::from);
+async fn find_local_url() -> RpcUrl {
+    let default = RpcUrl::from("http://127.0.0.1:9400");
     let found = top::fetch::status(&default).await.is_ok_and(|status| status.binary == "ditto-aggregator");
-    if found { default } else { packaged }
+    if found { default } else { RpcUrl::from("http://127.0.0.1:9401") }
 }
 
 fn export_proofs(source: &Source, directory: &Path, json: bool) -> anyhow::Result<ExitCode> {
@@ -323,7 +333,7 @@ fn export_proofs(source: &Source, directory: &Path, json: bool) -> anyhow::Resul
     Ok(ExitCode::SUCCESS)
 }
 
-fn faults(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
+fn list_faults(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     let state_dir = source.load()?.state_dir;
     let listed = RecordFile::list(&state_dir)?;
     let mut out = BufWriter::new(io::stdout().lock());
@@ -336,18 +346,19 @@ fn faults(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
             (_, Err(error)) => error.to_string(),
             (Ok(_), Ok(())) => "good".to_owned(),
         };
+        if json {
+            let line = serde_json::json!({ "file": file, "evidence": evidence.as_ref().ok(), "proof": proof });
+            writeln!(out, "{line}")?;
+            continue;
+        }
         match evidence {
-            _ if json => {
-                let line = serde_json::json!({ "file": file, "evidence": evidence.as_ref().ok(), "proof": proof });
-                writeln!(out, "{line}")?;
-            }
-            Ok(known) => writeln!(
+            Ok(fault) => writeln!(
                 out,
                 "{:>8}  {:<9}  {:<42}  {:>6}  {proof:<9}  {file}",
-                known.slot,
-                known.label(),
-                known.operator,
-                known.set_id
+                fault.slot,
+                fault.label(),
+                fault.operator,
+                fault.set_id
             )?,
             Err(_) => writeln!(out, "{:>8}  {:<9}  {:<42}  {:>6}  {proof:<9}  {file}", "", "", "", "")?,
         }
@@ -362,24 +373,25 @@ fn faults(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
 
 /// Reads the ledger, which belongs to one key. An aggregator's address is public, so its ledger can be listed by a user
 /// who may not read the key.
-async fn tasks(config: &AggregatorConfig) -> anyhow::Result<Vec<TaskRecord>> {
+async fn read_tasks(config: &AggregatorConfig) -> anyhow::Result<Vec<TaskRecord>> {
     let domain = config.domain().ok_or(node::StartError::NoTarget)?;
-    let of = |submitter| ledger::list(&config.state_dir, &ledger::identity(&config.network.name, &domain, submitter));
+    let list_for =
+        |submitter| ledger::list(&config.state_dir, &ledger::identity(&config.network.name, &domain, submitter));
     if config.standby.rank != 0 {
-        return Ok(of(config.announced_submitter().await?.address())?);
+        return Ok(list_for(config.announced_submitter().await?.address())?);
     }
-    match of(config.network.aggregator) {
+    match list_for(config.network.aggregator) {
         Err(error @ LedgerError::Store(StoreError::Foreign { .. })) => {
             config.adopt_announcement().await;
-            Ok(config.network.aggregators(0).into_iter().find_map(|later| of(later).ok()).ok_or(error)?)
+            Ok(config.network.aggregators(0).into_iter().find_map(|later| list_for(later).ok()).ok_or(error)?)
         }
         listed => Ok(listed?),
     }
 }
 
-fn list(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
+fn list_ledger(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     let config = source.load()?;
-    let tasks = tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(tasks(&config))?;
+    let tasks = tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(read_tasks(&config))?;
     let mut out = BufWriter::new(io::stdout().lock());
     if json {
         for task in &tasks {

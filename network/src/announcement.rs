@@ -20,7 +20,8 @@ const ON_CHAIN_RULES: [&str; 3] = ["target_chain", "genesis_seconds", "slot_seco
 
 /// Returns the text, and what nodes will read from it.
 pub fn render(spec: &Spec) -> Result<(String, Announced)> {
-    let (layout, chain) = (spec.layout(), spec.network.target_chain);
+    let layout = spec.layout();
+    let chain = spec.network.target_chain;
     let addresses = Addresses {
         account_factory: Some(layout.address(Kind::AccountFactory)),
         ditto_entry_point: spec.vaults.as_ref().map(|_| layout.address(Kind::DittoEntryPoint)),
@@ -75,13 +76,18 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
     let slot = slots.slot_at_ms(planner.head(center.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
     editions::note_moves(planner, &old, &new, slot);
     // Nodes have not adopted a text that waits for its notice, so returning to the earlier one splits nobody.
-    if new.check_replaces(&old, slot).is_err() && settled(planner, center)?.is_some_and(|settled| settled == text) {
+    if new.check_replaces(&old, slot).is_err()
+        && read_settled_text(planner, center)?.is_some_and(|settled| settled == text)
+    {
         return Ok(current);
     }
-    new.check_replaces(&old, slot).map_err(|error| match missing_lines(&current, text).as_slice() {
-        [] => error.into(),
-        lines => Error::invalid("announcement", format!("{error}. The chain has: {}", lines.join("; "))),
-    })?;
+    if let Err(error) = new.check_replaces(&old, slot) {
+        let lines = missing_lines(&current, text);
+        if lines.is_empty() {
+            return Err(error.into());
+        }
+        return Err(Error::invalid("announcement", format!("{error}. The chain has: {}", lines.join("; "))));
+    }
     let first_block = old.first_block.unwrap_or(u64::MAX);
     require!(
         new.first_block.unwrap_or_default() <= first_block,
@@ -105,11 +111,15 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
     Ok(current)
 }
 
-fn settled(planner: &mut Planner, center: Contract) -> Result<Option<String>> {
+/// During a notice, the earlier text that nodes still follow.
+fn read_settled_text(planner: &mut Planner, center: Contract) -> Result<Option<String>> {
     let remote = planner.fork(center.chain)?.remote();
     let read = ditto_core::onchain_config::Announcement::at(&remote.rpc, center.address, remote.head.hash);
-    let announcement = tokio::runtime::Handle::current().block_on(read).ok();
-    Ok(announcement.as_ref().and_then(settled_text).map(str::to_owned))
+    match tokio::runtime::Handle::current().block_on(read) {
+        Ok(announcement) => Ok(settled_text(&announcement).map(str::to_owned)),
+        // The caller then refuses the new text, which is the safe outcome.
+        Err(_) => Ok(None),
+    }
 }
 
 /// The lines of `text` that `other` lacks.
@@ -132,13 +142,15 @@ pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
         planner.note(format!("without `network.{key}`, the network runs an old edition of the protocol"));
     }
     if !current.is_empty() {
-        for (verb, one, other) in [("loses", &current, &text), ("gains", &text, &current)] {
-            for line in missing_lines(one, other) {
-                planner.note(format!("the announcement {verb}: {line}"));
-            }
+        for line in missing_lines(&current, &text) {
+            planner.note(format!("the announcement loses: {line}"));
+        }
+        for line in missing_lines(&text, &current) {
+            planner.note(format!("the announcement gains: {line}"));
         }
     }
-    let [center, deployer] = [Kind::Center, Kind::Deployer].map(|kind| spec.layout().contract(kind));
+    let center = spec.layout().contract(Kind::Center);
+    let deployer = spec.layout().contract(Kind::Deployer);
     expiry::guard(planner, center, Some(deployer), spec.network.schedule(), &current, &text)?;
     planner.call("announce the settings", center, AttestationCenter::announceCall { text })
 }

@@ -31,12 +31,12 @@ type Section = fn(&mut Planner, &Deployment, &mut Findings) -> Result<()>;
 pub fn run(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Finding>> {
     let mut findings = Findings::default();
     let sections: [(_, Section); 6] = [
-        ("code", code),
-        ("wiring", wiring),
-        ("settings", settings),
-        (EIGENLAYER, eigenlayer),
-        ("rights", rights),
-        ("pending", changes),
+        ("code", check_code),
+        ("wiring", check_wiring),
+        ("settings", check_settings),
+        (EIGENLAYER, check_eigenlayer),
+        ("rights", check_rights),
+        ("pending", check_pending),
     ];
     for (name, section) in sections {
         match section(planner, deployment, &mut findings) {
@@ -47,7 +47,7 @@ pub fn run(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Finding
     Ok(findings.list())
 }
 
-fn code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+fn check_code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     for contract in deployment.all() {
         let Contract { kind, chain, address } = contract;
         if kind == Kind::Registry && is_inherited(planner, deployment, contract)? {
@@ -97,7 +97,8 @@ fn is_inherited(planner: &mut Planner, deployment: &Deployment, registry: Contra
 }
 
 fn remaining_faults(planner: &mut Planner, deployment: &Deployment) -> Result<Option<String>> {
-    let (module, center) = (deployment.address(Kind::Module)?, deployment.require(Kind::Center)?);
+    let module = deployment.address(Kind::Module)?;
+    let center = deployment.require(Kind::Center)?;
     let remote = planner.fork(center.chain)?.remote();
     Ok(Handle::current().block_on(ditto_core::internal::remaining_faults(
         &remote.rpc,
@@ -121,7 +122,7 @@ fn matches_template(code: &[u8], template: &[u8]) -> bool {
     masked == template
 }
 
-fn wiring(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+fn check_wiring(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     let links = LINKS.iter().filter_map(|&(from, getter, to)| Some((from, getter, deployment.get(to)?.address)));
     let mut correct = 0;
     for (from, getter, expected) in
@@ -137,10 +138,13 @@ fn wiring(planner: &mut Planner, deployment: &Deployment, findings: &mut Finding
         }
     }
     if let Some(slasher) = deployment.get(Kind::Slasher) {
-        let (center, slots) = (deployment.require(Kind::Center)?, deployment.slots);
+        let center = deployment.require(Kind::Center)?;
+        let slots = deployment.slots;
         let own = (center.chain, center.address, slots.genesis_seconds, slots.slot_seconds);
         let targets = planner.read(slasher, Slasher::targetsCall {})?;
-        if !targets.iter().any(|it| (it.chainId, it.attestationCenter, it.genesis, u64::from(it.slotSeconds)) == own) {
+        if !targets.iter().any(|target| {
+            (target.chainId, target.attestationCenter, target.genesis, u64::from(target.slotSeconds)) == own
+        }) {
             findings.fail("wiring", "L1.Slasher.targets", "double signing on this network cannot be slashed", DISTRUST);
         }
     }
@@ -148,7 +152,7 @@ fn wiring(planner: &mut Planner, deployment: &Deployment, findings: &mut Finding
     Ok(())
 }
 
-fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+fn check_settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     let announced = match &deployment.announced {
         Ok(announced) => announced,
         Err(problem) => {
@@ -156,8 +160,9 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
             return Ok(());
         }
     };
-    let (center, obls, network) =
-        (deployment.require(Kind::Center)?, deployment.require(Kind::Obls)?, &announced.network);
+    let center = deployment.require(Kind::Center)?;
+    let obls = deployment.require(Kind::Obls)?;
+    let network = &announced.network;
     let slot =
         deployment.slots.slot_at_ms(planner.head(center.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
     let aggregator =
@@ -213,46 +218,49 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         );
     }
     let members = operators::set_in_force(planner, obls)?;
-    match members.len() {
-        0 => {
-            findings.warn(
-                SETTINGS,
-                "operators",
-                "no set is in force, so the delays are not final",
-                "governance must run `power`",
-            );
-            return Ok(());
-        }
-        size => findings.ok(SETTINGS, "operators", format!("{size} are in the set")),
+    if members.is_empty() {
+        findings.warn(
+            SETTINGS,
+            "operators",
+            "no set is in force, so the delays are not final",
+            "governance must run `power`",
+        );
+        return Ok(());
     }
-    let weaknesses = quorum::weaknesses(planner, (obls, &members), &rule, announced.p2p.whitelist.as_deref())?;
-    for quorum::Weakness { is_fatal, detail, fix } in weaknesses.into_iter().filter(|_| rule.active) {
-        match is_fatal {
-            true => findings.fail(SETTINGS, "voters", detail, fix),
-            false => findings.warn(SETTINGS, "voters", detail, fix),
+    findings.ok(SETTINGS, "operators", format!("{} are in the set", members.len()));
+    let weaknesses = quorum::weaknesses(planner, obls, &members, &rule, announced.p2p.whitelist.as_deref())?;
+    if rule.active {
+        for quorum::Weakness { is_fatal, detail, fix } in weaknesses {
+            if is_fatal {
+                findings.fail(SETTINGS, "voters", detail, fix);
+            } else {
+                findings.warn(SETTINGS, "voters", detail, fix);
+            }
         }
     }
-    delays(planner, deployment, announced, findings)
+    check_delays(planner, deployment, announced, findings)
 }
 
-fn delays(
+fn check_delays(
     planner: &mut Planner,
     deployment: &Deployment,
     announced: &Announced,
     findings: &mut Findings,
 ) -> Result<()> {
-    let (center, obls) = (deployment.require(Kind::Center)?, deployment.require(Kind::Obls)?);
+    let center = deployment.require(Kind::Center)?;
+    let obls = deployment.require(Kind::Obls)?;
     let mut conviction = None;
     if let Some(manager) = deployment.get(Kind::Challenges) {
         let challengeable = planner.read(manager, ChallengeManager::challengeableForCall {})?;
         conviction = Some(challengeable.saturating_add(planner.read(manager, ChallengeManager::refusableForCall {})?));
     }
-    let (settle, grace) =
-        (planner.read(obls, OBLS::settleSecondsCall {})?, planner.read(obls, OBLS::graceSecondsCall {})?);
+    let settle = planner.read(obls, OBLS::settleSecondsCall {})?;
+    let grace = planner.read(obls, OBLS::graceSecondsCall {})?;
     let deadline = planner.read(center, AttestationCenter::aggregatorDeadlineCall {})?.into();
     let has_stake = deployment.get(Kind::Handler).is_some();
     let notice = govern::notice(planner, obls)?;
-    if let Some(l1) = deployment.get(Kind::L1Obls).filter(|_| notice != 0)
+    if notice != 0
+        && let Some(l1) = deployment.get(Kind::L1Obls)
         && govern::notice(planner, l1)? == 0
     {
         findings.warn(
@@ -279,7 +287,7 @@ fn delays(
 }
 
 /// Checks what the contracts assume about EigenLayer, and cannot enforce.
-fn eigenlayer(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+fn check_eigenlayer(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     let Some(avs) = deployment.get(Kind::Avs) else { return Ok(()) };
     if let Some(manager) = read_address(planner, avs, "allocationManager")? {
         let seconds = timing::unbonding(planner, avs.chain, manager)?;
@@ -301,7 +309,7 @@ fn eigenlayer(planner: &mut Planner, deployment: &Deployment, findings: &mut Fin
     Ok(())
 }
 
-fn rights(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+fn check_rights(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     let mut holders = std::collections::BTreeMap::<_, Vec<String>>::new();
     let is_manual = deployment.manual_power_source(planner)?.is_some();
     if !is_manual {
@@ -320,7 +328,8 @@ fn rights(planner: &mut Planner, deployment: &Deployment, findings: &mut Finding
         }
     }
     for ((chain, address), rights) in holders {
-        let (what, rights) = (format!("{address} on chain {chain}"), rights.join(", "));
+        let what = format!("{address} on chain {chain}");
+        let rights = rights.join(", ");
         if address.is_zero() {
             findings.ok("rights", "nobody", rights);
         } else if govern::is_contract(planner, chain, address)? {
@@ -340,15 +349,17 @@ fn describe_contract(planner: &mut Planner, chain: u64, address: Address) -> Res
     })
 }
 
-fn changes(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+fn check_pending(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     for change in pending::list(planner, deployment)? {
-        // Anybody can apply it.
-        if let (Some(next), Ok(announced)) = (change.task_definition(), &deployment.announced)
+        // Anybody can apply a proposed task definition, so one that would halt the network is a failure already.
+        if let Some(next) = change.task_definition()
+            && let Ok(announced) = &deployment.announced
             && next.id == announced.network.task_definition
         {
             let obls = deployment.require(Kind::Obls)?;
-            let (members, whitelist) = (operators::set_in_force(planner, obls)?, announced.p2p.whitelist.as_deref());
-            let weaknesses = quorum::weaknesses(planner, (obls, &members), &next.definition, whitelist)?;
+            let members = operators::set_in_force(planner, obls)?;
+            let whitelist = announced.p2p.whitelist.as_deref();
+            let weaknesses = quorum::weaknesses(planner, obls, &members, &next.definition, whitelist)?;
             if let Some(fatal) = weaknesses.into_iter().find(|weakness| weakness.is_fatal) {
                 findings.fail(
                     "pending",

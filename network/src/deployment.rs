@@ -99,17 +99,20 @@ impl Deployment {
         let layout = layout
             .or_else(|| Some(Layout::new(ditto_core::internal::founder(&text)?, &valid?.network.name, chain, l1)));
         let unreachable_l1 = l1.filter(|l1| !planner.reaches(*l1));
-        let chain_of = |kind: Kind| if kind.is_on_l1() { l1.filter(|_| unreachable_l1.is_none()) } else { Some(chain) };
+        let reachable_l1 = if unreachable_l1.is_none() { l1 } else { None };
+        let chain_of = |kind: Kind| if kind.is_on_l1() { reachable_l1 } else { Some(chain) };
 
         let mut revised = Vec::new();
         for kind in REVISED {
-            if let Some(mut layout) = layout.filter(|_| chain_of(kind).is_some()) {
+            if chain_of(kind).is_some()
+                && let Some(mut layout) = layout
+            {
                 layout.l1_chain = l1;
                 revised.extend(revisions(planner, layout, kind)?);
             }
         }
         let newest = |kind| revised.iter().copied().rfind(|contract: &Contract| contract.kind == kind);
-        let handler = handler(planner, center)?.or(newest(Kind::Handler).map(|contract| contract.address));
+        let handler = find_handler(planner, center)?.or(newest(Kind::Handler).map(|contract| contract.address));
         let mut roots = vec![(Kind::Center, Some(address)), (Kind::Handler, handler)];
         if let Some(Announced { registry, addresses, .. }) = valid {
             roots.extend([
@@ -126,7 +129,8 @@ impl Deployment {
             .filter_map(|(kind, at)| Some((kind, Contract { kind, chain: chain_of(kind)?, address: at? })));
         let mut contracts: BTreeMap<_, _> = roots.collect();
         for &(from, getter, kind) in LINKS {
-            if let Some(&from) = contracts.get(&from).filter(|_| !contracts.contains_key(&kind))
+            if !contracts.contains_key(&kind)
+                && let Some(&from) = contracts.get(&from)
                 && let Some(address) = read_address(planner, from, getter)?.filter(|address| !address.is_zero())
             {
                 contracts.insert(kind, Contract { kind, address, ..from });
@@ -136,9 +140,14 @@ impl Deployment {
         for &kind in Kind::ALL {
             // If L1 is the target chain, there is only one deployer.
             let is_new = !contracts.contains_key(&kind) && (kind != Kind::L1Deployer || l1 != Some(chain));
-            if let Some((layout, chain)) = layout.zip(chain_of(kind)).filter(|_| is_new) {
+            if is_new
+                && let Some(layout) = layout
+                && let Some(chain) = chain_of(kind)
+            {
                 let contract = newest(kind).unwrap_or(Contract { chain, ..layout.contract(kind) });
-                contracts.extend(planner.exists(contract)?.then_some((kind, contract)));
+                if planner.exists(contract)? {
+                    contracts.insert(kind, contract);
+                }
             }
         }
         revised.retain(|contract| contracts.get(&contract.kind) != Some(contract));
@@ -173,7 +182,10 @@ impl Deployment {
     }
 
     pub(crate) fn require_l1(&self) -> Result<()> {
-        self.unreachable_l1.map_or(Ok(()), |chain| Err(Error::no_l1(chain)))
+        match self.unreachable_l1 {
+            Some(chain) => Err(Error::no_l1(chain)),
+            None => Ok(()),
+        }
     }
 
     pub(crate) fn first_block(&self) -> u64 {
@@ -183,7 +195,8 @@ impl Deployment {
     /// The account that assigns voting power, or `None` if power follows stake.
     pub(crate) fn manual_power_source(&self, planner: &mut Planner) -> Result<Option<Address>> {
         let source = planner.read(self.require(Kind::Obls)?, OBLS::powerSourceCall {})?;
-        Ok(self.get(Kind::Handler).is_none_or(|handler| handler.address != source).then_some(source))
+        let follows_stake = self.get(Kind::Handler).is_some_and(|handler| handler.address == source);
+        Ok(if follows_stake { None } else { Some(source) })
     }
 
     /// The constructor's arguments, if the contract was provably created from this release's code.
@@ -195,7 +208,7 @@ impl Deployment {
             let is_derived = layout.address(kind) == contract.address;
             return Ok((is_derived && planner.exists(contract)?).then_some(arguments));
         }
-        let record = record_of(planner, layout, contract)?;
+        let record = read_record(planner, layout, contract)?;
         Ok(record
             .filter(|record| record.codeHash == keccak256(&kind.artifact().bytecode))
             .map(|record| record.arguments.into()))
@@ -203,9 +216,11 @@ impl Deployment {
 
     /// Whether the network has deployed this contract with the code that the DittoEntryPoint had in release 0.4.
     pub(crate) fn is_earlier_entry_point(&self, planner: &mut Planner, contract: Contract) -> Result<bool> {
-        let layout = self.layout.filter(|_| contract.kind == Kind::DittoEntryPoint);
-        let Some(layout) = layout else { return Ok(false) };
-        Ok(record_of(planner, layout, contract)?.is_some_and(|record| record.codeHash == EARLIER_ENTRY_POINT))
+        if contract.kind != Kind::DittoEntryPoint {
+            return Ok(false);
+        }
+        let Some(layout) = self.layout else { return Ok(false) };
+        Ok(read_record(planner, layout, contract)?.is_some_and(|record| record.codeHash == EARLIER_ENTRY_POINT))
     }
 }
 
@@ -221,13 +236,13 @@ pub(crate) fn revisions(planner: &mut Planner, layout: Layout, kind: Kind) -> Re
     Ok(deployed)
 }
 
-fn record_of(planner: &mut Planner, layout: Layout, contract: Contract) -> Result<Option<recordOfReturn>> {
+fn read_record(planner: &mut Planner, layout: Layout, contract: Contract) -> Result<Option<recordOfReturn>> {
     let deployer = Contract { chain: contract.chain, ..layout.contract(Kind::Deployer) };
     planner.try_read(deployer, recordOfCall { deployed: contract.address })
 }
 
 /// The power source, if it is an InternalTaskHandler and not a key or a Safe.
-fn handler(planner: &mut Planner, center: Contract) -> Result<Option<Address>> {
+fn find_handler(planner: &mut Planner, center: Contract) -> Result<Option<Address>> {
     let obls = Contract { kind: Kind::Obls, address: planner.read(center, AttestationCenter::oblsCall {})?, ..center };
     let address = planner.read(obls, OBLS::powerSourceCall {})?;
     // On the fork, because a node reports an endless loop as its own failure.

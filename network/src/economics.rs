@@ -1,4 +1,4 @@
-//! Says who pays whom, at the latest base fee and without a rollup's data fee.
+//! Describes who pays whom, at the latest base fee and without a rollup's data fee.
 
 use alloy::primitives::U256;
 use alloy::primitives::utils::format_units;
@@ -25,8 +25,10 @@ pub fn who_pays_whom(planner: &mut Planner, spec: &Spec, load: Load) -> Result<I
 
 fn describe(planner: &mut Planner, spec: &Spec, load: Load) -> Result<(Vec<String>, Income)> {
     let spec = &*spec.on(planner.target_chain());
-    let (chain, network) = (spec.network.target_chain, announcement::render(spec)?.1.network);
-    let (edition, base_fee) = (network.edition(u64::MAX), planner.head(chain)?.base_fee_per_gas);
+    let chain = spec.network.target_chain;
+    let network = announcement::render(spec)?.1.network;
+    let edition = network.edition(u64::MAX);
+    let base_fee = planner.head(chain)?.base_fee_per_gas;
     let terms = network.at(u64::MAX).terms(edition);
     let members = operators::set_in_force(planner, spec.layout().contract(Kind::Obls))?.len();
     let (members, assumed) = if members == 0 { (OPERATORS, "an assumed") } else { (members, "a") };
@@ -39,14 +41,19 @@ fn describe(planner: &mut Planner, spec: &Spec, load: Load) -> Result<(Vec<Strin
     let mut lines =
         vec![format!("who pays whom, with {assumed} set of {members} and a base fee of {}:", gwei(base_fee))];
     let full = network.at(u64::MAX).batch_tasks;
-    lines.push(match certificate.surcharge(1) {
-        0 => format!("Accounts pay the submitter their own gas and {} for the certificate. It loses on batches of fewer than five runs.", price(1)),
-        _ => format!(
-            "Accounts pay the submitter their own gas, and for the certificate {} alone or {} in a batch of {full}. That covers its costs at any load, before a service fee.",
-            price(1),
-            price(full)
-        ),
-    });
+    let alone = price(1);
+    if certificate.surcharge(1) == 0 {
+        lines.push(format!(
+            "Accounts pay the submitter their own gas and {alone} for the certificate. It loses on batches of fewer \
+             than five runs."
+        ));
+    } else {
+        let shared = price(full);
+        lines.push(format!(
+            "Accounts pay the submitter their own gas, and for the certificate {alone} alone or {shared} in a batch of \
+             {full}. That covers its costs at any load, before a service fee."
+        ));
+    }
     let assumptions = Assumptions { load, operators: members, base_fee_wei: U256::from(base_fee) };
     let Some(rewards) = &spec.rewards else {
         lines.push("Operators earn nothing for workflows, because the file has no [rewards].".to_owned());
@@ -54,9 +61,9 @@ fn describe(planner: &mut Planner, spec: &Spec, load: Load) -> Result<(Vec<Strin
     };
     let rates =
         [rewards.rates.performer_wei, rewards.rates.attesters_wei, rewards.rates.aggregator_wei].map(u128::from);
-    let all: u128 = rates.iter().sum();
+    let total_rate: u128 = rates.iter().sum();
     let service_gas = spec.service_fee().unwrap_or_default();
-    let paid = all.min(base_fee.saturating_mul(MAX_GAS_REWARDED.into()));
+    let paid = total_rate.min(base_fee.saturating_mul(MAX_GAS_REWARDED.into()));
     let fee = base_fee.saturating_mul(service_gas.into());
     lines.push(format!(
         "Rewards pays {} a run. The service fee brings {}, and governance funds {}.",
@@ -68,7 +75,7 @@ fn describe(planner: &mut Planner, spec: &Spec, load: Load) -> Result<(Vec<Strin
         lines
             .push(format!("Most of the fee stays in Rewards. To pay it out, raise the rates to {} in all.", gwei(fee)));
     }
-    let for_operators = paid.saturating_mul(rates[0] + rates[1]).checked_div(all).unwrap_or_default();
+    let for_operators = paid.saturating_mul(rates[0] + rates[1]).checked_div(total_rate).unwrap_or_default();
     lines.push(match for_operators / members as u128 {
         0 => "Operators earn nothing at these rates.".to_owned(),
         each => format!("An operator earns {} a run.", gwei(each)),

@@ -33,7 +33,7 @@ impl Endpoints {
         std::iter::once(&self.target).chain(&self.l1).map(|rpc| rpc.chain()).collect()
     }
 
-    pub(crate) fn of(&self, chain: u64) -> Result<&Arc<Rpc>> {
+    pub(crate) fn for_chain(&self, chain: u64) -> Result<&Arc<Rpc>> {
         let found = std::iter::once(&self.target).chain(&self.l1).find(|rpc| rpc.chain() == chain);
         found.ok_or_else(|| Error::no_l1(chain))
     }

@@ -20,14 +20,15 @@ use tokio::runtime::Handle;
 use crate::endpoints::Header;
 use crate::error::{Error, Result};
 
-/// Only contracts on Ethereum count delays in blocks.
+/// Ethereum's block time. Only contracts there count delays in blocks.
 pub const BLOCK_SECONDS: u64 = 12;
 /// Ethereum's limit before Glamsterdam, which only raises it.
 const BLOCK_GAS: u64 = 60_000_000;
 
 /// Arbitrum's precompile for its own block numbers. Nodes report an invalid instruction as its code.
 pub const ARB_SYS: Address = Address::with_last_byte(0x64);
-/// Replaces it on the fork, whose `NUMBER` is the chain's own: `NUMBER, PUSH0, MSTORE, PUSH1 32, PUSH0, RETURN`.
+/// The code of [`ARB_SYS`] on the fork, whose `NUMBER` is the chain's own: `NUMBER, PUSH0, MSTORE, PUSH1 32, PUSH0,
+/// RETURN`.
 const BLOCK_NUMBER: [u8; 7] = [0x43, 0x5f, 0x52, 0x60, 32, 0x5f, 0xf3];
 
 /// A chain's state at one block.
@@ -41,7 +42,7 @@ impl Remote {
         Handle::current().block_on(self.rpc.ask_for(request))
     }
 
-    /// The usual price if the node cannot measure it.
+    /// The chain's price of storage, or the usual one if the node cannot measure it.
     pub fn storage_price(&self) -> StoragePrice {
         Handle::current().block_on(self.rpc.storage_price(self.head.hash)).unwrap_or(StoragePrice::CHEAP)
     }
@@ -56,9 +57,9 @@ impl DatabaseRef for Remote {
 
     fn basic_ref(&self, address: Address) -> Result<Option<AccountInfo>> {
         let code: Bytes = self.account_field("eth_getCode", address)?;
-        let code =
-            Bytecode::new_raw_checked(if address == ARB_SYS && !code.is_empty() { BLOCK_NUMBER.into() } else { code })
-                .map_err(|error| Error::Simulation(format!("the code of {address}: {error}")))?;
+        let code = if address == ARB_SYS && !code.is_empty() { BLOCK_NUMBER.into() } else { code };
+        let code = Bytecode::new_raw_checked(code)
+            .map_err(|error| Error::Simulation(format!("the code of {address}: {error}")))?;
         let nonce: U64 = self.account_field("eth_getTransactionCount", address)?;
         let balance = self.account_field("eth_getBalance", address)?;
         Ok(Some(AccountInfo::new(balance, nonce.to(), code.hash_slow(), code)))
@@ -126,7 +127,7 @@ impl Fork {
     pub fn view(&mut self, to: Address, data: Bytes, after: u64) -> Result<Option<Bytes>> {
         if self.modified || after > 0 {
             let result = self.run(&Message { to, data, after, ..Message::default() })?.result;
-            return Ok(result.output().filter(|_| result.is_success()).cloned());
+            return Ok(if result.is_success() { result.output().cloned() } else { None });
         }
         // One request, instead of one for each storage slot.
         match self.remote().request(Request::call(to, &data, self.remote().head.hash)) {
@@ -138,7 +139,8 @@ impl Fork {
 
     /// Runs a transaction with free gas. The sender may be a contract.
     pub fn run(&mut self, message: &Message) -> Result<Outcome> {
-        let (chain, head) = (self.remote().rpc.chain(), self.remote().head);
+        let chain = self.remote().rpc.chain();
+        let head = self.remote().head;
         let balance = self.db.basic(message.from)?.unwrap_or_default().balance;
         if balance < message.value {
             return Err(Error::Funds { sender: message.from, chain, balance, needed: message.value });

@@ -21,13 +21,13 @@ use crate::setup;
 use crate::spec::Spec;
 use crate::units::ether;
 
-/// Any number will do; a round one leaves room for smaller operators.
+/// The first operator's voting power. Any number will do; a round one leaves room for smaller operators.
 const FIRST_POWER: u64 = 100;
 /// 0.15 ether, for a local chain's aggregator: half as much again as the balance below which `DittoBalanceLow` fires.
 const LOCAL_AGGREGATOR_WEI: u64 = 150_000_000_000_000_000;
 /// 0.05 ether. It is a released default, and a higher one would spend more than a founder's script expects.
 const DEFAULT_WEI: u64 = 50_000_000_000_000_000;
-/// The nodes' default.
+/// The nodes' default port.
 const P2P_PORT: u16 = 9_100;
 const LOOPBACK: &str = "/ip4/127.0.0.1/tcp/";
 
@@ -46,10 +46,10 @@ impl FirstNodes {
         let directory = directory.canonicalize().map_err(Error::file(directory))?;
         let invalid = |name: &str| Error::invalid(directory.join(name).display().to_string(), "it is not a valid key");
         let address = |name| {
-            let secret = B256::from(*key(&directory.join(name), KeyKind::Ecdsa)?.expose());
+            let secret = B256::from(*load_or_create_key(&directory.join(name), KeyKind::Ecdsa)?.expose());
             PrivateKeySigner::from_bytes(&secret).map(|key| key.address()).map_err(|_| invalid(name))
         };
-        let consensus = key(&directory.join("consensus.key"), KeyKind::Bls)?;
+        let consensus = load_or_create_key(&directory.join("consensus.key"), KeyKind::Bls)?;
         let consensus = SecretKey::from_bytes(consensus.expose()).map_err(|_| invalid("consensus.key"))?;
         Ok(Self { submitter: address("submitter.key")?, signer: address("signer.key")?, consensus, directory })
     }
@@ -64,9 +64,10 @@ impl FirstNodes {
             self.directory.display()
         );
         crate::spec_file::check_chain(planner, spec)?;
-        port(spec)?;
+        aggregator_port(spec)?;
         setup::plan(planner, spec, entry_point)?;
-        let (founder, obls) = (spec.founder, spec.layout().contract(Kind::Obls));
+        let founder = spec.founder;
+        let obls = spec.layout().contract(Kind::Obls);
         let registered = planner.read(obls, OBLS::operatorOfCall { controller: founder })?.member;
         require!(
             registered.key.is_empty()
@@ -75,7 +76,7 @@ impl FirstNodes {
             "the founder's operator is registered with other keys than those in {}; restore them",
             self.directory.display()
         );
-        // Afterwards, the operators and their funds are governance's business.
+        // Once there is an operator set, governance manages the operators and their funds.
         if planner.read(obls, OBLS::currentSetIdCall {})? != 0 {
             return Ok(());
         }
@@ -88,14 +89,12 @@ impl FirstNodes {
         }
         let aggregator_wei = if is_local { LOCAL_AGGREGATOR_WEI } else { DEFAULT_WEI };
         let remote = planner.fork(obls.chain)?.remote();
-        let balance = |of| remote.account_field::<U256>("eth_getBalance", of);
+        let balance = |account| remote.account_field::<U256>("eth_getBalance", account);
         let funds = balance(founder)?;
         let wanted = |default: u64| gas_money.unwrap_or(U256::from(default));
-        let lacking = [
-            wanted(aggregator_wei).saturating_sub(balance(self.submitter)?),
-            wanted(DEFAULT_WEI).saturating_sub(balance(self.signer)?),
-        ];
-        let needed = lacking[0].saturating_add(lacking[1]);
+        let aggregator_lacks = wanted(aggregator_wei).saturating_sub(balance(self.submitter)?);
+        let signer_lacks = wanted(DEFAULT_WEI).saturating_sub(balance(self.signer)?);
+        let needed = aggregator_lacks.saturating_add(signer_lacks);
         require!(
             funds >= needed,
             "--key",
@@ -103,8 +102,8 @@ impl FirstNodes {
             ether(funds),
             ether(needed)
         );
-        for ((role, to), value) in
-            [("the aggregator", self.submitter), ("the operator's signer", self.signer)].into_iter().zip(lacking)
+        for (role, to, value) in
+            [("the aggregator", self.submitter, aggregator_lacks), ("the operator's signer", self.signer, signer_lacks)]
         {
             if !value.is_zero() {
                 let message = Message { from: founder, to, value, ..Message::default() };
@@ -120,7 +119,8 @@ impl FirstNodes {
 
     /// Writes `aggregator.toml` and `operator.toml`, unless they exist. They contain the URL, so only their owner can read them.
     pub fn configure(&self, spec: &Spec, node_url: &str) -> Result<()> {
-        let (public, port) = (spec.p2p.bootstrap.iter().flatten().next(), port(spec)?);
+        let public = spec.p2p.bootstrap.iter().flatten().next();
+        let port = aggregator_port(spec)?;
         let is_local = public.is_none_or(|address| address.starts_with(LOOPBACK));
         let listen = |port: u16| [format!("{}{port}", if is_local { LOOPBACK } else { "/ip4/0.0.0.0/tcp/" })];
         let file = |name: &str| json!({ "file": self.directory.join(format!("{name}.key")).to_string_lossy() });
@@ -138,7 +138,8 @@ impl FirstNodes {
     }
 
     fn write(&self, name: &str, mut config: Value, spec: &Spec, node_url: &str) -> Result<()> {
-        let (path, chain) = (self.directory.join(format!("{name}.toml")), spec.network.target_chain.to_string());
+        let path = self.directory.join(format!("{name}.toml"));
+        let chain = spec.network.target_chain.to_string();
         if path.exists() {
             return Ok(());
         }
@@ -166,7 +167,7 @@ fn local_port(aggregator: u16) -> u16 {
 }
 
 /// The aggregator's port: that of the first announced address.
-fn port(spec: &Spec) -> Result<u16> {
+fn aggregator_port(spec: &Spec) -> Result<u16> {
     let Some(address) = spec.p2p.bootstrap.iter().flatten().next() else { return Ok(P2P_PORT) };
     let port = match address.split('/').collect::<Vec<_>>()[..] {
         ["", "ip4" | "dns4" | "dns", _, "tcp", port] => port.parse().ok(),
@@ -177,7 +178,7 @@ fn port(spec: &Spec) -> Result<u16> {
     })
 }
 
-fn key(path: &Path, kind: KeyKind) -> Result<Secret> {
+fn load_or_create_key(path: &Path, kind: KeyKind) -> Result<Secret> {
     if path.exists() {
         return SecretSource::file(path).load_key("--nodes", kind).map_err(|error| Error::invalid("key", error));
     }

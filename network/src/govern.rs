@@ -20,7 +20,8 @@ const BARRED: u8 = 2;
 
 /// Sets these operators' powers, and commits a set if it would differ from the latest one.
 pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address, U96)]) -> Result<()> {
-    let (obls, source) = (deployment.require(Kind::Obls)?, deployment.manual_power_source(planner)?);
+    let obls = deployment.require(Kind::Obls)?;
+    let source = deployment.manual_power_source(planner)?;
     require!(source.is_some(), "power", "power follows stake on this network; change the table [stake] instead");
     let mut changed = Vec::new();
     for (index, &(controller, power)) in powers.iter().enumerate() {
@@ -32,7 +33,9 @@ pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address,
             key,
             "this is not a registered controller; `ditto-network operators` lists them"
         );
-        changed.extend((member.power != power).then_some((controller, power)));
+        if member.power != power {
+            changed.push((controller, power));
+        }
     }
     if !changed.is_empty() {
         let (controllers, powers) = changed.into_iter().unzip();
@@ -42,14 +45,17 @@ pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address,
     for index in 0..planner.read(obls, OBLS::operatorCountCall {})?.saturating_to::<u64>() {
         let controller = planner.read(obls, OBLS::operatorAtCall { index: U256::from(index) })?;
         let operator = planner.read(obls, OBLS::operatorOfCall { controller })?;
-        next.extend((operator.active && !operator.jailed).then_some(operator.member));
+        if operator.active && !operator.jailed {
+            next.push(operator.member);
+        }
     }
     let id = planner.read(obls, OBLS::currentSetIdCall {})?;
     let is_live = id != 0 && planner.read(obls, OBLS::countsFromCall { setId: id })? != u64::MAX;
     if is_live && planner.read(obls, OBLS::membersOfCall { setId: id })? == next {
         return Ok(());
     }
-    let (id, delay) = (id + 1, notice(planner, obls)?);
+    let id = id + 1;
+    let delay = notice(planner, obls)?;
     planner.call_as(source, &format!("commit operator set {id}"), obls, OBLS::commitSetCall {})?;
     planner.delay_last(delay);
     for member in next {
@@ -65,11 +71,12 @@ pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address,
     quorum::note_announced(planner, deployment)
 }
 
-/// The seconds for which a quorum rule waits, and a set that does not follow stake.
+/// The timelock, in seconds, of a new quorum rule and of a set that does not follow stake.
 pub(crate) fn notice(planner: &mut Planner, obls: Contract) -> Result<u64> {
-    planner
-        .try_read(obls, OBLS::noticeSecondsCall {})?
-        .map_or_else(|| planner.read(obls, OBLS::settleSecondsCall {}), Ok)
+    match planner.try_read(obls, OBLS::noticeSecondsCall {})? {
+        Some(seconds) => Ok(seconds),
+        None => planner.read(obls, OBLS::settleSecondsCall {}),
+    }
 }
 
 /// Jails or releases an operator. Where power follows stake, this happens on L1, and operators certify the change.
@@ -78,8 +85,8 @@ pub fn set_jailed(planner: &mut Planner, deployment: &Deployment, controller: Ad
     let what = format!("{} {controller}", if jailed { "jail" } else { "release" });
     let registered = planner.read(obls, OBLS::operatorOfCall { controller })?;
     // An operator that has left has its key only in the sets.
-    let members = operators::set_in_force(planner, obls)?.into_iter().chain([registered.member.clone()]);
-    let key = members.filter(|it| it.controller == controller && !it.key.is_empty()).map(|it| it.key).next();
+    let mut members = operators::set_in_force(planner, obls)?.into_iter().chain([registered.member.clone()]);
+    let key = members.find(|member| member.controller == controller && !member.key.is_empty()).map(|member| member.key);
     if let Some(source) = deployment.manual_power_source(planner)? {
         require!(
             key.is_some() || registered.jailed,
@@ -102,7 +109,8 @@ pub fn set_jailed(planner: &mut Planner, deployment: &Deployment, controller: Ad
         controller.to_string(),
         "it never joined on L1; `ditto-network operators` lists the controllers"
     );
-    if (planner.read(avs, AvsGovernance::standingOfCall { operator })? == BARRED) != jailed {
+    let is_barred = planner.read(avs, AvsGovernance::standingOfCall { operator })? == BARRED;
+    if is_barred != jailed {
         let standing = if jailed { BARRED } else { ADMITTED };
         planner.set_announced(&what, avs, AvsGovernance::setStandingCall { operator, standing })?;
         planner.note("the change reaches the target chain once L1 has finalized it and operators have certified it");
@@ -149,22 +157,31 @@ pub fn handover(planner: &mut Planner, deployment: &Deployment, to: Address, l1_
     }
     let mut offered = Vec::new();
     for contract in deployment.with_other_revisions().filter(|contract| contract.kind.is_ownable()) {
-        let (flag, heir) = if contract.kind.is_on_l1() { ("--l1-to", l1_to.unwrap_or(to)) } else { ("--to", to) };
-        let (name, chain) = (contract.kind.name(), contract.chain);
+        let (flag, new_owner) = if contract.kind.is_on_l1() { ("--l1-to", l1_to.unwrap_or(to)) } else { ("--to", to) };
+        let name = contract.kind.name();
+        let chain = contract.chain;
         require!(
-            is_contract(planner, chain, heir)?,
+            is_contract(planner, chain, new_owner)?,
             flag,
-            "{heir} is not a contract on chain {chain}; deploy the Safe there first"
+            "{new_owner} is not a contract on chain {chain}; deploy the Safe there first"
         );
-        if planner.owner(contract)? != heir && planner.try_read(contract, Ownable::pendingOwnerCall {})? != Some(heir) {
-            planner.call(&format!("hand over {name}"), contract, Ownable::transferOwnershipCall { newOwner: heir })?;
+        if planner.owner(contract)? != new_owner
+            && planner.try_read(contract, Ownable::pendingOwnerCall {})? != Some(new_owner)
+        {
+            planner.call(
+                &format!("hand over {name}"),
+                contract,
+                Ownable::transferOwnershipCall { newOwner: new_owner },
+            )?;
         }
         // The contracts of earlier releases change owners in one step.
-        offered.extend((planner.owner(contract)? != heir).then_some((contract, heir)));
+        if planner.owner(contract)? != new_owner {
+            offered.push((contract, new_owner));
+        }
     }
-    for (contract, heir) in offered {
+    for (contract, new_owner) in offered {
         planner.call_as(
-            Some(heir),
+            Some(new_owner),
             &format!("accept {}", contract.kind.name()),
             contract,
             Ownable::acceptOwnershipCall {},
@@ -222,8 +239,8 @@ pub fn allow_staker_pay(planner: &mut Planner, deployment: &Deployment, amount: 
 }
 
 pub(crate) fn approve_payments(planner: &mut Planner, payments: Contract, amount: U256) -> Result<()> {
-    let (from, to) =
-        (planner.read(payments, StakerPayments::payerCall {})?, planner.read(payments, StakerPayments::tokenCall {})?);
+    let from = planner.read(payments, StakerPayments::payerCall {})?;
+    let to = planner.read(payments, StakerPayments::tokenCall {})?;
     let data = alloy::sol_types::SolCall::abi_encode(&Erc20::approveCall { spender: payments.address, amount }).into();
     let shown = format!("{to}.approve({}, {amount})", payments.address);
     planner.transact(
@@ -244,13 +261,19 @@ pub fn call(planner: &mut Planner, deployment: &Deployment, path: &str, argument
         let names: Vec<_> = deployment.all().map(|contract| contract.kind.name()).collect();
         Error::invalid(path, format!("write CONTRACT.function with one of {}", names.join(", ")))
     })?;
-    let writing = || {
-        kind.artifact().abi.functions().filter(|it| it.state_mutability.as_str().is_none_or(|word| word == "payable"))
+    let mutating_functions = || {
+        kind.artifact()
+            .abi
+            .functions()
+            .filter(|candidate| candidate.state_mutability.as_str().is_none_or(|word| word == "payable"))
     };
-    let function = writing().find(|it| it.name == function).ok_or_else(|| {
+    let function = mutating_functions().find(|candidate| candidate.name == function).ok_or_else(|| {
         Error::invalid(
             path,
-            format!("use one of {}", writing().map(|it| it.name.as_str()).collect::<Vec<_>>().join(", ")),
+            format!(
+                "use one of {}",
+                mutating_functions().map(|candidate| candidate.name.as_str()).collect::<Vec<_>>().join(", ")
+            ),
         )
     })?;
     require!(arguments.len() == function.inputs.len(), path, "give the arguments of {}", function.full_signature());
@@ -263,15 +286,19 @@ pub fn call(planner: &mut Planner, deployment: &Deployment, path: &str, argument
             input.resolve().and_then(|ty| ty.coerce_str(text)).map_err(|error| Error::invalid(&input.name, error))?,
         );
     }
-    let contract = addressed.map_or_else(|| deployment.require(kind), Ok)?;
+    let contract = match addressed {
+        Some(contract) => contract,
+        None => deployment.require(kind)?,
+    };
     if function.name == "proposeNextHook" && values.first().and_then(|hook| hook.as_address()) != Some(Address::ZERO) {
         planner.note(
             "this AttestationCenter works only with its present hook, so nothing executes through it once the new hook is \
              applied; to replace both, found a successor with `init --succeeds`",
         );
     }
-    if let (Kind::Center, "announce", Some(text)) =
-        (kind, function.name.as_str(), values.first().and_then(|text| text.as_str()))
+    if kind == Kind::Center
+        && function.name == "announce"
+        && let Some(text) = values.first().and_then(|text| text.as_str())
     {
         let current = crate::announcement::check_text(planner, contract, deployment.slots, text)?;
         crate::expiry::guard(planner, contract, deployment.get(Kind::Deployer), deployment.slots, &current, text)?;

@@ -45,7 +45,7 @@ impl Layout {
     pub(crate) fn deployed_name(&self, kind: Kind) -> String {
         match kind {
             Kind::DittoEntryPoint if self.has_revised_entry_point => numbered(kind, 2),
-            _ => numbered(kind, self.revisions.of(kind).map_or(1, |(_, number)| number)),
+            _ => numbered(kind, self.revisions.get(kind).map_or(1, |(_, number)| number)),
         }
     }
 
@@ -58,7 +58,7 @@ impl Layout {
         self.address(Kind::Deployer).create2_from_code(keccak256(name), creator_code()).create(1)
     }
 
-    pub(crate) fn around(self, kind: Kind, address: Address) -> Self {
+    pub(crate) fn with_existing(self, kind: Kind, address: Address) -> Self {
         Self { existing: Some((kind, address)), ..self }
     }
 
@@ -91,7 +91,7 @@ impl Layout {
     }
 
     pub(crate) fn contract(&self, kind: Kind) -> Contract {
-        let chain = self.l1_chain.filter(|_| kind.is_on_l1()).unwrap_or(self.target_chain);
+        let chain = if kind.is_on_l1() { self.l1_chain.unwrap_or(self.target_chain) } else { self.target_chain };
         Contract { kind, chain, address: self.address(kind) }
     }
 

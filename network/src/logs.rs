@@ -50,7 +50,8 @@ pub fn are_pruned(planner: &mut Planner, chain: u64, from: u64) -> Result<bool> 
 /// The first block that is at most `age` seconds old. Searches backwards, because nodes drop old blocks.
 pub fn block_of_age(planner: &mut Planner, chain: u64, age: u64) -> Result<u64> {
     let remote = planner.fork(chain)?.remote();
-    let (head, since) = (remote.head.number, remote.head.timestamp.saturating_sub(age));
+    let head = remote.head.number;
+    let since = remote.head.timestamp.saturating_sub(age);
     let is_recent =
         |number| -> Result<bool> { Ok(remote.request::<Header>(Request::block(number))?.timestamp >= since) };
     let mut depth = 1;

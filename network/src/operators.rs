@@ -33,11 +33,14 @@ pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Operat
         let OBLS::operatorOfReturn { member, jailed, active } =
             planner.read(obls, OBLS::operatorOfCall { controller })?;
         let power = members.iter().find(|member| member.controller == controller).map_or(0, |member| member.power.to());
-        let state = match (jailed, member.signer.is_zero(), active) {
-            (true, ..) => "jailed",
-            (_, true, _) => "left",
-            (.., true) => "active",
-            _ => "inactive",
+        let state = if jailed {
+            "jailed"
+        } else if member.signer.is_zero() {
+            "left"
+        } else if active {
+            "active"
+        } else {
+            "inactive"
         };
         Ok(Operator { controller, signer: member.signer, power, next_power: member.power.to(), state })
     };

@@ -63,7 +63,10 @@ impl Pending {
 
     /// Plans the second call, if it is due.
     pub fn apply(&self, planner: &mut Planner) -> Result<()> {
-        let Some(call) = self.apply.clone().filter(|_| self.due) else { return Ok(()) };
+        if !self.due {
+            return Ok(());
+        }
+        let Some(call) = self.apply.clone() else { return Ok(()) };
         // The owner repeats an announced call.
         let sender = if self.contract.kind == Kind::Avs { Some(planner.owner(self.contract)?) } else { None };
         planner.call_encoded(sender, &format!("apply {}", self.name), self.contract, call)
@@ -90,7 +93,7 @@ pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Pendin
     let mut contracts: Vec<Contract> = deployment.all().collect();
     // Vaults keep their DittoEntryPoint and its fees, whichever one governance announces.
     if let Some(fees) = deployment.layout.map(|layout| layout.contract(Kind::Fees))
-        && contracts.iter().all(|known| known.address != fees.address)
+        && contracts.iter().all(|contract| contract.address != fees.address)
         && planner.exists(fees)?
     {
         contracts.push(fees);
@@ -101,14 +104,23 @@ pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Pendin
         scan.ownership()?;
         match contract.kind {
             Kind::Obls | Kind::L1Obls => scan.sets()?,
-            Kind::Center => scan.task_definitions().and_then(|()| scan.announcement())?,
+            Kind::Center => {
+                scan.task_definitions()?;
+                scan.announcement()?;
+            }
             Kind::Module => scan.hook()?,
             Kind::Hook => scan.service_fee()?,
-            Kind::Fees => scan.terms().and_then(|()| scan.vault_fees())?,
+            Kind::Fees => {
+                scan.terms()?;
+                scan.vault_fees()?;
+            }
             Kind::Handler => scan.handler()?,
             Kind::Rewards => scan.rewards()?,
             Kind::Challenges => scan.challenges()?,
-            Kind::Avs => scan.slasher().and_then(|()| scan.announced_calls())?,
+            Kind::Avs => {
+                scan.slasher()?;
+                scan.announced_calls()?;
+            }
             Kind::Slasher => scan.targets()?,
             _ => {}
         }
@@ -124,7 +136,7 @@ pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Pendin
     Ok(all)
 }
 
-/// Searches one contract.
+/// Collects one contract's pending changes.
 struct Scan<'a> {
     planner: &'a mut Planner,
     deployment: &'a Deployment,
@@ -138,7 +150,7 @@ impl Scan<'_> {
         self.planner.read(self.contract, call)
     }
 
-    fn recent<E: alloy::sol_types::SolEvent>(&mut self, age: u64) -> Result<Vec<E>> {
+    fn recent_events<E: alloy::sol_types::SolEvent>(&mut self, age: u64) -> Result<Vec<E>> {
         let from = logs::block_of_age(self.planner, self.contract.chain, age)?;
         match logs::events(self.planner, self.contract, from) {
             // The other changes must still be listed.
@@ -148,9 +160,9 @@ impl Scan<'_> {
     }
 
     /// Adds a proposal that the contract's state shows, unless its log was found.
-    fn unlogged(&mut self, name: &str, notice_ends: impl SolCall<Return = U256>, logged: &[u64]) -> Result<()> {
+    fn add_unlogged(&mut self, name: &str, notice_ends: impl SolCall<Return = U256>, logged: &[u64]) -> Result<()> {
         let from: u64 = self.planner.try_read(self.contract, notice_ends)?.unwrap_or_default().saturating_to();
-        if from != 0 && from.saturating_add(LAPSE) > self.now && logged.iter().all(|known| *known < from) {
+        if from != 0 && from.saturating_add(LAPSE) > self.now && logged.iter().all(|logged_from| *logged_from < from) {
             let detail = "governance has proposed a change whose log the endpoint does not return".to_owned();
             self.found.push(self.change(name, detail, from));
         }
@@ -168,8 +180,9 @@ impl Scan<'_> {
         Pending { name, detail, from, lapses: None, due: false, contract: self.contract, apply: None, withdraw: None }
     }
 
-    /// A value that changes by itself. Setting the current value again withdraws the change.
-    fn delayed<C, S: SolCall>(&mut self, name: &str, getter: C, setter: impl FnOnce(C::Return) -> S) -> Result<()>
+    /// Adds a timelocked value that takes effect without a second call. Setting the current value again withdraws the
+    /// change.
+    fn add_delayed<C, S: SolCall>(&mut self, name: &str, getter: C, setter: impl FnOnce(C::Return) -> S) -> Result<()>
     where
         C: SolCall<Return: PartialEq + Debug>,
     {
@@ -183,12 +196,13 @@ impl Scan<'_> {
     }
 
     fn ownership(&mut self) -> Result<()> {
-        let heir = self.planner.try_read(self.contract, Ownable::pendingOwnerCall {})?.unwrap_or_default();
-        if !heir.is_zero() && heir != self.planner.owner(self.contract)? {
+        let pending_owner = self.planner.try_read(self.contract, Ownable::pendingOwnerCall {})?.unwrap_or_default();
+        if !pending_owner.is_zero() && pending_owner != self.planner.owner(self.contract)? {
             // The DittoEntryPoint refuses an offer to the zero address.
             let keep = Ownable::transferOwnershipCall { newOwner: self.planner.owner(self.contract)? };
-            self.found
-                .push(self.change("owner", format!("{heir} may accept the ownership"), self.now).withdrawn_by(keep));
+            self.found.push(
+                self.change("owner", format!("{pending_owner} may accept the ownership"), self.now).withdrawn_by(keep),
+            );
         }
         Ok(())
     }
@@ -203,21 +217,22 @@ impl Scan<'_> {
             let change = self.change("set", format!("set {id}: {}", members.join(" ")), from);
             self.found.push(change.withdrawn_by(OBLS::withdrawSetCall {}));
         }
-        self.delayed("settle_seconds", OBLS::settleSecondsCall {}, |seconds| OBLS::setSettleSecondsCall {
+        self.add_delayed("settle_seconds", OBLS::settleSecondsCall {}, |seconds| OBLS::setSettleSecondsCall {
             settleSeconds_: seconds,
         })?;
-        self.delayed("grace_seconds", OBLS::graceSecondsCall {}, |seconds| OBLS::setGraceSecondsCall {
+        self.add_delayed("grace_seconds", OBLS::graceSecondsCall {}, |seconds| OBLS::setGraceSecondsCall {
             graceSeconds_: seconds,
         })
     }
 
     fn task_definitions(&mut self) -> Result<()> {
-        let events = self.recent::<AttestationCenter::TaskDefinitionProposed>(OLDEST_PROPOSAL)?;
+        let events = self.recent_events::<AttestationCenter::TaskDefinitionProposed>(OLDEST_PROPOSAL)?;
         let logged: Vec<u64> = events.iter().map(|event| event.from.saturating_to()).collect();
-        self.unlogged("task_definition", AttestationCenter::definitionNoticeEndsCall {}, &logged)?;
+        self.add_unlogged("task_definition", AttestationCenter::definitionNoticeEndsCall {}, &logged)?;
         let latest: BTreeMap<_, _> = events.into_iter().map(|event| (event.id, event)).collect();
         for (id, event) in latest {
-            let (from, proposed) = (event.from.saturating_to::<u64>(), event.definition);
+            let from = event.from.saturating_to::<u64>();
+            let proposed = event.definition;
             let apply = AttestationCenter::applyTaskDefinitionCall { id, definition: proposed.clone() };
             let outcome = self.planner.attempt(Address::ZERO, self.contract, &apply, from.saturating_sub(self.now))?;
             let current = self.read(AttestationCenter::taskDefinitionCall { id })?;
@@ -237,7 +252,9 @@ impl Scan<'_> {
 
     fn announcement(&mut self) -> Result<()> {
         let remote = self.planner.fork(self.contract.chain)?.remote();
-        let (rpc, block, center) = (&remote.rpc, remote.head.hash, self.contract.address);
+        let rpc = &remote.rpc;
+        let block = remote.head.hash;
+        let center = self.contract.address;
         let changes = Handle::current().block_on(async {
             let announcement =
                 Announcement::at(rpc, center, block).await.map_err(|error| Error::invalid("announcement", error))?;
@@ -271,9 +288,9 @@ impl Scan<'_> {
     }
 
     fn announced_calls(&mut self) -> Result<()> {
-        let events = self.recent::<AvsGovernance::CallAnnounced>(OLDEST_PROPOSAL)?;
+        let events = self.recent_events::<AvsGovernance::CallAnnounced>(OLDEST_PROPOSAL)?;
         let logged: Vec<u64> = events.iter().map(|event| event.from.saturating_to()).collect();
-        self.unlogged("call", AvsGovernance::noticeEndsCall {}, &logged)?;
+        self.add_unlogged("call", AvsGovernance::noticeEndsCall {}, &logged)?;
         let calls: BTreeMap<_, _> = events.into_iter().map(|event| (keccak256(&event.data), event.data)).collect();
         for (hash, data) in calls {
             let from: u64 = self.read(AvsGovernance::announcedFromCall { hash })?.saturating_to();
@@ -357,9 +374,15 @@ impl Scan<'_> {
         if delay > 0 {
             let current = self.read(InternalTaskHandler::challengesCall {})?;
             let deployer = self.deployer()?;
-            let wiring = (self.deployment.address(Kind::Center)?, self.contract.address);
+            let center = self.deployment.address(Kind::Center)?;
             let remote = self.planner.fork(self.contract.chain)?.remote();
-            let review = Handle::current().block_on(deployer.manager(&remote.rpc, wiring, next, remote.head.hash))?;
+            let review = Handle::current().block_on(deployer.manager(
+                &remote.rpc,
+                center,
+                self.contract.address,
+                next,
+                remote.head.hash,
+            ))?;
             let change = self.change("challenges", review.detail, self.now + delay);
             self.found.push(change.withdrawn_by(InternalTaskHandler::setChallengesCall { challenges_: current }));
         }
@@ -390,14 +413,11 @@ impl Scan<'_> {
             }
         }
         let oldest = 2 * (u64::from(self.read(Rewards::epochSecondsCall {})?) + LAPSE);
-        if let Some(event) = self.recent::<Rewards::WithdrawalAnnounced>(oldest)?.pop() {
-            let (owner, call) = (self.planner.owner(self.contract)?, Rewards::withdrawCall { to: Address::ZERO });
-            if self
-                .planner
-                .attempt(owner, self.contract, &call, event.from.saturating_sub(self.now))?
-                .result
-                .is_success()
-            {
+        if let Some(event) = self.recent_events::<Rewards::WithdrawalAnnounced>(oldest)?.pop() {
+            let owner = self.planner.owner(self.contract)?;
+            let call = Rewards::withdrawCall { to: Address::ZERO };
+            let outcome = self.planner.attempt(owner, self.contract, &call, event.from.saturating_sub(self.now))?;
+            if outcome.result.is_success() {
                 let detail = format!("{}; complete it with `call Rewards.withdraw ADDRESS`", ether(event.amount));
                 let change = Pending { lapses: Some(event.until), ..self.change("withdrawal", detail, event.from) };
                 self.found.push(change.withdrawn_by(Rewards::announceWithdrawalCall { amount: U256::ZERO }));

@@ -46,7 +46,8 @@ impl Plan {
     /// on its chain, so it never overtakes one.
     #[must_use]
     pub fn split(&self, sender: Address) -> (Vec<Step>, Vec<Step>) {
-        let (mut own, mut others) = (Vec::new(), Vec::<Step>::new());
+        let mut own = Vec::new();
+        let mut others = Vec::<Step>::new();
         for step in self.steps.iter().cloned() {
             let blocked = others.iter().any(|earlier| earlier.chain == step.chain);
             if blocked || step.sender.is_some_and(|required| required != sender) {
@@ -83,6 +84,9 @@ impl fmt::Display for Plan {
         if self.steps.is_empty() {
             writeln!(out, "Nothing to send.")?;
         }
-        self.notes.iter().try_for_each(|note| writeln!(out, "note: {note}"))
+        for note in &self.notes {
+            writeln!(out, "note: {note}")?;
+        }
+        Ok(())
     }
 }

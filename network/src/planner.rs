@@ -53,13 +53,13 @@ impl Planner {
     }
 
     pub(crate) fn reaches(&self, chain: u64) -> bool {
-        self.endpoints.of(chain).is_ok()
+        self.endpoints.for_chain(chain).is_ok()
     }
 
     pub(crate) fn fork(&mut self, chain: u64) -> Result<&mut Fork> {
         Ok(match self.forks.entry(chain) {
             Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => entry.insert(Fork::new(self.endpoints.of(chain)?.clone())?),
+            Entry::Vacant(entry) => entry.insert(Fork::new(self.endpoints.for_chain(chain)?.clone())?),
         })
     }
 
@@ -180,19 +180,20 @@ impl Planner {
         self.call_as(Some(sender), &format!("set `{key}`"), contract, setter)
     }
 
-    /// Plans a call that AvsGovernance only announces at first. Returns whether it has taken effect.
+    /// Plans a timelocked call of AvsGovernance, which the first transaction only announces. Returns whether it has
+    /// taken effect.
     pub(crate) fn set_announced(&mut self, what: &str, avs: Contract, call: impl SolCall) -> Result<bool> {
-        let question = announcedFromCall { hash: keccak256(call.abi_encode()) };
+        let getter = announcedFromCall { hash: keccak256(call.abi_encode()) };
         let now = self.head(avs.chain)?.timestamp;
-        let from = |planner: &mut Self| {
-            Ok::<u64, Error>(planner.try_read(avs, question.clone())?.unwrap_or_default().saturating_to())
+        let announced_from = |planner: &mut Self| {
+            Ok::<u64, Error>(planner.try_read(avs, getter.clone())?.unwrap_or_default().saturating_to())
         };
-        if from(self)? <= now {
+        if announced_from(self)? <= now {
             self.call(what, avs, call)?;
-            let delay = from(self)?.saturating_sub(now);
+            let delay = announced_from(self)?.saturating_sub(now);
             self.delay_last(delay);
         }
-        let from = from(self)?;
+        let from = announced_from(self)?;
         if from != 0 {
             self.note(format!(
                 "to {what}, repeat this command or run `pending --apply` in the week after {}",
@@ -208,7 +209,8 @@ impl Planner {
         sender: Address,
         key: &str,
         contract: Contract,
-        (getter, wanted): (C, C::Return),
+        getter: C,
+        wanted: C::Return,
         setter: impl SolCall,
     ) -> Result<()> {
         let (value, remaining) = self.eventual(contract, &getter)?;
@@ -255,7 +257,7 @@ impl Planner {
         };
         fork.commit(outcome);
         let Message { from, to, value, data, .. } = message;
-        let sender = Some(from).filter(|from| !from.is_zero());
+        let sender = if from.is_zero() { None } else { Some(from) };
         self.plan.steps.push(Step {
             what,
             chain,

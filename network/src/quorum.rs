@@ -33,7 +33,8 @@ struct Voter {
 /// The weaknesses of a set under a rule and a whitelist. Under a cap on attesters, they hold for the average committee.
 pub(crate) fn weaknesses(
     planner: &mut Planner,
-    (obls, members): (Contract, &[OBLS::Member]),
+    obls: Contract,
+    members: &[OBLS::Member],
     rule: &TaskDefinition,
     whitelist: Option<&[Address]>,
 ) -> Result<Vec<Weakness>> {
@@ -41,15 +42,18 @@ pub(crate) fn weaknesses(
     for member in members.iter().filter(|member| member.power >= rule.minimumAttesterPower) {
         let controller = member.controller;
         let operator = planner.read(obls, OBLS::operatorOfCall { controller })?;
-        let standing = match () {
-            () if operator.jailed => Standing::Jailed,
-            () if operator.member.signer.is_zero() => Standing::Left,
-            () if whitelist.is_some_and(|list| !list.contains(&controller)) => Standing::NotAdmitted,
-            () => Standing::Present,
+        let standing = if operator.jailed {
+            Standing::Jailed
+        } else if operator.member.signer.is_zero() {
+            Standing::Left
+        } else if whitelist.is_some_and(|list| !list.contains(&controller)) {
+            Standing::NotAdmitted
+        } else {
+            Standing::Present
         };
         voters.push(Voter { controller, power: member.power.to(), standing });
     }
-    Ok(judge(rule, &voters))
+    Ok(find_weaknesses(rule, &voters))
 }
 
 /// Notes the weaknesses that the newest set has after the planned steps.
@@ -59,10 +63,14 @@ pub(crate) fn note(
     rule: &TaskDefinition,
     whitelist: Option<&[Address]>,
 ) -> Result<()> {
-    for id in (1..=planner.read(obls, OBLS::currentSetIdCall {})?).rev().filter(|_| rule.active) {
+    let newest = planner.read(obls, OBLS::currentSetIdCall {})?;
+    if !rule.active {
+        return Ok(());
+    }
+    for id in (1..=newest).rev() {
         if planner.read(obls, OBLS::countsFromCall { setId: id })? != u64::MAX {
             let members = planner.read(obls, OBLS::membersOfCall { setId: id })?;
-            for Weakness { detail, fix, .. } in weaknesses(planner, (obls, &members), rule, whitelist)? {
+            for Weakness { detail, fix, .. } in weaknesses(planner, obls, &members, rule, whitelist)? {
                 planner.note(format!("in set {id}, {detail}: {fix}"));
             }
             break;
@@ -71,7 +79,7 @@ pub(crate) fn note(
     Ok(())
 }
 
-/// The same under the rule and the whitelist that nodes use now.
+/// As [`note`], under the rule and the whitelist that nodes use now.
 pub(crate) fn note_announced(planner: &mut Planner, deployment: &Deployment) -> Result<()> {
     let Ok(announced) = &deployment.announced else { return Ok(()) };
     let id = announced.network.task_definition;
@@ -90,10 +98,12 @@ pub(crate) fn in_words(rule: &TaskDefinition) -> String {
     )
 }
 
-fn judge(rule: &TaskDefinition, voters: &[Voter]) -> Vec<Weakness> {
+fn find_weaknesses(rule: &TaskDefinition, voters: &[Voter]) -> Vec<Weakness> {
     let with = |standing| voters.iter().filter(move |voter| voter.standing == standing);
     let power = |standing| with(standing).map(|voter| voter.power).sum::<u128>();
-    let (present, whole) = (power(Standing::Present), voters.iter().map(|voter| voter.power).sum::<u128>());
+    let present = power(Standing::Present);
+    let whole = voters.iter().map(|voter| voter.power).sum::<u128>();
+    // Jailed operators reduce the total by at most a third.
     let total = whole - power(Standing::Jailed).min(whole / 3);
     let fraction = total * u128::from(rule.approveNumerator) / u128::from(rule.approveDenominator.max(1));
     let needed = (fraction + 1).max(rule.minimumPower.to());
@@ -104,20 +114,23 @@ fn judge(rule: &TaskDefinition, voters: &[Voter]) -> Vec<Weakness> {
         let fix = "run `power` or `jail`, or correct `minimum_power`, `minimum_attester_power` or `p2p.whitelist`";
         found.push(Weakness { is_fatal: true, detail, fix });
     }
-    let mut name = |is_named: &dyn Fn(&Voter) -> bool, what: &str, fix| {
-        let names: Vec<_> = voters.iter().filter(|voter| is_named(voter)).map(|it| it.controller.to_string()).collect();
-        let detail = format!("{what} {}", names.join(", "));
-        found.extend((!names.is_empty()).then_some(Weakness { is_fatal: false, detail, fix }));
+    let mut warn_about = |is_affected: &dyn Fn(&Voter) -> bool, what: &str, fix| {
+        let names: Vec<_> =
+            voters.iter().filter(|voter| is_affected(voter)).map(|voter| voter.controller.to_string()).collect();
+        if !names.is_empty() {
+            found.push(Weakness { is_fatal: false, detail: format!("{what} {}", names.join(", ")), fix });
+        }
     };
     let fix = "`jail` acts at once, and `power` commits a set without them";
-    name(&|voter| voter.standing == Standing::Left, "these members have left:", fix);
+    warn_about(&|voter| voter.standing == Standing::Left, "these members have left:", fix);
     let fix = "add them to `p2p.whitelist`, or take their power";
-    name(&|voter| voter.standing == Standing::NotAdmitted, "the whitelist omits", fix);
-    let (counts, fix) = (|voter: &Voter| voter.standing == Standing::Present, "spread the power over more operators");
-    name(&|voter| counts(voter) && voter.power >= needed, "one operator can approve alone:", fix);
-    let halts =
-        |voter: &Voter| counts(voter) && voter.power < needed && (needed..needed + voter.power).contains(&present);
-    name(&halts, "one operator can halt the network:", fix);
+    warn_about(&|voter| voter.standing == Standing::NotAdmitted, "the whitelist omits", fix);
+    let fix = "spread the power over more operators";
+    let is_present = |voter: &Voter| voter.standing == Standing::Present;
+    warn_about(&|voter| is_present(voter) && voter.power >= needed, "one operator can approve alone:", fix);
+    let can_halt =
+        |voter: &Voter| is_present(voter) && voter.power < needed && (needed..needed + voter.power).contains(&present);
+    warn_about(&can_halt, "one operator can halt the network:", fix);
     found
 }
 
@@ -142,7 +155,7 @@ mod tests {
         let voter = |&(power, standing)| Voter { controller: Address::ZERO, power, standing };
         let voters: Vec<_> = members.iter().map(voter).collect();
         let start = |weakness: Weakness| weakness.detail.split(' ').take(4).collect::<Vec<_>>().join(" ");
-        judge(&rule, &voters).into_iter().map(start).collect()
+        find_weaknesses(&rule, &voters).into_iter().map(start).collect()
     }
 
     #[test]

@@ -30,7 +30,7 @@ impl Revisions {
     }
 
     /// A contract's key and revision; `None` if the table cannot replace it.
-    pub(crate) fn of(self, kind: Kind) -> Option<(&'static str, u8)> {
+    pub(crate) fn get(self, kind: Kind) -> Option<(&'static str, u8)> {
         match kind {
             Kind::Slasher => Some(("revisions.slasher", self.slasher)),
             Kind::Challenges => Some(("revisions.challenge_manager", self.challenge_manager)),

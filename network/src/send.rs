@@ -52,7 +52,7 @@ impl Wallet {
 
     /// A sender with the current gas price.
     async fn sender(&self, chain: u64) -> Result<Sender> {
-        let rpc = self.endpoints.of(chain)?;
+        let rpc = self.endpoints.for_chain(chain)?;
         let base_fee = Header::latest(rpc).await?.base_fee_per_gas;
         let sender = Sender::new(rpc.clone(), self.key.clone(), base_fee).await.map_err(Error::Send)?.for_command();
         Ok(match self.last_blocks.get(&chain) {
@@ -101,7 +101,7 @@ impl Wallet {
     }
 
     async fn has_pending(&self, chain: u64) -> Result<bool> {
-        let rpc = self.endpoints.of(chain)?;
+        let rpc = self.endpoints.for_chain(chain)?;
         let count =
             |block| rpc.ask_for::<U256>(Request::new("eth_getTransactionCount", &json!([self.address(), block])));
         Ok(count("latest").await? < count("pending").await?)

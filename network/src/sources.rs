@@ -78,7 +78,8 @@ pub fn write(planner: &mut Planner, deployment: &Deployment, root: &Path, out: &
 }
 
 fn compiler_input(root: &Path, profile: &Profile, name: &str, path: &str) -> Result<Value> {
-    let (mut sources, mut queue) = (BTreeMap::new(), vec![path.to_owned()]);
+    let mut sources = BTreeMap::new();
+    let mut queue = vec![path.to_owned()];
     while let Some(file) = queue.pop() {
         if let std::collections::btree_map::Entry::Vacant(entry) = sources.entry(file.clone()) {
             let content = read(root, &file)?;

@@ -220,7 +220,7 @@ impl Spec {
         let layout = layout.with_revisions(self.revisions, self.revised_entry_point);
         self.predecessor
             .as_ref()
-            .map_or(layout, |predecessor| layout.around(crate::contracts::Kind::Registry, predecessor.registry))
+            .map_or(layout, |predecessor| layout.with_existing(crate::contracts::Kind::Registry, predecessor.registry))
     }
 
     /// The service fee that the hook should have; `None` to keep its present one.

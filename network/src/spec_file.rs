@@ -20,7 +20,7 @@ use crate::timing::{Timing, is_for_tests};
 use crate::units::{DAY, parse_address};
 use crate::{announcement, gas_terms, targets};
 
-/// An executor's turn. The DittoEntryPoint needs at least 8 blocks.
+/// The length of an executor's turn. The DittoEntryPoint needs at least 8 blocks.
 const VAULT_SLOT_MS: u64 = 96_000;
 /// Seconds in which an aggregator's transaction is mined and seen, however short slots are.
 const LEAST_DEADLINE: u64 = 3;
@@ -54,7 +54,8 @@ pub struct Founding {
 
 /// The text of a new file. The pin times of its slots align with the latest block's time.
 pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
-    let (Preset { name, chain, .. }, found) = (founding.preset, planner.target_chain());
+    let Preset { name, chain, .. } = founding.preset;
+    let found = planner.target_chain();
     require!(
         chain == found,
         "--preset",
@@ -84,8 +85,9 @@ fn submission(builders: &[&str]) -> String {
 /// Whether the target chain's node is one for development.
 pub(crate) fn is_local_node(planner: &mut Planner) -> Result<bool> {
     let remote = planner.fork(planner.target_chain())?.remote();
-    let asked = remote.rpc.ask_for::<String>(ditto_chain::Request::new("web3_clientVersion", &serde_json::json!([])));
-    let client = tokio::runtime::Handle::current().block_on(asked).unwrap_or_default().to_lowercase();
+    let request = remote.rpc.ask_for::<String>(ditto_chain::Request::new("web3_clientVersion", &serde_json::json!([])));
+    // A node that does not answer this counts as a public one.
+    let client = tokio::runtime::Handle::current().block_on(request).unwrap_or_default().to_lowercase();
     Ok(["anvil", "hardhat"].iter().any(|name| client.starts_with(name)))
 }
 
@@ -119,7 +121,8 @@ fn with_gas_terms(text: &str) -> String {
     text.replacen("\n[sets]\n", &format!("\n{GAS_TERMS_HEADING}\n{}\n\n[sets]\n", gas_terms::entries().join("\n")), 1)
 }
 
-/// A rehearsal on a local fork has the real chain's id, so real builders would accept its transactions.
+/// Comments out the builders if the node is local. A rehearsal on a local fork has the real chain's id, so real
+/// builders would accept its transactions.
 fn without_builders_on_forks(planner: &mut Planner, text: String) -> Result<String> {
     let is_local = is_local_node(planner)?;
     let commented = "# Unused, because this file was written for a local node.\n# builders = [\"";
@@ -140,8 +143,9 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
     let minimum_tip = preset.submission.iter().find(|(key, _)| *key == "min_priority_fee_wei");
     let tip = 2 * minimum_tip.map_or(GWEI, |(_, wei)| *wei);
     let fixed_fee = 5_000 * tip;
-    let known = Chain::of(preset.chain);
-    let (slot_seconds, pin_lag) = known.map_or((preset.slot_seconds, preset.pin_lag_seconds), |chain| chain.founding);
+    let chain_info = Chain::of(preset.chain);
+    let (slot_seconds, pin_lag) =
+        chain_info.map_or((preset.slot_seconds, preset.pin_lag_seconds), |chain| chain.founding);
     let genesis = match (pin_lag, pin_lag % slot_seconds) {
         // A full minute is a slot's last second, so that its schedules are ready for the block of that time.
         (0, _) => genesis.saturating_sub((genesis + slot_seconds - 1) % slot_seconds),
@@ -149,8 +153,8 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         // The pins' times are those of blocks.
         _ => (genesis + pin_lag).saturating_sub(slot_seconds),
     };
-    let builders = known.map_or(&[][..], |chain| chain.builders);
-    let validity = known.map_or(0, |chain| chain.least_validity_seconds);
+    let builders = chain_info.map_or(&[][..], |chain| chain.builders);
+    let validity = chain_info.map_or(0, |chain| chain.least_validity_seconds);
     let least_deadline = LEAST_DEADLINE.max(validity / 2);
     let numbers = [
         ("first_block", first_block),
@@ -217,14 +221,17 @@ fn decode(path: &Path, text: &str) -> Result<Spec> {
     Ok(spec)
 }
 
-/// A mistyped address in a constructor cannot be corrected.
+/// Checks the checksum of every address, because a mistyped one in a constructor cannot be corrected.
 fn check_checksums(key: &str, value: &Value) -> Result<()> {
     match value {
         Value::String(text) if text.parse::<Address>().is_ok() => {
             parse_address(text).map(drop).map_err(|problem| Error::invalid(key.trim_start_matches('.'), problem))
         }
         Value::Object(table) => {
-            table.iter().try_for_each(|(name, value)| check_checksums(&format!("{key}.{name}"), value))
+            for (name, value) in table {
+                check_checksums(&format!("{key}.{name}"), value)?;
+            }
+            Ok(())
         }
         _ => Ok(()),
     }
@@ -232,7 +239,8 @@ fn check_checksums(key: &str, value: &Value) -> Result<()> {
 
 /// The checks that need no chain. The contracts check their own bounds on the fork.
 pub(crate) fn validate(spec: &Spec) -> Result<()> {
-    let (network, chain) = (&spec.network, spec.network.target_chain);
+    let network = &spec.network;
+    let chain = spec.network.target_chain;
     // The name becomes part of the peers' protocol names.
     let is_plain = network.name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte));
     require!(
@@ -284,7 +292,8 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
     }
     if let Some(challenges) = &spec.challenges {
         require!((1..=10_000).contains(&challenges.slash_bps), "challenges.slash_bps", "use 1 to 10000");
-        let (least, most) = (challenges.dissent_bps.max(challenges.rejected_bps), (challenges.slash_bps - 1).min(100));
+        let least = challenges.dissent_bps.max(challenges.rejected_bps);
+        let most = (challenges.slash_bps - 1).min(100);
         require!(
             (least..=most).contains(&challenges.penalty_cap_bps),
             "challenges.penalty_cap_bps",
@@ -301,7 +310,7 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
         conviction: spec
             .challenges
             .as_ref()
-            .map(|it| u64::from(it.challengeable_seconds) + u64::from(it.refusable_seconds)),
+            .map(|challenges| u64::from(challenges.challengeable_seconds) + u64::from(challenges.refusable_seconds)),
     };
     timing.check()
 }
@@ -310,7 +319,8 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
 /// after the latest block. Returns that slot and its start.
 pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], notice: u32) -> Result<(u64, u64)> {
     let text = read(path)?;
-    let (file, chain) = (parse(path, &text)?, planner.target_chain());
+    let file = parse(path, &text)?;
+    let chain = planner.target_chain();
     let table = if file.targets.contains_key(&chain) { format!("targets.{chain}.changes") } else { "changes".into() };
     let spec = file.on(chain);
     check_chain(planner, &spec)?;
@@ -327,14 +337,19 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
         key => key.to_owned(),
     };
     layers.overrides(&rules.iter().map(|(key, value)| (full_key(key), value.clone())).collect::<Vec<_>>())?;
-    rules.iter().try_for_each(|(key, value)| check_checksums(key, &value.as_str().into()))?;
-    let (change, rules) = (layers.load::<Change>()?.value, announcement::render(&spec)?.1.network);
+    for (key, value) in rules {
+        check_checksums(key, &value.as_str().into())?;
+    }
+    let change = layers.load::<Change>()?.value;
+    let rules = announcement::render(&spec)?.1.network;
     let time = planner.head(spec.network.target_chain)?.timestamp + u64::from(notice);
     let slot_after = |time: u64| slots.slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default() + 1;
-    let waits =
+    let gives_notice =
         planner.try_read(spec.layout().contract(Kind::Obls), OBLS::settleSecondsCall {})?.unwrap_or_default() != 0;
-    let mut slot =
-        slot_after(time + if waits && needs_notice(&rules, slot_after(time), &change) { NOTICE_SECONDS } else { 0 });
+    let mut slot = slot_after(time);
+    if gives_notice && needs_notice(&rules, slot, &change) {
+        slot = slot_after(time + NOTICE_SECONDS);
+    }
     // TOML allows each table once.
     while spec.changes.contains_key(&slot) {
         slot += 1;
@@ -346,7 +361,8 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     if change.fallback_delay_ms.is_some_and(|delay| delay / 1_000 >= slots.slot_seconds) {
         planner.note("`fallback_delay_ms` is not shorter than a slot, so no rank replaces a silent performer");
     }
-    let is_read = |id| spec.chains.contains_key(id) || spec.changes.values().any(|known| known.chains.contains_key(id));
+    let is_read =
+        |id| spec.chains.contains_key(id) || spec.changes.values().any(|change| change.chains.contains_key(id));
     for id in change.chains.keys().filter(|id| !is_read(id)) {
         planner.note(format!(
             "this adds chain {id} for good, so check the id. Every operator must set `chains.{id}.rpc` and restart. An outage \
@@ -369,7 +385,8 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
 
 /// Checks that the node is on the file's target chain.
 pub fn check_chain(planner: &Planner, spec: &Spec) -> Result<()> {
-    let (chain, found) = (spec.network.target_chain, planner.target_chain());
+    let chain = spec.network.target_chain;
+    let found = planner.target_chain();
     require!(
         chain == found,
         "network.target_chain",

@@ -58,9 +58,12 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
     }
     let parts = text.split_once("\n[network]\n").and_then(|(head, rest)| Some((head, rest.split_once("\n[p2p]\n")?.1)));
     let (head, tail) = parts.ok_or_else(|| Error::invalid(KEY, "the template has no [network] table"))?;
-    let line = |line: &str| match line.starts_with("aggregator_deadline_seconds") {
-        true => format!("aggregator_deadline_seconds = {deadline}\n"),
-        false => format!("{line}\n"),
+    let line = |line: &str| {
+        if line.starts_with("aggregator_deadline_seconds") {
+            format!("aggregator_deadline_seconds = {deadline}\n")
+        } else {
+            format!("{line}\n")
+        }
     };
     Ok(format!("{}{tables}\n[p2p]\n{tail}", head.lines().map(line).collect::<String>()))
 }
@@ -78,8 +81,8 @@ pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     }
     let (deployment, old) = find(planner, predecessor.attestation_center)?;
     require!(predecessor.registry == old.registry, "predecessor.registry", "that network announces {}", old.registry);
-    let (network, lags) = (&spec.network, spec.chains.iter().map(|(id, chain)| (*id, chain.pin_lag_seconds)));
-    let timing = |of: &NetworkConfig| (of.schedule(), of.edition_2_from, of.validity_slots, of.attempts);
+    let network = &spec.network;
+    let timing = |rules: &NetworkConfig| (rules.schedule(), rules.edition_2_from, rules.validity_slots, rules.attempts);
     let starts = EditionStarts::configured(network);
     let starts_no_later = EditionStarts::configured(&old.network)
         .iter()
@@ -87,10 +90,11 @@ pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
         .all(|(edition, from)| from.is_none_or(|from| starts.get(edition).is_some_and(|own| own <= from)));
     let is_same = timing(network) == timing(&old.network)
         && starts_no_later
-        && old.pin_lags.iter().all(|(id, lag)| lags.clone().any(|own| own == (*id, *lag)))
+        && old.pin_lags.iter().all(|(id, lag)| spec.chains.get(id).is_some_and(|chain| chain.pin_lag_seconds == *lag))
         && without_aggregators(&old.changes).iter().all(|(slot, change)| spec.changes.get(slot) == Some(change));
     require!(is_same, KEY, "keep its slots, editions, pin lags and changes, as `init --succeeds` writes them");
-    let (owner, old_module) = (planner.owner(spec.layout().contract(Kind::Center))?, deployment.address(Kind::Module)?);
+    let owner = planner.owner(spec.layout().contract(Kind::Center))?;
+    let old_module = deployment.address(Kind::Module)?;
     planner.call_as(
         Some(owner),
         "name the predecessor",

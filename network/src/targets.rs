@@ -11,7 +11,9 @@ impl Spec {
         let mut first = self.clone();
         let mut targets = std::mem::take(&mut first.targets);
         let Some(target) = targets.remove(&chain) else { return Cow::Borrowed(self) };
-        let (stake, challenges, stakers) = (first.stake.take(), first.challenges.take(), first.stakers.take());
+        let stake = first.stake.take();
+        let challenges = first.challenges.take();
+        let stakers = first.stakers.take();
         let stake = stake.map(|stake| Stake { rescuer: target.rescuer.unwrap_or_default(), ..stake });
         let revisions = target.revisions.sharing(first.revisions);
         targets.insert(first.network.target_chain, first);

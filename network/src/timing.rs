@@ -5,6 +5,7 @@ use alloy::sol_types::SolCall;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::Announced;
 use ditto_protocol::internal::Chain;
+use ditto_protocol::network::NetworkConfig;
 
 use crate::bindings::{AttestationCenter, DittoHook, DittoValidatorModule, EigenLayer};
 use crate::contracts::{Contract, Kind};
@@ -49,7 +50,7 @@ pub(crate) fn short_unbonding(seconds: u64) -> Option<String> {
     })
 }
 
-/// All times are in seconds.
+/// A network's delays, in seconds.
 pub struct Timing<'a> {
     pub announced: &'a Announced,
     pub deadline: u64,
@@ -63,9 +64,10 @@ pub struct Timing<'a> {
 /// Refuses a pin lag below the block time on contracts that do not check pins. Nodes would wait for the next block, and
 /// miss their slots.
 pub(crate) fn check_short_lag(planner: &mut Planner, center: Contract, announced: &Announced) -> Result<()> {
-    let (chain, founding) = (center.chain, announced.pin_lags.get(&center.chain).copied().unwrap_or_default());
+    let chain = center.chain;
+    let founding = announced.pin_lags.get(&center.chain).copied().unwrap_or_default();
     let lag = announced.network.pin_times(chain, founding).announced_lag(u64::MAX);
-    let least = Chain::of(chain).map_or(0, |known| known.block_ms.div_ceil(1_000));
+    let least = Chain::of(chain).map_or(0, |chain| chain.block_ms.div_ceil(1_000));
     if lag >= least {
         return Ok(());
     }
@@ -81,11 +83,40 @@ pub(crate) fn check_short_lag(planner: &mut Planner, center: Contract, announced
     Ok(())
 }
 
+/// A pin lag that the founding rules or a change set.
+struct PinLag {
+    /// Its key in the file.
+    key: String,
+    chain: u64,
+    /// The first slot in which it applies.
+    from: u64,
+    seconds: u64,
+}
+
+impl PinLag {
+    fn check(self, network: &NetworkConfig) -> Result<()> {
+        let least = match Chain::of(self.chain).filter(|chain| !chain.is_local()) {
+            Some(chain) if self.chain != network.target_chain => chain.block_ms / 1_000 + 1,
+            Some(chain) if !chain.has_unique_times() || !network.edition(self.from).rules().checked_pins => {
+                chain.block_ms.div_ceil(1_000)
+            }
+            _ => 0,
+        };
+        require!(
+            self.seconds >= least,
+            self.key,
+            "use at least {least}, or a slot can begin before its block is known"
+        );
+        Ok(())
+    }
+}
+
 impl Timing<'_> {
     /// Rules that depend on the block time are checked only on chains with a preset.
     pub fn check(&self) -> Result<()> {
         let network = &self.announced.network;
-        let (slot, chain) = (network.slot_seconds, network.target_chain);
+        let slot = network.slot_seconds;
+        let chain = network.target_chain;
         let (block_ms, finality) = Preset::of(chain).map_or((0, 0), |preset| (preset.block_ms, preset.final_seconds));
         let least = block_ms.div_ceil(1_000).max(1);
         require!(slot >= least, "network.slot_seconds", "use at least {least}, so that every slot has a block");
@@ -101,14 +132,19 @@ impl Timing<'_> {
             "aggregator_deadline_seconds",
             "use at most {most}, or operations expire before operators can replace the aggregator"
         );
-        let mut lags: Vec<_> = self.announced.pin_lags.iter().map(|(id, lag)| (String::new(), 0, *id, *lag)).collect();
+        let mut lags = Vec::new();
+        for (&id, &seconds) in &self.announced.pin_lags {
+            lags.push(PinLag { key: format!("chains.{id}.pin_lag_seconds"), chain: id, from: 0, seconds });
+        }
         let mut validity = network.validity_slots;
         for (from, change) in &self.announced.changes {
-            lags.extend(
-                change.chains.iter().map(|(id, new)| (format!("changes.{from}."), *from, *id, new.pin_lag_seconds)),
-            );
+            for (&id, new) in &change.chains {
+                let key = format!("changes.{from}.chains.{id}.pin_lag_seconds");
+                lags.push(PinLag { key, chain: id, from: *from, seconds: new.pin_lag_seconds });
+            }
             let Some(slots) = change.validity_slots else { continue };
-            let (key, least) = (format!("changes.{from}.validity_slots"), self.deadline / slot + 1);
+            let key = format!("changes.{from}.validity_slots");
+            let least = self.deadline / slot + 1;
             require!(
                 slots >= least,
                 key,
@@ -116,16 +152,8 @@ impl Timing<'_> {
             );
             validity = validity.max(slots);
         }
-        for (table, from, id, lag) in lags {
-            let key = format!("{table}chains.{id}.pin_lag_seconds");
-            let least = match Chain::of(id).filter(|known| !known.is_local()) {
-                Some(known) if id != chain => known.block_ms / 1_000 + 1,
-                Some(known) if !known.has_unique_times() || !network.edition(from).rules().checked_pins => {
-                    known.block_ms.div_ceil(1_000)
-                }
-                _ => 0,
-            };
-            require!(lag >= least, key, "use at least {least}, or a slot can begin before its block is known");
+        for lag in lags {
+            lag.check(network)?;
         }
         let (key, switch) = match network.later().set_settles_seconds {
             Some(seconds) => ("network.set_settles_seconds", seconds),

@@ -17,7 +17,7 @@ pub fn ether(wei: U256) -> String {
 pub fn parse_amount(text: &str) -> Result<U256, String> {
     // alloy alone would accept a sign, and drop surplus decimals.
     let is_number = |part: &str| (1..=18).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_digit());
-    let amount = text.splitn(2, '.').all(is_number).then(|| parse_ether(text).ok()).flatten();
+    let amount = if text.splitn(2, '.').all(is_number) { parse_ether(text).ok() } else { None };
     amount.ok_or_else(|| "write an amount of ether with up to 18 decimals, such as 0.5".to_owned())
 }
 
@@ -36,7 +36,8 @@ pub fn parse_address(text: &str) -> Result<Address, String> {
 #[must_use]
 pub fn duration(seconds: u64) -> String {
     let parts = [(seconds / DAY, "d"), (seconds / 3_600 % 24, "h"), (seconds / 60 % 60, "min"), (seconds % 60, "s")];
-    let parts: Vec<_> = parts.iter().filter(|part| part.0 > 0).map(|(count, unit)| format!("{count} {unit}")).collect();
+    let parts: Vec<_> =
+        parts.iter().filter(|(count, _)| *count > 0).map(|(count, unit)| format!("{count} {unit}")).collect();
     if parts.is_empty() { "0 s".to_owned() } else { parts.join(" ") }
 }
 

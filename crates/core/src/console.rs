@@ -9,20 +9,20 @@ pub use ditto_runtime::panics::quietly;
 use crate::exposed::{self, HIDDEN, without_keys};
 
 /// The message with which a failed `println!` panics.
-const PRINTING: &str = "failed printing to stdout";
+const PRINT_FAILURE: &str = "failed printing to stdout";
 
 /// Ends the process with a message, and not with a panic, when standard output is full; and silently when its
 /// reader has ended, as `head` does.
-fn output_may_end(binary: &'static str) {
-    let others = std::panic::take_hook();
+fn exit_on_output_failure(binary: &'static str) {
+    let previous_hook = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
         if panics::are_caught() {
             return;
         }
         let payload = panic.payload();
         let message = payload.downcast_ref::<String>().map(String::as_str).or(payload.downcast_ref::<&str>().copied());
-        match message.and_then(|message| message.strip_prefix(PRINTING)) {
-            None => others(panic),
+        match message.and_then(|message| message.strip_prefix(PRINT_FAILURE)) {
+            None => previous_hook(panic),
             Some(cause) if cause.contains("Broken pipe") => std::process::exit(0),
             Some(cause) => {
                 let cause = cause.trim_start_matches([':', ' ']);
@@ -38,13 +38,13 @@ fn output_may_end(binary: &'static str) {
 /// Must be called first. Ends the process if its command line contains a private key, and remembers possible keys
 /// in its environment, so that no message shows them.
 pub fn begin(binary: &'static str) {
-    output_may_end(binary);
-    let verifies =
+    exit_on_output_failure(binary);
+    let is_verify_command =
         std::env::args_os().skip_while(|word| word != "workflow").nth(1).is_some_and(|word| word == "verify");
     for (index, typed) in std::env::args_os().enumerate().skip(1) {
         let typed = typed.to_string_lossy();
         // A transaction's hash looks like a key.
-        if verifies && typed.starts_with("0x") {
+        if is_verify_command && typed.starts_with("0x") {
             continue;
         }
         exposed::typed(&typed);

@@ -19,13 +19,14 @@ pub const HIDDEN: &str = "[looks like a private key]";
 const MIN_DIGITS: usize = 56;
 const MAX_DIGITS: usize = 72;
 /// Errors shorten their quotes. Fewer digits than this reveal nothing useful of a key.
-const PART: usize = 12;
+const MIN_HIDDEN_DIGITS: usize = 12;
 
-static TYPED: RwLock<BTreeSet<String>> = RwLock::new(BTreeSet::new());
+/// The digits of typed keys, in lower case.
+static KEYS: RwLock<BTreeSet<String>> = RwLock::new(BTreeSet::new());
 /// Typed seed phrases.
 static PHRASES: RwLock<BTreeSet<String>> = RwLock::new(BTreeSet::new());
 /// Usually no key was typed, and then no log line has to be searched.
-static ANY: AtomicBool = AtomicBool::new(false);
+static HAS_SECRETS: AtomicBool = AtomicBool::new(false);
 
 /// Whether the whole text is a private key, with or without 0x, quotation marks and white space around it.
 #[must_use]
@@ -46,7 +47,7 @@ pub fn is_phrase(text: &str) -> bool {
 pub fn typed(text: &str) {
     if is_phrase(text) {
         PHRASES.write().insert(text.trim().to_owned());
-        ANY.store(true, Ordering::Release);
+        HAS_SECRETS.store(true, Ordering::Release);
     }
     let mut found = Vec::new();
     each_hex_run(text, |digits, after| {
@@ -56,15 +57,15 @@ pub fn typed(text: &str) {
         }
     });
     if !found.is_empty() {
-        TYPED.write().extend(found);
-        ANY.store(true, Ordering::Release);
+        KEYS.write().extend(found);
+        HAS_SECRETS.store(true, Ordering::Release);
     }
 }
 
 /// Hides typed keys, and parts of them, in a text.
 #[must_use]
 pub fn without_keys(text: &str) -> Cow<'_, str> {
-    if !ANY.load(Ordering::Acquire) {
+    if !HAS_SECRETS.load(Ordering::Acquire) {
         return Cow::Borrowed(text);
     }
     let phrases = PHRASES.read();
@@ -74,7 +75,7 @@ pub fn without_keys(text: &str) -> Cow<'_, str> {
         return Cow::Owned(without_keys(&hidden).into_owned());
     }
     drop(phrases);
-    let typed = TYPED.read();
+    let typed = KEYS.read();
     let mut shown = String::with_capacity(text.len());
     let mut rest = text;
     each_hex_run(text, |digits, _| {
@@ -82,7 +83,7 @@ pub fn without_keys(text: &str) -> Cow<'_, str> {
             let digits = digits.to_ascii_lowercase();
             typed.iter().any(|key| key.contains(&digits) || digits.contains(key.as_str()))
         };
-        if digits.len() >= PART && is_part() {
+        if digits.len() >= MIN_HIDDEN_DIGITS && is_part() {
             let at = digits.as_ptr() as usize - rest.as_ptr() as usize;
             shown.push_str(&rest[..at]);
             shown.push_str(HIDDEN);
@@ -119,7 +120,7 @@ pub struct Hiding<W>(pub W);
 
 impl<W: Write> Write for Hiding<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        if !ANY.load(Ordering::Acquire) {
+        if !HAS_SECRETS.load(Ordering::Acquire) {
             return self.0.write(bytes);
         }
         self.0.write_all(without_keys(&String::from_utf8_lossy(bytes)).as_bytes())?;

@@ -60,6 +60,6 @@ pub fn find_state_dir(role: Role, file: Option<&Path>, overrides: &[(String, Str
     // A pipe can be read only once.
     let file = file.filter(|file| file.is_file());
     let mut layers = own_layers(role, file, overrides).ok()?;
-    layers.under("state_dir", json!(role.default_state_dir()), &Origin::Default).ok()?;
+    layers.set_if_absent("state_dir", json!(role.default_state_dir()), &Origin::Default).ok()?;
     Some(layers.load::<StateDir>().ok()?.value.state_dir)
 }

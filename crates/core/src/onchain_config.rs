@@ -104,10 +104,12 @@ pub struct Announcement {
     pub chain: u64,
     contract: Address,
     obls: Address,
+    /// The values that the contracts themselves use, by configuration key.
     facts: Vec<(String, Value)>,
     schedule: SlotSchedule,
     /// The text in force; `None` if the stored one is broken, and no earlier one was found.
     text: Option<String>,
+    /// Why nodes do not follow the stored text.
     broken: Option<String>,
     /// The Unix time of the stored text, which earlier releases' contracts lack.
     announced_at: Option<u64>,
@@ -157,12 +159,12 @@ impl Announcement {
             })
         };
         // Only the endpoint knows which chain it is on, so the client is created for any chain.
-        let asked = Request::new("eth_chainId", &json!([]));
-        let chain = client(0)?.ask_for::<U64>(asked).await.map_err(unanswered)?.to();
+        let request = Request::new("eth_chainId", &json!([]));
+        let chain = client(0)?.ask_for::<U64>(request).await.map_err(endpoint_error)?.to();
         let latest = Request::new("eth_getBlockByNumber", &json!(["latest", false]));
         let rpc = client(chain)?;
-        let Block { hash } = rpc.ask_for(latest).await.map_err(unanswered)?;
-        Self::stored(&rpc, contract, hash).await?.in_force(&rpc, hash, depth, state_dir).await.map_err(unanswered)
+        let Block { hash } = rpc.ask_for(latest).await.map_err(endpoint_error)?;
+        Self::stored(&rpc, contract, hash).await?.in_force(&rpc, hash, depth, state_dir).await.map_err(endpoint_error)
     }
 
     /// Reads the announcement at a block. The last good text replaces a broken one.
@@ -170,16 +172,21 @@ impl Announcement {
     /// # Errors
     /// When the endpoint does not answer, or the address has another contract.
     pub async fn at(rpc: &Rpc, contract: Address, block: B256) -> Result<Self, AnnouncementError> {
-        Self::stored(rpc, contract, block).await?.in_force(rpc, block, Depth::Report, None).await.map_err(unanswered)
+        Self::stored(rpc, contract, block)
+            .await?
+            .in_force(rpc, block, Depth::Report, None)
+            .await
+            .map_err(endpoint_error)
     }
 
-    /// Adds what follows from earlier texts, and checks the registry. It continues the history in `state_dir`, if any.
+    /// Reads the earlier texts to find the values in force, and checks the registry. It resumes the history in
+    /// `state_dir`, if there is one.
     async fn in_force(self, rpc: &Rpc, block: B256, depth: Depth, state_dir: Option<&Path>) -> Result<Self, RpcError> {
-        let search = Search::at(&self, rpc, block, state_dir).await?;
+        let search = Search::new(&self, rpc, block, state_dir).await?;
         let second_search = search.clone();
         #[cfg(not(target_family = "wasm"))]
         let history = match state_dir.and_then(|directory| tracker::load(&directory.join(tracker::FILE), &self)) {
-            Some(known) => search.resume(&known).await?,
+            Some(stored) => search.resume(&stored).await?,
             None => search.read(depth).await?,
         };
         #[cfg(target_family = "wasm")]
@@ -205,7 +212,7 @@ impl Announcement {
                 .with_history(&history)
                 .first_registry()
                 .map_or(history.announced_at.is_none(), |first| first == registry);
-            announcement.foreign_registry = (!is_first).then_some((registry, RegistryFault::Origin));
+            announcement.foreign_registry = if is_first { None } else { Some((registry, RegistryFault::Origin)) };
         }
         Ok(announcement)
     }
@@ -221,7 +228,11 @@ impl Announcement {
             } else {
                 "The endpoint's logs have no good one"
             };
-            self.broken = parsed.map_or_else(Some, |parsed| parsed.missing).map(|error| {
+            let problem = match parsed {
+                Ok(parsed) => parsed.missing,
+                Err(error) => Some(error),
+            };
+            self.broken = problem.map(|error| {
                 format!("the network's announcement is broken: {error}. {meanwhile}; ask governance to correct it")
             });
         }
@@ -233,21 +244,22 @@ impl Announcement {
     }
 
     fn deployer(&self) -> Deployer {
-        Deployer::of(self.chain, self.text())
+        Deployer::derive(self.chain, self.text())
     }
 
     /// The registry with which the network began, if the texts reach back that far.
     fn first_registry(&self) -> Option<Address> {
-        let mut known = self.texts().into_iter().take_while(|text| text.unknown_since.is_none());
-        known.find(|text| text.content.is_complete).map(|text| text.content.announced.registry)
+        let mut before_gap = self.texts().into_iter().take_while(|text| text.unknown_since.is_none());
+        before_gap.find(|text| text.content.is_complete).map(|text| text.content.announced.registry)
     }
 
-    /// Whether no constructor can have published workflows for existing accounts in a registry with a release's code.
+    /// Whether a registry with a release's code has a safe origin. A foreign constructor could have published workflows
+    /// for existing accounts in it.
     async fn is_trusted_registry(&self, rpc: &Rpc, registry: Address, block: B256) -> Result<bool, RpcError> {
         if !self.gives_notice() || self.first_registry() == Some(registry) {
             return Ok(true);
         }
-        if Deployer::of(self.chain, self.guarded_text())
+        if Deployer::derive(self.chain, self.guarded_text())
             .arguments(rpc, "WorkflowRegistry", registry, block)
             .await?
             .is_some()
@@ -269,18 +281,19 @@ impl Announcement {
             center.read(AttestationCenter::slotSecondsCall {}),
             center.read(AttestationCenter::announcementCall {}),
         )?;
-        let of_hook = Reader { contract: hook, ..center };
-        let (module, announced_at) = futures::try_join!(of_hook.read(DittoHook::moduleCall {}), center.announced_at())?;
-        let of_chain = |key: &str| format!("chains.{chain}.contracts.{key}");
+        let hook_reader = Reader { contract: hook, ..center };
+        let (module, announced_at) =
+            futures::try_join!(hook_reader.read(DittoHook::moduleCall {}), center.announced_at())?;
+        let contract_key = |key: &str| format!("chains.{chain}.contracts.{key}");
         let facts = vec![
             ("network.target_chain".to_owned(), json!(chain)),
             ("network.genesis_seconds".to_owned(), json!(genesis)),
             ("network.slot_seconds".to_owned(), json!(slot_seconds)),
-            (of_chain("attestation_center"), json!(contract)),
-            (of_chain("obls"), json!(obls)),
-            (of_chain("hook"), json!(hook)),
-            (of_chain("validator_module"), json!(module)),
-            (of_chain("entry_point"), json!(entry_point)),
+            (contract_key("attestation_center"), json!(contract)),
+            (contract_key("obls"), json!(obls)),
+            (contract_key("hook"), json!(hook)),
+            (contract_key("validator_module"), json!(module)),
+            (contract_key("entry_point"), json!(entry_point)),
         ];
         let schedule = SlotSchedule { genesis_seconds: genesis, slot_seconds: slot_seconds.into() };
         Ok(Self {
@@ -308,7 +321,7 @@ impl Announcement {
             routine_call(rpc, self.contract, &AttestationCenter::announcedAtCall {}, block),
         );
         let text = text.map_err(|cause| Reader { rpc, contract: self.contract, block }.explain(cause))?;
-        let announced_at = reads::if_supported(announced_at).map_err(unanswered)?.map(|time| time.saturating_to());
+        let announced_at = reads::if_supported(announced_at).map_err(endpoint_error)?.map(|time| time.saturating_to());
         Ok(Self { text: Some(text), announced_at, ..self.clone() })
     }
 
@@ -349,10 +362,9 @@ impl Announcement {
 
     /// The text whose guarded values apply. The first one needs no notice.
     fn guarded_text(&self) -> &str {
-        let first = self
-            .notice
-            .filter(|it| it.settled != Settled::Unknown)
-            .and_then(|_| self.texts().into_iter().find(|text| !text.entry.text.is_empty()));
+        let has_known_notice = self.notice.is_some_and(|notice| notice.settled != Settled::Unknown);
+        let first =
+            if has_known_notice { self.texts().into_iter().find(|text| !text.entry.text.is_empty()) } else { None };
         let settled = self.settled().filter(|text| !text.entry.text.is_empty());
         settled.or(first).map_or(self.text(), |text| &text.entry.text)
     }
@@ -368,7 +380,7 @@ impl Announcement {
         lacks_text || self.notice.is_some_and(|notice| notice.settled == Settled::Unknown)
     }
 
-    /// What identifies the network in a stored file: the chain, the AttestationCenter and its genesis time.
+    /// The network's identity in stored files: the chain, the AttestationCenter and its genesis time.
     fn network(&self) -> (u64, Address, u64) {
         (self.chain, self.contract, self.schedule.genesis_seconds)
     }
@@ -383,25 +395,30 @@ impl Announcement {
 
     /// The announced values that apply.
     fn announced(&self) -> Result<Layers, ConfigError> {
-        let (mut layers, mut current, mut settled) = (Layers::new(), Layers::new(), Layers::new());
+        let mut layers = Layers::new();
         for (edition, from) in past::editions(&self.texts()).iter() {
             if let Some(from) = from {
                 layers.suggest(self.contract, &format!("network.{}", EditionStarts::key(edition)), json!(from))?;
             }
         }
+        let mut current = Layers::new();
         current.announced(self.contract, self.text())?;
         // A chain that is new to the network has no earlier lag.
         let is_replaced = |key: &str| is_guarded(key, self.chain) && !key.ends_with(".pin_lag_seconds");
         current.drop_announced(is_replaced);
+        let mut settled = Layers::new();
         settled.announced(self.contract, self.guarded_text())?.drop_announced(|key| !is_guarded(key, self.chain));
         layers.suggest_all(self.contract, &settled)?.suggest_all(self.contract, &current)?;
-        layers.drop_announced(|key| self.foreign_registry.is_some() && key == self.registry_key());
+        if self.foreign_registry.is_some() {
+            layers.drop_announced(|key| key == self.registry_key());
+        }
         Ok(layers)
     }
 
     /// The editions and changes for a node with these rules.
     fn rules_for(&self, network: &NetworkConfig) -> (Later, Changes) {
-        Timeline::new(network, &self.texts()).rules(self.notice.filter(|_| !self.is_for_report))
+        let notice = if self.is_for_report { None } else { self.notice };
+        Timeline::new(network, &self.texts()).rules(notice)
     }
 
     /// Makes the announced editions and changes apply to all clones of `network`. Without a good text, they keep what
@@ -429,10 +446,11 @@ impl Announcement {
 
     #[cfg(not(target_family = "wasm"))]
     fn adopt_route(&self, network: &NetworkConfig) {
-        let (known, extensions) = (announced_route(&network.adopted), self.extensions(self.text()));
+        let previous = announced_route(&network.adopted);
+        let extensions = self.extensions(self.text());
         let is_good = self.text.is_some() && extensions.check_builders(self.chain).is_ok();
-        let route = if is_good { extensions.submission } else { known.clone().unwrap_or_default() };
-        if known.unwrap_or_default() != route {
+        let route = if is_good { extensions.submission } else { previous.clone().unwrap_or_default() };
+        if previous.unwrap_or_default() != route {
             tracing::info!(route = %json!(route), "the network announces a route, for submitters without their own");
         }
         adopt_route(&network.adopted, route);
@@ -484,8 +502,10 @@ impl Announcement {
     /// # Errors
     /// When the announcement is not a valid configuration, or contains a node-specific value.
     pub fn lay(&self, layers: &mut Layers) -> Result<(), ConfigError> {
-        let broken = || ConfigError::Announcement(self.broken.clone().unwrap_or_default());
-        self.text.as_ref().filter(|text| !text.is_empty() || self.broken.is_none()).ok_or_else(broken)?;
+        let has_usable_text = self.text.as_ref().is_some_and(|text| !text.is_empty() || self.broken.is_none());
+        if !has_usable_text {
+            return Err(ConfigError::Announcement(self.broken.clone().unwrap_or_default()));
+        }
         if !layers.has(&self.registry_key()) {
             if self.lacks_history() && !self.is_for_report {
                 return Err(ConfigError::Announcement(NO_HISTORY.to_owned()));
@@ -520,21 +540,27 @@ pub fn beyond_defaults(network: &NetworkConfig, target: &ChainConfig) -> Vec<Dif
         "slot_seconds": network.slot_seconds, "aggregator": network.aggregator,
     });
     let default = serde_json::from_value::<NetworkConfig>(bare).and_then(serde_json::to_value).unwrap_or_default();
-    // By default, the later rules are not set.
-    let usual = |name: &String| default.get(name).cloned().unwrap_or_default();
-    let rules = found.as_object().into_iter().flatten();
-    let rules = rules.map(|(name, found)| (format!("network.{name}"), found.clone(), usual(name)));
-    let lag = (
+    let mut differences = Vec::new();
+    let mut compare = |key: String, found: Value, told: Value| {
+        if found != told {
+            differences.push(Difference { key, found, told });
+        }
+    };
+    for (name, value) in found.as_object().into_iter().flatten() {
+        // By default, the later rules are not set.
+        compare(format!("network.{name}"), value.clone(), default.get(name).cloned().unwrap_or_default());
+    }
+    let default_lag = ChainConfig::new(Vec::new()).pin_lag_seconds;
+    compare(
         format!("chains.{}.pin_lag_seconds", network.target_chain),
         json!(target.pin_lag_seconds),
-        json!(ChainConfig::new(Vec::new()).pin_lag_seconds),
+        json!(default_lag),
     );
-    let beyond = rules.chain([lag]).filter(|(_, found, default)| found != default);
-    beyond.map(|(key, found, default_value)| Difference { key, found, told: default_value }).collect()
+    differences
 }
 
-/// The chain id is the value being queried, so an error that mentions one would mislead.
-fn unanswered(error: RpcError) -> AnnouncementError {
+/// Converts an endpoint's failure. The chain id may still be unknown, so a transport error must not mention one.
+fn endpoint_error(error: RpcError) -> AnnouncementError {
     AnnouncementError::Node(match error {
         RpcError::Transport { urls, cause, .. } => format!("{urls} does not answer: {cause}"),
         error => error.to_string(),
@@ -551,8 +577,9 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     async fn announced_at(&self) -> Result<Option<u64>, AnnouncementError> {
-        let time = reads::optional(self.rpc, self.contract, AttestationCenter::announcedAtCall {}, self.block).await;
-        Ok(time.map_err(unanswered)?.map(|time| time.saturating_to()))
+        let time =
+            reads::call_if_supported(self.rpc, self.contract, AttestationCenter::announcedAtCall {}, self.block).await;
+        Ok(time.map_err(endpoint_error)?.map(|time| time.saturating_to()))
     }
 
     async fn read<C: SolCall>(&self, call: C) -> Result<C::Return, AnnouncementError> {
@@ -565,7 +592,7 @@ impl Reader<'_> {
             cause @ (RpcError::Reverted(_) | RpcError::Shape { .. }) => {
                 AnnouncementError::Contract { address: self.contract, chain: self.rpc.chain(), cause }
             }
-            cause => unanswered(cause),
+            cause => endpoint_error(cause),
         }
     }
 }

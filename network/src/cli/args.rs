@@ -303,8 +303,8 @@ fn power(text: &str) -> Result<(Address, U96), String> {
 /// alloy alone would read an empty text, such as an unset variable, as zero.
 fn integer<T: std::str::FromStr>(text: &str) -> Result<T, String> {
     let is_decimal = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    text.parse()
-        .ok()
-        .filter(|_| is_decimal)
-        .ok_or_else(|| "write a whole number that the contract can store".to_owned())
+    match text.parse() {
+        Ok(number) if is_decimal => Ok(number),
+        _ => Err("write a whole number that the contract can store".to_owned()),
+    }
 }

@@ -19,8 +19,9 @@ use serde_json::json;
 pub use args::Cli;
 use args::{Command, Common, Delivery, Fund, Sending};
 
-/// The name and content of the file that lets editors check a network file.
-const SCHEMA: (&str, &str) = ("network.schema.json", include_str!("../../../docs/schemas/network.schema.json"));
+/// The JSON schema with which editors check a network file, and the name of its copy beside that file.
+const SCHEMA: &str = include_str!("../../../docs/schemas/network.schema.json");
+const SCHEMA_FILE: &str = "network.schema.json";
 
 pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
     read_contract_variable(&mut common, &command)?;
@@ -128,7 +129,8 @@ async fn found(common: &Common, arguments: args::Found) -> anyhow::Result<()> {
         arguments;
     let delivery = Delivery { key: Some(key), password_file, yes, ..Delivery::default() };
     let key = session::load_key(&delivery)?;
-    let (founder, url) = (key.as_ref().map(|key| key.address()).unwrap_or_default(), common.node_url()?);
+    let founder = key.as_ref().map(|key| key.address()).unwrap_or_default();
+    let url = common.node_url()?;
     let nodes = Arc::new(FirstNodes::open(&directory)?);
     if !common.file().exists() {
         let preset = common.read(|planner| Ok(preset_of(planner))).await?;
@@ -138,22 +140,35 @@ async fn found(common: &Common, arguments: args::Found) -> anyhow::Result<()> {
             common.file().display(),
             nodes.submitter
         );
-        let (name, bootstrap) = (name.clone().unwrap_or("ditto".into()), bootstrap.iter().cloned().collect());
-        let new = args::Init { preset, name, founder, aggregator: nodes.submitter, bootstrap, succeeds: None };
+        let new = args::Init {
+            preset,
+            name: name.clone().unwrap_or("ditto".into()),
+            founder,
+            aggregator: nodes.submitter,
+            bootstrap: bootstrap.iter().cloned().collect(),
+            succeeds: None,
+        };
         eprintln!(
             "Wrote {}. To change it before anything is sent, answer no and repeat this.",
             init(common, new).await?
         );
     }
-    let (spec, file) = (common.spec()?, common.file().display());
+    let spec = common.spec()?;
+    let file = common.file().display();
     ensure!(spec.founder == founder, "{file} has the founder {}; give its `--key`, or another `--file`", spec.founder);
-    let is_announced = |address| spec.p2p.bootstrap.iter().flatten().any(|known| *known == address);
+    let is_announced = |address| spec.p2p.bootstrap.iter().flatten().any(|announced| *announced == address);
     ensure!(
         name.is_none_or(|name| name == spec.network.name) && bootstrap.is_none_or(is_announced),
         "{file} has another `--name` or `--bootstrap`; edit it, or name another `--file`"
     );
-    let (planned, wanted, artifact) = (nodes.clone(), spec.clone(), prerequisites.entry_point_artifact);
-    common.deliver_with(key, &delivery, move |planner, _| planned.plan(planner, &wanted, &artifact, gas_money)).await?;
+    let build = {
+        let nodes = nodes.clone();
+        let spec = spec.clone();
+        move |planner: &mut ditto_network::Planner, _| {
+            nodes.plan(planner, &spec, &prerequisites.entry_point_artifact, gas_money)
+        }
+    };
+    common.deliver_with(key, &delivery, build).await?;
     nodes.configure(&spec, url)?;
     let directory = directory.display();
     eprintln!(
@@ -165,7 +180,8 @@ async fn found(common: &Common, arguments: args::Found) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// A variable that was exported for a node must not redirect the transactions for a file's network.
+/// Reads DITTO_CONTRACT_ADDR, for `check` or if there is no file. A variable that was exported for a node must not
+/// redirect the transactions for a file's network.
 fn read_contract_variable(common: &mut Common, command: &Command) -> anyhow::Result<()> {
     if let Ok(text) = std::env::var("DITTO_CONTRACT_ADDR")
         && common.contract_addr.is_none()
@@ -192,8 +208,8 @@ async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<String> 
         }
     });
     let text = text.await?;
-    let written = std::fs::write(common.file().with_file_name(SCHEMA.0), SCHEMA.1)
-        .and_then(|()| write!(std::fs::File::create_new(common.file())?, "#:schema ./{}\n{text}", SCHEMA.0));
+    let written = std::fs::write(common.file().with_file_name(SCHEMA_FILE), SCHEMA)
+        .and_then(|()| write!(std::fs::File::create_new(common.file())?, "#:schema ./{SCHEMA_FILE}\n{text}"));
     written.map_err(|error| anyhow!("cannot write {path}: {error}"))?;
     Ok(path.to_string())
 }
@@ -239,7 +255,8 @@ async fn set_jailed(common: &Common, command: Sending<args::Operator>, jailed: b
 }
 
 async fn fund(common: &Common, kind: Kind, command: Sending<args::Ether>) -> anyhow::Result<()> {
-    let (find, wei) = (common.finder(), command.arguments.wei);
+    let find = common.finder();
+    let wei = command.arguments.wei;
     common
         .deliver(&command.delivery, move |planner, key| {
             find(planner).and_then(|network| govern::fund(planner, &network, kind, key, wei))

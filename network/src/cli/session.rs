@@ -38,7 +38,8 @@ impl Common {
 
     /// Returns a function that finds the network of `--contract-addr`, or else that of the file.
     pub fn finder(&self) -> impl FnOnce(&mut Planner) -> Result<Deployment> + Send + use<> {
-        let (center, file) = (self.contract_addr, self.file().to_owned());
+        let center = self.contract_addr;
+        let file = self.file().to_owned();
         move |planner| match center {
             Some(center) => Deployment::find(planner, center),
             None => Deployment::of(planner, &spec_file::load(&file)?),
@@ -55,7 +56,9 @@ impl Common {
         read: impl FnOnce(&mut Planner) -> Result<T> + Send + 'static,
     ) -> anyhow::Result<T> {
         let (value, plan) = Planner::run(&self.connect().await?, read).await?;
-        plan.notes.iter().for_each(|note| eprintln!("note: {note}"));
+        for note in &plan.notes {
+            eprintln!("note: {note}");
+        }
         Ok(value)
     }
 
@@ -70,18 +73,22 @@ impl Common {
     /// Compares the chain with the file, if one describes this network. Only a file that the user has named makes a
     /// difference a failure.
     pub async fn drift(&self) -> anyhow::Result<Vec<Finding>> {
-        let (mut findings, name) = (Findings::default(), self.file().display().to_string());
+        let mut findings = Findings::default();
+        let name = self.file().display().to_string();
         let Ok(spec) = self.spec() else { return Ok(Vec::new()) };
         let plan = move |planner: &mut Planner| setup::plan(planner, &spec, std::path::Path::new(""));
         let detail = match Planner::run(&self.connect().await?, plan).await {
             Ok(((), plan)) => plan.steps.iter().map(|step| step.what.as_str()).collect::<Vec<_>>().join("; "),
             Err(error) => error.to_string(),
         };
-        let (differs, fix) = (format!("it differs from the chain: {detail}"), "see `ditto-network plan`");
-        match (detail.is_empty(), &self.file) {
-            (true, _) => findings.ok("file", name, "it matches the chain"),
-            (false, Some(_)) => findings.fail("file", name, differs, fix),
-            (false, None) => findings.warn("file", name, differs, fix),
+        let differs = format!("it differs from the chain: {detail}");
+        let fix = "see `ditto-network plan`";
+        if detail.is_empty() {
+            findings.ok("file", name, "it matches the chain");
+        } else if self.file.is_some() {
+            findings.fail("file", name, differs, fix);
+        } else {
+            findings.warn("file", name, differs, fix);
         }
         Ok(findings.list())
     }
@@ -119,28 +126,29 @@ impl Common {
             None => None,
         };
         let address = wallet.as_ref().map(Wallet::address);
-        let (more, plan) = Planner::run(&endpoints, move |planner| build(planner, address)).await?;
+        let (extra_fields, plan) = Planner::run(&endpoints, move |planner| build(planner, address)).await?;
         if self.json {
             eprint!("{plan}")
         } else {
             print!("{plan}")
         }
 
-        let (mut hashes, mut files) = (Vec::new(), Vec::new());
+        let mut hashes = Vec::new();
+        let mut files = Vec::new();
         if !delivery.dry_run {
-            let (own, others) = address.map_or_else(|| (Vec::new(), plan.steps.clone()), |address| plan.split(address));
-            match (&delivery.safe_file, others.first()) {
-                (Some(path), _) => files = safe_files::write(&others, path)?,
-                (None, Some(step)) => {
-                    let sender = step.sender.map_or_else(|| "anybody".to_owned(), |sender| format!("only {sender}"));
-                    bail!(
-                        "nothing was sent: {sender} can {}; give such a `--key`, or a `--safe-file` to write",
-                        step.what
-                    );
-                }
-                (None, None) => {}
+            let (own, others) = match address {
+                Some(address) => plan.split(address),
+                None => (Vec::new(), plan.steps.clone()),
+            };
+            if let Some(path) = &delivery.safe_file {
+                files = safe_files::write(&others, path)?;
+            } else if let Some(step) = others.first() {
+                let sender = step.sender.map_or_else(|| "anybody".to_owned(), |sender| format!("only {sender}"));
+                bail!("nothing was sent: {sender} can {}; give such a `--key`, or a `--safe-file` to write", step.what);
             }
-            if let Some(mut wallet) = wallet.filter(|_| !own.is_empty()) {
+            if let Some(mut wallet) = wallet
+                && !own.is_empty()
+            {
                 wallet.check_funds(&own).await?;
                 ensure!(delivery.yes || confirm(own.len())?, "nothing was sent");
                 for (number, step) in (1..).zip(&own) {
@@ -158,7 +166,7 @@ impl Common {
         if self.json {
             let mut output =
                 json!({ "steps": plan.steps, "notes": plan.notes, "transactions": hashes, "safe_files": files });
-            for (name, value) in json!(more).as_object().into_iter().flatten() {
+            for (name, value) in json!(extra_fields).as_object().into_iter().flatten() {
                 output[name] = value.clone();
             }
             println!("{output:#}");

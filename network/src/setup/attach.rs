@@ -16,7 +16,7 @@ use crate::spec::{Spec, Stakers};
 
 /// Plans the file's `[rewards]` and `[challenges]` for this InternalTaskHandler.
 pub fn incentives(planner: &mut Planner, spec: &Spec, handler: Address) -> Result<()> {
-    let setup = &mut Setup { planner, spec, layout: spec.layout().around(Kind::Handler, handler) };
+    let setup = &mut Setup { planner, spec, layout: spec.layout().with_existing(Kind::Handler, handler) };
     incentives::rewards(setup)?;
     incentives::challenges(setup)
 }
@@ -54,7 +54,7 @@ pub fn quorum_slashing(planner: &mut Planner, avs: Address, obls: Address, settl
 fn around_avs<'a, S>(planner: &'a mut Planner, address: Address, spec: &'a S) -> Result<Setup<'a, S>> {
     let chain = planner.target_chain();
     let owner = planner.owner(Contract { kind: Kind::Avs, chain, address })?;
-    let layout = Layout::new(owner, &address.to_string(), chain, Some(chain)).around(Kind::Avs, address);
+    let layout = Layout::new(owner, &address.to_string(), chain, Some(chain)).with_existing(Kind::Avs, address);
     let mut setup = Setup { planner, spec, layout };
     setup.deploy_shared(Kind::L1Deployer)?;
     Ok(setup)

@@ -17,21 +17,29 @@ pub const NO_OPERATORS: &str = "there is no operator set yet; once operators hav
                                 which also sets `sets.settle_seconds`";
 
 pub fn plan(setup: &mut Setup) -> Result<()> {
-    let (spec, at) = (setup.spec, setup.layout.contracts());
+    let spec = setup.spec;
+    let addresses = setup.layout.contracts();
     for kind in [Kind::Deployer, Kind::AccountFactory, Kind::Curators] {
         setup.deploy_shared(kind)?;
     }
-    let (owner, grace) = (setup.governance(Kind::Obls)?, u64::from(spec.sets.grace_seconds));
+    let owner = setup.governance(Kind::Obls)?;
+    let grace = u64::from(spec.sets.grace_seconds);
     let obls = setup.deploy(Kind::Obls, (owner, grace).abi_encode_params(), &[])?;
     if spec.predecessor.is_none() {
         setup.deploy(Kind::Registry, Vec::new(), &[])?;
     }
-    setup.deploy(Kind::Module, at.hook.abi_encode(), &[])?;
-    setup.deploy(Kind::Hook, (ENTRY_POINT, at.attestation_center, at.validator_module).abi_encode_params(), &[])?;
-    let (genesis, slot) = (spec.network.genesis_seconds, spec.network.slot_seconds);
+    setup.deploy(Kind::Module, addresses.hook.abi_encode(), &[])?;
+    setup.deploy(
+        Kind::Hook,
+        (ENTRY_POINT, addresses.attestation_center, addresses.validator_module).abi_encode_params(),
+        &[],
+    )?;
+    let genesis = spec.network.genesis_seconds;
+    let slot = spec.network.slot_seconds;
     let center = setup.deploy(
         Kind::Center,
-        (owner, at.obls, at.hook, ENTRY_POINT, genesis, slot, spec.aggregator_deadline_seconds).abi_encode_params(),
+        (owner, addresses.obls, addresses.hook, ENTRY_POINT, genesis, slot, spec.aggregator_deadline_seconds)
+            .abi_encode_params(),
         &[
             ("genesis", "network.genesis_seconds"),
             ("slotSeconds", "network.slot_seconds"),
@@ -47,7 +55,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
         planner.call("let governance assign voting power", obls, OBLS::setPowerSourceCall { powerSource_: owner })?;
     }
     let setter = OBLS::setGraceSecondsCall { graceSeconds_: grace };
-    planner.set_delayed(owner, "sets.grace_seconds", obls, (OBLS::graceSecondsCall {}, grace), setter)?;
+    planner.set_delayed(owner, "sets.grace_seconds", obls, OBLS::graceSecondsCall {}, grace, setter)?;
     if let Some(gas) = &spec.gas_terms {
         let terms = AttestationCenter::GasTerms {
             reserveBase: gas.reserve_base,
@@ -64,19 +72,21 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     for (id, definition) in &spec.task_definitions {
         task_definition(setup, *id, definition)?;
     }
-    settling(setup)
+    set_settling_time(setup)
 }
 
 /// Sets the settling time only after the first set, which would otherwise wait although no account depends on it.
-pub fn settling(setup: &mut Setup) -> Result<()> {
-    let (planner, obls) = (&mut *setup.planner, setup.layout.contract(Kind::Obls));
+pub fn set_settling_time(setup: &mut Setup) -> Result<()> {
+    let planner = &mut *setup.planner;
+    let obls = setup.layout.contract(Kind::Obls);
     if planner.read(obls, OBLS::currentSetIdCall {})? == 0 {
         planner.note(NO_OPERATORS);
         return Ok(());
     }
-    let (owner, seconds) = (planner.owner(obls)?, u64::from(setup.spec.sets.settle_seconds));
+    let owner = planner.owner(obls)?;
+    let seconds = u64::from(setup.spec.sets.settle_seconds);
     let setter = OBLS::setSettleSecondsCall { settleSeconds_: seconds };
-    planner.set_delayed(owner, "sets.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)
+    planner.set_delayed(owner, "sets.settle_seconds", obls, OBLS::settleSecondsCall {}, seconds, setter)
 }
 
 pub(super) fn definition(wanted: &TaskDefinition) -> AttestationCenter::TaskDefinition {
@@ -93,9 +103,12 @@ pub(super) fn definition(wanted: &TaskDefinition) -> AttestationCenter::TaskDefi
 }
 
 fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Result<()> {
-    let (planner, center) = (&mut *setup.planner, setup.layout.contract(Kind::Center));
+    let planner = &mut *setup.planner;
+    let center = setup.layout.contract(Kind::Center);
     let definition = definition(wanted);
-    if let Some(warning) = crate::spec::small_committee(wanted.max_attesters).filter(|_| wanted.active) {
+    if wanted.active
+        && let Some(warning) = crate::spec::small_committee(wanted.max_attesters)
+    {
         planner.note(format!("`task_definitions.{id}`: {warning}"));
     }
     let is_current = planner.read(center, AttestationCenter::taskDefinitionCall { id })? == definition;

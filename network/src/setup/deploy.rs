@@ -30,8 +30,10 @@ impl<S> Setup<'_, S> {
     /// Deploys through the NetworkDeployer. `fixed` pairs each immutable constructor parameter with its key in the
     /// file, so that a later edit is refused instead of ignored.
     pub fn deploy(&mut self, kind: Kind, arguments: Vec<u8>, fixed: &[(&str, &str)]) -> Result<Contract> {
-        let (contract, deployer) = (self.layout.contract(kind), self.layout.contract(kind.deployer()));
-        let (name, code) = (kind.name(), kind.artifact().bytecode.clone());
+        let contract = self.layout.contract(kind);
+        let deployer = self.layout.contract(kind.deployer());
+        let name = kind.name();
+        let code = kind.artifact().bytecode.clone();
         if !self.planner.exists(contract)? {
             let shown = decode::creation(kind, &arguments);
             let deployed_name = self.layout.deployed_name(kind);
@@ -49,7 +51,7 @@ impl<S> Setup<'_, S> {
             return Ok(contract);
         }
         let replace =
-            Revisions::default().of(kind).map(|(key, _)| format!(", or raise `{key}` to replace the contract"));
+            Revisions::default().get(kind).map(|(key, _)| format!(", or raise `{key}` to replace the contract"));
         for (parameter, key) in fixed {
             let deployed = argument(kind, &record.arguments, parameter)?;
             let unchanged = deployed == argument(kind, &arguments, parameter)?;
@@ -66,8 +68,8 @@ impl<S> Setup<'_, S> {
 
     /// A constructor argument of a deployed contract; `None` if it does not have this release's code.
     pub fn deployed_argument(&mut self, kind: Kind, parameter: &str) -> Result<Option<DynSolValue>> {
-        let question = NetworkDeployer::recordOfCall { deployed: self.layout.address(kind) };
-        let record = self.planner.read(self.layout.contract(kind.deployer()), question)?;
+        let getter = NetworkDeployer::recordOfCall { deployed: self.layout.address(kind) };
+        let record = self.planner.read(self.layout.contract(kind.deployer()), getter)?;
         if record.codeHash != keccak256(&kind.artifact().bytecode) {
             return Ok(None);
         }
@@ -88,7 +90,7 @@ impl<S> Setup<'_, S> {
     }
 
     /// Warns if a table was removed from the file, because that does not undo a deployment.
-    pub fn absent(&mut self, table: &str, kind: Kind) -> Result<()> {
+    pub fn warn_if_deployed(&mut self, table: &str, kind: Kind) -> Result<()> {
         if self.planner.exists(self.layout.contract(kind))? {
             self.planner.note(format!(
                 "the file has no [{table}], but {} stays in service with its last settings",

@@ -19,7 +19,7 @@ pub const HONEST_PENALTIES: &str = "the optional penalties can hit honest operat
     and the contract also counts approving another rank's version of an operation as dissent";
 
 pub fn rewards(setup: &mut Setup) -> Result<()> {
-    let Some(spec) = &setup.spec.rewards else { return setup.absent("rewards", Kind::Rewards) };
+    let Some(spec) = &setup.spec.rewards else { return setup.warn_if_deployed("rewards", Kind::Rewards) };
     let [obls, handler, center] = [Kind::Obls, Kind::Handler, Kind::Center].map(|kind| setup.layout.contract(kind));
     let owner = setup.governance(Kind::Rewards)?;
     let rewards = setup.deploy(
@@ -29,7 +29,8 @@ pub fn rewards(setup: &mut Setup) -> Result<()> {
     )?;
 
     let planner = &mut *setup.planner;
-    let (id, rates) = (setup.spec.network.task_definition, encode(&spec.rates));
+    let id = setup.spec.network.task_definition;
+    let rates = encode(&spec.rates);
     // The rates record the number of seats, so they must be set again when it changes.
     let seats = planner.read(center, AttestationCenter::taskDefinitionCall { id })?.maxAttesters;
     let latest = planner.read(rewards, Rewards::ratesOfCall { taskDefinitionId: id, epoch: u64::MAX })?;
@@ -71,7 +72,8 @@ fn set_rates(planner: &mut Planner, rewards: Contract, key: &str, id: u16, rates
 pub fn service_fee(setup: &mut Setup) -> Result<()> {
     let Some(gas) = setup.spec.service_fee() else { return Ok(()) };
     let [hook, center, rewards] = [Kind::Hook, Kind::Center, Kind::Rewards].map(|kind| setup.layout.contract(kind));
-    let (planner, recipient) = (&mut *setup.planner, rewards.address);
+    let planner = &mut *setup.planner;
+    let recipient = rewards.address;
     let Some(fee) = planner.try_read(hook, DittoHook::serviceFeeCall {})? else {
         let is_wanted = setup.spec.service_fee_gas.is_some_and(|gas| gas > 0);
         require!(!is_wanted, "service_fee_gas", "this network's contracts are from an earlier release, and have none");
@@ -88,10 +90,11 @@ pub fn service_fee(setup: &mut Setup) -> Result<()> {
 }
 
 pub fn challenges(setup: &mut Setup) -> Result<()> {
-    let Some(spec) = &setup.spec.challenges else { return setup.absent("challenges", Kind::Challenges) };
+    let Some(spec) = &setup.spec.challenges else { return setup.warn_if_deployed("challenges", Kind::Challenges) };
     let [obls, handler, center] = [Kind::Obls, Kind::Handler, Kind::Center].map(|kind| setup.layout.contract(kind));
     let owner = setup.governance(Kind::Challenges)?;
-    let (challengeable, refusable) = (spec.challengeable_seconds, spec.refusable_seconds);
+    let challengeable = spec.challengeable_seconds;
+    let refusable = spec.refusable_seconds;
     let manager = setup.deploy(
         Kind::Challenges,
         (owner, center.address, handler.address, challengeable, refusable, wad(spec.slash_bps), spec.bounty_wei)
@@ -125,18 +128,19 @@ pub fn challenges(setup: &mut Setup) -> Result<()> {
     {
         planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
     }
-    let (owner, setter) =
-        (planner.owner(obls)?, InternalTaskHandler::setChallengesCall { challenges_: manager.address });
-    planner.set_delayed(owner, "challenges", handler, (InternalTaskHandler::challengesCall {}, manager.address), setter)
+    let owner = planner.owner(obls)?;
+    let setter = InternalTaskHandler::setChallengesCall { challenges_: manager.address };
+    planner.set_delayed(owner, "challenges", handler, InternalTaskHandler::challengesCall {}, manager.address, setter)
 }
 
 pub fn stakers(setup: &mut Setup) -> Result<()> {
-    let Some(spec) = &setup.spec.stakers else { return setup.absent("stakers", Kind::StakerPayments) };
+    let Some(spec) = &setup.spec.stakers else { return setup.warn_if_deployed("stakers", Kind::StakerPayments) };
     pay_stakers(&mut Setup { planner: setup.planner, spec, layout: setup.layout })
 }
 
 pub fn pay_stakers(setup: &mut Setup<Stakers>) -> Result<()> {
-    let (spec, avs) = (setup.spec, setup.layout.contract(Kind::Avs));
+    let spec = setup.spec;
+    let avs = setup.layout.contract(Kind::Avs);
     let payments = setup.deploy(
         Kind::StakerPayments,
         (avs.address, spec.rewards_coordinator, spec.token, spec.payer, spec.units_per_ether).abi_encode_params(),

@@ -86,5 +86,5 @@ pub fn power(planner: &mut Planner, spec: &Spec, powers: &[(Address, U96)]) -> R
         )?;
     }
     govern::power(planner, &deployment, powers)?;
-    base::settling(&mut Setup { planner, spec, layout: spec.layout() })
+    base::set_settling_time(&mut Setup { planner, spec, layout: spec.layout() })
 }

@@ -82,15 +82,17 @@ pub fn check(planner: &mut Planner, spec: &Spec) -> Result<()> {
     }
 
     // The stake contracts store these addresses for ever, so having code is not enough.
-    let (chain, manager) = (stake.chain, stake.allocation_manager);
+    let chain = stake.chain;
+    let manager = stake.allocation_manager;
     let delay = EigenLayer::DEALLOCATION_DELAYCall {};
-    identify(planner, (chain, manager), "stake.allocation_manager", "AllocationManager", &delay)?;
+    identify(planner, chain, manager, "stake.allocation_manager", "AllocationManager", &delay)?;
     if let Some(warning) = timing::short_unbonding(timing::unbonding(planner, chain, manager)?) {
         planner.note(warning);
     }
     let delegation = identify(
         planner,
-        (chain, manager),
+        chain,
+        manager,
         "stake.allocation_manager",
         "AllocationManager",
         &EigenLayer::delegationCall {},
@@ -101,13 +103,14 @@ pub fn check(planner: &mut Planner, spec: &Spec) -> Result<()> {
         "use {delegation}, as the AllocationManager does"
     );
     let status = EigenLayer::avsOperatorStatusCall { avs: Address::ZERO, operator: Address::ZERO };
-    identify(planner, (chain, stake.avs_directory), "stake.avs_directory", "AVSDirectory", &status)?;
+    identify(planner, chain, stake.avs_directory, "stake.avs_directory", "AVSDirectory", &status)?;
     for strategy in stake.weights.keys().filter(|strategy| **strategy != BEACON_ETHER) {
-        identify(planner, (chain, *strategy), "stake.weights", "strategy", &EigenLayer::underlyingTokenCall {})?;
+        identify(planner, chain, *strategy, "stake.weights", "strategy", &EigenLayer::underlyingTokenCall {})?;
     }
     if let Some(stakers) = &spec.stakers {
-        let (key, interval) = ("stakers.rewards_coordinator", EigenLayer::CALCULATION_INTERVAL_SECONDSCall {});
-        identify(planner, (chain, stakers.rewards_coordinator), key, "RewardsCoordinator", &interval)?;
+        let key = "stakers.rewards_coordinator";
+        let interval = EigenLayer::CALCULATION_INTERVAL_SECONDSCall {};
+        identify(planner, chain, stakers.rewards_coordinator, key, "RewardsCoordinator", &interval)?;
     }
     Ok(())
 }
@@ -115,7 +118,8 @@ pub fn check(planner: &mut Planner, spec: &Spec) -> Result<()> {
 /// Calls a getter that this kind of EigenLayer contract has.
 fn identify<C: SolCall>(
     planner: &mut Planner,
-    (chain, address): (u64, Address),
+    chain: u64,
+    address: Address,
     key: &str,
     kind: &str,
     getter: &C,

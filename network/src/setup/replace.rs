@@ -15,7 +15,7 @@ pub fn check(setup: &mut Setup) -> Result<()> {
         (Kind::Rewards, spec.rewards.is_some()),
         (Kind::Challenges, spec.challenges.is_some()),
     ] {
-        let Some((key, number)) = spec.revisions.of(kind) else { continue };
+        let Some((key, number)) = spec.revisions.get(kind) else { continue };
         if !is_in_file {
             require!(number == 1, key, "the file has no table for the {}; remove this key", kind.name());
             continue;

@@ -34,12 +34,19 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
         unslashableShare: stake.unslashable_share_bps,
         permissionless: stake.permissionless,
     };
-    let (allocations, delegation, directory) =
-        (stake.allocation_manager, stake.delegation_manager, stake.avs_directory);
     let uri = stake.metadata_uri.clone();
     let avs = setup.deploy(
         Kind::Avs,
-        (owner, allocations, delegation, directory, obls.address, uri, stake.slashed_to, terms.clone())
+        (
+            owner,
+            stake.allocation_manager,
+            stake.delegation_manager,
+            stake.avs_directory,
+            obls.address,
+            uri,
+            stake.slashed_to,
+            terms.clone(),
+        )
             .abi_encode_params(),
         &[
             ("allocations", "stake.allocation_manager"),
@@ -85,11 +92,13 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     }
     // First, because a new power source needs notice once sets wait.
     planner.set("stake", obls, OBLS::setPowerSourceCall { powerSource_: powers })?;
-    let (owner, seconds) = (planner.owner(obls)?, u64::from(stake.settle_seconds));
+    let owner = planner.owner(obls)?;
+    let seconds = u64::from(stake.settle_seconds);
     let setter = OBLS::setSettleSecondsCall { settleSeconds_: seconds };
-    planner.set_delayed(owner, "stake.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)?;
-    let (owner, setter) = (planner.owner(avs)?, AvsGovernance::proposeSlasherCall { slasher_: slasher });
-    planner.set_delayed(owner, "slasher", avs, (AvsGovernance::slasherCall {}, slasher), setter)
+    planner.set_delayed(owner, "stake.settle_seconds", obls, OBLS::settleSecondsCall {}, seconds, setter)?;
+    let owner = planner.owner(avs)?;
+    let setter = AvsGovernance::proposeSlasherCall { slasher_: slasher };
+    planner.set_delayed(owner, "slasher", avs, AvsGovernance::slasherCall {}, slasher, setter)
 }
 
 /// EigenLayer only emits the URI, so a plan cannot tell whether a changed one has been sent.
@@ -117,11 +126,13 @@ fn target(spec: &Spec) -> Slasher::Target {
 
 /// Lets double signing on this chain slash the common stake.
 fn register_target(setup: &mut Setup, slasher: Contract, avs: Contract) -> Result<()> {
-    let (planner, target) = (&mut *setup.planner, target(setup.spec));
-    let known = planner.read(slasher, Slasher::targetsCall {})?;
-    let is_own =
-        |it: &&Slasher::Target| (it.chainId, it.attestationCenter) == (target.chainId, target.attestationCenter);
-    if let Some(&Slasher::Target { genesis, slotSeconds: seconds, .. }) = known.iter().find(is_own) {
+    let planner = &mut *setup.planner;
+    let target = target(setup.spec);
+    let registered = planner.read(slasher, Slasher::targetsCall {})?;
+    let is_own = |other: &&Slasher::Target| {
+        (other.chainId, other.attestationCenter) == (target.chainId, target.attestationCenter)
+    };
+    if let Some(&Slasher::Target { genesis, slotSeconds: seconds, .. }) = registered.iter().find(is_own) {
         require!(
             (genesis, seconds) == (target.genesis, target.slotSeconds),
             "network.genesis_seconds",
@@ -160,7 +171,8 @@ fn weights(planner: &mut Planner, avs: Contract, stake: &Stake) -> Result<()> {
         if !set_weight(planner, strategy, U88::ZERO)? {
             continue;
         }
-        let (owner, remove) = (planner.owner(avs)?, AvsGovernance::removeStrategyCall { strategy });
+        let owner = planner.owner(avs)?;
+        let remove = AvsGovernance::removeStrategyCall { strategy };
         if planner.attempt(owner, avs, &remove, 0)?.result.is_success() {
             planner.call("remove from `stake.weights`", avs, remove)?;
         } else {
@@ -192,7 +204,8 @@ pub fn activate(setup: &mut Setup) -> Result<()> {
     }
     let operators = planner.read(avs, AvsGovernance::operatorsCall {})?;
     let stakes = planner.read(avs, AvsGovernance::stakesOfCall { operators_: operators })?;
-    let (mut staked, mut total) = (U256::ZERO, U256::ZERO);
+    let mut staked = U256::ZERO;
+    let mut total = U256::ZERO;
     for member in operators::set_in_force(planner, obls)? {
         total += U256::from(member.power);
         if stakes.iter().any(|stake| stake.keyHash == keccak256(&member.key) && !stake.power.is_zero()) {

@@ -13,7 +13,7 @@ use crate::spec::ExecutionTerms;
 use crate::units::date;
 
 pub fn plan(setup: &mut Setup) -> Result<()> {
-    let Some(vaults) = &setup.spec.vaults else { return setup.absent("vaults", Kind::DittoEntryPoint) };
+    let Some(vaults) = &setup.spec.vaults else { return setup.warn_if_deployed("vaults", Kind::DittoEntryPoint) };
     check_revision(setup)?;
     let owner = setup.governance(Kind::Fees)?;
     let [obls, curators, registry] =

@@ -273,7 +273,9 @@ fn the_guide_leads_from_an_empty_chain_to_executions_on_rollups() {
     let optimism = [(address!("420000000000000000000000000000000000000F"), "0x650746a52880005f5260205ff3")];
     for (chain, contracts) in [(ARBITRUM, &arbitrum[..]), (10, &optimism[..])] {
         let founder = Founder::new(chain);
-        contracts.iter().for_each(|(at, code)| founder.chain.control("anvil_setCode", json!([at, code])));
+        for (at, code) in contracts.iter() {
+            founder.chain.control("anvil_setCode", json!([at, code]));
+        }
         founder.chain.control("evm_setBlockGasLimit", json!([U64::from(1_u64 << 50)]));
         let (transaction, gas, surplus) = execute_in_six_commands(&founder, 1_200);
         let (bytes, price) = (transaction.input().len() as u128, transaction.effective_gas_price.unwrap());

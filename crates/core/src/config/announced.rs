@@ -46,8 +46,9 @@ impl Layers {
         if text.len() > MAX_BYTES {
             return Err(wrong("announcement", format!("{} bytes; at most {MAX_BYTES} are allowed", text.len())));
         }
-        let (later, mut plain) = (Self::extensions(contract, text, is_later)?, Self::new());
-        plain.text(&source(contract), text)?;
+        let later = Self::extensions(contract, text, is_later_rule)?;
+        let mut plain = Self::new();
+        plain.text(&source_name(contract), text)?;
         if let Some(key) = plain.origins.keys().find(|key| !is_shared(key)) {
             let cause = if key.starts_with("addresses.") || key.starts_with("changes.") {
                 "write it with its full key on a line that begins with `#:`"
@@ -57,12 +58,12 @@ impl Layers {
             return Err(wrong(key, cause.to_owned()));
         }
         for (key, value) in later.values().chain(plain.values()) {
-            self.under(key, value.clone(), &origin)?;
+            self.set_if_absent(key, value.clone(), &origin)?;
         }
         Ok(self)
     }
 
-    /// The wanted keys of an announcement's lines that begin with [`LATER`].
+    /// Parses an announcement's lines that begin with [`LATER`], and keeps the `wanted` keys.
     pub(crate) fn extensions(
         contract: Address,
         text: &str,
@@ -71,21 +72,24 @@ impl Layers {
         // The other lines stay as empty ones, so that errors have the right line number.
         let lines = text.trim_start_matches('\u{feff}').lines();
         let lines: Vec<&str> = lines.map(|line| line.trim_start().strip_prefix(LATER).unwrap_or_default()).collect();
-        let (mut all, mut selected) = (Self::new(), Self::new());
-        all.text(&source(contract), &lines.join("\n"))?;
+        let mut all = Self::new();
+        all.text(&source_name(contract), &lines.join("\n"))?;
         let values = all.values().filter(|(key, _)| wanted(key));
+        let mut selected = Self::new();
         selected.certain(contract, values.map(|(key, value)| (key.clone(), value.clone())))?;
         Ok(selected)
     }
 
     /// Adds an announced value below all other sources.
     pub(crate) fn suggest(&mut self, contract: Address, key: &str, value: Value) -> Result<(), ConfigError> {
-        self.under(key, value, &Origin::Contract(contract))
+        self.set_if_absent(key, value, &Origin::Contract(contract))
     }
 
-    /// Adds all values of another source in that way.
+    /// As [`Self::suggest`], for all values of another source.
     pub(crate) fn suggest_all(&mut self, contract: Address, other: &Self) -> Result<&mut Self, ConfigError> {
-        other.values().try_for_each(|(key, value)| self.suggest(contract, key, value.clone()))?;
+        for (key, value) in other.values() {
+            self.suggest(contract, key, value.clone())?;
+        }
         Ok(self)
     }
 
@@ -126,12 +130,12 @@ fn remove(table: &mut Map<String, Value>, key: &str) {
 }
 
 /// The name of an announcement in syntax errors.
-fn source(contract: Address) -> PathBuf {
+fn source_name(contract: Address) -> PathBuf {
     if contract.is_zero() { "the announcement".into() } else { format!("the announcement of {contract}").into() }
 }
 
 /// Whether a key is that of a rule that was added after the first release.
-fn is_later(key: &str) -> bool {
+fn is_later_rule(key: &str) -> bool {
     key.strip_prefix("network.").is_some_and(|name| json!(Later::default()).get(name).is_some())
 }
 
@@ -164,15 +168,14 @@ impl Layers {
     /// Every value that this source sets differently from a configuration. `config` is a whole one, as JSON,
     /// including defaults.
     pub(crate) fn differing(&self, config: &Value) -> Vec<Difference> {
-        let differs = self.values().filter_map(|(key, announced)| {
+        let mut differences = Vec::new();
+        for (key, announced) in self.values() {
             let found = key.split('.').try_fold(config, |value, level| value.get(level)).unwrap_or(&Value::Null);
-            (!same(found, announced)).then(|| Difference {
-                key: key.clone(),
-                found: found.clone(),
-                told: announced.clone(),
-            })
-        });
-        differs.collect()
+            if !is_same(found, announced) {
+                differences.push(Difference { key: key.clone(), found: found.clone(), told: announced.clone() });
+            }
+        }
+        differences
     }
 }
 
@@ -191,19 +194,19 @@ impl Difference {
     /// node chooses for itself where it starts to read.
     #[must_use]
     pub fn keeps_apart(&self) -> bool {
-        !is_later(&self.key) && self.key != "registry_first_block"
+        !is_later_rule(&self.key) && self.key != "registry_first_block"
     }
 
     /// Whether the configuration leaves out a rule that is newer than the first release. Then the network's value
     /// applies.
     #[must_use]
     pub fn is_adopted(&self) -> bool {
-        self.found.is_null() && is_later(&self.key)
+        self.found.is_null() && is_later_rule(&self.key)
     }
 }
 
 /// Compares values; addresses may be written with or without a checksum.
-fn same(one: &Value, other: &Value) -> bool {
+fn is_same(one: &Value, other: &Value) -> bool {
     match (one, other) {
         (Value::String(one), Value::String(other)) if one.starts_with("0x") => one.eq_ignore_ascii_case(other),
         _ => one == other,

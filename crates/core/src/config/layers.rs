@@ -56,13 +56,13 @@ impl Layers {
     /// # Errors
     /// When it is not TOML.
     pub fn text(&mut self, path: &Path, text: &str) -> Result<&mut Self, ConfigError> {
-        let table: toml::Table = text.parse().map_err(|error| syntax(path, text, &error))?;
+        let table: toml::Table = text.parse().map_err(|error| syntax_error(path, text, &error))?;
         let mut lines = BTreeMap::new();
         if let Ok(spanned) = DeTable::parse(text) {
             key_lines("", spanned.get_ref(), text, &mut lines);
         }
         let path = path.to_owned();
-        self.table("", table, &|key| Origin::File { path: path.clone(), line: lines.get(key).copied() })?;
+        self.set_table("", table, &|key| Origin::File { path: path.clone(), line: lines.get(key).copied() })?;
         Ok(self)
     }
 
@@ -99,12 +99,12 @@ impl Layers {
                 continue;
             }
             let origin = Origin::Environment(name.clone());
-            let Some(key) = self.today(&key, &origin) else { continue };
+            let Some(key) = self.current_name(&key, &origin) else { continue };
             if self.origins.get(&key) == Some(&Origin::Flag) {
                 continue;
             }
             let text = value.into_string().map_err(|_| ConfigError::NotText { name })?;
-            self.leaf(&key, text, &origin)?;
+            self.set_text(&key, text, &origin)?;
         }
         Ok(self)
     }
@@ -115,17 +115,17 @@ impl Layers {
     /// When a key is invalid.
     pub fn overrides(&mut self, overrides: &[(String, String)]) -> Result<&mut Self, ConfigError> {
         for (key, text) in overrides {
-            self.leaf(key, text.clone(), &Origin::Flag)?;
+            self.set_text(key, text.clone(), &Origin::Flag)?;
         }
         Ok(self)
     }
 
     /// Sets one value that was given as text.
-    fn leaf(&mut self, key: &str, text: String, origin: &Origin) -> Result<(), ConfigError> {
-        let Some(key) = self.today(key, origin) else { return Ok(()) };
+    fn set_text(&mut self, key: &str, text: String, origin: &Origin) -> Result<(), ConfigError> {
+        let Some(key) = self.current_name(key, origin) else { return Ok(()) };
         match toml_value(&text) {
             None => self.set(&key, Value::String(text), origin)?,
-            Some(toml::Value::Table(table)) => self.table(&key, table, &|_| origin.clone())?,
+            Some(toml::Value::Table(table)) => self.set_table(&key, table, &|_| origin.clone())?,
             Some(value) => {
                 self.set(&key, to_json(value), origin)?;
                 self.ambiguous.insert(key, Ambiguous { text });
@@ -135,11 +135,11 @@ impl Layers {
     }
 
     /// The present name of a key. `None` if the source sets it by both names, because the present name then counts.
-    fn today(&mut self, key: &str, origin: &Origin) -> Option<String> {
-        let Some(now) = renamed::today(key) else { return Some(key.to_owned()) };
+    fn current_name(&mut self, key: &str, origin: &Origin) -> Option<String> {
+        let Some(now) = renamed::current_name(key) else { return Some(key.to_owned()) };
         self.old_names.push(format!("`{key}` ({origin}) is called `{now}` now; both names work"));
-        let both = self.origins.get(&now).is_some_and(|other| other.is_same_source(origin));
-        (!both).then_some(now)
+        let is_set_twice = self.origins.get(&now).is_some_and(|other| other.is_same_source(origin));
+        if is_set_twice { None } else { Some(now) }
     }
 
     /// Adds the defaults of the table `at` below all other sources, value by value. So a table without defaults of
@@ -149,20 +149,20 @@ impl Layers {
     /// When a key is invalid, which never happens for our own structs.
     pub fn defaults(&mut self, at: &str, defaults: &impl Serialize) -> Result<&mut Self, ConfigError> {
         // Numbers and names always serialize.
-        let mut open = vec![(at.to_owned(), serde_json::to_value(defaults).unwrap_or_default())];
-        while let Some((key, value)) = open.pop() {
+        let mut pending = vec![(at.to_owned(), serde_json::to_value(defaults).unwrap_or_default())];
+        while let Some((key, value)) = pending.pop() {
             match value {
                 Value::Object(table) => {
-                    open.extend(table.into_iter().map(|(name, value)| (format!("{key}.{name}"), value)))
+                    pending.extend(table.into_iter().map(|(name, value)| (format!("{key}.{name}"), value)))
                 }
-                value => self.under(&key, value, &Origin::Default)?,
+                value => self.set_if_absent(&key, value, &Origin::Default)?,
             }
         }
         Ok(self)
     }
 
     /// Sets a value unless another source has set it.
-    pub(crate) fn under(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
+    pub(crate) fn set_if_absent(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
         let mut at = &self.tree;
         let mut levels = key.split('.').peekable();
         while let Some(level) = levels.next() {
@@ -176,33 +176,35 @@ impl Layers {
         Ok(())
     }
 
-    fn table(&mut self, at: &str, table: toml::Table, origin: &dyn Fn(&str) -> Origin) -> Result<(), ConfigError> {
+    fn set_table(&mut self, at: &str, table: toml::Table, origin: &dyn Fn(&str) -> Origin) -> Result<(), ConfigError> {
         if table.is_empty() && !at.is_empty() {
-            return self.named(at, Value::Object(Map::new()), &origin(at));
+            return self.set_renamed(at, Value::Object(Map::new()), &origin(at));
         }
         for (name, value) in table {
             let key = if at.is_empty() { name } else { format!("{at}.{name}") };
             match value {
-                toml::Value::Table(table) => self.table(&key, table, origin)?,
-                value => self.named(&key, to_json(value), &origin(&key))?,
+                toml::Value::Table(table) => self.set_table(&key, table, origin)?,
+                value => self.set_renamed(&key, to_json(value), &origin(&key))?,
             }
         }
         Ok(())
     }
 
-    /// Sets a key by the name that its source uses.
-    fn named(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
-        self.today(key, origin).map_or(Ok(()), |key| self.set(&key, value, origin))
+    /// Sets a value under the current name of its key, for which the source may use an old one.
+    fn set_renamed(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
+        let Some(key) = self.current_name(key, origin) else { return Ok(()) };
+        self.set(&key, value, origin)
     }
 
     pub(crate) fn set(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
-        // Also for keys that are refused below.
+        // First, so that the errors below cannot show a private key either.
         exposed::typed(key);
-        note(&value);
+        register_secrets(&value);
         let mut levels: Vec<&str> = key.split('.').collect();
-        let Some(last) = levels.pop().filter(|last| !last.is_empty() && !levels.contains(&"")) else {
+        let last = levels.pop().unwrap_or_default();
+        if last.is_empty() || levels.contains(&"") {
             return Err(ConfigError::Malformed { key: key.to_owned(), origin: origin.clone() });
-        };
+        }
         let mut table = &mut self.tree;
         let mut walked = String::new();
         for level in levels {
@@ -215,8 +217,12 @@ impl Layers {
                 Value::Object(table) => table,
                 _ => {
                     let parent_origin = Box::new(self.origins.get(&walked).cloned().unwrap_or(Origin::Default));
-                    let (key, origin) = (key.to_owned(), origin.clone());
-                    return Err(ConfigError::NotATable { key, origin, parent: walked, parent_origin });
+                    return Err(ConfigError::NotATable {
+                        key: key.to_owned(),
+                        origin: origin.clone(),
+                        parent: walked,
+                        parent_origin,
+                    });
                 }
             };
         }
@@ -247,12 +253,12 @@ impl Layers {
 }
 
 /// Describes a syntax error in TOML without quoting the file.
-fn syntax(path: &Path, text: &str, error: &toml::de::Error) -> ConfigError {
+fn syntax_error(path: &Path, text: &str, error: &toml::de::Error) -> ConfigError {
     let at = error.span().map_or(0, |span| span.start.min(text.len()));
     let before = text.get(..at).unwrap_or_default();
     let (line, column) = position(before);
     let written = text.lines().nth(line - 1);
-    let remedy = written.and_then(remedy::of_line).map(|remedy| format!("; {remedy}")).unwrap_or_default();
+    let remedy = written.and_then(remedy::for_line).map(|remedy| format!("; {remedy}")).unwrap_or_default();
     ConfigError::Syntax {
         path: path.to_owned(),
         line,
@@ -283,12 +289,20 @@ fn key_lines(at: &str, table: &DeTable<'_>, text: &str, lines: &mut BTreeMap<Str
     }
 }
 
-/// Remembers private keys in unexpected places, so that no message shows them.
-fn note(value: &Value) {
+/// Registers text that looks like a private key, so that no message shows it.
+fn register_secrets(value: &Value) {
     match value {
         Value::String(text) => exposed::typed(text),
-        Value::Array(values) => values.iter().for_each(note),
-        Value::Object(table) => table.values().for_each(note),
+        Value::Array(values) => {
+            for value in values {
+                register_secrets(value);
+            }
+        }
+        Value::Object(table) => {
+            for value in table.values() {
+                register_secrets(value);
+            }
+        }
         _ => {}
     }
 }

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::Origin;
 
-/// In seconds since 1970, this is the year 5138; in milliseconds, 1973.
+/// Unix times from this on are taken for milliseconds. In seconds, this is the year 5138; in milliseconds, 1973.
 const MILLISECONDS: u64 = 100_000_000_000;
 /// A realm is the network's name plus nine characters, and has at most 64 bytes.
 const LONGEST_NAME: usize = 55;
@@ -55,7 +55,7 @@ pub(super) fn lint(tree: &Value, origins: &BTreeMap<String, Origin>) -> Vec<Lint
                 }
             }
             ["network", "name"] => {
-                if let Some(cause) = value.as_str().and_then(name) {
+                if let Some(cause) = value.as_str().and_then(lint_network_name) {
                     warn(cause);
                 }
             }
@@ -92,13 +92,15 @@ pub(crate) fn is_example_address(address: Address) -> bool {
     address.starts_with(&EXAMPLE)
 }
 
-fn name(name: &str) -> Option<String> {
+fn lint_network_name(name: &str) -> Option<String> {
     if name.trim() != name {
         return Some("there is white space around it, which counts: the network's other nodes have none".into());
     }
     let length = name.len();
-    (!(1..=LONGEST_NAME).contains(&length))
-        .then(|| format!("it has {length} bytes; a network's name has 1 to {LONGEST_NAME}"))
+    if !(1..=LONGEST_NAME).contains(&length) {
+        return Some(format!("it has {length} bytes; a network's name has 1 to {LONGEST_NAME}"));
+    }
+    None
 }
 
 fn is_placeholder(url: &str) -> bool {
@@ -118,12 +120,9 @@ fn addresses(value: &Value) -> Vec<&str> {
 /// Mixed case in an address is a checksum. An address in lower or upper case has none.
 fn has_typing_error(address: &str) -> bool {
     let digits = &address[2..];
-    let (mut small, mut large) = (false, false);
-    for c in digits.chars() {
-        small |= c.is_ascii_lowercase();
-        large |= c.is_ascii_uppercase();
-    }
-    small && large && Address::parse_checksummed(address, None).is_err()
+    let has_lower_case = digits.chars().any(|c| c.is_ascii_lowercase());
+    let has_upper_case = digits.chars().any(|c| c.is_ascii_uppercase());
+    has_lower_case && has_upper_case && Address::parse_checksummed(address, None).is_err()
 }
 
 #[cfg(test)]

@@ -11,45 +11,57 @@ use serde_json::Value;
 
 use super::{Lint, Origin};
 
-/// Key suffixes, each with its unit and the neighbouring units, which differ by a factor of a thousand.
-const UNITS: [(&str, &str, &str, &str); 3] =
-    [("_us", "µs", "ns", "ms"), ("_ms", "ms", "µs", "s"), ("_seconds", "s", "ms", "")];
+/// A unit of time, and its neighbours, which differ by a factor of a thousand.
+struct Unit {
+    /// The ending of the keys in this unit.
+    suffix: &'static str,
+    name: &'static str,
+    smaller: &'static str,
+    /// Empty if there is none.
+    larger: &'static str,
+}
+
+const UNITS: [Unit; 3] = [
+    Unit { suffix: "_us", name: "µs", smaller: "ns", larger: "ms" },
+    Unit { suffix: "_ms", name: "ms", smaller: "µs", larger: "s" },
+    Unit { suffix: "_seconds", name: "s", smaller: "ms", larger: "" },
+];
 /// A duration that differs from the default by this factor is unworkable.
 const MAX_FACTOR: u64 = 100;
 /// Wei per gas. Even the cheapest chains charge more, and a value meant as gwei is lower.
 const MIN_FEE: u64 = 100_000;
 
-/// Finds such values among those that this node's owner has set. `value` is the configuration that was read from `tree`.
+/// Finds unworkable values among those that this node's owner has set. `value` is the configuration that was read from
+/// `tree`.
 pub(super) fn lint<T: DeserializeOwned + Serialize>(
     tree: &Value,
     value: &T,
     origins: &BTreeMap<String, Origin>,
 ) -> Vec<Lint> {
-    let own = |origin: &Origin| matches!(origin, Origin::File { .. } | Origin::Environment(_) | Origin::Flag);
+    let is_set_locally =
+        |origin: &Origin| matches!(origin, Origin::File { .. } | Origin::Environment(_) | Origin::Flag);
     // The network decides on its own rules, and they are compared with its announcement.
     let is_rule = |key: &str| key.starts_with("network.") || key.ends_with(".pin_lag_seconds");
     let mut found = Vec::new();
-    for (key, origin) in origins.iter().filter(|(key, origin)| own(origin) && !is_rule(key)) {
+    for (key, origin) in origins.iter().filter(|(key, origin)| is_set_locally(origin) && !is_rule(key)) {
         let Some(given) = number(tree, key) else { continue };
         let cause = if key.ends_with("_wei") {
-            fee(key, given, value, || usual::<T>(tree, key))
+            lint_fee(key, given, value, || default_value::<T>(tree, key))
         } else {
             UNITS
                 .iter()
-                .find(|(end, ..)| key.ends_with(end))
-                .and_then(|unit| duration(key, given, usual::<T>(tree, key)?, unit))
+                .find(|unit| key.ends_with(unit.suffix))
+                .and_then(|unit| lint_duration(key, given, default_value::<T>(tree, key)?, unit))
         };
-        found.extend(cause.map(|cause| Lint { key: key.clone(), origin: origin.clone(), cause }));
+        if let Some(cause) = cause {
+            found.push(Lint { key: key.clone(), origin: origin.clone(), cause });
+        }
     }
     found
 }
 
-fn duration(
-    key: &str,
-    given: u64,
-    usual: u64,
-    (_, unit, smaller, larger): &(&str, &str, &str, &str),
-) -> Option<String> {
+fn lint_duration(key: &str, given: u64, usual: u64, unit: &Unit) -> Option<String> {
+    let Unit { name: unit, smaller, larger, .. } = unit;
     // Zero either disables the setting or is refused.
     let (word, meant, other) = if given != 0 && given < usual / MAX_FACTOR {
         ("short", given.saturating_mul(1_000), larger)
@@ -63,7 +75,7 @@ fn duration(
     Some(format!("{given} {unit} are too {word} for this to work; the default is {usual} {unit}{hint}"))
 }
 
-fn fee<T: Serialize>(key: &str, given: u64, value: &T, usual: impl FnOnce() -> Option<u64>) -> Option<String> {
+fn lint_fee<T: Serialize>(key: &str, given: u64, value: &T, usual: impl FnOnce() -> Option<u64>) -> Option<String> {
     if let Some(table) = key.strip_suffix(".min_priority_fee_wei") {
         let most = number(&serde_json::to_value(value).ok()?, &format!("{table}.max_fee_wei"))?;
         return (given > most)
@@ -81,7 +93,7 @@ fn fee<T: Serialize>(key: &str, given: u64, value: &T, usual: impl FnOnce() -> O
 }
 
 /// The key's default value, if it has one.
-fn usual<T: DeserializeOwned + Serialize>(tree: &Value, key: &str) -> Option<u64> {
+fn default_value<T: DeserializeOwned + Serialize>(tree: &Value, key: &str) -> Option<u64> {
     let mut without = tree.clone();
     let (table, name) = key.rsplit_once('.')?;
     let table = table.split('.').try_fold(&mut without, |value, level| value.get_mut(level))?;

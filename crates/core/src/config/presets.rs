@@ -22,7 +22,7 @@ pub struct Preset {
     pub name: &'static str,
     /// The chain's EIP-155 id.
     pub chain: u64,
-    /// Milliseconds between two blocks. Not used in computations: it explains the numbers of blocks below.
+    /// Milliseconds between two blocks.
     pub block_ms: u64,
     /// Most seconds until a block is final, in normal operation.
     pub final_seconds: u64,
@@ -81,22 +81,23 @@ impl Preset {
         }
     }
 
-    /// The values that a node chooses alone, by dotted key. The target chain's include this submission table.
-    fn own_values(&self, target: Option<&str>) -> Vec<(String, Value)> {
+    /// The values that each node may choose for itself, by dotted key. For the target chain, `submission_table` names
+    /// the program's table for sending certificates.
+    fn own_values(&self, submission_table: Option<&str>) -> Vec<(String, Value)> {
         let mut values = vec![(format!("chains.{}.poll_ms", self.chain), json!(self.poll_ms))];
-        if let Some(submission) = target {
+        if let Some(submission) = submission_table {
             let all = self.submission.iter().copied().chain([("confirmations", self.confirmations)]);
             values.extend(all.map(|(key, value)| (format!("{submission}.{key}"), json!(value))));
         }
         values
     }
 
-    /// All values. Chains other than the target are read-only.
-    fn values(&self, target: Option<&str>) -> Vec<(String, Value)> {
+    /// All values. A chain without a `submission_table` is not the target, and is only read.
+    fn values(&self, submission_table: Option<&str>) -> Vec<(String, Value)> {
         let chain = |key: &str| format!("chains.{}.{key}", self.chain);
-        let mut values = self.own_values(target);
+        let mut values = self.own_values(submission_table);
         values.push((chain("pin_lag_seconds"), json!(self.pin_lag_seconds)));
-        if target.is_some() {
+        if submission_table.is_some() {
             values.extend([
                 ("network.target_chain".to_owned(), json!(self.chain)),
                 ("network.slot_seconds".to_owned(), json!(self.slot_seconds)),
@@ -124,7 +125,7 @@ impl Layers {
         let ids = self.tree.get("chains").and_then(Value::as_object).into_iter().flat_map(serde_json::Map::keys);
         for preset in ids.filter_map(|id| Preset::of(id.parse().ok()?)).collect::<Vec<_>>() {
             for (key, value) in preset.own_values((target == Some(preset.chain)).then_some(submission)) {
-                self.under(&key, value, &Origin::Preset(preset.name))?;
+                self.set_if_absent(&key, value, &Origin::Preset(preset.name))?;
             }
         }
         Ok(self)
@@ -151,7 +152,7 @@ impl Layers {
                 wrong(format!("there is no preset {:?}{near}; there are: {}", super::redacted(name), all()))
             })?;
             for (key, value) in preset.values((index == 0).then_some(submission)) {
-                self.under(&key, value, &Origin::Preset(preset.name))?;
+                self.set_if_absent(&key, value, &Origin::Preset(preset.name))?;
             }
         }
         Ok(())

@@ -8,11 +8,12 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::distance::nearest;
+use super::layers::Ambiguous;
 use super::lints::lint;
 use super::magnitude;
 use super::presets::hint;
 use super::redact::unquoted;
-use super::renamed::renamed;
+use super::renamed::suggested_name;
 use super::{ConfigError, Layers, Lint, Origin, redacted, remedy};
 use crate::exposed::{HIDDEN, is_key, is_phrase, without_keys};
 #[cfg(not(target_family = "wasm"))]
@@ -53,6 +54,14 @@ impl<T> Loaded<T> {
     }
 }
 
+/// A failed attempt to deserialise the tree.
+struct Failure {
+    key: String,
+    error: serde_json::Error,
+    /// The key's value in that attempt.
+    written: Option<Value>,
+}
+
 impl Layers {
     /// Reads the tree as a node's whole configuration, and also lints unworkable durations and fees.
     ///
@@ -87,13 +96,13 @@ impl Layers {
     pub fn load<T: DeserializeOwned>(self) -> Result<Loaded<T>, ConfigError> {
         let Self { tree, origins, mut ambiguous, old_names, .. } = self;
         let mut tree = Value::Object(tree);
-        if let Some(key) = key_itself(&tree, &origins) {
+        if let Some(key) = find_pasted_secret(&tree, &origins) {
             let cause = format!("{HIDDEN} stands here, and no key or seed phrase belongs in a configuration");
             let remedy = ". Arguments are published. If this is a hash or an id, write it into the script";
             let cause = if key.starts_with("args.") { cause + remedy } else { cause };
             return Err(ConfigError::Wrong { origin: origin(&origins, &key), key, cause: cause.into() });
         }
-        let mut first: Option<(String, serde_json::Error, Option<Value>)> = None;
+        let mut first: Option<Failure> = None;
         loop {
             let (key, error) = match serde_path_to_error::deserialize::<_, T>(&tree) {
                 Ok(value) => {
@@ -104,20 +113,21 @@ impl Layers {
             };
             // `DITTO_NAME=007` is read as a number. If the field does not accept one, it is read again as text. If
             // that fails too, the first error is reported. A missing field does not depend on how others were read.
-            let missing = error.to_string().starts_with("missing field");
+            let is_missing_field = error.to_string().starts_with("missing field");
             let written = entry(&tree, &key).cloned();
-            let culprit = ambiguous.keys().find(|leaf| !missing && touches(&key, leaf)).cloned();
+            let culprit =
+                if is_missing_field { None } else { ambiguous.keys().find(|leaf| touches(&key, leaf)).cloned() };
+            let failure = Failure { key, error, written };
             match culprit.and_then(|leaf| ambiguous.remove_entry(&leaf)) {
-                Some((leaf, meant)) => {
-                    put(&mut tree, &leaf, Value::String(meant.text));
-                    if first.as_ref().is_none_or(|(other, ..)| !touches(other, &key)) {
-                        first = Some((key, error, written));
+                Some((leaf, Ambiguous { text })) => {
+                    put(&mut tree, &leaf, Value::String(text));
+                    if first.as_ref().is_none_or(|first| !touches(&first.key, &failure.key)) {
+                        first = Some(failure);
                     }
                 }
                 None => {
-                    let first = first.filter(|(other, ..)| touches(other, &key));
-                    let (key, error, written) = first.unwrap_or((key, error, written));
-                    return Err(explain(key, error, written.as_ref(), &tree, &origins));
+                    let first = first.filter(|first| touches(&first.key, &failure.key));
+                    return Err(explain(first.unwrap_or(failure), &tree, &origins));
                 }
             }
         }
@@ -126,7 +136,7 @@ impl Layers {
 
 /// The configuration key whose value is a private key or a seed phrase. Skips keys that name a secret's location,
 /// which have better messages of their own, and endpoint headers, which may hold a token that looks like a key.
-fn key_itself(tree: &Value, origins: &BTreeMap<String, Origin>) -> Option<String> {
+fn find_pasted_secret(tree: &Value, origins: &BTreeMap<String, Origin>) -> Option<String> {
     let is_checked_elsewhere = |key: &str| {
         let names_source = key.ends_with(".env") || key.ends_with(".file");
         names_source || key.starts_with("chains.") || (key.starts_with("keys") && !key.ends_with(".password_file"))
@@ -156,26 +166,23 @@ fn put(tree: &mut Value, key: &str, value: Value) {
 
 /// The source of the key, of the table that contains it, or of everything below it.
 fn origin(origins: &BTreeMap<String, Origin>, key: &str) -> Origin {
-    let exact = origins.get(key);
-    let above = || origins.iter().find(|(leaf, _)| *leaf != key && touches(leaf, key) && key.starts_with(*leaf));
+    if let Some(origin) = origins.get(key) {
+        return origin.clone();
+    }
+    let above = origins.iter().find(|(leaf, _)| touches(leaf, key) && key.starts_with(*leaf));
     let below = || origins.iter().find(|(leaf, _)| leaf.starts_with(&format!("{key}.")));
-    exact.or_else(|| above().or_else(below).map(|(_, origin)| origin)).cloned().unwrap_or(Origin::Default)
+    above.or_else(below).map_or(Origin::Default, |(_, origin)| origin.clone())
 }
 
-/// serde reports unknown and missing fields only as text, whose words are stable.
-fn explain(
-    key: String,
-    error: serde_json::Error,
-    written: Option<&Value>,
-    tree: &Value,
-    origins: &BTreeMap<String, Origin>,
-) -> ConfigError {
+/// Describes a failure. serde reports unknown and missing fields only as text, whose words are stable.
+fn explain(failure: Failure, tree: &Value, origins: &BTreeMap<String, Origin>) -> ConfigError {
+    let Failure { key, error, written } = failure;
     let text = error.to_string();
     let quoted = |text: &str| -> Vec<String> { text.split('`').skip(1).step_by(2).map(str::to_owned).collect() };
     if text.starts_with("unknown field") {
         let mut names = quoted(&text).into_iter();
         let unknown = names.next().unwrap_or_default();
-        let known: Vec<String> = names.collect();
+        let expected: Vec<String> = names.collect();
         let key = if key == "." || key.is_empty() {
             unknown.clone()
         } else if key == unknown || key.ends_with(&format!(".{unknown}")) {
@@ -183,25 +190,32 @@ fn explain(
         } else {
             format!("{key}.{unknown}")
         };
-        let now = renamed(&key).map(|now| format!("it is called `{now}` now"));
-        let near = || nearest(&unknown, known.iter().map(String::as_str)).map(|near| format!("did you mean `{near}`?"));
+        let now = suggested_name(&key).map(|now| format!("it is called `{now}` now"));
+        let near =
+            || nearest(&unknown, expected.iter().map(String::as_str)).map(|near| format!("did you mean `{near}`?"));
         return ConfigError::UnknownKey {
             origin: origin(origins, &key),
             key,
             meant: now.or_else(near),
-            known: if known.is_empty() { "nothing".to_owned() } else { known.join(", ") },
+            known: if expected.is_empty() { "nothing".to_owned() } else { expected.join(", ") },
         };
     }
     if text.starts_with("missing field") {
         let field = quoted(&text).into_iter().next().unwrap_or_default();
         let key = if key == "." { field } else { format!("{key}.{field}") };
-        let read = origins.values().any(|origin| matches!(origin, Origin::File { .. } | Origin::Contract(_)));
-        let none = (!read).then_some("there is no configuration file, or an empty one: name one with `--config FILE`");
-        return ConfigError::Missing { hint: none.or_else(|| hint(&key)), key };
+        let has_file = origins.values().any(|origin| matches!(origin, Origin::File { .. } | Origin::Contract(_)));
+        let hint = if has_file {
+            hint(&key)
+        } else {
+            Some("there is no configuration file, or an empty one: name one with `--config FILE`")
+        };
+        return ConfigError::Missing { hint, key };
     }
     // serde does not say which key of a table with numeric keys, such as `chains`, is not a number.
-    let table = key.strip_suffix(".?").and_then(|table| Some((table, get(tree, table)?.as_object()?)));
-    if let Some((table, bad)) = table.and_then(|(table, keys)| Some((table, keys.keys().find(|k| !is_number(k))?))) {
+    if let Some(table) = key.strip_suffix(".?")
+        && let Some(entries) = get(tree, table).and_then(Value::as_object)
+        && let Some(bad) = entries.keys().find(|name| !is_number(name))
+    {
         let key = format!("{table}.{bad}");
         let cause = format!("the keys of `{table}` are numbers, and {bad:?} is not");
         return ConfigError::Wrong { origin: origin(origins, &key), key, cause: cause.into() };
@@ -213,7 +227,7 @@ fn explain(
     for name in ["u8", "u16", "u32", "u64", "usize"] {
         cause = cause.replace(&format!("expected {name}"), &format!("expected a whole number from 0 ({name})"));
     }
-    if let Some(remedy) = written.and_then(|value| remedy::of_value(&key, value, &text)) {
+    if let Some(remedy) = written.as_ref().and_then(|value| remedy::for_value(&key, value, &text)) {
         cause = format!("{cause}; {remedy}");
     }
     ConfigError::Wrong { key, origin, cause: cause.into() }
@@ -221,11 +235,11 @@ fn explain(
 
 /// The value of a key, which may lead through lists: `p2p.bootstrap[0]`, `triggers[0].every`.
 fn entry<'a>(tree: &'a Value, key: &str) -> Option<&'a Value> {
-    let named = |level: &str| {
+    let split_index = |level: &str| {
         let (list, index) = level.strip_suffix(']')?.split_once('[')?;
         Some((list.to_owned(), index.parse::<usize>().ok()?))
     };
-    key.split('.').try_fold(tree, |value, level| match named(level) {
+    key.split('.').try_fold(tree, |value, level| match split_index(level) {
         Some((list, index)) => value.get(list)?.get(index),
         None => value.get(level),
     })

@@ -9,8 +9,8 @@ use super::duration::duration_seconds;
 const TYPOGRAPHIC: [char; 8] =
     ['\u{201c}', '\u{201d}', '\u{201e}', '\u{201f}', '\u{2018}', '\u{2019}', '\u{ab}', '\u{bb}'];
 
-/// For a line that is not TOML. It quotes only the position of a character.
-pub(super) fn of_line(line: &str) -> Option<String> {
+/// Advice for a line that is not TOML. It names a character's position, and never quotes the line.
+pub(super) fn for_line(line: &str) -> Option<String> {
     if line.trim_start().starts_with("```") {
         return Some("this line belongs to the web page that it was copied from: leave it out".into());
     }
@@ -18,12 +18,12 @@ pub(super) fn of_line(line: &str) -> Option<String> {
     if has_large_number(value) {
         return Some("write numbers with so many digits, and hexadecimal ones, in quotation marks".into());
     }
-    let (at, strange) = (1..).zip(value.chars()).find(|(_, c)| TYPOGRAPHIC.contains(c) || is_odd_space(*c))?;
+    let (column, strange) = (1..).zip(value.chars()).find(|(_, c)| TYPOGRAPHIC.contains(c) || is_odd_space(*c))?;
     Some(if TYPOGRAPHIC.contains(&strange) {
-        format!("the quotation mark in column {at} is a typographic one: write \" or '")
+        format!("the quotation mark in column {column} is a typographic one: write \" or '")
     } else {
         format!(
-            "the space in column {at} is not a plain space (U+{:04X}), probably copied from a web page: type it again",
+            "the space in column {column} is not a plain space (U+{:04X}), probably copied from a web page: type it again",
             u32::from(strange)
         )
     })
@@ -48,8 +48,8 @@ fn is_odd_space(c: char) -> bool {
     !c.is_ascii() && (c.is_whitespace() || matches!(c, '\u{200b}' | '\u{2060}' | '\u{feff}'))
 }
 
-/// For a wrong value of `key`, which may end with an entry's index: `p2p.bootstrap[0]`.
-pub(super) fn of_value(key: &str, value: &Value, message: &str) -> Option<String> {
+/// Advice for a wrong value of `key`, which may end with an entry's index: `p2p.bootstrap[0]`.
+pub(super) fn for_value(key: &str, value: &Value, message: &str) -> Option<String> {
     let text = value.as_str()?.trim();
     if key.starts_with("p2p.") && !text.starts_with('/') {
         return multiaddr(text).map(|address| format!("write {address}"));
@@ -70,7 +70,7 @@ pub(super) fn of_value(key: &str, value: &Value, message: &str) -> Option<String
 const CHAINS: [(&str, u64); 6] =
     [("mainnet", 1), ("ethereum", 1), ("optimism", 10), ("polygon", 137), ("base", 8_453), ("arbitrum", 42_161)];
 
-/// For a text in the place of a whole number.
+/// Advice for a text in the place of a whole number.
 fn whole_number(key: &str, text: &str) -> Option<String> {
     if text.parse::<u64>().is_ok() {
         return Some("write the number without quotation marks".into());
@@ -80,10 +80,12 @@ fn whole_number(key: &str, text: &str) -> Option<String> {
         return Some(format!("write the chain's id: {id}"));
     }
     let seconds = duration_seconds(text)?;
-    match key {
-        _ if key.ends_with("_ms") => Some(format!("write milliseconds: {}", seconds.checked_mul(1_000)?)),
-        _ if key.ends_with("seconds") || key == "interval" => Some(format!("write seconds: {seconds}")),
-        _ => None,
+    if key.ends_with("_ms") {
+        Some(format!("write milliseconds: {}", seconds.checked_mul(1_000)?))
+    } else if key.ends_with("seconds") || key == "interval" {
+        Some(format!("write seconds: {seconds}"))
+    } else {
+        None
     }
 }
 

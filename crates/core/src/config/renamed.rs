@@ -6,31 +6,31 @@ struct Rename {
     old: &'static str,
     new: &'static str,
     /// Whether a release accepted the old name.
-    taken: bool,
+    was_released: bool,
 }
 
 const RENAMES: &[Rename] = &[
     // Flags of the operator in earlier documents; they are still flags.
-    Rename { old: "node_url", new: "chains.<chain id>.rpc", taken: false },
-    Rename { old: "contract_addr", new: "chains.<chain id>.contracts.attestation_center", taken: false },
-    // Names of the configuration in the tests, which check renaming with them.
+    Rename { old: "node_url", new: "chains.<chain id>.rpc", was_released: false },
+    Rename { old: "contract_addr", new: "chains.<chain id>.contracts.attestation_center", was_released: false },
+    // Keys of the tests' own configuration.
     #[cfg(test)]
-    Rename { old: "chains.*.lag", new: "chains.*.pin_lag", taken: true },
+    Rename { old: "chains.*.lag", new: "chains.*.pin_lag", was_released: true },
     #[cfg(test)]
-    Rename { old: "ballot", new: "vote", taken: true },
+    Rename { old: "ballot", new: "vote", was_released: true },
 ];
 
 /// The current name of a key whose old name is still valid.
-pub(super) fn today(key: &str) -> Option<String> {
-    RENAMES.iter().filter(|rename| rename.taken).find_map(|rename| follow(key, rename))
+pub(super) fn current_name(key: &str) -> Option<String> {
+    RENAMES.iter().filter(|rename| rename.was_released).find_map(|rename| apply_rename(key, rename))
 }
 
 /// The current name of a key whose old name is an error.
-pub(super) fn renamed(key: &str) -> Option<String> {
-    RENAMES.iter().filter(|rename| !rename.taken).find_map(|rename| follow(key, rename))
+pub(super) fn suggested_name(key: &str) -> Option<String> {
+    RENAMES.iter().filter(|rename| !rename.was_released).find_map(|rename| apply_rename(key, rename))
 }
 
-fn follow(key: &str, rename: &Rename) -> Option<String> {
+fn apply_rename(key: &str, rename: &Rename) -> Option<String> {
     let mut levels = key.split('.');
     let mut kept = Vec::new();
     for pattern in rename.old.split('.') {
@@ -51,15 +51,15 @@ mod tests {
 
     #[test]
     fn a_renamed_key_is_found_by_its_old_name_alone() {
-        assert_eq!(today("chains.8453.lag").as_deref(), Some("chains.8453.pin_lag"));
-        assert_eq!(today("ballot.queue").as_deref(), Some("vote.queue"));
+        assert_eq!(current_name("chains.8453.lag").as_deref(), Some("chains.8453.pin_lag"));
+        assert_eq!(current_name("ballot.queue").as_deref(), Some("vote.queue"));
         for other in
             ["chains.8453.poll", "chains.lag", "chains.8453.pin_lag", "ballots.queue", "vote.ballot", "node_url"]
         {
-            assert_eq!(today(other), None, "{other}");
+            assert_eq!(current_name(other), None, "{other}");
         }
-        assert_eq!(renamed("node_url").as_deref(), Some("chains.<chain id>.rpc"));
-        assert_eq!(renamed("p2p.node_url"), None);
-        assert_eq!(renamed("ballot"), None, "the old name now belongs to another key");
+        assert_eq!(suggested_name("node_url").as_deref(), Some("chains.<chain id>.rpc"));
+        assert_eq!(suggested_name("p2p.node_url"), None);
+        assert_eq!(suggested_name("ballot"), None, "the old name now belongs to another key");
     }
 }

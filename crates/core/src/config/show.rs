@@ -52,7 +52,7 @@ pub fn as_toml(shown: &[Shown]) -> String {
     let mut text = String::new();
     for Shown { key, value, origin } in shown {
         let line = if value.is_null() { format!("# {key} is not set") } else { format!("{key} = {}", literal(value)) };
-        let origin = from(origin);
+        let origin = describe_origin(origin);
         // Writing to a String does not fail.
         let _infallible = if line.chars().count() > WIDE {
             writeln!(text, "# {origin}:\n{line}")
@@ -66,11 +66,12 @@ pub fn as_toml(shown: &[Shown]) -> String {
 /// Formats the values as JSON: a list of key, value and origin.
 #[must_use]
 pub fn as_json(shown: &[Shown]) -> Value {
-    let one = |shown: &Shown| json!({ "key": shown.key, "value": shown.value, "origin": from(&shown.origin) });
-    shown.iter().map(one).collect()
+    let entry =
+        |shown: &Shown| json!({ "key": shown.key, "value": shown.value, "origin": describe_origin(&shown.origin) });
+    shown.iter().map(entry).collect()
 }
 
-fn from(origin: &Origin) -> String {
+fn describe_origin(origin: &Origin) -> String {
     match origin {
         Origin::Default => "default".to_owned(),
         origin => origin.to_string(),

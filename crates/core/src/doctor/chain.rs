@@ -22,7 +22,7 @@ pub type Heads = BTreeMap<u64, Head>;
 /// Chains whose nodes receive no new blocks.
 pub type StalledChains = BTreeSet<u64>;
 /// An endpoint that is this many blocks behind another one of the same chain lags.
-const BEHIND: u64 = 3;
+const MAX_LAG_BLOCKS: u64 = 3;
 /// A run may last a second and needs several reads in that time.
 const GOOD_LATENCY: Duration = Duration::from_millis(250);
 /// The range of logs that the check tries. Searches adapt to smaller limits, but then take many more requests.
@@ -43,34 +43,42 @@ pub(super) struct Block {
     pub base_fee_per_gas: Option<u128>,
 }
 
-/// The result of checking one node.
-struct Node {
-    host: String,
+/// The result of checking one endpoint.
+struct EndpointReport {
+    /// The endpoint's name in findings.
+    label: String,
     findings: Findings,
     head: Option<Head>,
     stalled: bool,
 }
 
+impl EndpointReport {
+    fn unusable(label: String, findings: Findings) -> Self {
+        Self { label, findings, head: None, stalled: false }
+    }
+}
+
 /// Checks each endpoint separately. `target`: the chain on which operations execute.
 pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (Heads, StalledChains) {
-    let (mut heads, mut still) = (Heads::new(), StalledChains::new());
+    let mut heads = Heads::new();
+    let mut stalled = StalledChains::new();
     for (id, chain) in chains {
-        let contracts = chain.contracts.filter(|_| *id == target);
-        let nodes = (0..chain.rpc.len()).map(|index| node(*id, chain, index, contracts));
+        let contracts = if *id == target { chain.contracts } else { None };
+        let nodes = (0..chain.rpc.len()).map(|index| check_endpoint(*id, chain, index, contracts));
         let nodes = join_all(nodes).await;
         let newest = nodes.iter().filter_map(|node| node.head).max_by_key(|head| head.number);
         if newest.is_some() && nodes.iter().all(|node| node.stalled || node.head.is_none()) {
-            still.insert(*id);
+            stalled.insert(*id);
         }
         for node in nodes {
             for finding in node.findings.list() {
                 findings.take(finding);
             }
             if let (Some(head), Some(newest)) = (node.head, newest)
-                && head.number + BEHIND < newest.number
+                && head.number + MAX_LAG_BLOCKS < newest.number
             {
                 let detail = format!("it is {} blocks behind the other nodes", newest.number - head.number);
-                findings.warn(SECTION, node.host, detail, "Let it catch up, or take it out of `rpc`.");
+                findings.warn(SECTION, node.label, detail, "Let it catch up, or take it out of `rpc`.");
             }
         }
         if chain.rpc.len() == 1 {
@@ -81,10 +89,15 @@ pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (
             heads.insert(*id, newest);
         }
     }
-    (heads, still)
+    (heads, stalled)
 }
 
-async fn node(id: u64, chain: &ChainConfig, index: usize, contracts: Option<ContractsConfig>) -> Node {
+async fn check_endpoint(
+    id: u64,
+    chain: &ChainConfig,
+    index: usize,
+    contracts: Option<ContractsConfig>,
+) -> EndpointReport {
     let mut alone = chain.clone();
     alone.rpc = vec![chain.rpc[index].clone()];
     // A rate limit is reported immediately instead of waiting for it.
@@ -95,52 +108,52 @@ async fn node(id: u64, chain: &ChainConfig, index: usize, contracts: Option<Cont
         Ok(rpc) => rpc,
         Err(error) => {
             findings.fail(SECTION, what.clone(), error.to_string(), format!("Correct `chains.{id}.rpc`."));
-            return Node { host: what, findings, head: None, stalled: false };
+            return EndpointReport::unusable(what, findings);
         }
     };
     let began = Instant::now();
-    let asked = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await;
+    let chain_id = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await;
     let latency = began.elapsed();
-    match asked {
+    match chain_id {
         Ok(found) if found.to::<u64>() == id => {}
         Ok(found) => {
             let fix = format!("Give a node of chain {id} in `chains.{id}.rpc`.");
             findings.fail(SECTION, what.clone(), format!("it is on chain {found}"), fix);
-            return Node { host: what, findings, head: None, stalled: false };
+            return EndpointReport::unusable(what, findings);
         }
         Err(error) => {
             findings.fail(SECTION, what.clone(), error.to_string(), remedy(obstacle(&rpc)));
-            return Node { host: what, findings, head: None, stalled: false };
+            return EndpointReport::unusable(what, findings);
         }
     }
-    let head = match newest(&rpc).await {
+    let head = match read_head(&rpc).await {
         Ok(head) => head,
         Err(error) => {
             findings.fail(SECTION, what.clone(), format!("no newest block: {error}"), "Is it still synchronising?");
-            return Node { host: what, findings, head: None, stalled: false };
+            return EndpointReport::unusable(what, findings);
         }
     };
     let took = latency.as_millis();
     let detail = format!("answers in {took} ms, at block {}", head.number);
-    let still = still(&rpc).await;
-    if let Some(still) = still {
+    let stall = still(&rpc).await;
+    if let Some(stall) = stall {
         let fix = "Compare with an explorer. If the chain advances, this node is frozen: restart it, or use another one. If the explorer has \
                    the same block, the chain has stalled: there is nothing to fix here.";
-        findings.fail(SECTION, what.clone(), format!("{still}; it {detail}"), fix);
+        findings.fail(SECTION, what.clone(), format!("{stall}; it {detail}"), fix);
     } else if latency > GOOD_LATENCY {
         let fix = "A run has one second for all its reads: use a nearby node, preferably your own.";
         findings.warn(SECTION, what.clone(), detail, fix);
     } else {
         findings.ok(SECTION, what.clone(), detail);
     }
-    methods(&mut findings, &rpc, &what, &head, contracts).await;
+    check_methods(&mut findings, &rpc, &what, &head, contracts).await;
     let gas_cap = limits::gas_cap(&mut findings, &rpc, &what, head.hash).await;
     // The test of the chain's rules needs this much gas. With less, the node would seem to have had a fork.
     if gas_cap.is_none_or(|cap| cap >= MAX_TX_GAS_LIMIT_OSAKA) {
-        own_calls(&mut findings, &rpc, &what, &head, chain.evm.calls).await;
+        check_own_calls(&mut findings, &rpc, &what, &head, chain.evm.calls).await;
     }
     limits::state_depth(&mut findings, &rpc, &what, head.number).await;
-    Node { host: what, findings, head: Some(head), stalled: still.is_some() }
+    EndpointReport { label: what, findings, head: Some(head), stalled: stall.is_some() }
 }
 
 /// Advice for an endpoint that does not answer.
@@ -161,21 +174,27 @@ fn remedy(obstacle: Option<Obstacle>) -> &'static str {
     }
 }
 
-async fn newest(rpc: &Rpc) -> Result<Head, RpcError> {
+async fn read_head(rpc: &Rpc) -> Result<Head, RpcError> {
     let block: Block = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["latest", false]))).await?;
     let base_fee = block.base_fee_per_gas.unwrap_or_default();
     Ok(Head { number: block.number, hash: block.hash, parent: B256::ZERO, timestamp: block.timestamp, base_fee })
 }
 
 /// Tries the methods that operators need.
-async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, contracts: Option<ContractsConfig>) {
+async fn check_methods(
+    findings: &mut Findings,
+    rpc: &Rpc,
+    what: &str,
+    head: &Head,
+    contracts: Option<ContractsConfig>,
+) {
     let block = at(head.hash);
-    let mut works = Vec::new();
+    let mut supported = Vec::new();
     let pair =
         vec![Request::new("eth_chainId", &json!([])), Request::new("eth_getBalance", &json!([UNUSED_ADDRESS, block]))];
     let answers = rpc.ask_all(pair).await;
     match answers.into_iter().find_map(Result::err) {
-        None => works.push("batches"),
+        None => supported.push("batches"),
         Some(error) => {
             let fix = "Operators read in JSON-RPC batches, at blocks by hash (EIP-1898): use a node that takes both.";
             findings.fail(SECTION, what, format!("a batch with a read by block hash: {error}"), fix);
@@ -183,7 +202,8 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
     }
     let full = (0..rpc.batch()).map(|_| Request::new("eth_getBalance", &json!([UNUSED_ADDRESS, block]))).collect();
     let refused = rpc.ask_all(full).await.into_iter().find_map(Result::err);
-    let (taken, configured) = (rpc.taken_at_once(), rpc.batch());
+    let taken = rpc.taken_at_once();
+    let configured = rpc.batch();
     if let Some(error) = refused {
         let fix = format!("Lower `chains.{}.batch`, or use a node that takes as many.", rpc.chain());
         findings.warn(SECTION, what, format!("a batch of {configured}: {error}"), fix);
@@ -194,7 +214,7 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
     }
     let call = json!([{ "to": UNUSED_ADDRESS, "data": "0x" }, block]);
     match rpc.ask_for::<Bytes>(Request::new("eth_call", &call)).await {
-        Ok(_) => works.push("eth_call by block hash"),
+        Ok(_) => supported.push("eth_call by block hash"),
         Err(error) => {
             let fix = "Use a node that takes EIP-1898 block ids in eth_call.";
             findings.fail(SECTION, what, format!("eth_call by block hash: {error}"), fix);
@@ -202,13 +222,13 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
     }
     // Only the target chain needs more than reads.
     let Some(contracts) = contracts else {
-        findings.ok(SECTION, what, format!("can do {}", works.join(", ")));
+        findings.ok(SECTION, what, format!("can do {}", supported.join(", ")));
         return;
     };
     let with_code =
         json!([{ "to": UNUSED_ADDRESS, "data": "0x" }, block, { UNUSED_ADDRESS.to_string(): { "code": ANSWERS_42 } }]);
     match rpc.ask_for::<Bytes>(Request::new("eth_call", &with_code)).await {
-        Ok(answer) if answer.last() == Some(&42) && answer.len() == 32 => works.push("state overrides"),
+        Ok(answer) if answer.last() == Some(&42) && answer.len() == 32 => supported.push("state overrides"),
         Ok(answer) => {
             let fix = "Dry runs override contract code: use a node that takes state overrides in eth_call.";
             findings.fail(SECTION, what, format!("it ignores state overrides (it answered {answer})"), fix);
@@ -219,7 +239,7 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
         }
     }
     let wanted = LOG_RANGE.min(rpc.limits().log_blocks.max(1));
-    let logs = match log_range(rpc, contracts.registry, head.number, wanted).await {
+    let logs = match find_log_range(rpc, contracts.registry, head.number, wanted).await {
         Ok((blocks, None)) => Some(format!("eth_getLogs over {blocks} blocks")),
         Ok((blocks, Some(refusal))) => {
             let detail = format!("eth_getLogs over {wanted} blocks: {refusal}. Over {blocks} blocks it works");
@@ -233,8 +253,8 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
             None
         }
     };
-    works.extend(logs.as_deref());
-    findings.ok(SECTION, what, format!("can do {}", works.join(", ")));
+    supported.extend(logs.as_deref());
+    findings.ok(SECTION, what, format!("can do {}", supported.join(", ")));
     for (name, address) in [
         ("attestation_center", contracts.attestation_center),
         ("obls", contracts.obls),
@@ -252,7 +272,7 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
 }
 
 /// Checks whether the node serves the state for local EVM calls. A failure matters only if they are configured.
-async fn own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, calls: CallsAt) {
+async fn check_own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, calls: CallsAt) {
     let is_configured = calls == CallsAt::Auto;
     let chain = rpc.chain();
     // Operators ask at the pin, and some nodes prove only their head.
@@ -293,12 +313,18 @@ async fn own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, 
 
 /// The most blocks, up to `wanted`, whose logs the node returns at once, and its reason for not returning more. It is
 /// found by halving, as operators do.
-async fn log_range(rpc: &Rpc, registry: Address, last: u64, wanted: u64) -> Result<(u64, Option<RpcError>), RpcError> {
-    let (mut blocks, mut refusal) = (wanted, None);
+async fn find_log_range(
+    rpc: &Rpc,
+    registry: Address,
+    last: u64,
+    wanted: u64,
+) -> Result<(u64, Option<RpcError>), RpcError> {
+    let mut blocks = wanted;
+    let mut refusal = None;
     loop {
         let from = last.saturating_sub(blocks - 1);
-        let (from, to) = (format!("0x{from:x}"), format!("0x{last:x}"));
-        let logs = json!([{ "address": registry, "fromBlock": from, "toBlock": to }]);
+        let logs =
+            json!([{ "address": registry, "fromBlock": format!("0x{from:x}"), "toBlock": format!("0x{last:x}") }]);
         match rpc.ask(Request::new("eth_getLogs", &logs)).await {
             Ok(_) => return Ok((blocks, refusal)),
             // Only an error returned by the node can be about the range.
@@ -315,7 +341,7 @@ async fn log_range(rpc: &Rpc, registry: Address, last: u64, wanted: u64) -> Resu
 #[doc(hidden)]
 pub use StalledChains as StandStill;
 
-/// Says where in a configuration file a key has to be written, and how: `chains.1.batch` is `batch` in `[chains.1]`.
+/// The instruction to set a key in a configuration file: `chains.1.batch` is `batch` in `[chains.1]`.
 pub(super) fn to_write(key: &str, value: &impl std::fmt::Display) -> String {
     match key.rsplit_once('.') {
         Some((table, name)) => format!("In `[{table}]`, write `{name} = {value}`"),

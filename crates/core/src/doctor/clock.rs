@@ -39,14 +39,14 @@ pub fn synchronised(findings: &mut Findings) {
 }
 
 /// Compares the clock with the chains' newest blocks. Stalled chains are skipped.
-pub fn against_chains(findings: &mut Findings, schedule: SlotSchedule, heads: &Heads, still: &StalledChains) {
+pub fn against_chains(findings: &mut Findings, schedule: SlotSchedule, heads: &Heads, stalled: &StalledChains) {
     let now = SystemClock.now_ms() / 1_000;
     for (chain, head) in heads {
         let what = format!("against chain {chain}");
         if head.timestamp > now + AHEAD_SECONDS {
             let detail = format!("its newest block is {} s in the future", head.timestamp - now);
             findings.fail(SECTION, what, detail, "The clock is behind: synchronise it.");
-        } else if still.contains(chain) {
+        } else if stalled.contains(chain) {
             findings.skip(SECTION, what, "it has no new block: see \"chains\" below");
         } else if now > head.timestamp + OLD_SECONDS {
             let detail = format!("its newest block is {} s old, and others follow", now - head.timestamp);

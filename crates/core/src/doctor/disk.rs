@@ -28,21 +28,21 @@ const NFS: u32 = 0x6969;
 /// Checks the state directory and its disk.
 pub fn examine(findings: &mut Findings, state_dir: &Path) {
     let shown = state_dir.display().to_string();
-    let Some((there, exists)) = nearest(state_dir) else {
+    let Some((directory, exists)) = nearest_directory(state_dir) else {
         findings.fail(SECTION, "state_dir", format!("{shown} cannot be inspected"), "Name another in `state_dir`.");
         return;
     };
     if exists {
-        permissions(findings, state_dir, &shown);
-        owners(findings, state_dir);
+        check_permissions(findings, state_dir, &shown);
+        check_owners(findings, state_dir);
     } else {
         findings.ok(SECTION, "state_dir", format!("{shown} does not exist yet; the first start makes it"));
     }
-    room(findings, &there);
-    durable(findings, &there, exists);
+    check_file_system(findings, &directory);
+    check_durable_writes(findings, &directory, exists);
 }
 
-/// The peer id of an aggregator. Operators have a new one at each start.
+/// Checks an aggregator's p2p key, and reports its peer id. Operators have a new one at each start.
 pub fn peer_id(findings: &mut Findings, state_dir: &Path) {
     match known_peer_id(state_dir) {
         Ok(None) => {}
@@ -58,14 +58,14 @@ pub fn peer_id(findings: &mut Findings, state_dir: &Path) {
     }
 }
 
-/// The directory itself, or its nearest existing parent.
-fn nearest(path: &Path) -> Option<(PathBuf, bool)> {
+/// The directory itself or its nearest existing parent, and whether it is the directory itself.
+fn nearest_directory(path: &Path) -> Option<(PathBuf, bool)> {
     let absolute = std::path::absolute(path).ok()?;
-    let there = absolute.ancestors().find(|above| above.is_dir())?;
-    Some((there.to_owned(), there == absolute))
+    let directory = absolute.ancestors().find(|above| above.is_dir())?;
+    Some((directory.to_owned(), directory == absolute))
 }
 
-fn permissions(findings: &mut Findings, state_dir: &Path, shown: &str) {
+fn check_permissions(findings: &mut Findings, state_dir: &Path, shown: &str) {
     let Ok(metadata) = fs::metadata(state_dir) else { return };
     let mode = metadata.mode() & 0o777;
     if mode & 0o077 == 0 {
@@ -77,7 +77,7 @@ fn permissions(findings: &mut Findings, state_dir: &Path, shown: &str) {
 }
 
 /// Finds files that do not belong to the directory's owner: a service that runs as that user cannot open them.
-fn owners(findings: &mut Findings, state_dir: &Path) {
+fn check_owners(findings: &mut Findings, state_dir: &Path) {
     let Ok(service) = fs::metadata(state_dir).map(|found| found.uid()) else { return };
     // Root opens everything.
     if service == 0 {
@@ -101,8 +101,8 @@ fn owners(findings: &mut Findings, state_dir: &Path) {
     findings.fail(SECTION, "owner", detail, fix);
 }
 
-fn room(findings: &mut Findings, there: &Path) {
-    if let Ok(kind) = statfs(there).map(|found| found.f_type as u32) {
+fn check_file_system(findings: &mut Findings, directory: &Path) {
+    if let Ok(kind) = statfs(directory).map(|found| found.f_type as u32) {
         if kind == TMPFS || kind == RAMFS {
             let detail = "it is in memory: a reboot forgets what was signed";
             let fix = "Put `state_dir` on a disk. An operator that loses its journal but not its key can sign \
@@ -113,7 +113,7 @@ fn room(findings: &mut Findings, there: &Path) {
             findings.warn(SECTION, "lasting", "it is on a network file system (NFS)", fix);
         }
     }
-    match statvfs(there) {
+    match statvfs(directory) {
         Err(cause) => findings.warn(SECTION, "room", format!("cannot measure free space: {cause}"), "Look with `df`."),
         Ok(found) => {
             let free = found.f_bavail.saturating_mul(found.f_frsize);
@@ -135,12 +135,12 @@ fn room(findings: &mut Findings, there: &Path) {
 }
 
 /// Writes a small file and syncs it, as every vote does.
-fn durable(findings: &mut Findings, there: &Path, exists: bool) {
-    let path = there.join(format!(".ditto-doctor.{}", std::process::id()));
-    let tried = write(&path);
-    // Removed in any case.
+fn check_durable_writes(findings: &mut Findings, directory: &Path, exists: bool) {
+    let path = directory.join(format!(".ditto-doctor.{}", std::process::id()));
+    let slowest_sync = measure_syncs(&path);
+    // The file does not exist if it could not be created.
     fs::remove_file(&path).ok();
-    match tried {
+    match slowest_sync {
         Ok(worst) if worst > GOOD_SYNC => {
             let detail = format!("a write takes up to {} ms to be durable", worst.as_millis());
             findings.warn(
@@ -155,13 +155,13 @@ fn durable(findings: &mut Findings, there: &Path, exists: bool) {
         }
         // If the service manager creates the directory, the service needs no write access to its parent.
         Err(cause) if !exists && !refuses(&cause) => {
-            let detail = format!("{} cannot be written to: {cause}", there.display());
+            let detail = format!("{} cannot be written to: {cause}", directory.display());
             let fix = "Run the doctor as the service's user, or create `state_dir` for that user, as systemd's \
                 StateDirectory does.";
             findings.warn(SECTION, "durable writes", detail, fix);
         }
         Err(cause) => {
-            let detail = format!("{} cannot be written to: {cause}", there.display());
+            let detail = format!("{} cannot be written to: {cause}", directory.display());
             let fix = match cause.kind() {
                 ErrorKind::StorageFull | ErrorKind::QuotaExceeded => "Free disk space.",
                 ErrorKind::ReadOnlyFilesystem => {
@@ -180,7 +180,8 @@ pub fn refuses(cause: &std::io::Error) -> bool {
     matches!(cause.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::ReadOnlyFilesystem)
 }
 
-fn write(path: &Path) -> std::io::Result<Duration> {
+/// The longest time that one of [`SYNCS`] writes takes to become durable.
+fn measure_syncs(path: &Path) -> std::io::Result<Duration> {
     let mut file: File = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
     let mut worst = Duration::ZERO;
     for _ in 0..SYNCS {

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 /// The kernel keeps this many characters of a program's name.
-const NAME: usize = 15;
+const MAX_NAME_CHARS: usize = 15;
 /// The kernel's number for a TCP socket that listens, and for an unconnected UDP socket.
 const LISTENING: [&str; 2] = ["0A", "07"];
 
@@ -20,7 +20,7 @@ pub(super) struct Holder {
 
 impl Holder {
     /// The process that listens on this port. `None` if there is none, or if it cannot be identified.
-    pub(super) fn of(port: u16, protocol: &str) -> Option<Self> {
+    pub(super) fn find(port: u16, protocol: &str) -> Option<Self> {
         let tables = [format!("/proc/net/{protocol}"), format!("/proc/net/{protocol}6")];
         let tables = tables.iter().filter_map(|table| fs::read_to_string(table).ok());
         let sockets: Vec<Socket> = tables.flat_map(|table| sockets(&table, port)).collect();
@@ -34,14 +34,15 @@ impl Holder {
         // Ditto's services hide their files, even from other processes of their user.
         let mut services = all.iter().filter(|process| {
             let Holder { pid, name, .. } = &process.holder;
-            name.starts_with("ditto-") && process.serves && process.uid == *uid && *pid != std::process::id()
+            name.starts_with("ditto-") && process.is_service && process.uid == *uid && *pid != std::process::id()
         });
-        let one = services.next()?;
-        services.next().is_none().then(|| one.holder.clone())
+        let candidate = services.next()?;
+        let is_ambiguous = services.next().is_some();
+        if is_ambiguous { None } else { Some(candidate.holder.clone()) }
     }
 
     pub(super) fn is(&self, program: &str) -> bool {
-        self.name == program.get(..NAME).unwrap_or(program)
+        self.name == program.get(..MAX_NAME_CHARS).unwrap_or(program)
     }
 }
 
@@ -64,7 +65,7 @@ struct Process {
     /// Its sockets, if this user may see them.
     sockets: Vec<String>,
     /// Whether its command is `run`.
-    serves: bool,
+    is_service: bool,
 }
 
 impl Process {
@@ -80,7 +81,7 @@ impl Process {
             holder: Holder { pid, name: field("Name:").to_owned(), stopped: field("State:").starts_with(['T', 't']) },
             uid: field("Uid:").split_whitespace().next()?.to_owned(),
             sockets: targets.filter(|target| target.starts_with("socket:")).collect(),
-            serves: arguments.split(|byte| *byte == 0).any(|argument| argument == b"run"),
+            is_service: arguments.split(|byte| *byte == 0).any(|argument| argument == b"run"),
         })
     }
 }
@@ -98,9 +99,10 @@ fn sockets(table: &str, port: u16) -> Vec<Socket> {
     let port = format!(":{port:04X}");
     let socket = |line: &str| {
         let columns: Vec<&str> = line.split_whitespace().collect();
-        let waits = columns.get(1)?.ends_with(&port) && LISTENING.contains(columns.get(3)?);
-        let (uid, inode) = (columns.get(7)?, columns.get(9)?);
-        waits.then(|| Socket {
+        let is_listening = columns.get(1)?.ends_with(&port) && LISTENING.contains(columns.get(3)?);
+        let uid = columns.get(7)?;
+        let inode = columns.get(9)?;
+        is_listening.then(|| Socket {
             host: columns[1].trim_end_matches(&port).to_owned(),
             name: format!("socket:[{inode}]"),
             uid: (*uid).to_owned(),
@@ -120,7 +122,7 @@ mod tests {
     fn a_listening_process_is_found_by_its_port() {
         let (tcp, udp) = (TcpListener::bind("127.0.0.1:0").unwrap(), UdpSocket::bind("127.0.0.1:0").unwrap());
         for (port, protocol) in [(tcp.local_addr().unwrap().port(), "tcp"), (udp.local_addr().unwrap().port(), "udp")] {
-            let holder = Holder::of(port, protocol).unwrap();
+            let holder = Holder::find(port, protocol).unwrap();
             assert_eq!((holder.pid, holder.stopped), (std::process::id(), false));
         }
         let aggregator = Holder { pid: 1, name: "ditto-aggregato".into(), stopped: false };

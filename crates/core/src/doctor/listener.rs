@@ -1,4 +1,4 @@
-//! Tells a service from other nodes of this machine that may answer at its `telemetry.listen`.
+//! Distinguishes a service from other nodes of this machine that may answer at its `telemetry.listen`.
 
 use std::net::SocketAddr;
 

@@ -17,7 +17,7 @@ use crate::onchain_config::{Announcement, AnnouncementError, beyond_defaults};
 const SECTION: &str = "network";
 /// The key of the block at which a node starts to read the registry.
 const FIRST_BLOCK: &str = "registry_first_block";
-/// Stands for the rules as a whole, if other nodes differ in an unidentified rule.
+/// The key of a difference in the rules as a whole, if other nodes differ in an unidentified rule.
 const ALL_RULES: &str = "network";
 
 /// The settings that all nodes of a network must share.
@@ -68,33 +68,33 @@ impl Default for Contract {
 /// Queries the network's AttestationCenter through the first node that answers.
 pub async fn compare(own: Shared<'_>) -> Compared {
     let target = own.network.target_chain;
-    let known = own.chains.get(&target).and_then(|chain| Some((chain, chain.contracts?)));
-    let Some((chain, contracts)) = known else {
+    let configured = own.chains.get(&target).and_then(|chain| Some((chain, chain.contracts?)));
+    let Some((chain, contracts)) = configured else {
         return own.without_contract(Contract::Silent("no contracts are configured".to_owned()));
     };
-    let mut silent = "there is no node to ask".to_owned();
+    let mut last_failure = "there is no node to ask".to_owned();
     for node in &chain.rpc {
         match Announcement::read(node, contracts.attestation_center).await {
             Ok(announced) if announced.chain != target => {
-                silent = format!("{node} is on chain {}, not {target}", announced.chain)
+                last_failure = format!("{node} is on chain {}, not {target}", announced.chain)
             }
             Ok(announced) => return own.against(&announced),
             // Another chain has no such contract, or another one at its address.
             Err(AnnouncementError::Contract { chain, .. }) if chain != target => {
-                silent = format!("{node} is on chain {chain}, not {target}");
+                last_failure = format!("{node} is on chain {chain}, not {target}");
             }
             Err(error @ AnnouncementError::Contract { .. }) => return own.refused(&error),
-            Err(AnnouncementError::Url(cause) | AnnouncementError::Node(cause)) => silent = cause,
+            Err(AnnouncementError::Url(cause) | AnnouncementError::Node(cause)) => last_failure = cause,
         }
     }
-    own.without_contract(Contract::Silent(silent))
+    own.without_contract(Contract::Silent(last_failure))
 }
 
 impl<'a> Shared<'a> {
     /// Compares with an announcement.
     #[must_use]
     pub fn against(self, announced: &Announcement) -> Compared {
-        self.compared(announced).unwrap_or_else(|error| self.without_contract(Contract::Stranger(error.to_string())))
+        self.try_compare(announced).unwrap_or_else(|error| self.without_contract(Contract::Stranger(error.to_string())))
     }
 
     /// The result if the address has another contract.
@@ -115,11 +115,11 @@ impl<'a> Shared<'a> {
         self.without_contract(Contract::Silent("it was not asked".to_owned()))
     }
 
-    fn compared(self, announced: &Announcement) -> Result<Compared, ConfigError> {
+    fn try_compare(self, announced: &Announcement) -> Result<Compared, ConfigError> {
         let all = serde_json::json!({ "network": self.network, "chains": self.chains, FIRST_BLOCK: self.first_block });
         let mut differing = announced.differing(&all)?;
-        differing.retain(|one| one.key != FIRST_BLOCK || self.begins_too_late(&one.told));
-        differing.retain(|one| !self.is_of_unread_chain(&one.key));
+        differing.retain(|difference| difference.key != FIRST_BLOCK || self.begins_too_late(&difference.told));
+        differing.retain(|difference| !self.belongs_to_unread_chain(&difference.key));
         let (adopted, differing) = differing.into_iter().partition(Difference::is_adopted);
         let unconfirmed = match self.target() {
             Some(target) => announced.unannounced(self.network, target)?,
@@ -130,7 +130,7 @@ impl<'a> Shared<'a> {
     }
 
     /// A node that does not read the registry runs no workflows, and so needs no table for the chains that they read.
-    fn is_of_unread_chain(self, key: &str) -> bool {
+    fn belongs_to_unread_chain(self, key: &str) -> bool {
         let has_table = self.chains.keys().any(|chain| key.starts_with(&format!("chains.{chain}.")));
         self.first_block.is_none() && key.starts_with("chains.") && !has_table
     }
@@ -144,8 +144,8 @@ impl<'a> Shared<'a> {
         let preset = Preset::of(self.network.target_chain);
         let mut unconfirmed = self.beyond_defaults();
         // Every node that uses the preset has this value.
-        let usual = |one: &Difference| preset.and_then(|preset| preset.rule(&one.key));
-        unconfirmed.retain(|one| usual(one).is_none_or(|usual| one.found != usual));
+        let usual = |difference: &Difference| preset.and_then(|preset| preset.rule(&difference.key));
+        unconfirmed.retain(|difference| usual(difference).is_none_or(|usual| difference.found != usual));
         Compared { unconfirmed, contract, ..Compared::default() }
     }
 
@@ -168,10 +168,13 @@ impl Compared {
     pub fn with_nodes(mut self, own: Shared<'_>, nodes: OthersRules) -> Self {
         match (&nodes, own.target()) {
             // Their id covers all rules that prevent nodes from connecting.
-            (OthersRules::Same, _) => self.unconfirmed.retain(|one| !one.keeps_apart()),
+            (OthersRules::Same, _) => self.unconfirmed.retain(|difference| !difference.keeps_apart()),
             (OthersRules::Other(realm), Some(_)) if !self.differing.iter().any(Difference::keeps_apart) => {
-                let (found, announced) = (own.realm().into(), realm.clone().into());
-                self.differing.push(Difference { key: ALL_RULES.to_owned(), found, told: announced });
+                self.differing.push(Difference {
+                    key: ALL_RULES.to_owned(),
+                    found: own.realm().into(),
+                    told: realm.clone().into(),
+                });
             }
             _ => {}
         }
@@ -191,7 +194,7 @@ pub async fn ask(own: Shared<'_>, p2p: &P2pConfig) -> Compared {
 /// Describes a difference, for people.
 #[must_use]
 pub fn in_words(difference: &Difference) -> String {
-    format!("it is {} here, and {} in the network", plain(&difference.found), plain(&difference.told))
+    format!("it is {} here, and {} in the network", format_value(&difference.found), format_value(&difference.told))
 }
 
 /// The consequence of a difference.
@@ -211,12 +214,12 @@ pub fn consequence(difference: &Difference) -> &'static str {
 pub fn describe_unconfirmed(difference: &Difference) -> String {
     format!(
         "it is {}, and {} by default. Every operator must have the same, or its votes are lost",
-        plain(&difference.found),
-        plain(&difference.told)
+        format_value(&difference.found),
+        format_value(&difference.told)
     )
 }
 
-/// The value to write to match the network.
+/// The advice that makes the configuration match the network.
 #[must_use]
 pub fn remedy(difference: &Difference) -> String {
     if difference.key == ALL_RULES {
@@ -227,7 +230,7 @@ pub fn remedy(difference: &Difference) -> String {
     format!("{}, as the network has it.", to_write(&difference.key, &difference.told))
 }
 
-fn plain(value: &Value) -> String {
+fn format_value(value: &Value) -> String {
     match value {
         Value::Null => "not set".to_owned(),
         Value::String(text) => text.clone(),
@@ -251,15 +254,21 @@ impl Compared {
     /// confirmation.
     #[must_use]
     pub fn checked(&self, own: Shared<'_>, origin: impl Fn(&str) -> Origin) -> Checked {
-        let describe = |one: &Difference, what: String| match one.key.as_str() {
+        let describe = |difference: &Difference, what: String| match difference.key.as_str() {
             ALL_RULES => format!("`[network]`: {what}"),
             key => format!("`{key}` ({}): {what}", origin(key)),
         };
-        let wrong = |one| describe(one, format!("{}; {}. {}", in_words(one), consequence(one), remedy(one)));
-        let unconfirmed = self.unconfirmed.iter().filter(|one| !matches!(origin(&one.key), Origin::Contract(_)));
+        let wrong = |difference| {
+            describe(
+                difference,
+                format!("{}; {}. {}", in_words(difference), consequence(difference), remedy(difference)),
+            )
+        };
+        let unconfirmed =
+            self.unconfirmed.iter().filter(|difference| !matches!(origin(&difference.key), Origin::Contract(_)));
         let mut checked = Checked {
             wrong: self.differing.iter().map(wrong).collect(),
-            doubtful: unconfirmed.map(|one| describe(one, describe_unconfirmed(one))).collect(),
+            doubtful: unconfirmed.map(|difference| describe(difference, describe_unconfirmed(difference))).collect(),
             asked: "as in the network's contract".to_owned(),
         };
         match (&self.contract, &self.nodes) {
@@ -272,8 +281,8 @@ impl Compared {
             }
             (Contract::Read, _) => {}
         }
-        let compared = self.contract == Contract::Read || self.nodes == OthersRules::Same;
-        if compared && !checked.doubtful.is_empty() {
+        let was_compared = self.contract == Contract::Read || self.nodes == OthersRules::Same;
+        if was_compared && !checked.doubtful.is_empty() {
             checked.asked += "; not those of the warnings above";
         }
         checked.doubtful.extend(self.broken.clone());
@@ -287,14 +296,23 @@ impl Compared {
             findings.warn(SECTION, "announcement", problem, "Change nothing on this node.");
         }
         for rule in &self.adopted {
-            findings.ok(SECTION, rule.key.clone(), format!("{}, from the network's announcement", plain(&rule.told)));
+            findings.ok(
+                SECTION,
+                rule.key.clone(),
+                format!("{}, from the network's announcement", format_value(&rule.told)),
+            );
         }
-        for one in &self.differing {
-            findings.fail(SECTION, one.key.clone(), format!("{}: {}", in_words(one), consequence(one)), remedy(one));
+        for difference in &self.differing {
+            findings.fail(
+                SECTION,
+                difference.key.clone(),
+                format!("{}: {}", in_words(difference), consequence(difference)),
+                remedy(difference),
+            );
         }
-        for one in &self.unconfirmed {
+        for difference in &self.unconfirmed {
             let fix = "Is it so in your network's announcement?";
-            findings.warn(SECTION, one.key.clone(), describe_unconfirmed(one), fix);
+            findings.warn(SECTION, difference.key.clone(), describe_unconfirmed(difference), fix);
         }
         let name = &own.network.name;
         let id = id(own.network, own.chains);
@@ -322,7 +340,7 @@ impl Compared {
     }
 }
 
-/// Compares them, and reports the differences.
+/// Compares the settings with the network's, and reports the differences.
 pub async fn examine(findings: &mut Findings, own: Shared<'_>, p2p: &P2pConfig) {
     ask(own, p2p).await.report(findings, own);
 }
@@ -355,13 +373,13 @@ mod tests {
         serde_json::from_value(rules).unwrap()
     }
 
-    fn one(key: &str) -> Difference {
+    fn difference(key: &str) -> Difference {
         Difference { key: key.into(), found: json!(500), told: json!(750) }
     }
 
     #[test]
     fn a_rule_that_differs_is_a_failure_with_both_values_and_the_line_to_write() {
-        let difference = one("network.fallback_delay_ms");
+        let difference = difference("network.fallback_delay_ms");
         let detail = in_words(&difference);
         assert!(detail.contains("500 here") && detail.contains("750 in the network"), "{detail}");
         assert!(remedy(&difference).contains("In `[network]`, write `fallback_delay_ms = 750`"));
@@ -370,7 +388,7 @@ mod tests {
         let statuses = |compared: Compared| {
             let mut findings = Findings::default();
             compared.report(&mut findings, own);
-            findings.list().iter().map(|one| one.status).collect::<Vec<_>>()
+            findings.list().iter().map(|finding| finding.status).collect::<Vec<_>>()
         };
         let read = || Compared { contract: Contract::Read, ..Compared::default() };
         assert_eq!(statuses(Compared { differing: vec![difference.clone()], ..read() }), [Status::Fail]);
@@ -382,9 +400,9 @@ mod tests {
 
     #[test]
     fn a_later_rule_is_not_reported_as_preventing_connections() {
-        assert!(consequence(&one("network.ranks")).contains("cannot connect"));
+        assert!(consequence(&difference("network.ranks")).contains("cannot connect"));
         for key in ["network.edition_2_from", "registry_first_block"] {
-            let text = consequence(&one(key));
+            let text = consequence(&difference(key));
             assert!(!text.contains("connect") && text.contains("votes"), "{key}: {text}");
         }
     }

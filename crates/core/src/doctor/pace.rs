@@ -11,37 +11,39 @@ use ditto_protocol::network::NetworkConfig;
 const SECTION: &str = "chains";
 /// Blocks between the two whose times are compared. Times are whole seconds, and the fastest chain produces five
 /// blocks per second.
-const BETWEEN: u64 = 500;
+const SAMPLE_BLOCKS: u64 = 500;
 /// A chain with fewer blocks is too young to measure.
 const MIN_BLOCKS: u64 = 50;
 
 /// Measures the time between blocks on each chain that answered.
 pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &Chains, heads: &Heads) {
     for (id, head) in heads {
-        let between = BETWEEN.min(head.number);
+        let blocks = SAMPLE_BLOCKS.min(head.number);
         let Some(chain) = chains.get(id) else { continue };
         let Ok(rpc) = Rpc::new(*id, chain) else { continue };
-        let Ok(earlier) = rpc.ask_for::<Block>(Request::block(head.number - between)).await else { continue };
-        let block_ms = (between >= MIN_BLOCKS)
-            .then(|| head.timestamp.saturating_sub(earlier.timestamp).saturating_mul(1_000) / between);
-        if let Some(contracts) = chain.contracts.filter(|_| *id == network.target_chain)
+        let Ok(earlier) = rpc.ask_for::<Block>(Request::block(head.number - blocks)).await else { continue };
+        let block_ms = (blocks >= MIN_BLOCKS)
+            .then(|| head.timestamp.saturating_sub(earlier.timestamp).saturating_mul(1_000) / blocks);
+        if *id == network.target_chain
+            && let Some(contracts) = chain.contracts
             && let Ok(seconds) = rpc.call(contracts.obls, &OBLS::graceSecondsCall {}, head.hash).await
         {
-            grace(findings, network, seconds, block_ms.unwrap_or_default());
+            check_grace(findings, network, seconds, block_ms.unwrap_or_default());
         }
         let Some(block_ms) = block_ms else { continue };
         let lag = network.pin_times(*id, chain.pin_lag_seconds).announced_lag(u64::MAX);
-        if !is_on_time(network, *id, head.timestamp, lag) {
-            pin_lag(findings, *id, block_ms / 1_000, lag, network.slot_seconds);
+        if !is_immediate_pin(network, *id, head.timestamp, lag) {
+            check_pin_lag(findings, *id, block_ms / 1_000, lag, network.slot_seconds);
         }
         // A number of seconds does not depend on the time between blocks.
         let by_blocks = *id == network.target_chain && network.settling().seconds.is_none();
-        judge(findings, *id, block_ms, by_blocks.then_some(network.set_settles_blocks));
+        check_block_time(findings, *id, block_ms, by_blocks.then_some(network.set_settles_blocks));
     }
 }
 
-/// Nodes use a superseded set until the next one has settled, and its last operations have expired.
-fn grace(findings: &mut Findings, network: &NetworkConfig, seconds: u64, block_ms: u64) {
+/// Warns if OBLS drops a superseded set too soon. Nodes use it until the next one has settled, and its last operations
+/// have expired.
+fn check_grace(findings: &mut Findings, network: &NetworkConfig, seconds: u64, block_ms: u64) {
     let by_blocks = network.set_settles_blocks.saturating_mul(block_ms) / 1_000;
     let settling = network.settling().seconds.map_or(by_blocks, |(seconds, _)| seconds);
     let needed = settling.saturating_add(network.at(u64::MAX).validity_slots.saturating_mul(network.slot_seconds));
@@ -52,16 +54,16 @@ fn grace(findings: &mut Findings, network: &NetworkConfig, seconds: u64, block_m
     }
 }
 
-/// Whether a block of this time would be a pin without a successor.
-fn is_on_time(network: &NetworkConfig, chain: u64, timestamp: u64, lag: u64) -> bool {
+/// Whether a block with this timestamp is known to be a pin at once, without waiting for the next block.
+fn is_immediate_pin(network: &NetworkConfig, chain: u64, timestamp: u64, lag: u64) -> bool {
     let is_pin_time =
         timestamp.saturating_add(lag).abs_diff(network.genesis_seconds).is_multiple_of(network.slot_seconds);
     let has_unique_times = ditto_protocol::internal::Chain::of(chain).is_some_and(|chain| chain.has_unique_times());
     is_pin_time && has_unique_times && chain == network.target_chain && network.edition(u64::MAX).rules().checked_pins
 }
 
-/// Other pins are known only once the block after them has arrived.
-fn pin_lag(findings: &mut Findings, chain: u64, block_seconds: u64, lag: u64, slot_seconds: u64) {
+/// Warns if slots wait long for their pin, which is known only once the block after it has arrived.
+fn check_pin_lag(findings: &mut Findings, chain: u64, block_seconds: u64, lag: u64, slot_seconds: u64) {
     let wait = block_seconds.saturating_sub(lag);
     if wait > slot_seconds / 2 {
         let detail = format!(
@@ -72,12 +74,14 @@ fn pin_lag(findings: &mut Findings, chain: u64, block_seconds: u64, lag: u64, sl
     }
 }
 
-/// `settles` is the number of the target chain's blocks after which an operator set comes into force.
-fn judge(findings: &mut Findings, chain: u64, block_ms: u64, settles: Option<u64>) {
+/// `settle_blocks` is the number of the target chain's blocks after which an operator set comes into force.
+fn check_block_time(findings: &mut Findings, chain: u64, block_ms: u64, settle_blocks: Option<u64>) {
     let what = format!("pace of chain {chain}");
     let pace = format!("a block every {:.1} s", block_ms as f64 / 1_000.0);
     let preset = Preset::of(chain);
-    if let (Some(blocks), Some(preset)) = (settles, preset) {
+    if let Some(blocks) = settle_blocks
+        && let Some(preset) = preset
+    {
         let seconds = blocks.saturating_mul(block_ms) / 1_000;
         if seconds < preset.final_seconds {
             let wanted = preset.final_seconds.saturating_mul(1_500) / block_ms.max(1);
@@ -117,14 +121,14 @@ mod tests {
     fn the_default_pin_lag_is_too_short_for_ethereum() {
         for (lag, warnings) in [(1, 1), (16, 0)] {
             let mut findings = Findings::default();
-            pin_lag(&mut findings, 1, 12, lag, 12);
+            check_pin_lag(&mut findings, 1, 12, lag, 12);
             assert_eq!(findings.list().len(), warnings);
         }
     }
 
     #[test]
     fn a_changed_block_time_is_reported_with_broken_rules_first() {
-        for (chain, block_ms, settles, status, part) in [
+        for (chain, block_ms, settle_blocks, status, part) in [
             (8_453, 200, Some(9_000), Status::Ok, "0.2 s"),
             (8_453, 200, Some(900), Status::Warn, "is 180 s"),
             (8_453, 2_000, Some(9_000), Status::Warn, "assumes 0.2 s"),
@@ -134,7 +138,7 @@ mod tests {
             (31_337, 1, Some(4), Status::Ok, "0.0 s"),
         ] {
             let mut findings = Findings::default();
-            judge(&mut findings, chain, block_ms, settles);
+            check_block_time(&mut findings, chain, block_ms, settle_blocks);
             let found = findings.list().pop().unwrap();
             assert!(found.status == status && found.detail.contains(part), "{chain} {block_ms}: {found:?}");
         }

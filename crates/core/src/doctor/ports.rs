@@ -23,11 +23,10 @@ pub async fn examine(
     running: Option<Status>,
     node_works: bool,
 ) {
-    // Only its own process can hold the port at which it should answer.
-    let silent = running.is_none().then(|| Holder::of(at.port(), "tcp")).flatten();
-    let silent =
-        silent.filter(|holder| holder.is(if service == "aggregator" { "ditto-aggregator" } else { "ditto-operator" }));
-    let silent = silent.as_ref();
+    // A process of this binary that holds the port without answering is the service itself, which hangs.
+    let binary = if service == "aggregator" { "ditto-aggregator" } else { "ditto-operator" };
+    let holder = if running.is_none() { Holder::find(at.port(), "tcp") } else { None };
+    let hung_process = holder.as_ref().filter(|holder| holder.is(binary));
     // A service that still waits for its chain has not opened its ports.
     let listens = running.as_ref().is_some_and(|status| !status.listen.is_empty());
     match running {
@@ -35,16 +34,21 @@ pub async fn examine(
             findings.ok(SECTION, service, format!("the service is running, and answers at {at}"));
             super::service::examine(findings, service, &status, node_works);
         }
-        None => bind(findings, "telemetry.listen", at, Protocol::Tcp, false, silent),
+        None => check_port(findings, "telemetry.listen", at, Protocol::Tcp, false, hung_process),
     }
-    examine_p2p(findings, p2p, listens, silent).await;
+    examine_p2p(findings, p2p, listens, hung_process).await;
 }
 
-pub(super) async fn examine_p2p(findings: &mut Findings, p2p: &P2pConfig, listens: bool, silent: Option<&Holder>) {
+pub(super) async fn examine_p2p(
+    findings: &mut Findings,
+    p2p: &P2pConfig,
+    listens: bool,
+    hung_process: Option<&Holder>,
+) {
     for address in &p2p.listen {
         let text = address.to_string();
         match parse(&text) {
-            Some((at, protocol)) => bind(findings, "p2p.listen", at, protocol, listens, silent),
+            Some((at, protocol)) => check_port(findings, "p2p.listen", at, protocol, listens, hung_process),
             None => findings.skip(SECTION, "p2p.listen", format!("{text} is not an address that can be tried")),
         }
     }
@@ -57,7 +61,7 @@ pub(super) async fn examine_p2p(findings: &mut Findings, p2p: &P2pConfig, listen
         );
     }
     for address in &p2p.bootstrap {
-        reach(findings, &address.to_string()).await;
+        check_bootstrap(findings, &address.to_string()).await;
     }
 }
 
@@ -69,6 +73,7 @@ pub fn is_free(at: SocketAddr) -> bool {
 
 /// The status of this binary, if it answers there.
 pub async fn answers(binary: &str, at: SocketAddr) -> Option<Status> {
+    // An error means that nothing answers, or another program. Binding the port then tells which.
     let status = fetch::status(&format!("http://{at}").into()).await.ok()?;
     (status.binary == binary).then_some(status)
 }
@@ -92,16 +97,24 @@ fn parse(text: &str) -> Option<(SocketAddr, Protocol)> {
     Some((SocketAddr::new(ip, parts.next()?.parse().ok()?), protocol))
 }
 
-/// `silent`: the service's own process, if it runs and does not answer.
-fn bind(findings: &mut Findings, what: &str, at: SocketAddr, protocol: Protocol, runs: bool, silent: Option<&Holder>) {
+/// Tries to bind a port. `runs`: whether the service has opened its ports. `hung_process`: its own process, if it runs
+/// and does not answer.
+fn check_port(
+    findings: &mut Findings,
+    what: &str,
+    at: SocketAddr,
+    protocol: Protocol,
+    runs: bool,
+    hung_process: Option<&Holder>,
+) {
     let (bound, name, table) = match protocol {
         Protocol::Tcp => (TcpListener::bind(at).map(drop), "TCP", "tcp"),
         Protocol::Udp => (UdpSocket::bind(at).map(drop), "UDP", "udp"),
     };
     let in_use = bound.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::AddrInUse) && !runs;
-    let holder = in_use.then(|| Holder::of(at.port(), table)).flatten();
-    if let Some(own) = holder.as_ref().filter(|holder| Some(*holder) == silent) {
-        return hangs(findings, what, &format!("{name} {at}"), own);
+    let holder = if in_use { Holder::find(at.port(), table) } else { None };
+    if let Some(own) = holder.as_ref().filter(|holder| Some(*holder) == hung_process) {
+        return report_hung_process(findings, what, &format!("{name} {at}"), own);
     }
     match bound {
         Ok(()) if runs && at.port() != 0 => {
@@ -132,8 +145,10 @@ fn bind(findings: &mut Findings, what: &str, at: SocketAddr, protocol: Protocol,
     }
 }
 
-/// The service runs already: a second one would not help, and two with one key are dangerous.
-fn hangs(findings: &mut Findings, what: &str, port: &str, Holder { pid, name, stopped }: &Holder) {
+/// Reports a service that holds its port without answering. A second one would not help, and two with one key are
+/// dangerous.
+fn report_hung_process(findings: &mut Findings, what: &str, port: &str, holder: &Holder) {
+    let Holder { pid, name, stopped } = holder;
     let unit = if name.starts_with("ditto-agg") { "ditto-aggregator" } else { "ditto-operator" };
     let (how, first) = if *stopped {
         ("was stopped by a signal or a debugger", format!("`kill -CONT {pid}` lets it go on. Otherwise restart it"))
@@ -145,7 +160,7 @@ fn hangs(findings: &mut Findings, what: &str, port: &str, Holder { pid, name, st
 }
 
 /// Connects to a bootstrap node over TCP. QUIC would need the whole protocol.
-async fn reach(findings: &mut Findings, text: &str) {
+async fn check_bootstrap(findings: &mut Findings, text: &str) {
     let Some((at, Protocol::Tcp)) = parse(text) else {
         findings.skip(SECTION, "p2p.bootstrap", format!("only the service itself can check {text}"));
         return;
@@ -183,11 +198,11 @@ mod tests {
         let taken = TcpListener::bind("127.0.0.1:0").unwrap();
         let at = taken.local_addr().unwrap();
         let mut findings = Findings::default();
-        bind(&mut findings, "x", at, Protocol::Tcp, false, None);
-        bind(&mut findings, "x", at, Protocol::Tcp, true, None);
-        bind(&mut findings, "x", "192.0.2.1:9".parse().unwrap(), Protocol::Udp, false, None);
-        let own = Holder::of(at.port(), "tcp").unwrap();
-        bind(&mut findings, "x", at, Protocol::Tcp, false, Some(&own));
+        check_port(&mut findings, "x", at, Protocol::Tcp, false, None);
+        check_port(&mut findings, "x", at, Protocol::Tcp, true, None);
+        check_port(&mut findings, "x", "192.0.2.1:9".parse().unwrap(), Protocol::Udp, false, None);
+        let own = Holder::find(at.port(), "tcp").unwrap();
+        check_port(&mut findings, "x", at, Protocol::Tcp, false, Some(&own));
         let found = findings.list();
         assert_eq!(found[0].status, Finds::Fail);
         assert!(found[0].fix.as_deref().unwrap().contains("ss -lntup"));

@@ -17,13 +17,13 @@ pub fn examine(findings: &mut Findings, service: &str) {
     let resolvers = fs::read_to_string(RESOLVERS).unwrap_or_default();
     let drop_ins = fs::read_dir(format!("/etc/systemd/system/{service}.service.d")).into_iter().flatten().flatten();
     let drop_ins: String = drop_ins.filter_map(|file| fs::read_to_string(file.path()).ok()).collect();
-    judge(findings, service, &resolvers, &drop_ins);
+    check_name_servers(findings, service, &resolvers, &drop_ins);
 }
 
-fn judge(findings: &mut Findings, service: &str, resolvers: &str, drop_ins: &str) {
+fn check_name_servers(findings: &mut Findings, service: &str, resolvers: &str, drop_ins: &str) {
     let servers = resolvers.lines().filter_map(|line| line.trim().strip_prefix("nameserver"));
-    let closed = servers.filter_map(|server| server.trim().parse::<Ipv4Addr>().ok()).find(Ipv4Addr::is_link_local);
-    if let Some(server) = closed.filter(|server| !drop_ins.contains(&server.to_string())) {
+    let blocked = servers.filter_map(|server| server.trim().parse::<Ipv4Addr>().ok()).find(Ipv4Addr::is_link_local);
+    if let Some(server) = blocked.filter(|server| !drop_ins.contains(&server.to_string())) {
         let detail =
             format!("the service may not ask this machine's name server, {server}: it finds no node by its name");
         let fix = format!(
@@ -41,7 +41,7 @@ mod tests {
     fn a_name_server_that_the_unit_blocks_is_reported_until_it_is_allowed() {
         let found = |resolvers, drop_ins| {
             let mut findings = Findings::default();
-            judge(&mut findings, "ditto-operator", resolvers, drop_ins);
+            check_name_servers(&mut findings, "ditto-operator", resolvers, drop_ins);
             findings.list().len()
         };
         let cloud = "# by hand\nsearch internal\nnameserver 169.254.169.254\n";

@@ -28,21 +28,21 @@ pub(super) fn examine(findings: &mut Findings, service: &str, status: &Status, n
             Condition::Fails(reason) | Condition::Waits(_, reason) => failures.push((name, reason)),
         }
     }
-    let follows_chain = node_works && !failures.iter().any(|(name, _)| is_of_chain(name));
+    let follows_chain = node_works && !failures.iter().any(|(name, _)| is_chain_check(name));
     for (name, reason) in &failures {
         let what = format!("{service}, {name}");
-        if !node_works && (is_of_chain(name) || *name == "executor") {
+        if !node_works && (is_chain_check(name) || *name == "executor") {
             let detail =
                 "its node does not answer or has no new block, and it can do nothing without: see \"chains\" below";
             findings.skip(SECTION, what, detail);
-        } else if let Some(wait) = wait_of(status, name, reason) {
+        } else if let Some(wait) = expected_wait(status, name, reason) {
             let fix = match wait {
                 Wait::OperatorSet => "\"registration\" below shows why it has no voting power.",
                 Wait::FirstSlot => "Nothing to fix here: check again in that slot.",
             };
             findings.wait(SECTION, what, reason, fix);
         } else {
-            findings.fail(SECTION, what, reason, fix_of_failure(name, status, follows_chain));
+            findings.fail(SECTION, what, reason, failure_advice(name, status, follows_chain));
         }
     }
     if let Some(seconds) = starting.iter().map(|name| status.checks[*name].since_seconds).max() {
@@ -61,11 +61,11 @@ pub(super) fn examine(findings: &mut Findings, service: &str, status: &Status, n
         }
     }
     for (name, reason) in warnings {
-        findings.warn(SECTION, format!("{service}, {name}"), reason, fix_of_warning(name));
+        findings.warn(SECTION, format!("{service}, {name}"), reason, warning_advice(name));
     }
     for (name, check) in status.standby.iter().filter(|(_, check)| !check.ready) {
         let what = format!("{service}, {name}");
-        if is_of_chain(name) && !node_works {
+        if is_chain_check(name) && !node_works {
             findings.skip(SECTION, what, "its node does not answer or has no new block: see \"chains\" below");
             continue;
         }
@@ -74,7 +74,7 @@ pub(super) fn examine(findings: &mut Findings, service: &str, status: &Status, n
     }
 }
 
-fn wait_of(status: &Status, check: &str, reason: &str) -> Option<Wait> {
+fn expected_wait(status: &Status, check: &str, reason: &str) -> Option<Wait> {
     match status.more.get("waits") {
         Some(waits) => Wait::deserialize(&waits[check]).ok(),
         // A service of 1.0.0-rc.1 or earlier, which still runs during an upgrade, reports no codes.
@@ -83,7 +83,7 @@ fn wait_of(status: &Status, check: &str, reason: &str) -> Option<Wait> {
     }
 }
 
-fn fix_of_failure(check: &str, status: &Status, follows_chain: bool) -> &'static str {
+fn failure_advice(check: &str, status: &Status, follows_chain: bool) -> &'static str {
     let own_power = status.operator_set.as_ref().and_then(|set| set.own_power.as_ref()?.parse::<u128>().ok());
     match check {
         "peers" if own_power == Some(0) => "\"registration\" below shows why it has no voting power.",
@@ -93,11 +93,11 @@ fn fix_of_failure(check: &str, status: &Status, follows_chain: bool) -> &'static
         "executor" if follows_chain => {
             "Do what it says. Votes do not depend on it. The runbook has more, under DittoExecutorHindered."
         }
-        _ => fix_of_warning(check),
+        _ => warning_advice(check),
     }
 }
 
-fn fix_of_warning(check: &str) -> &'static str {
+fn warning_advice(check: &str) -> &'static str {
     match check {
         "disk" => "The runbook says how, under DittoDiskFull.",
         "executor" => "Do what it says. The runbook has more, under DittoExecutorHindered.",
@@ -110,7 +110,7 @@ fn fix_of_warning(check: &str) -> &'static str {
     }
 }
 
-fn is_of_chain(check: &str) -> bool {
+fn is_chain_check(check: &str) -> bool {
     ["chain", "target_chain", "standby_chain"].contains(&check)
 }
 

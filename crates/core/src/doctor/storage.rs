@@ -11,15 +11,16 @@ use ditto_protocol::network::NetworkConfig;
 
 const SECTION: &str = "network";
 const WHAT: &str = "gas terms";
-/// The additional gas of a handover if a new slot costs 110,020 gas (docs/contracts.md).
-const BASE: u64 = 170_000;
-const ALONE: u64 = 320_000;
+/// The least `reserveBase` and `alone` of the gas terms, if a new slot costs 110,020 gas (docs/contracts.md).
+const MIN_RESERVE_BASE: u64 = 170_000;
+const MIN_ALONE: u64 = 320_000;
 
 /// Reads the price from the chain, and the terms from the AttestationCenter.
 pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &Chains, head: &Head) {
-    let target = chains.get(&network.target_chain);
-    let known = target.and_then(|chain| Some((Rpc::new(network.target_chain, chain).ok()?, chain.contracts?)));
-    let Some((rpc, contracts)) = known else { return };
+    let Some(chain) = chains.get(&network.target_chain) else { return };
+    // The section "chains" reports an invalid endpoint.
+    let Ok(rpc) = Rpc::new(network.target_chain, chain) else { return };
+    let Some(contracts) = chain.contracts else { return };
     let node = Batcher::start(Arc::new(rpc), 1);
     let price = match node.storage_price(head.hash).await {
         Ok(price) => price,
@@ -31,7 +32,7 @@ pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &
     }
     // The first deployment has fixed terms.
     match node.rpc().call(contracts.attestation_center, &AttestationCenter::gasTermsCall {}, head.hash).await {
-        Ok(terms) if u64::from(terms.reserveBase) >= BASE && u64::from(terms.alone) >= ALONE => {
+        Ok(terms) if u64::from(terms.reserveBase) >= MIN_RESERVE_BASE && u64::from(terms.alone) >= MIN_ALONE => {
             findings.ok(SECTION, WHAT, format!("{cost}, and the contracts' gas terms fit it"));
         }
         Ok(_) | Err(_) => {

@@ -19,9 +19,9 @@ use crate::onchain_config::named::NamedNetwork;
 use crate::onchain_config::{Announcement, ContractFlags};
 
 /// Settings that two instances must not share.
-const OF_ONE_INSTANCE: [&str; 2] = ["executor", "workers"];
+const PER_INSTANCE_KEYS: [&str; 2] = ["executor", "workers"];
 /// Settings that do not carry over to another network, besides `[chains]`.
-const OF_ONE_NETWORK: [&str; 8] = [
+const PER_NETWORK_KEYS: [&str; 8] = [
     "preset",
     "network",
     "registry_first_block",
@@ -37,7 +37,7 @@ const MAX_NAME_BYTES: usize = 64;
 #[derive(Args)]
 pub struct AddOptions {
     /// Name of the instance, such as `base`
-    #[arg(value_parser = name)]
+    #[arg(value_parser = parse_name)]
     name: String,
     /// Configuration to start from. Default: the first instance's
     #[arg(long, short, env = "DITTO_CONFIG", value_name = "FILE")]
@@ -58,7 +58,7 @@ pub struct AddOptions {
     contract: ContractFlags,
 }
 
-fn name(text: &str) -> Result<String, String> {
+fn parse_name(text: &str) -> Result<String, String> {
     let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
     if !is_plain || !(1..=MAX_NAME_BYTES).contains(&text.len()) {
         return Err(format!("use 1 to {MAX_NAME_BYTES} ASCII letters, digits, hyphens or underscores"));
@@ -90,13 +90,14 @@ impl AddOptions {
         }
         let source = source.unwrap_or_else(|| Instance::first(role).file(&directory));
         let mut layers = self.derive(role, &source)?;
-        fit_among(&mut layers, role, &neighbours(&directory, &source, role)?)?;
-        let state_dir = match is_config_dir(&directory) {
-            true => instance.state_dir(Path::new(STATE_ROOT)),
-            false => directory.join(instance.stem()),
+        resolve_conflicts(&mut layers, role, &neighbours(&directory, &source, role)?)?;
+        let state_dir = if is_config_dir(&directory) {
+            instance.state_dir(Path::new(STATE_ROOT))
+        } else {
+            directory.join(instance.stem())
         };
         layers.set("state_dir", json!(state_dir.to_string_lossy()), &Origin::Default)?;
-        // Again, so that they also override the ports and the state directory.
+        // The flags are applied again, so that they also override the ports and the state directory.
         layers.overrides(&self.set)?;
         keystore::write_new(&file, toml::to_string(&layers.tree)?.as_bytes())?;
         if let Err(error) = check(&file, &ContractFlags::offline()) {
@@ -114,7 +115,7 @@ impl AddOptions {
         let mut layers = if needs_source || source.exists() { read(source)? } else { Layers::new() };
         let network = self.contract.read(&mut overrides)?;
         overrides.extend(self.set.iter().cloned());
-        for key in OF_ONE_INSTANCE {
+        for key in PER_INSTANCE_KEYS {
             remove(&mut layers.tree, key);
         }
         self.replace_keys(&mut layers, role)?;
@@ -136,15 +137,15 @@ impl AddOptions {
             if let Some(keys) = &self.keys {
                 let is_directory = role == Role::Operator || keys.is_dir();
                 let file = if is_directory { keys.join(format!("{key}.json")) } else { keys.clone() };
-                layers.set(&setting, existing(&file)?, &Origin::Flag)?;
+                layers.set(&setting, existing_path(&file)?, &Origin::Flag)?;
                 // These would take precedence over the file.
                 remove(&mut layers.tree, &format!("keys.{key}.env"));
                 remove(&mut layers.tree, "keys.web3signer");
             }
             if let Some(password) = &self.password_file {
                 // A table that names only a password has no default file.
-                layers.under(&setting, json!(format!("{CONFIG_DIR}/{key}.json")), &Origin::Default)?;
-                layers.set(&format!("keys.{key}.password_file"), existing(password)?, &Origin::Flag)?;
+                layers.set_if_absent(&setting, json!(format!("{CONFIG_DIR}/{key}.json")), &Origin::Default)?;
+                layers.set(&format!("keys.{key}.password_file"), existing_path(password)?, &Origin::Flag)?;
             }
         }
         Ok(())
@@ -155,10 +156,12 @@ impl AddOptions {
 fn leave_network(layers: &mut Layers) -> Result<(), ConfigError> {
     // `[stake]` borrows the endpoints of L1's table, Ethereum's by default, which the next network may not have.
     let l1 = layers.get("stake.chain").and_then(Value::as_u64).unwrap_or(1);
-    if let Some(endpoints) = layers.get(&format!("chains.{l1}.rpc")).filter(|_| layers.has("stake")).cloned() {
-        layers.under("stake.rpc", endpoints, &Origin::Default)?;
+    if layers.has("stake")
+        && let Some(endpoints) = layers.get(&format!("chains.{l1}.rpc")).cloned()
+    {
+        layers.set_if_absent("stake.rpc", endpoints, &Origin::Default)?;
     }
-    for key in OF_ONE_NETWORK {
+    for key in PER_NETWORK_KEYS {
         remove(&mut layers.tree, key);
     }
     for chain in layers.names_in("chains") {
@@ -199,7 +202,9 @@ fn neighbours(directory: &Path, source: &Path, role: Role) -> Result<Vec<Neighbo
     }
     for file in files_in(directory, "toml")? {
         let instance = Instance::from_file(Role::Operator, &file).or(Instance::from_file(Role::Aggregator, &file));
-        if let Some(Instance { role, .. }) = instance.filter(|_| file != source) {
+        if file != source
+            && let Some(Instance { role, .. }) = instance
+        {
             found.push(Neighbour { layers: read(&file)?, file, role });
         }
     }
@@ -207,7 +212,7 @@ fn neighbours(directory: &Path, source: &Path, role: Role) -> Result<Vec<Neighbo
 }
 
 /// Refuses a key in use, chooses ports, and adds this machine's aggregators as bootstrap nodes.
-fn fit_among(layers: &mut Layers, role: Role, neighbours: &[Neighbour]) -> Result<(), InstanceError> {
+fn resolve_conflicts(layers: &mut Layers, role: Role, neighbours: &[Neighbour]) -> Result<(), InstanceError> {
     let network = network_of(layers);
     let peers = || neighbours.iter().filter(|other| network_of(&other.layers) == network);
     let key = key_fingerprint(layers, role);
@@ -236,7 +241,7 @@ fn fit_among(layers: &mut Layers, role: Role, neighbours: &[Neighbour]) -> Resul
 /// Equal for two nodes that name the same key or a copy of its file. It needs no password.
 fn key_fingerprint(layers: &Layers, role: Role) -> Zeroizing<Vec<u8>> {
     let key = role.keys()[0];
-    let remote = text(layers, "keys.web3signer.address").filter(|_| role == Role::Aggregator);
+    let remote = if role == Role::Aggregator { text(layers, "keys.web3signer.address") } else { None };
     if let Some(name) = remote.or(text(layers, &format!("keys.{key}.env"))) {
         return Zeroizing::new(name.to_lowercase().into_bytes());
     }
@@ -275,7 +280,7 @@ fn absolute(path: &Path) -> Result<PathBuf, InstanceError> {
 }
 
 /// A file's absolute path, which works from any directory.
-fn existing(path: &Path) -> Result<Value, InstanceError> {
+fn existing_path(path: &Path) -> Result<Value, InstanceError> {
     path.metadata().map_err(InstanceError::reading(path))?;
     Ok(json!(absolute(path)?.to_string_lossy()))
 }

@@ -58,7 +58,11 @@ impl InstanceCommand {
                 layers.ignore(&OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
                 service.copy_files(&layers)?;
             }
-            Self::Migrate => Instance::all(role, Path::new(CONFIG_DIR))?.iter().try_for_each(migrate)?,
+            Self::Migrate => {
+                for instance in Instance::all(role, Path::new(CONFIG_DIR))? {
+                    migrate(&instance)?;
+                }
+            }
         }
         Ok(())
     }
@@ -76,6 +80,7 @@ fn list(role: Role, options: &ListOptions) -> Result<(), InstanceError> {
         } else if options.files {
             println!("{}", file.display());
         } else {
+            // A file that cannot be read is still listed.
             let network = read(&file).ok().and_then(|layers| network_of(&layers));
             let chain = network.map_or("unknown".to_owned(), |(chain, _)| chain);
             println!("{:<28} chain {chain:<9} {}", instance.service(), file.display());

@@ -28,7 +28,7 @@ pub(super) fn migrate(instance: &Instance) -> Result<(), InstanceError> {
     if has_own_unit || !is_service {
         return Ok(());
     }
-    if drop_ins.replace_startup(instance) {
+    if drop_ins.replaces_startup(instance) {
         let path = Path::new(UNITS).join(format!("{}.service.d/{COMPATIBILITY_DROP_IN}", instance.service()));
         keystore::replace(&path, released_settings(instance).as_bytes())?;
         println!("{} has its own start commands, so {} keeps its keys", instance.service(), path.display());
@@ -39,7 +39,7 @@ pub(super) fn migrate(instance: &Instance) -> Result<(), InstanceError> {
     let original = text::read(&file).map_err(InstanceError::reading(&file))?;
     let mut edited = original.clone();
     for (key, path) in drop_ins.paths_in_force(instance) {
-        if let Some(span) = differing(&edited, &key, &path) {
+        if let Some(span) = find_differing_value(&edited, &key, &path) {
             edited.replace_range(span, &toml::Value::from(path.to_string_lossy().as_ref()).to_string());
             println!("{}: `{key}` now names {}, which the service has been using", file.display(), path.display());
         }
@@ -53,8 +53,12 @@ pub(super) fn migrate(instance: &Instance) -> Result<(), InstanceError> {
 
 /// The template, if there is one, and the unit itself.
 fn unit_names(instance: &Instance) -> Vec<String> {
-    let template = instance.name.as_ref().map(|_| format!("ditto-{}@.service", instance.role.name()));
-    template.into_iter().chain([format!("{}.service", instance.service())]).collect()
+    let mut names = Vec::new();
+    if instance.name.is_some() {
+        names.push(format!("ditto-{}@.service", instance.role.name()));
+    }
+    names.push(format!("{}.service", instance.service()));
+    names
 }
 
 fn variable(key: &str) -> String {
@@ -79,7 +83,7 @@ fn released_settings(instance: &Instance) -> String {
 }
 
 /// The position of a key's value, if the file sets it to another path.
-fn differing(text: &str, key: &str, path: &Path) -> Option<Range<usize>> {
+fn find_differing_value(text: &str, key: &str, path: &Path) -> Option<Range<usize>> {
     let document = DeTable::parse(text).ok()?;
     let mut levels = key.split('.');
     let mut value = document.get_ref().get(levels.next()?)?;
@@ -111,7 +115,7 @@ impl DropIns {
     }
 
     /// Whether the keys would not be copied, or the node would read another configuration.
-    fn replace_startup(&self, instance: &Instance) -> bool {
+    fn replaces_startup(&self, instance: &Instance) -> bool {
         let file = format!("/{}.toml", instance.role.name());
         let is_usual_file = |word: &str| word.starts_with("%t/ditto-") && word.ends_with(&file);
         let reads_other_file = |command: &str| !command.is_empty() && !command.split(' ').any(is_usual_file);
@@ -123,7 +127,7 @@ impl DropIns {
     fn paths_in_force(&self, instance: &Instance) -> Vec<(String, PathBuf)> {
         let mut paths = Vec::new();
         for (key, name) in key_settings(instance.role) {
-            paths.push((key, self.source_of(&name, instance)));
+            paths.push((key, self.credential_source(&name, instance)));
         }
         if instance.name.is_some() {
             paths.push(("state_dir".to_owned(), instance.state_dir(Path::new(STATE_ROOT))));
@@ -133,11 +137,12 @@ impl DropIns {
     }
 
     /// The plain file behind a credential, or else the path in `/etc/ditto` that the credential replaces.
-    fn source_of(&self, credential: &str, instance: &Instance) -> PathBuf {
+    fn credential_source(&self, credential: &str, instance: &Instance) -> PathBuf {
         let prefix = format!("{credential}:");
         let last = |settings| self.values(settings).filter_map(|value| value.strip_prefix(&prefix)).last();
         let plain = last(&["LoadCredential"]);
-        let plain = plain.filter(|_| plain == last(&["LoadCredential", "LoadCredentialEncrypted"]));
+        let is_overridden = plain != last(&["LoadCredential", "LoadCredentialEncrypted"]);
+        let plain = if is_overridden { None } else { plain };
         let plain = plain.map(|path| PathBuf::from(path.replace("%i", instance.name.as_deref().unwrap_or_default())));
         plain.filter(|path| path.is_absolute() && path.is_file()).unwrap_or(Path::new(CONFIG_DIR).join(credential))
     }
@@ -157,10 +162,10 @@ mod tests {
         for text in
             ["[keys.signer]\r\nfile = '/old' # ü", "keys.signer.file='/old'", "[keys]\nsigner = { file = '/old' }"]
         {
-            let span = differing(text, "keys.signer.file", Path::new("/new")).unwrap();
+            let span = find_differing_value(text, "keys.signer.file", Path::new("/new")).unwrap();
             assert_eq!(&text[span], "'/old'");
-            assert_eq!(differing(text, "keys.signer.file", Path::new("/old")), None);
-            assert_eq!(differing(text, "state_dir", Path::new("/new")), None);
+            assert_eq!(find_differing_value(text, "keys.signer.file", Path::new("/old")), None);
+            assert_eq!(find_differing_value(text, "state_dir", Path::new("/new")), None);
         }
     }
 
@@ -189,7 +194,7 @@ mod tests {
             ("ExecStart=\nExecStart=ditto-operator run --config /srv/operator.toml", true),
             ("ExecStartPre=\nExecStartPre=+/usr/local/bin/render", true),
         ] {
-            assert_eq!(DropIns(text.to_owned()).replace_startup(&base()), is_replaced, "{text}");
+            assert_eq!(DropIns(text.to_owned()).replaces_startup(&base()), is_replaced, "{text}");
         }
     }
 }

@@ -11,7 +11,7 @@ use super::layout::text;
 use crate::config::{Layers, Origin};
 use crate::telemetry::TelemetryConfig;
 
-/// The metrics of the first operator, aggregator and verifier, which may be installed later.
+/// The telemetry ports of the first operator, aggregator and verifier, which may be installed later.
 const PACKAGED: [u16; 3] = [9_400, 9_401, 9_402];
 
 /// The ports that other instances use, whether or not they are running.
@@ -33,7 +33,7 @@ impl Ports {
     pub(super) fn assign(mut self, layers: &mut Layers, is_bootstrap: bool) -> Result<(), InstanceError> {
         let bootstrap = addresses(layers, "p2p.bootstrap");
         let bootstrap: Vec<u16> = bootstrap.iter().filter_map(|address| port_of(address)).collect();
-        let announced = bootstrap.first().copied().filter(|_| is_bootstrap);
+        let announced = if is_bootstrap { bootstrap.first().copied() } else { None };
         let listen = p2p_listen(layers);
         let available = announced.filter(|port| self.is_free(*port));
         self.0.extend(bootstrap);

@@ -71,7 +71,7 @@ impl Service {
             }
             let is_optional = !layers.has(&key) || key.ends_with(".password_file");
             match read_secret(&path) {
-                Ok(content) => keystore::replace(&self.copy(&path), &content)?,
+                Ok(content) => keystore::replace(&self.copy_path(&path), &content)?,
                 Err(error) if is_optional && error.kind() == ErrorKind::NotFound => {}
                 Err(error) => print_warning(&format!("`{key}`: cannot read {}: {error}", shown(&path))),
             }
@@ -82,7 +82,7 @@ impl Service {
     /// Points each setting to the credential or the copy that stands for its file.
     fn redirect(&self, layers: &mut Layers) -> Result<(), ConfigError> {
         for (key, path) in self.files(layers) {
-            let copy = self.copy(&path);
+            let copy = self.copy_path(&path);
             // For a file that root did not find, "no such file" is a better error than "permission denied".
             let is_hidden = path.try_exists().is_err() && layers.has(&key);
             let copy = (copy.exists() || is_hidden).then_some(copy);
@@ -121,7 +121,7 @@ impl Service {
     }
 
     /// There are no subdirectories, because the service could replace one by a link before root writes there.
-    fn copy(&self, path: &Path) -> PathBuf {
+    fn copy_path(&self, path: &Path) -> PathBuf {
         self.copies.join(path.to_string_lossy().trim_start_matches('/').replace('/', ":"))
     }
 }
@@ -147,17 +147,19 @@ pub(crate) fn locate_files(layers: &mut Layers, role: Role, file: Option<&Path>)
             service.redirect(layers)?;
             Some(service.instance)
         }
-        None => file.and_then(|file| packaged(role, file)).filter(|instance| has_own_state(instance, root)),
+        None => file.and_then(|file| packaged_instance(role, file)).filter(|instance| has_own_state(instance, root)),
     };
     match instance.filter(|instance| instance.name.is_some()) {
-        Some(instance) => layers.under("state_dir", json!(instance.state_dir(root)), &Origin::Default),
+        Some(instance) => layers.set_if_absent("state_dir", json!(instance.state_dir(root)), &Origin::Default),
         None => Ok(()),
     }
 }
 
-fn packaged(role: Role, file: &Path) -> Option<Instance> {
+/// The instance of a file in `/etc/ditto`.
+fn packaged_instance(role: Role, file: &Path) -> Option<Instance> {
     let file = std::path::absolute(file).ok()?;
-    Instance::from_file(role, &file).filter(|_| file.parent().is_some_and(is_config_dir))
+    let instance = Instance::from_file(role, &file)?;
+    if file.parent().is_some_and(is_config_dir) { Some(instance) } else { None }
 }
 
 /// Without the template units, a file such as `operator-main.toml` has always used the first instance's directory.
@@ -200,12 +202,12 @@ mod tests {
     #[test]
     fn a_named_file_keeps_the_first_directory_until_it_has_its_own() {
         let root = tempfile::tempdir().unwrap();
-        let instance = packaged(Role::Operator, Path::new("/etc/ditto/operator-base.toml")).unwrap();
+        let instance = packaged_instance(Role::Operator, Path::new("/etc/ditto/operator-base.toml")).unwrap();
         assert!(has_own_state(&instance, root.path()));
         fs::create_dir(root.path().join("ditto-operator")).unwrap();
         assert!(!has_own_state(&instance, root.path()));
         fs::create_dir(root.path().join("ditto-operator-base")).unwrap();
         assert!(has_own_state(&instance, root.path()));
-        assert_eq!(packaged(Role::Operator, &root.path().join("operator-base.toml")), None);
+        assert_eq!(packaged_instance(Role::Operator, &root.path().join("operator-base.toml")), None);
     }
 }

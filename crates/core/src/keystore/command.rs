@@ -185,24 +185,29 @@ impl CostFlag {
 pub fn act(command: &KeystoreCommand) -> Result<(), CommandError> {
     match command {
         KeystoreCommand::Generate(options) => {
-            free(&options.file)?;
+            require_absent(&options.file)?;
             let secret = generate(options.kind.into()).map_err(CommandError::Random)?;
-            keep(&options.file, options.kind.into(), &secret, &options.password, &options.cost)
+            write_keystore(&options.file, options.kind.into(), &secret, &options.password, &options.cost)
         }
         KeystoreCommand::Import(options) => import(options),
         KeystoreCommand::Export(options) => export(options),
-        KeystoreCommand::Password(options) => password(options),
-        KeystoreCommand::Show { files } => files.iter().try_for_each(|file| show(file)),
+        KeystoreCommand::Password(options) => change_password(options),
+        KeystoreCommand::Show { files } => {
+            for file in files {
+                show(file)?;
+            }
+            Ok(())
+        }
     }
 }
 
-/// Checks this before asking for a key or a password.
-fn free(file: &Path) -> Result<(), FileError> {
+/// Refuses an existing file. Call it before asking for a key or a password.
+fn require_absent(file: &Path) -> Result<(), FileError> {
     if file.exists() { Err(FileError::Exists(file.to_owned())) } else { Ok(()) }
 }
 
 /// Writes a keystore with a key.
-fn keep(
+fn write_keystore(
     file: &Path,
     kind: KeyKind,
     secret: &Secret,
@@ -217,14 +222,14 @@ fn keep(
 }
 
 fn import(options: &ImportOptions) -> Result<(), CommandError> {
-    free(&options.file)?;
+    require_absent(&options.file)?;
     let kind = options.kind.into();
     let source = |from| SecretSource { password_file: options.from_password_file.clone(), ..SecretSource::file(from) };
     let secret = match &options.from {
         Some(from) => source(from).load_key("--from", kind)?,
-        None => typed()?,
+        None => prompt_for_key()?,
     };
-    keep(&options.file, kind, &secret, &options.password, &options.cost)?;
+    write_keystore(&options.file, kind, &secret, &options.password, &options.cost)?;
     if let Some(from) = &options.from {
         let what = if source(from).kept() == Some(SecretStorage::Keystore) { "The key" } else { "The unencrypted key" };
         println!("{what} is still in {}: remove it when you have tried the keystore.", shown(from));
@@ -232,7 +237,7 @@ fn import(options: &ImportOptions) -> Result<(), CommandError> {
     Ok(())
 }
 
-fn typed() -> Result<Secret, CommandError> {
+fn prompt_for_key() -> Result<Secret, CommandError> {
     if !std::io::stdin().is_terminal() {
         return Err(CommandError::Nobody);
     }
@@ -262,7 +267,7 @@ fn export(options: &ExportOptions) -> Result<(), CommandError> {
     Ok(())
 }
 
-fn password(options: &PasswordOptions) -> Result<(), CommandError> {
+fn change_password(options: &PasswordOptions) -> Result<(), CommandError> {
     let (kind, secret) = unlock(&options.file, &options.password)?;
     let shown = options.file.display().to_string();
     let new = PasswordSource { file: options.new_password_file.clone(), named: "`--new-password-file FILE`".into() };

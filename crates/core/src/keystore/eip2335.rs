@@ -1,4 +1,4 @@
-//! EIP-2335, version 4. The check is SHA-256 over the second half of the derived key and the ciphertext. `pubkey` is the
+//! EIP-2335, version 4. The checksum is SHA-256 over the second half of the derived key and the ciphertext. `pubkey` is the
 //! compressed consensus key: 96 bytes, since Ditto's keys are points of G2 (in EIP-2335's own use they are of G1, 48 bytes).
 
 use serde::Deserialize;
@@ -40,16 +40,11 @@ pub(super) fn describe(json: &str) -> Result<Described, KeystoreError> {
 
 pub(super) fn open(json: &str, password: &Password) -> Result<Secret, KeystoreError> {
     let Stored { crypto: Crypto { kdf, checksum, cipher }, pubkey } = parse(json)?;
-    for (found, known, what) in
-        [(&checksum.function, "sha256", "checksum"), (&cipher.function, "aes-128-ctr", "cipher")]
-    {
-        if found != known {
-            return Err(KeystoreError::Unsupported(format!("{what} is {found:?}; {known} is known")));
-        }
-    }
+    require_function(&checksum, "checksum", "sha256")?;
+    require_function(&cipher, "cipher", "aes-128-ctr")?;
     let ciphertext = hex(&cipher.message, "ciphertext")?;
     let derived = kdf::derive(&kdf.function, &kdf.params, &password.normalised())?;
-    if !kdf::same(&check(&derived, &ciphertext), &hex(&checksum.message, "checksum")?) {
+    if !kdf::constant_time_eq(&compute_checksum(&derived, &ciphertext), &hex(&checksum.message, "checksum")?) {
         return Err(KeystoreError::WrongPassword);
     }
     let iv = cipher.params.get("iv").and_then(Value::as_str).unwrap_or_default();
@@ -66,9 +61,17 @@ pub(super) fn open(json: &str, password: &Password) -> Result<Secret, KeystoreEr
     }
 }
 
+fn require_function(module: &Module, what: &str, supported: &str) -> Result<(), KeystoreError> {
+    if module.function != supported {
+        return Err(KeystoreError::Unsupported(format!("{what} is {:?}; {supported} is known", module.function)));
+    }
+    Ok(())
+}
+
 pub(super) fn seal(secret: &Secret, password: &Password, cost: Cost) -> Result<String, KeystoreError> {
     let public = public(secret)?;
-    let (salt, iv): ([u8; 32], [u8; 16]) = (random(), random());
+    let salt: [u8; 32] = random();
+    let iv: [u8; 16] = random();
     let derived = cost.derive(&password.normalised(), &salt)?;
     let ciphertext = kdf::cipher(&derived, &iv, secret.expose())?;
     let stored = json!({
@@ -78,8 +81,8 @@ pub(super) fn seal(secret: &Secret, password: &Password, cost: Cost) -> Result<S
         "path": "",
         "pubkey": public,
         "crypto": {
-            "kdf": { "function": "scrypt", "params": cost.written(&salt), "message": "" },
-            "checksum": { "function": "sha256", "params": {}, "message": alloy::hex::encode(check(&derived, &ciphertext)) },
+            "kdf": { "function": "scrypt", "params": cost.to_json(&salt), "message": "" },
+            "checksum": { "function": "sha256", "params": {}, "message": alloy::hex::encode(compute_checksum(&derived, &ciphertext)) },
             "cipher": {
                 "function": "aes-128-ctr",
                 "params": { "iv": alloy::hex::encode(iv) },
@@ -97,6 +100,6 @@ pub(super) fn public(secret: &Secret) -> Result<String, KeystoreError> {
         .map_err(|_| KeystoreError::NotAKey(KeyKind::Bls))
 }
 
-fn check(derived: &[u8; kdf::DERIVED], ciphertext: &[u8]) -> [u8; 32] {
+fn compute_checksum(derived: &[u8; kdf::DERIVED], ciphertext: &[u8]) -> [u8; 32] {
     Sha256::new().chain_update(&derived[16..]).chain_update(ciphertext).finalize().into()
 }

@@ -29,6 +29,7 @@ pub enum Cost {
 }
 
 impl Cost {
+    /// scrypt's log2(N), r and p.
     fn parameters(self) -> (u8, u32, u32) {
         match self {
             Self::Standard => (18, 8, 1),
@@ -37,7 +38,7 @@ impl Cost {
     }
 
     /// The parameters as both formats store them, with this salt.
-    pub(super) fn written(self, salt: &[u8; 32]) -> Value {
+    pub(super) fn to_json(self, salt: &[u8; 32]) -> Value {
         let (log_n, r, p) = self.parameters();
         json!({ "dklen": DERIVED, "n": 1_u64 << log_n, "r": r, "p": p, "salt": alloy::hex::encode(salt) })
     }
@@ -69,7 +70,9 @@ pub(super) fn derive(
     let salt = hex(text("salt")?, "salt")?;
     match function {
         "scrypt" => {
-            let (n, r, p) = (number("n")?, number("r")?, number("p")?);
+            let n = number("n")?;
+            let r = number("r")?;
+            let p = number("p")?;
             if !n.is_power_of_two() || n < 2 || r == 0 || p == 0 {
                 return unsupported("scrypt parameters are invalid");
             }
@@ -126,6 +129,6 @@ pub(super) fn cipher(derived: &[u8; DERIVED], iv: &[u8], text: &[u8]) -> Result<
 }
 
 /// Compares in constant time.
-pub(super) fn same(a: &[u8], b: &[u8]) -> bool {
+pub(super) fn constant_time_eq(a: &[u8], b: &[u8]) -> bool {
     a.len() == b.len() && a.iter().zip(b).fold(0, |differ, (a, b)| differ | (a ^ b)) == 0
 }

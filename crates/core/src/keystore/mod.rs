@@ -119,7 +119,7 @@ pub fn is_keystore(text: &str) -> bool {
 /// When it is not a keystore.
 #[cfg(not(target_family = "wasm"))]
 pub fn describe(json: &str) -> Result<Described, KeystoreError> {
-    let (kind, _) = version(json)?;
+    let kind = read_kind(json)?;
     match kind {
         KeyKind::Ecdsa => web3::describe(json),
         KeyKind::Bls => eip2335::describe(json),
@@ -131,7 +131,7 @@ pub fn describe(json: &str) -> Result<Described, KeystoreError> {
 /// # Errors
 /// When it is not a keystore, the password is wrong, or the key does not match the file's address or public key.
 pub fn open(json: &str, password: &Password) -> Result<(KeyKind, Secret), KeystoreError> {
-    let (kind, _) = version(json)?;
+    let kind = read_kind(json)?;
     let secret = match kind {
         KeyKind::Ecdsa => web3::open(json, password)?,
         #[cfg(not(target_family = "wasm"))]
@@ -186,8 +186,8 @@ pub fn generate(kind: KeyKind) -> Result<Secret, rand::rand_core::OsError> {
     }
 }
 
-/// Reads the version, whatever else the file contains.
-fn version(json: &str) -> Result<(KeyKind, u64), KeystoreError> {
+/// Determines the curve from the format's version, whatever else the file contains.
+fn read_kind(json: &str) -> Result<KeyKind, KeystoreError> {
     #[derive(Deserialize)]
     struct Versioned {
         version: Option<u64>,
@@ -208,8 +208,8 @@ fn version(json: &str) -> Result<(KeyKind, u64), KeystoreError> {
         return Err(KeystoreError::OtherCurve("bn254".into()));
     }
     match version.ok_or_else(|| KeystoreError::Malformed("missing field `version`".into()))? {
-        version @ 3 => Ok((KeyKind::Ecdsa, version)),
-        version @ 4 => Ok((KeyKind::Bls, version)),
+        3 => Ok(KeyKind::Ecdsa),
+        4 => Ok(KeyKind::Bls),
         other => Err(KeystoreError::Version(other)),
     }
 }

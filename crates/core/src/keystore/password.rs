@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use zeroize::Zeroizing;
 
 pub use crate::keystore::source::{CREDENTIAL, PasswordError};
-use crate::keystore::source::{MIN_LENGTH, PASSWORD, bare};
+use crate::keystore::source::{MIN_LENGTH, PASSWORD, decode_hex_key};
 use crate::keystore::{KeyKind, SecretError, SecretSource, is_keystore, open};
 use crate::secret::Secret;
 
@@ -21,7 +21,7 @@ pub struct Password(Zeroizing<String>);
 
 /// The password that last opened a keystore, from the terminal or the command line. Operators often use one password
 /// for all keystores, so the command does not ask for it again.
-static OPENED: Mutex<Option<Password>> = Mutex::new(None);
+static LAST_PASSWORD: Mutex<Option<Password>> = Mutex::new(None);
 
 /// Where a password comes from.
 #[derive(Clone, Debug, Default)]
@@ -60,12 +60,12 @@ impl fmt::Debug for Password {
 
 /// Remembers a password that opened a keystore, for the next keystore without one.
 pub(crate) fn remember(password: &Password) {
-    *OPENED.lock() = Some(password.clone());
+    *LAST_PASSWORD.lock() = Some(password.clone());
 }
 
 /// The password that opened the last keystore.
 pub(crate) fn remembered() -> Option<Password> {
-    OPENED.lock().clone()
+    LAST_PASSWORD.lock().clone()
 }
 
 impl PasswordSource {
@@ -83,7 +83,7 @@ impl PasswordSource {
         match self.file() {
             // The systemd units pass an empty credential if there is no password.
             Some(file) => match read(&file)? {
-                password if password.0.is_empty() => Err(self.nowhere(for_what)),
+                password if password.0.is_empty() => Err(self.missing_error(for_what)),
                 password => Ok(password),
             },
             None => self.ask(for_what, &format!("Password of {for_what}: ")),
@@ -106,10 +106,11 @@ impl PasswordSource {
                 first
             }
         };
-        match password.0.chars().count() {
-            length if length < MIN_LENGTH => Err(PasswordError::Short(length)),
-            _ => Ok(password),
+        let length = password.0.chars().count();
+        if length < MIN_LENGTH {
+            return Err(PasswordError::Short(length));
         }
+        Ok(password)
     }
 
     fn file(&self) -> Option<PathBuf> {
@@ -121,11 +122,11 @@ impl PasswordSource {
 
     fn ask(&self, for_what: &str, prompt: &str) -> Result<Password, PasswordError> {
         let typed = ditto_system::internal::read_password(prompt).map_err(PasswordError::Terminal)?;
-        let typed = typed.ok_or_else(|| self.nowhere(for_what))?;
+        let typed = typed.ok_or_else(|| self.missing_error(for_what))?;
         Ok(Password(Zeroizing::new(typed)))
     }
 
-    fn nowhere(&self, for_what: &str) -> PasswordError {
+    fn missing_error(&self, for_what: &str) -> PasswordError {
         let how = if self.named.is_empty() { "`--password-file FILE`".to_owned() } else { self.named.clone() };
         PasswordError::Nowhere { for_what: for_what.to_owned(), how }
     }
@@ -140,7 +141,7 @@ impl SecretSource {
     pub(crate) fn open(&self, field: &str) -> Result<(String, Option<KeyKind>, Secret), SecretError> {
         let (origin, text) = self.read(field)?;
         if !is_keystore(&text) {
-            return bare(field, &origin, &text).map(|secret| (origin, None, secret));
+            return decode_hex_key(field, &origin, &text).map(|secret| (origin, None, secret));
         }
         let named = match field {
             // The usual flag names the password of the new keystore.
@@ -150,8 +151,11 @@ impl SecretSource {
         };
         let source = PasswordSource { file: self.password_file.clone(), named };
         let given = source.is_given();
-        let known = if given { None } else { remembered() };
-        if let Some(Ok((kind, secret))) = known.map(|password| open(&text, &password)) {
+        // If the last password does not fit, the user is asked for this one.
+        if !given
+            && let Some(password) = remembered()
+            && let Ok((kind, secret)) = open(&text, &password)
+        {
             return Ok((origin, Some(kind), secret));
         }
         let password = source

@@ -232,7 +232,9 @@ impl SecretSource {
 
     pub(crate) fn read(&self, field: &str) -> Result<(String, Zeroizing<String>), SecretError> {
         let field = || field.to_owned();
-        self.env.iter().for_each(|name| typed(name));
+        if let Some(name) = &self.env {
+            typed(name);
+        }
         if let Some(value) = self.env.as_deref().and_then(system::variable) {
             let origin = format!("environment variable {}", self.env.as_deref().unwrap_or_default());
             let field = field();
@@ -246,14 +248,14 @@ impl SecretSource {
             };
             return Ok((origin, trimmed(&text)));
         }
-        let itself = |origin| Err(SecretError::KeyItself { field: field(), place: origin });
+        let pasted_key = |origin| Err(SecretError::KeyItself { field: field(), place: origin });
         if self.env.as_deref().is_some_and(is_key) {
-            return itself("an environment variable");
+            return pasted_key("an environment variable");
         }
         if self.file.as_ref().is_some_and(|path| {
             path.file_name().is_some_and(|name| is_key(&name.to_string_lossy()) && is_missing(path))
         }) {
-            return itself("a file");
+            return pasted_key("a file");
         }
         match (&self.file, &self.env) {
             (Some(path), Some(env)) if is_missing(path) => {
@@ -329,7 +331,7 @@ fn is_missing(path: &Path) -> bool {
 }
 
 /// Decodes a bare key in hexadecimal.
-pub(crate) fn bare(field: &str, origin: &str, text: &str) -> Result<Secret, SecretError> {
+pub(crate) fn decode_hex_key(field: &str, origin: &str, text: &str) -> Result<Secret, SecretError> {
     let not_a_key = |found| SecretError::NotAKey { field: field.to_owned(), place: origin.to_owned(), found };
     // `ditto-workflow` has always accepted quotation marks, which the `echo` of Windows keeps.
     #[cfg(target_family = "wasm")]

@@ -37,7 +37,7 @@ struct CipherParams {
 
 pub(super) fn describe(json: &str) -> Result<Described, KeystoreError> {
     let stored: Stored = parse(json)?;
-    let public = stored.address.as_deref().and_then(parsed).map(|address| address.to_string());
+    let public = stored.address.as_deref().and_then(parse_address).map(|address| address.to_string());
     Ok(Described { kind: KeyKind::Ecdsa, public })
 }
 
@@ -51,14 +51,14 @@ pub(super) fn open(json: &str, password: &Password) -> Result<Secret, KeystoreEr
     }
     let ciphertext = hex(&crypto.ciphertext, "ciphertext")?;
     let derived = kdf::derive(&crypto.kdf, &crypto.kdfparams, password.bytes())?;
-    if !kdf::same(check(&derived, &ciphertext).as_slice(), &hex(&crypto.mac, "mac")?) {
+    if !kdf::constant_time_eq(compute_checksum(&derived, &ciphertext).as_slice(), &hex(&crypto.mac, "mac")?) {
         return Err(KeystoreError::WrongPassword);
     }
     let plain = kdf::cipher(&derived, &hex(&crypto.cipherparams.iv, "iv")?, &ciphertext)?;
     let secret = Secret::new(exactly(&plain, "secret")?);
     let found = address(&secret)?;
     match declared.as_deref().filter(|declared| !declared.is_empty()) {
-        Some(declared) if parsed(declared) != Some(found) => {
+        Some(declared) if parse_address(declared) != Some(found) => {
             Err(KeystoreError::OtherKey { found: found.to_string(), said: declared.chars().take(64).collect() })
         }
         _ => Ok(secret),
@@ -68,7 +68,8 @@ pub(super) fn open(json: &str, password: &Password) -> Result<Secret, KeystoreEr
 #[cfg(not(target_family = "wasm"))]
 pub(super) fn seal(secret: &Secret, password: &Password, cost: Cost) -> Result<String, KeystoreError> {
     let address = address(secret)?;
-    let (salt, iv): ([u8; 32], [u8; 16]) = (random(), random());
+    let salt: [u8; 32] = random();
+    let iv: [u8; 16] = random();
     let derived = cost.derive(password.bytes(), &salt)?;
     let ciphertext = kdf::cipher(&derived, &iv, secret.expose())?;
     let stored = json!({
@@ -81,8 +82,8 @@ pub(super) fn seal(secret: &Secret, password: &Password, cost: Cost) -> Result<S
             "cipherparams": { "iv": alloy::hex::encode(iv) },
             "ciphertext": alloy::hex::encode(&*ciphertext),
             "kdf": "scrypt",
-            "kdfparams": cost.written(&salt),
-            "mac": alloy::hex::encode(check(&derived, &ciphertext)),
+            "kdfparams": cost.to_json(&salt),
+            "mac": alloy::hex::encode(compute_checksum(&derived, &ciphertext)),
         },
     });
     Ok(format!("{stored:#}\n"))
@@ -94,11 +95,11 @@ pub(super) fn address(secret: &Secret) -> Result<Address, KeystoreError> {
         .map_err(|_| KeystoreError::NotAKey(KeyKind::Ecdsa))
 }
 
-fn check(derived: &[u8; kdf::DERIVED], ciphertext: &[u8]) -> B256 {
+fn compute_checksum(derived: &[u8; kdf::DERIVED], ciphertext: &[u8]) -> B256 {
     keccak256([&derived[16..], ciphertext].concat())
 }
 
-fn parsed(text: &str) -> Option<Address> {
+fn parse_address(text: &str) -> Option<Address> {
     text.parse().ok()
 }
 

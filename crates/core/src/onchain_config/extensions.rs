@@ -61,10 +61,12 @@ impl Extensions {
             Ok(url) if url.scheme() == "https" || (is_local && url.scheme() == "http") => None,
             _ => Some("is not an https URL"),
         };
-        let found = (1..).zip(&self.submission.builders).find_map(|(number, url)| Some((number, problem(url)?)));
-        found.map_or(Ok(()), |(number, problem)| {
-            Err(("submission.builders".into(), format!("builder {number} {problem}")))
-        })
+        for (number, url) in (1..).zip(&self.submission.builders) {
+            if let Some(problem) = problem(url) {
+                return Err(("submission.builders".into(), format!("builder {number} {problem}")));
+            }
+        }
+        Ok(())
     }
 
     /// Refuses unknown keys and probable mistakes.
@@ -78,7 +80,10 @@ impl Extensions {
         if let Some((name, _)) = addresses.find(|(_, address)| **address == json!(Address::ZERO)) {
             return Err(loaded.refuse(&format!("addresses.{name}"), "zero; omit a contract that the network lacks"));
         }
-        loaded.doubts.first().map_or(Ok(()), |lint| Err(loaded.refuse(&lint.key, lint.cause.clone())))
+        if let Some(lint) = loaded.doubts.first() {
+            return Err(loaded.refuse(&lint.key, lint.cause.clone()));
+        }
+        Ok(())
     }
 
     /// The keys that this release skips.

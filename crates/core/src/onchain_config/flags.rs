@@ -53,11 +53,15 @@ fn url(text: &str) -> Result<RpcUrl, std::convert::Infallible> {
 pub fn parse_with_contract<C: Parser>(words: impl IntoIterator<Item = OsString>) -> Result<C, clap::Error> {
     let mut command = C::command();
     let matches = command.try_get_matches_from_mut(words)?;
-    let (mut inner, mut given) = (&command, &matches);
-    while let Some(next) = given.subcommand().and_then(|(name, given)| Some((inner.find_subcommand(name)?, given))) {
-        (inner, given) = next;
+    let mut inner = &command;
+    let mut given = &matches;
+    while let Some((name, sub_matches)) = given.subcommand()
+        && let Some(subcommand) = inner.find_subcommand(name)
+    {
+        inner = subcommand;
+        given = sub_matches;
         if inner.get_groups().any(|group| Some(group.get_id()) == ContractFlags::group_id().as_ref())
-            && let Some(problem) = unpaired(names_node(given), given.contains_id("contract_addr"))
+            && let Some(problem) = missing_flag(names_node(given), given.contains_id("contract_addr"))
         {
             return Err(inner.clone().error(ErrorKind::MissingRequiredArgument, problem));
         }
@@ -75,7 +79,8 @@ fn names_node(given: &ArgMatches) -> bool {
     given.contains_id("node_url") && !is_ignored
 }
 
-fn unpaired(has_node: bool, has_contract: bool) -> Option<&'static str> {
+/// The usage error if only one of the two flags is given.
+fn missing_flag(has_node: bool, has_contract: bool) -> Option<&'static str> {
     match (has_node, has_contract) {
         (true, false) => Some("`--node-url` (or DITTO_NODE_URL) needs `--contract-addr <ADDRESS>`"),
         (false, true) => Some("`--contract-addr` (or DITTO_CONTRACT_ADDR) needs `--node-url <URL>`"),
@@ -83,7 +88,7 @@ fn unpaired(has_node: bool, has_contract: bool) -> Option<&'static str> {
     }
 }
 
-fn unread(error: impl ToString) -> ConfigError {
+fn announcement_error(error: impl ToString) -> ConfigError {
     ConfigError::Announcement(error.to_string())
 }
 
@@ -117,18 +122,20 @@ impl ContractFlags {
         overrides: &mut Vec<(String, String)>,
         state_dir: Option<&Path>,
     ) -> Result<Option<&Announcement>, ConfigError> {
-        if let Some(problem) =
-            unpaired(self.node_url.is_some(), self.contract_addr.is_some()).filter(|_| self.node_url.is_none())
+        if self.node_url.is_none()
+            && let Some(problem) = missing_flag(false, self.contract_addr.is_some())
         {
-            return Err(unread(problem));
+            return Err(announcement_error(problem));
         }
         let (Some(node), Some(contract)) = (&self.node_url, self.contract_addr) else { return Ok(None) };
         let announcement = match self.announcement.get() {
             Some(announcement) => announcement,
             None => {
-                let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(unread)?;
-                let read =
-                    runtime.block_on(Announcement::latest(node, contract, self.depth(), state_dir)).map_err(unread)?;
+                let runtime =
+                    tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(announcement_error)?;
+                let read = runtime
+                    .block_on(Announcement::latest(node, contract, self.depth(), state_dir))
+                    .map_err(announcement_error)?;
                 self.announcement.get_or_init(|| read)
             }
         };
@@ -176,8 +183,8 @@ impl ContractFlags {
         default_state_dir: &Path,
     ) -> Result<Option<Announcement>, ConfigError> {
         let Some(named) = NamedNetwork::find(layers)? else { return Ok(None) };
-        if let Some(known) = self.announcement.get().filter(|known| named.matches(known)) {
-            return Ok(Some(known.clone()));
+        if let Some(cached) = self.announcement.get().filter(|cached| named.matches(cached)) {
+            return Ok(Some(cached.clone()));
         }
         let state_dir = layers.get("state_dir").and_then(Value::as_str).map_or(default_state_dir, Path::new);
         if self.is_offline {

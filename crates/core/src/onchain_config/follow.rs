@@ -23,7 +23,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::extensions::Extensions;
 use super::search::Depth;
-use super::tracker::{FILE, Tracker, Unread};
+use super::tracker::{FILE, HistoryError, Tracker};
 use super::validation::NOTICE_SLOTS;
 use super::with_state::missing_history;
 use super::{Announcement, AnnouncementError, NO_HISTORY};
@@ -49,20 +49,23 @@ pub struct Follower {
     pub check: Check,
 }
 
+/// The state of the polling task.
 struct Polling {
+    /// Whether the node signs votes, and so must know each slot's rules.
     signs: bool,
     tracker: Tracker,
     /// The contract's state at the last established reading.
     last: Option<Announcement>,
+    /// Cancelled to signal that the first rules are established.
     has_rules: CancellationToken,
 }
 
 /// The wait between two readings.
 struct Pause {
     longest: Duration,
-    /// A head of at least this Unix time ends it sooner.
+    /// A head with at least this Unix time ends the wait sooner.
     until_head: u64,
-    /// So does a slot that is opened at a later block than this one.
+    /// A slot that opens with a pin after this block number ends it too.
     until_pin_after: u64,
 }
 
@@ -146,7 +149,8 @@ impl Follower {
         }
     }
 
-    /// The returned token is cancelled once the node has rules. One that signs votes reads the whole history.
+    /// Starts the polling task. The returned token is cancelled once the node has rules. [`Depth::Whole`] marks a node
+    /// that signs votes.
     fn spawn(
         self,
         file: Option<PathBuf>,
@@ -164,7 +168,8 @@ impl Follower {
         };
         tokio::spawn(stop.run_until_cancelled_owned(async move {
             if self.heads.latest().is_none() {
-                tokio::time::timeout(RETRY_DELAY, self.heads.clone().changed()).await.ok();
+                // After a timeout, the loop below waits for the first head.
+                let _timeout = tokio::time::timeout(RETRY_DELAY, self.heads.clone().changed()).await;
             }
             let mut pin: Option<Head> = None;
             loop {
@@ -196,8 +201,8 @@ impl Follower {
         match stored {
             Ok(stored) if state.last.as_ref() == Some(&stored) => {
                 state.tracker.confirm(&stored, head.number, head.timestamp).await;
-                self.mark_known(state, &stored);
-                self.usual_pause(&head)
+                self.mark_rules_known(state, &stored);
+                self.regular_pause(&head)
             }
             Ok(stored) => self.establish(state, stored, &head, on_change).await,
             Err(error @ AnnouncementError::Contract { .. }) => {
@@ -206,7 +211,7 @@ impl Follower {
                 state.last = None;
                 // The node starts, so that its other checks can name the wrong address.
                 state.has_rules.cancel();
-                self.usual_pause(&head)
+                self.regular_pause(&head)
             }
             Err(AnnouncementError::Node(cause) | AnnouncementError::Url(cause)) => {
                 if state.signs && !knows_rules(&self.network, self.slot_of(&head)) {
@@ -232,27 +237,29 @@ impl Follower {
             Ok(read) => missing_history(read).map(str::to_owned),
             Err(error) => Some(error.to_string()),
         };
-        if let Some(problem) = problem.as_ref().filter(|_| state.signs) {
+        if state.signs
+            && let Some(problem) = &problem
+        {
             self.report(problem);
         } else if let Ok(announcement) = &read {
             self.adopt(announcement);
             on_change(Ok(announcement));
-            self.mark_known(state, &stored);
+            self.mark_rules_known(state, &stored);
             state.has_rules.cancel();
         } else if announced_route(&self.network.adopted).is_none() {
             // Submissions wait for the route, which needs no earlier text.
             stored.adopt_route(&self.network);
         }
         let age = head.timestamp.saturating_sub(stored.announced_at.unwrap_or(head.timestamp));
-        state.last = problem.is_none().then_some(stored);
+        state.last = if problem.is_none() { Some(stored) } else { None };
         match read {
-            Ok(_) if problem.is_none() => self.usual_pause(head),
+            Ok(_) if problem.is_none() => self.regular_pause(head),
             // A new text's log may only be late.
             Ok(_) => Pause::fixed(Duration::from_secs(age).clamp(RETRY_DELAY, SEARCH_DELAY)),
-            Err(Unread::Behind { announced_at }) => {
-                Pause { until_head: announced_at, ..Pause::fixed(self.usual_pause(head).longest) }
+            Err(HistoryError::Behind { announced_at }) => {
+                Pause { until_head: announced_at, ..Pause::fixed(self.regular_pause(head).longest) }
             }
-            Err(Unread::Rpc(_)) => Pause::fixed(RETRY_DELAY),
+            Err(HistoryError::Rpc(_)) => Pause::fixed(RETRY_DELAY),
         }
     }
 
@@ -260,7 +267,7 @@ impl Follower {
         self.network.schedule().slot_at_ms(head.timestamp.saturating_mul(1_000)).unwrap_or_default()
     }
 
-    fn usual_pause(&self, head: &Head) -> Pause {
+    fn regular_pause(&self, head: &Head) -> Pause {
         let next = self.network.schedule().start_seconds(self.slot_of(head).saturating_add(POLL_SLOTS));
         Pause {
             longest: Duration::from_secs(self.network.slot_seconds.saturating_mul(POLL_SLOTS)),
@@ -270,13 +277,13 @@ impl Follower {
     }
 
     /// Lets the node sign in the slots that the last reading covers. Call it after adopting that reading's rules.
-    fn mark_known(&self, state: &Polling, stored: &Announcement) {
+    fn mark_rules_known(&self, state: &Polling, stored: &Announcement) {
         if state.signs {
             set_rules_unknown_from(&self.network, Some(state.tracker.first_unknown_slot(stored)));
         }
     }
 
-    /// Says why no further slot's rules become known.
+    /// Fails the readiness check, because the rules of later slots are unknown. Logs each new reason once.
     fn report(&self, problem: &str) {
         let reason = format!("this operator signs nothing: {problem}");
         if self.check.failure().as_ref() != Some(&reason) {

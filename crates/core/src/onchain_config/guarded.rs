@@ -28,7 +28,7 @@ pub(super) fn is_guarded(key: &str, target: u64) -> bool {
 
 /// The part of a text that needs notice, for comparing texts. The editions that release 0.4 knows belong to it,
 /// so that its nodes compute the same notice.
-pub(super) fn of(announced: &Announced) -> Value {
+pub(super) fn guarded_values(announced: &Announced) -> Value {
     let network = &announced.network;
     let Addresses { l1_chain, avs_governance, l1_obls, .. } = announced.addresses;
     let starts = EditionStarts::new(network);
@@ -49,16 +49,25 @@ fn guarded_part(change: &Change, target: u64) -> Change {
     Change { pre_verification_gas, priority_fee_wei, chains, ..Change::default() }
 }
 
-/// The `preVerificationGas` and the tip of a slot's operations.
-pub(super) fn charges(network: &NetworkConfig, slot: Slot) -> (u64, u64) {
+/// What the network's rules make each operation pay.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Charges {
+    /// Its `preVerificationGas`.
+    pub gas: u64,
+    /// Its priority fee, in wei.
+    pub tip: u64,
+}
+
+pub(super) fn charges(network: &NetworkConfig, slot: Slot) -> Charges {
     let terms = network.at(slot).terms(network.edition(slot));
-    (terms.pre_verification_gas, terms.priority_fee_wei)
+    Charges { gas: terms.pre_verification_gas, tip: terms.priority_fee_wei }
 }
 
 /// Whether a change in this slot would need notice.
 #[must_use]
 pub fn needs_notice(network: &NetworkConfig, slot: Slot, change: &Change) -> bool {
-    let (change, (gas, tip)) = (guarded_part(change, network.target_chain), charges(network, slot));
+    let change = guarded_part(change, network.target_chain);
+    let Charges { gas, tip } = charges(network, slot);
     change.pre_verification_gas > Some(gas) || change.priority_fee_wei > Some(tip) || !change.chains.is_empty()
 }
 
@@ -85,34 +94,40 @@ impl Rules {
         }
     }
 
-    /// These changes, but before slot `end` with no higher charges than `settled` has, and with its lags of other chains.
-    pub(super) fn within(&self, settled: &Self, end: Slot) -> Changes {
-        let (target, mut changes) = (self.network.target_chain, self.changes.clone());
+    /// These changes, limited by a notice that ends in slot `end`. Until then, no charge exceeds that of `settled`, and
+    /// chains other than the target keep its pin lags.
+    pub(super) fn limited_by(&self, settled: &Self, end: Slot) -> Changes {
+        let target = self.network.target_chain;
+        let mut changes = self.changes.clone();
         let editions = [self.network.later().edition_2_from, settled.network.later().edition_2_from];
         let slots = self.changes.keys().chain(settled.changes.keys()).copied().chain(editions.into_iter().flatten());
         let slots: BTreeSet<Slot> = slots.chain([0]).filter(|slot| *slot < end).collect();
-        let lower = |slot| {
-            let (new, old) = (charges(&self.network, slot), charges(&settled.network, slot));
-            if slot < end { (new.0.min(old.0), new.1.min(old.1)) } else { new }
+        let capped_charges = |slot| {
+            let new = charges(&self.network, slot);
+            let old = charges(&settled.network, slot);
+            if slot < end { Charges { gas: new.gas.min(old.gas), tip: new.tip.min(old.tip) } } else { new }
         };
-        if slots.iter().any(|slot| lower(*slot) != charges(&self.network, *slot)) {
+        if slots.iter().any(|slot| capped_charges(*slot) != charges(&self.network, *slot)) {
             for slot in slots.iter().copied().chain([end]).chain(editions[0]) {
-                let (change, (gas, tip)) = (changes.entry(slot).or_default(), lower(slot));
-                (change.pre_verification_gas, change.priority_fee_wei) = (Some(gas), Some(tip));
+                let Charges { gas, tip } = capped_charges(slot);
+                let change = changes.entry(slot).or_default();
+                change.pre_verification_gas = Some(gas);
+                change.priority_fee_wei = Some(tip);
             }
         }
         let lags = |rules: &Self, slot| rules.changes.get(slot).map(|change| guarded_part(change, target).chains);
         if slots.iter().any(|slot| lags(self, slot).unwrap_or_default() != lags(settled, slot).unwrap_or_default()) {
-            let mut last = BTreeMap::new();
+            // The new lags, which begin when the notice ends.
+            let mut postponed = BTreeMap::new();
             for slot in &slots {
-                last.extend(lags(self, slot).unwrap_or_default());
+                postponed.extend(lags(self, slot).unwrap_or_default());
                 let chains = &mut changes.entry(*slot).or_default().chains;
                 chains.retain(|chain, _| *chain == target);
                 chains.extend(lags(settled, slot).unwrap_or_default());
             }
             let chains = &mut changes.entry(end).or_default().chains;
-            last.append(chains);
-            *chains = last;
+            postponed.append(chains);
+            *chains = postponed;
         }
         changes
     }
@@ -149,19 +164,20 @@ mod tests {
         fn charges_fall_at_once_and_rise_only_after_the_notice(new in rules(), settled in rules()) {
             let adopted = NetworkConfig { adopted: Default::default(), ..own() };
             adopted.adopted.replace(new.network.later());
-            adopted.adopt_changes(new.within(&settled, END));
+            adopted.adopt_changes(new.limited_by(&settled, END));
             let lag = |network: &NetworkConfig, slot| network.pin_times(2, 0).announced_lag(slot);
             for slot in 0..3 * END {
                 let (wanted, old) = (charges(&new.network, slot), charges(&settled.network, slot));
                 if slot < END {
-                    prop_assert_eq!(charges(&adopted, slot), (wanted.0.min(old.0), wanted.1.min(old.1)));
+                    let capped = Charges { gas: wanted.gas.min(old.gas), tip: wanted.tip.min(old.tip) };
+                    prop_assert_eq!(charges(&adopted, slot), capped);
                     prop_assert_eq!(lag(&adopted, slot), lag(&settled.network, slot));
                 } else {
                     prop_assert_eq!(charges(&adopted, slot), wanted);
                     prop_assert!([0, lag(&adopted, slot)].contains(&lag(&new.network, slot)));
                 }
             }
-            prop_assert_eq!(new.within(&new, END), new.changes);
+            prop_assert_eq!(new.limited_by(&new, END), new.changes);
         }
     }
 }

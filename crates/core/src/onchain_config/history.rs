@@ -32,7 +32,7 @@ pub(super) struct Entry {
     pub content: Option<Arc<Content>>,
 }
 
-/// What a text that is not broken says.
+/// The parsed content of a text that is not broken.
 #[derive(Debug, PartialEq)]
 pub(super) struct Content {
     pub announced: Announced,
@@ -43,8 +43,9 @@ pub(super) struct Content {
 }
 
 impl From<Parsed> for Content {
-    fn from(Parsed { announced, missing, .. }: Parsed) -> Self {
-        Self { guarded: guarded::of(&announced), is_complete: missing.is_none(), announced }
+    fn from(parsed: Parsed) -> Self {
+        let Parsed { announced, missing, .. } = parsed;
+        Self { guarded: guarded::guarded_values(&announced), is_complete: missing.is_none(), announced }
     }
 }
 
@@ -65,9 +66,10 @@ pub(super) fn followed(entries: &[Entry]) -> Vec<Text<'_>> {
     for entry in entries {
         unknown_since = unknown_since.or(entry.unknown_since);
         let follows_complete = texts.last().is_some_and(|last| last.content.is_complete);
-        let Some(content) = entry.content.as_deref().filter(|content| content.is_complete || !follows_complete) else {
+        let Some(content) = entry.content.as_deref() else { continue };
+        if follows_complete && !content.is_complete {
             continue;
-        };
+        }
         if entry.is_founding {
             texts.clear();
             unknown_since = None;
@@ -84,7 +86,7 @@ pub(super) struct History {
     pub entries: Vec<Entry>,
     /// The contract's `announcedAt`, which those of earlier releases lack.
     pub announced_at: Option<u64>,
-    /// The number and the Unix time of that block.
+    /// The number and the Unix time of the block up to which it was read.
     pub block: u64,
     pub time: u64,
 }

@@ -13,12 +13,13 @@ use crate::config::presets::Preset;
 use crate::config::{ConfigError, Layers, Origin, is_example_address, urls};
 use crate::journald::print_warning;
 
-/// The addresses that the AttestationCenter knows. A table with one of them spells its network out, and is not completed.
+/// The addresses that the AttestationCenter knows. A table with one of them is a full configuration, and is not
+/// completed.
 const DERIVED_CONTRACTS: [&str; 3] = ["obls", "hook", "validator_module"];
 
 /// Why an endpoint did not provide the settings.
 #[derive(Debug, thiserror::Error)]
-enum Unread {
+enum EndpointFailure {
     #[error("{0}")]
     Endpoint(String),
     #[error("{node} is on chain {chain}, so its table must be `[chains.{chain}]`")]
@@ -35,7 +36,7 @@ pub(crate) struct NamedNetwork {
 }
 
 impl NamedNetwork {
-    /// `None` if the configuration spells its network out, or has none.
+    /// `None` if the configuration lists the network's contracts itself, or names no network.
     pub(crate) fn find(layers: &Layers) -> Result<Option<Self>, ConfigError> {
         let is_short = |chain: &u64| {
             let has = |name: &str| layers.has(&format!("chains.{chain}.contracts.{name}"));
@@ -63,7 +64,7 @@ impl NamedNetwork {
     pub(super) fn read(&self, depth: Depth, state_dir: Option<&Path>) -> Result<Announcement, ConfigError> {
         let ask = || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-            let runtime = runtime.map_err(|error| vec![Unread::Endpoint(error.to_string())])?;
+            let runtime = runtime.map_err(|error| vec![EndpointFailure::Endpoint(error.to_string())])?;
             runtime.block_on(self.ask_endpoints(depth, state_dir))
         };
         // A reload calls this inside a runtime, on whose thread no second one can run.
@@ -72,7 +73,7 @@ impl NamedNetwork {
             Ok(announcement) => return Ok(announcement),
             Err(causes) => causes,
         };
-        let is_any_silent = causes.iter().any(|cause| matches!(cause, Unread::Endpoint(_)));
+        let is_any_silent = causes.iter().any(|cause| matches!(cause, EndpointFailure::Endpoint(_)));
         let causes = causes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ");
         let problem = format!("cannot read the network's settings through `chains.{}.rpc`: {causes}", self.chain);
         if !is_any_silent {
@@ -92,7 +93,11 @@ impl NamedNetwork {
         snapshot::load(state_dir.ok_or(snapshot::Unusable::Absent)?, self.chain, self.contract)
     }
 
-    async fn ask_endpoints(&self, depth: Depth, state_dir: Option<&Path>) -> Result<Announcement, Vec<Unread>> {
+    async fn ask_endpoints(
+        &self,
+        depth: Depth,
+        state_dir: Option<&Path>,
+    ) -> Result<Announcement, Vec<EndpointFailure>> {
         let mut causes = Vec::new();
         let mut without_history = None;
         for node in &self.endpoints {
@@ -100,16 +105,16 @@ impl NamedNetwork {
                 Ok(Announcement { chain, .. }) | Err(AnnouncementError::Contract { chain, .. })
                     if chain != self.chain =>
                 {
-                    causes.push(Unread::OtherChain { node: node.clone(), chain });
+                    causes.push(EndpointFailure::OtherChain { node: node.clone(), chain });
                 }
                 // A later endpoint may keep older logs.
                 Ok(announcement) if announcement.lacks_history() => without_history = Some(announcement),
                 Ok(announcement) => return Ok(announcement),
                 Err(AnnouncementError::Contract { address, .. }) => {
-                    causes.push(Unread::OtherContract { node: node.clone(), address });
+                    causes.push(EndpointFailure::OtherContract { node: node.clone(), address });
                 }
                 Err(AnnouncementError::Url(cause) | AnnouncementError::Node(cause)) => {
-                    causes.push(Unread::Endpoint(cause))
+                    causes.push(EndpointFailure::Endpoint(cause))
                 }
             }
         }
@@ -136,7 +141,10 @@ impl NamedNetwork {
             addresses.push("stake.governance".to_owned());
         }
         values.extend(addresses.into_iter().zip(1..).map(|(key, byte)| (key, json!(Address::repeat_byte(byte)))));
-        values.into_iter().try_for_each(|(key, value)| layers.under(&key, value, &Origin::Default))
+        for (key, value) in values {
+            layers.set_if_absent(&key, value, &Origin::Default)?;
+        }
+        Ok(())
     }
 }
 

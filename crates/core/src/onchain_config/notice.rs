@@ -24,17 +24,17 @@ pub(super) enum Settled {
     Unknown,
 }
 
-/// The notice of the last of these texts at a Unix time.
+/// The notice that is running for the last of these texts, at the Unix time `now`.
 pub(super) fn at(texts: &[Text], now: u64) -> Option<Notice> {
     let newest = texts.last().filter(|newest| newest.entry.needs_notice)?;
     let latest_end = newest.entry.time + NOTICE_SECONDS;
     let mut ends = latest_end;
     let mut later = newest;
-    // When other values replaced those of the text at hand.
-    let mut replaced = None;
+    // The time at which a later text replaced this text's guarded values.
+    let mut replaced_at = None;
     for (index, text) in texts.iter().enumerate().rev() {
         if text.content.guarded != later.content.guarded {
-            replaced = Some(later.entry.time);
+            replaced_at = Some(later.entry.time);
         }
         // Nodes have skipped an incomplete text if a complete one precedes it, which a gap may hide.
         let may_be_skipped = newest.content.is_complete
@@ -43,13 +43,14 @@ pub(super) fn at(texts: &[Text], now: u64) -> Option<Notice> {
         if may_be_skipped {
             break;
         }
-        if text.entry.is_founding || text.entry.time + NOTICE_SECONDS <= replaced.unwrap_or(now) {
-            return replaced.map(|_| Notice { ends, settled: Settled::Text(index) });
+        if text.entry.is_founding || text.entry.time + NOTICE_SECONDS <= replaced_at.unwrap_or(now) {
+            // If these are still the newest values, no notice is running.
+            return if replaced_at.is_some() { Some(Notice { ends, settled: Settled::Text(index) }) } else { None };
         }
         if text.unknown_since.is_some() {
             break;
         }
-        if replaced.is_none() {
+        if replaced_at.is_none() {
             ends = text.entry.time + NOTICE_SECONDS;
         }
         later = text;

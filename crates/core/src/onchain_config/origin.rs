@@ -11,7 +11,7 @@ use ditto_chain::bindings::curators::DEPLOYER as CREATE2_PROXY;
 use ditto_chain::internal::released;
 use ditto_chain::{Rpc, RpcError};
 
-use super::reads::optional;
+use super::reads::call_if_supported;
 
 /// Lines of a release, a contract and the hash of its creation code.
 const CREATION: &str = include_str!("../../../../abi/creation.txt");
@@ -47,7 +47,7 @@ pub fn founder(text: &str) -> Option<Address> {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Deployer(Option<Address>);
 
-/// What is known of a contract that governance has named.
+/// The result of checking a contract that governance has appointed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Review {
     /// Whether it was created from a release's code, and refers only to this network's contracts.
@@ -61,14 +61,16 @@ impl Review {
         Self { is_verified: true, detail }
     }
 
-    fn doubted(detail: String) -> Self {
+    fn unverified(detail: String) -> Self {
         Self { is_verified: false, detail }
     }
 }
 
 impl Deployer {
-    /// A false founder or name only leads to a deployer that has no record.
-    pub(super) fn of(chain: u64, text: &str) -> Self {
+    /// Derives the address from the founder and the name in an announcement. False ones only lead to a deployer that
+    /// has
+    /// no record.
+    pub(super) fn derive(chain: u64, text: &str) -> Self {
         let address = || {
             let mut artifact: serde_json::Value = serde_json::from_str(DEPLOYER).ok()?;
             let code: Bytes = serde_json::from_value(artifact["bytecode"].take()).ok()?;
@@ -83,7 +85,7 @@ impl Deployer {
     /// # Errors
     /// When the endpoint does not answer.
     pub async fn read(rpc: &Rpc, center: Address, block: B256) -> Result<Self, RpcError> {
-        Ok(Self::of(rpc.chain(), &rpc.call(center, &announcementCall {}, block).await?))
+        Ok(Self::derive(rpc.chain(), &rpc.call(center, &announcementCall {}, block).await?))
     }
 
     /// The constructor's arguments, if it has created this contract from a release's code for that name.
@@ -103,7 +105,13 @@ impl Deployer {
         }
     }
 
-    async fn decoded<C: SolCall>(self, rpc: &Rpc, name: &str, at: Address, block: B256) -> Result<Option<C>, RpcError> {
+    async fn decoded_arguments<C: SolCall>(
+        self,
+        rpc: &Rpc,
+        name: &str,
+        at: Address,
+        block: B256,
+    ) -> Result<Option<C>, RpcError> {
         let arguments = self.arguments(rpc, name, at, block).await?;
         Ok(arguments.and_then(|arguments| C::abi_decode_raw(&arguments).ok()))
     }
@@ -117,16 +125,18 @@ impl Deployer {
         if at.is_zero() {
             return Ok(Review::verified("nobody slashes".to_owned()));
         }
-        let Some(terms) = self.decoded::<newSlasherCall>(l1, "Slasher", at, block).await? else {
-            let why = unrecorded(l1, "Slasher", at, block).await?;
-            return Ok(Review::doubted(format!(
+        let Some(terms) = self.decoded_arguments::<newSlasherCall>(l1, "Slasher", at, block).await? else {
+            let why = explain_unrecorded(l1, "Slasher", at, block).await?;
+            return Ok(Review::unverified(format!(
                 "{at} slashes, which is NOT an unmodified Slasher ({why}), and {RISK}"
             )));
         };
-        if terms.governance != governance || optional(l1, governance, oblsCall {}, block).await? != Some(terms.keys) {
+        if terms.governance != governance
+            || call_if_supported(l1, governance, oblsCall {}, block).await? != Some(terms.keys)
+        {
             let wiring = format!("it serves {}, and takes operators' keys from {}", terms.governance, terms.keys);
             let detail = format!("{at} slashes, which is NOT this network's Slasher ({wiring}), and {RISK}");
-            return Ok(Review::doubted(detail));
+            return Ok(Review::unverified(detail));
         }
         let shown = terms.targets.iter().take(SHOWN_TARGETS);
         let mut targets: Vec<_> = shown.map(|target| format!("{} on chain {}", target.center, target.chain)).collect();
@@ -145,14 +155,14 @@ impl Deployer {
     /// Reviews a power source of this OBLS that claims to follow stake.
     pub(super) async fn handler(self, rpc: &Rpc, obls: Address, at: Address, block: B256) -> Result<Review, RpcError> {
         const NAME: &str = "InternalTaskHandler";
-        let why = match self.decoded::<newHandlerCall>(rpc, NAME, at, block).await? {
+        let why = match self.decoded_arguments::<newHandlerCall>(rpc, NAME, at, block).await? {
             Some(terms) if terms.keys == obls => return Ok(Review::verified("it is an unmodified handler".to_owned())),
             Some(_) => "it serves another OBLS",
-            None => unrecorded(rpc, NAME, at, block).await?,
+            None => explain_unrecorded(rpc, NAME, at, block).await?,
         };
         let detail =
             format!("the power source is NOT an unmodified handler ({why}), and its sets do not wait seven days");
-        Ok(Review::doubted(detail))
+        Ok(Review::unverified(detail))
     }
 
     /// Reviews the ChallengeManager of this AttestationCenter and handler.
@@ -162,7 +172,8 @@ impl Deployer {
     pub async fn manager(
         self,
         rpc: &Rpc,
-        (center, handler): (Address, Address),
+        center: Address,
+        handler: Address,
         at: Address,
         block: B256,
     ) -> Result<Review, RpcError> {
@@ -170,7 +181,7 @@ impl Deployer {
         if at.is_zero() {
             return Ok(Review::verified("no contract jails operators".to_owned()));
         }
-        let why = match self.decoded::<newManagerCall>(rpc, NAME, at, block).await? {
+        let why = match self.decoded_arguments::<newManagerCall>(rpc, NAME, at, block).await? {
             Some(terms) if terms.center == center && terms.handler == handler => {
                 return Ok(Review::verified(format!(
                     "{at} jails operators, an unmodified ChallengeManager: it accepts proofs for {} seconds, governance can \
@@ -181,9 +192,9 @@ impl Deployer {
                 )));
             }
             Some(_) => "it serves other contracts",
-            None => unrecorded(rpc, NAME, at, block).await?,
+            None => explain_unrecorded(rpc, NAME, at, block).await?,
         };
-        Ok(Review::doubted(format!(
+        Ok(Review::unverified(format!(
             "{at} jails operators, which is NOT this network's ChallengeManager ({why}), and may choose the set"
         )))
     }
@@ -205,7 +216,7 @@ pub(super) async fn is_recorded_registry(
         }
         let hook = rpc.call(center, &hookCall {}, block).await?;
         let module = rpc.call(hook, &moduleCall {}, block).await?;
-        let earlier = optional(rpc, module, predecessorCall {}, block).await?.unwrap_or_default();
+        let earlier = call_if_supported(rpc, module, predecessorCall {}, block).await?.unwrap_or_default();
         if earlier.is_zero() {
             break;
         }
@@ -215,8 +226,8 @@ pub(super) async fn is_recorded_registry(
     Ok(false)
 }
 
-/// What is wrong with a contract that the deployer has not created from a release's code.
-async fn unrecorded(rpc: &Rpc, name: &str, address: Address, block: B256) -> Result<&'static str, RpcError> {
+/// Describes the defect of a contract that the deployer has not created from a release's code.
+async fn explain_unrecorded(rpc: &Rpc, name: &str, address: Address, block: B256) -> Result<&'static str, RpcError> {
     let has_code = released(rpc, name, address, block).await?.is_some();
     Ok(if has_code { "it has that code, but an unknown constructor wrote its state" } else { "it has other code" })
 }
@@ -226,7 +237,7 @@ fn is_creation_code(name: &str, hash: B256) -> bool {
     CREATION.lines().any(|line| line.ends_with(&ending))
 }
 
-/// A fraction of 10^18.
+/// Formats a fraction of 10^18 as a percentage.
 fn percent(wad: u64) -> String {
     let digits = format_units(wad, 16).unwrap_or_default();
     format!("{}%", digits.trim_end_matches('0').trim_end_matches('.'))

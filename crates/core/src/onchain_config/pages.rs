@@ -12,7 +12,7 @@ use ditto_chain::{LogFilter, Rpc, RpcError};
 
 use super::Announcement;
 #[cfg(not(target_family = "wasm"))]
-use super::progress::Progress;
+use super::progress::{Logs, Progress};
 
 /// Locating a text takes about as many requests as this many pages.
 const LOCATING_PAGES: usize = 3;
@@ -21,10 +21,10 @@ const PAGES_BEFORE_FOUNDING: usize = 256;
 /// Old state is requested again after this many pages, in case its error was a passing one.
 const STATE_RETRY_PAGES: usize = 128;
 
-/// The blocks of a search.
+/// The contract and the block range of a search.
 pub(super) struct Scope<'a> {
     /// The contract's state at `head`.
-    pub of: &'a Announcement,
+    pub stored: &'a Announcement,
     pub rpc: &'a Rpc,
     pub head: BlockNumHash,
     /// The block of the first operator set.
@@ -38,20 +38,20 @@ pub(super) enum Step {
     Logs(Vec<Log>),
     /// The first block has been read.
     Done,
-    /// The pages ran out, or the endpoint lacks logs.
+    /// The page budget is used up, or the endpoint lacks logs.
     Abandoned,
 }
 
 pub(super) struct Pages<'a> {
     scope: Scope<'a>,
     /// The blocks from this one on are read or ruled out.
-    reached: u64,
+    searched_from: u64,
     pager: Pager,
     pages_left: usize,
-    /// The number of pages from which on state is requested.
-    state_from: usize,
-    /// The time of a text that the state shows, until a text's log has arrived.
-    expected: Option<u64>,
+    /// Old state is not requested before this many pages have been read.
+    retry_state_after: usize,
+    /// The time of a text that the state has shown, while its log has not been found.
+    expected_time: Option<u64>,
     #[cfg(not(target_family = "wasm"))]
     pub progress: Option<Progress>,
 }
@@ -59,45 +59,45 @@ pub(super) struct Pages<'a> {
 impl<'a> Pages<'a> {
     pub(super) fn new(scope: Scope<'a>, pages: usize) -> Self {
         Self {
-            reached: scope.last + 1,
+            searched_from: scope.last + 1,
             scope,
             pager: Pager::limited(pages),
             pages_left: pages,
-            state_from: 0,
-            expected: None,
+            retry_state_after: 0,
+            expected_time: None,
             #[cfg(not(target_family = "wasm"))]
             progress: None,
         }
     }
 
     pub(super) async fn next(&mut self) -> Result<Step, RpcError> {
-        let Scope { of, rpc, head, founded, first, .. } = self.scope;
-        if self.reached > first && (self.pages_left == 0 || !self.skip().await?) {
+        let Scope { stored, rpc, head, founded, first, .. } = self.scope;
+        if self.searched_from > first && (self.pages_left == 0 || !self.skip_empty().await?) {
             return Ok(Step::Abandoned);
         }
-        if self.reached <= first {
+        if self.searched_from <= first {
             return Ok(Step::Done);
         }
         let topics = vec![vec![Announced::SIGNATURE_HASH, OwnershipTransferred::SIGNATURE_HASH]];
-        let filter = LogFilter { address: vec![of.contract], topics, from: first, to: self.reached - 1 };
-        // The test keeps old pages away from a pruned endpoint, if another one has them.
+        let filter = LogFilter { address: vec![stored.contract], topics, from: first, to: self.searched_from - 1 };
+        // Only the test's side effect matters: old pages then avoid a pruned endpoint, if another one has them.
         #[cfg(not(target_family = "wasm"))]
         if rpc.width() > 1 {
             drop(ditto_chain::internal::has_pruned_logs(rpc, first, head.number).await);
         }
         let before = self.pager.pages();
         let page = self.pager.last(rpc, head, &filter).await?;
-        self.reached = page.from;
+        self.searched_from = page.from;
         self.pages_left = self.pages_left.saturating_sub(self.pager.pages() - before);
         if page.from < founded {
             self.pages_left = self.pages_left.min(PAGES_BEFORE_FOUNDING);
         }
         if page.logs.iter().any(|log| log.topic0() == Some(&Announced::SIGNATURE_HASH)) {
-            self.expected = None;
+            self.expected_time = None;
         }
         #[cfg(not(target_family = "wasm"))]
         if let Some(progress) = &mut self.progress
-            && !progress.note(rpc, &page).await?
+            && progress.record(rpc, &page).await? == Logs::Pruned
         {
             self.pages_left = 0;
         }
@@ -105,39 +105,39 @@ impl<'a> Pages<'a> {
     }
 
     /// Skips the blocks that need no search. Returns `false` if the logs have left out a text.
-    async fn skip(&mut self) -> Result<bool, RpcError> {
+    async fn skip_empty(&mut self) -> Result<bool, RpcError> {
         let Scope { rpc, founded, first, .. } = self.scope;
         #[cfg(not(target_family = "wasm"))]
         if let Some(progress) = &self.progress {
-            self.reached = progress.skip(self.reached);
+            self.searched_from = progress.skip_empty(self.searched_from);
         }
-        if self.reached.saturating_sub(first) <= page_blocks(rpc) {
+        if self.searched_from.saturating_sub(first) <= page_blocks(rpc) {
             return Ok(true);
         }
-        let last = self.reached - 1;
+        let last = self.searched_from - 1;
         let Some(time) = self.announced_at(last).await? else { return Ok(true) };
-        if let Some(expected) = self.expected.replace(time) {
-            return Ok(time == expected);
+        if let Some(expected_time) = self.expected_time.replace(time) {
+            return Ok(time == expected_time);
         }
         self.pages_left = self.pages_left.saturating_sub(LOCATING_PAGES);
         // Without a text, only the contract's creation is left to find.
         let located = if time == 0 { Some(founded.min(last)) } else { block_at(rpc, last, time).await? };
-        self.reached = located.unwrap_or(last) + 1;
+        self.searched_from = located.unwrap_or(last) + 1;
         Ok(true)
     }
 
     /// `None` if the contract does not store the time, or the endpoint lacks the block's state.
     async fn announced_at(&mut self, block: u64) -> Result<Option<u64>, RpcError> {
-        let Scope { of, rpc, head, .. } = self.scope;
-        if block == head.number || of.announced_at.is_none() {
-            return Ok(of.announced_at);
+        let Scope { stored, rpc, head, .. } = self.scope;
+        if block == head.number || stored.announced_at.is_none() {
+            return Ok(stored.announced_at);
         }
-        if self.pager.pages() < self.state_from {
+        if self.pager.pages() < self.retry_state_after {
             return Ok(None);
         }
-        let time = call_at(rpc, of.contract, &announcedAtCall {}, &[block]).await?.pop().flatten();
+        let time = call_at(rpc, stored.contract, &announcedAtCall {}, &[block]).await?.pop().flatten();
         if time.is_none() {
-            self.state_from = self.pager.pages() + STATE_RETRY_PAGES;
+            self.retry_state_after = self.pager.pages() + STATE_RETRY_PAGES;
         }
         Ok(time.map(|time| time.saturating_to()))
     }

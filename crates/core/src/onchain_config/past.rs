@@ -24,7 +24,7 @@ impl Text<'_> {
         self.content.announced.network.schedule().slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default()
     }
 
-    /// It also stands for the unknown texts before it.
+    /// The first slot that this text governs. It also stands in for any unknown texts before it.
     fn first_slot(&self) -> Slot {
         self.slot_at(self.unknown_since.unwrap_or(self.entry.time)) + DELAY_SLOTS
     }
@@ -38,7 +38,8 @@ impl Text<'_> {
     }
 }
 
-/// An edition that has begun stays, and another one begins no sooner than its text applies.
+/// The editions' first slots under these texts. An edition that has begun stays, and no other begins before its text
+/// applies.
 pub(super) fn editions(texts: &[Text]) -> EditionStarts {
     // The first text states the editions that nodes had in their files until then.
     let mut texts = texts.iter().skip_while(|text| text.entry.text.is_empty());
@@ -65,7 +66,7 @@ pub(super) fn rewrites(earlier: Text, text: Text) -> bool {
     let moves_edition = !earlier.entry.text.is_empty() && begun(earlier) != begun(text);
     let in_slot =
         |rules: &Rules, slot| Change { pre_verification_gas: None, priority_fee_wei: None, ..values(rules, slot) };
-    let mut slots = turning_points(&old).chain(turning_points(&new)).filter(|slot| *slot < first);
+    let mut slots = change_slots(&old).chain(change_slots(&new)).filter(|slot| *slot < first);
     let differs =
         |slot| in_slot(&old, slot) != in_slot(&new, slot) || new_validity(&old, slot) != new_validity(&new, slot);
     moves_edition || slots.any(differs)
@@ -115,23 +116,26 @@ impl<'a> Timeline<'a> {
         for (index, text) in self.texts.iter().enumerate() {
             let first = if index == 0 { 0 } else { text.first_slot() };
             let next = self.texts.get(index + 1).map(Text::first_slot);
-            let term = first..next.unwrap_or(Slot::MAX);
-            if term.is_empty() {
+            let governed = first..next.unwrap_or(Slot::MAX);
+            if governed.is_empty() {
                 continue;
             }
-            let known = notice::at(&self.texts[..=index], text.entry.time).filter(|it| it.settled != Settled::Unknown);
-            let notice = known.or(running.filter(|_| next.is_none()));
+            let mut notice =
+                notice::at(&self.texts[..=index], text.entry.time).filter(|notice| notice.settled != Settled::Unknown);
+            if notice.is_none() && next.is_none() {
+                notice = running;
+            }
             let rules = self.with_notice(text, notice);
-            let unguarded = notice.map_or(first, |notice| text.slot_at(notice.ends) + 1);
-            let slots = turning_points(&rules).chain(turning_points(&announced)).chain([first, unguarded]);
-            for slot in slots.filter(|slot| term.contains(slot)).collect::<BTreeSet<_>>() {
+            let after_notice = notice.map_or(first, |notice| text.slot_at(notice.ends) + 1);
+            let slots = change_slots(&rules).chain(change_slots(&announced)).chain([first, after_notice]);
+            for slot in slots.filter(|slot| governed.contains(slot)).collect::<BTreeSet<_>>() {
                 let mut wanted = values(&rules, slot);
                 is_as_announced &= wanted == values(&announced, slot);
                 is_as_announced &= new_validity(&rules, slot) == new_validity(&announced, slot);
                 let current = values(&spliced, slot);
                 // A lag whose change was removed returns to the founding value.
                 for (chain, &pin_lag_seconds) in &text.content.announced.pin_lags {
-                    if current.chains.contains_key(chain) && (*chain == self.own.target_chain || slot >= unguarded) {
+                    if current.chains.contains_key(chain) && (*chain == self.own.target_chain || slot >= after_notice) {
                         wanted.chains.entry(*chain).or_insert(ChainChange { pin_lag_seconds });
                     }
                 }
@@ -147,6 +151,7 @@ impl<'a> Timeline<'a> {
         self.editions.replace_in(text.later())
     }
 
+    /// The node's rules under this text alone, without a notice.
     fn as_written(&self, text: &Text) -> Rules {
         let announced = &text.content.announced;
         let mut changes = announced.changes.clone();
@@ -179,23 +184,25 @@ impl<'a> Timeline<'a> {
                 Rules::new(self.own, own, Changes::new())
             }
         };
-        Rules::new(&rules.network, later, rules.within(&settled, text.slot_at(ends) + 1))
+        Rules::new(&rules.network, later, rules.limited_by(&settled, text.slot_at(ends) + 1))
     }
 }
 
 /// The slots in which a value can differ from the slot before.
-fn turning_points(rules: &Rules) -> impl Iterator<Item = Slot> {
+fn change_slots(rules: &Rules) -> impl Iterator<Item = Slot> {
     let starts = EditionStarts::new(&rules.network).iter().filter_map(|(_, from)| from);
     rules.changes.keys().copied().chain(starts).chain([0])
 }
 
-/// A line that sets the validity interrupts the periods of overlapping workflows, even if its value is the old one.
+/// The validity that a change sets in this slot. Such a change interrupts the periods of overlapping workflows, even if
+/// its value is the old one.
 fn new_validity(rules: &Rules, slot: Slot) -> Option<u64> {
     rules.changes.get(&slot)?.validity_slots
 }
 
 /// Every rule of a slot, and the lags that changes have set.
-fn values(Rules { network, changes }: &Rules, slot: Slot) -> Change {
+fn values(rules: &Rules, slot: Slot) -> Change {
+    let Rules { network, changes } = rules;
     let rules = network.at(slot);
     let terms = rules.terms(network.edition(slot));
     Change {
@@ -214,7 +221,7 @@ fn values(Rules { network, changes }: &Rules, slot: Slot) -> Change {
     }
 }
 
-/// The wanted values that are not the current ones.
+/// The change that turns the `current` values into the `wanted` ones.
 fn difference(mut wanted: Change, current: &Change) -> Change {
     fn changed<T: PartialEq>(wanted: Option<T>, current: Option<T>) -> Option<T> {
         if wanted == current { None } else { wanted }

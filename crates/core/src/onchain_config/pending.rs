@@ -9,10 +9,10 @@ use ditto_chain::internal::released;
 use ditto_chain::{Request, Rpc, RpcError, RpcUrl};
 use ditto_protocol::network::Edition;
 
-use super::guarded::{NOTICE_SECONDS, Rules, charges};
+use super::guarded::{Charges, NOTICE_SECONDS, Rules, charges};
 use super::origin::{Deployer, Review};
 use super::past;
-use super::reads::{Block, optional};
+use super::reads::{Block, call_if_supported};
 use super::search::Depth;
 use super::validation::Announced;
 use super::{Announcement, AnnouncementError};
@@ -42,7 +42,7 @@ pub const NOTICED_KINDS: [&str; 11] = [
 ];
 /// OBLS's `_source`, whose low 64 bits are the `maxSetLifetime` that its power source has claimed.
 const SOURCE_SLOT: B256 = B256::with_last_byte(4);
-/// Ethereum's, on which a slasher waits for a number of blocks.
+/// Ethereum's block time. A new slasher waits there for a number of blocks.
 const L1_BLOCK_SECONDS: u64 = 12;
 
 /// A change that is not in force yet.
@@ -85,7 +85,7 @@ pub fn deployer_of(announcement: &Announcement) -> Deployer {
 /// # Errors
 /// When the endpoint does not answer.
 pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Result<Vec<Noticed>, RpcError> {
-    let now: u64 = Block::of(rpc, block).await?.timestamp.to();
+    let now: u64 = Block::read(rpc, block).await?.timestamp.to();
     let deployer = announcement.deployer();
     let mut all = announcement.noticed(now);
     if let Some(change) = all.iter_mut().find(|change| change.kind == "registry")
@@ -95,43 +95,43 @@ pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Res
     {
         change.detail += ", which the network's deployer has NOT created from a release's code";
     }
-    if let Some(grace) = optional(rpc, announcement.obls, OBLS::nextGraceSecondsCall {}, block).await? {
+    if let Some(grace) = call_if_supported(rpc, announcement.obls, OBLS::nextGraceSecondsCall {}, block).await? {
         let detail = format!("a replaced operator set stays accepted for {} seconds", grace.next);
         all.push(Noticed { kind: "grace", detail, from: grace.from });
     }
-    let contracts = (announcement.contract, announcement.obls);
-    let source = optional(rpc, announcement.obls, OBLS::powerSourceCall {}, block).await?.unwrap_or_default();
-    let appointed = optional(rpc, announcement.obls, OBLS::powerSourceNoticeEndsCall {}, block).await?;
+    let source = call_if_supported(rpc, announcement.obls, OBLS::powerSourceCall {}, block).await?.unwrap_or_default();
+    let appointed = call_if_supported(rpc, announcement.obls, OBLS::powerSourceNoticeEndsCall {}, block).await?;
     if let Some(from) = appointed.filter(|from| *from > now) {
         let mut detail = format!("{source} chooses the operator sets");
-        for review in review_source(rpc, deployer, contracts, source, block).await? {
+        for review in review_source(rpc, deployer, announcement.contract, announcement.obls, source, block).await? {
             detail = format!("{detail}; {}", review.detail);
         }
         all.push(Noticed { kind: "power_source", detail, from });
     }
-    if let Some(next) = of_source(rpc, source, nextChallengesCall {}, block).await?.filter(|next| next.from > now) {
-        let Review { detail, .. } = deployer.manager(rpc, (announcement.contract, source), next.next, block).await?;
+    if let Some(next) = call_handler(rpc, source, nextChallengesCall {}, block).await?.filter(|next| next.from > now) {
+        let Review { detail, .. } = deployer.manager(rpc, announcement.contract, source, next.next, block).await?;
         all.push(Noticed { kind: "challenges", detail, from: next.from });
     }
     all.retain(|change| change.from > now);
     // Anybody can apply a rescue for another week.
-    let rescue = of_source(rpc, source, pendingRescueCall {}, block).await?;
-    if let Some(rescue) = rescue.filter(|it| it.from != 0 && it.from.saturating_add(NOTICE_SECONDS) > now) {
+    let rescue = call_handler(rpc, source, pendingRescueCall {}, block).await?;
+    if let Some(rescue) = rescue.filter(|rescue| rescue.from != 0 && rescue.from.saturating_add(NOTICE_SECONDS) > now) {
         let detail = "L1's governance replaces the operator set, unless operators certify a new one".to_owned();
         all.push(Noticed { kind: "rescue", detail, from: rescue.from });
     }
     Ok(all)
 }
 
-/// Calls only a release's handler. Any other contract could make the call fail, and with it the whole report.
-async fn of_source<C: SolCall>(
+/// Calls the power source, but only if it is a release's handler. Any other contract could make the call fail, and with
+/// it the whole report.
+async fn call_handler<C: SolCall>(
     rpc: &Rpc,
     source: Address,
     call: C,
     block: B256,
 ) -> Result<Option<C::Return>, RpcError> {
     match released(rpc, "InternalTaskHandler", source, block).await? {
-        Some(_) => optional(rpc, source, call, block).await,
+        Some(_) => call_if_supported(rpc, source, call, block).await,
         None => Ok(None),
     }
 }
@@ -140,7 +140,8 @@ async fn of_source<C: SolCall>(
 async fn review_source(
     rpc: &Rpc,
     deployer: Deployer,
-    (center, obls): (Address, Address),
+    center: Address,
+    obls: Address,
     source: Address,
     block: B256,
 ) -> Result<Vec<Review>, RpcError> {
@@ -150,8 +151,8 @@ async fn review_source(
         return Ok(Vec::new());
     }
     let mut reviews = vec![deployer.handler(rpc, obls, source, block).await?];
-    if let Some(manager) = of_source(rpc, source, challengesCall {}, block).await? {
-        reviews.push(deployer.manager(rpc, (center, source), manager, block).await?);
+    if let Some(manager) = call_handler(rpc, source, challengesCall {}, block).await? {
+        reviews.push(deployer.manager(rpc, center, source, manager, block).await?);
     }
     Ok(reviews)
 }
@@ -163,7 +164,10 @@ async fn review_source(
 pub async fn noticed_on_l1(l1: &Rpc, deployer: Deployer, governance: Address) -> Result<Vec<Noticed>, RpcError> {
     let head: alloy::rpc::types::Header = l1.ask_for(Request::latest_block()).await?;
     let mut all = Vec::new();
-    let from = optional(l1, governance, noticeEndsCall {}, head.hash).await?.unwrap_or_default().saturating_to::<u64>();
+    let from = call_if_supported(l1, governance, noticeEndsCall {}, head.hash)
+        .await?
+        .unwrap_or_default()
+        .saturating_to::<u64>();
     // An announced call can be made for another week.
     if from != 0 && from + NOTICE_SECONDS > head.timestamp {
         let detail =
@@ -171,8 +175,8 @@ pub async fn noticed_on_l1(l1: &Rpc, deployer: Deployer, governance: Address) ->
         all.push(Noticed { kind: "stake_terms", detail, from });
     }
     // These calls need no notice once L1's sets do not wait.
-    if let Some(obls) = optional(l1, governance, oblsCall {}, head.hash).await?
-        && let Some(settle) = optional(l1, obls, OBLS::nextSettleSecondsCall {}, head.hash).await?
+    if let Some(obls) = call_if_supported(l1, governance, oblsCall {}, head.hash).await?
+        && let Some(settle) = call_if_supported(l1, obls, OBLS::nextSettleSecondsCall {}, head.hash).await?
         && settle.next == 0
         && settle.from > head.timestamp
     {
@@ -182,7 +186,7 @@ pub async fn noticed_on_l1(l1: &Rpc, deployer: Deployer, governance: Address) ->
             from: settle.from,
         });
     }
-    let next = optional(l1, governance, nextSlasherCall {}, head.hash).await?;
+    let next = call_if_supported(l1, governance, nextSlasherCall {}, head.hash).await?;
     if let Some(next) = next.filter(|next| next.fromBlock > head.number) {
         let blocks = next.fromBlock.saturating_to::<u64>() - head.number;
         let detail = deployer.slasher(l1, governance, next.next, head.hash).await?.detail;
@@ -207,21 +211,20 @@ pub async fn remaining_faults(
 ) -> Result<Option<String>, RpcError> {
     let probe = revisionOfCall { account: Address::ZERO, sessionKey: Address::ZERO };
     let mut faults = Vec::new();
-    if optional(rpc, module, probe, block).await?.is_none() {
+    if call_if_supported(rpc, module, probe, block).await?.is_none() {
         faults.push("revoking a session removes its limits, and a file of an earlier release can reopen it");
     }
-    if optional(rpc, center, announcedAtCall {}, block).await?.is_none() {
+    if call_if_supported(rpc, center, announcedAtCall {}, block).await?.is_none() {
         faults
             .push("a batch can execute after a reorganisation, and a new quorum needs less than seven days of notice");
     }
-    let text = format!("the contracts are an earlier release's: {} (docs/upgrading.md)", faults.join("; "));
     if !faults.is_empty() {
-        return Ok(Some(text));
+        return Ok(Some(format!("the contracts are an earlier release's: {} (docs/upgrading.md)", faults.join("; "))));
     }
     let obls = rpc.call(center, &oblsCall {}, block).await?;
     let (deployer, source) =
         futures::try_join!(Deployer::read(rpc, center, block), rpc.call(obls, &OBLS::powerSourceCall {}, block))?;
-    let reviews = review_source(rpc, deployer, (center, obls), source, block).await?;
+    let reviews = review_source(rpc, deployer, center, obls, source, block).await?;
     Ok(reviews.into_iter().find(|review| !review.is_verified).map(|review| review.detail))
 }
 
@@ -240,7 +243,8 @@ impl Announcement {
                 add("pin_lag", format!("workflows read chain {chain} as it was {lag} seconds earlier"));
             }
             // The edition itself needs no notice, so these could apply at any time afterwards.
-            let [new_terms, old_terms] = [current, old].map(|of| of.network.terms(Edition::Two));
+            let new_terms = current.network.terms(Edition::Two);
+            let old_terms = old.network.terms(Edition::Two);
             let gas = new_terms.pre_verification_gas;
             let tip = new_terms.priority_fee_wei;
             let is_higher = gas > old_terms.pre_verification_gas || tip > old_terms.priority_fee_wei;
@@ -248,25 +252,31 @@ impl Announcement {
                 add("fees", format!("operations of later editions pay {gas} extra gas and a tip of {tip} wei"));
             }
             let has_other_keys = current.addresses.l1_obls != old.addresses.l1_obls;
-            let stake = |of: &Announced| of.addresses.l1_chain.zip(of.addresses.avs_governance);
-            if let Some((chain, governance)) = stake(current).filter(|new| Some(*new) != stake(old) || has_other_keys) {
+            let stake = |announced: &Announced| announced.addresses.l1_chain.zip(announced.addresses.avs_governance);
+            if let Some((chain, governance)) = stake(current)
+                && (stake(current) != stake(old) || has_other_keys)
+            {
                 add("stake", format!("voting power follows {governance} on chain {chain}"));
             }
         }
         let (later, changes) = self.rules_for(&current.network);
         let Rules { network, changes } = Rules::new(&current.network, later, changes);
         let present = self.slot_at(now);
-        let (old_gas, old_tip) = charges(&network, present);
+        let Charges { gas: old_gas, tip: old_tip } = charges(&network, present);
         for (slot, change) in changes.range(present + 1..) {
             let mut add = |kind, detail| all.push(Noticed { kind, detail, from: self.schedule.start_seconds(*slot) });
             let others = change.chains.iter().filter(|(chain, _)| **chain != self.chain && self.gives_notice());
             for (chain, lag) in others.map(|(chain, change)| (chain, change.pin_lag_seconds)) {
                 add("pin_lag", format!("workflows read chain {chain} as it was {lag} seconds earlier"));
             }
-            let (gas, tip) = charges(&network, *slot);
+            let Charges { gas, tip } = charges(&network, *slot);
             if gas > old_gas || tip > old_tip {
-                let new = format!("operations pay {gas} extra gas and a tip of {tip} wei");
-                add("fees", format!("{new}, instead of {old_gas} and {old_tip}"));
+                add(
+                    "fees",
+                    format!(
+                        "operations pay {gas} extra gas and a tip of {tip} wei, instead of {old_gas} and {old_tip}"
+                    ),
+                );
             }
         }
         all

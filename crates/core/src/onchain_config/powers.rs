@@ -9,7 +9,7 @@ use ditto_chain::internal::released;
 use ditto_chain::{ContractsConfig, LogFilter, Rpc, RpcError};
 
 use super::guarded::NOTICE_SECONDS;
-use super::reads::{Block, optional, time_of};
+use super::reads::{Block, block_time, call_if_supported};
 
 /// The newest sets that are examined. With the usual settling time of a day, a week has half as many.
 const MAX_SETS: usize = 16;
@@ -17,7 +17,7 @@ const MAX_SETS: usize = 16;
 /// The uses on a target chain in the last seven days.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct UsedPowers {
-    /// The power source was replaced, and an InternalTaskHandler is or may have been in office.
+    /// The power source was replaced, and an InternalTaskHandler is or may have been that source.
     pub handler_changed: bool,
     /// A set that operators had certified was withdrawn, and not by their own replacement.
     pub set_withdrawn: bool,
@@ -33,12 +33,12 @@ impl UsedPowers {
     /// When the endpoint does not answer.
     pub async fn read(rpc: &Rpc, contracts: &ContractsConfig, has_stake: bool, hash: B256) -> Result<Self, RpcError> {
         let obls = contracts.obls;
-        let head = Block::of(rpc, hash).await?;
+        let head = Block::read(rpc, hash).await?;
         let sets = Sets { rpc, obls, head: BlockNumHash { number: head.number.to(), hash }, now: head.timestamp.to() };
         let source = rpc.call(obls, &OBLS::powerSourceCall {}, hash).await?;
         let has_handler = released(rpc, "InternalTaskHandler", source, hash).await?.is_some();
-        let notice_ends = optional(rpc, obls, OBLS::powerSourceNoticeEndsCall {}, hash).await?;
-        let predecessor = optional(rpc, contracts.validator_module, predecessorCall {}, hash).await?;
+        let notice_ends = call_if_supported(rpc, obls, OBLS::powerSourceNoticeEndsCall {}, hash).await?;
+        let predecessor = call_if_supported(rpc, contracts.validator_module, predecessorCall {}, hash).await?;
         let is_successor = predecessor.is_some_and(|module| !module.is_zero());
         Ok(Self {
             handler_changed: (has_stake || has_handler) && notice_ends > Some(sets.now),
@@ -58,16 +58,17 @@ struct Sets<'a> {
 impl Sets<'_> {
     /// The block of a set that was committed in the last seven days.
     async fn recent_block(&self, id: u32) -> Result<Option<u64>, RpcError> {
-        let set = optional(self.rpc, self.obls, OBLS::setOfCall { setId: id }, self.head.hash).await?;
+        let set = call_if_supported(self.rpc, self.obls, OBLS::setOfCall { setId: id }, self.head.hash).await?;
         let Some(block) = set.map(|set| set.createdAtBlock) else { return Ok(None) };
-        let time = time_of(self.rpc, block).await?;
-        Ok(time.filter(|time| time + NOTICE_SECONDS > self.now).map(|_| block))
+        let is_recent = block_time(self.rpc, block).await?.is_some_and(|time| time + NOTICE_SECONDS > self.now);
+        Ok(is_recent.then_some(block))
     }
 
     async fn has_withdrawn(&self) -> Result<bool, RpcError> {
         let newest = self.rpc.call(self.obls, &OBLS::currentSetIdCall {}, self.head.hash).await?;
         for id in (1..=newest).rev().take(MAX_SETS) {
-            let from = optional(self.rpc, self.obls, OBLS::countsFromCall { setId: id }, self.head.hash).await?;
+            let from =
+                call_if_supported(self.rpc, self.obls, OBLS::countsFromCall { setId: id }, self.head.hash).await?;
             if from != Some(u64::MAX) {
                 continue;
             }

@@ -33,6 +33,14 @@ struct File {
     empty: Vec<Range<u64>>,
 }
 
+/// What is known about an endpoint's logs in the searched blocks.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Logs {
+    /// No test has found pruning.
+    PresumedComplete,
+    Pruned,
+}
+
 pub(super) struct Progress {
     path: Option<PathBuf>,
     file: File,
@@ -46,46 +54,46 @@ pub(super) struct Progress {
 
 impl Progress {
     /// Continues from the file in a state directory, unless that is damaged or another network's.
-    pub(super) fn load(state_dir: Option<&Path>, of: &Announcement, blocks: Range<u64>) -> Self {
+    pub(super) fn load(state_dir: Option<&Path>, announcement: &Announcement, blocks: Range<u64>) -> Self {
         let path = state_dir.map(|directory| directory.join(FILE));
         let stored = path.as_ref().and_then(|path| serde_json::from_slice::<File>(&std::fs::read(path).ok()?).ok());
-        let stored = stored.filter(|file| file.version == VERSION && file.network == of.network());
-        let file = stored.unwrap_or(File { version: VERSION, network: of.network(), empty: Vec::new() });
+        let stored = stored.filter(|file| file.version == VERSION && file.network == announcement.network());
+        let file = stored.unwrap_or(File { version: VERSION, network: announcement.network(), empty: Vec::new() });
         Self { path, file, blocks, batches: 0, reported: Instant::now(), searched: 0 }
     }
 
     /// The first of the blocks before `end` that are known to be empty, or else `end`.
-    pub(super) fn skip(&self, end: u64) -> u64 {
+    pub(super) fn skip_empty(&self, end: u64) -> u64 {
         self.file.empty.iter().find(|empty| empty.start < end && end <= empty.end).map_or(end, |empty| empty.start)
     }
 
-    /// Records a page. Returns `false` if the endpoint turns out to have pruned its logs.
-    pub(super) async fn note(&mut self, rpc: &Rpc, page: &Page) -> Result<bool, RpcError> {
+    /// Records a page. After every [`SAVE_BATCHES`] of them, it tests the endpoint for pruning and stores the progress.
+    pub(super) async fn record(&mut self, rpc: &Rpc, page: &Page) -> Result<Logs, RpcError> {
         if page.logs.is_empty() {
-            self.add(page.from..self.blocks.end.saturating_sub(UNSETTLED_BLOCKS).min(page.to + 1));
+            self.add_empty(page.from..self.blocks.end.saturating_sub(UNSETTLED_BLOCKS).min(page.to + 1));
         }
         self.report(page);
         self.batches += 1;
         if !self.batches.is_multiple_of(SAVE_BATCHES) {
-            return Ok(true);
+            return Ok(Logs::PresumedComplete);
         }
         if has_pruned_logs(rpc, page.from, self.blocks.end).await? {
-            return Ok(false);
+            return Ok(Logs::Pruned);
         }
         if let Some(path) = &self.path {
             files::save(path.clone(), &self.file).await;
         }
-        Ok(true)
+        Ok(Logs::PresumedComplete)
     }
 
-    fn add(&mut self, mut new: Range<u64>) {
+    fn add_empty(&mut self, mut new: Range<u64>) {
         if new.is_empty() || self.file.empty.len() >= MAX_RANGES {
             return;
         }
-        self.file.empty.retain(|known| {
-            let is_apart = known.end < new.start || new.end < known.start;
+        self.file.empty.retain(|range| {
+            let is_apart = range.end < new.start || new.end < range.start;
             if !is_apart {
-                new = known.start.min(new.start)..known.end.max(new.end);
+                new = range.start.min(new.start)..range.end.max(new.end);
             }
             is_apart
         });

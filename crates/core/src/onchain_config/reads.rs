@@ -13,21 +13,21 @@ pub(super) struct Block {
 }
 
 impl Block {
-    pub(super) async fn of(rpc: &Rpc, hash: B256) -> Result<Self, RpcError> {
+    pub(super) async fn read(rpc: &Rpc, hash: B256) -> Result<Self, RpcError> {
         rpc.ask_for(Request::new("eth_getBlockByHash", &json!([hash, false])).anchored(Anchor::Hash(hash))).await
     }
 }
 
 /// A block's Unix time; `None` if the endpoint has dropped the block.
-pub(super) async fn time_of(rpc: &Rpc, number: u64) -> Result<Option<u64>, RpcError> {
+pub(super) async fn block_time(rpc: &Rpc, number: u64) -> Result<Option<u64>, RpcError> {
     match rpc.ask_for::<Option<Block>>(Request::block(number)).await {
         Err(error) if error.is_pruned() => Ok(None),
         answer => Ok(answer?.map(|block| block.timestamp.to())),
     }
 }
 
-/// `None` if the contract is from a release without this function.
-pub(super) async fn optional<C: SolCall>(
+/// Calls a function. `None` if the contract is from a release without this function.
+pub(super) async fn call_if_supported<C: SolCall>(
     rpc: &Rpc,
     contract: Address,
     call: C,
@@ -36,7 +36,7 @@ pub(super) async fn optional<C: SolCall>(
     if_supported(rpc.call(contract, &call, block).await)
 }
 
-/// The same for a call that was made.
+/// Maps a revert to `None`, because a contract reverts on a function that it lacks.
 pub(super) fn if_supported<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
     match answer {
         Err(RpcError::Reverted(_)) => Ok(None),

@@ -23,24 +23,24 @@ use super::notice::{self, Settled};
 use super::pages::{Pages, Scope, Step};
 #[cfg(not(target_family = "wasm"))]
 use super::progress::Progress;
-use super::reads::{Block, optional, time_of};
+use super::reads::{Block, block_time, call_if_supported};
 use super::validation::parse;
 
 /// Pages of a search on which a node depends. It ends at the network's founding.
-const LONG_SEARCH: usize = usize::MAX;
+const LONG_SEARCH_PAGES: usize = usize::MAX;
 /// Pages of a search for which a person waits: fewer than 300 requests.
-const BOUNDED_SEARCH: usize = 160;
+const BOUNDED_SEARCH_PAGES: usize = 160;
 /// Pages of any other search. They cover eight texts where state locates them, and any chain where pages can grow.
-const QUICK_SEARCH: usize = 32;
+const QUICK_SEARCH_PAGES: usize = 32;
 /// Pages behind an incomplete text. That is normal in a network whose nodes all have files, so it must be cheap.
-const SHORT_SEARCH: usize = 8;
+const SHORT_SEARCH_PAGES: usize = 8;
 /// Consecutive errors after which a long search is left to its caller, which resumes it.
 const MAX_ERRORS: usize = 3;
 /// Most texts that are read at a time. Governance can only stop new nodes by announcing more within a notice.
 const MAX_TEXTS: usize = 256;
 /// The first step back in the search for a block from before the notice: two days of Ethereum.
 const FIRST_STEP: u64 = 16_384;
-/// So many blocks of a stored history are searched again, because a reorganisation may have added a text to them.
+/// This many blocks of a stored history are searched again, because a reorganisation may have added a text to them.
 const REORG_BLOCKS: u64 = 32;
 
 /// How far a history is read.
@@ -61,54 +61,56 @@ pub(super) enum Depth {
 enum End {
     /// It has found the texts that were asked for.
     Enough,
+    /// It has found the log of the contract's creation.
     Creation,
     /// It has reached the first block of its range.
     Range,
-    /// The endpoint refused, or the pages ran out.
+    /// The endpoint refused, or the page budget is used up.
     Abandoned,
 }
 
 /// Reads a contract's announcements backwards from a block.
 #[derive(Clone)]
 pub(super) struct Search<'a> {
-    of: &'a Announcement,
+    /// The contract's state at `head`.
+    stored: &'a Announcement,
     rpc: &'a Rpc,
     head: BlockNumHash,
-    /// The Unix time of that block.
+    /// The Unix time of `head`.
     pub now: u64,
     needs_notice: bool,
     /// The block of the first operator set; the largest number before there is one.
     founded: u64,
     /// The entries so far, the oldest first.
     found: Vec<Entry>,
-    /// The block and log index of the oldest.
-    before: (u64, u64),
+    /// The block and log index of the oldest entry.
+    oldest_position: (u64, u64),
     /// Where a long search keeps its progress.
     state_dir: Option<&'a Path>,
 }
 
 impl Announcement {
-    pub(super) fn content_of(&self, text: &str) -> Option<Arc<Content>> {
+    pub(super) fn parse_content(&self, text: &str) -> Option<Arc<Content>> {
         parse(self.contract, text, self.chain, self.schedule).ok().map(|parsed| Arc::new(parsed.into()))
     }
 }
 
 impl<'a> Search<'a> {
-    /// `of` is the contract's state at this block.
-    pub(super) async fn at(
-        of: &'a Announcement,
+    /// `stored` is the contract's state at this block.
+    pub(super) async fn new(
+        stored: &'a Announcement,
         rpc: &'a Rpc,
         hash: B256,
         state_dir: Option<&'a Path>,
     ) -> Result<Self, RpcError> {
         let (settle_seconds, first_set, head) = futures::try_join!(
-            optional(rpc, of.obls, OBLS::settleSecondsCall {}, hash),
-            first_set_block(of, rpc, hash),
-            Block::of(rpc, hash),
+            call_if_supported(rpc, stored.obls, OBLS::settleSecondsCall {}, hash),
+            first_set_block(stored, rpc, hash),
+            Block::read(rpc, hash),
         )?;
         let number = head.number.to();
         Ok(Self {
-            of,
+            stored,
             rpc,
             head: BlockNumHash { number, hash },
             now: head.timestamp.to(),
@@ -116,45 +118,45 @@ impl<'a> Search<'a> {
             needs_notice: settle_seconds.unwrap_or_default() != 0,
             founded: first_set.unwrap_or(u64::MAX),
             found: Vec::new(),
-            before: (number, u64::MAX),
+            oldest_position: (number, u64::MAX),
             state_dir,
         })
     }
 
-    /// The history for a caller that has stored none.
+    /// Reads the history from scratch.
     pub(super) async fn read(mut self, depth: Depth) -> Result<History, RpcError> {
-        let stored = self.stored_entry();
-        if self.of.announced_at == Some(0) {
-            return Ok(self.history(vec![Entry { is_founding: true, ..stored }]));
+        let stored_entry = self.stored_entry();
+        if self.stored.announced_at == Some(0) {
+            return Ok(self.history(vec![Entry { is_founding: true, ..stored_entry }]));
         }
         // Earlier contracts do not store the time, and their last text may be years old.
-        if self.of.announced_at.is_none() && self.needs_notice {
-            let pages = if depth == Depth::Report { QUICK_SEARCH } else { LONG_SEARCH };
+        if self.stored.announced_at.is_none() && self.needs_notice {
+            let pages = if depth == Depth::Report { QUICK_SEARCH_PAGES } else { LONG_SEARCH_PAGES };
             self.extend(self.block_before_notice().await?, pages, 1).await?;
         }
         let mut end = End::Enough;
         while end == End::Enough && self.found.len() < MAX_TEXTS {
-            let Some((pages, texts)) = self.next_step(&self.entries(&stored, Some(0)), depth) else { break };
+            let Some((pages, texts)) = self.next_step(&self.entries(&stored_entry, Some(0)), depth) else { break };
             end = self.extend(0, pages, texts).await?;
         }
-        let mut entries = self.entries(&stored, (end != End::Creation).then_some(0));
+        let mut entries = self.entries(&stored_entry, (end != End::Creation).then_some(0));
         if end == End::Creation && !entries[0].is_founding {
             // Until the first text, nodes followed their files.
             entries.insert(0, Entry { is_founding: true, ..self.entry("") });
         } else if self.found.is_empty() && end != End::Enough && self.founded != u64::MAX {
-            let founded_at = time_of(self.rpc, self.founded).await?;
-            entries[0].is_founding = self.of.announced_at.is_some_and(|time| Some(time) < founded_at);
+            let founded_at = block_time(self.rpc, self.founded).await?;
+            entries[0].is_founding = self.stored.announced_at.is_some_and(|time| Some(time) < founded_at);
         }
         Ok(self.history(entries))
     }
 
-    /// A history with the texts that were announced since it was read.
+    /// Extends a history by the texts that were announced since it was read.
     #[cfg(not(target_family = "wasm"))]
-    pub(super) async fn resume(mut self, known: &History) -> Result<History, RpcError> {
-        let stored = self.stored_entry();
-        let mut entries = known.entries.clone();
-        let ends_in_stored = |entries: &[Entry]| entries.last().is_some_and(|last| last.text == stored.text);
-        if ends_in_stored(&entries) && known.announced_at == self.of.announced_at {
+    pub(super) async fn resume(mut self, previous: &History) -> Result<History, RpcError> {
+        let stored_entry = self.stored_entry();
+        let mut entries = previous.entries.clone();
+        let ends_in_stored_text = |entries: &[Entry]| entries.last().is_some_and(|last| last.text == stored_entry.text);
+        if ends_in_stored_text(&entries) && previous.announced_at == self.stored.announced_at {
             return Ok(self.history(entries));
         }
         while let Some(block) = entries.last().and_then(|last| last.block)
@@ -163,18 +165,18 @@ impl<'a> Search<'a> {
             entries.pop();
         }
         let after_last = entries.last().and_then(|last| last.block).map_or(0, |block| block.number + 1);
-        let first = known.block.min(self.head.number).saturating_sub(REORG_BLOCKS).max(after_last);
+        let first = previous.block.min(self.head.number).saturating_sub(REORG_BLOCKS).max(after_last);
         let mut end = End::Enough;
         while end == End::Enough && self.found.len() < MAX_TEXTS {
-            end = self.extend(first, LONG_SEARCH, MAX_TEXTS).await?;
+            end = self.extend(first, LONG_SEARCH_PAGES, MAX_TEXTS).await?;
         }
         let is_complete = matches!(end, End::Range | End::Creation)
-            && !has_pruned_logs(self.rpc, known.block + 1, self.head.number).await?;
+            && !has_pruned_logs(self.rpc, previous.block + 1, self.head.number).await?;
         // A reorganisation may only have removed a text.
-        let is_unchanged = self.found.is_empty() && is_complete && ends_in_stored(&entries);
+        let is_unchanged = self.found.is_empty() && is_complete && ends_in_stored_text(&entries);
         if !is_unchanged {
             let has_gap = !is_complete || self.found.is_empty();
-            entries.extend(self.entries(&stored, has_gap.then_some(known.time)));
+            entries.extend(self.entries(&stored_entry, has_gap.then_some(previous.time)));
         }
         Ok(self.history(entries))
     }
@@ -184,36 +186,38 @@ impl<'a> Search<'a> {
         if block.number > self.head.number {
             return Ok(true);
         }
-        let is_kept = time_of(self.rpc, block.number).await?.is_some();
+        let is_kept = block_time(self.rpc, block.number).await?.is_some();
         Ok(is_kept && !self.rpc.is_ancestor(block, self.head).await?)
     }
 
-    /// The pages and the texts of the next search; `None` if these entries suffice.
+    /// The limits of the next search, as numbers of pages and of texts; `None` if these entries suffice.
     fn next_step(&self, entries: &[Entry], depth: Depth) -> Option<(usize, usize)> {
         let texts = followed(entries);
-        let Some(newest) = texts.last() else { return Some((LONG_SEARCH, 1)) };
+        let Some(newest) = texts.last() else { return Some((LONG_SEARCH_PAGES, 1)) };
         let is_unexplained = notice::at(&texts, self.now).is_some_and(|notice| notice.settled == Settled::Unknown);
+        if texts[0].entry.is_founding && newest.content.is_complete {
+            return None;
+        }
         match depth {
-            _ if texts[0].entry.is_founding && newest.content.is_complete => None,
-            Depth::Whole if !texts[0].entry.is_founding => Some((LONG_SEARCH, MAX_TEXTS)),
-            Depth::Node if is_unexplained => Some((LONG_SEARCH, 1)),
-            Depth::Show if is_unexplained => Some((BOUNDED_SEARCH, 1)),
-            Depth::Report if is_unexplained => Some((QUICK_SEARCH, 1)),
-            _ if !newest.content.is_complete => Some((SHORT_SEARCH, 1)),
+            Depth::Whole if !texts[0].entry.is_founding => Some((LONG_SEARCH_PAGES, MAX_TEXTS)),
+            Depth::Node if is_unexplained => Some((LONG_SEARCH_PAGES, 1)),
+            Depth::Show if is_unexplained => Some((BOUNDED_SEARCH_PAGES, 1)),
+            Depth::Report if is_unexplained => Some((QUICK_SEARCH_PAGES, 1)),
+            _ if !newest.content.is_complete => Some((SHORT_SEARCH_PAGES, 1)),
             Depth::Report => None,
-            Depth::Show | Depth::Node | Depth::Whole => Some((QUICK_SEARCH, MAX_TEXTS)),
+            Depth::Show | Depth::Node | Depth::Whole => Some((QUICK_SEARCH_PAGES, MAX_TEXTS)),
         }
     }
 
-    /// Adds up to so many earlier texts from block `first` on. It stops at one from before the first operator set.
+    /// Adds up to `texts` earlier texts from block `first` on. It stops at one from before the first operator set.
     async fn extend(&mut self, first: u64, pages: usize, texts: usize) -> Result<End, RpcError> {
-        if first > self.before.0 {
+        if first > self.oldest_position.0 {
             return Ok(End::Range);
         }
         let texts = texts.min(MAX_TEXTS - self.found.len());
         let mut logged = Vec::new();
         let select = |log: &Log| {
-            let position = log.block_number.zip(log.log_index).filter(|position| *position < self.before)?;
+            let position = log.block_number.zip(log.log_index).filter(|position| *position < self.oldest_position)?;
             // Only the constructor transfers the ownership from nobody.
             if log.topics().starts_with(&[OwnershipTransferred::SIGNATURE_HASH, B256::ZERO]) {
                 return Some(End::Creation);
@@ -227,9 +231,9 @@ impl<'a> Search<'a> {
         };
         let end = self.find(first, pages, select).await?;
         for (position, entry) in logged {
-            let Some(time) = time_of(self.rpc, position.0).await? else { return Ok(End::Abandoned) };
+            let Some(time) = block_time(self.rpc, position.0).await? else { return Ok(End::Abandoned) };
             self.found.insert(0, Entry { time, ..entry });
-            self.before = position;
+            self.oldest_position = position;
         }
         Ok(end)
     }
@@ -238,16 +242,21 @@ impl<'a> Search<'a> {
     async fn find(
         &self,
         first: u64,
-        most_pages: usize,
+        max_pages: usize,
         mut select: impl FnMut(&Log) -> Option<End>,
     ) -> Result<End, RpcError> {
-        let Self { of, rpc, head, founded, .. } = *self;
-        let mut pages = Pages::new(Scope { of, rpc, head, founded, first, last: self.before.0 }, most_pages);
+        let Self { stored, rpc, head, founded, .. } = *self;
+        let mut pages =
+            Pages::new(Scope { stored, rpc, head, founded, first, last: self.oldest_position.0 }, max_pages);
         #[cfg(not(target_family = "wasm"))]
-        if most_pages >= BOUNDED_SEARCH {
+        if max_pages >= BOUNDED_SEARCH_PAGES {
             // `config show` creates no directory.
-            let state_dir = self.state_dir.filter(|directory| most_pages == LONG_SEARCH || directory.is_dir());
-            pages.progress = Some(Progress::load(state_dir, of, first.max(founded)..head.number));
+            let state_dir = if max_pages == LONG_SEARCH_PAGES {
+                self.state_dir
+            } else {
+                self.state_dir.filter(|directory| directory.is_dir())
+            };
+            pages.progress = Some(Progress::load(state_dir, stored, first.max(founded)..head.number));
         }
         let mut errors = 0;
         loop {
@@ -258,7 +267,7 @@ impl<'a> Search<'a> {
                 },
                 Ok(Step::Done) => return Ok(End::Range),
                 Ok(Step::Abandoned) => return Ok(End::Abandoned),
-                Err(error) if most_pages < LONG_SEARCH || error.is_pruned() => return Ok(End::Abandoned),
+                Err(error) if max_pages < LONG_SEARCH_PAGES || error.is_pruned() => return Ok(End::Abandoned),
                 Err(_) if errors < MAX_ERRORS => errors += 1,
                 Err(RpcError::Node { .. } | RpcError::TooLarge { .. }) => return Ok(End::Abandoned),
                 Err(error) => return Err(error),
@@ -267,7 +276,7 @@ impl<'a> Search<'a> {
     }
 
     fn entry(&self, text: &str) -> Entry {
-        let content = self.of.content_of(text);
+        let content = self.stored.parse_content(text);
         Entry {
             text: if content.is_some() { text.to_owned() } else { String::new() },
             is_broken: content.is_none(),
@@ -282,24 +291,24 @@ impl<'a> Search<'a> {
 
     /// The text in the contract's state.
     fn stored_entry(&self) -> Entry {
-        Entry { time: self.of.announced_at.unwrap_or_default(), ..self.entry(self.of.text()) }
+        Entry { time: self.stored.announced_at.unwrap_or_default(), ..self.entry(self.stored.text()) }
     }
 
     /// The entries that were found, followed by the stored text if its log is missing.
-    fn entries(&self, stored: &Entry, unknown_since: Option<u64>) -> Vec<Entry> {
+    fn entries(&self, stored_entry: &Entry, unknown_since: Option<u64>) -> Vec<Entry> {
         let mut entries = self.found.clone();
-        if entries.last().is_none_or(|last| last.text != stored.text) {
+        if entries.last().is_none_or(|last| last.text != stored_entry.text) {
             let previous = entries.last().map(|last| last.time);
             // A text without a time is no older than what precedes it.
-            let time = stored.time.max(previous.or(unknown_since).unwrap_or_default());
-            entries.push(Entry { time, unknown_since: previous, ..stored.clone() });
+            let time = stored_entry.time.max(previous.or(unknown_since).unwrap_or_default());
+            entries.push(Entry { time, unknown_since: previous, ..stored_entry.clone() });
         }
         entries[0].unknown_since = unknown_since;
         entries
     }
 
     fn history(&self, entries: Vec<Entry>) -> History {
-        let announced_at = self.of.announced_at;
+        let announced_at = self.stored.announced_at;
         let mut history = History { entries, announced_at, block: self.head.number, time: self.now };
         history.compact();
         history
@@ -309,7 +318,7 @@ impl<'a> Search<'a> {
     async fn block_before_notice(&self) -> Result<u64, RpcError> {
         let mut step = FIRST_STEP;
         while step < self.head.number {
-            let time = time_of(self.rpc, self.head.number - step).await?;
+            let time = block_time(self.rpc, self.head.number - step).await?;
             if time.is_none_or(|time| time + NOTICE_SECONDS <= self.now) {
                 break;
             }
@@ -319,7 +328,7 @@ impl<'a> Search<'a> {
     }
 }
 
-async fn first_set_block(of: &Announcement, rpc: &Rpc, block: B256) -> Result<Option<u64>, RpcError> {
-    let set = optional(rpc, of.obls, OBLS::setOfCall { setId: 1 }, block).await?;
+async fn first_set_block(stored: &Announcement, rpc: &Rpc, block: B256) -> Result<Option<u64>, RpcError> {
+    let set = call_if_supported(rpc, stored.obls, OBLS::setOfCall { setId: 1 }, block).await?;
     Ok(set.map(|set| set.createdAtBlock))
 }

@@ -13,12 +13,13 @@ const UNCONFIRMED: &str = "\
 ";
 
 pub(super) fn render(shown: Vec<Shown>, announcement: Option<&Announcement>, is_json: bool) -> String {
-    let doubted = announcement.filter(|announcement| announcement.lacks_history());
+    let without_history = announcement.filter(|announcement| announcement.lacks_history());
     let is_unconfirmed = |shown: &Shown| {
-        let needs_notice = |of: &Announcement| {
-            is_guarded(&shown.key, of.chain) || matches!(shown.key.as_str(), "stake.governance" | "stake.chain")
+        let needs_notice = |announcement: &Announcement| {
+            is_guarded(&shown.key, announcement.chain)
+                || matches!(shown.key.as_str(), "stake.governance" | "stake.chain")
         };
-        matches!(shown.origin, Origin::Contract(_)) && doubted.is_some_and(needs_notice)
+        matches!(shown.origin, Origin::Contract(_)) && without_history.is_some_and(needs_notice)
     };
     if is_json {
         let mut list = as_json(&shown);

@@ -96,7 +96,7 @@ pub(super) fn load(state_dir: &Path, chain: u64, contract: Address) -> Result<An
     };
     for mut entry in file.entries {
         if !entry.is_broken {
-            entry.content = announcement.content_of(&entry.text);
+            entry.content = announcement.parse_content(&entry.text);
         }
         announcement.entries.push(entry);
     }

@@ -21,9 +21,9 @@ const SAVE_SECONDS: u64 = 600;
 /// A text that is dated further ahead of the clock came from a faulty endpoint. Waiting for its time could take forever.
 const CLOCK_TOLERANCE_SECONDS: u64 = 60;
 
-/// Why the history is not continued to a block.
+/// Why the history cannot be extended to a block.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum Unread {
+pub(super) enum HistoryError {
     #[error("its endpoint is behind the last known announcement, and has to catch up")]
     Behind { announced_at: u64 },
     #[error("cannot read the network's earlier announcements: {0}")]
@@ -53,24 +53,31 @@ impl Tracker {
     }
 
     /// Reads the texts up to `stored`, the contract's state at this block. It stores them unless the result lacks history.
-    pub(super) async fn read(&mut self, rpc: &Rpc, stored: &Announcement, block: B256) -> Result<Announcement, Unread> {
+    pub(super) async fn read(
+        &mut self,
+        rpc: &Rpc,
+        stored: &Announcement,
+        block: B256,
+    ) -> Result<Announcement, HistoryError> {
         let state_dir = self.file.as_deref().and_then(Path::parent);
-        let search = Search::at(stored, rpc, block, state_dir).await?;
+        let search = Search::new(stored, rpc, block, state_dir).await?;
         if self.established.is_none()
             && let Some(mut history) = self.file.as_ref().and_then(|file| load(file, stored))
         {
             require_newest_text(&history, search.now)?;
             // This endpoint may have the texts that an earlier one lacked.
             if history.has_gap() {
-                let again = search.clone().read(Depth::Node).await?;
-                history = if again.has_gap() { history } else { again };
+                let reread = search.clone().read(Depth::Node).await?;
+                if !reread.has_gap() {
+                    history = reread;
+                }
             }
             self.established = Some(history);
         }
         let history = match &self.established {
-            Some(known) => {
-                require_newest_text(known, search.now)?;
-                search.resume(known).await?
+            Some(established) => {
+                require_newest_text(established, search.now)?;
+                search.resume(established).await?
             }
             None => search.read(self.depth).await?,
         };
@@ -83,8 +90,8 @@ impl Tracker {
     }
 
     /// The first slot to which a text could apply that the established history lacks.
-    pub(super) fn first_unknown_slot(&self, of: &Announcement) -> Slot {
-        self.established.as_ref().map_or(0, |history| of.slot_at(history.time) + DELAY_SLOTS)
+    pub(super) fn first_unknown_slot(&self, stored: &Announcement) -> Slot {
+        self.established.as_ref().map_or(0, |history| stored.slot_at(history.time) + DELAY_SLOTS)
     }
 
     /// Records that the contract still has the established text at this block and Unix time.
@@ -97,33 +104,33 @@ impl Tracker {
         }
     }
 
-    async fn save(&mut self, of: &Announcement) {
+    async fn save(&mut self, stored: &Announcement) {
         let Some((path, history)) = self.file.clone().zip(self.established.clone()) else { return };
         self.saved = history.time;
-        files::save(path, &File { version: VERSION, network: of.network(), history }).await;
+        files::save(path, &File { version: VERSION, network: stored.network(), history }).await;
     }
 }
 
 /// Refuses a head from before the newest text, as after a node has rewound. Only a later block can show that a
 /// reorganisation has removed the text.
-fn require_newest_text(history: &History, head_time: u64) -> Result<(), Unread> {
+fn require_newest_text(history: &History, head_time: u64) -> Result<(), HistoryError> {
     let announced_at = history.announced_at.or(history.entries.last().map(|entry| entry.time)).unwrap_or_default();
     let is_plausible = announced_at <= SystemClock.now_ms() / 1_000 + CLOCK_TOLERANCE_SECONDS;
-    if head_time < announced_at && is_plausible { Err(Unread::Behind { announced_at }) } else { Ok(()) }
+    if head_time < announced_at && is_plausible { Err(HistoryError::Behind { announced_at }) } else { Ok(()) }
 }
 
 /// The history in a file, if it is this network's.
-pub(super) fn load(path: &Path, of: &Announcement) -> Option<History> {
+pub(super) fn load(path: &Path, stored: &Announcement) -> Option<History> {
     let file = match std::fs::read(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => return None,
         read => read.ok().and_then(|bytes| serde_json::from_slice::<File>(&bytes).ok()),
     };
-    let Some(mut file) = file.filter(|file| file.version == VERSION && file.network == of.network()) else {
+    let Some(mut file) = file.filter(|file| file.version == VERSION && file.network == stored.network()) else {
         tracing::warn!(file = %path.display(), "the stored announcements are damaged or another network's; reading the logs");
         return None;
     };
     for entry in file.history.entries.iter_mut().filter(|entry| !entry.is_broken) {
-        entry.content = of.content_of(&entry.text);
+        entry.content = stored.parse_content(&entry.text);
     }
     Some(file.history)
 }

@@ -73,8 +73,11 @@ pub(super) struct Parsed {
 /// Names the key and the fix.
 pub fn validate(text: &str, chain: u64, schedule: SlotSchedule) -> Result<Announced, ConfigError> {
     let Parsed { announced, missing, lints } = parse(Address::ZERO, text, chain, schedule)?;
-    if let Some(error) = missing.or_else(|| lints.into_iter().next().map(|lint| refuse(lint.key, lint.cause))) {
+    if let Some(error) = missing {
         return Err(error);
+    }
+    if let Some(lint) = lints.into_iter().next() {
+        return Err(refuse(lint.key, lint.cause));
     }
     Extensions::lint(text)?;
     let starts = EditionStarts::new(&announced.network);
@@ -88,8 +91,8 @@ pub fn validate(text: &str, chain: u64, schedule: SlotSchedule) -> Result<Announ
         let rules = announced.network.at(slot);
         let terms = rules.terms(rules.edition(slot));
         let operation = terms.verification_gas.saturating_add(terms.pre_verification_gas);
-        let (least, most) =
-            (NetworkConfig::transaction_gas(&[]).saturating_add(operation), NetworkConfig::TRANSACTION_GAS);
+        let least = NetworkConfig::transaction_gas(&[]).saturating_add(operation);
+        let most = NetworkConfig::TRANSACTION_GAS;
         if !(least..=most).contains(&rules.batch_gas) {
             let cause = format!("one operation takes more than {least} gas, and a transaction has at most {most}");
             return Err(refuse(format!("{table}.batch_gas"), cause));
@@ -172,7 +175,10 @@ fn check_change(
         let cause = "the network does not read this chain, and adding one needs the fourth edition; correct the id";
         return Err((format!("chains.{id}"), cause.to_owned()));
     }
-    change.chains.get(&network.target_chain).map_or(Ok(()), |target| check_rules(network, target.pin_lag_seconds))
+    if let Some(target) = change.chains.get(&network.target_chain) {
+        check_rules(network, target.pin_lag_seconds)?;
+    }
+    Ok(())
 }
 
 /// The tables that set rules, each with its first slot.
@@ -218,7 +224,8 @@ impl Announced {
     pub fn check_replaces(&self, previous: &Self, now: Slot) -> Result<(), ConfigError> {
         let earliest = now.saturating_add(NOTICE_SLOTS);
         let too_early = format!("nodes need {NOTICE_SLOTS} slots of notice, so keep everything before slot {earliest}");
-        let (old, new) = (previous.founding(), self.founding());
+        let old = previous.founding();
+        let new = self.founding();
         for key in config::changes(&old, &new) {
             let name = key.strip_prefix("network.").unwrap_or_default();
             let is_ahead = |rule: &str| {
@@ -229,7 +236,9 @@ impl Announced {
             let is_added = json!(Later::default()).get(name).is_some() && old["network"][name].is_null();
             let cause = if is_added && name.ends_with("_from") {
                 (!is_ahead(name)).then(|| too_early.clone())
-            } else if let Some(from) = old["network"][name].as_u64().filter(|_| name.ends_with("_from")) {
+            } else if name.ends_with("_from")
+                && let Some(from) = old["network"][name].as_u64()
+            {
                 refusal_to_move(name, from, now).or_else(|| (!is_ahead(name)).then(|| too_early.clone()))
             } else if is_added && is_ahead("edition_2_from") {
                 None
@@ -266,7 +275,7 @@ impl Announced {
     }
 }
 
-/// Why the edition with this key must keep its announced first slot, if it must.
+/// The reason, if any, why the edition with this key must keep its announced first slot.
 fn refusal_to_move(name: &str, from: Slot, now: Slot) -> Option<String> {
     let is_movable =
         EDITIONS.iter().any(|&edition| edition >= FIRST_MOVABLE_EDITION && EditionStarts::key(edition) == name);

@@ -6,7 +6,7 @@ use alloy::primitives::{Address, B256};
 use ditto_chain::{Rpc, RpcUrl};
 
 use super::search::Depth;
-use super::{Announcement, AnnouncementError, NO_HISTORY, unanswered};
+use super::{Announcement, AnnouncementError, NO_HISTORY, endpoint_error};
 
 /// As [`Announcement::read`].
 ///
@@ -31,7 +31,7 @@ pub async fn report_with_state(
     state_dir: &Path,
 ) -> Result<Announcement, AnnouncementError> {
     let stored = Announcement::stored(rpc, contract, block).await?;
-    stored.in_force(rpc, block, Depth::Report, Some(state_dir)).await.map_err(unanswered)
+    stored.in_force(rpc, block, Depth::Report, Some(state_dir)).await.map_err(endpoint_error)
 }
 
 /// The reason why an operator would sign nothing under this announcement.

@@ -16,7 +16,7 @@ use crate::telemetry::{Check, Metrics, Readiness, TelemetryConfig, TelemetryErro
 /// Interval between two measurements.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Reports to `check`, until `stop`.
+/// Reports the free space to `check` at regular intervals, until `stop`.
 pub fn follow(check: Check, stop: CancellationToken) {
     FreeSpace::report(&check);
     tokio::spawn(async move {
@@ -30,26 +30,31 @@ pub fn follow(check: Check, stop: CancellationToken) {
 }
 
 /// Waits while the disk is full, because then no store opens. Meanwhile the health and status routes report the cause
-/// and the `known` status. Otherwise the process would be in a restart loop, and could not be queried.
+/// and `base_status`. Otherwise the process would be in a restart loop, and could not be queried.
 ///
 /// # Errors
 /// When the telemetry server cannot listen.
-pub async fn wait_for_space(config: &TelemetryConfig, metrics: &Metrics, known: Status) -> Result<(), TelemetryError> {
-    let Some(room) = FreeSpace::now().filter(FreeSpace::is_full) else { return Ok(()) };
-    tracing::error!("waiting: {}", room.message());
-    let (readiness, stop) = (Readiness::new(), CancellationToken::new());
-    let _stops = stop.clone().drop_guard();
+pub async fn wait_for_space(
+    config: &TelemetryConfig,
+    metrics: &Metrics,
+    base_status: Status,
+) -> Result<(), TelemetryError> {
+    let Some(space) = FreeSpace::now().filter(FreeSpace::is_full) else { return Ok(()) };
+    tracing::error!("waiting: {}", space.message());
+    let readiness = Readiness::new();
+    let stop = CancellationToken::new();
+    let _stop_on_return = stop.clone().drop_guard();
     follow(readiness.check("disk"), stop.clone());
-    let shown = readiness.clone();
+    let reported = readiness.clone();
     let status = move || {
-        let checks = shown.report();
-        let status = Status { ready: checks.ready, checks: checks.checks, ..known.clone() };
+        let checks = reported.report();
+        let status = Status { ready: checks.ready, checks: checks.checks, ..base_status.clone() };
         // A status has only text and numbers, which always serialise.
         serde_json::to_value(status).unwrap_or_default()
     };
     let serving = serve(config, metrics.clone(), readiness.clone(), Arc::new(status)).await?;
     supervisor::up(readiness, stop);
-    while FreeSpace::now().is_some_and(|room| room.is_full()) {
+    while FreeSpace::now().is_some_and(|space| space.is_full()) {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     serving.shutdown().await;

@@ -33,10 +33,10 @@ pub(super) fn describe() {
 }
 
 /// Sets the metric, if a directory is set and exists.
-#[allow(clippy::cast_precision_loss)] // half of nine petabytes is as good
+#[allow(clippy::cast_precision_loss)] // exact up to nine petabytes
 pub(super) fn measure() {
-    if let Some(room) = FreeSpace::now() {
-        gauge!(FREE).set(room.free as f64);
+    if let Some(space) = FreeSpace::now() {
+        gauge!(FREE).set(space.free as f64);
     }
 }
 
@@ -60,9 +60,9 @@ impl FreeSpace {
     pub(crate) fn least(state_dir: &Path, free: impl Fn(&Path) -> Option<u64>) -> Option<Self> {
         let below = fs::read_dir(state_dir).into_iter().flatten().flatten().map(|entry| entry.path());
         let directories = std::iter::once(state_dir.to_owned()).chain(below.filter(|path| path.is_dir()));
-        let rooms = directories.filter_map(|path| Some(Self { free: free(&path)?, path }));
-        // The first one of equals: `state_dir` itself.
-        rooms.min_by_key(|room| room.free)
+        let measured = directories.filter_map(|path| Some(Self { free: free(&path)?, path }));
+        // On a tie, the first wins, which is `state_dir` itself.
+        measured.min_by_key(|space| space.free)
     }
 
     pub(crate) fn is_full(&self) -> bool {
@@ -71,15 +71,16 @@ impl FreeSpace {
 
     pub(crate) fn report(check: &Check) {
         match Self::now() {
-            Some(room) if room.is_full() => check.not_ready(room.message()),
-            Some(room) if room.free < LITTLE => check.warn(room.message()),
+            Some(space) if space.is_full() => check.not_ready(space.message()),
+            Some(space) if space.free < LITTLE => check.warn(space.message()),
             Some(_) | None => check.ready(),
         }
     }
 
     pub(crate) fn message(&self) -> String {
         let Self { path, free } = self;
-        let (path, state) = (path.display(), if self.is_full() { "is full" } else { "gets full" });
+        let path = path.display();
+        let state = if self.is_full() { "is full" } else { "gets full" };
         let free = if self.is_full() { format!("{} KiB", free >> 10) } else { format!("{} MiB", free >> 20) };
         format!("the disk of {path} {state}: {free} are free. Make room: without it, nothing is signed or submitted")
     }

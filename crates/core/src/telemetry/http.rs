@@ -22,9 +22,9 @@ use crate::http_server::serve_http;
 pub type StatusFn = Arc<dyn Fn() -> Value + Send + Sync>;
 
 /// How often histograms are processed when no scraper does it.
-const UPKEEP: Duration = Duration::from_secs(5);
+const UPKEEP_INTERVAL: Duration = Duration::from_secs(5);
 /// Longest time that open requests may delay the shutdown.
-const LAST_REQUESTS: Duration = Duration::from_secs(2);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The running server. Dropping it stops it immediately.
 pub struct Serving {
@@ -35,7 +35,7 @@ pub struct Serving {
 }
 
 #[derive(Clone)]
-struct Shown {
+struct Sources {
     metrics: Metrics,
     readiness: Readiness,
     status: StatusFn,
@@ -51,20 +51,20 @@ pub async fn serve(
     readiness: Readiness,
     status: StatusFn,
 ) -> Result<Serving, TelemetryError> {
-    let cannot = |cause| TelemetryError::Bind { listen: config.listen, cause };
-    let listener = TcpListener::bind(config.listen).await.map_err(cannot)?;
-    let address = listener.local_addr().map_err(cannot)?;
+    let bind_error = |cause| TelemetryError::Bind { listen: config.listen, cause };
+    let listener = TcpListener::bind(config.listen).await.map_err(bind_error)?;
+    let address = listener.local_addr().map_err(bind_error)?;
     tracing::info!(%address, "serving metrics, health and status");
     let router = Router::new()
         .route("/metrics", get(show_metrics))
         .route("/health/live", get(async || Json(json!({ "live": true }))))
         .route("/health/ready", get(show_ready))
-        .route("/status", get(async |State(shown): State<Shown>| Json((shown.status)())))
-        .with_state(Shown { metrics: metrics.clone(), readiness, status });
+        .route("/status", get(async |State(sources): State<Sources>| Json((sources.status)())))
+        .with_state(Sources { metrics: metrics.clone(), readiness, status });
     let stopping = CancellationToken::new();
     let server = tokio::spawn(serve_http(listener, router, stopping.clone()));
     let upkeep = tokio::spawn(async move {
-        let mut every = tokio::time::interval(UPKEEP);
+        let mut every = tokio::time::interval(UPKEEP_INTERVAL);
         loop {
             every.tick().await;
             metrics.upkeep();
@@ -84,17 +84,17 @@ impl Serving {
     /// can be watched.
     pub async fn shutdown(self) {
         self.stopping.cancel();
-        if timeout(LAST_REQUESTS, self.server).await.is_err() {
+        if timeout(SHUTDOWN_TIMEOUT, self.server).await.is_err() {
             tracing::warn!("a telemetry request did not end in time and was cancelled");
         }
     }
 }
 
-async fn show_metrics(State(shown): State<Shown>) -> impl IntoResponse {
-    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], shown.metrics.render())
+async fn show_metrics(State(sources): State<Sources>) -> impl IntoResponse {
+    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], sources.metrics.render())
 }
 
-async fn show_ready(State(shown): State<Shown>) -> impl IntoResponse {
-    let report = shown.readiness.report();
+async fn show_ready(State(sources): State<Sources>) -> impl IntoResponse {
+    let report = sources.readiness.report();
     (if report.ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }, Json(report))
 }

@@ -43,7 +43,7 @@ pub(super) fn describe() {
 }
 
 /// Updates the metrics; they keep their last values where the kernel reveals nothing.
-#[allow(clippy::cast_precision_loss)] // microseconds of an error, not of an age
+#[allow(clippy::cast_precision_loss)] // the error is far below 2^53 microseconds
 pub(super) fn measure() {
     if let Ok(clock) = KernelClock::read() {
         gauge!("ditto_clock_synchronised").set(if clock.synchronised { 1.0 } else { 0.0 });

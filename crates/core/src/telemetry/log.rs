@@ -55,13 +55,13 @@ pub fn install(config: &LogConfig) -> Result<Log, TelemetryError> {
     let output = Lossy::new(stderr());
     let writer = Priorities { output: move || Hiding(output.clone()), is_journal: is_journal(stderr()) };
     let (log, installed) = if json {
-        let builder = for_machines(filter, writer).with_filter_reloading();
+        let builder = json_subscriber(filter, writer).with_filter_reloading();
         let handle = builder.reload_handle();
-        (changing(move |filter| handle.reload(filter)), builder.try_init())
+        (reloadable_log(move |filter| handle.reload(filter)), builder.try_init())
     } else {
-        let builder = for_people(filter, writer).with_ansi(terminal).with_filter_reloading();
+        let builder = human_subscriber(filter, writer).with_ansi(terminal).with_filter_reloading();
         let handle = builder.reload_handle();
-        (changing(move |filter| handle.reload(filter)), builder.try_init())
+        (reloadable_log(move |filter| handle.reload(filter)), builder.try_init())
     };
     installed.map_err(|_already| TelemetryError::LogInstalled)?;
     Ok(log)
@@ -76,7 +76,7 @@ pub fn check(config: &LogConfig) -> Result<(), TelemetryError> {
 }
 
 /// One line of text per event, preceded by its context ([`spans`]).
-fn for_people<W>(filter: EnvFilter, writer: W) -> SubscriberBuilder<DefaultFields, Format, EnvFilter, W>
+fn human_subscriber<W>(filter: EnvFilter, writer: W) -> SubscriberBuilder<DefaultFields, Format, EnvFilter, W>
 where
     W: for<'w> MakeWriter<'w> + 'static,
 {
@@ -84,7 +84,7 @@ where
 }
 
 /// One JSON object per event, with its context in `span`.
-fn for_machines<W>(filter: EnvFilter, writer: W) -> SubscriberBuilder<JsonFields, Format<Json>, EnvFilter, W>
+fn json_subscriber<W>(filter: EnvFilter, writer: W) -> SubscriberBuilder<JsonFields, Format<Json>, EnvFilter, W>
 where
     W: for<'w> MakeWriter<'w> + 'static,
 {
@@ -92,22 +92,22 @@ where
     builder.json().flatten_event(true).with_current_span(true).with_span_list(false)
 }
 
-fn changing<E: std::fmt::Display>(change: impl Fn(EnvFilter) -> Result<(), E> + Send + Sync + 'static) -> Log {
+fn reloadable_log<E: std::fmt::Display>(change: impl Fn(EnvFilter) -> Result<(), E> + Send + Sync + 'static) -> Log {
     Log(Arc::new(move |filter| change(filter).map_err(|error| error.to_string())))
 }
 
 pub(super) fn filter(filter: &str) -> Result<EnvFilter, TelemetryError> {
-    let none = |cause| TelemetryError::Filter { filter: filter.to_owned(), cause };
-    filter.split(',').map(str::trim).filter(|part| is_misspelt_level(part)).try_for_each(|part| {
-        // The parser's own message for a level that it does not know.
-        format!("all={part}").parse::<Directive>().map(drop).map_err(none)
-    })?;
-    let always: Directive = spans::ALWAYS.parse().map_err(none)?;
-    let parsed = EnvFilter::builder().parse(with_present_paths(filter)).map_err(none)?.add_directive(always);
+    let invalid = |cause| TelemetryError::Filter { filter: filter.to_owned(), cause };
+    for part in filter.split(',').map(str::trim).filter(|part| is_misspelt_level(part)) {
+        // This provokes the parser's own message for an unknown level.
+        format!("all={part}").parse::<Directive>().map_err(invalid)?;
+    }
+    let always: Directive = spans::ALWAYS.parse().map_err(invalid)?;
+    let parsed = EnvFilter::builder().parse(with_present_paths(filter)).map_err(invalid)?.add_directive(always);
     if filter.contains("libp2p") {
         return Ok(parsed);
     }
-    Ok(parsed.add_directive(QUIET_GOSSIP.parse().map_err(none)?))
+    Ok(parsed.add_directive(QUIET_GOSSIP.parse().map_err(invalid)?))
 }
 
 /// Whether a word alone was meant as a level. The parser takes it for the name of a module, and then nothing else is logged.
@@ -153,7 +153,7 @@ mod tests {
     fn gossipsub_s_warnings_about_single_messages_must_be_asked_for() {
         for (by, lines) in [("info", 1), ("info,libp2p_gossipsub=warn", 2)] {
             let file = tempfile::NamedTempFile::new().unwrap();
-            with_default(for_people(filter(by).unwrap(), file.reopen().unwrap()).finish(), || {
+            with_default(human_subscriber(filter(by).unwrap(), file.reopen().unwrap()).finish(), || {
                 tracing::warn!(target: "libp2p_gossipsub::behaviour", message_id = 1, "not in cache");
                 tracing::warn!(target: "libp2p_gossipsub::behaviour", peer = 1, "queue is full");
             });
@@ -171,9 +171,9 @@ mod tests {
             spans::slot(6).in_scope(|| task.in_scope(|| tracing::warn!(kind = "busy", "no run")));
         };
         if machines {
-            with_default(for_machines(filter, writer).finish(), log);
+            with_default(json_subscriber(filter, writer).finish(), log);
         } else {
-            with_default(for_people(filter, writer).with_ansi(false).finish(), log);
+            with_default(human_subscriber(filter, writer).with_ansi(false).finish(), log);
         }
         std::fs::read_to_string(file.path()).unwrap()
     }

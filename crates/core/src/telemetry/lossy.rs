@@ -53,7 +53,7 @@ impl<F> Clone for Lossy<F> {
 impl<F: AsFd> Write for Lossy<F> {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         let mut output = self.0.lock();
-        let written = if output.is_cut { output.send(b"\n") } else { Ok(()) }.and_then(|()| output.send(line));
+        let written = output.send_line(line);
         output.is_failing = written.is_err();
         if output.is_failing {
             counter!(DROPPED).increment(1);
@@ -67,6 +67,14 @@ impl<F: AsFd> Write for Lossy<F> {
 }
 
 impl<F: AsFd> Output<F> {
+    /// First ends a line that an earlier failure has cut.
+    fn send_line(&mut self, line: &[u8]) -> Result<(), Errno> {
+        if self.is_cut {
+            self.send(b"\n")?;
+        }
+        self.send(line)
+    }
+
     fn send(&mut self, mut bytes: &[u8]) -> Result<(), Errno> {
         let wait = if self.is_failing { Timespec::default() } else { GRACE };
         while !bytes.is_empty() {
@@ -109,7 +117,9 @@ mod tests {
         let (mut reader, writer) = io::pipe().unwrap();
         let mut log = Lossy::new(writer);
         log.write_all(&vec![b'x'; 4 << 20]).unwrap();
-        (0..1_000).for_each(|_| log.write_all(b"lost\n").unwrap());
+        for _ in 0..1_000 {
+            log.write_all(b"lost\n").unwrap();
+        }
         assert_eq!(dropped(), 1_003);
         assert!(reader.read(&mut vec![0; 4 << 20]).unwrap() > 0);
         log.write_all(b"next\n").unwrap();

@@ -53,7 +53,7 @@ fn field(text: &str, name: &str) -> Option<u64> {
     text.lines().find_map(|line| line.strip_prefix(name))?.split_whitespace().next()?.parse().ok()
 }
 
-#[allow(clippy::cast_precision_loss)] // a double has room for the age of the universe in ticks
+#[allow(clippy::cast_precision_loss)] // the ticks stay far below 2^53
 fn cpu_seconds(stat: &str) -> Option<f64> {
     // The second field is the program's name, which may hold spaces; 14 and 15 are user and system time, in hundredths
     // of a second on every Linux.

@@ -62,7 +62,7 @@ impl InForce {
     /// The configuration with which the process starts.
     pub fn new(config: &impl Serialize, chains: &Chains, log: Log) -> Self {
         let endpoints = chains.iter().map(|(id, chain)| (*id, chain.rpc.clone())).collect();
-        Self { shown: shown(config), endpoints, clients: Clients::default(), log }
+        Self { shown: to_json(config), endpoints, clients: Clients::default(), log }
     }
 
     /// The registry of RPC clients: create clients with it, so that a reload finds them.
@@ -76,9 +76,9 @@ impl InForce {
     pub async fn reload<C: Serialize, E: std::fmt::Display>(
         &mut self,
         load: impl FnOnce() -> Result<C, E>,
-        of: impl FnOnce(&C) -> (&LogConfig, &Chains),
+        select: impl FnOnce(&C) -> (&LogConfig, &Chains),
     ) {
-        self.reload_with(load, of, |_| Vec::new()).await;
+        self.reload_with(load, select, |_| Vec::new()).await;
     }
 
     /// Like [`Self::reload`]. `missing` lists anything else that the next start would need and not find, such as key
@@ -86,7 +86,7 @@ impl InForce {
     pub async fn reload_with<C: Serialize, E: std::fmt::Display>(
         &mut self,
         load: impl FnOnce() -> Result<C, E>,
-        of: impl FnOnce(&C) -> (&LogConfig, &Chains),
+        select: impl FnOnce(&C) -> (&LogConfig, &Chains),
         missing: impl FnOnce(&C) -> Vec<String>,
     ) {
         supervisor::reloading();
@@ -98,17 +98,21 @@ impl InForce {
                 (vec![message], Vec::new())
             }
             Ok(config) => {
-                let (log, chains) = of(&config);
-                (self.take(&shown(&config), chains, &log.filter).await, missing(&config))
+                let (log, chains) = select(&config);
+                (self.apply(&to_json(&config), chains, &log.filter).await, missing(&config))
             }
         };
         for reason in &missing {
             tracing::error!(reason, "the next start would fail");
         }
-        let message = [("refused at the last reload", refused), ("the next start would fail", missing)];
-        let message = message.iter().filter(|(_, reasons)| !reasons.is_empty());
-        let message: Vec<String> = message.map(|(what, reasons)| format!("{what}: {}", reasons.join("; "))).collect();
-        let message = (!message.is_empty()).then(|| message.join(". "));
+        let mut parts = Vec::new();
+        if !refused.is_empty() {
+            parts.push(format!("refused at the last reload: {}", refused.join("; ")));
+        }
+        if !missing.is_empty() {
+            parts.push(format!("the next start would fail: {}", missing.join("; ")));
+        }
+        let message = if parts.is_empty() { None } else { Some(parts.join(". ")) };
         let mut unapplied = unapplied();
         // In one line: messages about a file have several.
         unapplied.message = message.map(|message| {
@@ -119,13 +123,13 @@ impl InForce {
         supervisor::reloaded();
     }
 
-    /// Returns the refused changes, by key, with the reason and the value in force.
-    async fn take(&mut self, new: &Value, chains: &Chains, filter: &str) -> Vec<String> {
-        let mut waiting = changes(&self.shown, new);
-        let mut changed = !waiting.is_empty();
+    /// Applies the reloadable changes. Returns the refused ones, by key, with the reason and the value in force.
+    async fn apply(&mut self, new: &Value, chains: &Chains, filter: &str) -> Vec<String> {
+        let mut need_restart = changes(&self.shown, new);
+        let mut changed = !need_restart.is_empty();
         let mut refused = Vec::new();
-        if waiting.iter().any(|key| key == FILTER) {
-            waiting.retain(|key| key != FILTER);
+        if need_restart.iter().any(|key| key == FILTER) {
+            need_restart.retain(|key| key != FILTER);
             match self.log.set_filter(filter) {
                 Ok(()) => {
                     self.adopt(FILTER, new);
@@ -133,7 +137,7 @@ impl InForce {
                 }
                 Err(error) => {
                     tracing::error!(%error, "cannot update the log filter");
-                    refused.push(self.stays(FILTER, &error.to_string()));
+                    refused.push(self.describe_refusal(FILTER, &error.to_string()));
                 }
             }
         }
@@ -143,9 +147,9 @@ impl InForce {
             }
             changed = true;
             let key = format!("chains.{id}.rpc");
-            waiting.retain(|other| *other != key);
+            need_restart.retain(|other| *other != key);
             let Some(client) = self.clients.of(*id) else {
-                waiting.push(key);
+                need_restart.push(key);
                 continue;
             };
             match client.replace_endpoints(&chain.rpc).await {
@@ -156,20 +160,20 @@ impl InForce {
                 }
                 Err(error) => {
                     tracing::error!(%error, "cannot update the RPC endpoints");
-                    refused.push(self.stays(&key, &error.to_string()));
+                    refused.push(self.describe_refusal(&key, &error.to_string()));
                 }
             }
         }
-        if !waiting.is_empty() {
-            tracing::warn!(keys = waiting.join(", "), "these changes of the configuration need a restart");
-            refused.extend(waiting.iter().map(|key| self.stays(key, "it needs a restart")));
+        if !need_restart.is_empty() {
+            tracing::warn!(keys = need_restart.join(", "), "these changes of the configuration need a restart");
+            refused.extend(need_restart.iter().map(|key| self.describe_refusal(key, "it needs a restart")));
         } else if !changed {
             tracing::info!("the configuration has not changed");
         }
         refused
     }
 
-    fn stays(&self, key: &str, why: &str) -> String {
+    fn describe_refusal(&self, key: &str, why: &str) -> String {
         let value = match self.shown.pointer(&pointer(key)) {
             // People sometimes write a key where its file belongs.
             Some(_) if key.starts_with("keys") => "the old value".to_owned(),
@@ -186,7 +190,9 @@ impl InForce {
     /// Records that the new value of this key is in force.
     fn adopt(&mut self, key: &str, new: &Value) {
         let pointer = pointer(key);
-        if let (Some(old), Some(new)) = (self.shown.pointer_mut(&pointer), new.pointer(&pointer)) {
+        if let Some(old) = self.shown.pointer_mut(&pointer)
+            && let Some(new) = new.pointer(&pointer)
+        {
             *old = new.clone();
         }
     }
@@ -197,7 +203,7 @@ fn pointer(key: &str) -> String {
 }
 
 /// Values that cannot be serialised as JSON (we have none) count as null.
-fn shown(config: &impl Serialize) -> Value {
+fn to_json(config: &impl Serialize) -> Value {
     serde_json::to_value(config).unwrap_or_default()
 }
 

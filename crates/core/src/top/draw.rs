@@ -18,16 +18,16 @@ pub const WIDTH: usize = 100;
 const STAGE: usize = 14;
 /// Width of a queue's bar.
 const BAR: usize = 10;
-/// Before the later lines of a long text.
+/// The indentation of continuation lines.
 const INDENT: &str = "    ";
 /// Most slots shown.
 const SLOTS: usize = 8;
 /// A head older than this is highlighted.
 const OLD_SECONDS: u64 = 60;
 /// Columns that are shown only while they have entries.
-const RARE: [&str; 2] = ["missed", "late"];
+const OPTIONAL_COLUMNS: [&str; 2] = ["missed", "late"];
 /// The first columns of the slot table, in this order; the others follow by name.
-const FIRST: [&str; 14] = [
+const LEADING_COLUMNS: [&str; 14] = [
     "rank",
     "missed",
     "due",
@@ -71,24 +71,25 @@ pub fn frame(now: &Sample, before: Option<&Sample>, trouble: &str, width: usize)
     let status = &now.status;
     let mut lines = vec![title(status)];
     if !trouble.is_empty() {
-        lines.push(format!("{BAD}{}{BAD:#}", safe(trouble)));
+        lines.push(format!("{BAD}{}{BAD:#}", sanitize(trouble)));
     }
     lines.extend(node_state(status));
     for (what, checks) in [("not ready", &status.checks), ("not standing by", &status.standby)] {
         // These checks wait for others, which have the reason.
-        let starts = |check: &CheckStatus| check.reason.as_deref() == Some("starting");
-        let starting: Vec<String> = checks.iter().filter(|(_, one)| starts(one)).map(|(name, _)| safe(name)).collect();
+        let is_starting = |check: &CheckStatus| check.reason.as_deref() == Some("starting");
+        let starting: Vec<String> =
+            checks.iter().filter(|(_, check)| is_starting(check)).map(|(name, _)| sanitize(name)).collect();
         if !starting.is_empty() {
             lines.push(format!("{DIM}starting{DIM:#}  {}", starting.join(", ")));
         }
-        for (name, check) in checks.iter().filter(|(_, check)| !check.ready && !starts(check)) {
+        for (name, check) in checks.iter().filter(|(_, check)| !check.ready && !is_starting(check)) {
             let reason = check.reason.as_deref().unwrap_or("no reason given");
-            let since = span(check.since_seconds);
-            lines.push(format!("{WARNING}{what}{WARNING:#}  {}: {} (for {since})", safe(name), safe(reason)));
+            let since = format_duration(check.since_seconds);
+            lines.push(format!("{WARNING}{what}{WARNING:#}  {}: {} (for {since})", sanitize(name), sanitize(reason)));
         }
         for (name, check) in checks.iter().filter(|(_, check)| check.ready) {
             if let Some(reason) = &check.reason {
-                lines.push(format!("{WARNING}warning{WARNING:#}  {}: {}", safe(name), safe(reason)));
+                lines.push(format!("{WARNING}warning{WARNING:#}  {}: {}", sanitize(name), sanitize(reason)));
             }
         }
     }
@@ -102,11 +103,11 @@ fn title(status: &Status) -> String {
     let ready = if status.ready { format!("{GOOD}ready{GOOD:#}") } else { format!("{BAD}not ready{BAD:#}") };
     format!(
         "{BOLD}{} {}{BOLD:#}  network {}  chain {}  up {}  {ready}",
-        safe(&status.binary),
-        safe(&status.version),
-        safe(&status.network),
+        sanitize(&status.binary),
+        sanitize(&status.version),
+        sanitize(&status.network),
         status.target_chain,
-        span(status.uptime_seconds)
+        format_duration(status.uptime_seconds)
     )
 }
 
@@ -120,20 +121,20 @@ fn node_state(status: &Status) -> Vec<String> {
     };
     if let Some(role) = &status.role {
         let rank = role.rank.map(|rank| format!(" of rank {rank}")).unwrap_or_default();
-        slot += &format!("   {BOLD}{}{rank}{BOLD:#}", safe(&role.name));
+        slot += &format!("   {BOLD}{}{rank}{BOLD:#}", sanitize(&role.name));
     }
     if let Some(turn) = &status.next_turn {
-        slot += &format!("   next turn: slot {}, in {}", turn.slot, span(turn.in_seconds));
+        slot += &format!("   next turn: slot {}, in {}", turn.slot, format_duration(turn.in_seconds));
     }
     // An executor that runs alone has neither slots nor peers.
-    let takes_part = status.slot_seconds > 0;
-    let mut lines = if takes_part { vec![slot] } else { Vec::new() };
+    let has_peers = status.slot_seconds > 0;
+    let mut lines = if has_peers { vec![slot] } else { Vec::new() };
     if let Some(set) = &status.operator_set {
-        let mut line = format!("operator set {}: {} members, power {}", set.id, set.members, safe(&set.power));
+        let mut line = format!("operator set {}: {} members, power {}", set.id, set.members, sanitize(&set.power));
         if let Some(own) = &set.own_power {
             let share = own.parse::<f64>().unwrap_or(0.0) / set.power.parse::<f64>().unwrap_or(0.0).max(1.0) * 100.0;
             let style = if own == "0" { BAD } else { Style::new() };
-            line += &format!(", of which ours {style}{} ({share:.1} %){style:#}", safe(own));
+            line += &format!(", of which ours {style}{} ({share:.1} %){style:#}", sanitize(own));
         }
         lines.push(line);
     }
@@ -142,24 +143,26 @@ fn node_state(status: &Status) -> Vec<String> {
         ("certificate", &status.last_certificate),
         ("submission", &status.last_submission),
     ];
-    let done: Vec<_> =
-        done.iter().filter_map(|(name, done)| Some(format!("last {name}: {}", one(done.as_ref()?)))).collect();
+    let done: Vec<_> = done
+        .iter()
+        .filter_map(|(name, done)| Some(format!("last {name}: {}", format_action(done.as_ref()?))))
+        .collect();
     if !done.is_empty() {
         lines.push(done.join("   "));
     }
-    let mut around: Vec<String> = status.chains.iter().map(chain).collect();
+    let mut connections: Vec<String> = status.chains.iter().map(chain).collect();
     let aggregator =
         if status.peers.iter().any(|peer| peer.starts_with("aggregator")) { " (the aggregator, too)" } else { "" };
-    if takes_part {
-        around.push(format!("peers: {}{aggregator}", status.peers.len()));
+    if has_peers {
+        connections.push(format!("peers: {}{aggregator}", status.peers.len()));
     }
-    lines.push(around.join("   "));
+    lines.push(connections.join("   "));
     if let Some(balance) = &status.balance {
         lines.push(format!(
             "balance: {} ether at {}, {} ago",
             ether(&balance.wei),
-            safe(&balance.address),
-            span(balance.age_seconds)
+            sanitize(&balance.address),
+            format_duration(balance.age_seconds)
         ));
     }
     lines.extend(status.more.get("workflows").and_then(workflows));
@@ -174,7 +177,7 @@ fn workflows(status: &Value) -> Option<String> {
     let WorkflowsStatus { awake, asleep, queued, changes } = WorkflowsStatus::deserialize(status).ok()?;
     let mut line = format!("workflows: {awake} awake, {asleep} asleep, {queued} queued");
     for (chain, source) in changes {
-        line += &format!("   chain {chain}: changes from {}", safe(&source).replace('_', " "));
+        line += &format!("   chain {chain}: changes from {}", sanitize(&source).replace('_', " "));
     }
     Some(line)
 }
@@ -213,9 +216,9 @@ fn executor(executor: &ExecutorStatus) -> String {
 /// The stake and the voting power derived from it.
 fn stake(stake: &StakeStatus) -> String {
     let power = stake.power.as_deref().unwrap_or("none");
-    let mut line = format!("stake: power {} on L1", safe(power));
+    let mut line = format!("stake: power {} on L1", sanitize(power));
     if let Some(age) = stake.followed_age_seconds {
-        line += &format!("   powers are L1's of {} ago", span(age));
+        line += &format!("   powers are L1's of {} ago", format_duration(age));
     }
     if stake.convicted {
         line += &format!("   {BAD}convicted{BAD:#}");
@@ -224,21 +227,21 @@ fn stake(stake: &StakeStatus) -> String {
         line += &format!("   {BAD}no quorum in {} rounds{BAD:#}", stake.rounds_without_quorum);
     }
     if let Some(why) = &stake.abstains {
-        line += &format!("   {WARNING}abstains{WARNING:#}: {}", safe(why));
+        line += &format!("   {WARNING}abstains{WARNING:#}: {}", sanitize(why));
     }
     line
 }
 
-pub(super) fn one(done: &Done) -> String {
+pub(super) fn format_action(done: &Done) -> String {
     let slot = done.slot.map(|slot| format!("slot {slot}, ")).unwrap_or_default();
-    format!("{slot}{}, {} ago", safe(&done.outcome), span(done.age_seconds))
+    format!("{slot}{}, {} ago", sanitize(&done.outcome), format_duration(done.age_seconds))
 }
 
 fn chain(chain: &ChainStatus) -> String {
     match (chain.head, chain.head_age_seconds) {
         (Some(head), Some(age)) => {
             let style = if age > OLD_SECONDS { BAD } else { Style::new() };
-            format!("chain {}: block {head}, {style}{} old{style:#}", chain.id, span(age))
+            format!("chain {}: block {head}, {style}{} old{style:#}", chain.id, format_duration(age))
         }
         _ => format!("chain {}: {BAD}no node answers{BAD:#}", chain.id),
     }
@@ -264,9 +267,11 @@ fn pipeline(now: &Sample, before: Option<&Sample>, width: usize) -> Vec<String> 
 
 /// The column of a stage: name, queue as a bar and in numbers, busy workers, items per second, drops.
 fn cells(stage: &StageStatus, now: &Sample, before: Option<&Sample>, last: bool) -> [String; 6] {
+    // After a restart, the counters have begun again.
+    let before = before.filter(|before| before.status.uptime_seconds <= now.status.uptime_seconds);
     let earlier = before.and_then(|before| {
-        let same = before.status.uptime_seconds <= now.status.uptime_seconds;
-        before.status.stages.iter().find(|other| same && other.stage == stage.stage).map(|stage| (before.at, stage))
+        let earlier = before.status.stages.iter().find(|other| other.stage == stage.stage)?;
+        Some((before.at, earlier))
     });
     let rate = match earlier {
         Some((at, earlier)) => {
@@ -275,7 +280,7 @@ fn cells(stage: &StageStatus, now: &Sample, before: Option<&Sample>, last: bool)
         }
         None => stage.handled_total as f64 / (now.status.uptime_seconds.max(1)) as f64,
     };
-    let fresh = earlier.map_or(0, |(_, earlier)| stage.dropped_total.saturating_sub(earlier.dropped_total));
+    let new_drops = earlier.map_or(0, |(_, earlier)| stage.dropped_total.saturating_sub(earlier.dropped_total));
     let full = stage.queue as f64 / stage.capacity.max(1) as f64;
     let colour = if full > 0.8 {
         BAD
@@ -289,12 +294,14 @@ fn cells(stage: &StageStatus, now: &Sample, before: Option<&Sample>, last: bool)
     let bar = format!("{colour}{}{colour:#}{DIM}{}{DIM:#}", "█".repeat(filled), "░".repeat(BAR - filled));
     let all_busy = stage.busy >= stage.workers && stage.workers > 1;
     let busy_style = if all_busy { WARNING } else { Style::new() };
-    let drop_style = match (fresh, stage.dropped_total) {
-        (1.., _) => BAD,
-        (_, 0) => DIM,
-        _ => WARNING,
+    let drop_style = if new_drops > 0 {
+        BAD
+    } else if stage.dropped_total > 0 {
+        WARNING
+    } else {
+        DIM
     };
-    let name: String = safe(&stage.stage).chars().take(STAGE - 3).collect();
+    let name: String = sanitize(&stage.stage).chars().take(STAGE - 3).collect();
     let arrow = if last { "" } else { "►" };
     [
         pad(&format!("{BOLD}{name}{BOLD:#}"), STAGE - 2) + &pad(arrow, 2),
@@ -321,11 +328,12 @@ fn slots(slots: &Value, width: usize) -> Vec<String> {
         _ => BTreeMap::new(),
     };
     let Some((_, example)) = rows.last_key_value() else { return Vec::new() };
-    let rest = example.keys().map(String::as_str).filter(|name| *name != "slot" && !FIRST.contains(name));
-    let mut names: Vec<&str> = FIRST.into_iter().filter(|name| example.contains_key(*name)).chain(rest).collect();
+    let rest = example.keys().map(String::as_str).filter(|name| *name != "slot" && !LEADING_COLUMNS.contains(name));
+    let mut names: Vec<&str> =
+        LEADING_COLUMNS.into_iter().filter(|name| example.contains_key(*name)).chain(rest).collect();
     let is_set = |value: &Value| number(value) > Some(0) || *value == true;
     let has = |name: &str| rows.values().rev().take(SLOTS).any(|row| row.get(name).is_some_and(is_set));
-    names.retain(|name| !RARE.contains(name) || has(name));
+    names.retain(|name| !OPTIONAL_COLUMNS.contains(name) || has(name));
     let columns = |name: &str| name.chars().count().max(4) + 2;
     let mut left = width.saturating_sub(12);
     names.retain(|name| {
@@ -333,7 +341,7 @@ fn slots(slots: &Value, width: usize) -> Vec<String> {
         left = room.unwrap_or(left);
         room.is_some()
     });
-    let header: String = names.iter().map(|name| format!("{:>1$}", safe(name), columns(name))).collect();
+    let header: String = names.iter().map(|name| format!("{:>1$}", sanitize(name), columns(name))).collect();
     let mut lines = vec![format!("{DIM}{:<12}{header}{DIM:#}", "slot")];
     for (slot, row) in rows.iter().rev().take(SLOTS) {
         let cells: String = names
@@ -353,7 +361,7 @@ fn cell(value: &Value) -> String {
             list.iter().filter_map(Value::as_u64).max().map_or("-".to_owned(), |most| most.to_string())
         }
         Value::Bool(truth) => if *truth { "yes" } else { "no" }.to_owned(),
-        Value::String(text) => safe(text).chars().take(12).collect(),
+        Value::String(text) => sanitize(text).chars().take(12).collect(),
         _ => "-".to_owned(),
     }
 }
@@ -364,7 +372,7 @@ pub(super) fn ether(wei: &str) -> String {
 }
 
 /// Formats a time in its two largest units.
-pub(super) fn span(seconds: u64) -> String {
+pub(super) fn format_duration(seconds: u64) -> String {
     match seconds {
         0..120 => format!("{seconds} s"),
         120..7_200 => format!("{} min", seconds / 60),
@@ -374,14 +382,8 @@ pub(super) fn span(seconds: u64) -> String {
 }
 
 /// Removes terminal control characters from foreign text.
-fn safe(text: &str) -> String {
+fn sanitize(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect()
-}
-
-fn visible(c: char, escaped: &mut bool) -> bool {
-    let within = *escaped || c == '\u{1b}';
-    *escaped = within && c != 'm';
-    !within
 }
 
 fn pad(text: &str, width: usize) -> String {
@@ -390,7 +392,8 @@ fn pad(text: &str, width: usize) -> String {
 
 /// Breaks a line between words into lines of this width: reasons are often longer than a terminal is wide.
 pub(super) fn fold(line: &str, width: usize) -> Vec<String> {
-    let (mut lines, mut used) = (vec![String::new()], 0);
+    let mut lines = vec![String::new()];
+    let mut used = 0;
     for word in line.split_inclusive(' ') {
         if used > INDENT.len() && used + columns(word.trim_end()) > width {
             lines.push(INDENT.to_owned());
@@ -406,17 +409,20 @@ pub(super) fn fold(line: &str, width: usize) -> Vec<String> {
 
 /// Cuts a line to this width, keeping all of its styles.
 pub(super) fn cut(line: &str, width: usize) -> String {
-    let (mut escaped, mut left) = (false, width);
-    line.chars()
-        .filter(|c| {
-            if !visible(*c, &mut escaped) {
-                return true;
-            }
-            let fits = left > 0;
-            left = left.saturating_sub(1);
-            fits
-        })
-        .collect()
+    let mut kept = String::new();
+    let mut in_escape = false;
+    let mut left = width;
+    for c in line.chars() {
+        if in_escape || c == '\u{1b}' {
+            // A style's escape sequence ends with `m`, and takes no column.
+            in_escape = c != 'm';
+            kept.push(c);
+        } else if left > 0 {
+            left -= 1;
+            kept.push(c);
+        }
+    }
+    kept
 }
 
 #[cfg(test)]

@@ -42,19 +42,19 @@ pub enum FetchError {
 /// # Errors
 /// When nothing answers, or another program does.
 pub async fn status(url: &RpcUrl) -> Result<Status, FetchError> {
-    let silent = |error: reqwest::Error| FetchError::Silent { url: url.clone(), cause: cause(&error) };
+    let silent = |error: reqwest::Error| FetchError::Silent { url: url.clone(), cause: innermost_cause(&error) };
     let unknown_server = |cause: String| FetchError::Stranger { url: url.clone(), cause };
-    let mut whole: reqwest::Url = url.expose().parse().map_err(|_| FetchError::NotAUrl(url.clone()))?;
-    if !matches!(whole.scheme(), "http" | "https") {
+    let mut status_url: reqwest::Url = url.expose().parse().map_err(|_| FetchError::NotAUrl(url.clone()))?;
+    if !matches!(status_url.scheme(), "http" | "https") {
         return Err(FetchError::NotAUrl(url.clone()));
     }
-    let path = format!("{}/status", whole.path().trim_end_matches('/'));
-    whole.set_path(&path);
+    let path = format!("{}/status", status_url.path().trim_end_matches('/'));
+    status_url.set_path(&path);
     // A proxy from the environment is meant for external addresses; this one is local.
     let client = reqwest::Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).no_proxy();
     // Plain HTTP must work on a machine without CA certificates.
-    let client = if whole.scheme() == "http" { client.tls_certs_only([]) } else { client };
-    let mut answer = client.build().map_err(silent)?.get(whole).send().await.map_err(silent)?;
+    let client = if status_url.scheme() == "http" { client.tls_certs_only([]) } else { client };
+    let mut answer = client.build().map_err(silent)?.get(status_url).send().await.map_err(silent)?;
     if !answer.status().is_success() {
         return Err(unknown_server(format!("it answers {}", answer.status())));
     }
@@ -74,7 +74,7 @@ pub async fn status(url: &RpcUrl) -> Result<Status, FetchError> {
 }
 
 /// The innermost cause: the outer ones repeat the URL, which may contain a credential.
-fn cause(error: &reqwest::Error) -> String {
+fn innermost_cause(error: &reqwest::Error) -> String {
     if error.is_timeout() {
         return format!("no answer within {} s", TIMEOUT.as_secs());
     }

@@ -73,7 +73,9 @@ pub async fn run(options: &TopOptions) -> Result<(), TopError> {
         return Err(TopError::NoTerminal);
     }
     let mut screen = Screen::open()?;
-    let (mut last, mut before, mut trouble) = (first, None, String::new());
+    let mut last = first;
+    let mut before = None;
+    let mut trouble = String::new();
     loop {
         let (width, height) = screen.size();
         let frame = draw::frame(&last, before.as_ref(), &trouble, width);

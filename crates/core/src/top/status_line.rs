@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::Deserialize;
 use tokio::time::{Instant, sleep};
 
-use super::draw::{ether, one, span};
+use super::draw::{ether, format_action, format_duration};
 use crate::telemetry::status::{ChainStatus, CheckStatus, Status, WorkflowsStatus};
 use crate::telemetry::{Readiness, STARTING, StatusFn};
 
@@ -23,7 +23,8 @@ pub async fn log_status(status: StatusFn, readiness: Readiness) {
     loop {
         sleep(POLL_INTERVAL).await;
         let is_ready = readiness.is_ready();
-        if logged_at.elapsed() < INTERVAL && (was_ready || !is_ready) {
+        let became_ready = is_ready && !was_ready;
+        if logged_at.elapsed() < INTERVAL && !became_ready {
             continue;
         }
         logged_at = Instant::now();
@@ -55,9 +56,9 @@ fn log(status: &Status) {
         peers = has_peers.then_some(status.peers.len()),
         aggregator = is_operator.then_some(has_aggregator),
         heads = heads.join("; "),
-        last_vote = status.last_vote.as_ref().map(one),
-        last_certificate = status.last_certificate.as_ref().map(one),
-        last_submission = status.last_submission.as_ref().map(one),
+        last_vote = status.last_vote.as_ref().map(format_action),
+        last_certificate = status.last_certificate.as_ref().map(format_action),
+        last_submission = status.last_submission.as_ref().map(format_action),
         workflows = workflows.map(|workflows| workflows.awake + workflows.asleep + workflows.queued),
         on_duty = status.executor.as_ref().map(|executor| executor.on_duty),
         ether = status.balance.as_ref().map(|balance| ether(&balance.wei)),
@@ -75,7 +76,7 @@ fn names(checks: &BTreeMap<String, CheckStatus>, is_selected: fn(&CheckStatus) -
 
 fn head(chain: &ChainStatus) -> String {
     match chain.head.zip(chain.head_age_seconds) {
-        Some((number, age)) => format!("chain {}: block {number}, {} old", chain.id, span(age)),
+        Some((number, age)) => format!("chain {}: block {number}, {} old", chain.id, format_duration(age)),
         None => format!("chain {}: no block yet", chain.id),
     }
 }

@@ -225,7 +225,9 @@ async fn run(steps: Vec<Step>, has_file: bool, watched_at: Endpoint) {
         for slot in (0..now).step_by(SLOTS_PER_DAY as usize / 2).chain([now]) {
             past.entry(slot).or_insert_with(|| veteran.timing(slot));
         }
-        edits.into_iter().for_each(|edit| announce(&mut chain, &mut lines, edit));
+        for edit in edits {
+            announce(&mut chain, &mut lines, edit);
+        }
         watch.look(&chain, watched_at).await;
         if let Some((next, keeps_state)) = restart {
             endpoint = next;
