@@ -6,7 +6,8 @@ use alloy::primitives::{Address, B256};
 use ditto_chain::{Rpc, RpcUrl};
 
 use super::search::Depth;
-use super::{Announcement, AnnouncementError, NO_HISTORY, endpoint_error};
+use super::stored::endpoint_error;
+use super::{Announcement, AnnouncementError, NO_HISTORY};
 
 /// As [`Announcement::read`].
 ///
