@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
-use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Clients, ContractsConfig, Heads, Rpc, RpcConfigError};
 use ditto_core::internal::log_status;
 use ditto_core::onchain_config::Follower;
@@ -26,6 +25,9 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::AggregatorConfig;
 use crate::status::Vitals;
+
+#[doc(hidden)]
+pub use crate::released::wrappers::run;
 
 /// Most events of the p2p service that wait for the first stage. The service's own limits bound what each peer
 /// adds.
@@ -62,18 +64,6 @@ pub enum StartError {
          again: unfinished work will resume"
     )]
     LedgerFailed,
-}
-
-// Released signature.
-#[doc(hidden)]
-pub async fn run(
-    config: AggregatorConfig,
-    clients: Clients,
-    key: PrivateKeySigner,
-    metrics: Metrics,
-    stop: CancellationToken,
-) -> Result<bool, StartError> {
-    run_with_signer(config, clients, key.into(), metrics, stop).await
 }
 
 /// Runs an aggregator until `stop`, and then drains it. `clients` gets the chain's client. Returns `true` if no

@@ -71,6 +71,28 @@ pub mod votes {
     };
 }
 
+/// Released signatures, which are exported at their old paths.
+pub(crate) mod wrappers {
+    use alloy::signers::local::PrivateKeySigner;
+    use ditto_chain::Clients;
+    use ditto_core::telemetry::Metrics;
+    use tokio_util::sync::CancellationToken;
+
+    use crate::config::AggregatorConfig;
+    use crate::node::{StartError, run_with_signer};
+
+    /// As [`run_with_signer`], with a local key.
+    pub async fn run(
+        config: AggregatorConfig,
+        clients: Clients,
+        key: PrivateKeySigner,
+        metrics: Metrics,
+        stop: CancellationToken,
+    ) -> Result<bool, StartError> {
+        run_with_signer(config, clients, key.into(), metrics, stop).await
+    }
+}
+
 /// Every public item of release 0.1. One that is gone does not compile.
 #[cfg(test)]
 #[allow(unused_imports)]

@@ -23,9 +23,10 @@
 //! When a batch expires, **disputes** takes its votes from the pool, and stores the proofs for the optional penalties.
 //!
 //! After a restart, unfinished work resumes where it was: open batches accept votes, certificates are submitted,
-//! and transactions are looked up.
+//! and transactions are looked up (`recovery`).
 
-use std::collections::HashSet;
+pub(crate) mod recovery;
+
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -35,15 +36,13 @@ use ditto_p2p::{Event, Transport};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::{Deadline, Pipeline, PoolError};
-use ditto_tx::Signer;
-use ditto_tx::{Account, Broadcast, Stage};
+use ditto_runtime::stage::{Outbox, Pipeline, PoolError};
+use ditto_tx::{Account, Broadcast, Signer};
 use tokio::sync::mpsc;
 
 use crate::aggregate::Aggregate;
 use crate::ask::Ask;
 use crate::bans::Bans;
-use crate::batch::PartId;
 use crate::challenge::disputes::Disputes;
 use crate::claims::Claims;
 use crate::collect::{self, Collect, Screening};
@@ -53,7 +52,7 @@ use crate::evidence::Store as Evidence;
 use crate::governance::Governance;
 use crate::ledger::{Ledger, Unfinished};
 use crate::report::{self, Report};
-use crate::submit::{ContractDeadline, InFlight, Order, RightOfWay, Submit, Watch};
+use crate::submit::{ContractDeadline, Order, RightOfWay, Submit, Watch};
 use crate::verify::{self, SharedVotePool, Verify};
 use crate::votes::RequestedParts;
 
@@ -117,14 +116,14 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let Deps { transport, events, account, ledger, unfinished, ledger_check, report, .. } = deps;
     let (bans, requested) = (Bans::new(tuning.verification), RequestedParts::default());
     let mut screening = Screening::new(tuning.collection, bans.clone(), requested.clone());
-    let held_back = restore(&unfinished, &mut screening, &vote_pool, &claims, clock.now_ms());
+    let held_back = recovery::restore(&unfinished, &mut screening, &vote_pool, &claims, clock.now_ms());
     pipeline.source("peers", |stop| collect::listen(events, collect, stop));
     pipeline.source("unfinished", {
         let (submit, attempts) = (submit.clone(), tuning.submission.max_attempts);
         move |stop| async move {
             tokio::select! {
                 () = stop.cancelled() => {}
-                () = resume(unfinished, &held_back, attempts, submit, confirm) => stop.cancelled().await,
+                () = recovery::resume(unfinished, &held_back, attempts, submit, confirm) => stop.cancelled().await,
             }
         }
     });
@@ -198,7 +197,7 @@ fn prove_disputes(pipeline: &mut Pipeline, deps: &Deps, vote_pool: SharedVotePoo
     pipeline.source("disputes", |stop| disputes.follow(stop));
 }
 
-fn submit_stage(deps: &Deps, confirm: ditto_runtime::stage::Outbox<Watch>) -> Submit {
+fn submit_stage(deps: &Deps, confirm: Outbox<Watch>) -> Submit {
     Submit {
         rpc: deps.rpc.clone(),
         heads: deps.heads.clone(),
@@ -221,7 +220,7 @@ fn submit_stage(deps: &Deps, confirm: ditto_runtime::stage::Outbox<Watch>) -> Su
 
 fn confirm_stage(
     deps: &Deps,
-    submit: &ditto_runtime::stage::Outbox<Order>,
+    submit: &Outbox<Order>,
     vote_pool: SharedVotePool,
     claims: Claims,
 ) -> Confirm {
@@ -242,62 +241,5 @@ fn confirm_stage(
         governance: deps.governance.clone(),
         claims,
         watched: Watched::by(matches!(deps.right_of_way, RightOfWay::Member { .. })),
-    }
-}
-
-/// Restores the unfinished work in the first stages. Returns the certificates that wait for others to fail.
-///
-/// All unfinished batches accept votes, even those with a certificate: it may leave tasks open, or lose its power.
-pub(crate) fn restore(
-    unfinished: &[Unfinished],
-    screening: &mut Screening,
-    vote_pool: &SharedVotePool,
-    claims: &Claims,
-    now_ms: u64,
-) -> HashSet<PartId> {
-    for left in unfinished {
-        screening.open(left.batch.clone());
-    }
-    // Sent certificates come first, because others were held back in their favour.
-    let mut certified: Vec<_> = unfinished.iter().filter_map(|left| Some((left, left.certified.as_ref()?))).collect();
-    certified.sort_by_key(|(left, _)| left.submission.is_none());
-    let mut held_back = HashSet::new();
-    for (_, certified) in certified {
-        vote_pool.certified(certified);
-        if !claims.claim(certified, now_ms) {
-            held_back.insert(certified.id());
-        }
-    }
-    held_back
-}
-
-/// Resumes unfinished work in the stages where it was.
-async fn resume(
-    unfinished: Vec<Unfinished>,
-    held_back: &HashSet<PartId>,
-    attempts: u32,
-    submit: ditto_runtime::stage::Outbox<Order>,
-    confirm: ditto_runtime::stage::Outbox<Watch>,
-) {
-    for left in unfinished {
-        let Some(certified) = left.certified else { continue };
-        let id = certified.id();
-        tracing::info!(slot = certified.batch.slot(), batch = %id, sent = left.submission.is_some(), "resuming an unfinished batch");
-        // Fails only when the stage has ended; then the next start resumes.
-        match left.submission {
-            Some(submission) if submission.is_in_flight() => {
-                let flight = InFlight { certified: Some(certified), submission };
-                drop(confirm.send(Watch::Flight(flight), Deadline::NONE).await);
-            }
-            Some(submission) => {
-                let failed = matches!(submission.stage, Stage::Failed { .. } | Stage::Lost | Stage::Expired);
-                if failed && submission.attempt < attempts {
-                    let order = Order::Submit { certified, attempt: submission.attempt + 1 };
-                    drop(submit.send(order, Deadline::NONE).await);
-                }
-            }
-            None if held_back.contains(&id) => {}
-            None => drop(submit.send(Order::Submit { certified, attempt: 1 }, Deadline::NONE).await),
-        }
     }
 }

@@ -29,9 +29,9 @@ mod message;
 mod plan;
 pub mod proofs;
 mod reads;
+mod released;
 pub mod rewards;
 mod round;
-mod signers;
 pub mod stakers;
 mod target;
 mod vote;
@@ -59,7 +59,7 @@ pub mod internal {
 
 // Released names.
 #[doc(hidden)]
-pub use {round::RemoteMessages as Elsewhere, signers::L1Signers};
+pub use {released::L1Signers, round::RemoteMessages as Elsewhere};
 
 use ditto_chain::{RpcError, SetError};
 

@@ -13,7 +13,7 @@ use crate::claims::Claims;
 use crate::collect::Screening;
 use crate::config::{CollectionConfig, LedgerConfig};
 use crate::ledger::{self, Ledger, Recorded, Unfinished};
-use crate::pipeline::restore;
+use crate::pipeline::recovery::restore;
 use crate::simulator::{RULE, Simulation, honest};
 use crate::testing::{SLOT, domain, now_ms};
 
