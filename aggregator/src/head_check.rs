@@ -13,7 +13,8 @@ const AHEAD_SLOTS: u64 = 2;
 pub(crate) async fn watch(heads: Heads, clock: SlotClock, max_age_seconds: u64, check: Check) {
     let max_ahead = AHEAD_SLOTS * clock.schedule().slot_seconds;
     loop {
-        let (block, now_ms) = (heads.latest().map(|head| head.timestamp), clock.now_ms());
+        let block = heads.latest().map(|head| head.timestamp);
+        let now_ms = clock.now_ms();
         check.set(problem(block, now_ms / 1_000, max_age_seconds, max_ahead, || heads.lacking(now_ms)));
         tokio::time::sleep(INTERVAL).await;
     }
@@ -22,8 +23,10 @@ pub(crate) async fn watch(heads: Heads, clock: SlotClock, max_age_seconds: u64, 
 /// All times are in seconds. `lacking` explains why there is no recent block.
 fn problem(block: Option<u64>, now: u64, max_age: u64, max_ahead: u64, lacking: impl Fn() -> String) -> Option<String> {
     let Some(block) = block.filter(|block| now.saturating_sub(*block) <= max_age) else { return Some(lacking()) };
-    (block.saturating_sub(now) > max_ahead)
-        .then(|| "this machine's clock is behind the target chain's blocks; see `timedatectl`".to_owned())
+    if block.saturating_sub(now) > max_ahead {
+        return Some("this machine's clock is behind the target chain's blocks; see `timedatectl`".to_owned());
+    }
+    None
 }
 
 #[cfg(test)]

@@ -12,23 +12,23 @@ use tokio::sync::{Semaphore, oneshot};
 
 /// Anybody may connect, and each connection needs a signature. This leaves the signer time for transactions.
 const CONCURRENT_CLAIMS: usize = 4;
-/// Longest wait for one of those places. The peer then connects again.
+/// Longest wait for one of those permits. The peer then connects again.
 const QUEUE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Needs a tokio runtime.
-pub(crate) fn of(signer: &Signer) -> Arc<dyn Identity> {
+/// The p2p identity of a signer. Needs a tokio runtime.
+pub(crate) fn from_signer(signer: &Signer) -> Arc<dyn Identity> {
     match signer {
         Signer::Local(key) => Arc::new(SubmitterIdentity::new(key.as_ref().clone())),
         Signer::Remote(signer) => {
-            let places = Arc::new(Semaphore::new(CONCURRENT_CLAIMS));
-            Arc::new(Remote { signer: signer.clone(), places, runtime: Handle::current() })
+            let permits = Arc::new(Semaphore::new(CONCURRENT_CLAIMS));
+            Arc::new(Remote { signer: signer.clone(), permits, runtime: Handle::current() })
         }
     }
 }
 
 struct Remote {
     signer: Arc<Web3Signer>,
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     runtime: Handle,
 }
 
@@ -47,14 +47,17 @@ impl Identity for Remote {
     }
 
     fn sign_message(&self, message: &[u8]) -> Option<Vec<u8>> {
-        let (signer, places, message) = (self.signer.clone(), self.places.clone(), message.to_vec());
+        let signer = self.signer.clone();
+        let permits = self.permits.clone();
+        let message = message.to_vec();
         let (reply, signed) = oneshot::channel();
         // A task is dropped at shutdown, where `block_on` would panic.
         self.runtime.spawn(async move {
-            if let Ok(_place) = tokio::time::timeout(QUEUE_TIMEOUT, places.acquire()).await {
+            if let Ok(_permit) = tokio::time::timeout(QUEUE_TIMEOUT, permits.acquire()).await {
                 reply.send(signer.sign(&message).await).ok();
             }
         });
+        // The trait has no error: after a timeout or a failed signature, the peer connects again.
         Some(signed.blocking_recv().ok()?.ok()?.as_bytes().to_vec())
     }
 

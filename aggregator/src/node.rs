@@ -15,6 +15,7 @@ use ditto_p2p::{self as p2p, KeyFileError, Network, P2pError};
 use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::owner;
+use ditto_runtime::stage::Pipeline;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::internal::Watcher;
 use ditto_settlement::service::{self, Checks, Service, ServiceError};
@@ -31,7 +32,7 @@ pub use crate::released::wrappers::run;
 
 /// Most events of the p2p service that wait for the first stage. The service's own limits bound what each peer
 /// adds.
-const EVENTS: usize = 16_384;
+const MAX_QUEUED_EVENTS: usize = 16_384;
 
 /// Why an aggregator does not start, or cannot continue. An unavailable endpoint is not an error: the aggregator
 /// waits for it.
@@ -97,18 +98,22 @@ pub async fn run_with(
     let (Some((chain, contracts)), Some(domain)) = (config.target(), config.domain()) else {
         return Err(StartError::NoTarget);
     };
-    let (chain, contracts): (_, ContractsConfig) = (chain.clone(), *contracts);
+    let chain = chain.clone();
+    let contracts = *contracts;
     let clock = SlotClock::new(config.network.schedule(), Arc::new(SystemClock));
     let readiness = Readiness::new();
-    let (ledger_check, p2p_check) = (readiness.check("ledger"), readiness.check("p2p"));
-    let (chain_check, set_check) = (readiness.check("target_chain"), readiness.check("operator_set"));
+    let ledger_check = readiness.check("ledger");
+    let p2p_check = readiness.check("p2p");
+    let chain_check = readiness.check("target_chain");
+    let set_check = readiness.check("operator_set");
 
     let rpc = clients.start(config.network.target_chain, &chain)?;
     // Everything around the pipeline ends after it, so it has its own tokens.
-    let (around, peers) = (CancellationToken::new(), CancellationToken::new());
+    let tasks_stop = CancellationToken::new();
+    let p2p_stop = CancellationToken::new();
     // Before anything else is asked: an endpoint on another chain would make all reads wrong.
-    clients.watch(readiness.check("endpoints"), around.clone()).await?;
-    let heads = ditto_chain::internal::subscribe_heads(rpc.clone(), &chain, around.clone());
+    clients.watch(readiness.check("endpoints"), tasks_stop.clone()).await?;
+    let heads = ditto_chain::internal::subscribe_heads(rpc.clone(), &chain, tasks_stop.clone());
 
     let sets = AcceptedSets::new();
     let governance = Governance::new(sets.clone());
@@ -119,21 +124,22 @@ pub async fn run_with(
         () = stop.cancelled() => return Ok(true),
         waited = prepare_disk(&config, &metrics) => waited?,
     }
-    start_checks(&config, (rpc.clone(), &heads, contracts), (&signer, &clock), &readiness, &around);
+    let monitors = Monitors { config: &config, heads: &heads, readiness: &readiness, stop: &tasks_stop };
+    monitors.start(rpc.clone(), contracts, &signer, &clock);
     let keypair = p2p::load_or_create(&config.state_dir)?;
-    let (to_events, events) = mpsc::channel(EVENTS);
+    let (to_events, events) = mpsc::channel(MAX_QUEUED_EVENTS);
     let (network, p2p_service) = p2p::spawn(
         config.p2p.clone(),
         &config.network.realm(&chain),
         config.network.target_chain,
         keypair,
-        crate::identity::of(&signer),
+        crate::identity::from_signer(&signer),
         Arc::new(admission.clone()),
         to_events,
-        peers.clone(),
+        p2p_stop.clone(),
     )?;
-    admission.enforce_handovers(network.clone(), around.clone());
-    let listening = tokio::spawn(watch_listening(network.clone(), p2p_check, around.clone()));
+    admission.enforce_handovers(network.clone(), tasks_stop.clone());
+    let listening = tokio::spawn(watch_listening(network.clone(), p2p_check, tasks_stop.clone()));
     let right_of_way = if config.standby.rank == 0 { RightOfWay::Named } else { RightOfWay::Standby(config.standby) };
     let Service { pipeline, following, ledger, report, account } = Service::start(service::Deps {
         network: config.network.clone(),
@@ -151,16 +157,15 @@ pub async fn run_with(
         transport: Arc::new(network.clone()),
         events,
         checks: Checks { ledger: ledger_check, chain: chain_check, set: set_check },
-        stop: around.clone(),
+        stop: tasks_stop.clone(),
     })?;
     on_open(&config.state_dir);
 
     report.tell_funds(account.address(), readiness.check("funds"));
     if config.challenges.automatic {
-        tokio::spawn(watcher(&config, rpc, contracts, signer, account.clone()).follow(around.clone()));
+        tokio::spawn(watcher(&config, rpc, contracts, signer, account.clone()).follow(tasks_stop.clone()));
     }
-    let telemetry_config = config.telemetry.clone();
-    let shown = Vitals {
+    let vitals = Vitals {
         rules: config.network.clone(),
         network_id: config.network.id(&chain),
         submitter: account.address(),
@@ -173,30 +178,24 @@ pub async fn run_with(
         report: report.clone(),
         started: Instant::now(),
     };
-    let status = shown.answers(pipeline.depths());
-    let failed = ledger.failed();
-    let serving = telemetry::serve(&telemetry_config, metrics, readiness.clone(), status.clone()).await?;
-    let logging = tokio::spawn(log_status_until(status, readiness.clone(), around.clone()));
-    supervisor::up(readiness, around.clone());
+    let status = vitals.answers(pipeline.depths());
+    let ledger_failed = ledger.failed();
+    let serving = telemetry::serve(&config.telemetry, metrics, readiness.clone(), status.clone()).await?;
+    let logging = tokio::spawn(log_status_until(status, readiness.clone(), tasks_stop.clone()));
+    supervisor::up(readiness, tasks_stop.clone());
 
-    tokio::select! {
-        () = stop.cancelled() => tracing::info!("stopping after the work in progress"),
-        ended = pipeline.first_to_end() => tracing::error!(stage = ended, "a stage ended by itself; stopping"),
-        // Nothing more would be certified or sent. After a restart the ledger may work again, and operators send
-        // their votes again.
-        () = failed.cancelled() => tracing::error!("the ledger accepts no more changes; stopping, so that a restart can reopen it"),
-    }
+    wait_for_shutdown(&stop, &pipeline, &ledger_failed).await;
     supervisor::stopping();
     let drained = pipeline.shutdown().await;
-    peers.cancel();
-    around.cancel();
+    p2p_stop.cancel();
+    tasks_stop.cancel();
     for task in [p2p_service, following, listening, logging] {
         if let Err(error) = task.await {
             tracing::error!(%error, "a background task failed");
         }
     }
     Serving::shutdown(serving).await;
-    if failed.is_cancelled() {
+    if ledger_failed.is_cancelled() {
         return Err(StartError::LedgerFailed);
     }
     Ok(drained.is_clean())
@@ -207,7 +206,19 @@ async fn log_status_until(status: StatusFn, readiness: Readiness, stop: Cancella
     stop.run_until_cancelled(log_status(status, readiness)).await;
 }
 
-/// Convicts on the target chain. The operators then relay the proof to L1.
+/// Waits until the aggregator is told to stop or cannot continue, and logs the reason.
+async fn wait_for_shutdown(stop: &CancellationToken, pipeline: &Pipeline, ledger_failed: &CancellationToken) {
+    tokio::select! {
+        () = stop.cancelled() => tracing::info!("stopping after the work in progress"),
+        ended = pipeline.first_to_end() => tracing::error!(stage = ended, "a stage ended by itself; stopping"),
+        // Nothing more would be certified or sent. After a restart the ledger may work again, and operators send
+        // their votes again.
+        () = ledger_failed.cancelled() => tracing::error!("the ledger accepts no more changes; stopping, so that a restart can reopen it"),
+    }
+}
+
+/// The task that sends proofs of double signing. It convicts on the target chain. The operators then relay the proof to
+/// L1.
 fn watcher(
     config: &AggregatorConfig,
     chain: Arc<Rpc>,
@@ -232,44 +243,50 @@ async fn prepare_disk(config: &AggregatorConfig, metrics: &Metrics) -> Result<()
     owner::create_dir_all(&config.state_dir, 0o777)
         .map_err(|cause| StartError::StateDir { path: config.state_dir.clone(), cause })?;
     telemetry::disk::watch(&config.state_dir);
-    let known = Status {
+    let status = Status {
         binary: "ditto-aggregator".to_owned(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
         network: config.network.name.clone(),
         target_chain: config.network.target_chain,
         ..Status::default()
     };
-    Ok(telemetry::disk::wait_for_space(&config.telemetry, metrics, known).await?)
+    Ok(telemetry::disk::wait_for_space(&config.telemetry, metrics, status).await?)
 }
 
-/// Starts the tasks that follow the disk, the announcement, the head, the term and a remote signer.
-fn start_checks(
-    config: &AggregatorConfig,
-    (rpc, heads, contracts): (Arc<Rpc>, &Heads, ContractsConfig),
-    (signer, clock): (&Signer, &SlotClock),
-    readiness: &Readiness,
-    around: &CancellationToken,
-) {
-    telemetry::disk::follow(readiness.check("disk"), around.clone());
-    telemetry::reload::report_to(readiness.check("configuration"));
-    let follower = Follower {
-        network: config.network.clone(),
-        rpc,
-        heads: heads.clone(),
-        contract: contracts.attestation_center,
-        check: readiness.check("announcement"),
-    };
-    // Health and metrics must answer while the endpoint is down, so only transactions wait for the announced builders.
-    ditto_core::internal::follow_for_submitting(follower, &config.state_dir, around.clone());
-    let max_age = config.submission.max_head_age_seconds;
-    let head = crate::head_check::watch(heads.clone(), clock.clone(), max_age, readiness.check("head"));
-    tokio::spawn(around.clone().run_until_cancelled_owned(head));
-    if config.standby.rank == 0 {
-        let term = watch_term(config.network.clone(), signer.address(), clock.clone(), readiness.check("term"));
-        tokio::spawn(around.clone().run_until_cancelled_owned(term));
-    }
-    if let Signer::Remote(remote) = signer {
-        tokio::spawn(around.clone().run_until_cancelled_owned(remote.clone().monitor(readiness)));
+/// What the background tasks behind the readiness checks share.
+struct Monitors<'a> {
+    config: &'a AggregatorConfig,
+    heads: &'a Heads,
+    readiness: &'a Readiness,
+    stop: &'a CancellationToken,
+}
+
+impl Monitors<'_> {
+    /// Starts the tasks that follow the disk, the announcement, the head, the term and a remote signer.
+    fn start(self, rpc: Arc<Rpc>, contracts: ContractsConfig, signer: &Signer, clock: &SlotClock) {
+        let Self { config, heads, readiness, stop } = self;
+        telemetry::disk::follow(readiness.check("disk"), stop.clone());
+        telemetry::reload::report_to(readiness.check("configuration"));
+        let follower = Follower {
+            network: config.network.clone(),
+            rpc,
+            heads: heads.clone(),
+            contract: contracts.attestation_center,
+            check: readiness.check("announcement"),
+        };
+        // Health and metrics must answer while the endpoint is down, so only transactions wait for the announced
+        // builders.
+        ditto_core::internal::follow_for_submitting(follower, &config.state_dir, stop.clone());
+        let max_age = config.submission.max_head_age_seconds;
+        let head = crate::head_check::watch(heads.clone(), clock.clone(), max_age, readiness.check("head"));
+        tokio::spawn(stop.clone().run_until_cancelled_owned(head));
+        if config.standby.rank == 0 {
+            let term = watch_term(config.network.clone(), signer.address(), clock.clone(), readiness.check("term"));
+            tokio::spawn(stop.clone().run_until_cancelled_owned(term));
+        }
+        if let Signer::Remote(remote) = signer {
+            tokio::spawn(stop.clone().run_until_cancelled_owned(remote.clone().monitor(readiness)));
+        }
     }
 }
 
@@ -277,11 +294,12 @@ fn start_checks(
 async fn watch_term(rules: NetworkConfig, own: Address, clock: SlotClock, check: Check) {
     loop {
         let slot = clock.current().unwrap_or_default();
-        check.set(
-            (!rules.aggregators(slot).contains(&own)).then(|| {
-                format!("governance has replaced this key by {}; stop this process", rules.at(slot).aggregator)
-            }),
-        );
+        let problem = if rules.aggregators(slot).contains(&own) {
+            None
+        } else {
+            Some(format!("governance has replaced this key by {}; stop this process", rules.at(slot).aggregator))
+        };
+        check.set(problem);
         tokio::time::sleep(Duration::from_secs(rules.slot_seconds)).await;
     }
 }

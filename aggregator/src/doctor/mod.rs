@@ -28,25 +28,27 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
     let key = submitter::key(&mut findings, &config).await;
     let own_key = key.map(|key| ("submitter", key.to_string()));
     let listener = Listener::find("ditto-aggregator", telemetry.listen, rules, own_key).await;
-    let runs = listener.running().is_some();
+    let is_running = listener.running().is_some();
     disk::examine(&mut findings, state_dir);
     disk::peer_id(&mut findings, state_dir);
     if let Some(key) = key {
-        ledger(&mut findings, &config, key, runs);
+        ledger(&mut findings, &config, key, is_running);
     }
-    let mut of_chains = Findings::default();
-    let (heads, still) = chain::examine(&mut of_chains, chains, rules.target_chain).await;
-    let node_works = heads.contains_key(&rules.target_chain) && !still.contains(&rules.target_chain);
+    let mut chain_findings = Findings::default();
+    let (heads, stalled) = chain::examine(&mut chain_findings, chains, rules.target_chain).await;
+    let node_works = heads.contains_key(&rules.target_chain) && !stalled.contains(&rules.target_chain);
     listener.examine(&mut findings, "aggregator", p2p, node_works).await;
-    of_chains.list().into_iter().for_each(|finding| findings.take(finding));
-    clock::against_chains(&mut findings, rules.schedule(), &heads, &still);
+    for finding in chain_findings.list() {
+        findings.take(finding);
+    }
+    clock::against_chains(&mut findings, rules.schedule(), &heads, &stalled);
     pace::examine(&mut findings, rules, chains, &heads).await;
     let Some(head) = heads.get(&rules.target_chain) else {
         findings.skip("network", "rules and contracts", "needs a node of the target chain");
         return findings.list();
     };
-    let own = network::Shared { network: rules, chains, first_block: None };
-    network::examine(&mut findings, own, p2p).await;
+    let shared = network::Shared { network: rules, chains, first_block: None };
+    network::examine(&mut findings, shared, p2p).await;
     storage::examine(&mut findings, rules, chains, head).await;
     fees::examine_room(&mut findings, rules, chains, head).await;
     governance::examine(&mut findings, &config, head).await;
@@ -59,7 +61,7 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
 }
 
 /// Checks the ledger: opens it like the aggregator.
-fn ledger(findings: &mut Findings, config: &AggregatorConfig, submitter: alloy::primitives::Address, runs: bool) {
+fn ledger(findings: &mut Findings, config: &AggregatorConfig, submitter: alloy::primitives::Address, is_running: bool) {
     const WHAT: &str = "ledger";
     let Some(domain) = config.domain() else { return };
     let identity = ledger::identity(&config.network.name, &domain, submitter);
@@ -68,7 +70,7 @@ fn ledger(findings: &mut Findings, config: &AggregatorConfig, submitter: alloy::
     }
     match ledger::list(&config.state_dir, &identity) {
         Ok(tasks) => findings.ok("disk", WHAT, format!("it can be opened, and has {} tasks", tasks.len())),
-        Err(LedgerError::Store(StoreError::InUse { .. })) if runs => {
+        Err(LedgerError::Store(StoreError::InUse { .. })) if is_running => {
             findings.ok("disk", WHAT, "the running aggregator writes to it");
         }
         Err(LedgerError::Store(StoreError::InUse { .. })) => {

@@ -11,8 +11,8 @@ use crate::config::AggregatorConfig;
 
 const SECTION: &str = "submitter";
 /// The limits of the alerts: 0.1 coins last for a day, 0.01 for an hour.
-const GOOD: u128 = 100_000_000_000_000_000;
-const LEAST: u128 = 10_000_000_000_000_000;
+const WARN_BELOW_WEI: u128 = 100_000_000_000_000_000;
+const FAIL_BELOW_WEI: u128 = 10_000_000_000_000_000;
 
 /// The address of the configured key, if the key can be read and is the right one.
 pub async fn key(findings: &mut Findings, config: &AggregatorConfig) -> Option<Address> {
@@ -36,12 +36,12 @@ pub async fn balance(findings: &mut Findings, config: &AggregatorConfig, address
     match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([address, at(head.hash)]))).await {
         Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Check the node."),
         Ok(wei) => {
-            let has = format_ether(wei);
+            let ether = format_ether(wei);
             let detail =
-                format!("{address} has {} of chain {chain}'s coin", has.trim_end_matches('0').trim_end_matches('.'));
-            if wei < U256::from(LEAST) {
+                format!("{address} has {} of chain {chain}'s coin", ether.trim_end_matches('0').trim_end_matches('.'));
+            if wei < U256::from(FAIL_BELOW_WEI) {
                 findings.fail(SECTION, "balance", detail, "Send it funds. Soon it cannot submit anything.");
-            } else if wei < U256::from(GOOD) {
+            } else if wei < U256::from(WARN_BELOW_WEI) {
                 findings.warn(
                     SECTION,
                     "balance",

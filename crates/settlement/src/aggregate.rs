@@ -62,24 +62,24 @@ impl Aggregate {
             self.vote_pool.reopen(&batch, part, &verdicts, &self.governance);
             return "insufficient";
         };
-        let (signed, total) = (electorate.weight_of(&signers), electorate.total());
+        let signed = electorate.weight_of(&signers);
+        let total = electorate.total();
         if !electorate.decides(&verdicts, signed) {
             tracing::warn!(signed, total, "a batch lost its quorum after the check, because signers lost power");
             self.vote_pool.reopen(&batch, part, &verdicts, &self.governance);
             return "insufficient";
         }
         let certified = Certified { batch, part, verdicts, signers, members: electorate.members(), signature };
-        let moved = match self.ledger.certify(&certified).await {
-            Ok(Recorded::First(moved)) => moved,
-            Ok(Recorded::Anew(moved)) => {
+        let transitions = match self.ledger.certify(&certified).await {
+            Ok(Recorded::First(transitions)) => transitions,
+            Ok(Recorded::Anew(transitions)) => {
                 tracing::info!(batch = %certified.id(), signed, total, "batch certified again with other signers: those of the first certificate lost their power");
-                self.report.decided(&certified, &moved);
+                self.report.decided(&certified, &transitions);
                 self.end_rejected(&certified).await;
                 if certified.approves() {
-                    // Sent whatever other certificates claim: the replaced certificate releases its claims only
-                    // now.
+                    // Submitted even if the claim fails, because the replaced certificate may still hold it.
                     self.claims.claim(&certified, self.clock.now_ms());
-                    self.hand_on(certified).await;
+                    self.send_to_submit(certified).await;
                 }
                 return "made_anew";
             }
@@ -87,7 +87,7 @@ impl Aggregate {
             Err(error) => return self.not_recorded(&certified, &error),
         };
         let now_ms = self.clock.now_ms();
-        self.report.certified(&certified, &moved, now_ms);
+        self.report.certified(&certified, &transitions, now_ms);
         let approved = certified.verdicts.0.iter().filter(|verdict| **verdict == Verdict::Approve).count();
         tracing::debug!(
             signers = certified.signers.len(),
@@ -105,13 +105,11 @@ impl Aggregate {
         if !self.claims.claim(&certified, now_ms) {
             return "superseded";
         }
-        self.hand_on(certified).await;
+        self.send_to_submit(certified).await;
         "certified"
     }
-}
 
-impl Aggregate {
-    async fn hand_on(&self, certified: Certified) {
+    async fn send_to_submit(&self, certified: Certified) {
         // Fails only when the next stage has ended; the next start resumes the certificate from the ledger.
         drop(self.submit.send(Order::Submit { certified: certified.into(), attempt: 1 }, Deadline::NONE).await);
     }

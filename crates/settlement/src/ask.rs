@@ -32,7 +32,9 @@ impl Handler for Ask {
     const OUTCOMES: &'static [Outcome] = &["asked", "nobody_there", "malformed", "unsigned"];
 
     async fn handle(&self, request: SplitRequest, _deadline: Deadline) -> Outcome {
-        let (batch, round, vectors) = (request.batch.id, request.round, request.vectors.clone());
+        let batch = request.batch.id;
+        let round = request.round;
+        let vectors = request.vectors.clone();
         let signature = match self.signer.sign(&Split::message(&self.domain, batch, round, &vectors)).await {
             Ok(signature) => signature.as_bytes(),
             Err(error) => {
@@ -61,7 +63,9 @@ impl Handler for Ask {
 /// The request, signed with a local key.
 #[must_use]
 pub fn signed(domain: &SigningDomain, signer: &PrivateKeySigner, request: &SplitRequest) -> Option<Split> {
-    let (batch, round, vectors) = (request.batch.id, request.round, request.vectors.clone());
+    let batch = request.batch.id;
+    let round = request.round;
+    let vectors = request.vectors.clone();
     let digest = Split::digest(domain, batch, round, &vectors);
     let signature = signer.sign_hash_sync(&digest).ok()?.as_bytes();
     Some(Split { batch, round, vectors, signature })

@@ -14,6 +14,7 @@ use crate::config::VerificationConfig;
 #[derive(Clone, Copy, Debug)]
 struct Offender {
     until_ms: u64,
+    /// When the last ban began.
     last_ms: u64,
     bans: u32,
 }

@@ -83,7 +83,8 @@ impl Batch {
     /// hashes.
     #[must_use]
     pub fn digest(&self, domain: &SigningDomain, verdicts: &VerdictVector) -> B256 {
-        let (mut approved, mut rejected) = (Vec::new(), Vec::new());
+        let mut approved = Vec::new();
+        let mut rejected = Vec::new();
         for (index, verdict) in verdicts.0.iter().enumerate().take(self.hashes.len()) {
             match verdict {
                 Verdict::Approve => approved.extend_from_slice(self.consents[index].as_slice()),

@@ -2,7 +2,7 @@
 
 use ditto_chain::Heads;
 
-/// Number of pauses between blocks that are considered.
+/// Number of recent block intervals that are considered.
 const PAUSES: u64 = 4;
 
 /// All times are in seconds.
@@ -10,12 +10,12 @@ const PAUSES: u64 = 4;
 pub(crate) struct BlockTimes {
     /// The head's timestamp.
     pub latest: u64,
-    /// The shortest recent pause between blocks; 0 where blocks share timestamps.
+    /// The shortest recent interval between blocks; 0 where blocks share timestamps.
     pub pause: u64,
 }
 
 impl BlockTimes {
-    pub fn of(heads: &Heads) -> Self {
+    pub fn from_heads(heads: &Heads) -> Self {
         let times = (0..=PAUSES).map_while(|blocks| heads.followed_by(blocks)).map(|head| head.timestamp);
         let times: Vec<u64> = times.collect();
         let pause = times.windows(2).map(|pair| pair[0].saturating_sub(pair[1])).min();

@@ -23,13 +23,14 @@ impl Claims {
     pub fn claim(&self, certified: &Certified, now_ms: u64) -> bool {
         let mut claims = self.0.lock();
         claims.retain(|_, (_, until)| until.saturating_mul(1000) > now_ms);
-        let (id, until) = (certified.id(), certified.batch.valid_until());
+        let id = certified.id();
+        let until = certified.batch.valid_until();
         let approved = certified.batch.nonces().zip(&certified.verdicts.0);
-        let mut own = false;
+        let mut holds_any = false;
         for (nonce, _) in approved.filter(|(_, verdict)| **verdict == Verdict::Approve) {
-            own |= claims.entry(nonce).or_insert((id, until)).0 == id;
+            holds_any |= claims.entry(nonce).or_insert((id, until)).0 == id;
         }
-        own
+        holds_any
     }
 
     /// Releases the claims of a certificate that failed or must wait: others may carry its operations.

@@ -333,9 +333,14 @@ impl SubmissionConfig {
 
     /// This node's builders and fallback, given the announced ones. `None` while it waits for those.
     pub(crate) fn route(&self, announced: Option<Route>) -> Option<Route> {
-        let own = self.builders.as_ref().map(|urls| urls.iter().map(|url| url.expose().to_owned()).collect());
-        let own = own.or_else(|| (!self.rpc.is_empty()).then(Vec::new));
-        let route = own.map(|builders| Route { builders, public_after_blocks: None }).or(announced)?;
+        let route = if let Some(urls) = &self.builders {
+            Route { builders: urls.iter().map(|url| url.expose().to_owned()).collect(), public_after_blocks: None }
+        } else if self.rpc.is_empty() {
+            announced?
+        } else {
+            // Configured relays replace the announced builders.
+            Route { builders: Vec::new(), public_after_blocks: None }
+        };
         Some(Route { public_after_blocks: self.public_after_blocks.or(route.public_after_blocks), ..route })
     }
 

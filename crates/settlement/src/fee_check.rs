@@ -15,7 +15,7 @@ use crate::config::SubmissionConfig;
 
 const SECTION: &str = "submission";
 
-/// `table`: the configuration table with these settings.
+/// Checks the fee settings against the base fee at `head`. `table` is the configuration table with these settings.
 pub fn examine(
     findings: &mut Findings,
     table: &str,
@@ -24,10 +24,11 @@ pub fn examine(
     head: &Head,
 ) {
     let base = head.base_fee;
-    let most = u128::from(submission.ceiling(base));
-    let detail = format!("the chain's fee is {} gwei per gas; the submitter offers at most {}", gwei(base), gwei(most));
+    let ceiling_wei = u128::from(submission.ceiling(base));
+    let detail =
+        format!("the chain's fee is {} gwei per gas; the submitter offers at most {}", gwei(base), gwei(ceiling_wei));
     let key = format!("{table}.max_fee_wei");
-    if base.saturating_add(u128::from(submission.min_priority_fee_wei)) > most {
+    if base.saturating_add(u128::from(submission.min_priority_fee_wei)) > ceiling_wei {
         let fix = format!("Raise `{key}`. Otherwise nothing is submitted until the fee falls.");
         findings.fail(SECTION, key, detail, fix);
     } else if base.saturating_mul(2) > u128::from(submission.ceiling(base.saturating_mul(2))) {
@@ -39,16 +40,18 @@ pub fn examine(
 
     // The least tip that the chain's nodes accept, from its preset.
     let preset = Preset::of(network.target_chain);
-    let usual = preset.and_then(|preset| preset.submission.iter().find(|(key, _)| *key == "min_priority_fee_wei"));
-    if let Some((_, least)) = usual.filter(|(_, least)| submission.min_priority_fee_wei < *least) {
-        let (has, least) = (gwei(submission.min_priority_fee_wei.into()), gwei((*least).into()));
-        let detail = format!("{has} gwei; this chain's nodes refuse transactions below about {least}");
+    let preset_tip = preset.and_then(|preset| preset.submission.iter().find(|(key, _)| *key == "min_priority_fee_wei"));
+    if let Some((_, least)) = preset_tip.filter(|(_, least)| submission.min_priority_fee_wei < *least) {
+        let configured = gwei(submission.min_priority_fee_wei.into());
+        let least = gwei((*least).into());
+        let detail = format!("{configured} gwei; this chain's nodes refuse transactions below about {least}");
         let key = format!("{table}.min_priority_fee_wei");
         let fix = format!("Raise `{key}`, or remove it, so that the chain's preset applies.");
         findings.warn(SECTION, key, detail, fix);
     }
     if network.priority_fee_wei < submission.min_priority_fee_wei {
-        let (paid, offered) = (gwei(network.priority_fee_wei.into()), gwei(submission.min_priority_fee_wei.into()));
+        let paid = gwei(network.priority_fee_wei.into());
+        let offered = gwei(submission.min_priority_fee_wei.into());
         let detail = format!(
             "operations pay a tip of {paid} gwei, but a submission pays {offered}: the submitter loses the \
                 difference"

@@ -24,11 +24,11 @@ use tokio_util::sync::CancellationToken;
 use crate::ledger::Ledger;
 
 /// Pause after a failed update.
-const RETRY: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Slots after which an idle standby reads at the head, because its operator has opened none.
 const UNOPENED_SLOTS: u64 = 4;
 /// Most electorates that are kept: those of the open slots under both accepted sets, and some more.
-const ELECTORATES: usize = 64;
+const MAX_ELECTORATES: usize = 64;
 
 /// The last known sets and quorum rule. Cheap to clone; clones share the state.
 #[derive(Clone, Debug, Default)]
@@ -38,11 +38,11 @@ pub struct Governance {
     electorates: Arc<Mutex<Electorates>>,
 }
 
-/// By slot and set: the set from which it was computed, and the electorate. Needed for every vote, computed once.
+/// Cached electorates by slot and set id, each with the set from which it was computed. Every vote needs one.
 type Electorates = BTreeMap<(Slot, u32), (Arc<OperatorSet>, Arc<Electorate>)>;
 
 impl Governance {
-    /// Without any sets, so nothing is accepted.
+    /// Starts without a rule, so no vote counts until one is set.
     #[must_use]
     pub fn new(sets: AcceptedSets) -> Self {
         Self { sets, rule: Arc::default(), electorates: Arc::default() }
@@ -67,22 +67,22 @@ impl Governance {
         let set = self.sets.get().set(set_id)?.clone();
         // Without a cap on attesters, all slots have the same electorate.
         let key = (if rule.max_attesters == 0 { 0 } else { slot }, set_id);
-        let mut known = self.electorates.lock();
-        if let Some((of, electorate)) = known.get(&key)
-            && Arc::ptr_eq(of, &set)
+        let mut cache = self.electorates.lock();
+        if let Some((source, electorate)) = cache.get(&key)
+            && Arc::ptr_eq(source, &set)
             && *electorate.rule() == rule
         {
             return Some((set, electorate.clone()));
         }
         let electorate = Arc::new(Electorate::new(&set, &rule, slot));
-        if known.len() >= ELECTORATES {
+        if cache.len() >= MAX_ELECTORATES {
             // Removes those of a replaced rule, then the oldest slot's.
-            known.retain(|_, (_, electorate)| *electorate.rule() == rule);
-            if known.len() >= ELECTORATES {
-                known.pop_first();
+            cache.retain(|_, (_, electorate)| *electorate.rule() == rule);
+            if cache.len() >= MAX_ELECTORATES {
+                cache.pop_first();
             }
         }
-        known.insert(key, (set.clone(), electorate.clone()));
+        cache.insert(key, (set.clone(), electorate.clone()));
         Some((set, electorate))
     }
 
@@ -189,15 +189,15 @@ pub(crate) async fn follow_as(
     stop: CancellationToken,
 ) {
     let sets = SetReader::new(following.rpc.clone(), following.contracts.obls, following.settling);
-    let mut chain_known = false;
+    let mut is_chain_id_checked = false;
     let mut last: Option<Head> = None;
-    let mut complained = String::new();
+    let mut last_warning = String::new();
     let mut block = following.heads.latest();
     loop {
-        let looked = match block {
+        let refreshed = match block {
             Some(head) if last != Some(head) => {
                 last = Some(head);
-                Some(following.refresh(&sets, &governance, head, &mut chain_known).await)
+                Some(following.refresh(&sets, &governance, head, &mut is_chain_id_checked).await)
             }
             Some(_) => None,
             None => {
@@ -206,9 +206,9 @@ pub(crate) async fn follow_as(
                 None
             }
         };
-        match looked {
+        match refreshed {
             Some(Ok(())) => {
-                complained.clear();
+                last_warning.clear();
                 following.chain_check.ready();
                 following.set_check.ready();
             }
@@ -226,9 +226,9 @@ pub(crate) async fn follow_as(
                     }
                 }
                 // Each reason is logged once, not every second.
-                if complained != reason {
+                if last_warning != reason {
                     tracing::warn!(%error, "cannot read operator sets and rules; trying again");
-                    complained = reason;
+                    last_warning = reason;
                 }
                 last = None;
             }
@@ -236,7 +236,7 @@ pub(crate) async fn follow_as(
         }
         let wait = async {
             let Some(last) = last else {
-                tokio::time::sleep(RETRY).await;
+                tokio::time::sleep(RETRY_DELAY).await;
                 return following.heads.latest();
             };
             match &standby {
@@ -257,29 +257,31 @@ impl Following {
         sets: &SetReader,
         governance: &Governance,
         head: Head,
-        chain_known: &mut bool,
+        is_chain_id_checked: &mut bool,
     ) -> Result<(), ReadError> {
-        if !*chain_known {
+        if !*is_chain_id_checked {
             let found: alloy::primitives::U64 =
                 self.rpc.ask_for(Request::new("eth_chainId", &serde_json::json!([]))).await?;
-            let (found, expected) = (found.to::<u64>(), self.rpc.chain());
+            let found = found.to::<u64>();
+            let expected = self.rpc.chain();
             if found != expected {
                 return Err(ReadError::WrongChain { found, expected });
             }
-            *chain_known = true;
+            *is_chain_id_checked = true;
         }
         let call = AttestationCenter::taskDefinitionCall { id: self.task_definition };
-        let defining = routine_call(&self.rpc, self.contracts.attestation_center, &call, head.hash);
-        let (definition, accepted) = tokio::join!(defining, sets.accepted(&head));
+        let read_definition = routine_call(&self.rpc, self.contracts.attestation_center, &call, head.hash);
+        let (definition, accepted) = tokio::join!(read_definition, sets.accepted(&head));
         let definition = definition?;
         let rule = task_rule(self.task_definition, &definition);
         governance.set_rule(definition.active.then_some(rule));
         if !definition.active {
             return Err(ReadError::Inactive { id: self.task_definition });
         }
-        let (current, before) = accepted?;
-        if governance.accept(std::iter::once(current.clone()).chain(before).collect()) {
-            let (members, power) = (current.members.len(), current.total_power);
+        let (current, previous) = accepted?;
+        if governance.accept(std::iter::once(current.clone()).chain(previous).collect()) {
+            let members = current.members.len();
+            let power = current.total_power;
             tracing::info!(set = current.id, members, power, "operator set in force");
             self.network.recheck();
         }
@@ -312,7 +314,7 @@ mod tests {
         assert!(governance.electorate(2, SLOT).is_none(), "the operator set is another one");
         let others = (1..200).filter(|slot| electorate(SLOT + slot).seats() != first.seats()).count();
         assert!(others > 150, "every slot has its own committee");
-        assert!(governance.electorates.lock().len() <= ELECTORATES);
+        assert!(governance.electorates.lock().len() <= MAX_ELECTORATES);
 
         let jailed = first.seats().unwrap()[0];
         sets.replace(vec![Arc::new(set.without(|index| index == jailed))]);

@@ -106,29 +106,34 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let (submit, to_submit) = pipeline.queue("submit", &stages.submit);
     let (confirm, to_confirm) = pipeline.queue("confirm", &stages.confirm);
 
-    let (vote_pool, claims) = (SharedVotePool::default(), Claims::default());
-    let submitting = submit_stage(&deps, confirm.clone());
-    let confirming = confirm_stage(&deps, &submit, vote_pool.clone(), claims.clone());
+    let vote_pool = SharedVotePool::default();
+    let claims = Claims::default();
+    let submit_handler = submit_stage(&deps, confirm.clone());
+    let confirm_actor = confirm_stage(&deps, &submit, vote_pool.clone(), claims.clone());
     log_slots(&mut pipeline, &deps);
     prove_disputes(&mut pipeline, &deps, vote_pool.clone());
 
     let Deps { network, tuning, domain, clock, governance, heads, signer, right_of_way, evidence, .. } = deps;
     let Deps { transport, events, account, ledger, unfinished, ledger_check, report, .. } = deps;
-    let (bans, requested) = (Bans::new(tuning.verification), RequestedParts::default());
+    let bans = Bans::new(tuning.verification);
+    let requested = RequestedParts::default();
     let mut screening = Screening::new(tuning.collection, bans.clone(), requested.clone());
     let held_back = recovery::restore(&unfinished, &mut screening, &vote_pool, &claims, clock.now_ms());
     pipeline.source("peers", |stop| collect::listen(events, collect, stop));
     pipeline.source("unfinished", {
-        let (submit, attempts) = (submit.clone(), tuning.submission.max_attempts);
+        let submit = submit.clone();
+        let max_attempts = tuning.submission.max_attempts;
         move |stop| async move {
             tokio::select! {
                 () = stop.cancelled() => {}
-                () = recovery::resume(unfinished, &held_back, attempts, submit, confirm) => stop.cancelled().await,
+                () = recovery::resume(unfinished, &held_back, max_attempts, submit, confirm) => stop.cancelled().await,
             }
         }
     });
     pipeline.source("group_timer", {
-        let (vote_pool, clock, verify) = (vote_pool.clone(), clock.clone(), verify.clone());
+        let vote_pool = vote_pool.clone();
+        let clock = clock.clone();
+        let verify = verify.clone();
         let governance = governance.clone();
         move |stop| verify::timer(vote_pool, tuning.verification, governance, clock, verify, stop)
     });
@@ -170,18 +175,20 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     )?;
     pipeline.io(to_ask, Ask { domain, signer, transport, clock: clock.clone() });
     pipeline.io(to_aggregate, Aggregate { governance, vote_pool, claims, ledger, ledger_check, report, clock, submit });
-    pipeline.io(to_submit, submitting);
-    pipeline.actor(to_confirm, confirming);
+    pipeline.io(to_submit, submit_handler);
+    pipeline.actor(to_confirm, confirm_actor);
     Ok(pipeline)
 }
 
 fn log_slots(pipeline: &mut Pipeline, deps: &Deps) {
     let Deps { network, tuning, .. } = deps;
-    let (report, clock) = (deps.report.clone(), deps.clock.clone());
+    let report = deps.report.clone();
+    let clock = deps.clock.clone();
     // The time until expired batches are written off, plus a few polls of the chain.
     let margin = tuning.submission.reorg_margin_seconds / network.slot_seconds.max(1);
-    let patience = network.validity_in(clock.current().unwrap_or_default()).saturating_add(margin).saturating_add(2);
-    pipeline.source("slot_log", |stopping| report::log_slots(report, clock, patience, false, stopping));
+    let max_wait_slots =
+        network.validity_in(clock.current().unwrap_or_default()).saturating_add(margin).saturating_add(2);
+    pipeline.source("slot_log", |stopping| report::log_slots(report, clock, max_wait_slots, false, stopping));
 }
 
 fn prove_disputes(pipeline: &mut Pipeline, deps: &Deps, vote_pool: SharedVotePool) {
@@ -218,12 +225,7 @@ fn submit_stage(deps: &Deps, confirm: Outbox<Watch>) -> Submit {
     }
 }
 
-fn confirm_stage(
-    deps: &Deps,
-    submit: &Outbox<Order>,
-    vote_pool: SharedVotePool,
-    claims: Claims,
-) -> Confirm {
+fn confirm_stage(deps: &Deps, submit: &Outbox<Order>, vote_pool: SharedVotePool, claims: Claims) -> Confirm {
     Confirm {
         rpc: deps.rpc.clone(),
         heads: deps.heads.clone(),
@@ -240,6 +242,6 @@ fn confirm_stage(
         vote_pool,
         governance: deps.governance.clone(),
         claims,
-        watched: Watched::by(matches!(deps.right_of_way, RightOfWay::Member { .. })),
+        watched: Watched::new(matches!(deps.right_of_way, RightOfWay::Member { .. })),
     }
 }

@@ -27,7 +27,7 @@ use crate::tx::costs;
 use crate::{evidence, vote_metrics};
 
 /// Most slots in `/status`.
-const SHOWN: usize = 64;
+const MAX_SHOWN_SLOTS: usize = 64;
 const TASKS: &str = "ditto_aggregator_tasks_total";
 const STATES: [&str; 8] =
     ["proposed", "certified", "submitted", "executed", "rejected", "failed", "superseded", "expired"];
@@ -80,13 +80,13 @@ pub struct Last {
 impl Last {
     #[must_use]
     pub fn certificate(&self) -> Option<Done> {
-        self.certificate.as_ref().map(aged)
+        self.certificate.as_ref().map(|(done, at)| with_age(done, *at))
     }
 
     /// The last mined transaction.
     #[must_use]
     pub fn submission(&self) -> Option<Done> {
-        self.submission.as_ref().map(aged)
+        self.submission.as_ref().map(|(done, at)| with_age(done, *at))
     }
 
     /// The submitter's balance in wei, and the seconds since it was read.
@@ -96,7 +96,7 @@ impl Last {
     }
 }
 
-fn aged((done, at): &(Done, Instant)) -> Done {
+fn with_age(done: &Done, at: Instant) -> Done {
     Done { age_seconds: at.elapsed().as_secs(), ..done.clone() }
 }
 
@@ -112,12 +112,12 @@ impl Report {
     /// Counts proposed tasks.
     pub fn proposed(&self, slot: Slot, tasks: usize) {
         counter!(TASKS, "state" => "proposed").increment(tasks as u64);
-        self.at(slot, |report| report.proposed += tasks as u64);
+        self.update_slot(slot, |report| report.proposed += tasks as u64);
     }
 
     /// Records a batch's certificate.
     #[allow(clippy::cast_precision_loss)] // milliseconds and votes are small
-    pub fn certified(&self, certified: &Certified, moved: &[TaskTransition], now_ms: u64) {
+    pub fn certified(&self, certified: &Certified, transitions: &[TaskTransition], now_ms: u64) {
         counter!("ditto_aggregator_certificates_total").increment(1);
         let took = now_ms.saturating_sub(certified.batch.seen_ms);
         histogram!("ditto_aggregator_proposed_to_quorum_seconds").record(took as f64 / 1000.0);
@@ -130,32 +130,32 @@ impl Report {
             age_seconds: 0,
         };
         self.lock_last().certificate = Some((done, Instant::now()));
-        self.at(certified.batch.slot(), |report| report.quorum_ms.push(took));
-        self.decided(certified, moved);
+        self.update_slot(certified.batch.slot(), |report| report.quorum_ms.push(took));
+        self.decided(certified, transitions);
     }
 
     /// Counts tasks that have their first certificate. It may be a replacement for another certificate that left
     /// them open.
-    pub fn decided(&self, certified: &Certified, moved: &[TaskTransition]) {
-        counter!(TASKS, "state" => "certified").increment(moved.len() as u64);
+    pub fn decided(&self, certified: &Certified, transitions: &[TaskTransition]) {
+        counter!(TASKS, "state" => "certified").increment(transitions.len() as u64);
         let tasks = certified.batch.proposed.tasks.iter().zip(&certified.verdicts.0);
         let approved = tasks.filter(|(task, verdict)| {
-            **verdict == Verdict::Approve && moved.iter().any(|moved| moved.task == task.occurrence)
+            **verdict == Verdict::Approve && transitions.iter().any(|transition| transition.task == task.occurrence)
         });
         let approved = approved.count() as u64;
-        self.at(certified.batch.slot(), |report| report.approved += approved);
+        self.update_slot(certified.batch.slot(), |report| report.approved += approved);
     }
 
     /// Records ended tasks.
     #[allow(clippy::cast_precision_loss)] // as above
-    pub fn ended(&self, moved: &[TaskTransition], now_ms: u64) {
-        for TaskTransition { slot, state, .. } in moved {
+    pub fn ended(&self, transitions: &[TaskTransition], now_ms: u64) {
+        for TaskTransition { slot, state, .. } in transitions {
             counter!(TASKS, "state" => state.label()).increment(1);
             let since = now_ms.saturating_sub(self.schedule.start_seconds(*slot).saturating_mul(1000));
             if matches!(state, TaskState::Executed { .. }) {
                 histogram!("ditto_aggregator_due_to_executed_seconds").record(since as f64 / 1000.0);
             }
-            self.at(*slot, |report| match state {
+            self.update_slot(*slot, |report| match state {
                 TaskState::Executed { .. } => {
                     report.executed += 1;
                     report.due_to_executed_ms.push(since);
@@ -173,7 +173,8 @@ impl Report {
     pub fn submitted(&self, slot: Slot, tx: B256, outcome: &'static str) {
         let done = Done { slot: Some(slot), what: tx.to_string(), outcome: outcome.to_owned(), age_seconds: 0 };
         let mut last = self.lock_last();
-        (last.submission, last.needed) = (Some((done, Instant::now())), U256::ZERO);
+        last.submission = Some((done, Instant::now()));
+        last.needed = U256::ZERO;
     }
 
     /// Registers the check that reports whether the submitter can pay. A second call has no effect.
@@ -192,13 +193,15 @@ impl Report {
         };
         let Some((submitter, check)) = self.funds.get() else { return };
         // The account may have been funded since.
-        check.set((wei < needed.max(U256::ONE)).then(|| {
-            let needs = if needed.is_zero() { String::new() } else { format!(", and needs {}", format_ether(needed)) };
-            format!(
-                "the submitter {submitter} has {} ether{needs} for a submission: send it some. Without it, nothing is executed",
-                format_ether(wei)
-            )
-        }));
+        if wei >= needed.max(U256::ONE) {
+            check.set(None);
+            return;
+        }
+        let needs = if needed.is_zero() { String::new() } else { format!(", and needs {}", format_ether(needed)) };
+        check.set(Some(format!(
+            "the submitter {submitter} has {} ether{needs} for a submission: send it some. Without it, nothing is executed",
+            format_ether(wei)
+        )));
     }
 
     /// Records that a certificate was not submitted, because that needs more than the submitter has.
@@ -234,10 +237,10 @@ impl Report {
             .collect()
     }
 
-    fn at(&self, slot: Slot, change: impl FnOnce(&mut SlotReport)) {
+    fn update_slot(&self, slot: Slot, change: impl FnOnce(&mut SlotReport)) {
         let mut slots = self.slots.lock();
         change(slots.entry(slot).or_default());
-        while slots.len() > SHOWN {
+        while slots.len() > MAX_SHOWN_SLOTS {
             slots.pop_first();
         }
     }
@@ -248,17 +251,18 @@ impl Report {
 pub async fn log_slots(report: Report, clock: SlotClock, patience: Slot, idle: bool, stopping: CancellationToken) {
     let mut next = clock.current().map_or(0, |slot| slot + 1);
     loop {
-        let coming = clock.current().map_or(0, |slot| slot + 1);
+        let upcoming = clock.current().map_or(0, |slot| slot + 1);
         tokio::select! {
             () = stopping.cancelled() => return,
-            () = tokio::time::sleep(clock.until(coming, 0)) => {}
+            () = tokio::time::sleep(clock.until(upcoming, 0)) => {}
         }
-        for (slot, report) in report.settled(next, coming, patience) {
+        for (slot, report) in report.settled(next, upcoming, patience) {
             next = slot + 1;
             if report.proposed == 0 && !idle {
                 continue;
             }
-            let (open, quorum_ms) = (report.open(), report.quorum_ms.iter().max());
+            let open = report.open();
+            let quorum_ms = report.quorum_ms.iter().max();
             let executed_ms = report.due_to_executed_ms.iter().max();
             let SlotReport { proposed, approved, rejected, executed, failed, superseded, expired, .. } = report;
             tracing::info!(
@@ -395,7 +399,7 @@ mod tests {
         }
         report.ended(&[moved(99, 1, TaskState::Executed { tx: B256::ZERO })], 199_250);
         let shown = report.show();
-        assert_eq!(shown.as_object().map(serde_json::Map::len), Some(SHOWN));
+        assert_eq!(shown.as_object().map(serde_json::Map::len), Some(MAX_SHOWN_SLOTS));
         assert_eq!(shown["99"]["due_to_executed_ms"], json!([1250]));
         assert_eq!((&shown["99"]["proposed"], &shown["99"]["executed"]), (&json!(2), &json!(1)));
     }

@@ -122,12 +122,13 @@ impl Service {
         checks.ledger.ready();
         let evidence = evidence::Store::open(directory, tuning.evidence)?;
         // Nonces of transactions that may still be mined are not used again.
-        let open = unfinished.iter().filter_map(|left| left.submission.as_ref());
+        let open = unfinished.iter().filter_map(|entry| entry.submission.as_ref());
         let open = open.filter(|submission| submission.is_in_flight()).map(|submission| submission.nonce);
         let account = Arc::new(Account::with_signer(signer.clone(), network.target_chain, open));
-        let (own, announced) = (tuning.submission.clone(), network.adopted.clone());
-        let broadcast = Broadcast::new(rpc.clone(), &own.rpc)?
-            .bundling(account.clone(), move || own.route(announced_route(&announced)));
+        let submission_config = tuning.submission.clone();
+        let announced = network.adopted.clone();
+        let broadcast = Broadcast::new(rpc.clone(), &submission_config.rpc)?
+            .bundling(account.clone(), move || submission_config.route(announced_route(&announced)));
         let standby = matches!(right_of_way, RightOfWay::Member { .. })
             .then(|| OperatorsStandby { ledger: ledger.clone(), slot_seconds: network.slot_seconds });
         let following = tokio::spawn(governance::follow_as(

@@ -11,17 +11,19 @@ use ditto_protocol::committee::Electorate;
 
 /// Gas of OBLS.verify per signer, measured with 96 members (`contracts/test/Gas.t.sol` checks these constants).
 const PER_SIGNER: u64 = 1_450;
-/// A second chunk of keys, a negation and the longer search.
+/// The fixed gas of subtracting the missing keys: a second chunk of keys, a negation and the longer search.
 const SUBTRACTING: u64 = 20_000;
 const PER_MISSING: u64 = 1_250;
 
 /// Gas for this many signers of this many members, beyond the cost that every certificate has.
 fn gas(signers: usize, members: usize) -> u64 {
     let missing = members.saturating_sub(signers) as u64;
-    match signers.saturating_mul(2) > members {
-        true if missing == 0 => 0,
-        true => SUBTRACTING + PER_MISSING * missing,
-        false => PER_SIGNER * signers as u64,
+    if signers.saturating_mul(2) <= members {
+        PER_SIGNER * signers as u64
+    } else if missing == 0 {
+        0
+    } else {
+        SUBTRACTING + PER_MISSING * missing
     }
 }
 

@@ -146,24 +146,24 @@ pub struct RequestedParts(Arc<RwLock<HashMap<BatchId, HashSet<VerdictVector>>>>)
 impl RequestedParts {
     /// Accepts votes for these vectors from now on.
     pub fn add(&self, request: &SplitRequest) {
-        let mut asked = self.0.write();
-        asked.entry(request.batch.id).or_default().extend(request.vectors.iter().cloned());
+        let mut requested = self.0.write();
+        requested.entry(request.batch.id).or_default().extend(request.vectors.iter().cloned());
     }
 
     /// Whether this vector was requested.
     #[must_use]
     pub fn holds(&self, batch: BatchId, verdicts: &VerdictVector) -> bool {
-        let asked = self.0.read();
-        asked.get(&batch).is_some_and(|vectors| vectors.contains(verdicts))
+        let requested = self.0.read();
+        requested.get(&batch).is_some_and(|vectors| vectors.contains(verdicts))
     }
 
     /// Keeps only the requests about these batches.
     pub fn retain(&self, keep: impl Fn(&BatchId) -> bool) {
-        let over = {
-            let asked = self.0.read();
-            asked.keys().any(|batch| !keep(batch))
+        let has_stale = {
+            let requested = self.0.read();
+            requested.keys().any(|batch| !keep(batch))
         };
-        if over {
+        if has_stale {
             self.0.write().retain(|batch, _| keep(batch));
         }
     }

@@ -9,8 +9,8 @@ use alloy::primitives::{Address, B256};
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Rpc, RpcError};
 
-use crate::plan::{members, set_of};
-use crate::reads::known;
+use crate::plan::{members, set_message};
+use crate::reads::none_if_reverted;
 use crate::target::seats;
 use crate::{ChainState, L1Block, L1State, Message, Seat, follows, plan};
 
@@ -49,7 +49,7 @@ impl<'a> Backing<'a> {
             let is_first = id.saturating_sub(1) == chain.in_force;
             if is_first
                 && counts_from(id).await? > valid_until
-                && known(target.call(obls, &probe, block).await)?.is_some()
+                && none_if_reverted(target.call(obls, &probe, block).await)?.is_some()
             {
                 replaceable = Some(seats(target, obls, id, block).await?);
             }
@@ -100,7 +100,7 @@ impl<'a> Backing<'a> {
             let before = waiting.iter().chain(&self.chain.members).find(|other| other.controller == seat.controller)?;
             Some(Seat { power: seat.power.min(before.power), ..seat })
         });
-        set_of(&lowered.collect::<Vec<_>>(), l1, self.chain, self.valid_until).map(Message::Replace)
+        set_message(&lowered.collect::<Vec<_>>(), l1, self.chain, self.valid_until).map(Message::Replace)
     }
 }
 

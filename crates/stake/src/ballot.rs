@@ -20,7 +20,7 @@ pub struct Ballot {
     /// The set whose power decides. On another chain it is a different set, with other indices for the same keys.
     counted: Arc<OperatorSet>,
     /// The members' indices in that set; `None` for members that are not in it.
-    numbers: Vec<Option<usize>>,
+    counted_indices: Vec<Option<usize>>,
     /// Weights as the contract counts them: by power, and zero for jailed members.
     electorate: Electorate,
     digest: B256,
@@ -38,9 +38,9 @@ impl Ballot {
     #[must_use]
     pub fn counted_in(counted: Arc<OperatorSet>, set: Arc<OperatorSet>, digest: B256) -> Self {
         let electorate = Electorate::new(&counted, &TaskRule::default(), 0);
-        let number = |member: &Member| counted.by_key(&member.key).map(|(number, _)| number);
-        let numbers = set.members.iter().map(number).collect();
-        Self { set, counted, numbers, electorate, digest, votes: BTreeMap::new() }
+        let counted_index = |member: &Member| counted.by_key(&member.key).map(|(counted_index, _)| counted_index);
+        let counted_indices = set.members.iter().map(counted_index).collect();
+        Self { set, counted, counted_indices, electorate, digest, votes: BTreeMap::new() }
     }
 
     /// The digest that members sign.
@@ -88,8 +88,8 @@ impl Ballot {
 
     /// The signatures, by member index in the set that decides.
     fn signers(&self) -> BTreeMap<usize, &Signature> {
-        let number = |member: &u16| *self.numbers.get(usize::from(*member))?;
-        self.votes.iter().filter_map(|(member, signature)| Some((number(member)?, signature))).collect()
+        let counted_index = |member: &u16| *self.counted_indices.get(usize::from(*member))?;
+        self.votes.iter().filter_map(|(member, signature)| Some((counted_index(member)?, signature))).collect()
     }
 }
 

@@ -17,7 +17,7 @@ use crate::bindings::messages::MessageHandler::{Message as L1Message, isDelivere
 use crate::bindings::powers::StakePowers::isStaleCall;
 use crate::bindings::slasher::Slasher::{SlasherErrors as Refusal, penaltyCapCall};
 use crate::proofs::VerifiedFault;
-use crate::reads::known;
+use crate::reads::none_if_reverted;
 use crate::{Certified, Domain, L1Block, Message};
 
 pub use crate::bindings::challenges::ChallengeManager::Conviction;
@@ -26,7 +26,8 @@ pub use crate::bindings::challenges::ChallengeManager::Conviction;
 /// withdrawn some.
 const MAX_SETS_SEARCHED: u32 = 4;
 
-/// Seconds. A set that takes longer to settle must be created before any conviction: stake can leave in 14 days.
+/// A set that takes longer than this to settle must be created before any conviction, because stake can leave in 14
+/// days.
 const SLOW_SETTLING_SECONDS: u64 = 86_400;
 
 /// Convictions read at a time: one for each member of the largest set. The contract that counts them is not trusted.
@@ -47,10 +48,12 @@ impl Progress {
     /// The stage, at this Unix time, of a conviction that L1 has not processed.
     #[must_use]
     pub fn of(conviction: &Conviction, now: u64) -> Self {
-        match conviction {
-            Conviction { refused: true, .. } => Self::Over,
-            Conviction { finalFrom, .. } if *finalFrom > now => Self::Refusable,
-            Conviction { .. } => Self::Final,
+        if conviction.refused {
+            Self::Over
+        } else if conviction.finalFrom > now {
+            Self::Refusable
+        } else {
+            Self::Final
         }
     }
 }
@@ -60,7 +63,7 @@ impl Progress {
 /// # Errors
 /// When there is no answer.
 pub async fn challenges(target: &Rpc, handler: Address, block: B256) -> Result<Option<Address>, RpcError> {
-    let named = known(target.call(handler, &challengesCall {}, block).await)?;
+    let named = none_if_reverted(target.call(handler, &challengesCall {}, block).await)?;
     Ok(named.filter(|manager| !manager.is_zero()))
 }
 
@@ -105,7 +108,7 @@ impl L1Contracts {
     /// When there is no answer.
     pub async fn find(l1: &Rpc, governance: Address, block: L1Block) -> Result<Option<Self>, RpcError> {
         let handler = l1.call(governance, &slasherCall {}, block.hash).await?;
-        let obls = known(l1.call(handler, &oblsCall {}, block.hash).await)?;
+        let obls = none_if_reverted(l1.call(handler, &oblsCall {}, block.hash).await)?;
         let domain = Domain { chain_id: l1.chain(), handler };
         Ok(obls.map(|obls| Self { domain, obls, governance, block }))
     }
@@ -162,7 +165,8 @@ impl L1Contracts {
         conviction: &Conviction,
         fault: VerifiedFault,
     ) -> Result<Step, RpcError> {
-        let (slasher, block) = (self.domain.handler, self.block.hash);
+        let slasher = self.domain.handler;
+        let block = self.block.hash;
         match fault {
             VerifiedFault::DoubleSigning(data) => match proof_status(l1, slasher, &data, block).await? {
                 ProofStatus::Slashes => {
@@ -173,9 +177,9 @@ impl L1Contracts {
                 ProofStatus::Spent => return Ok(Step::Done),
                 ProofStatus::Unsupported => {}
             },
-            // The target chain's governance can install a quorum, so its word counts only under a cap on L1.
+            // The target chain's governance can install a quorum, so its convictions count only if L1 caps the penalty.
             VerifiedFault::Disagreement => {
-                if known(l1.call(slasher, &penaltyCapCall {}, block).await)?.unwrap_or_default() == 0 {
+                if none_if_reverted(l1.call(slasher, &penaltyCapCall {}, block).await)?.unwrap_or_default() == 0 {
                     return Ok(Step::Done);
                 }
             }
@@ -220,7 +224,7 @@ impl L1Contracts {
             }
         }
         let powers = l1.call(self.obls, &OBLS::powerSourceCall {}, self.block.hash).await?;
-        let stale = known(l1.call(powers, &isStaleCall {}, self.block.hash).await)?.unwrap_or(false);
+        let stale = none_if_reverted(l1.call(powers, &isStaleCall {}, self.block.hash).await)?.unwrap_or(false);
         let domain = Domain { chain_id: l1.chain(), handler: powers };
         Ok(stale.then(|| Certified::by_nobody(Message::Sync, domain)))
     }
@@ -257,7 +261,7 @@ pub enum ProofStatus {
 /// # Errors
 /// When there is no answer.
 pub async fn proof_status(l1: &Rpc, slasher: Address, call: &[u8], block: B256) -> Result<ProofStatus, RpcError> {
-    if known(l1.call(slasher, &penaltyCapCall {}, block).await)?.is_none() {
+    if none_if_reverted(l1.call(slasher, &penaltyCapCall {}, block).await)?.is_none() {
         return Ok(ProofStatus::Unsupported);
     }
     match l1.ask(Request::call(slasher, call, block)).await {

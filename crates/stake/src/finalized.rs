@@ -39,8 +39,8 @@ impl L1Block {
     /// # Errors
     /// When there is no answer.
     pub async fn finalized(l1: &Rpc) -> Result<Self, RpcError> {
-        let tag = Request::new("eth_getBlockByNumber", &serde_json::json!(["finalized", false]));
-        Ok(l1.ask_for::<RawBlock>(tag).await?.into())
+        let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["finalized", false]));
+        Ok(l1.ask_for::<RawBlock>(request).await?.into())
     }
 
     /// Reads the newest block.
@@ -48,8 +48,8 @@ impl L1Block {
     /// # Errors
     /// When there is no answer.
     pub async fn latest(l1: &Rpc) -> Result<Self, RpcError> {
-        let tag = Request::latest_block();
-        Ok(l1.ask_for::<RawBlock>(tag).await?.into())
+        let request = Request::latest_block();
+        Ok(l1.ask_for::<RawBlock>(request).await?.into())
     }
 
     /// Reads a block by its number.
@@ -84,13 +84,15 @@ async fn search(l1: &Rpc, late: L1Block, seconds: u64) -> Result<L1Block, RpcErr
         return Ok(late);
     }
     // `early` is at or before the time, `late` is after it.
-    let (mut late, mut step) = (late.number, 1);
+    let mut late = late.number;
+    let mut step = 1;
     let mut early = loop {
         let block = L1Block::read(l1, late.saturating_sub(step)).await?;
         if block.timestamp <= seconds || block.number == 0 {
             break block;
         }
-        (late, step) = (block.number, step.saturating_mul(2));
+        late = block.number;
+        step = step.saturating_mul(2);
     };
     while early.number + 1 < late {
         let middle = L1Block::read(l1, early.number + (late - early.number) / 2).await?;

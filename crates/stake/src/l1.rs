@@ -63,12 +63,12 @@ pub async fn read_registered(l1: &Rpc, governance: Address, block: L1Block) -> R
         l1.call(governance, &operatorsCall {}, block.hash),
     )?;
     let mut state = L1State { block, members: usize::from(terms.members), stakes: Vec::new(), barred: Vec::new() };
-    for some in operators.chunks(OPERATORS_PER_CALL) {
-        let read = l1.call(governance, &stakesOfCall { operators_: some.to_vec() }, block.hash).await?;
+    for chunk in operators.chunks(OPERATORS_PER_CALL) {
+        let read = l1.call(governance, &stakesOfCall { operators_: chunk.to_vec() }, block.hash).await?;
         state.stakes.extend(read.iter().map(|stake| Stake { key: stake.keyHash, power: stake.power.to() }));
         // A barred operator has no power.
-        let suspects = read.iter().filter(|stake| stake.power.is_zero());
-        let keys = try_join_all(suspects.map(|stake| barred_key(l1, governance, stake.operator, block.hash))).await?;
+        let powerless = read.iter().filter(|stake| stake.power.is_zero());
+        let keys = try_join_all(powerless.map(|stake| barred_key(l1, governance, stake.operator, block.hash))).await?;
         state.barred.extend(keys.into_iter().flatten());
     }
     Ok(state)
@@ -91,7 +91,7 @@ pub async fn add_barred(
         return Ok(());
     }
     let block = state.block.hash;
-    let Some(obls) = crate::reads::known(l1.call(governance, &oblsCall {}, block).await)? else {
+    let Some(obls) = crate::reads::none_if_reverted(l1.call(governance, &oblsCall {}, block).await)? else {
         // In the contract of release 0.2, only governance and a quorum can add to the list.
         let barred = l1.call(governance, &barredCall {}, block).await?;
         state.barred.extend(barred.iter().map(|stake| stake.keyHash).filter(|key| keys.contains(key)));

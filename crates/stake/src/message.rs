@@ -17,7 +17,7 @@ use crate::bindings::messages::MessageHandler::{
 use crate::bindings::payments::StakerPayments::payCall;
 use crate::bindings::powers::StakePowers::{isStaleCall, syncCall};
 use crate::bindings::treasury::Rewards::lastCertifiedCall;
-use crate::reads::known;
+use crate::reads::none_if_reverted;
 use crate::rewards::Certifiable;
 
 /// Where signatures are valid: a target chain's `InternalTaskHandler`, or L1's slasher.
@@ -150,7 +150,9 @@ impl Message {
                 chain.call(root.rewards, &lastCertifiedCall {}, block).await?.epoch >= root.epoch
             }
             Self::OnL1 { call, .. } => chain.call(handler, &isDeliveredCall { id: call.id }, block).await?,
-            Self::Unsigned { data, .. } => known(chain.ask(Request::call(handler, data, block)).await)?.is_none(),
+            Self::Unsigned { data, .. } => {
+                none_if_reverted(chain.ask(Request::call(handler, data, block)).await)?.is_none()
+            }
             Self::Sync => !chain.call(handler, &isStaleCall {}, block).await?,
             Self::Idle(IdleExecutor { entryPoint, epoch, operator, .. }) => {
                 let asked = wasIdleCall { entryPoint: *entryPoint, epoch: U256::from(*epoch), operator: *operator };

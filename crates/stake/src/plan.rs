@@ -30,7 +30,11 @@ fn jail_list(l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<JailL
     let barred = l1.barred.iter().filter_map(|key| chain.registrations.get(key));
     let wanted: BTreeSet<Address> = barred.map(|registration| registration.controller).collect();
     let changed = wanted != chain.jailed.iter().copied().collect();
-    (changed && l1.block.number > chain.last_blocks.1).then(|| JailList {
+    let (_, last_list_block) = chain.last_blocks;
+    if !changed || l1.block.number <= last_list_block {
+        return None;
+    }
+    Some(JailList {
         l1Block: l1.block.number,
         l1BlockHash: l1.block.hash,
         validUntil: valid_until,
@@ -43,13 +47,17 @@ fn next_set(l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<NextSe
     if chain.waits || (follows(l1, chain) && chain.rescue.is_none()) {
         return None;
     }
-    set_of(&members(l1, chain), l1, chain, valid_until)
+    set_message(&members(l1, chain), l1, chain, valid_until)
 }
 
 /// The message for a set with these members, which must be ascending.
-pub(crate) fn set_of(wanted: &[Seat], l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<NextSet> {
+pub(crate) fn set_message(wanted: &[Seat], l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<NextSet> {
+    let (last_set_block, _) = chain.last_blocks;
     // An empty set could never be replaced.
-    (!wanted.is_empty() && l1.block.number > chain.last_blocks.0).then(|| NextSet {
+    if wanted.is_empty() || l1.block.number <= last_set_block {
+        return None;
+    }
+    Some(NextSet {
         setId: chain.next_set,
         l1Block: l1.block.number,
         l1BlockHash: l1.block.hash,
@@ -88,7 +96,8 @@ fn ranked(l1: &L1State, registrations: &BTreeMap<B256, Registration>) -> Vec<Sea
         .filter(|stake| stake.power > 0 && !barred.contains(&stake.key))
         .filter_map(|stake| {
             let registration = registrations.get(&stake.key)?;
-            let (controller, signer) = (registration.controller, registration.signer);
+            let controller = registration.controller;
+            let signer = registration.signer;
             (registration.active && !registration.jailed).then_some(Seat { controller, signer, power: stake.power })
         })
         .collect();

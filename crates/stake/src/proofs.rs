@@ -20,7 +20,7 @@ use crate::bindings::challenges::ChallengeManager::{
     challengeVotesCall,
 };
 use crate::bindings::slasher::Slasher::{slashProposalsCall, slashVotesCall};
-use crate::reads::{Transaction, known};
+use crate::reads::{Transaction, none_if_reverted};
 use crate::{ReadError, finalized_at};
 
 /// Seconds for which a fault can be punished: EigenLayer's withdrawal delay, as in the `Slasher`.
@@ -97,7 +97,7 @@ impl ProofReader {
         let starts: Vec<usize> = (0..input.len()).filter(is_challenge).take(MAX_CANDIDATES).collect();
         for at in starts {
             // OBLS reverts for an unknown set or a wrong signature.
-            if let Some(fault) = known(self.check(&input[at..], conviction, block).await)?.flatten() {
+            if let Some(fault) = none_if_reverted(self.check(&input[at..], conviction, block).await)?.flatten() {
                 return Ok(Some(fault));
             }
         }
@@ -111,7 +111,7 @@ impl ProofReader {
         block: B256,
     ) -> Result<Option<VerifiedFault>, RpcError> {
         let Ok(challenge) = Challenge::abi_decode(data) else { return Ok(None) };
-        let Some(claim) = Claim::of(&challenge) else { return Ok(None) };
+        let Some(claim) = Claim::from_challenge(&challenge) else { return Ok(None) };
         let rpc = self.chain.rpc();
         let members = rpc.call(self.obls, &OBLS::membersOfCall { setId: claim.set }, block).await?;
         let superseded = rpc.call(self.obls, &OBLS::setOfCall { setId: claim.set }, block).await?.supersededAt;
@@ -128,11 +128,12 @@ impl ProofReader {
         {
             return Ok(None);
         }
-        let mut alone = vec![0u8; members.len().div_ceil(8)];
-        alone[index / 8] = 1 << (index % 8);
+        // A bitmap of signers that has only the accused.
+        let mut accused_only = vec![0u8; members.len().div_ceil(8)];
+        accused_only[index / 8] = 1 << (index % 8);
         for vote in claim.votes {
             let message = self.digest(&vote.proposal, &vote.approved, &vote.rejected);
-            let signers = alone.clone().into();
+            let signers = accused_only.clone().into();
             let call = OBLS::verifyCall { setId: claim.set, message, signers, signature: vote.signature };
             rpc.call(self.obls, &call, block).await?;
         }
@@ -145,7 +146,8 @@ impl ProofReader {
     }
 
     async fn is_quorum(&self, quorum: &CertifiedVote, block: B256) -> Result<bool, RpcError> {
-        let (rpc, proposal) = (self.chain.rpc(), &quorum.proposal);
+        let rpc = self.chain.rpc();
+        let proposal = &quorum.proposal;
         let id = proposal.taskDefinitionId;
         let rule = rpc.call(self.domain.attestation_center, &taskDefinitionCall { id }, block).await?;
         let call = OBLS::verifyAmongCall {
@@ -185,30 +187,33 @@ struct Claim<'a> {
 
 impl<'a> Claim<'a> {
     /// `None` if an honest operator could have signed the contents. Mirrors `ChallengeManager.sol`.
-    fn of(challenge: &'a Challenge) -> Option<Self> {
+    fn from_challenge(challenge: &'a Challenge) -> Option<Self> {
         let against = |set, member, slot| Self { set, member, slot, votes: vec![], proposals: vec![], quorum: None };
-        let own = |vote: &SignedVote| Verdict::at(&vote.approved, &vote.rejected, vote.index);
-        let common = |vote: &CertifiedVote| Verdict::at(&vote.approved, &vote.rejected, vote.index);
+        let member_verdict = |vote: &SignedVote| Verdict::at(&vote.approved, &vote.rejected, vote.index);
+        let quorum_verdict = |vote: &CertifiedVote| Verdict::at(&vote.approved, &vote.rejected, vote.index);
         match challenge {
             Challenge::challengeVotes(challengeVotesCall { setId, member, first, second }) => {
                 let slot = first.proposal.slot;
-                (slot == second.proposal.slot && own(first)?.approves_another(&own(second)?))
+                (slot == second.proposal.slot && member_verdict(first)?.approves_another(&member_verdict(second)?))
                     .then(|| Self { votes: vec![first, second], ..against(*setId, *member, slot) })
             }
             Challenge::challengeProposals(challengeProposalsCall { setId, member, first, second }) => {
-                let (one, other) = (&first.proposal, &second.proposal);
+                let one = &first.proposal;
+                let other = &second.proposal;
                 (one.slot == other.slot && one.targetChainId == other.targetChainId && one != other)
                     .then(|| Self { proposals: vec![first, second], ..against(*setId, *member, one.slot) })
             }
             Challenge::challengeDissent(challengeDissentCall { setId, member, vote, quorum }) => {
-                let (own, common, slot) = (own(vote)?, common(quorum)?, vote.proposal.slot);
+                let own = member_verdict(vote)?;
+                let common = quorum_verdict(quorum)?;
+                let slot = vote.proposal.slot;
                 // An operation is rightly rejected in a proposal that names a wrong occurrence for it.
                 let opposite = vote.proposal == quorum.proposal
                     && own.operation == common.operation
                     && own.approved_for.is_some() != common.approved_for.is_some();
-                let together =
+                let is_same_slot_and_definition =
                     slot == quorum.proposal.slot && vote.proposal.taskDefinitionId == quorum.proposal.taskDefinitionId;
-                (together && (opposite || own.approves_another(&common))).then(|| Self {
+                (is_same_slot_and_definition && (opposite || own.approves_another(&common))).then(|| Self {
                     votes: vec![vote],
                     quorum: Some(quorum),
                     ..against(*setId, *member, slot)
@@ -216,7 +221,7 @@ impl<'a> Claim<'a> {
             }
             Challenge::challengeRejected(challengeRejectedCall { setId, member, proposal, quorum }) => {
                 let slot = quorum.proposal.slot;
-                (common(quorum)?.approved_for.is_none() && proposal.proposal == quorum.proposal).then(|| Self {
+                (quorum_verdict(quorum)?.approved_for.is_none() && proposal.proposal == quorum.proposal).then(|| Self {
                     proposals: vec![proposal],
                     quorum: Some(quorum),
                     ..against(*setId, *member, slot)
@@ -227,6 +232,7 @@ impl<'a> Claim<'a> {
     }
 }
 
+/// One verdict of a signed vote.
 struct Verdict {
     operation: B256,
     /// Workflow and slot; `None` for a rejection.

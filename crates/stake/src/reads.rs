@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 /// A contract's response; `None` when it reverts, or the address has no contract or no such function.
-pub(crate) fn known<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
+pub(crate) fn none_if_reverted<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
     match answer {
         Ok(value) => Ok(Some(value)),
         Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => Ok(None),

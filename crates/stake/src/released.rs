@@ -8,7 +8,7 @@ use ditto_chain::{Rpc, RpcError};
 use crate::L1Block;
 use crate::bindings::slasher::Slasher::penaltyCapCall;
 use crate::convictions::L1Contracts;
-use crate::reads::known;
+use crate::reads::none_if_reverted;
 
 /// An operator answers for a replaced signer for 14 days. This leaves two of them to deliver a proof.
 const REPLACED_SECONDS: u64 = 12 * 86_400;
@@ -27,7 +27,7 @@ impl<'a> L1Signers<'a> {
     /// When there is no answer.
     pub async fn find(l1: &'a Rpc, governance: Address, block: L1Block) -> Result<Option<Self>, RpcError> {
         let Some(contracts) = L1Contracts::find(l1, governance, block).await? else { return Ok(None) };
-        let cap = known(l1.call(contracts.domain.handler, &penaltyCapCall {}, block.hash).await)?;
+        let cap = none_if_reverted(l1.call(contracts.domain.handler, &penaltyCapCall {}, block.hash).await)?;
         Ok(cap.map(|_| Self { l1, obls: contracts.obls, block }))
     }
 
@@ -42,7 +42,7 @@ impl<'a> L1Signers<'a> {
             return Ok(!controller.is_zero());
         }
         // An older OBLS forgets replaced signers, so requiring them would jail every operator that changes its key.
-        let released = known(l1.call(obls, &signerReleasedAtCall { controller, signer }, block.hash).await)?;
+        let released = none_if_reverted(l1.call(obls, &signerReleasedAtCall { controller, signer }, block.hash).await)?;
         Ok(released.is_none_or(|time| block.timestamp.saturating_sub(time.saturating_to()) <= REPLACED_SECONDS))
     }
 }

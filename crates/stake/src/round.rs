@@ -74,8 +74,8 @@ impl Round {
     /// Adds messages for another chain. The same members sign them, because they are connected to each other; their
     /// power on that chain decides.
     #[must_use]
-    pub fn and(mut self, elsewhere: RemoteMessages) -> Self {
-        let RemoteMessages { domain, set, messages } = elsewhere;
+    pub fn and(mut self, remote: RemoteMessages) -> Self {
+        let RemoteMessages { domain, set, messages } = remote;
         self.messages.extend(messages.into_iter().map(|message| {
             let ballot = Ballot::counted_in(set.clone(), self.set.clone(), message.digest(&domain));
             OpenMessage { message, domain, ballot, certified: false }

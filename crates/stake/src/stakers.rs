@@ -19,7 +19,7 @@ use crate::bindings::messages::MessageHandler::Message as L1Message;
 use crate::bindings::payments::StakerPayments::{Work, costOfCall, dueFromCall, fundsForCall, payCall};
 use crate::bindings::treasury::Rewards::lastCertifiedCall;
 use crate::convictions::L1Contracts;
-use crate::reads::known;
+use crate::reads::none_if_reverted;
 use crate::rewards::{Earned, RewardsReader};
 
 /// The staker payments for the work recorded in one `Rewards` contract, at an L1 block.
@@ -71,7 +71,7 @@ impl<'a> StakerPay<'a> {
         block: B256,
         (chain, rewards): (u64, Address),
     ) -> Result<Option<Self>, RpcError> {
-        let named = known(l1.call(governance, &stakerPaymentsCall {}, block).await)?;
+        let named = none_if_reverted(l1.call(governance, &stakerPaymentsCall {}, block).await)?;
         let source = keccak256((U256::from(chain), rewards).abi_encode());
         Ok(named.filter(|named| !named.is_zero()).map(|contract| Self { l1, block, contract, source }))
     }
@@ -101,17 +101,17 @@ impl<'a> StakerPay<'a> {
     pub async fn work(
         &self,
         due: u64,
-        books: &RewardsReader,
+        reader: &RewardsReader,
         (obls, now): (Address, BlockNumHash),
-        court: &L1Contracts,
+        l1_contracts: &L1Contracts,
     ) -> Result<Option<(u64, Vec<Work>)>, ReadError> {
-        let target = books.chain.rpc();
-        let epoch = target.call(books.rewards, &lastCertifiedCall {}, now.hash).await?.epoch;
-        let until = books.epochs().await?.end(epoch);
+        let target = reader.chain.rpc();
+        let epoch = target.call(reader.rewards, &lastCertifiedCall {}, now.hash).await?.epoch;
+        let until = reader.epochs().await?.end(epoch);
         if epoch == 0 || until < due {
             return Ok(None);
         }
-        let one = |earned: Earned| async move {
+        let work_of = |earned: Earned| async move {
             // A submitter is paid for its gas, and needs no stake.
             let wei = earned.as_performer.saturating_add(earned.as_attester);
             let call = OBLS::operatorOfCall { controller: earned.account };
@@ -119,11 +119,11 @@ impl<'a> StakerPay<'a> {
             if wei == 0 || key.is_empty() {
                 return Ok::<_, RpcError>(None);
             }
-            let operator = court.operator(self.l1, keccak256(key)).await?;
+            let operator = l1_contracts.operator(self.l1, keccak256(key)).await?;
             Ok((!operator.is_zero()).then(|| Work { operator, earned: U96::saturating_from(wei) }))
         };
-        let all = books.standing_at(now).await?.sums.list();
-        let mut work: Vec<Work> = try_join_all(all.into_iter().map(one)).await?.into_iter().flatten().collect();
+        let all = reader.standing_at(now).await?.sums.list();
+        let mut work: Vec<Work> = try_join_all(all.into_iter().map(work_of)).await?.into_iter().flatten().collect();
         work.sort_unstable_by_key(|work| work.operator);
         Ok(Some((until, work)))
     }

@@ -57,7 +57,10 @@ impl Vote {
         let (member, rest) = rest.split_first_chunk::<2>()?;
         let (digest, rest) = rest.split_first_chunk::<32>()?;
         let (signature, copy) = rest.split_first_chunk::<96>()?;
-        let signature = Signature::from_bytes(signature).filter(|_| copy.len() == 1)?;
+        if copy.len() != 1 {
+            return None;
+        }
+        let signature = Signature::from_bytes(signature)?;
         Some(Self {
             set: u32::from_be_bytes(*set),
             member: u16::from_be_bytes(*member),
@@ -77,7 +80,7 @@ impl Vote {
         let found = set.members.get(usize::from(self.member)).filter(|member| member.power > 0);
         let key = &found.ok_or(VoteError::Stranger(self.member))?.key;
         let valid = self.signature.verify(key, &self.digest, Purpose::Vote);
-        valid.then_some(()).ok_or(VoteError::Invalid(self.member))
+        if valid { Ok(()) } else { Err(VoteError::Invalid(self.member)) }
     }
 }
 

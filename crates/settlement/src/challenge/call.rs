@@ -56,20 +56,21 @@ pub(super) fn encode(record: &Record, set: &OperatorSet) -> Result<Vec<u8>, Reas
             challengeProposalsCall { setId: set.id, member, first: proposal(first), second: proposal(second) }
                 .abi_encode()
         }
-        Proof::Dissent { vote: own, quorum, .. } => {
-            let (index, common) = own.opposite_verdicts(&quorum.vote).ok_or(Reason::Refused)?;
-            let quorum = certified(quorum, common, chain_id)?;
-            challengeDissentCall { setId: set.id, member, vote: vote(own, index, chain_id)?, quorum }.abi_encode()
+        Proof::Dissent { vote: dissenting, quorum, .. } => {
+            let (index, quorum_index) = dissenting.opposite_verdicts(&quorum.vote).ok_or(Reason::Refused)?;
+            let quorum = certified_vote(quorum, quorum_index, chain_id)?;
+            challengeDissentCall { setId: set.id, member, vote: vote(dissenting, index, chain_id)?, quorum }
+                .abi_encode()
         }
         Proof::Rejected { proposal: signed, quorum } => {
             let first_rejection = quorum.vote.approved.len();
-            let quorum = certified(quorum, first_rejection, chain_id)?;
+            let quorum = certified_vote(quorum, first_rejection, chain_id)?;
             challengeRejectedCall { setId: set.id, member, proposal: proposal(signed), quorum }.abi_encode()
         }
     })
 }
 
-fn certified(quorum: &Quorum, index: usize, chain_id: u64) -> Result<CertifiedVote, Reason> {
+fn certified_vote(quorum: &Quorum, index: usize, chain_id: u64) -> Result<CertifiedVote, Reason> {
     let SignedVote { proposal, approved, rejected, index, signature } = vote(&quorum.vote, index, chain_id)?;
     let certificate = Certificate { signers: quorum.signers.clone(), signature };
     Ok(CertifiedVote { proposal, approved, rejected, index, certificate })

@@ -89,12 +89,12 @@ impl Challenger {
         };
         let refusal = match self.rpc.ask(Request::call(self.manager, &call, block)).await {
             Ok(_) => return Ok((Answer::Convicts(call), None)),
-            Err(RpcError::Reverted(why)) => Refusal::abi_decode(&why).ok(),
+            Err(RpcError::Reverted(revert_data)) => Refusal::abi_decode(&revert_data).ok(),
             Err(error) => return Err(error.into()),
         };
         let answer = match &refusal {
-            Some(Refusal::AlreadyConvicted(known)) => match known.conviction {
-                // L1 has barred it.
+            Some(Refusal::AlreadyConvicted(already)) => match already.conviction {
+                // Jailed without a conviction here: L1 has barred the operator.
                 0 => Answer::Never(Reason::Jailed),
                 conviction => Answer::Convicted(conviction),
             },
@@ -128,6 +128,8 @@ pub(super) fn is_of_network(record: &Record, target: &Rpc, contracts: ContractsC
 
 /// A signer's rank among the senders of a proof. The accused and operators without power have none.
 pub(super) fn rank(record: &Record, set: &OperatorSet, signer: Address) -> Option<usize> {
-    let is_other = call::accused(record, set).is_none_or(|(_, accused)| accused.signer != signer);
-    set.standby_rank(record.slot, signer).filter(|_| is_other)
+    if call::accused(record, set).is_some_and(|(_, accused)| accused.signer == signer) {
+        return None;
+    }
+    set.standby_rank(record.slot, signer)
 }

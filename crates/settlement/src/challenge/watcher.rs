@@ -86,9 +86,9 @@ impl Watcher {
     }
 
     async fn poll(&self, turns: &mut SendTimes, budgets: &mut Budgets) {
-        let mut known = std::mem::take(turns);
+        let mut previous = std::mem::take(turns);
         for path in record_paths(&self.state_dir) {
-            let turn = known.remove(&path);
+            let turn = previous.remove(&path);
             let next = match turn {
                 Some(turn) if turn.is_none_or(|turn| turn > Instant::now()) => turn,
                 _ => self.challenge(&path, turn.is_some(), budgets).await.unwrap_or_else(|error| {
@@ -101,9 +101,14 @@ impl Watcher {
     }
 
     /// Sends a file's proof, if it is this node's turn. Returns when to check the file again.
-    async fn challenge(&self, path: &Path, waited: bool, budgets: &mut Budgets) -> Result<Option<Instant>, SetError> {
-        let file = RecordFile::read(path);
-        let Some(record) = file.record.ok().filter(|_| file.proven.is_ok()) else { return Ok(None) };
+    async fn challenge(
+        &self,
+        path: &Path,
+        has_waited: bool,
+        budgets: &mut Budgets,
+    ) -> Result<Option<Instant>, SetError> {
+        // A file without a valid proof is skipped for good.
+        let RecordFile { record: Ok(record), proven: Ok(()), .. } = RecordFile::read(path) else { return Ok(None) };
         // An honest operator can commit the other faults, so a person decides about those.
         if !record.kind().is_double_signing() || !is_of_network(&record, &self.chain, self.contracts) {
             return Ok(None);
@@ -116,7 +121,7 @@ impl Watcher {
         let set = SetReader::new(self.chain.clone(), self.contracts.obls, 0).set(record.set_id, block).await?;
         // The aggregator and operators without power come last. Jailing the witnesses therefore does not silence them.
         let rank = rank(&record, &set, signer).unwrap_or(set.members.len());
-        if rank > 0 && !waited {
+        if rank > 0 && !has_waited {
             let wait = self.step.saturating_mul(u32::try_from(rank).unwrap_or(u32::MAX));
             return Ok(Some(Instant::now() + wait));
         }
@@ -151,7 +156,7 @@ impl Watcher {
             let transaction = self.send(&slasher.l1, intent(record, proof.slasher, proof.call), budgets).await?;
             tracing::warn!(operator = %record.operator, slot = record.slot, %transaction, "an operator is slashed");
         }
-        Ok((proof.status == ProofStatus::Blocked).then_some(self.step))
+        Ok(if proof.status == ProofStatus::Blocked { Some(self.step) } else { None })
     }
 
     async fn send(&self, rpc: &Arc<Rpc>, intent: Intent, budgets: &mut Budgets) -> Result<B256, SendError> {
@@ -159,7 +164,8 @@ impl Watcher {
         let chain = rpc.chain();
         let head: Header = rpc.ask_for(Request::latest_block()).await?;
         let sender = Sender::with_signer(rpc.clone(), self.signer.clone(), head.base_fee_per_gas.saturating_to()).await;
-        let sender = sender.map_err(failed)?.sharing(self.account.clone().filter(|_| chain == self.chain.chain()));
+        let shared_account = if chain == self.chain.chain() { self.account.clone() } else { None };
+        let sender = sender.map_err(failed)?.sharing(shared_account);
         let gas = sender.estimate(&intent).await?;
         let cost = u128::from(gas) * u128::from(sender.fees().max);
         let budget = budgets.entry(chain).or_insert_with(|| Budget::new(self.config));

@@ -39,20 +39,22 @@ pub(super) fn conflict(one: &SignedStatement, other: &SignedStatement) -> Option
         return one.verdicts.opposes(&other.verdicts).then_some(Conflict::Opposite);
     }
     let mut stated: HashMap<Occurrence, (B256, Verdict)> = HashMap::new();
-    for (occurrence, hash, verdict) in words(one) {
+    for (occurrence, hash, verdict) in decided_tasks(one) {
         stated.insert(occurrence, (hash, verdict));
     }
-    let conflicts = words(other).filter_map(|(occurrence, hash, verdict)| {
-        let (known, before) = stated.get(&occurrence)?;
-        match *known == hash {
-            true => before.opposes(verdict).then_some(Conflict::Opposite),
-            false => (*before == Verdict::Approve && verdict == Verdict::Approve).then_some(Conflict::DoubleApproval),
+    let conflicts = decided_tasks(other).filter_map(|(occurrence, hash, verdict)| {
+        let (first_hash, first_verdict) = stated.get(&occurrence)?;
+        if *first_hash == hash {
+            first_verdict.opposes(verdict).then_some(Conflict::Opposite)
+        } else {
+            (*first_verdict == Verdict::Approve && verdict == Verdict::Approve).then_some(Conflict::DoubleApproval)
         }
     });
     conflicts.max()
 }
 
-fn words(stated: &SignedStatement) -> impl Iterator<Item = (Occurrence, B256, Verdict)> + '_ {
+/// The tasks on which a vote does not abstain: occurrence, operation hash and verdict.
+fn decided_tasks(stated: &SignedStatement) -> impl Iterator<Item = (Occurrence, B256, Verdict)> + '_ {
     let tasks = stated.batch.proposed.tasks.iter().zip(&stated.batch.hashes).zip(&stated.verdicts.0);
     tasks
         .filter(|(_, verdict)| **verdict != Verdict::Abstain)
@@ -85,11 +87,12 @@ impl Twins {
         self.twins.contains_key(&batch)
     }
 
-    pub fn of(&self, batch: BatchId) -> impl Iterator<Item = BatchId> + '_ {
+    /// The twins of a batch.
+    pub fn get(&self, batch: BatchId) -> impl Iterator<Item = BatchId> + '_ {
         self.twins.get(&batch).into_iter().flatten().copied()
     }
 
-    /// Forgets all other batches.
+    /// Forgets the batches that `keep` does not select.
     pub fn retain(&mut self, keep: impl Fn(&BatchId) -> bool) {
         self.twins.retain(|batch, twins| {
             twins.retain(|twin| keep(twin));

@@ -40,10 +40,10 @@ use crate::vote_metrics;
 use crate::votes::{VoteOrigin, VoteRejection};
 
 /// How often expired batches and votes are removed.
-const SWEEP: Duration = Duration::from_millis(250);
+const SWEEP_INTERVAL: Duration = Duration::from_millis(250);
 
-/// How many blocks back from the head the chain is searched at most for a batch's operations.
-const SEARCHED: u64 = 256;
+/// Most blocks before the head that are searched for a batch's operations.
+const MAX_SEARCH_BLOCKS: u64 = 256;
 
 pub struct Collect {
     pub network: NetworkConfig,
@@ -71,6 +71,13 @@ pub struct Collect {
     pub verify: Outbox<Job>,
     /// Time of the next removal.
     pub sweep_at: Instant,
+}
+
+/// Why a message is not passed on as a vote.
+enum VoteError {
+    /// It cannot be decoded.
+    Malformed,
+    Rejected(VoteRejection),
 }
 
 /// Passes events of the p2p service to the stage, until `stop`.
@@ -102,7 +109,7 @@ impl Actor for Collect {
                 outcome
             }
             Event::Gossip { topic: Topic::Votes, bytes, from, token, .. } => {
-                let (outcome, verdict) = passed_on(self.on_vote(&bytes, VoteOrigin::ByGossip, from).await);
+                let (outcome, verdict) = gossip_verdict(self.on_vote(&bytes, VoteOrigin::ByGossip, from).await);
                 token.answer(verdict);
                 outcome
             }
@@ -117,12 +124,16 @@ impl Actor for Collect {
                         reply.accept();
                         "vote_taken"
                     }
-                    Err(Some(VoteRejection::Duplicate)) => {
+                    Err(VoteError::Rejected(VoteRejection::Duplicate)) => {
                         reply.duplicate();
                         "vote_refused"
                     }
-                    Err(rejection) => {
-                        match rejection.map_or(Some(VoteRefusal::Malformed), VoteRejection::refusal) {
+                    Err(VoteError::Malformed) => {
+                        reply.refuse(VoteRefusal::Malformed);
+                        "vote_refused"
+                    }
+                    Err(VoteError::Rejected(rejection)) => {
+                        match rejection.refusal() {
                             Some(refusal) => reply.refuse(refusal),
                             None => reply.accept(),
                         }
@@ -144,20 +155,20 @@ impl Actor for Collect {
     }
 
     async fn tick(&mut self) {
-        self.sweep_at = Instant::now() + SWEEP;
-        let lost = self.screening.forget(self.clock.now_ms());
-        vote_metrics::count_many("park_expired", usize::try_from(lost).unwrap_or(usize::MAX));
+        self.sweep_at = Instant::now() + SWEEP_INTERVAL;
+        let expired = self.screening.forget(self.clock.now_ms());
+        vote_metrics::count_many("park_expired", usize::try_from(expired).unwrap_or(usize::MAX));
     }
 }
 
 /// The verdict on a gossiped vote's forwarder. Operators forward every vote that decodes and names a member,
 /// because they may not know the batch. Only other messages count against the forwarder; otherwise three invalid
 /// votes by anybody would silence everyone who forwarded them.
-fn passed_on(fate: Result<(), Option<VoteRejection>>) -> (Outcome, Acceptance) {
-    match fate {
+fn gossip_verdict(result: Result<(), VoteError>) -> (Outcome, Acceptance) {
+    match result {
         Ok(()) => ("vote_taken", Acceptance::Accept),
-        Err(Some(_)) => ("vote_refused", Acceptance::Ignore),
-        Err(None) => ("vote_refused", Acceptance::Reject),
+        Err(VoteError::Rejected(_)) => ("vote_refused", Acceptance::Ignore),
+        Err(VoteError::Malformed) => ("vote_refused", Acceptance::Reject),
     }
 }
 
@@ -179,7 +190,8 @@ impl Collect {
         if self.screening.knows(&proposed, proposed.id(&self.domain)) {
             return refused("duplicate", Acceptance::Ignore);
         }
-        let (slot, performer) = (proposed.proposal.slot, proposed.proposal.performer);
+        let slot = proposed.proposal.slot;
+        let performer = proposed.proposal.performer;
         let now_ms = self.clock.now_ms();
         let accepted = self.governance.sets().get();
         let ahead = self.config.slots_ahead;
@@ -204,10 +216,11 @@ impl Collect {
         }
         let hashes = hashes.iter().map(|task| task.operation).collect();
         let batch = Batch::hashed(&self.domain, id, proposed, hashes, now_ms);
-        self.take(Arc::new(batch)).instrument(spans::batch(slot, id)).await
+        self.accept_batch(Arc::new(batch)).instrument(spans::batch(slot, id)).await
     }
 
-    async fn take(&mut self, batch: Arc<Batch>) -> (Outcome, Acceptance) {
+    /// Records a batch that passed its checks, and screens the votes that waited for it.
+    async fn accept_batch(&mut self, batch: Arc<Batch>) -> (Outcome, Acceptance) {
         let since_block = self.heads.latest().map_or(0, |head| self.since_block(&batch.proposed, head.number));
         // Record it on disk before any vote for it counts.
         let fate = match self.ledger.propose(&batch, since_block).await {
@@ -242,25 +255,25 @@ impl Collect {
     }
 
     /// The first block that can contain an operation of the batch: the one after its pin, however late the batch
-    /// arrives. The proposer names the pin, so the search is limited to [`SEARCHED`] blocks.
+    /// arrives. The proposer names the pin, so the search is limited to [`MAX_SEARCH_BLOCKS`] blocks.
     fn since_block(&self, proposed: &ProposedBatch, head: u64) -> u64 {
         let pin = proposed.pins.iter().find(|pin| pin.chain_id == self.network.target_chain);
-        pin.map_or(head, |pin| pin.number).clamp(head.saturating_sub(SEARCHED), head)
+        pin.map_or(head, |pin| pin.number).clamp(head.saturating_sub(MAX_SEARCH_BLOCKS), head)
     }
 
-    /// `Err(None)`: the bytes are not a vote.
-    async fn on_vote(&mut self, bytes: &[u8], origin: VoteOrigin, from: PeerId) -> Result<(), Option<VoteRejection>> {
+    async fn on_vote(&mut self, bytes: &[u8], origin: VoteOrigin, from: PeerId) -> Result<(), VoteError> {
         vote_metrics::count("received");
         let vote = Vote::decode(bytes).map_err(|error| {
             tracing::debug!(%error, %from, "cannot decode a vote");
             vote_metrics::count("malformed");
-            None
+            VoteError::Malformed
         })?;
-        self.screen(vote, origin, from).await.map_err(Some)
+        self.screen(vote, origin, from).await.map_err(VoteError::Rejected)
     }
 
     async fn screen(&mut self, vote: Vote, origin: VoteOrigin, from: PeerId) -> Result<(), VoteRejection> {
-        let (id, attester) = (vote.batch, vote.attester);
+        let id = vote.batch;
+        let attester = vote.attester;
         let screened = self.screening.screen(vote, origin, from, &self.governance, self.clock.now_ms());
         for contradiction in self.screening.contradictions() {
             drop(self.verify.send(Job::Contradiction(Box::new(contradiction)), Deadline::NONE).await);

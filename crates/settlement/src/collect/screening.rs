@@ -29,7 +29,7 @@ use crate::votes::{Contradiction, RequestedParts, ScreenedVote, SignedStatement,
 
 struct OpenBatch {
     batch: Arc<Batch>,
-    heard: HashMap<usize, ReceivedVotes>,
+    received: HashMap<usize, ReceivedVotes>,
 }
 
 /// The votes received in an attester's name on one batch. Direct: one vote, plus one per requested part. Gossiped:
@@ -38,20 +38,22 @@ struct OpenBatch {
 struct ReceivedVotes {
     direct: Vec<(VerdictVector, [u8; 96])>,
     gossiped: Vec<Gossiped>,
-    /// The most serious conflict in the attester's direct votes that was passed on.
-    contradicted_itself: Option<Conflict>,
+    /// The most serious conflict in the attester's direct votes that was reported.
+    direct_conflict: Option<Conflict>,
     /// The same for gossiped votes in its name.
-    suspected: Option<Conflict>,
+    gossiped_conflict: Option<Conflict>,
 }
 
 struct Gossiped {
     verdicts: VerdictVector,
     signature: [u8; 96],
-    asked: bool,
+    /// Whether it is for a requested part.
+    is_requested: bool,
 }
 
-/// Most contradictions passed on between two removals: each check costs two pairings, and gossip can be forged.
-const CONTRADICTIONS: usize = 16;
+/// Most contradictions reported per sweep without proof of their sender: each check costs two pairings, and gossip can
+/// be forged.
+const MAX_UNPROVEN_CONTRADICTIONS: usize = 16;
 
 struct Parked {
     vote: Vote,
@@ -65,7 +67,7 @@ pub struct Screening {
     config: CollectionConfig,
     bans: Bans,
     requested: RequestedParts,
-    known: HashMap<BatchId, OpenBatch>,
+    batches: HashMap<BatchId, OpenBatch>,
     twins: Twins,
     contradictions: Vec<Contradiction>,
     contradictions_left: usize,
@@ -101,10 +103,10 @@ impl Screening {
             config,
             bans,
             requested,
-            known: HashMap::new(),
+            batches: HashMap::new(),
             twins: Twins::default(),
             contradictions: Vec::new(),
-            contradictions_left: CONTRADICTIONS,
+            contradictions_left: MAX_UNPROVEN_CONTRADICTIONS,
             parked: VecDeque::new(),
             parked_by: HashMap::new(),
         }
@@ -118,9 +120,11 @@ impl Screening {
     /// Another proposal of the same performer for the same slot, if known.
     #[must_use]
     pub fn other_proposal(&self, batch: &Batch) -> Option<Arc<Batch>> {
-        let (slot, performer) = (batch.slot(), batch.proposed.proposal.performer);
-        let known = self.known.values().map(|known| &known.batch);
-        known
+        let slot = batch.slot();
+        let performer = batch.proposed.proposal.performer;
+        self.batches
+            .values()
+            .map(|open| &open.batch)
             .filter(|other| other.slot() == slot && other.proposed.proposal.performer == performer)
             .find(|other| other.id.proposal != batch.id.proposal)
             .cloned()
@@ -129,12 +133,12 @@ impl Screening {
     /// Whether this batch is known, whatever unsigned fields its message has.
     #[must_use]
     pub fn knows(&self, proposed: &ProposedBatch, id: BatchId) -> bool {
-        self.known.get(&id).is_some_and(|known| {
-            let known = &known.batch.proposed;
-            known.signature == proposed.signature
-                && known.pins == proposed.pins
-                && known.batch_hashes == proposed.batch_hashes
-                && known.tasks == proposed.tasks
+        self.batches.get(&id).is_some_and(|open| {
+            let stored = &open.batch.proposed;
+            stored.signature == proposed.signature
+                && stored.pins == proposed.pins
+                && stored.batch_hashes == proposed.batch_hashes
+                && stored.tasks == proposed.tasks
         })
     }
 
@@ -143,14 +147,14 @@ impl Screening {
     /// # Errors
     /// When there is none.
     pub fn room_for(&self, id: BatchId, performer: Address, slot: Slot) -> Result<(), AdmissionError> {
-        if self.known.contains_key(&id) {
+        if self.batches.contains_key(&id) {
             return Err(AdmissionError::Known);
         }
         let mut others: Vec<_> = self
-            .known
+            .batches
             .values()
-            .filter(|known| known.batch.slot() == slot && known.batch.proposed.proposal.performer == performer)
-            .map(|known| known.batch.id.proposal)
+            .filter(|open| open.batch.slot() == slot && open.batch.proposed.proposal.performer == performer)
+            .map(|open| open.batch.id.proposal)
             .filter(|proposal| *proposal != id.proposal)
             .collect();
         others.sort_unstable();
@@ -158,7 +162,7 @@ impl Screening {
         if others.len() >= self.config.max_proposals_per_performer {
             return Err(AdmissionError::Equivocation);
         }
-        if self.known.len() >= self.config.max_batches {
+        if self.batches.len() >= self.config.max_batches {
             return Err(AdmissionError::Full);
         }
         Ok(())
@@ -167,9 +171,9 @@ impl Screening {
     /// Accepts votes for this batch from now on, and returns those that waited for it.
     pub fn open(&mut self, batch: Arc<Batch>) -> Vec<Waiting> {
         let id = batch.id;
-        if !self.known.contains_key(&id) {
+        if !self.batches.contains_key(&id) {
             self.twins.open(&batch);
-            self.known.insert(id, OpenBatch { batch, heard: HashMap::new() });
+            self.batches.insert(id, OpenBatch { batch, received: HashMap::new() });
         }
         let mut waiting = Vec::new();
         for parked in std::mem::take(&mut self.parked) {
@@ -196,12 +200,11 @@ impl Screening {
         now_ms: u64,
     ) -> Result<ScreenedVote, VoteRejection> {
         // Only the author can be checked before the batch is known, and an unknown peer cannot name a valid one.
-        let Some(known) = self.known.get(&vote.batch) else { return Err(self.park(vote, origin, sender, now_ms)) };
-        if vote.set_id != known.batch.set_id() {
+        let Some(open) = self.batches.get(&vote.batch) else { return Err(self.park(vote, origin, sender, now_ms)) };
+        if vote.set_id != open.batch.set_id() {
             return Err(VoteRejection::WrongSet);
         }
-        let (set, electorate) =
-            governance.electorate(vote.set_id, known.batch.slot()).ok_or(VoteRejection::WrongSet)?;
+        let (set, electorate) = governance.electorate(vote.set_id, open.batch.slot()).ok_or(VoteRejection::WrongSet)?;
         let attester = usize::try_from(vote.attester).map_err(|_| VoteRejection::Stranger)?;
         let member = set.members.get(attester).ok_or(VoteRejection::Stranger)?;
         match electorate.standing(attester) {
@@ -218,73 +221,81 @@ impl Screening {
         if self.bans.holds(member.controller, now_ms) {
             return Err(VoteRejection::Banned);
         }
-        if vote.verdicts.0.len() != known.batch.hashes.len() {
+        if vote.verdicts.0.len() != open.batch.hashes.len() {
             return Err(VoteRejection::WrongLength);
         }
         if vote.verdicts.abstains_wholly() {
             return Err(VoteRejection::Abstains);
         }
         let direct = matches!(origin, VoteOrigin::Directly(_));
-        let asked = self.requested.holds(vote.batch, &vote.verdicts);
-        if let Some(heard) = known.heard.get(&attester) {
-            heard.admits(&vote, direct, asked, usize::from(self.config.gossiped_votes_per_attester))?;
+        let is_requested = self.requested.holds(vote.batch, &vote.verdicts);
+        if let Some(received) = open.received.get(&attester) {
+            received.admits(&vote, direct, is_requested, usize::from(self.config.gossiped_votes_per_attester))?;
         }
         if self.contradicts(attester, &vote, direct) {
             return Err(VoteRejection::Equivocation);
         }
         let signature = Signature::from_bytes(&vote.signature).ok_or(VoteRejection::NoPoint)?;
-        let known = self.known.get_mut(&vote.batch).ok_or(VoteRejection::UnknownBatch)?;
-        let batch = known.batch.clone();
-        let heard = known.heard.entry(attester).or_default();
-        if !heard.direct.is_empty() && !asked {
+        let open = self.batches.get_mut(&vote.batch).ok_or(VoteRejection::UnknownBatch)?;
+        let batch = open.batch.clone();
+        let received = open.received.entry(attester).or_default();
+        if !received.direct.is_empty() && !is_requested {
             return Err(if direct { VoteRejection::Unasked } else { VoteRejection::Duplicate });
         }
         if direct {
             // One vote, except for requested parts, whose number is not known in advance.
-            heard.direct.reserve_exact(1);
-            heard.direct.push((vote.verdicts.clone(), vote.signature));
+            received.direct.reserve_exact(1);
+            received.direct.push((vote.verdicts.clone(), vote.signature));
         } else {
-            heard.gossiped.push(Gossiped { verdicts: vote.verdicts.clone(), signature: vote.signature, asked });
+            received.gossiped.push(Gossiped {
+                verdicts: vote.verdicts.clone(),
+                signature: vote.signature,
+                is_requested,
+            });
         }
         Ok(ScreenedVote { batch, attester, verdicts: vote.verdicts, signature, sender: direct.then_some(sender) })
     }
 
     /// Whether a vote contradicts the attester's own earlier votes, on this batch or on one with the same
-    /// occurrences. Such a contradiction, or one to a gossiped vote in its name, is passed on for verification,
-    /// unless one that is as serious was.
+    /// occurrences. Such a contradiction, or one to a gossiped vote in its name, is queued for verification, unless
+    /// one that is at least as serious was reported before.
     fn contradicts(&mut self, attester: usize, vote: &Vote, direct: bool) -> bool {
-        let Some(known) = self.known.get(&vote.batch) else { return false };
+        let Some(open) = self.batches.get(&vote.batch) else { return false };
         // The common case: the attester's first vote on a batch without twins.
-        if !known.heard.contains_key(&attester) && !self.twins.has(vote.batch) {
+        if !open.received.contains_key(&attester) && !self.twins.has(vote.batch) {
             return false;
         }
         let new =
-            SignedStatement { batch: known.batch.clone(), verdicts: vote.verdicts.clone(), signature: vote.signature };
-        let batches = std::iter::once(vote.batch).chain(self.twins.of(vote.batch));
-        let others: Vec<&OpenBatch> = batches.filter_map(|id| self.known.get(&id)).collect();
-        let heard = || others.iter().filter_map(|other| Some((&other.batch, other.heard.get(&attester)?)));
-        let own = heard().flat_map(|(batch, heard)| heard.direct.iter().map(move |(v, s)| (batch, v, s)));
-        let gossiped =
-            heard().flat_map(|(batch, heard)| heard.gossiped.iter().map(move |g| (batch, &g.verdicts, &g.signature)));
-        let against = |(batch, verdicts, signature): (&Arc<Batch>, &VerdictVector, &[u8; 96])| {
-            let stated = SignedStatement { batch: batch.clone(), verdicts: verdicts.clone(), signature: *signature };
-            conflict(&stated, &new).map(|conflict| (conflict, stated))
+            SignedStatement { batch: open.batch.clone(), verdicts: vote.verdicts.clone(), signature: vote.signature };
+        let ids = std::iter::once(vote.batch).chain(self.twins.get(vote.batch));
+        let related: Vec<&OpenBatch> = ids.filter_map(|id| self.batches.get(&id)).collect();
+        let earlier = || related.iter().filter_map(|other| Some((&other.batch, other.received.get(&attester)?)));
+        let compare = |batch: &Arc<Batch>, verdicts: &VerdictVector, signature: [u8; 96]| {
+            let statement = SignedStatement { batch: batch.clone(), verdicts: verdicts.clone(), signature };
+            conflict(&statement, &new).map(|conflict| (conflict, statement))
         };
-        let own = own.filter_map(against).max_by_key(|(conflict, _)| *conflict);
-        let gossiped = gossiped.filter_map(against).max_by_key(|(conflict, _)| *conflict);
-        let refused = own.is_some();
-        let is_worse = |gossiped: &(Conflict, _)| own.as_ref().is_none_or(|own| gossiped.0 > own.0);
-        let gossiped = gossiped.filter(is_worse);
+        let with_direct = earlier()
+            .flat_map(|(batch, received)| received.direct.iter().map(move |vote| (batch, vote)))
+            .filter_map(|(batch, (verdicts, signature))| compare(batch, verdicts, *signature))
+            .max_by_key(|(conflict, _)| *conflict);
+        let with_gossiped = earlier()
+            .flat_map(|(batch, received)| received.gossiped.iter().map(move |vote| (batch, vote)))
+            .filter_map(|(batch, vote)| compare(batch, &vote.verdicts, vote.signature))
+            .max_by_key(|(conflict, _)| *conflict)
+            .filter(|(conflict, _)| with_direct.as_ref().is_none_or(|(other, _)| conflict > other));
+        let refused = with_direct.is_some();
         // Two direct votes prove their sender; gossip may be forged, and counts against the budget.
-        let found = [(own, direct), (gossiped, false)];
-        let Some(known) = self.known.get_mut(&vote.batch) else { return refused };
+        let found = [(with_direct, direct), (with_gossiped, false)];
+        let Some(open) = self.batches.get_mut(&vote.batch) else { return refused };
         for (found, proven) in found {
             let Some((conflict, first)) = found else { continue };
-            let heard = known.heard.entry(attester).or_default();
-            let passed_on = if proven { &mut heard.contradicted_itself } else { &mut heard.suspected };
-            if *passed_on < Some(conflict) && (proven || self.contradictions_left > 0) {
-                *passed_on = Some(conflict);
-                self.contradictions_left = self.contradictions_left.saturating_sub(usize::from(!proven));
+            let received = open.received.entry(attester).or_default();
+            let reported = if proven { &mut received.direct_conflict } else { &mut received.gossiped_conflict };
+            if *reported < Some(conflict) && (proven || self.contradictions_left > 0) {
+                *reported = Some(conflict);
+                if !proven {
+                    self.contradictions_left = self.contradictions_left.saturating_sub(1);
+                }
                 self.contradictions.push(Contradiction { attester, first, second: new.clone() });
             }
         }
@@ -292,8 +303,8 @@ impl Screening {
     }
 
     fn park(&mut self, vote: Vote, origin: VoteOrigin, sender: PeerId, now_ms: u64) -> VoteRejection {
-        let of_peer = self.parked_by.get(&sender).copied().unwrap_or_default();
-        if self.parked.len() >= self.config.parked_votes || of_peer >= self.config.parked_votes_per_peer {
+        let from_peer = self.parked_by.get(&sender).copied().unwrap_or_default();
+        if self.parked.len() >= self.config.parked_votes || from_peer >= self.config.parked_votes_per_peer {
             return VoteRejection::UnknownBatch;
         }
         *self.parked_by.entry(sender).or_default() += 1;
@@ -312,23 +323,23 @@ impl Screening {
 
     /// Forgets expired batches; returns how many waiting votes expired without their batch.
     pub fn forget(&mut self, now_ms: u64) -> u64 {
-        self.contradictions_left = CONTRADICTIONS;
-        self.known.retain(|_, known| known.batch.valid_until().saturating_mul(1000) > now_ms);
-        self.twins.retain(|batch| self.known.contains_key(batch));
-        self.requested.retain(|batch| self.known.contains_key(batch));
-        let mut lost = 0;
+        self.contradictions_left = MAX_UNPROVEN_CONTRADICTIONS;
+        self.batches.retain(|_, open| open.batch.valid_until().saturating_mul(1000) > now_ms);
+        self.twins.retain(|batch| self.batches.contains_key(batch));
+        self.requested.retain(|batch| self.batches.contains_key(batch));
+        let mut expired = 0;
         while self.parked.front().is_some_and(|parked| parked.until_ms <= now_ms) {
             let Some(parked) = self.parked.pop_front() else { break };
             self.unpark(parked.sender);
-            lost += 1;
+            expired += 1;
         }
-        lost
+        expired
     }
 }
 
 impl ReceivedVotes {
     /// Whether such a vote may be added, given those already received.
-    fn admits(&self, vote: &Vote, direct: bool, asked: bool, gossiped: usize) -> Result<(), VoteRejection> {
+    fn admits(&self, vote: &Vote, direct: bool, is_requested: bool, max_gossiped: usize) -> Result<(), VoteRejection> {
         // The attester already sent these verdicts directly; gossip adds nothing.
         if self.direct.iter().any(|(verdicts, _)| *verdicts == vote.verdicts) {
             return Err(VoteRejection::Duplicate);
@@ -336,10 +347,13 @@ impl ReceivedVotes {
         if direct {
             return Ok(());
         }
-        let of_its_kind = |known: &&Gossiped| known.asked == asked && (!asked || known.verdicts == vote.verdicts);
-        let full = self.gossiped.iter().filter(of_its_kind).count() >= gossiped;
-        let known = self.gossiped.iter().any(|known| known.signature == vote.signature);
-        if known || full { Err(VoteRejection::Duplicate) } else { Ok(()) }
+        // The limit applies to each requested part, and to all other votes together.
+        let shares_limit = |other: &&Gossiped| {
+            other.is_requested == is_requested && (!is_requested || other.verdicts == vote.verdicts)
+        };
+        let is_full = self.gossiped.iter().filter(shares_limit).count() >= max_gossiped;
+        let is_repeated = self.gossiped.iter().any(|other| other.signature == vote.signature);
+        if is_repeated || is_full { Err(VoteRejection::Duplicate) } else { Ok(()) }
     }
 }
 

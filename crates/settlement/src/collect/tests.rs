@@ -84,7 +84,7 @@ async fn forwarders_are_not_penalised_for_faults_that_need_the_batch_to_detect()
     pointless.signature = [7; 96];
     let nothing = vote(&batch, 1, &[255, 255]);
     let mut acceptance_of =
-        async |bytes: &[u8]| passed_on(collect.on_vote(bytes, VoteOrigin::ByGossip, PeerId::random()).await).1;
+        async |bytes: &[u8]| gossip_verdict(collect.on_vote(bytes, VoteOrigin::ByGossip, PeerId::random()).await).1;
     for (vote, verdict) in [
         (short, Acceptance::Ignore),
         (pointless, Acceptance::Ignore),

@@ -21,11 +21,11 @@ use crate::submit::call;
 use crate::task_state::TaskState;
 
 /// Most batches written off per poll; the others follow at the next.
-const WRITTEN_OFF_AT_ONCE: usize = 32;
+const MAX_WRITE_OFFS_PER_POLL: usize = 32;
 /// Where the event search begins if a batch's age is unknown, in blocks before its end.
-const SEARCHED: u64 = 256;
+const MAX_SEARCH_BLOCKS: u64 = 256;
 
-/// A block's number and time.
+/// A block's timestamp.
 #[derive(Deserialize)]
 struct Block {
     #[serde(with = "alloy::serde::quantity")]
@@ -36,16 +36,16 @@ impl Confirm {
     /// Ends the batches whose validity the chain's time has passed.
     pub(super) async fn write_off(&mut self) -> Result<(), PollError> {
         // Blocks that may still be reorganised decide nothing: neither an outcome nor an expiry.
-        let Some(deep) = self.heads.followed_by(self.config.confirmations) else { return Ok(()) };
-        let before = deep.timestamp.saturating_sub(self.config.reorg_margin_seconds);
+        let Some(confirmed) = self.heads.followed_by(self.config.confirmations) else { return Ok(()) };
+        let before = confirmed.timestamp.saturating_sub(self.config.reorg_margin_seconds);
         // Wait for transactions that are mined but not deep enough yet.
-        let mined = |flight: &&Flight| matches!(flight.flight.submission.stage, Stage::Mined { .. });
+        let is_mined = |flight: &&Flight| matches!(flight.in_flight.submission.stage, Stage::Mined { .. });
         let mined: HashSet<PartId> =
-            self.watched.flights.iter().filter(mined).filter_map(|flight| flight.flight.batch()).collect();
+            self.watched.flights.iter().filter(is_mined).filter_map(|flight| flight.in_flight.batch()).collect();
         let due = self.watched.backoff.due(self.ledger.overdue(before), Instant::now());
-        for id in due.into_iter().filter(|id| !mined.contains(id)).take(WRITTEN_OFF_AT_ONCE) {
+        for id in due.into_iter().filter(|id| !mined.contains(id)).take(MAX_WRITE_OFFS_PER_POLL) {
             let Some(unfinished) = self.ledger.batch(id)? else { continue };
-            match self.end(&unfinished, deep).await {
+            match self.end(&unfinished, confirmed).await {
                 // The nodes may have pruned that time, or the search is too slow for them. Other batches do not
                 // wait for it.
                 Err(PollError::Rpc(
@@ -54,7 +54,7 @@ impl Confirm {
                     | RpcError::Shape { .. }
                     | RpcError::Transport { .. }),
                 )) => {
-                    let pause = self.watched.backoff.again(id, Instant::now());
+                    let pause = self.watched.backoff.record_failure(id, Instant::now());
                     tracing::warn!(batch = %id, %error, ?pause, "cannot read a batch's outcome from the nodes: it stays open and will be retried");
                     // A timeout takes long, and nodes that are down cannot answer for other batches either: those
                     // follow at the next poll.
@@ -69,29 +69,33 @@ impl Confirm {
     }
 
     /// Ends an expired part: with its on-chain outcome, or else with the locally recorded reason.
-    async fn end(&mut self, left: &Unfinished, deep: Head) -> Result<(), PollError> {
-        let mut outcomes = self.search(left, deep).await?;
-        outcomes.notes.extend(left.notes.iter().map(|(index, stored)| (*index, Note::decode(stored))));
-        for (index, state) in self.ledger.states(left.id())? {
-            let verdict = left.certified.as_ref().and_then(|c| c.verdicts.0.get(usize::from(index))).copied();
+    async fn end(&mut self, unfinished: &Unfinished, confirmed: Head) -> Result<(), PollError> {
+        let mut outcomes = self.search(unfinished, confirmed).await?;
+        outcomes.notes.extend(unfinished.notes.iter().map(|(index, stored)| (*index, Note::decode(stored))));
+        for (index, state) in self.ledger.states(unfinished.id())? {
+            let verdict = unfinished
+                .certified
+                .as_ref()
+                .and_then(|certified| certified.verdicts.0.get(usize::from(index)))
+                .copied();
             let note = outcomes.notes.get(&index);
-            let tally = self.vote_pool.tally(&left.batch, index, &self.governance);
+            let tally = self.vote_pool.tally(&unfinished.batch, index, &self.governance);
             let end = written_off(&state, verdict, note, tally);
             outcomes.ends.entry(index).or_insert(end);
         }
-        self.settle(left.id(), &left.batch, outcomes).await?;
+        self.settle(unfinished.id(), &unfinished.batch, outcomes).await?;
         // Certificates that waited for it may be valid for longer.
-        match &left.certified {
-            Some(certified) => Ok(self.step_in(certified)?),
+        match &unfinished.certified {
+            Some(certified) => Ok(self.release_and_resume_twins(certified)?),
             None => Ok(()),
         }
     }
 
     /// Ends the tasks of a part that already have an on-chain outcome, whoever submitted them.
-    pub(super) async fn settle_found(&mut self, left: &Unfinished) -> Result<(), PollError> {
-        let Some(deep) = self.heads.followed_by(self.config.confirmations) else { return Ok(()) };
-        let outcomes = self.search(left, deep).await?;
-        self.settle(left.id(), &left.batch, outcomes).await
+    pub(super) async fn settle_from_chain(&mut self, unfinished: &Unfinished) -> Result<(), PollError> {
+        let Some(confirmed) = self.heads.followed_by(self.config.confirmations) else { return Ok(()) };
+        let outcomes = self.search(unfinished, confirmed).await?;
+        self.settle(unfinished.id(), &unfinished.batch, outcomes).await
     }
 
     pub(super) async fn settle(&mut self, id: PartId, batch: &Batch, outcomes: Outcomes) -> Result<(), PollError> {
@@ -106,9 +110,9 @@ impl Confirm {
         self.ledger_check.ready();
         self.report.ended(&ended, now_ms);
         let mut reasons: BTreeMap<(&str, &str), usize> = BTreeMap::new();
-        for moved in &ended {
-            if let TaskState::FailedOnChain { reason } | TaskState::Expired { reason } = &moved.state {
-                *reasons.entry((moved.state.label(), reason)).or_default() += 1;
+        for transition in &ended {
+            if let TaskState::FailedOnChain { reason } | TaskState::Expired { reason } = &transition.state {
+                *reasons.entry((transition.state.label(), reason)).or_default() += 1;
             }
         }
         if !reasons.is_empty() {
@@ -121,21 +125,22 @@ impl Confirm {
     }
 
     /// The outcomes of a part, from the EntryPoint's events up to this block, whoever submitted it.
-    async fn search(&mut self, left: &Unfinished, until: Head) -> Result<Outcomes, PollError> {
-        let from = self.searched_from(left, until);
+    async fn search(&mut self, unfinished: &Unfinished, until: Head) -> Result<Outcomes, PollError> {
+        let from = self.first_search_block(unfinished, until);
         if from > until.number {
             return Ok(Outcomes::default());
         }
         // A node that lacks this block would wrongly report, without an error, that nothing happened.
         let anchor = BlockNumHash { number: until.number, hash: until.hash };
-        let logs = self.events(left, from, anchor).await?;
-        let mut outcomes = read(&left.batch, &self.domain, &self.contracts, &logs);
+        let logs = self.events(unfinished, from, anchor).await?;
+        let mut outcomes = read(&unfinished.batch, &self.domain, &self.contracts, &logs);
         if outcomes.ends.values().any(|end| matches!(end, TaskState::Executed { .. })) {
             // Executed, but not in this batch: another batch carried the operation.
-            let batch = left.batch.id;
+            let batch = unfinished.batch.id;
             let call = AttestationCenter::doneCall { proposal: batch.proposal, index: batch.index }.abi_encode();
-            let asked = json!([{ "to": self.contracts.attestation_center, "data": Bytes::from(call) }, "latest"]);
-            let done: U256 = self.rpc.ask_for(Request::new("eth_call", &asked).anchored(Anchor::Chain(anchor))).await?;
+            let params = json!([{ "to": self.contracts.attestation_center, "data": Bytes::from(call) }, "latest"]);
+            let done: U256 =
+                self.rpc.ask_for(Request::new("eth_call", &params).anchored(Anchor::Chain(anchor))).await?;
             for (task_index, end) in &mut outcomes.ends {
                 if let TaskState::Executed { tx } = end
                     && !done.bit(usize::from(*task_index))
@@ -145,27 +150,27 @@ impl Confirm {
             }
         }
         // Each part ends only its own tasks.
-        let own = self.ledger.states(left.id())?;
-        outcomes.ends.retain(|task_index, _| own.contains_key(task_index));
+        let own_tasks = self.ledger.states(unfinished.id())?;
+        outcomes.ends.retain(|task_index, _| own_tasks.contains_key(task_index));
         Ok(outcomes)
     }
 
     /// The first block that matters for a batch. An operation may have lost its nonce in the block right after the
     /// pin, before any node heard of the batch. The proposal names its own pin, so the search is limited.
-    fn searched_from(&self, left: &Unfinished, until: Head) -> u64 {
-        if left.since_block == 0 {
-            return until.number.saturating_sub(SEARCHED);
+    fn first_search_block(&self, unfinished: &Unfinished, until: Head) -> u64 {
+        if unfinished.since_block == 0 {
+            return until.number.saturating_sub(MAX_SEARCH_BLOCKS);
         }
-        let pins = &left.batch.proposed.pins;
+        let pins = &unfinished.batch.proposed.pins;
         let pin = pins.iter().find(|pin| pin.chain_id == self.domain.chain_id).map(|pin| pin.number.saturating_add(1));
-        let since = left.since_block;
-        pin.map_or(since, |pin| pin.clamp(since.saturating_sub(SEARCHED), since))
+        let since = unfinished.since_block;
+        pin.map_or(since, |pin| pin.clamp(since.saturating_sub(MAX_SEARCH_BLOCKS), since))
     }
 
     /// The EntryPoint's events about the accounts of a batch. After days offline this covers more blocks than a
     /// node searches at once, but never more than the operations' validity, after which none can execute.
-    async fn events(&mut self, left: &Unfinished, from: u64, anchor: BlockNumHash) -> Result<Vec<Log>, RpcError> {
-        let accounts: BTreeSet<B256> = left.batch.nonces().map(|nonce| nonce.account.into_word()).collect();
+    async fn events(&mut self, unfinished: &Unfinished, from: u64, anchor: BlockNumHash) -> Result<Vec<Log>, RpcError> {
+        let accounts: BTreeSet<B256> = unfinished.batch.nonces().map(|nonce| nonce.account.into_word()).collect();
         let topics = vec![OutcomeDecoder::EVENTS.into(), Vec::new(), accounts.into_iter().collect()];
         let mut filter = LogFilter { address: vec![self.contracts.entry_point], topics, from, to: anchor.number };
         let mut logs = Vec::new();
@@ -183,7 +188,7 @@ impl Confirm {
             }
             let last: Block =
                 self.rpc.ask_for(Request::block(page.last.number).anchored(Anchor::Chain(anchor))).await?;
-            if last.timestamp > left.batch.valid_until() {
+            if last.timestamp > unfinished.batch.valid_until() {
                 return Ok(logs);
             }
             filter.from = page.last.number + 1;
@@ -193,14 +198,14 @@ impl Confirm {
     /// Finds out why a mined transaction reverted: simulates it at the previous block, and at its own, where other
     /// transactions may have come first.
     pub(super) async fn revert_reason(&self, certified: &Certified, gas: u64, receipt: &Receipt) -> String {
-        let run = |block: u64| {
+        let simulate_at = |block: u64| {
             let call = json!({
                 "from": self.account.address(), "to": self.contracts.attestation_center,
                 "data": call::submit(certified), "gas": U64::from(gas),
             });
             self.rpc.ask(Request::new("eth_call", &json!([call, U64::from(block)])))
         };
-        if let Err(RpcError::Reverted(data)) = run(receipt.block_number.saturating_sub(1)).await {
+        if let Err(RpcError::Reverted(data)) = simulate_at(receipt.block_number.saturating_sub(1)).await {
             return call::reason(&data);
         }
         if receipt.gas_used.saturating_mul(64) >= gas.saturating_mul(63) {
@@ -210,7 +215,7 @@ impl Confirm {
         if block.is_ok_and(|block| block.timestamp > certified.batch.valid_until()) {
             return "it was mined after its operations had expired".to_owned();
         }
-        match run(receipt.block_number).await {
+        match simulate_at(receipt.block_number).await {
             Err(RpcError::Reverted(data)) => {
                 format!("another transaction of its block came first: {}", call::reason(&data))
             }

@@ -48,7 +48,7 @@ pub use watched::Watched;
 use watched::{Flight, Missing};
 
 /// Pause between two reads of the balance.
-const BALANCE_EVERY: Duration = Duration::from_secs(10);
+const BALANCE_INTERVAL: Duration = Duration::from_secs(10);
 /// Pause between two searches for gaps among the nonces, and before an endpoint that is behind is replaced by the
 /// next one.
 const GAP_CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -59,7 +59,7 @@ const ASK_RARELY: Duration = Duration::from_secs(10);
 const IDLE_PAUSE: Duration = Duration::from_secs(20);
 const IDLE_SLOTS: u64 = 10;
 /// Pause between two searches of the ledger for tasks that ended long ago.
-const FORGET_EVERY: Duration = Duration::from_secs(10);
+const PRUNE_INTERVAL: Duration = Duration::from_secs(10);
 
 pub struct Confirm {
     /// The target chain.
@@ -143,15 +143,16 @@ impl Actor for Confirm {
     async fn tick(&mut self) {
         self.watched.poll_at = Instant::now() + self.config.poll();
         let Some(head) = self.heads.latest() else { return };
-        // Also before the requests, which take a large part of a short validity if the endpoint is distant.
-        self.try_again(head);
-        let looks = [
+        // Due certificates are also submitted before the requests, which take a large part of a short validity if the
+        // endpoint is distant.
+        self.submit_due(head);
+        let results = [
             ("receipts", self.poll(head).await),
             ("expiries", self.write_off().await),
             ("old tasks", self.forget().await.map_err(PollError::from)),
         ];
-        for (what, looked) in looks {
-            match looked {
+        for (what, result) in results {
+            match result {
                 Ok(()) => {}
                 Err(PollError::Ledger(error)) => {
                     tracing::error!(what, %error, "the ledger does not accept a result; trying again");
@@ -160,7 +161,7 @@ impl Actor for Confirm {
                 Err(PollError::Rpc(error)) => tracing::debug!(what, %error, "cannot read the chain; trying again"),
             }
         }
-        self.try_again(head);
+        self.submit_due(head);
         #[allow(clippy::cast_precision_loss)] // a gauge
         gauge!("ditto_aggregator_open_batches").set(self.ledger.open_batches() as f64);
         self.read_balance().await;
@@ -171,27 +172,29 @@ impl Confirm {
     /// Checks everything in flight.
     async fn poll(&mut self, head: Head) -> Result<(), PollError> {
         let now = Instant::now();
-        if now >= self.watched.age_at {
-            self.watched.age_at = now + GAP_CHECK_INTERVAL;
+        if now >= self.watched.head_check_at {
+            self.watched.head_check_at = now + GAP_CHECK_INTERVAL;
             self.rotate_stale_endpoint(head);
         }
-        let known =
+        // The last response is reused while the head is the same, unless it left a receipt open.
+        let cached =
             self.watched.last_response.take().filter(|(hash, poll)| *hash == head.hash && self.is_conclusive(poll));
         let idle = self.watched.flights.is_empty() && self.account.rests();
-        let poll = match known {
-            known if idle && now < self.watched.ask_at => {
-                self.watched.last_response = known;
+        let poll = match cached {
+            cached if idle && now < self.watched.ask_at => {
+                self.watched.last_response = cached;
                 return Ok(());
             }
             Some((_, poll)) if now < self.watched.ask_at => poll,
-            known => {
+            cached => {
                 // Without an answer, no receipt counts as missing.
-                let hashes = self.watched.flights.iter().flat_map(|flight| flight.flight.submission.hashes()).collect();
+                let hashes =
+                    self.watched.flights.iter().flat_map(|flight| flight.in_flight.submission.hashes()).collect();
                 let poll = Poll::ask(&self.rpc, self.account.address(), hashes).await?;
                 self.fill_gaps(poll.mined, head).await;
                 // Later than the next search for nonce gaps, which needs a fresh response.
-                let usual = if known.is_some() { ASK_RARELY } else { ASK_AGAIN };
-                self.watched.ask_at = Instant::now() + if idle { self.idle_pause() } else { usual };
+                let pause = if cached.is_some() { ASK_RARELY } else { ASK_AGAIN };
+                self.watched.ask_at = Instant::now() + if idle { self.idle_pause() } else { pause };
                 poll
             }
         };
@@ -201,13 +204,13 @@ impl Confirm {
         flights.sort_by_key(Flight::valid_until);
         // Concurrently, because a missing receipt takes several requests.
         let mut statuses = Vec::with_capacity(flights.len());
-        for Flight { flight, tracker, .. } in &mut flights {
-            statuses.push(tracker.status(&self.rpc, &poll, &flight.submission));
+        for Flight { in_flight, tracker, .. } in &mut flights {
+            statuses.push(tracker.status(&self.rpc, &poll, &in_flight.submission));
         }
         let statuses = join_all(statuses).await;
         for (mut flight, status) in flights.into_iter().zip(statuses) {
-            let batch = flight.flight.span();
-            match self.update_flight(&mut flight, status, head).instrument(batch).await {
+            let span = flight.in_flight.span();
+            match self.update_flight(&mut flight, status, head).instrument(span).await {
                 Ok(true) => self.watched.flights.push(flight),
                 Ok(false) => {}
                 Err(error) => {
@@ -217,7 +220,7 @@ impl Confirm {
             }
         }
         self.watched.last_response = Some((head.hash, poll));
-        self.send_again(head).await;
+        self.rebroadcast(head).await;
         failed.map_or(Ok(()), Err)
     }
 
@@ -232,7 +235,7 @@ impl Confirm {
         if let Some(id) = flight.batch() {
             self.ledger.submit(id, &flight.submission).await?;
         }
-        self.over(&flight, &flight.submission, None).await
+        self.finish_submission(&flight, &flight.submission, None).await
     }
 
     /// Whether the nodes need not be asked again about the same head.
@@ -242,11 +245,12 @@ impl Confirm {
 
     /// Fills gaps among the nonces.
     async fn fill_gaps(&mut self, mined: u64, head: Head) {
-        if Instant::now() < self.watched.heal_at {
+        if Instant::now() < self.watched.gap_check_at {
             return;
         }
-        self.watched.heal_at = Instant::now() + GAP_CHECK_INTERVAL;
-        let (now_ms, max_age) = (self.clock.now_ms(), self.config.max_head_age_seconds);
+        self.watched.gap_check_at = Instant::now() + GAP_CHECK_INTERVAL;
+        let now_ms = self.clock.now_ms();
+        let max_age = self.config.max_head_age_seconds;
         for nonce in self.account.gaps_to_fill(&self.rpc, mined, head, now_ms, max_age).await {
             tracing::warn!(nonce, "none of our transactions uses this nonce, and later ones wait for it");
             self.submit.offer_now(Order::Fill { nonce }, Deadline::NONE);
@@ -255,9 +259,9 @@ impl Confirm {
 
     /// Updates a submission in flight. Returns `false` when it is over, or back in the submit stage.
     async fn update_flight(&mut self, flight: &mut Flight, status: Status<'_>, head: Head) -> Result<bool, PollError> {
-        let submission = &flight.flight.submission;
+        let submission = &flight.in_flight.submission;
         let (receipt, seen) = match status {
-            Status::Mined(receipt) => (Some(receipt), self.receipt(&flight.flight, receipt, head).await),
+            Status::Mined(receipt) => (Some(receipt), self.classify_receipt(&flight.in_flight, receipt, head).await),
             Status::Pending => (None, Seen::NoReceipt),
             Status::AwaitingReceipt => {
                 // Postpones the rebroadcast.
@@ -266,26 +270,27 @@ impl Confirm {
             }
             Status::Lost | Status::NoReceipt => (None, Seen::NonceUsed),
         };
-        let bundled = submission.signed.last().and_then(|last| self.broadcast.block_of(last));
-        if seen == Seen::NoReceipt && bundled.is_some_and(|block| block <= head.number) {
-            return self.left_out(&flight.flight, head).await.map(|has_ended| !has_ended);
+        let bundle_block = submission.signed.last().and_then(|last| self.broadcast.block_of(last));
+        if seen == Seen::NoReceipt && bundle_block.is_some_and(|block| block <= head.number) {
+            let has_ended = self.end_left_out_bundle(&flight.in_flight, head).await?;
+            return Ok(!has_ended);
         }
         let stage = submission.stage.after(&seen);
         if stage != submission.stage {
             let is_new = receipt.is_some() && !matches!(submission.stage, Stage::Mined { .. });
-            if let Some(certified) = flight.flight.certified.as_ref().filter(|_| is_new) {
+            if is_new && let Some(certified) = &flight.in_flight.certified {
                 certified.record_step("included", self.clock.now_ms());
             }
             let reorganised = matches!(submission.stage, Stage::Mined { .. }) && stage == Stage::Sent;
-            let mut moved = submission.clone();
-            moved.stage = stage;
+            let mut updated = submission.clone();
+            updated.stage = stage;
             if reorganised {
                 count("reorganised");
-                tracing::warn!(nonce = moved.nonce, "a mined submission was reorganised away; it is sent again");
+                tracing::warn!(nonce = updated.nonce, "a mined submission was reorganised away; it is sent again");
                 flight.reorganised(&self.config, head.number, self.clock.now_ms());
             }
-            if moved.stage == Stage::Lost && flight.flight.certified.is_some() {
-                let nonce = moved.nonce;
+            if updated.stage == Stage::Lost && flight.in_flight.certified.is_some() {
+                let nonce = updated.nonce;
                 if matches!(status, Status::Lost) {
                     tracing::warn!(
                         nonce,
@@ -296,27 +301,32 @@ impl Confirm {
                 }
             }
             // Settles the tasks first: after a crash in between, the receipt is read again.
-            if !moved.is_in_flight() {
-                self.over(&flight.flight, &moved, receipt).await?;
+            if !updated.is_in_flight() {
+                self.finish_submission(&flight.in_flight, &updated, receipt).await?;
             }
-            if let Some(id) = flight.flight.batch() {
-                self.ledger.submit(id, &moved).await?;
+            if let Some(id) = flight.in_flight.batch() {
+                self.ledger.submit(id, &updated).await?;
             }
-            flight.flight.submission = moved;
+            flight.in_flight.submission = updated;
         }
-        if !flight.flight.submission.is_in_flight() {
-            self.account.settled(flight.flight.submission.nonce);
+        if !flight.in_flight.submission.is_in_flight() {
+            self.account.settled(flight.in_flight.submission.nonce);
             return Ok(false);
         }
-        Ok(receipt.is_some() || bundled.is_some() || !self.requests_replacement(flight, head))
+        if receipt.is_some() || bundle_block.is_some() {
+            return Ok(true);
+        }
+        Ok(!self.replace_if_stuck(flight, head))
     }
 
     /// Ends a submission whose bundle's block has passed, unless the head shows its nonce as used: the poll's node may be
     /// behind. That cost nothing, so it does not count as an attempt.
-    async fn left_out(&mut self, InFlight { certified, submission }: &InFlight, head: Head) -> Result<bool, PollError> {
-        let asked = Request::new("eth_getTransactionCount", &json!([self.account.address(), at(head.hash)]));
-        let asked = self.rpc.ask_for(asked.anchored(Anchor::Hash(head.hash)));
-        if self.watched.mined.get(Some(head.hash), asked).await? > U64::from(submission.nonce) {
+    /// Returns whether it has ended.
+    async fn end_left_out_bundle(&mut self, flight: &InFlight, head: Head) -> Result<bool, PollError> {
+        let InFlight { certified, submission } = flight;
+        let request = Request::new("eth_getTransactionCount", &json!([self.account.address(), at(head.hash)]));
+        let read_nonce = self.rpc.ask_for(request.anchored(Anchor::Hash(head.hash)));
+        if self.watched.mined.get(Some(head.hash), read_nonce).await? > U64::from(submission.nonce) {
             return Ok(false);
         }
         if let Some(certified) = certified {
@@ -324,16 +334,20 @@ impl Confirm {
         }
         count("left_out");
         release_nonce(&self.account, submission.nonce);
-        certified.iter().for_each(|certified| self.order(certified.clone(), submission.attempt));
+        if let Some(certified) = certified {
+            self.send_to_submit(certified.clone(), submission.attempt);
+        }
         Ok(true)
     }
 
-    async fn receipt(&self, flight: &InFlight, receipt: &Receipt, head: Head) -> Seen {
-        let (tx, block) = (receipt.transaction_hash, receipt.block_number);
+    /// What a receipt means for its submission.
+    async fn classify_receipt(&self, flight: &InFlight, receipt: &Receipt, head: Head) -> Seen {
+        let tx = receipt.transaction_hash;
+        let block = receipt.block_number;
         let deep = head.number.saturating_sub(block) >= self.config.confirmations;
         let cancels = flight.submission.signed.iter().any(|signed| signed.hash == tx && signed.cancels);
         let result = match &flight.certified {
-            Some(_) | None if cancels => TxResult::Cancelled,
+            _ if cancels => TxResult::Cancelled,
             Some(certified) if deep && receipt.status != 1 => {
                 TxResult::Reverted(self.revert_reason(certified, flight.submission.gas, receipt).await)
             }
@@ -343,7 +357,7 @@ impl Confirm {
     }
 
     /// Handles the end of a submission: settles its tasks, or tries its certificate again.
-    async fn over(
+    async fn finish_submission(
         &mut self,
         flight: &InFlight,
         ended: &Submission,
@@ -369,21 +383,21 @@ impl Confirm {
                     %tx, block = receipt.block_number, gas = receipt.gas_used, ended = outcomes.ends.len(),
                     not_handed_over = outcomes.notes.len(), "submission mined"
                 );
-                let starved = outcomes.starved;
-                let taken = !outcomes.nonces_taken.is_empty();
+                let lacked_gas = outcomes.lacked_gas;
+                let has_taken_nonces = !outcomes.nonces_taken.is_empty();
                 self.settle(id, &certified.batch, outcomes).await?;
                 // Another operation used the nonce, and its event says so. Facts that endpoints do not report now
                 // are requested again after the validity ends.
-                if taken
-                    && let Some(left) = self.ledger.part_of(certified)?
-                    && let Err(error) = self.settle_found(&left).await
+                if has_taken_nonces
+                    && let Some(unfinished) = self.ledger.part_of(certified)?
+                    && let Err(error) = self.settle_from_chain(&unfinished).await
                 {
                     tracing::debug!(%error, "cannot determine yet which operations used the nonces");
                 }
-                if starved {
-                    self.again(certified, ended.attempt);
+                if lacked_gas {
+                    self.retry_or_release(certified, ended.attempt);
                 } else {
-                    self.step_in(certified)?;
+                    self.release_and_resume_twins(certified)?;
                 }
             }
             Stage::Failed { reason } => {
@@ -393,18 +407,18 @@ impl Confirm {
                 }
                 tracing::warn!(nonce = ended.nonce, reason, "a submission reverted");
                 self.note(certified, reason).await?;
-                self.again(certified, ended.attempt);
+                self.retry_or_release(certified, ended.attempt);
             }
             Stage::Lost => {
                 count("lost");
-                self.again(certified, ended.attempt);
+                self.retry_or_release(certified, ended.attempt);
             }
             // Cancelled because its validity ended, or because the chain accepted none of its operations at that
             // moment.
             Stage::Expired if certified.batch.valid_until().saturating_mul(1000) > self.clock.now_ms() => {
-                self.again(certified, ended.attempt);
+                self.retry_or_release(certified, ended.attempt);
             }
-            Stage::Expired => self.step_in(certified)?,
+            Stage::Expired => self.release_and_resume_twins(certified)?,
             Stage::Prepared | Stage::Sent | Stage::Mined { .. } => {}
         }
         Ok(())
@@ -412,35 +426,35 @@ impl Confirm {
 
     /// Sends again everything that is in no block, all at once: an endpoint that is slow to accept one would
     /// otherwise delay the others and the rest of this stage.
-    async fn send_again(&mut self, head: Head) {
+    async fn rebroadcast(&mut self, head: Head) {
         let now = Instant::now();
-        let mut due = self.watched.due_again(Duration::from_millis(self.config.rebroadcast_ms), now);
+        let mut due = self.watched.due_for_rebroadcast(Duration::from_millis(self.config.rebroadcast_ms), now);
         // An empty slot shortens the validity without leaving a bundle out.
-        let times = BlockTimes { latest: head.timestamp, ..BlockTimes::of(&self.heads) };
+        let times = BlockTimes { latest: head.timestamp, ..BlockTimes::from_heads(&self.heads) };
         for flight in &due {
             if flight.valid_until().is_some_and(|until| times.remaining(until, self.clock.now_ms() / 1000) == 1)
-                && let Some(last) = flight.flight.submission.signed.last()
+                && let Some(last) = flight.in_flight.submission.signed.last()
                 && self.broadcast.block_of(last).is_some_and(|block| block > head.number)
             {
                 self.broadcast.reveal(last);
             }
         }
         // Builders keep an accepted bundle until its block.
-        due.retain(|Flight { flight: InFlight { submission, .. }, .. }| {
+        due.retain(|Flight { in_flight: InFlight { submission, .. }, .. }| {
             submission.stage == Stage::Prepared
                 || submission.signed.last().is_none_or(|last| self.broadcast.block_of(last).is_none())
         });
-        // One whose pin was replaced gets stuck, and is then cancelled.
-        let flights: Vec<&InFlight> = due.iter().map(|due| &due.flight).collect();
+        // A transaction whose pin was replaced is not sent again. It gets stuck, and is then cancelled.
+        let flights: Vec<&InFlight> = due.iter().map(|due| &due.in_flight).collect();
         let mut allowed = may_resend_each(&self.rpc, &flights).await.into_iter();
         due.retain(|_| allowed.next() == Some(true));
         if due.is_empty() {
             return;
         }
         // Each submission in flight has at least one signed transaction.
-        let last: Vec<&Signed> = due.iter().filter_map(|flight| flight.flight.submission.signed.last()).collect();
+        let last: Vec<&Signed> = due.iter().filter_map(|flight| flight.in_flight.submission.signed.last()).collect();
         let answers = self.broadcast.send(&last).await;
-        for (Flight { flight, broadcast_at, .. }, answer) in due.into_iter().zip(answers) {
+        for (Flight { in_flight: flight, broadcast_at, .. }, answer) in due.into_iter().zip(answers) {
             *broadcast_at = now;
             let Some(last) = flight.submission.signed.last() else { continue };
             if flight.span().in_scope(|| NodeReply::said(last, answer)) == NodeReply::Yes {
@@ -450,12 +464,12 @@ impl Confirm {
     }
 
     /// Orders a replacement for a stuck submission; `true` when the order was sent.
-    fn requests_replacement(&self, flight: &Flight, head: Head) -> bool {
+    fn replace_if_stuck(&self, flight: &Flight, head: Head) -> bool {
         // An endpoint that is behind does not show whether the transaction is mined.
         self.head_age(head) <= self.config.max_head_age_seconds
-            && flight.needs_replacement(head, BlockTimes::of(&self.heads).pause, self.clock.now_ms())
+            && flight.needs_replacement(head, BlockTimes::from_heads(&self.heads).pause, self.clock.now_ms())
             // Never waits: otherwise the two stages could wait for each other.
-            && self.submit.try_send(Order::Replace(flight.flight.clone()), Deadline::NONE).is_ok()
+            && self.submit.try_send(Order::Replace(flight.in_flight.clone()), Deadline::NONE).is_ok()
     }
 
     /// The head's age in seconds.
@@ -476,8 +490,9 @@ impl Confirm {
         if Instant::now() < self.watched.forget_at {
             return Ok(());
         }
-        self.watched.forget_at = Instant::now() + FORGET_EVERY;
-        let (slot, seconds) = (self.clock.current().unwrap_or_default(), self.clock.now_ms() / 1000);
+        self.watched.forget_at = Instant::now() + PRUNE_INTERVAL;
+        let slot = self.clock.current().unwrap_or_default();
+        let seconds = self.clock.now_ms() / 1000;
         if self.ledger.forget(slot, seconds).await? {
             self.watched.forget_at = Instant::now();
         }
@@ -485,21 +500,22 @@ impl Confirm {
     }
 
     async fn read_balance(&mut self) {
-        let is_idle = self.watched.lack == Some(Missing::Nothing) && self.ledger.open_batches() == 0;
-        let later = if is_idle { self.idle_pause().saturating_sub(BALANCE_EVERY) } else { Duration::ZERO };
-        if Instant::now() < self.watched.balance_at + later {
+        let is_idle = self.watched.missing == Some(Missing::Nothing) && self.ledger.open_batches() == 0;
+        let extra_pause = if is_idle { self.idle_pause().saturating_sub(BALANCE_INTERVAL) } else { Duration::ZERO };
+        if Instant::now() < self.watched.balance_at + extra_pause {
             return;
         }
-        self.watched.balance_at = Instant::now() + BALANCE_EVERY;
-        let asked = json!([self.account.address(), "latest"]);
-        if let Ok(balance) = self.rpc.ask_for::<U256>(Request::new("eth_getBalance", &asked)).await {
+        self.watched.balance_at = Instant::now() + BALANCE_INTERVAL;
+        let params = json!([self.account.address(), "latest"]);
+        // After a failed read, the last balance stands until the next one.
+        if let Ok(balance) = self.rpc.ask_for::<U256>(Request::new("eth_getBalance", &params)).await {
             self.report.balance(balance);
             let account = self.account.address();
-            let lack = Missing::of(account, balance, self.watched.is_operators, self.governance.sets());
+            let missing = Missing::find(account, balance, self.watched.is_operator_signer, self.governance.sets());
             // Logged when it changes, and once at the start.
-            let before = std::mem::replace(&mut self.watched.lack, lack);
-            match lack {
-                _ if lack == before => {}
+            let before = std::mem::replace(&mut self.watched.missing, missing);
+            match missing {
+                _ if missing == before => {}
                 Some(Missing::Funds) => tracing::error!(%account, "this account has no funds, so this node submits no \
                     certificates; votes do not need any. Send it some (an operator's is its delegated signer)"),
                 Some(Missing::Operator) => {

@@ -31,7 +31,7 @@ pub struct Outcomes {
     /// Open tasks whose nonce another operation has used.
     pub nonces_taken: BTreeSet<u16>,
     /// Some tasks only lacked gas, and may be submitted again.
-    pub starved: bool,
+    pub lacked_gas: bool,
 }
 
 /// Reads the logs that concern the batch.
@@ -77,7 +77,7 @@ pub fn read(batch: &Batch, domain: &SigningDomain, contracts: &ContractsConfig, 
             && let Ok(event) = DittoHook::OperationFailed::decode_log_data(&data)
             && let Some(index) = consents.get(&event.consent)
         {
-            outcomes.starved |= DittoHook::NotEnoughGas::abi_decode(&event.reason).is_ok();
+            outcomes.lacked_gas |= DittoHook::NotEnoughGas::abi_decode(&event.reason).is_ok();
             outcomes.notes.insert(*index, Note::Refused(call::handover_reason(&event.reason)));
             if call::has_code(&event.reason, call::NONCE_TAKEN) {
                 outcomes.nonces_taken.insert(*index);
@@ -180,9 +180,9 @@ mod tests {
         let ends: Vec<_> = outcomes.ends.iter().map(|(index, end)| (*index, end.label())).collect();
         assert_eq!(ends, [(0, "executed"), (1, "failed"), (2, "rejected")], "a log of another contract does not count");
         assert_eq!(outcomes.notes, BTreeMap::from([(3, Note::Refused("AA21 didn't pay prefund".into()))]));
-        assert!(!outcomes.starved);
+        assert!(!outcomes.lacked_gas);
         let again = read(&batch, &domain(), &contracts, &[log(contracts.hook, &failed(4, starving.abi_encode()))]);
-        assert!(again.starved && again.ends.is_empty());
+        assert!(again.lacked_gas && again.ends.is_empty());
 
         let taken = EntryPoint::FailedOp { opIndex: U256::ZERO, reason: "AA25 invalid account nonce".into() };
         let lookalike = alloy::sol_types::Revert::from(taken.reason.as_str());

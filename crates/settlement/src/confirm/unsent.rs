@@ -14,28 +14,32 @@ use crate::ledger::{LedgerError, Unfinished};
 use crate::submit::{Order, SubmitError};
 
 impl Confirm {
-    /// Submits the certificate again if that still makes sense; otherwise frees another batch with its operations.
-    pub(super) fn again(&mut self, certified: &Arc<Certified>, attempt: u32) {
+    /// Schedules the certificate's next attempt. After the last one, lets other certificates carry its operations.
+    pub(super) fn retry_or_release(&mut self, certified: &Arc<Certified>, attempt: u32) {
         if attempt < self.config.max_attempts {
             self.watched.waiting.at_once(certified.clone(), attempt + 1);
-        } else if let Err(error) = self.step_in(certified) {
+        } else if let Err(error) = self.release_and_resume_twins(certified) {
             tracing::error!(batch = %certified.id(), %error, "cannot search for another batch with these operations");
         }
     }
 
-    /// Frees the certificates that waited for this one, which failed or must wait: those with the same operations,
-    /// or with others for the same nonces.
-    pub(super) fn step_in(&mut self, failed: &Certified) -> Result<(), LedgerError> {
+    /// Releases the claims of a certificate that failed or must wait, and schedules the certificates that waited for
+    /// it: those with the same operations, or with others for the same nonces.
+    pub(super) fn release_and_resume_twins(&mut self, failed: &Certified) -> Result<(), LedgerError> {
         self.claims.release(failed.id());
-        let flying: HashSet<PartId> = self.watched.flights.iter().filter_map(|f| f.flight.batch()).collect();
+        let in_flight_ids: HashSet<PartId> =
+            self.watched.flights.iter().filter_map(|flight| flight.in_flight.batch()).collect();
         for id in self.ledger.twins(&failed.batch) {
             // The batch's other parts have other operations, and continue independently.
-            let goes = flying.contains(&id) || self.watched.waiting.contains(&id) || self.watched.ordered.contains(&id);
-            if goes || id.batch == failed.batch.id {
+            let is_under_way =
+                in_flight_ids.contains(&id) || self.watched.waiting.contains(&id) || self.watched.ordered.contains(&id);
+            if is_under_way || id.batch == failed.batch.id {
                 continue;
             }
             let Some(other) = self.ledger.batch(id)? else { continue };
-            if let (Some(certified), None) = (other.certified.filter(|other| other.approves()), other.submission)
+            if let Some(certified) = other.certified
+                && certified.approves()
+                && other.submission.is_none()
                 && self.claims.claim(&certified, self.clock.now_ms())
             {
                 tracing::info!(batch = %id, instead_of = %failed.id(), "submitting a certificate that waited for another one");
@@ -46,21 +50,21 @@ impl Confirm {
     }
 
     /// Submits the certificates whose wait is over.
-    pub(super) fn try_again(&mut self, head: Head) {
+    pub(super) fn submit_due(&mut self, head: Head) {
         let now_ms = self.clock.now_ms();
         for wait in self.watched.waiting.due(head, now_ms) {
             // Expired certificates are passed on, too: the submit stage reports that they are too late, which frees
             // others.
             if !wait.is_over(now_ms) && !self.claims.claim(&wait.certified, now_ms) {
-                self.watched.waiting.behind_others(wait, &self.config);
+                self.watched.waiting.postpone(wait, &self.config);
                 continue;
             }
-            self.order(wait.certified, wait.attempt);
+            self.send_to_submit(wait.certified, wait.attempt);
         }
     }
 
     /// Passes a certificate back to the submit stage, now or at the next poll.
-    pub(super) fn order(&mut self, certified: Arc<Certified>, attempt: u32) {
+    pub(super) fn send_to_submit(&mut self, certified: Arc<Certified>, attempt: u32) {
         if self.submit.try_send(Order::Submit { certified: certified.clone(), attempt }, Deadline::NONE).is_ok() {
             self.watched.ordered.insert(certified.id());
         } else {
@@ -92,22 +96,23 @@ impl Confirm {
             // A newer certificate for the same nonces has more time, and current fee limits.
             self.claims.release(id);
         }
-        let same = |own: &Arc<Certified>| own.signers == certified.signers && own.verdicts == certified.verdicts;
-        let own = |left: &Unfinished| left.certified.as_ref().is_some_and(same);
+        let is_same =
+            |stored: &Arc<Certified>| stored.signers == certified.signers && stored.verdicts == certified.verdicts;
+        let has_this_certificate = |unfinished: &Unfinished| unfinished.certified.as_ref().is_some_and(is_same);
         // All of its tasks have ended, or another certificate replaced it.
-        let Some(left) = self.ledger.part_of(&certified)?.filter(own) else { return Ok(()) };
+        let Some(unfinished) = self.ledger.part_of(&certified)?.filter(has_this_certificate) else { return Ok(()) };
         let done = cause.is_done();
         if done {
             tracing::debug!(batch = %id, %cause, "cannot submit a certificate");
             // The outcome counts when it is deep enough. Until then a reorganisation may remove it, and this
             // certificate is needed again.
-            let deep = head.saturating_add(self.config.confirmations).saturating_add(1);
-            self.watched.waiting.until_block(certified.clone(), attempt, deep);
+            let confirmed_at = head.saturating_add(self.config.confirmations).saturating_add(1);
+            self.watched.waiting.until_block(certified.clone(), attempt, confirmed_at);
         } else if cause.may_pass() {
             self.watched.waiting.schedule(certified.clone(), attempt, cause, &self.config, head);
         }
         let notes = encoded(notes(&certified, cause));
-        if notes.iter().any(|(index, note)| left.notes.get(index) != Some(note)) {
+        if notes.iter().any(|(index, note)| unfinished.notes.get(index) != Some(note)) {
             // Accounts without funds and revoked sessions are no fault of this node.
             if cause.reverts() && !matches!(cause, SubmitError::SettlesNothing(_)) {
                 count("dropped");
@@ -120,22 +125,22 @@ impl Confirm {
         }
         if matches!(cause, SubmitError::TooLate) {
             // Certificates that waited for it may be valid for longer.
-            self.step_in(&certified)?;
+            self.release_and_resume_twins(&certified)?;
         }
         if matches!(cause, SubmitError::NoQuorum(_)) {
             // On disk first: a certificate by other signers will replace it there.
-            if !left.powerless {
+            if !unfinished.powerless {
                 self.ledger.lost_power(&certified).await?;
             }
             self.vote_pool.reopen(&certified.batch, certified.part, &certified.verdicts, &self.governance);
         }
         // Usually another submitter was faster, and the operations are already on the chain.
         if done || cause.reverts() {
-            let settled = self.settle_found(&left).await;
+            let settled = self.settle_from_chain(&unfinished).await;
             // At every attempt, because others may have been certified and held back since. They are freed whether
             // or not the nodes report the outcome.
             if !done {
-                self.step_in(&certified)?;
+                self.release_and_resume_twins(&certified)?;
             }
             settled?;
         }
@@ -152,6 +157,7 @@ impl Confirm {
         Ok(states.iter().any(|(index, state)| approves(index) && !state.is_end()))
     }
 
+    /// Records why the chain refused the tasks that a certificate decides.
     pub(super) async fn note(&self, certified: &Certified, reason: &str) -> Result<(), LedgerError> {
         let notes = encoded(decided(certified).into_iter().map(|index| (index, Note::Refused(reason.to_owned()))));
         self.ledger.note(certified.id(), notes).await

@@ -28,7 +28,8 @@ impl Wait {
 
 #[derive(Clone, Copy, Debug)]
 enum Until {
-    Here(Instant),
+    /// Until this instant of the local clock.
+    Local(Instant),
     /// Until the chain's time reaches this second.
     Chain(u64),
     /// Until the chain has this block, and this instant has passed.
@@ -56,18 +57,18 @@ impl Waiting {
             // Nothing changes before the next block.
             SubmitError::SettlesNothing(_) => Until::Block(head.saturating_add(1), Instant::now() + later),
             SubmitError::ChainFull { head } => Until::Block(head.saturating_add(1), Instant::now()),
-            SubmitError::Small { wait_ms, .. } => Until::Here(Instant::now() + Duration::from_millis(*wait_ms)),
+            SubmitError::Small { wait_ms, .. } => Until::Local(Instant::now() + Duration::from_millis(*wait_ms)),
             SubmitError::Node(_) | SubmitError::Behind(_) | SubmitError::Nonce | SubmitError::Ledger(_) => {
-                Until::Here(Instant::now() + soon.min(later))
+                Until::Local(Instant::now() + soon.min(later))
             }
-            _ => Until::Here(Instant::now() + later),
+            _ => Until::Local(Instant::now() + later),
         };
         self.0.insert(certified.id(), Wait { certified, attempt, until });
     }
 
     /// Submits the certificate as soon as there is room.
     pub fn at_once(&mut self, certified: Arc<Certified>, attempt: u32) {
-        self.0.insert(certified.id(), Wait { certified, attempt, until: Until::Here(Instant::now()) });
+        self.0.insert(certified.id(), Wait { certified, attempt, until: Until::Local(Instant::now()) });
     }
 
     /// Checks the certificate again when the chain has this block.
@@ -85,9 +86,9 @@ impl Waiting {
         self.0.contains_key(id)
     }
 
-    /// Other certificates carry its operations: check it again later.
-    pub fn behind_others(&mut self, wait: Wait, config: &SubmissionConfig) {
-        let until = Until::Here(Instant::now() + Duration::from_millis(config.retry_ms));
+    /// Postpones a certificate whose operations other certificates have claimed.
+    pub fn postpone(&mut self, wait: Wait, config: &SubmissionConfig) {
+        let until = Until::Local(Instant::now() + Duration::from_millis(config.retry_ms));
         self.0.insert(wait.certified.id(), Wait { until, ..wait });
     }
 
@@ -97,7 +98,7 @@ impl Waiting {
         let now = Instant::now();
         let due = self.0.extract_if(|_, wait| match wait.until {
             _ if wait.is_over(now_ms) => true,
-            Until::Here(at) => at <= now,
+            Until::Local(at) => at <= now,
             Until::Chain(second) => second <= head.timestamp,
             Until::Block(number, at) => number <= head.number && at <= now,
         });

@@ -33,16 +33,20 @@ pub struct Watched {
     pub(super) mined: AtHead<U64>,
     /// When to ask them again without a new head.
     pub(super) ask_at: Instant,
+    /// The time of the next tick.
     pub(super) poll_at: Instant,
+    /// When to read the balance.
     pub(super) balance_at: Instant,
-    pub(super) heal_at: Instant,
+    /// When to search for nonce gaps.
+    pub(super) gap_check_at: Instant,
     /// When to check the age of the head.
-    pub(super) age_at: Instant,
+    pub(super) head_check_at: Instant,
+    /// When to prune the ledger.
     pub(super) forget_at: Instant,
     /// Whether the account is an operator's signer, which submits only for a member of the operator set.
-    pub(super) is_operators: bool,
+    pub(super) is_operator_signer: bool,
     /// The account's problem at the last poll; `None` until it is known.
-    pub(super) lack: Option<Missing>,
+    pub(super) missing: Option<Missing>,
 }
 
 impl Default for Watched {
@@ -59,16 +63,16 @@ impl Default for Watched {
             ask_at: now,
             poll_at: now,
             balance_at: now,
-            heal_at: now,
-            age_at: now,
+            gap_check_at: now,
+            head_check_at: now,
             forget_at: now,
-            is_operators: false,
-            lack: None,
+            is_operator_signer: false,
+            missing: None,
         }
     }
 }
 
-/// The prerequisite that an account is missing to submit certificates.
+/// What an account lacks to submit certificates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Missing {
     Nothing,
@@ -79,11 +83,11 @@ pub(super) enum Missing {
 
 impl Missing {
     /// `None` while it cannot be determined.
-    pub fn of(account: Address, balance: U256, is_operators: bool, sets: &AcceptedSets) -> Option<Self> {
+    pub fn find(account: Address, balance: U256, is_operator_signer: bool, sets: &AcceptedSets) -> Option<Self> {
         if !balance.is_zero() {
             return Some(Self::Nothing);
         }
-        if !is_operators {
+        if !is_operator_signer {
             return Some(Self::Funds);
         }
         let accepted = sets.get();
@@ -94,8 +98,10 @@ impl Missing {
 
 /// A submission in flight, and when it needs attention.
 pub(super) struct Flight {
-    pub flight: InFlight,
+    pub in_flight: InFlight,
+    /// When it was last broadcast.
     pub broadcast_at: Instant,
+    /// From when it counts as stuck.
     pub replace_at: Instant,
     pub sent: SentAt,
     pub tracker: Tracker,
@@ -108,19 +114,33 @@ impl Flight {
         let rebroadcast = Duration::from_millis(config.rebroadcast_ms);
         // Transactions that no node has yet are sent at the next poll. So are those signed long ago: a transaction
         // that cannot be replaced returns here repeatedly, perhaps before it is due.
-        let last = flight.submission.signed.last().filter(|_| flight.submission.stage != Stage::Prepared);
-        let age = last.map_or(rebroadcast, |last| Duration::from_millis(now_ms.saturating_sub(last.at_ms)));
+        let age = match flight.submission.signed.last() {
+            Some(last) if flight.submission.stage != Stage::Prepared => {
+                Duration::from_millis(now_ms.saturating_sub(last.at_ms))
+            }
+            _ => rebroadcast,
+        };
         let broadcast_at = now.checked_sub(age.min(rebroadcast)).unwrap_or(now);
         let replace_at = now + Duration::from_millis(config.stuck_ms);
-        Self { flight, broadcast_at, replace_at, sent: SentAt { block: head, ms: now_ms }, tracker: Tracker::default() }
+        Self {
+            in_flight: flight,
+            broadcast_at,
+            replace_at,
+            sent: SentAt { block: head, ms: now_ms },
+            tracker: Tracker::default(),
+        }
     }
 
     /// Whether a block has left the transaction out, and it has waited `stuck_ms` or half of its remaining validity, or
     /// offers less than the base fee. An expired one waits only for its last valid block: the next would revert it.
     pub fn needs_replacement(&self, head: Head, pause: u64, now_ms: u64) -> bool {
-        let InFlight { certified, submission } = &self.flight;
+        let InFlight { certified, submission } = &self.in_flight;
         let is_cancelled = submission.signed.last().is_none_or(|last| last.cancels);
-        let until = certified.as_ref().filter(|_| !is_cancelled).map_or(u64::MAX, |c| c.batch.valid_until());
+        let until = match certified {
+            Some(certified) if !is_cancelled => certified.batch.valid_until(),
+            // Cancellations and gap fillers never expire.
+            _ => u64::MAX,
+        };
         let expiry_ms = until.saturating_mul(1000);
         let has_waited = Instant::now() >= self.replace_at;
         let is_left_out = self.sent.is_left_out(head.number, head.timestamp);
@@ -140,13 +160,14 @@ impl Flight {
 
     /// The end of its batch's validity, in Unix seconds.
     pub fn valid_until(&self) -> Option<u64> {
-        self.flight.certified.as_ref().map(|certified| certified.batch.valid_until())
+        self.in_flight.certified.as_ref().map(|certified| certified.batch.valid_until())
     }
 
     /// Its block was reorganised away. The same transaction is sent again at this poll, and gets the full time
     /// before it is replaced.
     pub fn reorganised(&mut self, config: &SubmissionConfig, head: u64, now_ms: u64) {
-        (self.sent, self.tracker) = (SentAt { block: head, ms: now_ms }, Tracker::default());
+        self.sent = SentAt { block: head, ms: now_ms };
+        self.tracker = Tracker::default();
         let now = Instant::now();
         self.broadcast_at = now.checked_sub(Duration::from_millis(config.rebroadcast_ms)).unwrap_or(now);
         self.replace_at = now + Duration::from_millis(config.stuck_ms);
@@ -155,28 +176,31 @@ impl Flight {
 
 impl Watched {
     /// Creates the state for an operator's signer, or for an account that only submits.
-    pub(crate) fn by(is_operators: bool) -> Self {
-        Self { is_operators, ..Self::default() }
+    pub(crate) fn new(is_operator_signer: bool) -> Self {
+        Self { is_operator_signer, ..Self::default() }
     }
 
     /// Removes an unmined submission whose nonce another one has taken over with a higher fee.
     pub(super) fn take_outbid(&mut self, nonce: u64) -> Option<InFlight> {
-        let submissions = self.flights.iter().map(|flight| &flight.flight.submission).enumerate();
+        let submissions = self.flights.iter().map(|flight| &flight.in_flight.submission).enumerate();
         let rivals: Vec<_> = submissions.filter(|(_, submission)| submission.nonce == nonce).collect();
         let (index, lowest) = rivals.iter().min_by_key(|(_, rival)| rival.signed.last().map(|last| last.max_fee))?;
-        let index = (rivals.len() > 1 && !matches!(lowest.stage, Stage::Mined { .. })).then_some(*index)?;
-        Some(self.flights.remove(index).flight)
+        if rivals.len() == 1 || matches!(lowest.stage, Stage::Mined { .. }) {
+            return None;
+        }
+        let index = *index;
+        Some(self.flights.remove(index).in_flight)
     }
 
     /// The unmined transactions that were last sent at least this long ago, the lowest nonce first: a node may have
     /// refused a transaction that arrived before its predecessor.
-    pub(super) fn due_again(&mut self, after: Duration, now: Instant) -> Vec<&mut Flight> {
+    pub(super) fn due_for_rebroadcast(&mut self, after: Duration, now: Instant) -> Vec<&mut Flight> {
         let open = self.flights.iter_mut().filter(|flight| {
-            matches!(flight.flight.submission.stage, Stage::Prepared | Stage::Sent)
+            matches!(flight.in_flight.submission.stage, Stage::Prepared | Stage::Sent)
                 && now.saturating_duration_since(flight.broadcast_at) >= after
         });
         let mut due: Vec<&mut Flight> = open.collect();
-        due.sort_by_key(|flight| flight.flight.submission.nonce);
+        due.sort_by_key(|flight| flight.in_flight.submission.nonce);
         due
     }
 }
@@ -189,24 +213,25 @@ impl OutcomeBackoff {
     /// The overdue parts to check now, new ones first. Parts that are no longer overdue have ended, and are
     /// removed.
     pub fn due(&mut self, overdue: Vec<PartId>, now: Instant) -> Vec<PartId> {
-        let mut before = std::mem::take(&mut self.0);
-        let (mut due, mut once_more) = (Vec::new(), Vec::new());
+        let mut previous = std::mem::take(&mut self.0);
+        let mut due = Vec::new();
+        let mut retries = Vec::new();
         for id in overdue {
-            let Some((again_at, pause)) = before.remove(&id) else {
+            let Some((retry_at, pause)) = previous.remove(&id) else {
                 due.push(id);
                 continue;
             };
-            self.0.insert(id, (again_at, pause));
-            if again_at <= now {
-                once_more.push(id);
+            self.0.insert(id, (retry_at, pause));
+            if retry_at <= now {
+                retries.push(id);
             }
         }
-        due.append(&mut once_more);
+        due.append(&mut retries);
         due
     }
 
     /// Records a failed attempt; returns the pause before the next one.
-    pub fn again(&mut self, id: PartId, now: Instant) -> Duration {
+    pub fn record_failure(&mut self, id: PartId, now: Instant) -> Duration {
         let pause = self.0.get(&id).map_or(INITIAL_BACKOFF, |(_, pause)| pause.saturating_mul(2).min(MAX_BACKOFF));
         self.0.insert(id, (now + pause, pause));
         pause
@@ -226,7 +251,8 @@ mod tests {
     fn missing_funds_are_reported_only_where_funds_would_help() {
         let (sets, set) = (AcceptedSets::new(), operator_set(&[1; 2]));
         let (registered, wrong) = (set.members[0].signer, Address::repeat_byte(0xee));
-        let lack = |account, wei, is_operators| Missing::of(account, U256::from(wei), is_operators, &sets);
+        let lack =
+            |account, wei, is_operator_signer| Missing::find(account, U256::from(wei), is_operator_signer, &sets);
         assert_eq!(lack(wrong, 0, true), None, "no set is known yet");
         sets.replace(vec![set]);
         assert_eq!(lack(wrong, 0, true), Some(Missing::Operator));
@@ -248,7 +274,7 @@ mod tests {
             let flight = Flight::new(flight, &config, 0, 100_000);
             let now = flight.replace_at - Duration::from_millis(config.stuck_ms);
             watched.flights.push(flight);
-            !watched.due_again(rebroadcast, now).is_empty()
+            !watched.due_for_rebroadcast(rebroadcast, now).is_empty()
         };
         assert!(is_due(Stage::Prepared, 100_000), "no node has the transaction");
         assert!(!is_due(Stage::Sent, 100_000));
@@ -261,13 +287,13 @@ mod tests {
         let flight = InFlight { certified: None, submission: Submission::prepared(7, 21_000, 1) };
         let mut flight = Flight::new(flight, &config, 0, 0);
         let now = Instant::now();
-        flight.flight.submission.stage = Stage::Sent;
+        flight.in_flight.submission.stage = Stage::Sent;
         (flight.broadcast_at, flight.replace_at) = (now, now);
         flight.reorganised(&config, 0, 0);
         assert!(flight.replace_at > now);
         let mut watched = Watched::default();
         watched.flights.push(flight);
-        assert_eq!(watched.due_again(Duration::from_millis(config.rebroadcast_ms), Instant::now()).len(), 1);
+        assert_eq!(watched.due_for_rebroadcast(Duration::from_millis(config.rebroadcast_ms), Instant::now()).len(), 1);
     }
 
     #[test]
@@ -286,8 +312,8 @@ mod tests {
             let flight = InFlight { certified: None, submission };
             watched.flights.push(Flight { broadcast_at, ..Flight::new(flight, &SubmissionConfig::default(), 0, 0) });
         }
-        let due = watched.due_again(Duration::from_secs(1), later);
-        let nonces: Vec<u64> = due.iter().map(|flight| flight.flight.submission.nonce).collect();
+        let due = watched.due_for_rebroadcast(Duration::from_secs(1), later);
+        let nonces: Vec<u64> = due.iter().map(|flight| flight.in_flight.submission.nonce).collect();
         assert_eq!(nonces, [5, 6, 7]);
     }
 
@@ -298,13 +324,13 @@ mod tests {
         assert_eq!(backoff.due(vec![old, new], now), [old, new]);
         for seconds in [1, 2, 4, 8, 16, 32, 64, 64] {
             let pause = Duration::from_secs(seconds);
-            assert_eq!(backoff.again(old, now), pause);
+            assert_eq!(backoff.record_failure(old, now), pause);
             assert_eq!(backoff.due(vec![old, new], now), [new], "the old batch is not asked for so soon");
             now += pause;
             assert_eq!(backoff.due(vec![old, new], now), [new, old]);
         }
         assert_eq!(backoff.due(vec![new], now), [new]);
-        assert_eq!(backoff.again(old, now), INITIAL_BACKOFF, "the batch had ended, so its pauses start again");
+        assert_eq!(backoff.record_failure(old, now), INITIAL_BACKOFF, "the batch had ended, so its pauses start again");
     }
 
     /// Whether a transaction needs a replacement five blocks after it was sent. The times are seconds after its expiry.

@@ -50,9 +50,18 @@ impl Evidence {
     pub fn of_votes(domain: &SigningDomain, member: &Member, contradiction: &Contradiction, seen_ms: u64) -> Self {
         let header = &contradiction.first.batch.proposed.proposal;
         let key = Bytes::copy_from_slice(&member.key.to_bytes());
-        let (first, second) = (signed_vote(domain, &contradiction.first), signed_vote(domain, &contradiction.second));
+        let first = signed_vote(domain, &contradiction.first);
+        let second = signed_vote(domain, &contradiction.second);
         let fault = Fault::Votes { key, first, second };
-        Self::new(domain, (header.slot, header.setId), member.controller, seen_ms, fault)
+        Self {
+            chain_id: domain.chain_id,
+            attestation_center: domain.attestation_center,
+            slot: header.slot,
+            set_id: header.setId,
+            operator: member.controller,
+            seen_ms,
+            fault,
+        }
     }
 
     /// Creates the record of two proposals by a performer.
@@ -64,17 +73,20 @@ impl Evidence {
         second: impl Into<SignedProposal>,
         seen_ms: u64,
     ) -> Self {
-        let (first, second) = (first.into(), second.into());
-        let (at, performer) = ((first.proposal.slot, first.proposal.set_id), first.proposal.performer);
+        let first = first.into();
+        let second = second.into();
+        let performer = first.proposal.performer;
         let member = set.members.iter().find(|member| member.signer == performer);
         let operator = member.map_or(performer, |member| member.controller);
-        Self::new(domain, at, operator, seen_ms, Fault::Proposals { first, second })
-    }
-
-    fn new(domain: &SigningDomain, at: (Slot, u32), operator: Address, seen_ms: u64, fault: Fault) -> Self {
-        let (slot, set_id) = at;
-        let (chain_id, attestation_center) = (domain.chain_id, domain.attestation_center);
-        Self { chain_id, attestation_center, slot, set_id, operator, seen_ms, fault }
+        Self {
+            chain_id: domain.chain_id,
+            attestation_center: domain.attestation_center,
+            slot: first.proposal.slot,
+            set_id: first.proposal.set_id,
+            operator,
+            seen_ms,
+            fault: Fault::Proposals { first, second },
+        }
     }
 
     /// Verifies the proof, from the record alone.

@@ -51,20 +51,21 @@ pub fn export(
     fs::create_dir_all(directory).map_err(failed)?;
     let mut result = Exported::default();
     for RecordFile { name, record, proven } in files {
-        match record.ok().filter(|_| proven.is_ok()) {
-            None => result.invalid.push(name),
-            Some(record) if record.kind() == Kind::OppositeVotes => result.harmless += 1,
-            Some(record) if now < expiry(&record, network).saturating_add(CLOCK_MARGIN_SECONDS) => {
-                result.unexpired += 1
-            }
-            Some(record) => {
-                let path = directory.join(file_name(&record));
-                // An operator and its standby may have the same proof.
-                if !result.exported.contains(&path) {
-                    let text = serde_json::to_vec_pretty(&record).map_err(|error| failed(error.into()))?;
-                    fs::write(&path, text).map_err(failed)?;
-                    result.exported.push(path);
-                }
+        let (Ok(record), Ok(())) = (record, proven) else {
+            result.invalid.push(name);
+            continue;
+        };
+        if record.kind() == Kind::OppositeVotes {
+            result.harmless += 1;
+        } else if now < expiry(&record, network).saturating_add(CLOCK_MARGIN_SECONDS) {
+            result.unexpired += 1;
+        } else {
+            let path = directory.join(file_name(&record));
+            // An operator and its standby may have the same proof.
+            if !result.exported.contains(&path) {
+                let text = serde_json::to_vec_pretty(&record).map_err(|error| failed(error.into()))?;
+                fs::write(&path, text).map_err(failed)?;
+                result.exported.push(path);
             }
         }
     }
@@ -89,6 +90,9 @@ impl fmt::Display for Exported {
         if self.harmless > 0 {
             write!(f, "\nleft out because they convict nobody: {}", self.harmless)?;
         }
-        self.invalid.iter().try_for_each(|name| write!(f, "\nleft out because it holds no valid proof: {name}"))
+        for name in &self.invalid {
+            write!(f, "\nleft out because it holds no valid proof: {name}")?;
+        }
+        Ok(())
     }
 }

@@ -131,7 +131,7 @@ impl Record {
                 is_one_proposal && !quorum.vote.rejected.is_empty()
             }
         };
-        is_fault.then_some(()).ok_or(Unproven::NoConflict)
+        if is_fault { Ok(()) } else { Err(Unproven::NoConflict) }
     }
 
     /// The last second at which one of its approved operations is valid; 0 without any.

@@ -28,7 +28,7 @@ pub(super) struct Entry {
 }
 
 impl Entry {
-    pub fn of(record: &Record, bytes: u64) -> Self {
+    pub fn new(record: &Record, bytes: u64) -> Self {
         Self { operator: record.operator, kind: record.kind(), seen_ms: record.seen_ms, bytes }
     }
 }
@@ -75,10 +75,10 @@ impl Index {
             return Some(replaced);
         }
         let is_expired = |entry: &Entry| entry.kind == new.kind && age_ms(entry) > PROOF_LIFETIME * 1_000;
-        let mut spare: Vec<_> = self.entries.iter().filter(|(name, _)| !replaced.contains(name)).collect();
-        spare.retain(|(_, entry)| entry.kind < new.kind || is_expired(entry));
-        spare.sort_by_key(|(_, entry)| (entry.kind, entry.seen_ms));
-        for (name, entry) in spare {
+        let mut evictable: Vec<_> = self.entries.iter().filter(|(name, _)| !replaced.contains(name)).collect();
+        evictable.retain(|(_, entry)| entry.kind < new.kind || is_expired(entry));
+        evictable.sort_by_key(|(_, entry)| (entry.kind, entry.seen_ms));
+        for (name, entry) in evictable {
             bytes -= entry.bytes;
             replaced.push(name.clone());
             if bytes <= config.max_bytes {

@@ -97,7 +97,7 @@ impl SignedVote {
     pub(super) fn verify(&self, domain: &SigningDomain, key: &[u8]) -> Result<(), Unproven> {
         let key = PublicKey::from_bytes(key).map_err(|_cause| Unproven::Malformed)?;
         let signature = self.point().ok_or(Unproven::Malformed)?;
-        signature.verify(&key, &self.digest(domain).0, Purpose::Vote).then_some(()).ok_or(Unproven::Signature)
+        if signature.verify(&key, &self.digest(domain).0, Purpose::Vote) { Ok(()) } else { Err(Unproven::Signature) }
     }
 
     /// The signature; `None` if it is no point of the curve.
@@ -108,7 +108,8 @@ impl SignedVote {
     /// The indices in both votes of two approved operations for one occurrence.
     pub(crate) fn double_approval(&self, other: &Self) -> Option<(usize, usize)> {
         self.approved.iter().enumerate().find_map(|(index, own)| {
-            let is_rival = |its: &Consent| its.occurrence() == own.occurrence() && its.user_op_hash != own.user_op_hash;
+            let is_rival =
+                |theirs: &Consent| theirs.occurrence() == own.occurrence() && theirs.user_op_hash != own.user_op_hash;
             Some((index, other.approved.iter().position(is_rival)?))
         })
     }
@@ -116,12 +117,12 @@ impl SignedVote {
     /// The indices in both votes of an operation that one approves and the other rejects. As in the contracts, the
     /// rejections count after all approvals.
     pub(crate) fn opposite_verdicts(&self, other: &Self) -> Option<(usize, usize)> {
-        self.rejected_by(other).or_else(|| other.rejected_by(self).map(|(its, own)| (own, its)))
+        self.rejected_by(other).or_else(|| other.rejected_by(self).map(|(theirs, own)| (own, theirs)))
     }
 
     fn rejected_by(&self, other: &Self) -> Option<(usize, usize)> {
         self.approved.iter().enumerate().find_map(|(index, own)| {
-            let position = other.rejected.iter().position(|its| its.user_op_hash == own.user_op_hash)?;
+            let position = other.rejected.iter().position(|theirs| theirs.user_op_hash == own.user_op_hash)?;
             Some((index, other.approved.len() + position))
         })
     }
@@ -147,9 +148,11 @@ impl SignedVote {
     }
 }
 
-pub(crate) fn signed_vote(domain: &SigningDomain, stated: &SignedStatement) -> SignedVote {
-    let (mut approved, mut rejected) = (Vec::new(), Vec::new());
-    for ((task, hash), verdict) in stated.batch.proposed.tasks.iter().zip(&stated.batch.hashes).zip(&stated.verdicts.0)
+pub(crate) fn signed_vote(domain: &SigningDomain, statement: &SignedStatement) -> SignedVote {
+    let mut approved = Vec::new();
+    let mut rejected = Vec::new();
+    for ((task, hash), verdict) in
+        statement.batch.proposed.tasks.iter().zip(&statement.batch.hashes).zip(&statement.verdicts.0)
     {
         match verdict {
             Verdict::Approve => {
@@ -169,8 +172,8 @@ pub(crate) fn signed_vote(domain: &SigningDomain, stated: &SignedStatement) -> S
             Verdict::Abstain => {}
         }
     }
-    let signature = Bytes::copy_from_slice(&stated.signature);
-    SignedVote { proposal: Header::from(&stated.batch.proposed.proposal), approved, rejected, signature }
+    let signature = Bytes::copy_from_slice(&statement.signature);
+    SignedVote { proposal: Header::from(&statement.batch.proposed.proposal), approved, rejected, signature }
 }
 
 impl SignedProposal {
@@ -178,7 +181,7 @@ impl SignedProposal {
     pub(super) fn verify(&self, domain: &SigningDomain) -> Result<(), Unproven> {
         let signature: &[u8; 65] = self.signature.as_ref().try_into().map_err(|_| Unproven::Malformed)?;
         let signer = recover(signature, domain.proposal_digest(&self.proposal.signed()));
-        (signer == Some(self.proposal.performer)).then_some(()).ok_or(Unproven::Signature)
+        if signer == Some(self.proposal.performer) { Ok(()) } else { Err(Unproven::Signature) }
     }
 }
 

@@ -90,7 +90,7 @@ impl Store {
             } else if name.ends_with(".json") {
                 let bytes = entry.metadata().map_err(failed)?.len();
                 match parse(&entry.path()) {
-                    Ok(record) => index.add(name, Entry::of(&record, bytes)),
+                    Ok(record) => index.add(name, Entry::new(&record, bytes)),
                     Err(_) => index.add_unreadable(bytes),
                 }
             }
@@ -128,7 +128,7 @@ impl Store {
             return Ok(StoreOutcome::Known);
         }
         let bytes = serde_json::to_vec_pretty(record)?;
-        let entry = Entry::of(record, bytes.len() as u64);
+        let entry = Entry::new(record, bytes.len() as u64);
         let Some(replaced) = index.make_room(&entry, config) else { return Ok(StoreOutcome::Full) };
         let draft = directory.join(format!(".{name}"));
         write_atomically(&draft, 0o666, &bytes, |draft| fs::rename(draft, directory.join(&name)))?;

@@ -35,6 +35,7 @@ pub(super) async fn examine(
     if route.builders.is_empty() {
         return;
     }
+    // An endpoint that does not name its client, for whatever reason, counts as a development node.
     let client = rpc.ask_for::<String>(Request::new("web3_clientVersion", &json!([]))).await.ok();
     let urls = route.builders.into_iter().map(RpcUrl::from);
     let (probed, skipped): (Vec<_>, Vec<_>) = urls.partition(|url| may_contact(client.as_deref(), url.expose()));
@@ -56,6 +57,8 @@ pub(super) async fn examine(
     }
 }
 
+/// The announced route, from the first endpoint that returns the announcement. The errors are not shown, because they
+/// name command-line flags instead of this node's configuration.
 async fn announced(network: &NetworkConfig, chain: &ChainConfig) -> Option<Route> {
     for node in &chain.rpc {
         if let Ok(announcement) = Announcement::read(node, chain.contracts?.attestation_center).await {

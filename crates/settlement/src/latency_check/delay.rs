@@ -14,11 +14,11 @@ use crate::block_space::BlockSpace;
 /// Two at the operator, and two at the submitter.
 const ROUND_TRIPS: f64 = 4.0;
 /// The longest wait for a new block. It covers a block of every rollup; Ethereum's would make `doctor` slow.
-const WATCH: Duration = Duration::from_secs(2);
+const MAX_WAIT: Duration = Duration::from_secs(2);
 /// The pause between two requests, which limits the precision.
-const POLL: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The seconds that an endpoint may add without a warning, however short slots are. A nearby provider adds half of it.
-const TOLERATED: f64 = 2.0;
+const TOLERATED_SECONDS: f64 = 2.0;
 
 /// All times are in seconds.
 pub(super) struct Measured {
@@ -30,25 +30,25 @@ pub(super) struct Measured {
     pub block_time: f64,
 }
 
-pub(super) async fn measure(rpc: &Rpc, known: &Head) -> Result<Measured, RpcError> {
+pub(super) async fn measure(rpc: &Rpc, known_head: &Head) -> Result<Measured, RpcError> {
     // This also opens the connection, which must not count as a round trip.
-    let space = BlockSpace::read(rpc, BlockNumHash::new(known.number, known.hash)).await?;
+    let space = BlockSpace::read(rpc, BlockNumHash::new(known_head.number, known_head.hash)).await?;
     let block_time = space.blocks_in(Duration::from_secs(1)).recip();
     let mut measured = Measured { round_trip: f64::MAX, lateness: f64::MAX, saw_arrival: false, block_time };
     let began = Instant::now();
     let mut first = None;
     loop {
-        let asked = Instant::now();
+        let requested_at = Instant::now();
         let head = read_head(rpc, Request::latest_block()).await?;
         let age = SystemClock.now_ms().saturating_sub(head.timestamp.saturating_mul(1000));
-        measured.round_trip = measured.round_trip.min(asked.elapsed().as_secs_f64());
+        measured.round_trip = measured.round_trip.min(requested_at.elapsed().as_secs_f64());
         measured.lateness = measured.lateness.min(Duration::from_millis(age).as_secs_f64());
         measured.saw_arrival = head.timestamp > *first.get_or_insert(head.timestamp);
-        let is_block_due = measured.lateness + WATCH.as_secs_f64() >= block_time;
-        if measured.saw_arrival || !is_block_due || began.elapsed() >= WATCH {
+        let is_block_due = measured.lateness + MAX_WAIT.as_secs_f64() >= block_time;
+        if measured.saw_arrival || !is_block_due || began.elapsed() >= MAX_WAIT {
             return Ok(measured);
         }
-        tokio::time::sleep(POLL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -65,7 +65,7 @@ impl Measured {
         let slot = slot_seconds as f64;
         let requests = ROUND_TRIPS * round_trip;
         let added = if saw_arrival { lateness + requests } else { requests };
-        if added > slot.max(TOLERATED) {
+        if added > slot.max(TOLERATED_SECONDS) {
             let fix = "This delays runs by more than a slot. Use a nearer endpoint, preferably your own node.";
             findings.warn(SECTION, "endpoint", detail, fix);
         } else {

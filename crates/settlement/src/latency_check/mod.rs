@@ -28,13 +28,15 @@ pub async fn examine(
 ) {
     let Some(chain) = chains.get(&network.target_chain) else { return };
     let Ok(rpc) = Rpc::new(network.target_chain, chain) else { return };
-    let mut of_builders = Findings::default();
+    let mut builder_findings = Findings::default();
     let (measured, is_subscribed, ()) = tokio::join!(
         delay::measure(&rpc, head),
         subscription::examine(findings, network.target_chain, chain),
-        builders::examine(&mut of_builders, &rpc, network, chain, submission, head),
+        builders::examine(&mut builder_findings, &rpc, network, chain, submission, head),
     );
-    of_builders.list().into_iter().for_each(|finding| findings.take(finding));
+    for finding in builder_findings.list() {
+        findings.take(finding);
+    }
     let lag = network.pin_times(network.target_chain, chain.pin_lag_seconds).announced_lag(u64::MAX);
     match measured {
         Ok(measured) => {

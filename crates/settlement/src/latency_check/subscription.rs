@@ -16,7 +16,7 @@ use super::SECTION;
 
 const WHAT: &str = "subscription";
 /// Enough to connect and subscribe at an endpoint that is 500 ms away.
-const PATIENCE: Duration = Duration::from_secs(4);
+const TIMEOUT: Duration = Duration::from_secs(4);
 /// RFC 6455 wants any 16 bytes in base64.
 const HANDSHAKE_KEY: &str = "ZGl0dG8gbmV3IGhlYWRzIQ==";
 
@@ -48,7 +48,7 @@ pub(super) async fn examine(findings: &mut Findings, id: u64, chain: &ChainConfi
     }
     let tries = urls.iter().map(|url| {
         Box::pin(async move {
-            let result = tokio::time::timeout(PATIENCE, subscribe(url)).await.unwrap_or(Err(Failure::Silent));
+            let result = tokio::time::timeout(TIMEOUT, subscribe(url)).await.unwrap_or(Err(Failure::Silent));
             result.map(|()| url).map_err(|cause| (url, cause))
         })
     });
@@ -71,7 +71,7 @@ pub(super) async fn examine(findings: &mut Findings, id: u64, chain: &ChainConfi
 async fn subscribe(url: &RpcUrl) -> Result<(), Failure> {
     let url = url.expose();
     let url = url.strip_prefix("ws").map_or_else(|| url.to_owned(), |rest| format!("http{rest}"));
-    let builder = http::builder(PATIENCE).http1_only();
+    let builder = http::builder(TIMEOUT).http1_only();
     let client = if url.starts_with("http:") { builder.tls_certs_only([]) } else { builder }.build()?;
     let request = client.get(url).header(header::CONNECTION, "upgrade").header(header::UPGRADE, "websocket");
     let request = request.header(header::SEC_WEBSOCKET_VERSION, "13").header(header::SEC_WEBSOCKET_KEY, HANDSHAKE_KEY);

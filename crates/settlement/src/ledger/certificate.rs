@@ -29,11 +29,14 @@ pub enum Recorded {
     Repeated,
 }
 
-/// The changed tasks, each with its former part, and those that now have their first certificate.
-struct Seated {
+/// What a new certificate changed among its batch's tasks.
+struct Assignment {
+    /// The changed tasks, each with its former part.
     tasks: Vec<(u16, TaskRecord)>,
+    /// The tasks that now have their first certificate.
     decided: Vec<TaskTransition>,
-    renewed: bool,
+    /// Whether it took over a task that had been certified before.
+    is_replacement: bool,
 }
 
 impl Ledger {
@@ -45,17 +48,22 @@ impl Ledger {
     /// # Errors
     /// When it is not on the disk.
     pub async fn certify(&self, certified: &Certified) -> Result<Recorded, LedgerError> {
-        let (id, certificate) = (certified.id(), record(certified));
-        let change = move |tx: &WriteTransaction| seat(tx, id, &certificate);
-        let Some(seated) = self.writer.write(change).await? else { return Ok(Recorded::Repeated) };
+        let id = certified.id();
+        let certificate = to_record(certified);
+        let change = move |tx: &WriteTransaction| store_and_assign_tasks(tx, id, &certificate);
+        let Some(assignment) = self.writer.write(change).await? else { return Ok(Recorded::Repeated) };
         let mut index = self.index();
-        for (before, task) in seated.tasks.iter().filter(|(before, task)| *before != task.part) {
+        for (before, task) in assignment.tasks.iter().filter(|(before, task)| *before != task.part) {
             let part = |part: u16| PartId { part, ..id };
             let Some(nonce) = certified.batch.nonces().nth(usize::from(task.place)) else { continue };
             index.remove(part(*before), task.place);
             index.add(part(task.part), certified.batch.valid_until(), task.place, nonce);
         }
-        Ok(if seated.renewed { Recorded::Anew(seated.decided) } else { Recorded::First(seated.decided) })
+        Ok(if assignment.is_replacement {
+            Recorded::Anew(assignment.decided)
+        } else {
+            Recorded::First(assignment.decided)
+        })
     }
 
     /// Records that the chain refused this certificate because its signers lost power: others may replace it,
@@ -64,10 +72,11 @@ impl Ledger {
     /// # Errors
     /// When the change is not on the disk.
     pub async fn lost_power(&self, certified: &Certified) -> Result<(), LedgerError> {
-        let (id, certificate) = (certified.id(), record(certified));
+        let id = certified.id();
+        let certificate = to_record(certified);
         let change = move |tx: &WriteTransaction| match batch_record(tx, id)? {
-            Some(line) if line.certificate.as_ref() == Some(&certificate) => {
-                put_batch(tx, id, &BatchRecord { powerless: true, ..line })
+            Some(record) if record.certificate.as_ref() == Some(&certificate) => {
+                put_batch(tx, id, &BatchRecord { powerless: true, ..record })
             }
             _ => Ok(()),
         };
@@ -76,32 +85,47 @@ impl Ledger {
 }
 
 /// Stores a certificate and assigns it the tasks that it decides. `None` when it may take none of them.
-fn seat(tx: &WriteTransaction, id: PartId, new: &CertificateRecord) -> Result<Option<Seated>, redb::Error> {
+fn store_and_assign_tasks(
+    tx: &WriteTransaction,
+    id: PartId,
+    new: &CertificateRecord,
+) -> Result<Option<Assignment>, redb::Error> {
     let tasks = open_tasks(tx, id.batch)?;
-    let concerned = tasks.iter().filter(|task| new.decides(task.place)).map(|task| task.part);
-    let mut lines: BTreeMap<u16, BatchRecord> = BTreeMap::new();
-    for part in concerned.chain([0, id.part]).collect::<BTreeSet<u16>>() {
-        if let Some(line) = batch_record(tx, PartId { part, ..id })? {
-            lines.insert(part, line);
+    let affected_parts = tasks.iter().filter(|task| new.decides(task.place)).map(|task| task.part);
+    let mut records: BTreeMap<u16, BatchRecord> = BTreeMap::new();
+    for part in affected_parts.chain([0, id.part]).collect::<BTreeSet<u16>>() {
+        if let Some(record) = batch_record(tx, PartId { part, ..id })? {
+            records.insert(part, record);
         }
     }
-    let word = |part: u16| lines.get(&part).and_then(|line| Some((line.certificate.as_ref()?, line.powerless)));
-    // The certificate that has a task, if any, and whether another may take it.
-    let held = |task: &TaskRecord| word(task.part).filter(|(own, _)| own.decides(task.place));
-    let goes = |task: &TaskRecord| new.decides(task.place) && held(task).is_none_or(|(_, powerless)| powerless);
-    let taken: BTreeSet<u16> = tasks.iter().filter(|task| goes(task)).map(|task| task.place).collect();
-    let stays = word(id.part).is_some_and(|(own, powerless)| !powerless || own == new);
-    let Some(line) = lines.values().next().filter(|_| !stays && !taken.is_empty()) else { return Ok(None) };
+    // A part's certificate, and whether its signers lost power.
+    let part_certificate =
+        |part: u16| records.get(&part).and_then(|record| Some((record.certificate.as_ref()?, record.powerless)));
+    // The same for the certificate that decides a task now, if any.
+    let task_certificate =
+        |task: &TaskRecord| part_certificate(task.part).filter(|(current, _)| current.decides(task.place));
+    // The new certificate takes over the tasks that it decides, unless they have one that may still succeed.
+    let takes_over =
+        |task: &TaskRecord| new.decides(task.place) && task_certificate(task).is_none_or(|(_, powerless)| powerless);
+    let taken: BTreeSet<u16> = tasks.iter().filter(|task| takes_over(task)).map(|task| task.place).collect();
+    // A part keeps a certificate that may still succeed, and the same certificate is not recorded twice.
+    let keeps_certificate = part_certificate(id.part).is_some_and(|(current, powerless)| !powerless || current == new);
+    if keeps_certificate || taken.is_empty() {
+        return Ok(None);
+    }
+    // The parts of a batch differ only in the fields that are reset below, so any of them serves as a template.
+    let Some(record) = records.values().next() else { return Ok(None) };
 
     // Parts that lose their certificate. Tasks that no certificate decides any more return to the batch, which is
     // part 0.
-    let robbed = tasks.iter().filter(|task| goes(task) && held(task).is_some()).map(|task| task.part);
-    let gone: BTreeSet<u16> = robbed.chain([id.part]).collect();
-    let bare =
-        BatchRecord { certificate: None, powerless: false, submission: None, notes: BTreeMap::new(), ..line.clone() };
-    let renewed = tasks.iter().any(|task| taken.contains(&task.place) && task.state != TaskState::Proposed);
-    let mut seated = Seated { tasks: Vec::new(), decided: Vec::new(), renewed };
-    let mut waits = false;
+    let displaced_parts =
+        tasks.iter().filter(|task| takes_over(task) && task_certificate(task).is_some()).map(|task| task.part);
+    let cleared_parts: BTreeSet<u16> = displaced_parts.chain([id.part]).collect();
+    let uncertified =
+        BatchRecord { certificate: None, powerless: false, submission: None, notes: BTreeMap::new(), ..record.clone() };
+    let is_replacement = tasks.iter().any(|task| taken.contains(&task.place) && task.state != TaskState::Proposed);
+    let mut assignment = Assignment { tasks: Vec::new(), decided: Vec::new(), is_replacement };
+    let mut base_has_tasks = false;
     let mut table = tx.open_table(TASKS)?;
     for before in tasks {
         let mut task = before.clone();
@@ -109,35 +133,38 @@ fn seat(tx: &WriteTransaction, id: PartId, new: &CertificateRecord) -> Result<Op
             task.part = id.part;
             if task.state == TaskState::Proposed {
                 task.state = TaskState::Certified;
-                seated.decided.push(TaskTransition {
+                assignment.decided.push(TaskTransition {
                     slot: task.slot,
                     task: task.occurrence,
                     state: task.state.clone(),
                 });
             }
-        } else if gone.contains(&task.part) {
+        } else if cleared_parts.contains(&task.part) {
             task.part = 0;
         }
-        waits |= task.part == 0;
+        base_has_tasks |= task.part == 0;
         if task != before {
             table.insert(task_key(id.batch, task.place).as_slice(), encode(&task).as_slice())?;
-            seated.tasks.push((before.part, task));
+            assignment.tasks.push((before.part, task));
         }
     }
-    for part in gone.iter().filter(|part| **part != id.part) {
+    for part in cleared_parts.iter().filter(|part| **part != id.part) {
         tx.open_table(BATCHES)?.remove(batch_key(PartId { part: *part, ..id }).as_slice())?;
     }
     let base = PartId::from(id.batch);
-    if id != base && !waits {
-        tx.open_table(BATCHES)?.remove(batch_key(base).as_slice())?;
-    } else if id != base && (gone.contains(&0) || !lines.contains_key(&0)) {
-        put_batch(tx, base, &bare)?;
+    // Part 0 keeps a record only while it has open tasks.
+    if id != base {
+        if !base_has_tasks {
+            tx.open_table(BATCHES)?.remove(batch_key(base).as_slice())?;
+        } else if cleared_parts.contains(&0) || !records.contains_key(&0) {
+            put_batch(tx, base, &uncertified)?;
+        }
     }
-    put_batch(tx, id, &BatchRecord { certificate: Some(new.clone()), ..bare })?;
-    Ok(Some(seated))
+    put_batch(tx, id, &BatchRecord { certificate: Some(new.clone()), ..uncertified })?;
+    Ok(Some(assignment))
 }
 
-fn record(certified: &Certified) -> CertificateRecord {
+fn to_record(certified: &Certified) -> CertificateRecord {
     let narrow = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
     CertificateRecord {
         verdicts: certified.verdicts.bytes().into(),

@@ -9,7 +9,7 @@ use ditto_protocol::wire;
 use ditto_runtime::store::{ReadableTable, WriteTransaction, redb};
 
 use super::record::{BatchRecord, TaskState};
-use super::table::{BATCHES, batch_key, move_tasks, open_tasks, read_batch_key, stored};
+use super::table::{BATCHES, batch_key, decode_in_tx, move_tasks, open_tasks, read_batch_key};
 use super::{Ledger, TaskTransition};
 use crate::batch::PartId;
 
@@ -25,12 +25,12 @@ impl Ledger {
 pub(super) fn write_off(tx: &WriteTransaction, now_ms: u64) -> Result<Vec<TaskTransition>, redb::Error> {
     let mut written_off = Vec::new();
     for (id, reason) in unreadable(tx)? {
-        let own = open_tasks(tx, id.batch)?.into_iter().filter(|task| task.part == id.part);
-        let ends = own.map(|task| (id.batch, task.place, TaskState::Expired { reason: reason.clone() }));
+        let part_tasks = open_tasks(tx, id.batch)?.into_iter().filter(|task| task.part == id.part);
+        let ends = part_tasks.map(|task| (id.batch, task.place, TaskState::Expired { reason: reason.clone() }));
         let ended = move_tasks(tx, ends, now_ms)?;
         tx.open_table(BATCHES)?.remove(batch_key(id).as_slice())?;
         tracing::warn!(batch = %id, tasks = ended.len(), reason, "writing off an open batch of another release");
-        written_off.extend(ended.into_iter().map(|(_, moved)| moved));
+        written_off.extend(ended.into_iter().map(|(_, transition)| transition));
     }
     Ok(written_off)
 }
@@ -39,10 +39,10 @@ pub(super) fn write_off(tx: &WriteTransaction, now_ms: u64) -> Result<Vec<TaskTr
 fn unreadable(tx: &WriteTransaction) -> Result<Vec<(PartId, String)>, redb::Error> {
     let table = tx.open_table(BATCHES)?;
     let mut unreadable = Vec::new();
-    for line in table.iter()? {
-        let (key, value) = line?;
+    for entry in table.iter()? {
+        let (key, value) = entry?;
         // A damaged entry is not from another release: loading the open batches will report it.
-        let (Ok(id), Ok(record)) = (read_batch_key(key.value()), stored::<BatchRecord>(value.value())) else {
+        let (Ok(id), Ok(record)) = (read_batch_key(key.value()), decode_in_tx::<BatchRecord>(value.value())) else {
             continue;
         };
         if let Some(version) = record.wire.first().filter(|version| **version != wire::VERSION) {

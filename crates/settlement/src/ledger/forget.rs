@@ -7,12 +7,12 @@ use ditto_protocol::clock::Slot;
 use ditto_runtime::store::{ReadTransaction, ReadableTable, ReadableTableMetadata, WriteTransaction, redb};
 
 use super::record::TaskRecord;
-use super::table::{BATCHES, SLOTS, TASKS, batch_key, read_slot_key, slot_key, stored, task_key};
+use super::table::{BATCHES, SLOTS, TASKS, batch_key, decode_in_tx, read_slot_key, slot_key, task_key};
 use super::{Ledger, LedgerError};
 use crate::batch::PartId;
 
 /// Batches removed per write: it takes some milliseconds, and certificates wait for it.
-const AT_ONCE: usize = 64;
+const MAX_BATCHES_PER_WRITE: usize = 64;
 
 impl Ledger {
     /// Removes some of the oldest batches beyond the limits. Never removes one that is open, or that could be
@@ -21,18 +21,21 @@ impl Ledger {
     /// # Errors
     /// When the ledger cannot be read, or the change is not on the disk.
     pub async fn forget(&self, now: Slot, now_seconds: u64) -> Result<bool, LedgerError> {
-        let (oldest, kept) = (now.saturating_sub(self.config.keep_slots), self.config.keep_tasks);
+        let oldest = now.saturating_sub(self.config.keep_slots);
+        let max_tasks = self.config.keep_tasks;
         // Ended batches stay ended, so the write need not check this result again.
-        let old = self.writer.store().read(|tx| surplus(tx, oldest, kept, now_seconds))?;
+        let old = self.writer.store().read(|tx| surplus(tx, oldest, max_tasks, now_seconds))?;
         if old.is_empty() {
             return Ok(false);
         }
-        let more = old.len() >= AT_ONCE;
+        let more = old.len() >= MAX_BATCHES_PER_WRITE;
         let change = move |tx: &WriteTransaction| {
-            let (mut slots, mut tasks) = (tx.open_table(SLOTS)?, tx.open_table(TASKS)?);
+            let mut slots = tx.open_table(SLOTS)?;
+            let mut tasks = tx.open_table(TASKS)?;
             for key in &old {
                 let (_, id) = read_slot_key(key);
-                let (from, to) = (task_key(id, 0), task_key(id, u16::MAX));
+                let from = task_key(id, 0);
+                let to = task_key(id, u16::MAX);
                 tasks.retain_in::<&[u8], _>(from.as_slice()..=to.as_slice(), |_, _| false)?;
                 slots.remove(key)?;
             }
@@ -44,21 +47,25 @@ impl Ledger {
 }
 
 /// The oldest ended batches that are older than `oldest`, or beyond the number to keep.
-fn surplus(tx: &ReadTransaction, oldest: Slot, kept: u64, now_seconds: u64) -> Result<Vec<[u8; 42]>, redb::Error> {
-    let (slots, open, tasks) = (tx.open_table(SLOTS)?, tx.open_table(BATCHES)?, tx.open_table(TASKS)?);
-    let mut too_many = tasks.len()?.saturating_sub(kept);
+fn surplus(tx: &ReadTransaction, oldest: Slot, max_tasks: u64, now_seconds: u64) -> Result<Vec<[u8; 42]>, redb::Error> {
+    let slots = tx.open_table(SLOTS)?;
+    let open = tx.open_table(BATCHES)?;
+    let tasks = tx.open_table(TASKS)?;
+    let mut excess_tasks = tasks.len()?.saturating_sub(max_tasks);
     let mut old = Vec::new();
-    for line in slots.iter()? {
-        let (key, value) = line?;
-        let (key, (valid_until, its_tasks)) = (*key.value(), value.value());
+    for entry in slots.iter()? {
+        let (key, value) = entry?;
+        let key = *key.value();
+        let (valid_until, task_count) = value.value();
         let (slot, id) = read_slot_key(&key);
-        let goes = slot < oldest || (too_many > 0 && valid_until < now_seconds);
-        if !goes || old.len() >= AT_ONCE {
+        let is_prunable = slot < oldest || (excess_tasks > 0 && valid_until < now_seconds);
+        if !is_prunable || old.len() >= MAX_BATCHES_PER_WRITE {
             break;
         }
-        let (from, to) = (batch_key(id.into()), batch_key(PartId { batch: id, part: u16::MAX }));
+        let from = batch_key(id.into());
+        let to = batch_key(PartId { batch: id, part: u16::MAX });
         if open.range(from.as_slice()..=to.as_slice())?.next().is_none() {
-            too_many = too_many.saturating_sub(its_tasks);
+            excess_tasks = excess_tasks.saturating_sub(task_count);
             old.push(key);
         }
     }
@@ -66,17 +73,18 @@ fn surplus(tx: &ReadTransaction, oldest: Slot, kept: u64, now_seconds: u64) -> R
 }
 
 /// Adds the index by slot to a ledger of an earlier release, which had none.
-pub(super) fn note_slots(tx: &WriteTransaction) -> Result<(), redb::Error> {
-    let (mut slots, tasks) = (tx.open_table(SLOTS)?, tx.open_table(TASKS)?);
+pub(super) fn backfill_slot_index(tx: &WriteTransaction) -> Result<(), redb::Error> {
+    let mut slots = tx.open_table(SLOTS)?;
+    let tasks = tx.open_table(TASKS)?;
     if !slots.is_empty()? {
         return Ok(());
     }
-    for line in tasks.iter()? {
+    for entry in tasks.iter()? {
         // Unreadable entries stay.
-        let Ok(task) = stored::<TaskRecord>(line?.1.value()) else { continue };
+        let Ok(task) = decode_in_tx::<TaskRecord>(entry?.1.value()) else { continue };
         let key = slot_key(task.slot, task.batch);
-        let known = slots.get(&key)?.map_or(0, |line| line.value().1);
-        slots.insert(&key, (0, known + 1))?;
+        let task_count = slots.get(&key)?.map_or(0, |entry| entry.value().1);
+        slots.insert(&key, (0, task_count + 1))?;
     }
     Ok(())
 }

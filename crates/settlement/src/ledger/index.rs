@@ -9,6 +9,7 @@ use crate::batch::{AccountNonce, PartId};
 /// Bounded by the `batches` table on disk.
 #[derive(Default)]
 pub(super) struct Index {
+    /// The open parts, by the last second of their validity.
     pub by_end: BTreeSet<(u64, PartId)>,
     /// The chain executes one operation per nonce, so its holders compete.
     pub by_nonce: HashMap<AccountNonce, BTreeSet<(BatchId, u16)>>,

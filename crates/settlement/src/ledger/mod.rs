@@ -1,8 +1,8 @@
 //! The durable ledger: the state of every proposed task.
 //!
-//! It has three tables. `tasks` has one line per proposed task, which ends exactly once ([`TaskState`]). `batches`
+//! It has three tables. `tasks` has one row per proposed task, which ends exactly once ([`TaskState`]). `batches`
 //! holds what is needed to continue after a crash with every batch that has not completely ended: its bytes, its
-//! certificate, its transactions. A batch that was voted on in parts has a line per certificate ([`PartId`]), and
+//! certificate, its transactions. A batch that was voted on in parts has a row per certificate ([`PartId`]), and
 //! each of its tasks belongs to one of them. `slots` finds the oldest batches, which are forgotten after a while. A
 //! start loads only open batches.
 //!
@@ -126,17 +126,19 @@ impl Ledger {
         let store = Arc::new(Store::open(directory.join(FILE), identity)?);
         let written_off = store.write(|tx| {
             tx.open_table(BATCHES)?;
-            forget::note_slots(tx)?;
+            forget::backfill_slot_index(tx)?;
             foreign::write_off(tx, SystemClock.now_ms())
         })?;
         let writer = Writer::start("ledger", store, &config.writer)?;
-        let (index, written_off) = (Arc::default(), written_off.into());
+        let index = Arc::default();
+        let written_off = written_off.into();
         let ledger = Self { writer, domain, config: *config, index, written_off };
-        for left in ledger.unfinished()? {
-            let (id, end) = (left.id(), left.batch.valid_until());
+        for unfinished in ledger.unfinished()? {
+            let id = unfinished.id();
+            let end = unfinished.batch.valid_until();
             let open = ledger.states(id)?.into_iter().filter(|(_, state)| !state.is_end());
             for (task_index, _) in open {
-                if let Some(nonce) = left.batch.nonces().nth(usize::from(task_index)) {
+                if let Some(nonce) = unfinished.batch.nonces().nth(usize::from(task_index)) {
                     ledger.index().add(id, end, task_index, nonce);
                 }
             }
@@ -165,7 +167,8 @@ impl Ledger {
             submission: None,
             notes: BTreeMap::new(),
         };
-        let (id, slot) = (batch.id, slot_key(batch.slot(), batch.id));
+        let id = batch.id;
+        let slot = slot_key(batch.slot(), batch.id);
         let mut tasks = Vec::with_capacity(batch.hashes.len());
         for ((task_index, task), hash) in (0u16..).zip(&batch.proposed.tasks).zip(&batch.hashes) {
             let record = TaskRecord {
@@ -181,28 +184,28 @@ impl Ledger {
             };
             tasks.push((task_key(id, task_index), record));
         }
-        let new = self
+        let is_new = self
             .writer
             .write(move |tx| {
-                let mut lines = tx.open_table(TASKS)?;
-                if lines.get(task_key(id, 0).as_slice())?.is_some() {
+                let mut table = tx.open_table(TASKS)?;
+                if table.get(task_key(id, 0).as_slice())?.is_some() {
                     return Ok(false);
                 }
                 for (key, task) in &tasks {
-                    lines.insert(key.as_slice(), encode(task).as_slice())?;
+                    table.insert(key.as_slice(), encode(task).as_slice())?;
                 }
                 tx.open_table(SLOTS)?.insert(&slot, (record.valid_until, tasks.len() as u64))?;
                 put_batch(tx, id.into(), &record)?;
                 Ok(true)
             })
             .await?;
-        if new {
+        if is_new {
             let mut index = self.index();
             for (task_index, nonce) in (0u16..).zip(batch.nonces()) {
                 index.add(id.into(), batch.valid_until(), task_index, nonce);
             }
         }
-        Ok(new)
+        Ok(is_new)
     }
 
     /// Records the state of a submission. With the first one, its tasks become submitted.
@@ -254,24 +257,25 @@ impl Ledger {
         ends: Vec<(u16, TaskState)>,
         now_ms: u64,
     ) -> Result<Vec<TaskTransition>, LedgerError> {
-        let mut all: Vec<(BatchId, u16, TaskState)> =
+        let mut changes: Vec<(BatchId, u16, TaskState)> =
             ends.iter().map(|(task_index, state)| (batch.id, *task_index, state.clone())).collect();
         {
             let index = self.index();
             for (task_index, state) in &ends {
-                let nonce = batch.nonces().nth(usize::from(*task_index));
-                if let (TaskState::Executed { tx }, Some(others)) =
-                    (state, nonce.and_then(|nonce| index.by_nonce.get(&nonce)))
+                if let TaskState::Executed { tx } = state
+                    && let Some(nonce) = batch.nonces().nth(usize::from(*task_index))
+                    && let Some(others) = index.by_nonce.get(&nonce)
                 {
                     let others = others.iter().filter(|other| **other != (batch.id, *task_index));
-                    all.extend(others.map(|(id, task_index)| (*id, *task_index, TaskState::Superseded { tx: *tx })));
+                    changes
+                        .extend(others.map(|(id, task_index)| (*id, *task_index, TaskState::Superseded { tx: *tx })));
                 }
             }
         }
         let ended = self
             .writer
             .write(move |tx| {
-                let ended = move_tasks(tx, all.iter().cloned(), now_ms)?;
+                let ended = move_tasks(tx, changes.iter().cloned(), now_ms)?;
                 let parts = ended.iter().map(|(task, _)| PartId { batch: task.batch, part: task.part });
                 let batches: BTreeSet<PartId> = parts.collect();
                 for id in batches {
@@ -336,15 +340,16 @@ impl Ledger {
     /// # Errors
     /// When the records cannot be read.
     pub fn states(&self, id: PartId) -> Result<BTreeMap<u16, TaskState>, LedgerError> {
-        let lines = self.writer.store().read(|tx| {
-            let (from, to) = (task_key(id.batch, 0), task_key(id.batch, u16::MAX));
+        let rows = self.writer.store().read(|tx| {
+            let from = task_key(id.batch, 0);
+            let to = task_key(id.batch, u16::MAX);
             let table = tx.open_table(TASKS)?;
             table
                 .range(from.as_slice()..=to.as_slice())?
-                .map(|line| Ok(line?.1.value().to_vec()))
+                .map(|row| Ok(row?.1.value().to_vec()))
                 .collect::<Result<Vec<_>, redb::Error>>()
         })?;
-        let tasks = lines.iter().map(|line| decode::<TaskRecord>(line)).collect::<Result<Vec<_>, _>>()?;
+        let tasks = rows.iter().map(|row| decode::<TaskRecord>(row)).collect::<Result<Vec<_>, _>>()?;
         Ok(tasks.into_iter().filter(|task| task.part == id.part).map(|task| (task.place, task.state)).collect())
     }
 
@@ -353,14 +358,14 @@ impl Ledger {
     /// # Errors
     /// When a record cannot be read.
     pub fn unfinished(&self) -> Result<Vec<Unfinished>, LedgerError> {
-        let lines = self.writer.store().read(|tx| {
+        let rows = self.writer.store().read(|tx| {
             let table = tx.open_table(BATCHES)?;
             table
                 .iter()?
-                .map(|line| line.map(|(key, value)| (key.value().to_vec(), value.value().to_vec())).map_err(Into::into))
+                .map(|row| row.map(|(key, value)| (key.value().to_vec(), value.value().to_vec())).map_err(Into::into))
                 .collect::<Result<Vec<_>, redb::Error>>()
         })?;
-        lines.iter().map(|(key, value)| self.restore(read_batch_key(key)?, value, None)).collect()
+        rows.iter().map(|(key, value)| self.restore(read_batch_key(key)?, value, None)).collect()
     }
 
     /// Reads every task, in no particular order.
@@ -371,9 +376,10 @@ impl Ledger {
         tasks(self.writer.store())
     }
 
-    fn restore(&self, id: PartId, bytes: &[u8], known: Option<&Arc<Batch>>) -> Result<Unfinished, LedgerError> {
+    /// Decodes a stored part. `decoded_batch` saves decoding and hashing its batch again.
+    fn restore(&self, id: PartId, bytes: &[u8], decoded_batch: Option<&Arc<Batch>>) -> Result<Unfinished, LedgerError> {
         let record: BatchRecord = decode(bytes)?;
-        let batch = match known {
+        let batch = match decoded_batch {
             Some(batch) => batch.clone(),
             None => {
                 let proposed = wire::decode_batch(&record.wire).map_err(|e| LedgerError::Record(e.to_string()))?;

@@ -26,8 +26,8 @@ pub(super) fn move_tasks(
     let mut moved = Vec::new();
     for (id, index, state) in moves {
         let key = task_key(id, index);
-        let line = table.get(key.as_slice())?.map(|line| line.value().to_vec());
-        let Some(mut task) = line.as_deref().map(stored::<TaskRecord>).transpose()? else { continue };
+        let row = table.get(key.as_slice())?.map(|row| row.value().to_vec());
+        let Some(mut task) = row.as_deref().map(decode_in_tx::<TaskRecord>).transpose()? else { continue };
         if !task.state.may_become(&state) {
             continue;
         }
@@ -45,10 +45,11 @@ pub(super) fn move_tasks(
 /// The open tasks of all parts of a batch, by index.
 pub(super) fn open_tasks(tx: &WriteTransaction, id: BatchId) -> Result<Vec<TaskRecord>, redb::Error> {
     let table = tx.open_table(TASKS)?;
-    let (from, to) = (task_key(id, 0), task_key(id, u16::MAX));
+    let from = task_key(id, 0);
+    let to = task_key(id, u16::MAX);
     let mut open = Vec::new();
-    for line in table.range(from.as_slice()..=to.as_slice())? {
-        let task = stored::<TaskRecord>(line?.1.value())?;
+    for row in table.range(from.as_slice()..=to.as_slice())? {
+        let task = decode_in_tx::<TaskRecord>(row?.1.value())?;
         if !task.state.is_end() {
             open.push(task);
         }
@@ -58,8 +59,8 @@ pub(super) fn open_tasks(tx: &WriteTransaction, id: BatchId) -> Result<Vec<TaskR
 
 pub(super) fn batch_record(tx: &WriteTransaction, id: PartId) -> Result<Option<BatchRecord>, redb::Error> {
     let table = tx.open_table(BATCHES)?;
-    let line = table.get(batch_key(id).as_slice())?.map(|line| line.value().to_vec());
-    line.as_deref().map(stored).transpose()
+    let row = table.get(batch_key(id).as_slice())?.map(|row| row.value().to_vec());
+    row.as_deref().map(decode_in_tx).transpose()
 }
 
 pub(super) fn put_batch(tx: &WriteTransaction, id: PartId, record: &BatchRecord) -> Result<(), redb::Error> {
@@ -122,6 +123,6 @@ pub(super) fn decode<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, 
 }
 
 /// Like [`decode`], within a transaction.
-pub(super) fn stored<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, redb::Error> {
+pub(super) fn decode_in_tx<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, redb::Error> {
     serde_json::from_slice(bytes).map_err(|error| redb::Error::Corrupted(error.to_string()))
 }

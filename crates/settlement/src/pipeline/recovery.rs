@@ -22,12 +22,13 @@ pub(crate) fn restore(
     claims: &Claims,
     now_ms: u64,
 ) -> HashSet<PartId> {
-    for left in unfinished {
-        screening.open(left.batch.clone());
+    for entry in unfinished {
+        screening.open(entry.batch.clone());
     }
     // Sent certificates come first, because others were held back in their favour.
-    let mut certified: Vec<_> = unfinished.iter().filter_map(|left| Some((left, left.certified.as_ref()?))).collect();
-    certified.sort_by_key(|(left, _)| left.submission.is_none());
+    let mut certified: Vec<_> =
+        unfinished.iter().filter_map(|entry| Some((entry, entry.certified.as_ref()?))).collect();
+    certified.sort_by_key(|(entry, _)| entry.submission.is_none());
     let mut held_back = HashSet::new();
     for (_, certified) in certified {
         vote_pool.certified(certified);
@@ -42,23 +43,23 @@ pub(crate) fn restore(
 pub(super) async fn resume(
     unfinished: Vec<Unfinished>,
     held_back: &HashSet<PartId>,
-    attempts: u32,
+    max_attempts: u32,
     submit: Outbox<Order>,
     confirm: Outbox<Watch>,
 ) {
-    for left in unfinished {
-        let Some(certified) = left.certified else { continue };
+    for entry in unfinished {
+        let Some(certified) = entry.certified else { continue };
         let id = certified.id();
-        tracing::info!(slot = certified.batch.slot(), batch = %id, sent = left.submission.is_some(), "resuming an unfinished batch");
+        tracing::info!(slot = certified.batch.slot(), batch = %id, sent = entry.submission.is_some(), "resuming an unfinished batch");
         // Fails only when the stage has ended; then the next start resumes.
-        match left.submission {
+        match entry.submission {
             Some(submission) if submission.is_in_flight() => {
                 let flight = InFlight { certified: Some(certified), submission };
                 drop(confirm.send(Watch::Flight(flight), Deadline::NONE).await);
             }
             Some(submission) => {
                 let failed = matches!(submission.stage, Stage::Failed { .. } | Stage::Lost | Stage::Expired);
-                if failed && submission.attempt < attempts {
+                if failed && submission.attempt < max_attempts {
                     let order = Order::Submit { certified, attempt: submission.attempt + 1 };
                     drop(submit.send(order, Deadline::NONE).await);
                 }

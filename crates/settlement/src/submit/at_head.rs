@@ -21,17 +21,17 @@ impl<T: Copy> AtHead<T> {
     ///
     /// # Errors
     /// If the caller's own request fails.
-    pub async fn get<E>(&self, head: Option<B256>, asked: impl Future<Output = Result<T, E>>) -> Result<T, E> {
-        self.cloned(head, asked).await
+    pub async fn get<E>(&self, head: Option<B256>, request: impl Future<Output = Result<T, E>>) -> Result<T, E> {
+        self.cloned(head, request).await
     }
 }
 
 impl<T: Clone> AtHead<T> {
-    /// As [`Self::get`], whose bound is released.
+    /// As [`Self::get`], for values that are not `Copy`. The bound of `get` is part of a released signature.
     pub(super) async fn cloned<E>(
         &self,
         head: Option<B256>,
-        asked: impl Future<Output = Result<T, E>>,
+        request: impl Future<Output = Result<T, E>>,
     ) -> Result<T, E> {
         let cell = {
             let mut cached = self.0.lock();
@@ -40,7 +40,7 @@ impl<T: Clone> AtHead<T> {
             }
             cached.1.clone()
         };
-        cell.get_or_try_init(|| asked).await.cloned()
+        cell.get_or_try_init(|| request).await.cloned()
     }
 }
 

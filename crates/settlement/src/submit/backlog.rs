@@ -39,7 +39,7 @@ const HORIZON: f64 = 0.5;
 /// A certificate that waits reaches the pool this many round trips after the block that made room for it: those for the
 /// head, the view, the simulation and the transaction. The queue covers that time too, or blocks would stay empty.
 const REFILL_ROUND_TRIPS: u32 = 5;
-/// Even so, it ends within this share of the validity.
+/// The horizon, including those round trips, is at most this share of the remaining validity.
 const LONGEST_HORIZON: f64 = 0.8;
 /// With blocks at least this far apart, a transaction can wait for half of that time and still reach the next one.
 const SLOW_BLOCK: Duration = Duration::from_secs(6);
@@ -67,11 +67,11 @@ pub(super) struct ChainView {
 /// The submitter's recent transactions, and the certificates that wait for room.
 #[derive(Debug, Default)]
 pub struct Backlog {
-    /// A slot's batches share its requests.
+    /// Cached per head, so that a slot's batches share its requests.
     view: AtHead<Arc<ChainView>>,
-    /// By nonce, with the head at which each was first seen mined.
+    /// The bids of sent transactions by nonce, with the head at which each was first seen mined.
     sent: Mutex<BTreeMap<u64, (Bid, Option<u64>)>>,
-    /// With the end of their validity.
+    /// The bids of certificates that wait for room, with the end of their validity.
     held: Mutex<HashMap<PartId, (Bid, u64)>>,
     pub(super) unmined: Unmined,
     pub(super) order: NonceOrder,
@@ -95,18 +95,19 @@ impl Backlog {
         self.view.cloned(Some(head.hash), read).await
     }
 
+    /// Notes which transactions are mined, and drops entries that are out of date.
     fn advance(&self, view: &ChainView) {
         let oldest = view.space.blocks().first().map_or(0, |block| block.number);
         self.sent.lock().retain(|nonce, (_, mined_at)| {
-            *mined_at = (*nonce < view.sender.mined).then(|| mined_at.unwrap_or(view.head.number));
+            *mined_at = if *nonce < view.sender.mined { Some(mined_at.unwrap_or(view.head.number)) } else { None };
             mined_at.is_none_or(|block| block >= oldest)
         });
         self.unmined.forget_below(view.sender.mined);
         self.held.lock().retain(|_, (_, valid_until)| *valid_until >= view.head.timestamp);
     }
 
-    /// Whether the chain has room for a transaction behind the unmined ones. It stays valid for `left`.
-    /// A standby in its turn has `inherited` the gas of all submitters in the recent blocks.
+    /// Whether the chain has room for a transaction behind the unmined ones. `left` is its remaining validity.
+    /// `inherited` is set for a standby in its turn: the gas that all submitters used in the recent blocks.
     pub(super) fn has_room(
         &self,
         view: &ChainView,
@@ -115,19 +116,21 @@ impl Backlog {
         left: Duration,
         inherited: Option<u64>,
     ) -> bool {
-        let (space, sent) = (&view.space, self.sent.lock());
+        let space = &view.space;
+        let sent = self.sent.lock();
         let ahead: u64 =
             sent.range(view.sender.mined..nonce.max(view.sender.mined)).map(|(_, (bid, _))| bid.gas_used).sum();
         // Gas that this submitter has used is available to it again.
-        let own = sent.range(..view.sender.mined).map(|(_, (own, _))| own);
+        let mined = sent.range(..view.sender.mined).map(|(_, (own, _))| own);
         let knows_tips = space.blocks().iter().any(|block| !block.tips.is_empty());
-        let own: u64 = own.filter(|own| !knows_tips || own.tip >= bid.tip).map(|own| own.gas_used).sum();
-        let with = |tip, gas: u64| space.room(tip).saturating_add(gas / space.blocks().len().max(1) as u64);
+        let own_gas: u64 = mined.filter(|own| !knows_tips || own.tip >= bid.tip).map(|own| own.gas_used).sum();
+        let room_with = |tip, gas: u64| space.room(tip).saturating_add(gas / space.blocks().len().max(1) as u64);
         // The tips of other submitters are unknown, so their gas may be among that of lower tips.
-        let room = with(bid.tip, own).max(with(0, inherited.unwrap_or_default())).min(space.gas_limit());
+        let room = room_with(bid.tip, own_gas).max(room_with(0, inherited.unwrap_or_default())).min(space.gas_limit());
         let horizon = left.mul_f64(HORIZON) + REFILL_ROUND_TRIPS * view.round_trip;
         let blocks = space.blocks_in(horizon.min(left.mul_f64(LONGEST_HORIZON)));
-        // It would otherwise stay in the pool ahead of the next slot's tipped batches.
+        // An outbid transaction must fit into one block. It would otherwise stay in the pool ahead of the next slot's
+        // tipped batches.
         let blocks = if view.is_outbid(bid.tip) { blocks.min(1.0) } else { blocks };
         if !space.is_crowded() && ahead == 0 {
             return bid.gas_limit <= space.gas_limit();
@@ -175,7 +178,8 @@ impl ChainView {
     /// The gas of all submissions in the recent blocks.
     pub(super) async fn network_gas(&self, rpc: &Rpc, center: Address) -> Result<u64, RpcError> {
         let read = async || {
-            let (to, topics) = (self.head.number, vec![vec![BatchCertified::SIGNATURE_HASH]]);
+            let to = self.head.number;
+            let topics = vec![vec![BatchCertified::SIGNATURE_HASH]];
             let from = self.space.blocks().first().map_or(to, |block| block.number);
             let filter = LogFilter { address: vec![center], topics, from, to };
             let page = LogPager::default().page(rpc, BlockNumHash::new(to, self.head.hash), &filter).await?;

@@ -18,7 +18,7 @@ use crate::batch::Certified;
 use crate::refusals;
 
 /// Most bytes of a reason that the hook keeps.
-const HOOK_REASON: usize = 256;
+const HOOK_REASON_BYTES: usize = 256;
 
 /// Beginning of the EntryPoint's error when an operation's nonce is not the account's next one.
 pub const NONCE_TAKEN: &str = "AA25";
@@ -77,7 +77,8 @@ pub(super) fn view_call(center: Address, data: &Bytes) -> Request {
 /// The gas limit for submitting a certificate, given the `required` gas of the contract.
 #[must_use]
 pub fn gas_limit(certified: &Certified, calldata: &[u8], required: u64, margin_percent: u64) -> u64 {
-    let (tasks, signers) = (certified.batch.hashes.len() as u64, certified.signers.len() as u64);
+    let tasks = certified.batch.hashes.len() as u64;
+    let signers = certified.signers.len() as u64;
     gas::limit(calldata, tasks, signers, required, margin_percent)
 }
 
@@ -127,10 +128,10 @@ pub fn handover_reason(data: &[u8]) -> String {
     if let Ok(failed) = EntryPoint::FailedOp::abi_decode(data) {
         return failed.reason;
     }
-    if data.len() == HOOK_REASON {
+    if data.len() == HOOK_REASON_BYTES {
         // The hook truncates long reasons inside the account's own text, so the EntryPoint's message is complete.
-        let whole = [data, &[0; HOOK_REASON]].concat();
-        if let Ok(failed) = FailedOpWithRevert::abi_decode(&whole) {
+        let padded = [data, &[0; HOOK_REASON_BYTES]].concat();
+        if let Ok(failed) = FailedOpWithRevert::abi_decode(&padded) {
             return failed.reason;
         }
     }
@@ -138,8 +139,8 @@ pub fn handover_reason(data: &[u8]) -> String {
         let why = refusals::of_module(&failed.inner).unwrap_or_else(|| reason(&failed.inner));
         return format!("{}: {why}", failed.reason);
     }
-    if let Ok(starved) = DittoHook::NotEnoughGas::abi_decode(data) {
-        return format!("too little gas was left to try it alone ({} of {})", starved.available, starved.required);
+    if let Ok(shortfall) = DittoHook::NotEnoughGas::abi_decode(data) {
+        return format!("too little gas was left to try it alone ({} of {})", shortfall.available, shortfall.required);
     }
     reason(data)
 }
@@ -147,15 +148,15 @@ pub fn handover_reason(data: &[u8]) -> String {
 /// How much gas the revert data says is missing.
 #[must_use]
 pub fn missing_gas(data: &[u8]) -> Option<u64> {
-    let lacks = Center::InsufficientGas::abi_decode(data).ok()?;
-    Some(lacks.required.saturating_sub(lacks.available).saturating_to())
+    let shortfall = Center::InsufficientGas::abi_decode(data).ok()?;
+    Some(shortfall.required.saturating_sub(shortfall.available).saturating_to())
 }
 
 /// Whether a revert concerns the certificate (signers, submitter or purpose) and not the operations.
 #[must_use]
 pub fn is_of_the_certificate(data: &[u8]) -> bool {
     // The errors of the first deployment. A later one's errors about operations are not included.
-    const OTHERS: [[u8; 4]; 14] = [
+    const CERTIFICATE_ERRORS: [[u8; 4]; 14] = [
         Center::WrongChain::SELECTOR,
         Center::SetNotAccepted::SELECTOR,
         Center::TaskDefinitionInactive::SELECTOR,
@@ -171,7 +172,7 @@ pub fn is_of_the_certificate(data: &[u8]) -> bool {
         Center::AlreadyDone::SELECTOR,
         Center::InsufficientGas::SELECTOR,
     ];
-    data.get(..4).is_some_and(|selector| OTHERS.iter().any(|other| other == selector))
+    data.get(..4).is_some_and(|selector| CERTIFICATE_ERRORS.iter().any(|other| other == selector))
         || OBLS::OBLSErrors::abi_decode(data).is_ok()
 }
 
@@ -322,6 +323,6 @@ mod tests {
         assert_eq!(failed(vec![]), "AA23 reverted: reverted without a reason");
         let reason = "AA23 reverted".to_owned();
         let whole = FailedOpWithRevert { opIndex: Default::default(), reason, inner: vec![7; 100].into() }.abi_encode();
-        assert_eq!(handover_reason(&whole[..HOOK_REASON]), "AA23 reverted", "the hook cuts off the reason");
+        assert_eq!(handover_reason(&whole[..HOOK_REASON_BYTES]), "AA23 reverted", "the hook cuts off the reason");
     }
 }

@@ -20,9 +20,9 @@ const FLOOR_PER_BYTE: u64 = 64;
 #[must_use]
 pub fn limit(calldata: &[u8], tasks: u64, signers: u64, required: u64, margin_percent: u64) -> u64 {
     let floor = TRANSACTION + FLOOR_PER_BYTE * calldata.len() as u64;
-    let around = VERIFICATION + PER_TASK * tasks + PER_SIGNER * signers;
+    let overhead = VERIFICATION + PER_TASK * tasks + PER_SIGNER * signers;
     // The contract measures the remaining gas, and `submit` is the outermost call, so no caller withholds a 64th.
-    let sum = intrinsic(calldata).saturating_add(around).saturating_add(required);
+    let sum = intrinsic(calldata).saturating_add(overhead).saturating_add(required);
     sum.saturating_add(sum.saturating_mul(margin_percent) / 100).max(floor).min(GAS_CAP)
 }
 

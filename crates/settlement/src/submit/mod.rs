@@ -67,8 +67,8 @@ use crate::ledger::{Ledger, LedgerError};
 
 /// Most times that one order replaces a nonce that the endpoint reports as used.
 const NONCE_TRIES: usize = 4;
-/// A certificate waits for earlier ones during at most one of this many parts of a slot.
-const ORDER_PARTS: u32 = 4;
+/// A certificate waits for earlier ones for at most a slot divided by this.
+const ORDER_WAIT_DIVISOR: u32 = 4;
 
 pub struct Submit {
     /// The target chain.
@@ -106,14 +106,18 @@ pub struct Submit {
 }
 
 /// Stores a submission in the ledger, under its part of a batch.
-struct Record<'a>(&'a Ledger, Option<PartId>);
+struct LedgerStore<'a> {
+    ledger: &'a Ledger,
+    /// `None` for a transaction that only fills a nonce gap.
+    part: Option<PartId>,
+}
 
-impl Store for Record<'_> {
+impl Store for LedgerStore<'_> {
     type Error = LedgerError;
 
     async fn save(&self, submission: &Submission) -> Result<(), LedgerError> {
-        match self.1 {
-            Some(id) => self.0.submit(id, submission).await,
+        match self.part {
+            Some(id) => self.ledger.submit(id, submission).await,
             // A lost transaction that only fills a gap leaves the gap, which is found again after a crash.
             None => Ok(()),
         }
@@ -125,18 +129,18 @@ impl Handler for Submit {
     const OUTCOMES: &'static [Outcome] = &["sent", "hindered", "replaced", "cancelled", "filled", "not_replaced"];
 
     async fn handle(&self, order: Order, _deadline: Deadline) -> Outcome {
-        // Orders come from three places, and log lines should name none of them but the batch.
+        // Log lines name the batch, whichever of the three senders the order came from.
         let span = match &order {
             Order::Submit { certified, .. } => certified.span(),
             Order::Replace(flight) => flight.span(),
             Order::Fill { .. } => Span::none(),
         };
-        self.carry_out(order).instrument(span).await
+        self.execute(order).instrument(span).await
     }
 }
 
 impl Submit {
-    async fn carry_out(&self, order: Order) -> Outcome {
+    async fn execute(&self, order: Order) -> Outcome {
         match order {
             Order::Submit { certified, attempt } => match self.submit(&certified, attempt).await {
                 Ok(submission) => {
@@ -158,7 +162,7 @@ impl Submit {
 
     async fn submit(&self, certified: &Arc<Certified>, attempt: u32) -> Result<Submission, SubmitError> {
         self.ensure_in_time(certified)?;
-        self.is_behind()?;
+        self.ensure_recent_head()?;
         let mut place = Some(self.backlog.order.join(certified.batch.id, certified.batch.valid_until()));
         let turn = self.ensure_may_submit(certified).await?;
         let data = call::submit(certified);
@@ -173,13 +177,13 @@ impl Submit {
         }
         for _ in 0..NONCE_TRIES {
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
-            let checked = Instant::now();
+            let pin_checked_at = Instant::now();
             let Preflight { view, trial, tip, next_block } = self.preflight(certified, &data).await?;
             let sender = view.sender;
             let gas = trial.gas;
             let fees = self.first_fees(certified, &trial, &view.space, tip)?;
-            self.covers_base_fee(certified, &trial)?;
-            self.is_worth_it(certified, &trial, fees, &view)?;
+            self.ensure_covers_base_fee(certified, &trial)?;
+            self.ensure_worthwhile(certified, &trial, fees, &view)?;
             let ceiling = self.ceiling(&trial);
             let call = Call::new(self.contracts.attestation_center, data.clone(), gas);
             let needed = upfront_cost(&self.account, &call, fees);
@@ -187,20 +191,22 @@ impl Submit {
                 return Err(SubmitError::Funds { submitter: self.account.address(), balance: sender.balance, needed });
             }
             if let Some(place) = &place {
-                // Limited, because an earlier certificate may never come, while this one's simulation ages.
-                let slot_part = Duration::from_secs(self.clock.schedule().slot_seconds) / ORDER_PARTS;
-                let patience = Duration::from_millis(self.config.retry_ms).min(slot_part);
-                tokio::time::timeout(patience, place.until_first(next_block.is_some())).await.ok();
+                // A timeout is no error: an earlier certificate may never come, while this one's simulation ages.
+                let slot_part = Duration::from_secs(self.clock.schedule().slot_seconds) / ORDER_WAIT_DIVISOR;
+                let max_wait = Duration::from_millis(self.config.retry_ms).min(slot_part);
+                drop(tokio::time::timeout(max_wait, place.until_first(next_block.is_some())).await);
             }
             let guard = self.account.turn(&self.rpc).await?;
             drop(place.take());
-            pin::ensure_still_canonical(&self.rpc, &self.heads, certified, checked).await?;
+            pin::ensure_still_canonical(&self.rpc, &self.heads, certified, pin_checked_at).await?;
             // The simulation and the wait for a nonce may have taken the rest of the validity.
             self.ensure_in_time(certified)?;
-            let outbid = |(nonce, last)| {
-                Some((nonce, Pool::of(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, gas)?))
-            };
-            let (nonce, fees) = self.backlog.unmined.stranded().and_then(outbid).unwrap_or((guard.nonce(), fees));
+            // Takes over a stranded transaction's nonce, if the fees can outbid it.
+            let takeover = self.backlog.unmined.stranded().and_then(|(nonce, last)| {
+                let fees = Pool::of(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, gas)?;
+                Some((nonce, fees))
+            });
+            let (nonce, fees) = takeover.unwrap_or((guard.nonce(), fees));
             // An endpoint without state overrides does not report the gas used.
             let bid = Bid {
                 gas_limit: gas,
@@ -209,7 +215,9 @@ impl Submit {
             };
             self.ensure_room(certified, &view, nonce, bid, inherited)?;
             // A builder executes a bundle in order, without a pool.
-            if let (None, Err(reason)) = (next_block, sender.admit(&self.account, nonce, needed)) {
+            if next_block.is_none()
+                && let Err(reason) = sender.admit(&self.account, nonce, needed)
+            {
                 if self.backlog.held(certified.id()).is_none() {
                     tracing::warn!(%reason, "a certificate waits for an earlier transaction");
                 }
@@ -218,17 +226,19 @@ impl Submit {
             self.backlog.sent(nonce, bid);
             let mut submission = Submission::prepared(nonce, gas, attempt);
             // A stranded nonce counts as free until the transaction is sent, so others wait for that.
-            let (guard, kept) = if nonce == guard.nonce() { (Some(guard), None) } else { (None, Some(guard)) };
+            let (guard, held_guard) = if nonce == guard.nonce() { (Some(guard), None) } else { (None, Some(guard)) };
             let reply = self
-                .push(Some(certified.id()), guard, &mut submission, &call, Offer { fees, ceiling }, next_block)
+                .transmit(Some(certified.id()), guard, &mut submission, &call, Offer { fees, ceiling }, next_block)
                 .await?;
-            let is_new_nonce = kept.is_none();
-            drop(kept);
-            if reply == NodeReply::NonceTaken && !self.is_ours(&submission).await? {
+            let is_new_nonce = held_guard.is_none();
+            drop(held_guard);
+            if reply == NodeReply::NonceTaken && !self.is_own_nonce(&submission).await? {
                 tracing::warn!(nonce, "another transaction has used the nonce; trying the next one");
                 continue;
             }
-            self.capped.fetch_or(reply == NodeReply::TooDear, Ordering::Relaxed);
+            if reply == NodeReply::TooDear {
+                self.capped.store(true, Ordering::Relaxed);
+            }
             let refusal = match reply {
                 NodeReply::TooDear => Some(SubmitError::TooDear { gas, fee: fees.max }),
                 // The pool has transactions that this process does not know, such as those from before a restart.
@@ -236,7 +246,7 @@ impl Submit {
                 _ => None,
             };
             // A stranded transaction is still in the pool, so its nonce needs a cancellation in the end.
-            if let Some(refusal) = refusal.filter(|_| is_new_nonce) {
+            if is_new_nonce && let Some(refusal) = refusal {
                 self.withdraw(certified.id(), submission).await?;
                 return Err(refusal);
             }
@@ -264,9 +274,9 @@ impl Submit {
         bid: Bid,
         inherited: Option<u64>,
     ) -> Result<(), SubmitError> {
-        let left = certified.batch.valid_until().saturating_mul(1000).saturating_sub(self.clock.now_ms());
+        let remaining_ms = certified.batch.valid_until().saturating_mul(1000).saturating_sub(self.clock.now_ms());
         let fits = nonce.saturating_sub(view.sender.mined) < self.config.max_in_flight
-            && self.backlog.has_room(view, nonce, bid, Duration::from_millis(left), inherited);
+            && self.backlog.has_room(view, nonce, bid, Duration::from_millis(remaining_ms), inherited);
         if fits { Ok(()) } else { Err(self.backlog.hold(certified, bid, view.head.number)) }
     }
 
@@ -290,7 +300,11 @@ impl Submit {
         if view.head.timestamp >= end || !view.space.is_contested() {
             return None;
         }
-        view.network_gas(&self.rpc, self.contracts.attestation_center).await.ok()
+        let Ok(gas) = view.network_gas(&self.rpc, self.contracts.attestation_center).await else {
+            // The standby can still submit, within the room that it has without that gas.
+            return None;
+        };
+        Some(gas)
     }
 
     /// On a crowded chain a missing batch is most likely waiting for room, and a second submitter would only lengthen
@@ -308,19 +322,20 @@ impl Submit {
     }
 
     /// Whether its validity will be over when a transaction reaches the endpoint, or in the next block.
-    fn too_late(&self, certified: &Certified) -> bool {
+    fn is_too_late(&self, certified: &Certified) -> bool {
         let until = certified.batch.valid_until();
         let one_way = ditto_chain::internal::round_trip(&self.rpc) / 2;
         let arrival = Duration::from_millis(self.clock.now_ms()) + one_way;
-        Duration::from_secs(until) <= arrival || until < BlockTimes::of(&self.heads).next()
+        Duration::from_secs(until) <= arrival || until < BlockTimes::from_heads(&self.heads).next()
     }
 
     fn ensure_in_time(&self, certified: &Certified) -> Result<(), SubmitError> {
-        if self.too_late(certified) { Err(SubmitError::TooLate) } else { Ok(()) }
+        if self.is_too_late(certified) { Err(SubmitError::TooLate) } else { Ok(()) }
     }
 
-    /// An endpoint that is behind would try the submission on an old state, and return used nonces.
-    fn is_behind(&self) -> Result<(), SubmitError> {
+    /// Checks the age of the head. An endpoint that is behind would try the submission on an old state, and return used
+    /// nonces.
+    fn ensure_recent_head(&self) -> Result<(), SubmitError> {
         let Some(head) = self.heads.latest() else {
             return Err(SubmitError::Node("no endpoint has answered yet".into()));
         };
@@ -370,20 +385,20 @@ impl Submit {
     }
 
     /// Signs, records and sends a transaction; see [`Transmitter::send`].
-    async fn push(
+    async fn transmit(
         &self,
         batch: Option<PartId>,
         guard: Option<NonceGuard<'_>>,
         submission: &mut Submission,
         call: &Call,
-        Offer { fees, ceiling }: Offer,
+        offer: Offer,
         next_block: Option<NextBlock>,
     ) -> Result<NodeReply, SubmitError> {
-        let store = Record(&self.ledger, batch);
-        let rule = self.fee_rule(ceiling);
+        let store = LedgerStore { ledger: &self.ledger, part: batch };
+        let rule = self.fee_rule(offer.ceiling);
         let broadcast = &self.broadcast.for_block(next_block);
         let transmitter = Transmitter { account: &self.account, broadcast, store, rule };
-        let sent = transmitter.send(guard, submission, call, fees, self.clock.now_ms()).await;
+        let sent = transmitter.send(guard, submission, call, offer.fees, self.clock.now_ms()).await;
         if let Some(last) = submission.signed.last() {
             self.backlog.unmined.record(submission.nonce, last);
         }
@@ -399,7 +414,7 @@ impl Submit {
 
     /// Checks whether a nonce that the endpoint reports as used was used by one of the submission's own
     /// transactions. If not, the next nonce is beyond the chain's.
-    async fn is_ours(&self, submission: &Submission) -> Result<bool, SubmitError> {
+    async fn is_own_nonce(&self, submission: &Submission) -> Result<bool, SubmitError> {
         // Until this is known, the nonce belongs to nobody. If the endpoint is wrong, it is a gap and will be
         // filled.
         self.account.settled(submission.nonce);

@@ -10,7 +10,7 @@ use ditto_protocol::proposal::{BatchId, MAX_BATCHES};
 use tokio::sync::watch;
 
 /// Batches that are remembered as tried: those of several full proposals.
-const REMEMBERED: usize = 8 * MAX_BATCHES;
+const MAX_REMEMBERED: usize = 8 * MAX_BATCHES;
 
 #[derive(Debug, Default)]
 pub(super) struct NonceOrder(watch::Sender<State>);
@@ -53,9 +53,9 @@ impl Place<'_> {
         };
         let is_first = |state: &State| {
             let was_tried = |index| state.tried.contains(&BatchId { index, ..batch });
-            // A batch that was tried before has had its wait.
-            let follows = batch.index.checked_sub(1).is_none_or(was_tried) || was_tried(batch.index);
-            follows && !state.preparing.iter().any(precedes)
+            // A batch that was tried before does not wait for its predecessor again.
+            let is_next = batch.index.checked_sub(1).is_none_or(was_tried) || was_tried(batch.index);
+            is_next && !state.preparing.iter().any(precedes)
         };
         // The sender outlives this place, so the wait cannot fail.
         drop(self.order.0.subscribe().wait_for(is_first).await);
@@ -69,7 +69,7 @@ impl Drop for Place<'_> {
                 state.preparing.swap_remove(index);
             }
             state.tried.push_front(self.entry.batch);
-            state.tried.truncate(REMEMBERED);
+            state.tried.truncate(MAX_REMEMBERED);
         });
     }
 }

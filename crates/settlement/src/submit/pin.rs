@@ -20,7 +20,8 @@ struct Block {
     hash: B256,
 }
 
-/// Longer than a distant endpoint's answer, and shorter than the wait for a request that times out.
+/// A check older than this is repeated. Longer than a distant endpoint's answer, and shorter than the wait for a
+/// request that times out.
 const STALE_CHECK: Duration = Duration::from_secs(2);
 /// EIP-2935's getter without its check of the range: returns the storage at `calldata % 8191`.
 const ANY_HISTORY: &str = "0x611fff5f3506545f5260205ff3";
@@ -74,7 +75,8 @@ pub(super) async fn ask_checked(
 ) -> Result<Vec<Answer>, SubmitError> {
     let Some(pin) = target_pin(rpc.chain(), certified) else { return Ok(rpc.ask_all(requests).await) };
     let block = || Request::block(pin.number);
-    let requests = is_fresh.then(block).into_iter().chain(requests).chain([block()]).collect();
+    let first_check = if is_fresh { Some(block()) } else { None };
+    let requests = first_check.into_iter().chain(requests).chain([block()]).collect();
     let mut answers = rpc.ask_all(requests).await.into_iter();
     if is_fresh {
         compare(pin, decode(rpc, answers.next())?)?;

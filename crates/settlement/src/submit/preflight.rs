@@ -13,7 +13,7 @@ use crate::batch::Certified;
 use crate::block_times::BlockTimes;
 
 /// The longest wait of a worker for a pin: enough for a distant endpoint whose blocks are two seconds late.
-const PIN_PATIENCE: Duration = Duration::from_secs(3);
+const MAX_PIN_WAIT: Duration = Duration::from_secs(3);
 
 pub(super) struct Preflight {
     pub view: Arc<ChainView>,
@@ -37,7 +37,7 @@ impl Submit {
         }
         let mut heads = self.heads.clone();
         let arrival = async { while lacks_pin() && heads.changed().await {} };
-        if tokio::time::timeout(PIN_PATIENCE, arrival).await.is_err() || self.too_late(certified) {
+        if tokio::time::timeout(MAX_PIN_WAIT, arrival).await.is_err() || self.is_too_late(certified) {
             return first;
         }
         self.read_all(certified, data).await
@@ -49,16 +49,19 @@ impl Submit {
         if has_builders {
             requests.extend(NextBlock::requests(&self.account));
         }
-        let (attempt, view, tip) =
-            tokio::join!(self.attempt(certified, data, requests), self.view(), self.suggested_tip());
+        let (dry_run_result, view, tip) =
+            tokio::join!(self.dry_run(certified, data, requests), self.view(), self.suggested_tip());
         let view = view?;
-        let (trial, answers) = attempt?;
+        let (trial, answers) = dry_run_result?;
         let mut answers = answers.into_iter();
         self.backlog.reverting.check(certified, self.clock.schedule(), decode(&self.rpc, answers.next()))?;
-        let mut next_block = has_builders.then(|| NextBlock::decode(&self.rpc, answers)).transpose()?;
-        if let Some(next) = &mut next_block {
+        let mut next_block = None;
+        if has_builders {
+            let mut next = NextBlock::decode(&self.rpc, answers)?;
             let now = self.clock.now_ms() / 1000;
-            next.is_last_chance = BlockTimes::of(&self.heads).remaining(certified.batch.valid_until(), now) <= 1;
+            next.is_last_chance =
+                BlockTimes::from_heads(&self.heads).remaining(certified.batch.valid_until(), now) <= 1;
+            next_block = Some(next);
         }
         Ok(Preflight { view, trial, tip, next_block })
     }

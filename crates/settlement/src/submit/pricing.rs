@@ -27,7 +27,7 @@ use crate::batch::Certified;
 use crate::block_space::BlockSpace;
 
 /// Most times that one order raises its fee because the endpoint has another transaction with this nonce.
-const BUMPS: usize = 7;
+const MAX_FEE_BUMPS: usize = 7;
 /// The share of its surplus that a submitter bids in crowded blocks, in percent. The rest pays for cancellations.
 const BID_PERCENT: u64 = 75;
 
@@ -48,43 +48,47 @@ impl Submit {
         tip: u64,
     ) -> Result<Fees, SubmitError> {
         let floor = self.config.min_priority_fee_wei;
-        let paid = certified.approved_operations().map(|op| op.max_priority_fee).min().unwrap_or_default();
-        let paid = u64::try_from(paid).unwrap_or(u64::MAX);
+        let operations_tip = certified.approved_operations().map(|op| op.max_priority_fee).min().unwrap_or_default();
+        let operations_tip = u64::try_from(operations_tip).unwrap_or(u64::MAX);
         // The operations' own tip is passed on whole, because an owner may have raised it.
-        let most =
-            self.earned_price(trial).map(|earned| (earned.saturating_mul(BID_PERCENT) / 100).max(paid.min(earned)));
-        let tip = match most {
-            Some(most) if space.is_contested() => tip.max(space.sufficient_tip(most)),
+        let max_tip = self
+            .surplus_per_gas(trial)
+            .map(|earned| (earned.saturating_mul(BID_PERCENT) / 100).max(operations_tip.min(earned)));
+        let tip = match max_tip {
+            Some(max_tip) if space.is_contested() => tip.max(space.sufficient_tip(max_tip)),
             // On a rollup, the surplus beyond the operations' own tip is for the data fee, which no trial measures.
-            _ if DataPrice::of(self.rpc.chain()).is_some() => paid,
+            _ if DataPrice::of(self.rpc.chain()).is_some() => operations_tip,
             _ => tip,
         };
-        Ok(self.fees_with(trial.gas, tip.max(paid), self.ceiling(trial))?.within(most, floor))
+        Ok(self.fees_with(trial.gas, tip.max(operations_tip), self.ceiling(trial))?.within(max_tip, floor))
     }
 
     /// Refuses operations whose fee limits the base fee has passed since their pin, if the submitter would pay the
     /// difference.
-    pub(super) fn covers_base_fee(&self, certified: &Certified, trial: &Trial) -> Result<(), SubmitError> {
+    pub(super) fn ensure_covers_base_fee(&self, certified: &Certified, trial: &Trial) -> Result<(), SubmitError> {
         let base = self.base_fee();
-        let (gas, offered) = certified.approved_operations().fold((0_u128, 0_u128), |(gas, offered), op| {
-            (gas + u128::from(op.gas()), offered.saturating_add(op.max_fee.saturating_mul(op.gas().into())))
-        });
+        let mut gas = 0_u128;
+        let mut offered = 0_u128;
+        for op in certified.approved_operations() {
+            gas += u128::from(op.gas());
+            offered = offered.saturating_add(op.max_fee.saturating_mul(op.gas().into()));
+        }
         // The average, so that one operation with a low limit does not hold up its batch.
         let limit = offered / gas.max(1);
-        let is_loss = self.earned_price(trial).is_none_or(|surplus| surplus == 0);
+        let is_loss = self.surplus_per_gas(trial).is_none_or(|surplus| surplus == 0);
         if limit < base && is_loss { Err(SubmitError::FeeLimit { limit }) } else { Ok(()) }
     }
 
     /// The amount in wei that operations pay above the base fee for each unit of gas of their submission. `None` if
-    /// no endpoint answers.
-    pub(super) fn earned_price(&self, trial: &Trial) -> Option<u64> {
+    /// the dry run could not measure the gas.
+    pub(super) fn surplus_per_gas(&self, trial: &Trial) -> Option<u64> {
         let base = self.base_fee();
         let price = trial.earned.checked_div(U256::from(trial.used))?;
         Some(u64::try_from(price.saturating_to::<u128>().saturating_sub(base)).unwrap_or(u64::MAX))
     }
 
-    /// A submission that earns too little may wait for lower fees, and one that is outbid for higher tips.
-    pub(super) fn is_worth_it(
+    /// Postpones a submission that earns too little, and one that is outbid, so that batches with higher tips go first.
+    pub(super) fn ensure_worthwhile(
         &self,
         certified: &Certified,
         trial: &Trial,
@@ -101,25 +105,26 @@ impl Submit {
             u64::try_from(trial.earned.saturating_to::<u128>().saturating_mul(100) / cost).unwrap_or(u64::MAX);
         let slot_seconds = self.clock.schedule().slot_seconds;
         let now_ms = self.clock.now_ms();
-        let yielding = Some(view.yields_for(fees.priority, now_ms)).filter(|wait_ms| *wait_ms > 0);
-        match worth::waits(&self.config, slot_seconds, &certified.batch, percent, now_ms).or(yielding) {
+        let outbid_wait_ms = Some(view.yields_for(fees.priority, now_ms)).filter(|wait_ms| *wait_ms > 0);
+        match worth::waits(&self.config, slot_seconds, &certified.batch, percent, now_ms).or(outbid_wait_ms) {
             Some(wait_ms) => Err(SubmitError::Small { percent, wait_ms }),
             None => Ok(()),
         }
     }
 
     /// The present fees for a transaction with this much gas, with at least this tip.
-    pub(super) async fn fees(&self, gas: u64, least_tip: u64, ceiling: u64) -> Result<Fees, SubmitError> {
-        self.fees_with(gas, self.suggested_tip().await.max(least_tip), ceiling)
+    pub(super) async fn fees(&self, gas: u64, min_tip: u64, ceiling: u64) -> Result<Fees, SubmitError> {
+        self.fees_with(gas, self.suggested_tip().await.max(min_tip), ceiling)
     }
 
-    /// Without the method, the lowest configured fee applies. An endpoint that is down is noticed when sending.
+    /// The endpoint's suggested tip. If the request fails it is 0, so the lowest configured fee applies: not every
+    /// endpoint has the method, and one that is down is noticed when sending.
     pub(super) async fn suggested_tip(&self) -> u64 {
-        let asked = async {
+        let request = async {
             let answer = self.rpc.ask_for(Request::new("eth_maxPriorityFeePerGas", &json!([]))).await;
             Ok::<U256, Infallible>(answer.unwrap_or_default())
         };
-        let Ok(tip) = self.offered.get(self.head(), asked).await;
+        let Ok(tip) = self.offered.get(self.head(), request).await;
         tip.saturating_to()
     }
 
@@ -159,7 +164,7 @@ impl Submit {
     }
 
     pub(super) fn fee_rule(&self, ceiling: u64) -> FeeRule {
-        FeeRule { bump_percent: self.config.fee_bump_percent, ceiling, underpriced_retries: BUMPS }
+        FeeRule { bump_percent: self.config.fee_bump_percent, ceiling, underpriced_retries: MAX_FEE_BUMPS }
     }
 
     fn base_fee(&self) -> u128 {

@@ -13,43 +13,45 @@ use crate::batch::Certified;
 struct Replacement {
     call: Call,
     /// On a crowded chain, where every transaction may get stuck, the tip that its operations pay for.
-    most_tip: Option<u64>,
+    max_tip: Option<u64>,
     ceiling: u64,
 }
 
 impl Submit {
     pub(super) async fn replace(&self, mut flight: InFlight) -> Outcome {
-        let outcome = self.replaced(&mut flight).await;
+        let outcome = self.try_replace(&mut flight).await;
         self.watch(Watch::Flight(flight)).await;
         outcome
     }
 
-    async fn replaced(&self, flight: &mut InFlight) -> Outcome {
+    async fn try_replace(&self, flight: &mut InFlight) -> Outcome {
         let nonce = flight.submission.nonce;
         let Some(last) = flight.submission.signed.last().cloned() else { return "not_replaced" };
-        let wanted = match &flight.certified {
-            Some(certified) if !last.cancels => self.is_wanted(certified, flight.submission.gas).await,
+        let replacement = match &flight.certified {
+            Some(certified) if !last.cancels => self.plan_replacement(certified, flight.submission.gas).await,
             _ => None,
         };
-        if self.passes_nonce_on(flight, &last, wanted.is_none()).await {
+        if self.passes_nonce_on(flight, &last, replacement.is_none()).await {
             return "not_replaced";
         }
-        let Replacement { call, most_tip, ceiling } = wanted.unwrap_or_else(|| self.cancellation(&flight.submission));
+        let Replacement { call, max_tip, ceiling } =
+            replacement.unwrap_or_else(|| self.cancellation(&flight.submission));
         let batch = flight.batch();
         // All later nonces wait for this one, so it outbids the competition in one step.
-        let least_tip = self.view().await.map_or(0, |view| match most_tip {
+        let min_tip = self.view().await.map_or(0, |view| match max_tip {
             Some(most) => view.space.sufficient_tip(most),
             None if call.cancels => view.space.entry_tip(call.gas),
             None => 0,
         });
-        // If the base fee exceeds the ceiling, a higher fee does not help.
-        let fees = self
-            .fees(call.gas, least_tip, ceiling)
-            .await
-            .ok()
-            .map(|fees| fees.within(most_tip, self.config.min_priority_fee_wei));
-        let mut fees =
-            fees.and_then(|fees| Pool::of(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, call.gas));
+        let mut fees = match self.fees(call.gas, min_tip, ceiling).await {
+            Ok(fees) => {
+                let fees = fees.within(max_tip, self.config.min_priority_fee_wei);
+                Pool::of(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, call.gas)
+            }
+            // The fees exceed the ceiling or the endpoint's cap, so raising them does not help. The warning below
+            // names both limits.
+            Err(_) => None,
+        };
         if fees.is_none() && call.cancels && !pin::may_resend(&self.rpc, flight).await {
             // If endpoints have lost it, nothing else would ever use its nonce.
             fees = Some(Fees { max: last.max_fee, priority: last.priority_fee });
@@ -64,14 +66,14 @@ impl Submit {
             );
             return "not_replaced";
         };
-        if most_tip.is_some_and(|most| fees.priority > most) {
+        if max_tip.is_some_and(|most| fees.priority > most) {
             tracing::debug!(nonce, "a higher tip would exceed what the operations pay");
             return "not_replaced";
         }
         if !call.cancels && !pin::may_resend(&self.rpc, flight).await {
             return "not_replaced";
         }
-        match self.push(batch, None, &mut flight.submission, &call, Offer { fees, ceiling }, None).await {
+        match self.transmit(batch, None, &mut flight.submission, &call, Offer { fees, ceiling }, None).await {
             // It is in a block that has not arrived here yet.
             Ok(NodeReply::NonceTaken) => return "not_replaced",
             Ok(_) => {}
@@ -90,34 +92,37 @@ impl Submit {
         outcome
     }
 
-    /// The transaction with which a stuck submission is replaced; `None` when it is too late, or when it would
-    /// settle nothing any more.
-    async fn is_wanted(&self, certified: &Certified, gas: u64) -> Option<Replacement> {
-        if self.too_late(certified) {
+    /// The transaction with which a stuck submission is replaced; `None` when it is too late, would settle
+    /// nothing any more, or no longer covers the base fee.
+    async fn plan_replacement(&self, certified: &Certified, gas: u64) -> Option<Replacement> {
+        if self.is_too_late(certified) {
             return None;
         }
         let data = call::submit(certified);
         let call = Call::new(self.contracts.attestation_center, data.clone(), gas);
-        match self.attempt(certified, &data, Vec::new()).await {
+        match self.dry_run(certified, &data, Vec::new()).await {
             Err(cause) if cause.is_of_the_chain() => {
                 tracing::info!(%cause, "a stuck submission is not needed any more");
                 None
             }
             Ok((trial, _)) => {
-                self.covers_base_fee(certified, &trial).ok()?;
+                // A replacement would lose money, so the transaction is cancelled.
+                if self.ensure_covers_base_fee(certified, &trial).is_err() {
+                    return None;
+                }
                 let is_contested = self.view().await.is_ok_and(|view| view.space.is_contested());
-                let most_tip = self.earned_price(&trial).filter(|_| is_contested);
-                Some(Replacement { call, most_tip, ceiling: self.ceiling(&trial) })
+                let max_tip = if is_contested { self.surplus_per_gas(&trial) } else { None };
+                Some(Replacement { call, max_tip, ceiling: self.ceiling(&trial) })
             }
             // If no endpoint responds, the transaction stays unchanged.
-            Err(_) => Some(Replacement { call, most_tip: None, ceiling: self.config.max_fee_wei }),
+            Err(_) => Some(Replacement { call, max_tip: None, ceiling: self.config.max_fee_wei }),
         }
     }
 
     fn cancellation(&self, submission: &Submission) -> Replacement {
         Replacement {
             call: Call::cancel(self.account.address()),
-            most_tip: None,
+            max_tip: None,
             ceiling: self.cancel_ceiling(submission),
         }
     }
@@ -128,7 +133,7 @@ impl Submit {
         let Replacement { call, ceiling, .. } = self.cancellation(&submission);
         let sending = async {
             let fees = self.fees(call.gas, 0, ceiling).await?;
-            self.push(None, None, &mut submission, &call, Offer { fees, ceiling }, None).await
+            self.transmit(None, None, &mut submission, &call, Offer { fees, ceiling }, None).await
         };
         match sending.await {
             // The gap is closed, whichever transaction used the nonce.

@@ -25,7 +25,7 @@ const HELD_PERIODS: usize = 3;
 /// A nonce's attempts are forgotten after this many slots: more than the longest pause between two retries.
 const REMEMBERED_SLOTS: Slot = 2_048;
 /// Most nonces that are remembered, in a few megabytes. Further batches are sent.
-const MOST_NONCES: usize = 32_768;
+const MAX_NONCES: usize = 32_768;
 
 /// The accounts' nonces that were held back.
 #[derive(Debug, Default)]
@@ -77,7 +77,7 @@ impl Reverting {
         let slot = period.start;
         let mut all = self.0.lock();
         all.retain(|_, held| held.until.abs_diff(slot) < REMEMBERED_SLOTS);
-        if all.len() + nonces.len() > MOST_NONCES {
+        if all.len() + nonces.len() > MAX_NONCES {
             return false;
         }
         let mut holds = false;

@@ -56,13 +56,13 @@ impl ContractDeadline {
     /// # Errors
     /// When it must be read and the endpoint does not answer.
     pub async fn seconds(&self, rpc: &Rpc, attestation_center: Address) -> Result<u64, RpcError> {
-        let asked = async || {
+        let read = async || {
             let call = AttestationCenter::aggregatorDeadlineCall {}.abi_encode();
-            let asked = json!([{ "to": attestation_center, "data": Bytes::from(call) }, "latest"]);
-            let seconds: U256 = rpc.ask_for(Request::new("eth_call", &asked)).await?;
+            let params = json!([{ "to": attestation_center, "data": Bytes::from(call) }, "latest"]);
+            let seconds: U256 = rpc.ask_for(Request::new("eth_call", &params)).await?;
             Ok::<_, RpcError>(u32::try_from(seconds).unwrap_or(u32::MAX))
         };
-        Ok(u64::from(*self.0.get_or_try_init(asked).await?))
+        Ok(u64::from(*self.0.get_or_try_init(read).await?))
     }
 }
 
@@ -95,8 +95,8 @@ impl RightOfWay {
                 let rank = rank_among_attesters(governance, batch.set_id(), batch.slot(), own).unwrap_or(rank);
                 let peers = peers.borrow();
                 // A process that stands by with the same key, or a copy of this operator.
-                let twins = [Role::Standby(own.into_array()), Role::Operator(member.controller.into_array())];
-                if peers.iter().any(|peer| twins.contains(&peer.role)) {
+                let same_key_roles = [Role::Standby(own.into_array()), Role::Operator(member.controller.into_array())];
+                if peers.iter().any(|peer| same_key_roles.contains(&peer.role)) {
                     return Err(NoTurn::KeyInUse);
                 }
                 let standbys = peers.iter().filter(|peer| matches!(peer.role, Role::Standby(_)));
@@ -112,7 +112,7 @@ impl RightOfWay {
 pub fn rank_among_attesters(governance: &Governance, set_id: u32, slot: Slot, signer: Address) -> Option<usize> {
     let (set, electorate) = governance.electorate(set_id, slot)?;
     let attesters =
-        set.members.iter().enumerate().filter(|(at, _)| electorate.eligibility(*at) == Eligibility::Attests);
+        set.members.iter().enumerate().filter(|(index, _)| electorate.eligibility(*index) == Eligibility::Attests);
     let attesters: HashSet<Address> = attesters.map(|(_, member)| member.signer).collect();
     set.standbys(slot).filter(|member| attesters.contains(&member.signer)).position(|member| member.signer == signer)
 }

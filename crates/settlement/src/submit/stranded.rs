@@ -53,20 +53,22 @@ impl Unmined {
 impl Submit {
     /// Whether a stuck transaction is left alone, because its nonce waits for a new certificate or has found one.
     pub(super) async fn passes_nonce_on(&self, flight: &InFlight, last: &Signed, is_useless: bool) -> bool {
-        // No certificate takes a nonce meanwhile.
+        // Holding the turn keeps certificates from taking a nonce meanwhile. Without it, the nonce is not offered.
         let Ok(next) = self.account.turn(&self.rpc).await else { return false };
-        let (nonce, unmined) = (flight.submission.nonce, &self.backlog.unmined);
+        let nonce = flight.submission.nonce;
+        let unmined = &self.backlog.unmined;
         let free = flight.certified.as_ref().zip(self.heads.latest()).is_some_and(|(certified, head)| {
             let until = certified.batch.valid_until().saturating_add(WAIT_SLOTS * self.clock.schedule().slot_seconds);
             // An expired transaction would revert, which costs more than a cancellation.
-            let margin = if self.too_late(certified) { head.base_fee / FEE_STEP_PARTS } else { 0 };
+            let margin = if self.is_too_late(certified) { head.base_fee / FEE_STEP_PARTS } else { 0 };
             // It must not hold up a later transaction that could be mined.
             is_useless
                 && head.timestamp < until
                 && u128::from(last.max_fee) < head.base_fee - margin
                 && unmined.are_below(nonce + 1..next.nonce(), head.base_fee)
         });
-        !unmined.set_free(nonce, last, free) || free
+        let has_successor = !unmined.set_free(nonce, last, free);
+        has_successor || free
     }
 }
 

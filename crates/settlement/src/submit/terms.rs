@@ -10,7 +10,7 @@ use super::AtHead;
 use super::call::view_call;
 
 /// The contract's default, which is also its minimum.
-const LEAST: GasTerms =
+const MINIMUM_TERMS: GasTerms =
     GasTerms { reserveBase: 60_000, reservePerOperation: 8_000, alone: 120_000, perOperation: 40_000, base: 150_000 };
 
 #[derive(Debug, Default)]
@@ -22,7 +22,7 @@ pub struct Terms {
 impl Terms {
     /// The terms for a request that cannot wait for [`Self::read`].
     pub(super) fn assumed(&self) -> GasTerms {
-        self.last.lock().clone().unwrap_or(LEAST)
+        self.last.lock().clone().unwrap_or(MINIMUM_TERMS)
     }
 
     /// `None` for the first deployment, which has fixed terms.

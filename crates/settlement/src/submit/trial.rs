@@ -36,13 +36,13 @@ mod probe {
 /// The caller of the probe: an address without a key, because endpoints may refuse calls from an address with code.
 const CALLER: Address = address!("00000000000000000000000000000000d1770b0b");
 /// The caller's balance in wei: enough for any gas at any fee.
-const PLENTY: U256 = U256::from_limbs([0, 0, 1, 0]);
+const CALLER_BALANCE: U256 = U256::from_limbs([0, 0, 1, 0]);
 /// Gas for trying operations one by one; every endpoint allows this much for a call.
-const ONE_BY_ONE: u64 = 30_000_000;
+const ONE_BY_ONE_GAS: u64 = 30_000_000;
 /// Gas that the probe uses besides `submit`, including its own calldata.
-const AROUND: u64 = 500_000;
+const PROBE_GAS: u64 = 500_000;
 /// Most times that a submission without enough gas gets more.
-const MORE_GAS: usize = 3;
+const MAX_GAS_RAISES: usize = 3;
 /// JSON-RPC error code for parameters that a method does not accept.
 const INVALID_PARAMS: i64 = -32_602;
 
@@ -65,7 +65,7 @@ impl Submit {
     ///
     /// # Errors
     /// When the call would revert or settle no operation, its pin was replaced, or no endpoint answers.
-    pub(super) async fn attempt(
+    pub(super) async fn dry_run(
         &self,
         certified: &Certified,
         data: &Bytes,
@@ -75,7 +75,7 @@ impl Submit {
         let given = measuring_gas(certified, data, &self.gas_terms.assumed());
         let own = [
             call::view_call(center, &call::required_gas(certified)),
-            self.probe_request(certified, data, (given, probe_gas(data, given))),
+            self.probe_request(certified, data, given, probe_gas(data, given)),
         ];
         let (answers, terms) = tokio::join!(
             self.ask_checked(certified, own.into_iter().chain(others).collect()),
@@ -93,25 +93,27 @@ impl Submit {
             with_margin(self.config.gas_margin_percent).min(self.gas_within_fee_cap(certified).max(with_margin(0)));
         if let Some(terms) = terms? {
             // The assumed terms may be out of date. What works with less gas works with more.
-            let right = measuring_gas(certified, data, &terms);
-            if given > right || (given < right && measured(certified, data, outcome.as_ref(), &terms).is_none()) {
-                outcome = self.probe(certified, data, right).await?;
+            let current_gas = measuring_gas(certified, data, &terms);
+            if given > current_gas
+                || (given < current_gas && measured_trial(certified, data, outcome.as_ref(), &terms).is_none())
+            {
+                outcome = self.probe(certified, data, current_gas).await?;
             }
-            if let Some(trial) = measured(certified, data, outcome.as_ref(), &terms) {
+            if let Some(trial) = measured_trial(certified, data, outcome.as_ref(), &terms) {
                 return Ok((Trial { gas: trial.gas.min(gas), ..trial }, answers.collect()));
             }
         }
         let trial = match outcome {
-            None => self.plain(certified, data, gas).await?,
+            None => self.dry_run_without_probe(certified, data, gas).await?,
             Some(outcome) if !outcome.ok && call::is_done(&outcome.reason) => return Err(SubmitError::Done),
-            Some(outcome) => self.attempt_in_full(certified, data, gas, outcome.ok).await?,
+            Some(outcome) => self.dry_run_with_full_gas(certified, data, gas, outcome.ok).await?,
         };
         Ok((trial, answers.collect()))
     }
 
     /// Tries the call with `gas`, which covers all of its operations' limits, and with more if that settles more.
     /// If it `is_partial`, the second try is expected, and shares the round trip of the first.
-    async fn attempt_in_full(
+    async fn dry_run_with_full_gas(
         &self,
         certified: &Certified,
         data: &Bytes,
@@ -119,36 +121,40 @@ impl Submit {
         is_partial: bool,
     ) -> Result<Trial, SubmitError> {
         let approved = approved_bits(certified);
-        let with_first_pass = |gas: u64| gas.saturating_add(first_pass(certified)).min(call::GAS_CAP);
-        let mut known = BTreeMap::new();
+        let with_validation_gas = |gas: u64| gas.saturating_add(validation_gas(certified)).min(call::GAS_CAP);
+        let mut prefetched = BTreeMap::new();
         if is_partial && gas < call::GAS_CAP {
-            let more = with_first_pass(gas);
+            let more = with_validation_gas(gas);
             let (first, second) = tokio::join!(self.probe(certified, data, gas), self.probe(certified, data, more));
-            known.extend([(gas, first), (more, second)]);
+            prefetched.extend([(gas, first), (more, second)]);
         }
-        let (mut best, mut longer): (Option<(U256, Trial)>, bool) = (None, false);
-        for _ in 0..=MORE_GAS {
-            let probed = match known.remove(&gas) {
+        // The try that settled the most tasks, with their bits.
+        let mut best: Option<(U256, Trial)> = None;
+        let mut has_validation_gas = false;
+        for _ in 0..=MAX_GAS_RAISES {
+            let probed = match prefetched.remove(&gas) {
                 Some(probed) => probed,
                 None => self.probe(certified, data, gas).await,
             };
             let outcome = match (probed, best) {
                 (Ok(Some(outcome)), _) => outcome,
                 (_, Some((_, trial))) => return pin::ensure_canonical(&self.rpc, certified).await.map(|()| trial),
-                (Ok(None), None) => return self.plain(certified, data, gas).await,
+                (Ok(None), None) => return self.dry_run_without_probe(certified, data, gas).await,
                 (Err(error), None) => return Err(error),
             };
             if !outcome.ok {
                 // The cost of verification depends on the chain: pairings cost nearly three times as much on
                 // Polygon.
-                if let Some(missing) = call::missing_gas(&outcome.reason).filter(|_| gas < call::GAS_CAP) {
+                if gas < call::GAS_CAP
+                    && let Some(missing) = call::missing_gas(&outcome.reason)
+                {
                     gas = gas.saturating_add(missing).saturating_add(missing / 4).min(call::GAS_CAP);
                     continue;
                 }
                 if let Some((_, trial)) = best {
                     return Ok(trial);
                 }
-                return Err(self.reverts(certified, &outcome).await);
+                return Err(self.explain_revert(certified, &outcome).await);
             }
             let open = approved & !outcome.before;
             let settled = open & outcome.afterwards;
@@ -161,15 +167,15 @@ impl Submit {
             }
             // One failing operation prevents the whole batch, and the gas used until then is missing when each is
             // tried alone.
-            if settled == open || longer || gas >= call::GAS_CAP {
+            if settled == open || has_validation_gas || gas >= call::GAS_CAP {
                 break;
             }
-            longer = true;
-            gas = with_first_pass(gas);
+            has_validation_gas = true;
+            gas = with_validation_gas(gas);
         }
         match best {
             Some((_, trial)) => Ok(trial),
-            None => Err(self.settles_nothing(certified, approved).await?),
+            None => Err(self.explain_nothing_settled(certified, approved).await?),
         }
     }
 
@@ -183,17 +189,17 @@ impl Submit {
 
     /// Lets the probe make the call.
     async fn probe(&self, certified: &Certified, data: &Bytes, gas: u64) -> Probed {
-        let request = self.probe_request(certified, data, (gas, probe_gas(data, gas)));
+        let request = self.probe_request(certified, data, gas, probe_gas(data, gas));
         let answer = self.ask_checked(certified, vec![request]).await?.pop();
         self.read_probe(certified, data, gas, answer).await
     }
 
     async fn read_probe(&self, certified: &Certified, data: &Bytes, gas: u64, answer: Option<Answer>) -> Probed {
-        let around = probe_gas(data, gas);
+        let overhead = probe_gas(data, gas);
         let mut answer = decode::<Bytes>(&self.rpc, answer);
         // Under EIP-8037, geth hides a call's gas beyond the cap from `gasleft()`. What works with less gas works with more.
-        if matches!(answer, Err(RpcError::Reverted(_))) && gas.saturating_add(around) > call::GAS_CAP {
-            let request = self.probe_request(certified, data, (call::GAS_CAP.saturating_sub(around), around));
+        if matches!(answer, Err(RpcError::Reverted(_))) && gas.saturating_add(overhead) > call::GAS_CAP {
+            let request = self.probe_request(certified, data, call::GAS_CAP.saturating_sub(overhead), overhead);
             answer = decode(&self.rpc, self.ask_checked(certified, vec![request]).await?.pop());
         }
         match answer {
@@ -214,8 +220,8 @@ impl Submit {
         }
     }
 
-    /// `around` is the probe's own gas.
-    fn probe_request(&self, certified: &Certified, data: &Bytes, (gas, around): (u64, u64)) -> Request {
+    /// The probe's `eth_call`, for a transaction with this `gas` limit. `overhead` is the probe's own gas.
+    fn probe_request(&self, certified: &Certified, data: &Bytes, gas: u64, overhead: u64) -> Request {
         let given = gas.saturating_sub(call::intrinsic_gas(data));
         let id = certified.batch.id;
         let call = SubmitProbe::probeCall {
@@ -229,25 +235,26 @@ impl Submit {
         let base = self.heads.latest().map_or(0, |head| head.base_fee);
         let fee = U256::from(base.saturating_mul(8).saturating_add(1_000_000_000));
         let submitter = self.account.address();
-        let around = around.saturating_add(ditto_tx::internal::data_gas(self.rpc.chain(), data.len(), base));
-        let mut asked = json!([
+        let overhead = overhead.saturating_add(ditto_tx::internal::data_gas(self.rpc.chain(), data.len(), base));
+        let mut params = json!([
             {
                 "from": CALLER, "to": submitter, "data": Bytes::from(call.abi_encode()),
-                "gas": U64::from(gas.saturating_add(around)), "maxFeePerGas": fee, "maxPriorityFeePerGas": "0x0",
+                "gas": U64::from(gas.saturating_add(overhead)), "maxFeePerGas": fee, "maxPriorityFeePerGas": "0x0",
             },
             "latest",
-            { submitter.to_string(): { "code": SubmitProbe::DEPLOYED_BYTECODE }, CALLER.to_string(): { "balance": PLENTY } },
+            { submitter.to_string(): { "code": SubmitProbe::DEPLOYED_BYTECODE }, CALLER.to_string(): { "balance": CALLER_BALANCE } },
         ]);
-        let history = pin::history_override(self.rpc.chain(), certified).filter(|_| self.has_fresh_pin(certified));
-        if let Some((address, account)) = history {
-            asked[2][address] = account;
+        if self.has_fresh_pin(certified)
+            && let Some((address, account)) = pin::history_override(self.rpc.chain(), certified)
+        {
+            params[2][address] = account;
         }
-        Request::new("eth_call", &asked)
+        Request::new("eth_call", &params)
     }
 
     /// Makes the call alone, for endpoints without state overrides. It shows reverts, but not submissions that
     /// settle nothing.
-    async fn plain(&self, certified: &Certified, data: &Bytes, gas: u64) -> Result<Trial, SubmitError> {
+    async fn dry_run_without_probe(&self, certified: &Certified, data: &Bytes, gas: u64) -> Result<Trial, SubmitError> {
         static WARNED: Once = Once::new();
         WARNED.call_once(|| {
             tracing::warn!(
@@ -256,10 +263,10 @@ impl Submit {
         });
         let center = self.contracts.attestation_center;
         let from = self.account.address();
-        let asked = json!([{ "from": from, "to": center, "data": data, "gas": U64::from(gas) }, "latest"]);
-        let answer = self.ask_checked(certified, vec![Request::new("eth_call", &asked)]).await?.pop();
+        let params = json!([{ "from": from, "to": center, "data": data, "gas": U64::from(gas) }, "latest"]);
+        let answer = self.ask_checked(certified, vec![Request::new("eth_call", &params)]).await?.pop();
         match decode::<Bytes>(&self.rpc, answer) {
-            Err(RpcError::Reverted(data)) => Err(reverted(&data)),
+            Err(RpcError::Reverted(data)) => Err(revert_error(&data)),
             Err(error) => Err(error.into()),
             Ok(_) => Ok(Trial { gas, used: 0, earned: U256::ZERO }),
         }
@@ -267,27 +274,28 @@ impl Submit {
 
     /// Why the call would revert. A later AttestationCenter also reverts when it settles nothing; then the
     /// operations' own errors are more informative.
-    async fn reverts(&self, certified: &Certified, outcome: &SubmitProbe::Outcome) -> SubmitError {
-        let plain = reverted(&outcome.reason);
+    async fn explain_revert(&self, certified: &Certified, outcome: &SubmitProbe::Outcome) -> SubmitError {
+        let call_error = revert_error(&outcome.reason);
         if call::is_of_the_certificate(&outcome.reason) {
-            return plain;
+            return call_error;
         }
-        match self.settles_nothing(certified, approved_bits(certified) & !outcome.before).await {
-            Ok(SubmitError::SettlesNothing(reasons)) if reasons.is_empty() => plain,
+        match self.explain_nothing_settled(certified, approved_bits(certified) & !outcome.before).await {
+            Ok(SubmitError::SettlesNothing(reasons)) if reasons.is_empty() => call_error,
             Ok(cause) => cause,
-            Err(_) => plain,
+            // The revert is certain, even if the operations could not be tried one by one.
+            Err(_) => call_error,
         }
     }
 
     /// Why none of these operations would execute. Each is tried as if it were certified alone.
-    async fn settles_nothing(&self, certified: &Certified, open: U256) -> Result<SubmitError, SubmitError> {
+    async fn explain_nothing_settled(&self, certified: &Certified, open: U256) -> Result<SubmitError, SubmitError> {
         let contracts = self.contracts;
         let mut reasons = BTreeMap::new();
         let tasks = (0u16..).zip(&certified.batch.proposed.tasks).filter(|(index, _)| open.bit(usize::from(*index)));
-        let mut left: Vec<_> = tasks.collect();
-        let tried = left.len();
-        while !left.is_empty() {
-            let operations = left.iter().map(|(_, task)| DryRun::Certified {
+        let mut remaining: Vec<_> = tasks.collect();
+        let tried = remaining.len();
+        while !remaining.is_empty() {
+            let operations = remaining.iter().map(|(_, task)| DryRun::Certified {
                 op: task.packed_for_trial(),
                 consent: self.domain.consent(task).eip712_hash_struct(),
             });
@@ -297,20 +305,20 @@ impl Submit {
                 operations: operations.collect(),
                 beneficiary: self.account.address(),
             };
-            let asked = json!([
-                { "to": contracts.hook, "data": Bytes::from(call.abi_encode()), "gas": U64::from(ONE_BY_ONE) },
+            let params = json!([
+                { "to": contracts.hook, "data": Bytes::from(call.abi_encode()), "gas": U64::from(ONE_BY_ONE_GAS) },
                 "latest",
                 { contracts.hook.to_string(): { "code": DryRun::DEPLOYED_BYTECODE } },
             ]);
-            let returned: Bytes = self.rpc.ask_for(Request::new("eth_call", &asked)).await?;
+            let returned: Bytes = self.rpc.ask_for(Request::new("eth_call", &params)).await?;
             let answers = DryRun::dryRunCall::abi_decode_returns(&returned).map_err(|error| {
                 SubmitError::Node(format!("an endpoint returned an unexpected result for the operations: {error}"))
             })?;
             if answers.is_empty() {
                 break;
             }
-            let answered = answers.len().min(left.len());
-            for ((index, _), answer) in left.drain(..answered).zip(answers) {
+            let answered = answers.len().min(remaining.len());
+            for ((index, _), answer) in remaining.drain(..answered).zip(answers) {
                 if !answer.ok {
                     reasons.insert(index, answer.reason);
                 }
@@ -331,7 +339,7 @@ impl Submit {
 
 /// The probe's own gas, if it gives `gas` to the call.
 fn probe_gas(data: &Bytes, gas: u64) -> u64 {
-    AROUND.saturating_add(2 * call::intrinsic_gas(data)).saturating_add(gas / 32)
+    PROBE_GAS.saturating_add(2 * call::intrinsic_gas(data)).saturating_add(gas / 32)
 }
 
 /// The gas of the first try: the contract's `requiredGas` under these terms. Verification uses some of it before the
@@ -345,7 +353,7 @@ fn measuring_gas(certified: &Certified, data: &Bytes, terms: &GasTerms) -> u64 {
 
 /// Derives the limit from the gas that the first try used. `None` if an operation fails, or if the contract is from an
 /// earlier release and insists on the sum of all limits.
-fn measured(
+fn measured_trial(
     certified: &Certified,
     data: &Bytes,
     outcome: Option<&SubmitProbe::Outcome>,
@@ -366,11 +374,13 @@ fn measured(
     Some(Trial { gas, used, earned: outcome.earned })
 }
 
-fn reverted(data: &[u8]) -> SubmitError {
-    match call::reason(data) {
-        _ if call::is_done(data) => SubmitError::Done,
-        reason if call::lost_power(data) => SubmitError::NoQuorum(reason),
-        reason => SubmitError::WouldRevert(reason),
+fn revert_error(data: &[u8]) -> SubmitError {
+    if call::is_done(data) {
+        SubmitError::Done
+    } else if call::lost_power(data) {
+        SubmitError::NoQuorum(call::reason(data))
+    } else {
+        SubmitError::WouldRevert(call::reason(data))
     }
 }
 
@@ -385,6 +395,6 @@ fn approved_bits(certified: &Certified) -> U256 {
 
 /// Gas that the EntryPoint may use for all operations before one of them prevents the whole batch: it validates
 /// each, and executes none until all are valid.
-fn first_pass(certified: &Certified) -> u64 {
+fn validation_gas(certified: &Certified) -> u64 {
     certified.approved_operations().map(|op| op.verification_gas.saturating_add(40_000)).fold(0, u64::saturating_add)
 }

@@ -20,9 +20,9 @@ pub(super) fn waits(
         return None;
     }
     let slot_ms = slot_seconds.saturating_mul(1000);
-    let goes = batch.seen_ms.saturating_add(slot_ms.saturating_mul(config.wait_slots));
-    let in_time = goes.saturating_add(slot_ms) <= batch.valid_until().saturating_mul(1000);
-    (in_time && goes > now_ms).then(|| goes - now_ms)
+    let submit_at_ms = batch.seen_ms.saturating_add(slot_ms.saturating_mul(config.wait_slots));
+    let in_time = submit_at_ms.saturating_add(slot_ms) <= batch.valid_until().saturating_mul(1000);
+    if in_time && submit_at_ms > now_ms { Some(submit_at_ms - now_ms) } else { None }
 }
 
 #[cfg(test)]

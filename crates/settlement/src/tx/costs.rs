@@ -30,15 +30,15 @@ impl Costs {
     #[must_use]
     pub fn of(receipt: &Receipt, entry_point: Address) -> Self {
         let price = receipt.effective_gas_price;
-        let of_data = receipt.gas_used_for_l1.unwrap_or_default().min(receipt.gas_used);
+        let data_gas = receipt.gas_used_for_l1.unwrap_or_default().min(receipt.gas_used);
         let events = receipt.logs.iter().filter(|log| log.address == entry_point).filter_map(|log| {
             let data = LogData::new(log.topics.clone(), log.data.clone())?;
             EntryPoint::UserOperationEvent::decode_log_data(&data).ok()
         });
         let earned = events.fold(U256::ZERO, |sum, event| sum.saturating_add(event.actualGasCost));
         Self {
-            execution: price.saturating_mul(u128::from(receipt.gas_used - of_data)),
-            data: price.saturating_mul(u128::from(of_data)).saturating_add(receipt.l1_fee.unwrap_or_default()),
+            execution: price.saturating_mul(u128::from(receipt.gas_used - data_gas)),
+            data: price.saturating_mul(u128::from(data_gas)).saturating_add(receipt.l1_fee.unwrap_or_default()),
             earned: earned.saturating_to(),
         }
     }

@@ -27,11 +27,11 @@ pub struct BatchVotes {
     /// Gossiped votes that are not verified yet.
     pub gossiped: GossipedVotes,
     /// Number of members whose votes count; known from the first vote on.
-    pub everybody: usize,
+    pub voters: usize,
     /// Tasks that have a certificate.
     pub certified: TaskSet,
     /// Whether part 0 has its certificate; see [`crate::batch::PartId`].
-    pub whole: bool,
+    pub has_base_certificate: bool,
     /// The progress of splitting the batch.
     pub split: SplitProgress,
 }
@@ -44,15 +44,15 @@ pub struct SplitProgress {
     /// Members whose own vote was invalid: the aggregator neither waits for their answers nor counts on them.
     pub distrusted: BTreeSet<usize>,
     /// When to check again without a new vote: by then a wait is over.
-    pub look_at: Option<Instant>,
-    /// Since when tasks have a quorum of their own that no group has.
+    pub check_at: Option<Instant>,
+    /// Since when single tasks have a quorum although no group has one.
     pub since: Option<Instant>,
     /// Number of requests so far.
     pub round: u8,
     /// Tasks that were requested at least once.
-    pub once: TaskSet,
+    pub requested: TaskSet,
     /// Verdicts on tasks that were requested for the last time.
-    pub last: BTreeSet<(usize, Verdict)>,
+    pub finally_requested: BTreeSet<(usize, Verdict)>,
 }
 
 impl BatchVotes {
@@ -62,9 +62,9 @@ impl BatchVotes {
             groups: HashMap::new(),
             heard: BTreeSet::new(),
             gossiped: GossipedVotes::default(),
-            everybody: usize::MAX,
+            voters: usize::MAX,
             certified: TaskSet::default(),
-            whole: false,
+            has_base_certificate: false,
             split: SplitProgress::default(),
         }
     }
@@ -79,7 +79,7 @@ impl BatchVotes {
         electorate: &Electorate,
     ) -> Effect {
         if self.heard.is_empty() {
-            self.everybody = electorate.attesters();
+            self.voters = electorate.attesters();
         }
         let group = self.groups.entry(verdicts.clone()).or_default();
         for (attester, signature) in votes {
@@ -97,7 +97,7 @@ impl BatchVotes {
         group.reach_quorum();
         let complete = match &group.expected {
             Some(_) => group.missing().all(|member| electorate.weight(member) == 0),
-            None => self.heard.len() >= self.everybody,
+            None => self.heard.len() >= self.voters,
         };
         if !complete {
             return Effect::Waits;
@@ -110,9 +110,9 @@ impl BatchVotes {
         let Self { groups, gossiped, .. } = self;
         let unasked = groups.values().filter(|group| group.expected.is_none());
         let voted: BTreeSet<usize> = unasked.flat_map(|group| group.candidates.keys().copied()).collect();
-        gossiped.retain(|verdicts, attester| {
-            let asked = groups.get(verdicts).filter(|group| group.expected.is_some());
-            !asked.map_or(voted.contains(&attester), |group| group.candidates.contains_key(&attester))
+        gossiped.retain(|verdicts, attester| match groups.get(verdicts) {
+            Some(group) if group.expected.is_some() => !group.candidates.contains_key(&attester),
+            _ => !voted.contains(&attester),
         });
     }
 
@@ -129,14 +129,14 @@ impl BatchVotes {
     /// Whether no timeout is pending.
     pub fn is_idle(&self) -> bool {
         let waits = |group: &VoteGroup| matches!(group.state, GroupState::Quorum(_));
-        let splits = self.split.changed || self.split.look_at.is_some();
+        let splits = self.split.changed || self.split.check_at.is_some();
         !splits && self.gossiped.is_empty() && !self.groups.values().any(waits)
     }
 
     /// Records that these tasks have a certificate, in this part.
     pub fn certify(&mut self, part: u16, decides: &TaskSet) {
         self.certified.add(decides);
-        self.whole |= part == 0;
+        self.has_base_certificate |= part == 0;
         self.split.changed = true;
         for (verdicts, group) in &mut self.groups {
             if self.certified.meets(&TaskSet::decided_by(verdicts)) {

@@ -49,16 +49,17 @@ pub fn certificate<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     loop {
         let available: BTreeSet<usize> = candidates.keys().copied().collect();
         let Some(chosen) = cheapest(electorate, &available, &suffices, margin) else { break };
-        let sum = checker.plain(set, &held(set, candidates, &chosen));
+        let sum = checker.check_plain_sum(set, &first_votes(set, candidates, &chosen));
         if let Some(sum) = sum {
             found.certificate = Some((chosen, sum));
             break;
         }
-        if !cull(set, candidates, &chosen, &mut checker, &mut found.culprits, rng) {
+        if !remove_invalid(set, candidates, &chosen, &mut checker, &mut found.culprits, rng) {
             break;
         }
     }
-    (found.checks, found.bisections) = (checker.checks, checker.bisections);
+    found.checks = checker.checks;
+    found.bisections = checker.bisections;
     found
 }
 
@@ -74,15 +75,16 @@ pub fn sift<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     let mut checker = Checker::<S>::new(digest);
     while !candidates.is_empty() {
         let all: Vec<usize> = candidates.keys().copied().collect();
-        if let Some(sum) = checker.plain(set, &held(set, candidates, &all)) {
+        if let Some(sum) = checker.check_plain_sum(set, &first_votes(set, candidates, &all)) {
             found.certificate = Some((all, sum));
             break;
         }
-        if !cull(set, candidates, &all, &mut checker, &mut found.culprits, rng) {
+        if !remove_invalid(set, candidates, &all, &mut checker, &mut found.culprits, rng) {
             break;
         }
     }
-    (found.checks, found.bisections) = (checker.checks, checker.bisections);
+    found.checks = checker.checks;
+    found.bisections = checker.bisections;
     found
 }
 
@@ -112,23 +114,23 @@ pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
     deep: bool,
     rng: &mut impl Rng,
 ) -> Sorted<S> {
-    let held = votes.iter().filter_map(|(index, signature)| {
+    let keyed = votes.iter().filter_map(|(index, signature)| {
         let key = &set.members.get(*index)?.key;
-        Some(Held::<S> { index: *index, signature, key })
+        Some(KeyedVote::<S> { index: *index, signature, key })
     });
-    let held: Vec<_> = held.collect();
+    let keyed: Vec<_> = keyed.collect();
     let mut sorted = Sorted { sound: Vec::new(), bad: 0, open: Vec::new(), checks: 0 };
-    if held.is_empty() {
+    if keyed.is_empty() {
         return sorted;
     }
     let mut checker = Checker::<S>::new(digest);
-    let leaves: Vec<S::Sum> = held.iter().map(|vote| S::weighted(vote.signature, vote.key, weight(rng))).collect();
-    let (tree, sum) = plant::<S>(&leaves, 0);
+    let leaves: Vec<S::Sum> = keyed.iter().map(|vote| S::weighted(vote.signature, vote.key, weight(rng))).collect();
+    let (tree, sum) = build_tree::<S>(&leaves, 0);
     let mut waiting = match &tree {
         Tree::Fork { sums, halves } if failed => halves.iter().zip(sums).collect(),
         _ => VecDeque::from([(&tree, &sum)]),
     };
-    let vote = |at: usize| (held[at].index, held[at].signature.clone());
+    let vote = |at: usize| (keyed[at].index, keyed[at].signature.clone());
     let mut open = Vec::new();
     while let Some((node, sum)) = waiting.pop_front() {
         if checker.checks >= checks {
@@ -136,11 +138,13 @@ pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
             continue;
         }
         match node {
-            Tree::Leaf(at) if checker.alone(&held[*at]) => sorted.sound.push(vote(*at)),
+            Tree::Leaf(at) if checker.check_single(&keyed[*at]) => sorted.sound.push(vote(*at)),
             Tree::Leaf(_) => sorted.bad += 1,
-            Tree::Fork { .. } if checker.holds(sum) => sorted.sound.extend(node.span().map(vote)),
+            Tree::Fork { .. } if checker.check_sum(sum) => sorted.sound.extend(node.span().map(vote)),
             Tree::Fork { sums, halves } if deep => {
-                halves.iter().zip(sums).rev().for_each(|half| waiting.push_front(half))
+                for half in halves.iter().zip(sums).rev() {
+                    waiting.push_front(half);
+                }
             }
             Tree::Fork { sums, halves } => waiting.extend(halves.iter().zip(sums)),
         }
@@ -153,7 +157,7 @@ pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
 
 /// Removes the invalid votes of a failed sum from `candidates`. `false`: there are none; each vote is valid but
 /// their sum is not. Only a sum that is infinity does that, and nobody is to blame.
-fn cull<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
+fn remove_invalid<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     set: &OperatorSet,
     candidates: &mut Candidates<S, Tag>,
     chosen: &[usize],
@@ -161,24 +165,24 @@ fn cull<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     culprits: &mut Vec<(usize, Tag)>,
     rng: &mut impl Rng,
 ) -> bool {
-    let votes = held(set, candidates, chosen);
-    let mut guilty = Vec::new();
-    checker.blame(&votes, &mut guilty, || weight(rng));
-    if guilty.is_empty() {
+    let votes = first_votes(set, candidates, chosen);
+    let mut invalid = Vec::new();
+    checker.find_invalid(&votes, &mut invalid, || weight(rng));
+    if invalid.is_empty() {
         // The weights hid an error that the plain sum shows.
-        checker.blame(&votes, &mut guilty, || 1);
+        checker.find_invalid(&votes, &mut invalid, || 1);
     }
-    let any = !guilty.is_empty();
-    for index in guilty {
-        if let Some(held) = candidates.get_mut(&index) {
-            let (_, tag) = held.remove(0);
+    let found_any = !invalid.is_empty();
+    for index in invalid {
+        if let Some(member_votes) = candidates.get_mut(&index) {
+            let (_, tag) = member_votes.remove(0);
             culprits.push((index, tag));
-            if held.is_empty() {
+            if member_votes.is_empty() {
                 candidates.remove(&index);
             }
         }
     }
-    any
+    found_any
 }
 
 /// A weight that shares no factor with the cofactor of G1, 3 · 11² · 10177² · 859267² · 52437899²: otherwise the
@@ -192,21 +196,23 @@ fn weight(rng: &mut impl Rng) -> u16 {
     }
 }
 
-fn held<'a, S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
+/// The first vote in each chosen member's name.
+fn first_votes<'a, S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     set: &'a OperatorSet,
     candidates: &'a Candidates<S, Tag>,
     chosen: &[usize],
-) -> Vec<Held<'a, S>> {
+) -> Vec<KeyedVote<'a, S>> {
     chosen
         .iter()
         .filter_map(|&index| {
             let (signature, _) = candidates.get(&index)?.first()?;
-            Some(Held { index, signature, key: &set.members.get(index)?.key })
+            Some(KeyedVote { index, signature, key: &set.members.get(index)?.key })
         })
         .collect()
 }
 
-struct Held<'a, S: Scheme> {
+/// A member's signature, with its public key.
+struct KeyedVote<'a, S: Scheme> {
     index: usize,
     signature: &'a S::Signature,
     key: &'a S::Key,
@@ -228,6 +234,7 @@ impl<S: Scheme> Tree<S> {
     }
 }
 
+/// Verifies signatures of one digest, and counts the cost.
 struct Checker<'a, S: Scheme> {
     digest: &'a [u8; 32],
     message: S::Message,
@@ -241,53 +248,53 @@ impl<'a, S: Scheme> Checker<'a, S> {
     }
 
     /// Checks exactly the sum of these votes, in ascending order of their members.
-    fn plain(&mut self, set: &OperatorSet, votes: &[Held<'_, S>]) -> Option<S::Signature> {
+    fn check_plain_sum(&mut self, set: &OperatorSet, votes: &[KeyedVote<'_, S>]) -> Option<S::Signature> {
         let signers: Vec<usize> = votes.iter().map(|vote| vote.index).collect();
         let sum = S::summed(votes.iter().map(|vote| vote.signature), &set.key_sum(&signers));
         self.checks += 1;
         S::verified(&sum, &self.message)
     }
 
-    fn holds(&mut self, sum: &S::Sum) -> bool {
+    fn check_sum(&mut self, sum: &S::Sum) -> bool {
         self.checks += 1;
         S::verified(sum, &self.message).is_some()
     }
 
-    fn alone(&mut self, vote: &Held<'_, S>) -> bool {
+    fn check_single(&mut self, vote: &KeyedVote<'_, S>) -> bool {
         self.checks += 1;
         S::verify(vote.signature, vote.key, self.digest, Purpose::Vote)
     }
 
     /// Finds the invalid votes in a group whose sum is known to fail.
-    fn blame(&mut self, votes: &[Held<'_, S>], guilty: &mut Vec<usize>, mut weight: impl FnMut() -> u16) {
+    fn find_invalid(&mut self, votes: &[KeyedVote<'_, S>], invalid: &mut Vec<usize>, mut weight: impl FnMut() -> u16) {
         if votes.is_empty() {
             return;
         }
         self.bisections += 1;
         let leaves: Vec<S::Sum> = votes.iter().map(|vote| S::weighted(vote.signature, vote.key, weight())).collect();
-        let (tree, _) = plant::<S>(&leaves, 0);
-        self.search(votes, &tree, guilty);
+        let (tree, _) = build_tree::<S>(&leaves, 0);
+        self.search(votes, &tree, invalid);
     }
 
     /// Finds the invalid votes below a node that is known to fail.
-    fn search(&mut self, votes: &[Held<'_, S>], node: &Tree<S>, guilty: &mut Vec<usize>) {
+    fn search(&mut self, votes: &[KeyedVote<'_, S>], node: &Tree<S>, invalid: &mut Vec<usize>) {
         match node {
             Tree::Leaf(at) => {
                 // A vote is blamed only after a check of it alone.
-                if !self.alone(&votes[*at]) {
-                    guilty.push(votes[*at].index);
+                if !self.check_single(&votes[*at]) {
+                    invalid.push(votes[*at].index);
                 }
             }
             Tree::Fork { sums, halves } => {
-                let before = guilty.len();
+                let before = invalid.len();
                 // Single votes are checked only at the end of the search.
-                if matches!(halves[0], Tree::Leaf(_)) || !self.holds(&sums[0]) {
-                    self.search(votes, &halves[0], guilty);
+                if matches!(halves[0], Tree::Leaf(_)) || !self.check_sum(&sums[0]) {
+                    self.search(votes, &halves[0], invalid);
                 }
                 // If the left half is valid, the right one must fail, because the whole does.
-                let left_sound = guilty.len() == before;
-                if matches!(halves[1], Tree::Leaf(_)) || left_sound || !self.holds(&sums[1]) {
-                    self.search(votes, &halves[1], guilty);
+                let is_left_valid = invalid.len() == before;
+                if matches!(halves[1], Tree::Leaf(_)) || is_left_valid || !self.check_sum(&sums[1]) {
+                    self.search(votes, &halves[1], invalid);
                 }
             }
         }
@@ -295,13 +302,13 @@ impl<'a, S: Scheme> Checker<'a, S> {
 }
 
 /// Builds the tree over these leaves, of which there is at least one, and its sum.
-fn plant<S: Scheme>(leaves: &[S::Sum], first: usize) -> (Tree<S>, S::Sum) {
+fn build_tree<S: Scheme>(leaves: &[S::Sum], first: usize) -> (Tree<S>, S::Sum) {
     if let [leaf] = leaves {
         return (Tree::Leaf(first), leaf.clone());
     }
     let half = leaves.len() / 2;
-    let (left, left_sum) = plant::<S>(&leaves[..half], first);
-    let (right, right_sum) = plant::<S>(&leaves[half..], first + half);
+    let (left, left_sum) = build_tree::<S>(&leaves[..half], first);
+    let (right, right_sum) = build_tree::<S>(&leaves[half..], first + half);
     let sum = S::join(&left_sum, &right_sum);
     (Tree::Fork { sums: [left_sum, right_sum], halves: Box::new([left, right]) }, sum)
 }

@@ -85,22 +85,29 @@ impl Dispute {
         };
         let mut records = Vec::new();
         let performer = set.members.iter().find(|member| member.signer == self.batch.proposed.proposal.performer);
-        let mut unaccused_performer = performer.filter(|_| penalties.rejected);
+        let mut unaccused_performer = if penalties.rejected { performer } else { None };
         let mut dissenters = BTreeSet::new();
-        for (verdicts, candidates) in self.groups.iter().filter(|(one, its)| self.accuses(one, its, penalties)) {
+        for (verdicts, candidates) in &self.groups {
+            if !self.accuses(verdicts, candidates, penalties) {
+                continue;
+            }
             let Some(quorum) = self.quorum(set, domain, verdicts, candidates.clone()) else { continue };
-            if let Some(performer) = unaccused_performer.take_if(|_| rejects_any(verdicts)) {
+            if rejects_any(verdicts)
+                && let Some(performer) = unaccused_performer.take()
+            {
                 let proposal = (&*self.batch).into();
                 records.push(record(performer, Proof::Rejected { proposal, quorum: quorum.clone() }));
             }
-            for (other, attesters) in
-                self.groups.iter().filter(|(other, _)| penalties.dissent && other.opposes(verdicts))
-            {
+            if !penalties.dissent {
+                continue;
+            }
+            for (other, attesters) in self.groups.iter().filter(|(other, _)| other.opposes(verdicts)) {
                 let digest = self.batch.digest(domain, other);
                 for (index, votes) in attesters {
-                    let Some(member) = set.members.get(*index).filter(|_| !dissenters.contains(index)) else {
+                    if dissenters.contains(index) {
                         continue;
-                    };
+                    }
+                    let Some(member) = set.members.get(*index) else { continue };
                     let is_valid = |signature: &&Signature| signature.verify(&member.key, &digest.0, Purpose::Vote);
                     let Some(signature) = votes.iter().map(|(signature, _)| signature).find(is_valid) else { continue };
                     dissenters.insert(*index);

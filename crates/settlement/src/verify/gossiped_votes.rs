@@ -21,7 +21,7 @@ pub const SWEEP_MS: u64 = 250;
 /// Checks of gossiped votes per period, for all batches together: a third of one core.
 pub const CHECKS: u64 = 128;
 /// Checks per attempt for votes whose sum failed before: enough to find one invalid vote among 256.
-const CHECKS_AGAIN: u64 = 16;
+const RETRY_CHECKS: u64 = 16;
 /// Votes that can be multiplied by their weight in the time of one check.
 const WEIGHTED_PER_CHECK: u64 = 16;
 
@@ -55,17 +55,17 @@ impl GossipedVotes {
         !self.votes.is_empty() && self.since.is_some_and(|since| since.elapsed() >= time)
     }
 
-    /// Keeps only the votes that `adds` selects.
-    pub fn retain(&mut self, adds: impl Fn(&VerdictVector, usize) -> bool) {
-        self.votes.retain(|verdicts, stated| {
-            stated.votes.retain(|(attester, _)| adds(verdicts, *attester));
-            !stated.votes.is_empty()
+    /// Keeps only the votes that `keep` selects.
+    pub fn retain(&mut self, keep: impl Fn(&VerdictVector, usize) -> bool) {
+        self.votes.retain(|verdicts, entry| {
+            entry.votes.retain(|(attester, _)| keep(verdicts, *attester));
+            !entry.votes.is_empty()
         });
     }
 
     /// The vectors, each with its number of attempts and of votes.
     pub fn vectors(&self) -> impl Iterator<Item = (&VerdictVector, u32, usize)> {
-        self.votes.iter().map(|(verdicts, stated)| (verdicts, stated.tries, stated.votes.len()))
+        self.votes.iter().map(|(verdicts, entry)| (verdicts, entry.tries, entry.votes.len()))
     }
 
     /// Takes out the votes for a vector.
@@ -77,7 +77,7 @@ impl GossipedVotes {
     ) -> Option<UnverifiedVotes> {
         let ForVector { votes, tries } = self.votes.get(&verdicts)?;
         // The first time, one check is enough to accept all of them.
-        let checks = allowance.take(if *tries == 0 { 1 } else { CHECKS_AGAIN }, votes.len())?;
+        let checks = allowance.take(if *tries == 0 { 1 } else { RETRY_CHECKS }, votes.len())?;
         let ForVector { votes, tries } = self.votes.remove(&verdicts)?;
         Some(UnverifiedVotes { batch: batch.clone(), verdicts, votes, checks, tries })
     }
@@ -85,9 +85,9 @@ impl GossipedVotes {
     /// Puts undecided votes back, before newer ones.
     pub fn put_back(&mut self, verdicts: VerdictVector, votes: Vec<(usize, Signature)>, tries: u32) {
         if !votes.is_empty() {
-            let stated = self.votes.entry(verdicts).or_default();
-            stated.tries = tries;
-            stated.votes.splice(..0, votes);
+            let entry = self.votes.entry(verdicts).or_default();
+            entry.tries = tries;
+            entry.votes.splice(..0, votes);
         }
     }
 }

@@ -73,7 +73,6 @@ use crate::governance::Governance;
 use crate::vote_metrics;
 use crate::votes::{Contradiction, RequestedParts, ScreenedVote, SplitRequest};
 use messages::Effect;
-use vote_pool::digest_of;
 
 /// Maximum interval between two sweeps for expired batches.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
@@ -139,12 +138,12 @@ impl Verify {
     }
 
     fn add(&self, vote: ScreenedVote) -> (Outcome, Option<VerifyOutput>) {
-        let Some((_, electorate)) = self.known(&vote.batch) else { return ("no_set", None) };
+        let Some((_, electorate)) = self.electorate(&vote.batch) else { return ("no_set", None) };
         let effect = self.vote_pool.lock().add(vote, &electorate);
-        self.follow(effect)
+        self.apply(effect)
     }
 
-    fn follow(&self, effect: Effect) -> (Outcome, Option<VerifyOutput>) {
+    fn apply(&self, effect: Effect) -> (Outcome, Option<VerifyOutput>) {
         match effect {
             Effect::Waits => ("gathered", None),
             Effect::Late => {
@@ -156,20 +155,20 @@ impl Verify {
         }
     }
 
-    fn known(&self, batch: &Batch) -> Option<(Arc<OperatorSet>, Arc<Electorate>)> {
+    fn electorate(&self, batch: &Batch) -> Option<(Arc<OperatorSet>, Arc<Electorate>)> {
         self.governance.electorate(batch.set_id(), batch.slot())
     }
 
     /// Checks a group, and searches for a certificate among its votes.
     fn check(&self, mut ready: ReadyGroup) -> (Outcome, Option<VerifyOutput>) {
-        let Some((set, electorate)) = self.known(&ready.batch) else {
+        let Some((set, electorate)) = self.electorate(&ready.batch) else {
             self.vote_pool.lock().put_back(ready, None);
             return ("no_set", None);
         };
-        let _batch = ready.batch.span().entered();
+        let _span = ready.batch.span().entered();
         self.leave_out_banned(&set, &mut ready.candidates);
         vote_metrics::group(ready.candidates.len());
-        let digest = digest_of(&ready.batch, &ready.verdicts, &self.domain);
+        let digest = ready.batch.digest(&self.domain, &ready.verdicts);
         let suffices = |signed| electorate.decides(&ready.verdicts, signed);
         let margin = self.config.margin_votes;
         let found = bisect::certificate::<Bls12381, _>(
@@ -197,35 +196,44 @@ impl Verify {
 
     /// Checks gossiped votes, and adds the valid ones to the direct ones.
     fn check_gossiped(&self, mut unverified: UnverifiedVotes) -> (Outcome, Option<VerifyOutput>) {
-        let Some((set, electorate)) = self.known(&unverified.batch) else {
+        let Some((set, electorate)) = self.electorate(&unverified.batch) else {
             self.vote_pool.lock().put_back_gossip(unverified);
             return ("no_set", None);
         };
         let now_ms = self.clock.now_ms();
         unverified.votes.retain(|(attester, _)| !self.is_banned(&set, *attester, now_ms));
-        let digest = digest_of(&unverified.batch, &unverified.verdicts, &self.domain);
-        let (votes, checks, tries) = (&unverified.votes, unverified.checks, unverified.tries);
-        let sorted = bisect::sort::<Bls12381>(&set, votes, &digest.0, checks, tries > 0, tries > 1, &mut rand::rng());
+        let digest = unverified.batch.digest(&self.domain, &unverified.verdicts);
+        let has_failed = unverified.tries > 0;
+        let depth_first = unverified.tries > 1;
+        let sorted = bisect::sort::<Bls12381>(
+            &set,
+            &unverified.votes,
+            &digest.0,
+            unverified.checks,
+            has_failed,
+            depth_first,
+            &mut rand::rng(),
+        );
         metrics::counter!("ditto_aggregator_pairings_total").increment(sorted.checks * 2);
         // Anybody may have forged them: they are dropped, and nobody is blamed.
         vote_metrics::count_many("bad_signature", sorted.bad);
-        let sound = !sorted.sound.is_empty();
+        let any_valid = !sorted.sound.is_empty();
         let effect = self.vote_pool.lock().add_verified(unverified, sorted, &electorate);
-        if sound { self.follow(effect) } else { ("unproven", None) }
+        if any_valid { self.apply(effect) } else { ("unproven", None) }
     }
 
     /// Checks the groups of a batch one by one, and finds the tasks that can be decided in parts.
     fn split(&self, mut contested: ContestedBatch) -> (Outcome, Option<VerifyOutput>) {
         let batch = contested.batch.clone();
-        let Some((set, electorate)) = self.known(&batch) else {
+        let Some((set, electorate)) = self.electorate(&batch) else {
             self.vote_pool.lock().put_back_contested(contested);
             return ("no_set", None);
         };
-        let _batch = batch.span().entered();
+        let _span = batch.span().entered();
         for (verdicts, candidates) in &mut contested.groups {
             self.leave_out_banned(&set, candidates);
             vote_metrics::group(candidates.len());
-            let digest = digest_of(&batch, verdicts, &self.domain);
+            let digest = batch.digest(&self.domain, verdicts);
             let found = bisect::sift::<Bls12381, _>(&set, candidates, &digest.0, &mut rand::rng());
             self.ban_culprits(&batch, &set, &found);
         }
@@ -250,7 +258,9 @@ impl Verify {
             vote_metrics::count("bad_signature");
             // A gossiped vote got here by passing an earlier check by chance (see [`bisect`]): its supposed author
             // is not blamed.
-            if let (Some(peer), Some(member)) = (sender, set.members.get(*attester)) {
+            if let Some(peer) = sender
+                && let Some(member) = set.members.get(*attester)
+            {
                 let length = self.bans.ban(member.controller, self.clock.now_ms());
                 tracing::warn!(operator = %member.controller, ?length, "a vote has an invalid signature; banned its sender");
                 self.transport.ban(*peer, length, "bad_vote");
@@ -262,10 +272,10 @@ impl Verify {
     /// Spends no pairings on operators that were banned in the meantime.
     fn leave_out_banned(&self, set: &OperatorSet, candidates: &mut bisect::Candidates<Bls12381, Sender>) {
         let now_ms = self.clock.now_ms();
-        candidates.retain(|attester, held| {
+        candidates.retain(|attester, votes| {
             let banned = self.is_banned(set, *attester, now_ms);
             if banned {
-                vote_metrics::count_many("banned", held.len());
+                vote_metrics::count_many("banned", votes.len());
             }
             !banned
         });
@@ -277,17 +287,17 @@ impl Verify {
 
     /// Verifies two contradictory votes separately. It is a fault only if the attester signed both.
     fn prove(&self, contradiction: &Contradiction) -> Outcome {
-        let Some((set, _)) = self.known(&contradiction.first.batch) else { return "no_set" };
+        let Some((set, _)) = self.electorate(&contradiction.first.batch) else { return "no_set" };
         let Some(member) = set.members.get(contradiction.attester) else { return "no_set" };
         for statement in [&contradiction.first, &contradiction.second] {
-            let digest = digest_of(&statement.batch, &statement.verdicts, &self.domain);
+            let digest = statement.batch.digest(&self.domain, &statement.verdicts);
             vote_metrics::checked(1, 0);
             let signature = Signature::from_bytes(&statement.signature);
             if !signature.is_some_and(|signature| signature.verify(&member.key, &digest.0, Purpose::Vote)) {
                 return "unproven";
             }
         }
-        let _batch = contradiction.first.batch.span().entered();
+        let _span = contradiction.first.batch.span().entered();
         tracing::warn!(
             operator = %member.controller, first = %contradiction.first.batch.id, second = %contradiction.second.batch.id,
             "an attester signed two contradictory votes"
@@ -306,11 +316,11 @@ pub async fn timer(
     verify: Outbox<Job>,
     stop: CancellationToken,
 ) {
-    let look = (Duration::from_millis(config.group_timer_ms) / 4).max(Duration::from_millis(2));
+    let tick = (Duration::from_millis(config.group_timer_ms) / 4).max(Duration::from_millis(2));
     loop {
         tokio::select! {
             () = stop.cancelled() => return,
-            () = tokio::time::sleep(look) => {}
+            () = tokio::time::sleep(tick) => {}
         }
         for job in vote_pool.due(&config, &governance, clock.now_ms()) {
             if verify.send(job, Deadline::NONE).await.is_err() {

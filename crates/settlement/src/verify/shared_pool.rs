@@ -24,7 +24,7 @@ pub struct SharedVotePool(Arc<Shared>);
 struct Shared {
     pool: Mutex<VotePool>,
     /// Wakes the timer after an event.
-    happened: Notify,
+    changed: Notify,
     /// Wakes the task that proves disputes.
     disputed: Notify,
 }
@@ -34,7 +34,7 @@ impl SharedVotePool {
     pub(super) fn lock(&self) -> MutexGuard<'_, VotePool> {
         let pool = self.lock_without_waking();
         // Notify while holding the lock, so that the timer sees the pool after the event.
-        self.0.happened.notify_one();
+        self.0.changed.notify_one();
         pool
     }
 
@@ -47,7 +47,7 @@ impl SharedVotePool {
         // The lock is free again before the wait.
         let is_idle = self.lock_without_waking().is_idle();
         if is_idle {
-            self.0.happened.notified().await;
+            self.0.changed.notified().await;
         }
     }
 

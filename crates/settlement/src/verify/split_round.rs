@@ -50,15 +50,15 @@ impl From<&VerificationConfig> for Timeouts {
 impl BatchVotes {
     /// Whether there are new votes, and no group may still decide by itself.
     pub fn may_be_contested(&self) -> bool {
-        let needs_check = self.split.changed || self.split.look_at.is_some_and(|at| at <= Instant::now());
+        let needs_check = self.split.changed || self.split.check_at.is_some_and(|at| at <= Instant::now());
         needs_check && self.groups.values().all(|group| group.state == GroupState::Collecting)
     }
 
-    /// The effect of a new vote. If it has no other effect, completes the first round of votes and no group can
-    /// decide, the batch is contested immediately.
+    /// Turns `Effect::Waits` into `Effect::Contested` if the new vote completed the first round, and single tasks have
+    /// a quorum although no group has one.
     pub fn or_contested(&mut self, effect: Effect, electorate: &Electorate) -> Effect {
         if !matches!(effect, Effect::Waits)
-            || self.heard.len() < self.everybody
+            || self.heard.len() < self.voters
             || self.split.round != 0
             || !self.may_be_contested()
         {
@@ -72,19 +72,19 @@ impl BatchVotes {
 
     /// Takes the groups out for checking when tasks have had a quorum of their own for long enough.
     pub fn contest_in_time(&mut self, timeouts: &Timeouts, electorate: &Electorate) -> Option<ContestedBatch> {
-        let (askable, look_at) = self.askable(timeouts.answers, electorate);
+        let (askable, check_at) = self.askable(timeouts.answers, electorate);
         let decidable = self.decidable(&askable, electorate);
         // Without such tasks, nothing changes until another vote arrives, or the wait for an answer ends.
         self.split.changed = !decidable.is_empty();
-        self.split.look_at = look_at;
+        self.split.check_at = check_at;
         if decidable.is_empty() {
             self.split.since = None;
             return None;
         }
         let since = *self.split.since.get_or_insert_with(Instant::now);
         // The aggregator already waited for tasks that it requests again.
-        let heard_out = self.heard.len() >= self.everybody || self.split.once.covers(&decidable);
-        let wait = if heard_out { timeouts.group } else { timeouts.split };
+        let has_waited = self.heard.len() >= self.voters || self.split.requested.covers(&decidable);
+        let wait = if has_waited { timeouts.group } else { timeouts.split };
         if since.elapsed() >= wait { self.contest(decidable) } else { None }
     }
 
@@ -96,16 +96,21 @@ impl BatchVotes {
         // Members who did not answer a request count only for tasks that have no quorum without them.
         let absent = self.absent();
         let mut present = all.clone();
-        present.values_mut().for_each(|members| members.retain(|member| !absent.contains(member)));
-        let stated = self.all_voted(electorate).then(|| self.support(&open, false));
+        for members in present.values_mut() {
+            members.retain(|member| !absent.contains(member));
+        }
+        let stated = if self.all_voted(electorate) { Some(self.support(&open, false)) } else { None };
         let mut asked: Vec<TaskClass> = Vec::new();
         for support in [&present, &all] {
-            asked.iter().for_each(|class| open.remove(&TaskSet::decided_by(&class.verdicts)));
-            let (mut first, mut again) = (open, open);
-            first.remove(&self.split.once);
-            again.remove(&first);
-            asked.extend(classes(electorate, self.tasks(), &first, support, true));
-            let alone = classes(electorate, self.tasks(), &again, support, false);
+            for class in &asked {
+                open.remove(&TaskSet::decided_by(&class.verdicts));
+            }
+            let mut first_time = open;
+            first_time.remove(&self.split.requested);
+            let mut second_time = open;
+            second_time.remove(&first_time);
+            asked.extend(classes(electorate, self.tasks(), &first_time, support, true));
+            let alone = classes(electorate, self.tasks(), &second_time, support, false);
             asked.extend(match &stated {
                 Some(stated) => merge_alike(alone, stated),
                 None => alone,
@@ -114,17 +119,18 @@ impl BatchVotes {
         if asked.is_empty() {
             return None;
         }
-        let (round, since) = (self.split.round, Instant::now());
+        let round = self.split.round;
+        let since = Instant::now();
         self.split.round = round.saturating_add(1);
-        // Check again, whatever arrives.
+        // Check again later, even if no vote arrives.
         self.split.changed = true;
         let mut vectors = Vec::with_capacity(asked.len());
         for TaskClass { verdicts, supporters } in asked {
             let task_set = TaskSet::decided_by(&verdicts);
-            if task_set.len() == 1 || task_set.meets(&self.split.once) {
-                self.split.last.extend(decided(&verdicts));
+            if task_set.len() == 1 || task_set.meets(&self.split.requested) {
+                self.split.finally_requested.extend(decided(&verdicts));
             }
-            self.split.once.add(&task_set);
+            self.split.requested.add(&task_set);
             let group = self.groups.entry(verdicts.clone()).or_default();
             group.expected = Some(Expected { members: supporters, since });
             vectors.push(verdicts);
@@ -134,22 +140,22 @@ impl BatchVotes {
 
     /// The tasks that may be requested now, and when there may be more of them without a new vote. Excludes tasks
     /// of a pending request while members may still answer.
-    fn askable(&self, patience: Duration, electorate: &Electorate) -> (TaskSet, Option<Instant>) {
+    fn askable(&self, answer_timeout: Duration, electorate: &Electorate) -> (TaskSet, Option<Instant>) {
         let mut askable = TaskSet::all(self.tasks());
         askable.remove(&self.certified);
-        let mut look_at: Option<Instant> = None;
+        let mut check_at: Option<Instant> = None;
         for (verdicts, group) in &self.groups {
-            let Some(asked) = group.expected.as_ref().filter(|asked| asked.since.elapsed() < patience) else {
+            let Some(asked) = group.expected.as_ref().filter(|asked| asked.since.elapsed() < answer_timeout) else {
                 continue;
             };
             let task_set = TaskSet::decided_by(verdicts);
             // A group with partly certified tasks gets no certificate, whoever answers.
             if askable.meets(&task_set) && !self.certified.meets(&task_set) && self.awaits(group, electorate) {
                 askable.remove(&task_set);
-                look_at = look_at.into_iter().chain(asked.since.checked_add(patience)).min();
+                check_at = check_at.into_iter().chain(asked.since.checked_add(answer_timeout)).min();
             }
         }
-        (askable, look_at)
+        (askable, check_at)
     }
 
     /// Whether a member that was asked to join the group may still do so.
@@ -167,14 +173,16 @@ impl BatchVotes {
     }
 
     /// The supporters of every verdict on these tasks that may still be requested.
-    fn support(&self, tasks: &TaskSet, sound_only: bool) -> Support {
+    fn support(&self, tasks: &TaskSet, verified_only: bool) -> Support {
         let mut support = Support::new();
         for (verdicts, group) in &self.groups {
-            let members: Vec<usize> = match sound_only {
-                true => group.sound.iter().copied().collect(),
-                false => group.candidates.keys().copied().collect(),
+            let members: Vec<usize> = if verified_only {
+                group.verified.iter().copied().collect()
+            } else {
+                group.candidates.keys().copied().collect()
             };
-            let stated = decided(verdicts).filter(|stated| tasks.holds(stated.0) && !self.split.last.contains(stated));
+            let stated = decided(verdicts)
+                .filter(|stated| tasks.holds(stated.0) && !self.split.finally_requested.contains(stated));
             for stated in stated {
                 support.entry(stated).or_default().extend(members.iter().copied());
             }
@@ -190,8 +198,9 @@ impl BatchVotes {
 
     /// Whether every member that may vote has voted.
     fn all_voted(&self, electorate: &Electorate) -> bool {
-        let spoke = |member: usize| electorate.weight(member) == 0 || self.heard.contains(&member);
-        !self.groups.values().any(|group| group.state == GroupState::Checking) && (0..electorate.members()).all(spoke)
+        let has_voted = |member: usize| electorate.weight(member) == 0 || self.heard.contains(&member);
+        !self.groups.values().any(|group| group.state == GroupState::Checking)
+            && (0..electorate.members()).all(has_voted)
     }
 
     /// Takes the groups out for checking.

@@ -8,7 +8,7 @@ use ditto_protocol::proposal::BatchId;
 use ditto_protocol::verdict::{Verdict, VerdictVector};
 
 /// Finished batches whose tallies are kept until their tasks are written off.
-const KEPT: usize = 1_024;
+const MAX_KEPT: usize = 1_024;
 
 /// The votes on a task, in voting power, or in seats if a committee votes. Includes votes that were not verified
 /// because they led to no certificate; a member with votes on both sides counts on both.
@@ -30,9 +30,10 @@ pub struct Tally {
 impl fmt::Display for Tally {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { approve, reject, abstain, silent, total, seats } = self;
-        match seats {
-            true => write!(f, "of {total} seats: ")?,
-            false => write!(f, "of a power of {total}: ")?,
+        if *seats {
+            write!(f, "of {total} seats: ")?;
+        } else {
+            write!(f, "of a power of {total}: ")?;
         }
         write!(f, "{approve} approve, {reject} reject, {abstain} abstain, {silent} silent")
     }
@@ -58,15 +59,17 @@ pub fn count<'a>(
     let weight_of = |members: &mut dyn Iterator<Item = usize>| {
         members.fold(0u128, |sum, member| sum.saturating_add(electorate.weight(member)))
     };
-    let tally = |(approve, reject): (BTreeSet<usize>, BTreeSet<usize>)| Tally {
+    let tally = |approve: BTreeSet<usize>, reject: BTreeSet<usize>| Tally {
         approve: weight_of(&mut approve.iter().copied()),
         reject: weight_of(&mut reject.iter().copied()),
-        abstain: weight_of(&mut heard.iter().copied().filter(|who| !approve.contains(who) && !reject.contains(who))),
-        silent: weight_of(&mut (0..electorate.members()).filter(|who| !heard.contains(who))),
+        abstain: weight_of(
+            &mut heard.iter().copied().filter(|member| !approve.contains(member) && !reject.contains(member)),
+        ),
+        silent: weight_of(&mut (0..electorate.members()).filter(|member| !heard.contains(member))),
         total: electorate.total(),
         seats: electorate.seats().is_some(),
     };
-    sides.into_iter().map(tally).collect()
+    sides.into_iter().map(|(approve, reject)| tally(approve, reject)).collect()
 }
 
 /// The tallies of finished batches.
@@ -76,7 +79,7 @@ pub struct Tallies(VecDeque<(BatchId, Vec<Tally>)>);
 impl Tallies {
     /// Stores a batch's tallies, replacing the oldest if full.
     pub fn keep(&mut self, id: BatchId, tallies: Vec<Tally>) {
-        if self.0.len() >= KEPT {
+        if self.0.len() >= MAX_KEPT {
             self.0.pop_front();
         }
         self.0.push_back((id, tallies));
@@ -84,7 +87,7 @@ impl Tallies {
 
     /// A task's tally, if this run received a vote on its batch.
     #[must_use]
-    pub fn of(&self, id: BatchId, index: u16) -> Option<Tally> {
+    pub fn get(&self, id: BatchId, index: u16) -> Option<Tally> {
         let (_, tallies) = self.0.iter().rev().find(|(batch, _)| *batch == id)?;
         tallies.get(usize::from(index)).copied()
     }
@@ -116,13 +119,13 @@ mod tests {
         let mut tallies = Tallies::default();
         let id = batch(0, 1).id;
         tallies.keep(id, vec![Tally { total: 7, ..Tally::default() }]);
-        assert_eq!(tallies.of(id, 0).unwrap().total, 7);
-        assert_eq!(tallies.of(id, 1), None);
-        for number in 0..KEPT as u64 {
+        assert_eq!(tallies.get(id, 0).unwrap().total, 7);
+        assert_eq!(tallies.get(id, 1), None);
+        for number in 0..MAX_KEPT as u64 {
             let proposal = alloy::primitives::B256::from(alloy::primitives::U256::from(number));
             tallies.keep(BatchId { proposal, index: 0 }, vec![]);
         }
-        assert_eq!((tallies.of(id, 0), tallies.0.len()), (None, KEPT));
+        assert_eq!((tallies.get(id, 0), tallies.0.len()), (None, MAX_KEPT));
     }
 
     proptest! {

@@ -25,7 +25,8 @@ pub struct TaskClass {
     pub supporters: BTreeSet<usize>,
 }
 
-struct Own {
+/// A task with a verdict that has a quorum.
+struct DecidableTask {
     index: usize,
     verdict: Verdict,
     supporters: BTreeSet<usize>,
@@ -41,40 +42,30 @@ pub fn classes(
     support: &Support,
     together: bool,
 ) -> Vec<TaskClass> {
-    let weight = |supporters: &BTreeSet<usize>| electorate.weight_of(supporters);
-    let decides = |approves: bool, weight: u128| electorate.suffices(approves, weight);
-    let mut own: BTreeMap<usize, Own> = BTreeMap::new();
+    let mut decidable: BTreeMap<usize, DecidableTask> = BTreeMap::new();
     for ((index, verdict), supporters) in support.iter().filter(|((index, _), _)| open.holds(*index)) {
-        let weight = weight(supporters);
+        let weight = electorate.weight_of(supporters);
         let approves = *verdict == Verdict::Approve;
-        if *verdict == Verdict::Abstain || !decides(approves, weight) {
+        if *verdict == Verdict::Abstain || !electorate.suffices(approves, weight) {
             continue;
         }
         // Two reasons for a rejection may both have their third: the heavier one is chosen.
-        if own.get(index).is_none_or(|known| known.weight < weight) {
-            own.insert(*index, Own { index: *index, verdict: *verdict, supporters: supporters.clone(), weight });
+        if decidable.get(index).is_none_or(|other| other.weight < weight) {
+            decidable.insert(
+                *index,
+                DecidableTask { index: *index, verdict: *verdict, supporters: supporters.clone(), weight },
+            );
         }
     }
-    let mut own: Vec<Own> = own.into_values().collect();
-    own.sort_by(|a, b| b.weight.cmp(&a.weight).then(a.index.cmp(&b.index)));
+    let mut decidable: Vec<DecidableTask> = decidable.into_values().collect();
+    decidable.sort_by(|a, b| b.weight.cmp(&a.weight).then(a.index.cmp(&b.index)));
     let mut classes: Vec<TaskClass> = Vec::new();
-    for task in own {
-        let approves = task.verdict == Verdict::Approve;
-        let best = classes
-            .iter()
-            .enumerate()
-            .filter(|_| together)
-            .filter_map(|(at, class)| {
-                let both: BTreeSet<usize> = class.supporters.intersection(&task.supporters).copied().collect();
-                let weight = weight(&both);
-                decides(approves || class.verdicts.approves_any(), weight).then_some((weight, at, both))
-            })
-            // The one that loses the least weight; on a tie, the first.
-            .max_by(|a, b| a.0.cmp(&b.0).then(b.1.cmp(&a.1)));
+    for task in decidable {
+        let best = if together { best_class(electorate, &classes, &task) } else { None };
         match best {
-            Some((_, at, both)) => {
+            Some((at, common)) => {
                 classes[at].verdicts.0[task.index] = task.verdict;
-                classes[at].supporters = both;
+                classes[at].supporters = common;
             }
             None => {
                 let mut verdicts = VerdictVector(vec![Verdict::Abstain; tasks]);
@@ -86,6 +77,22 @@ pub fn classes(
     classes
 }
 
+/// The index of the class that keeps the most weight if this task joins it, and the supporters that both have. On a tie
+/// it is the first one. `None` if no class would keep a quorum.
+fn best_class(
+    electorate: &Electorate,
+    classes: &[TaskClass],
+    task: &DecidableTask,
+) -> Option<(usize, BTreeSet<usize>)> {
+    let approves = task.verdict == Verdict::Approve;
+    let joinable = classes.iter().enumerate().filter_map(|(at, class)| {
+        let common: BTreeSet<usize> = class.supporters.intersection(&task.supporters).copied().collect();
+        let weight = electorate.weight_of(&common);
+        electorate.suffices(approves || class.verdicts.approves_any(), weight).then_some((weight, at, common))
+    });
+    joinable.max_by(|a, b| a.0.cmp(&b.0).then(b.1.cmp(&a.1))).map(|(_, at, common)| (at, common))
+}
+
 /// Merges single tasks where that loses none of them an honest signer: the very same members support them. `stated`
 /// holds the verdicts of everybody who may vote. Approvals and rejections stay separate, because they need
 /// different quorums.
@@ -94,16 +101,17 @@ pub fn merge_alike(alone: Vec<TaskClass>, stated: &Support) -> Vec<TaskClass> {
     for class in alone {
         let mut decided = class.verdicts.0.iter().copied().enumerate();
         let Some((index, verdict)) = decided.find(|(_, verdict)| *verdict != Verdict::Abstain) else { continue };
-        let behind = stated.get(&(index, verdict)).cloned().unwrap_or_default();
+        let stated_by = stated.get(&(index, verdict)).cloned().unwrap_or_default();
         let approves = verdict == Verdict::Approve;
-        let same =
-            together.iter_mut().find(|(others, known)| *others == behind && known.verdicts.approves_any() == approves);
+        let same = together
+            .iter_mut()
+            .find(|(others, merged)| *others == stated_by && merged.verdicts.approves_any() == approves);
         match same {
-            Some((_, known)) => {
-                known.verdicts.0[index] = verdict;
-                known.supporters.extend(class.supporters);
+            Some((_, merged)) => {
+                merged.verdicts.0[index] = verdict;
+                merged.supporters.extend(class.supporters);
             }
-            None => together.push((behind, class)),
+            None => together.push((stated_by, class)),
         }
     }
     together.into_iter().map(|(_, class)| class).collect()

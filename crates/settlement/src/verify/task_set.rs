@@ -41,12 +41,16 @@ impl TaskSet {
 
     /// Adds all indices of another set.
     pub fn add(&mut self, other: &Self) {
-        self.0.iter_mut().zip(other.0).for_each(|(word, more)| *word |= more);
+        for (word, added) in self.0.iter_mut().zip(other.0) {
+            *word |= added;
+        }
     }
 
     /// Removes all indices of another set.
     pub fn remove(&mut self, other: &Self) {
-        self.0.iter_mut().zip(other.0).for_each(|(word, less)| *word &= !less);
+        for (word, removed) in self.0.iter_mut().zip(other.0) {
+            *word &= !removed;
+        }
     }
 
     /// Whether this set contains all of another one.
@@ -81,7 +85,9 @@ impl TaskSet {
 impl FromIterator<usize> for TaskSet {
     fn from_iter<I: IntoIterator<Item = usize>>(indices: I) -> Self {
         let mut set = Self::default();
-        indices.into_iter().for_each(|index| set.insert(index));
+        for index in indices {
+            set.insert(index);
+        }
         set
     }
 }

@@ -29,14 +29,14 @@ pub struct VoteGroup {
     /// The weight of its votes.
     pub weight: u128,
     /// Members whose first vote was part of a valid sum.
-    pub sound: BTreeSet<usize>,
+    pub verified: BTreeSet<usize>,
     /// For a requested vector: the members who are expected to join.
     pub expected: Option<Expected>,
 }
 
 /// The members who were asked to vote for this vector.
 pub struct Expected {
-    /// The members that gave these verdicts before.
+    /// The members that gave these verdicts in their earlier votes.
     pub members: BTreeSet<usize>,
     /// When they were asked.
     pub since: Instant,
@@ -82,41 +82,41 @@ impl VoteGroup {
     /// Adds a vote; direct ones come before gossiped ones.
     pub fn add(&mut self, attester: usize, signature: Signature, sender: Sender, electorate: &Electorate) {
         // An honest attester has one vote.
-        let held = self.candidates.entry(attester).or_insert_with(|| Vec::with_capacity(1));
-        if held.iter().any(|(other, _)| *other == signature) {
+        let votes = self.candidates.entry(attester).or_insert_with(|| Vec::with_capacity(1));
+        if votes.iter().any(|(other, _)| *other == signature) {
             return;
         }
-        if held.is_empty() {
+        if votes.is_empty() {
             self.weight = self.weight.saturating_add(electorate.weight(attester));
         }
-        if sender.is_some() || held.is_empty() {
-            held.insert(0, (signature, sender));
-            self.sound.remove(&attester);
+        if sender.is_some() || votes.is_empty() {
+            votes.insert(0, (signature, sender));
+            self.verified.remove(&attester);
         } else {
-            held.push((signature, sender));
+            votes.push((signature, sender));
         }
     }
 
     /// Puts votes back after a check, before newer ones, and computes the weight again.
     pub fn put_back(&mut self, candidates: Candidates<Bls12381, Sender>, electorate: Option<&Electorate>) {
         self.state = GroupState::Collecting;
-        for (attester, back) in candidates {
-            let held = self.candidates.entry(attester).or_default();
-            let meanwhile = std::mem::replace(held, back);
-            for (signature, sender) in meanwhile {
-                if held.iter().any(|(other, _)| *other == signature) {
+        for (attester, returned) in candidates {
+            let votes = self.candidates.entry(attester).or_default();
+            let newer = std::mem::replace(votes, returned);
+            for (signature, sender) in newer {
+                if votes.iter().any(|(other, _)| *other == signature) {
                     continue;
                 }
-                if sender.is_some() && !held.first().is_some_and(|(_, first)| first.is_some()) {
-                    held.insert(0, (signature, sender));
-                    self.sound.remove(&attester);
+                if sender.is_some() && !votes.first().is_some_and(|(_, first)| first.is_some()) {
+                    votes.insert(0, (signature, sender));
+                    self.verified.remove(&attester);
                 } else {
-                    held.push((signature, sender));
+                    votes.push((signature, sender));
                 }
             }
         }
-        self.candidates.retain(|_, held| !held.is_empty());
-        self.sound.retain(|attester| self.candidates.contains_key(attester));
+        self.candidates.retain(|_, votes| !votes.is_empty());
+        self.verified.retain(|attester| self.candidates.contains_key(attester));
         if let Some(electorate) = electorate {
             self.weight = electorate.weight_of(self.candidates.keys());
         }

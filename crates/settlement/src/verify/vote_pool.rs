@@ -9,7 +9,6 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::B256;
 use ditto_protocol::bls::Bls12381;
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::proposal::BatchId;
@@ -111,12 +110,12 @@ impl VotePool {
 
     /// The gossiped votes to check: new ones before those that failed, the most votes for one vector first.
     fn due_gossip(&mut self, wait: Duration, now_ms: u64) -> Vec<Job> {
-        let Self { batches: all, allowance, .. } = self;
+        let Self { batches, allowance, .. } = self;
         if allowance.at(now_ms).is_spent() {
             return Vec::new();
         }
         let mut wanted = Vec::new();
-        for (id, votes) in all.iter_mut().filter(|(_, votes)| !votes.is_over() && votes.gossiped.waited(wait)) {
+        for (id, votes) in batches.iter_mut().filter(|(_, votes)| !votes.is_over() && votes.gossiped.waited(wait)) {
             votes.forget_known_gossip();
             // Votes on tasks that have a certificate are kept in case it loses its power.
             let open = |verdicts: &VerdictVector| !votes.certified.covers(&TaskSet::decided_by(verdicts));
@@ -125,7 +124,7 @@ impl VotePool {
         }
         wanted.sort_by_key(|(tries, count, ..)| (*tries, *count));
         let unverified = wanted.into_iter().map_while(|(_, _, id, verdicts)| {
-            let votes = all.get_mut(&id)?;
+            let votes = batches.get_mut(&id)?;
             votes.gossiped.take(&votes.batch, verdicts, allowance)
         });
         unverified.map(|unverified| Job::Gossiped(Box::new(unverified))).collect()
@@ -167,29 +166,29 @@ impl VotePool {
         &mut self,
         id: BatchId,
         verdicts: &VerdictVector,
-        left: Candidates<Bls12381, Sender>,
+        remaining: Candidates<Bls12381, Sender>,
         found: &Found<Bls12381, Sender>,
         electorate: &Electorate,
     ) -> Option<u16> {
         let votes = self.batches.get_mut(&id)?;
         let decides = TaskSet::decided_by(verdicts);
-        let first = !votes.certified.meets(&decides);
+        let is_uncertified = !votes.certified.meets(&decides);
         if let Some(group) = votes.groups.get_mut(verdicts) {
-            group.put_back(left, Some(electorate));
+            group.put_back(remaining, Some(electorate));
             if let Some((signers, _)) = &found.certificate {
-                group.sound.extend(signers);
-            } else if first && electorate.decides(verdicts, group.weight) {
+                group.verified.extend(signers);
+            } else if is_uncertified && electorate.decides(verdicts, group.weight) {
                 // Newer votes may replace the invalid ones.
                 group.wait_again();
             } else {
                 votes.split.changed = true;
             }
         }
-        if found.certificate.is_none() || !first {
+        if found.certificate.is_none() || !is_uncertified {
             return None;
         }
-        let asked = votes.groups.get(verdicts).is_some_and(|group| group.expected.is_some());
-        let part = if asked || votes.whole { first_part(&decides)? } else { 0 };
+        let is_requested = votes.groups.get(verdicts).is_some_and(|group| group.expected.is_some());
+        let part = if is_requested || votes.has_base_certificate { part_number(&decides)? } else { 0 };
         votes.certify(part, &decides);
         Some(part)
     }
@@ -205,14 +204,18 @@ impl VotePool {
     pub fn reopen(&mut self, id: BatchId, part: u16, verdicts: &VerdictVector, electorate: Option<&Electorate>) {
         let Some(votes) = self.batches.get_mut(&id) else { return };
         votes.certified.remove(&TaskSet::decided_by(verdicts));
-        votes.whole &= part != 0;
+        if part == 0 {
+            votes.has_base_certificate = false;
+        }
         votes.split.changed = true;
-        for (stated, group) in votes.groups.iter_mut().filter(|(_, group)| group.state != GroupState::Checking) {
+        for (group_verdicts, group) in votes.groups.iter_mut().filter(|(_, group)| group.state != GroupState::Checking)
+        {
             if let Some(electorate) = electorate {
                 group.weight = electorate.weight_of(group.candidates.keys());
             }
-            let decides = electorate.map_or(stated == verdicts, |electorate| electorate.decides(stated, group.weight));
-            if decides && !votes.certified.meets(&TaskSet::decided_by(stated)) {
+            let decides = electorate
+                .map_or(group_verdicts == verdicts, |electorate| electorate.decides(group_verdicts, group.weight));
+            if decides && !votes.certified.meets(&TaskSet::decided_by(group_verdicts)) {
                 group.wait_again();
             }
         }
@@ -223,7 +226,7 @@ impl VotePool {
         let votes = self.batches.get_mut(&contested.batch.id)?;
         for (verdicts, candidates) in contested.groups {
             let Some(group) = votes.groups.get_mut(&verdicts) else { continue };
-            group.sound = candidates.keys().copied().collect();
+            group.verified = candidates.keys().copied().collect();
             group.put_back(candidates, Some(electorate));
             if electorate.decides(&verdicts, group.weight) && !votes.certified.meets(&TaskSet::decided_by(&verdicts)) {
                 group.wait_again();
@@ -234,8 +237,8 @@ impl VotePool {
 
     /// Forgets batches that are over, but keeps for a while how their votes were divided, and any dispute.
     pub fn forget(&mut self, now_ms: u64, electorates: impl Fn(&Batch) -> Option<Arc<Electorate>>) {
-        let over = |votes: &mut BatchVotes| votes.batch.valid_until().saturating_mul(1000) <= now_ms;
-        for (id, votes) in self.batches.extract_if(|_, votes| over(votes)) {
+        let expired = self.batches.extract_if(|_, votes| votes.batch.valid_until().saturating_mul(1000) <= now_ms);
+        for (id, votes) in expired {
             let Some(electorate) = electorates(&votes.batch) else { continue };
             if !votes.is_over() {
                 self.tallies.keep(id, votes.tally(&electorate));
@@ -255,20 +258,14 @@ impl VotePool {
             (Some(votes), Some(electorate)) if !votes.heard.is_empty() => {
                 votes.tally(electorate).get(usize::from(index)).copied()
             }
-            _ => self.tallies.of(id, index),
+            _ => self.tallies.get(id, index),
         }
     }
 }
 
 /// One more than the first task's index, so that no part is called 0.
-fn first_part(decides: &TaskSet) -> Option<u16> {
+fn part_number(decides: &TaskSet) -> Option<u16> {
     u16::try_from(decides.iter().next()?).ok()?.checked_add(1)
-}
-
-/// The digest that the group's votes sign.
-#[must_use]
-pub fn digest_of(batch: &Batch, verdicts: &VerdictVector, domain: &ditto_protocol::consent::SigningDomain) -> B256 {
-    batch.digest(domain, verdicts)
 }
 
 #[cfg(test)]

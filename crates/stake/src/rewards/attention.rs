@@ -11,8 +11,8 @@ use alloy::primitives::{Address, B256, U256, keccak256};
 
 /// Size of the preimage of a proof of task: eight words of the run, the evidence's hash, and the terms.
 pub const RUN_BYTES: usize = 8 * 32 + 32 + 64;
-/// Where the hash of the reads is among them ([`ditto_protocol::task::ProofOfTask`]).
-const READS: std::ops::Range<usize> = 5 * 32..6 * 32;
+/// The position of the hash of the reads in that preimage ([`ditto_protocol::task::ProofOfTask`]).
+const READS_HASH: std::ops::Range<usize> = 5 * 32..6 * 32;
 
 /// The hash over the reads of a vote's approved tasks, in batch order. Computing it requires running all of them.
 #[must_use]
@@ -32,7 +32,7 @@ pub fn is_silent(secret: B256, controller: Address, attention: u16) -> bool {
 #[must_use]
 pub fn secret_of(runs: &[u8]) -> Option<B256> {
     let (runs, rest) = runs.as_chunks::<RUN_BYTES>();
-    rest.is_empty().then(|| secret(runs.iter().map(|run| B256::from_slice(&run[READS]))))
+    rest.is_empty().then(|| secret(runs.iter().map(|run| B256::from_slice(&run[READS_HASH]))))
 }
 
 /// The secret of a certificate, from revealed runs; `None` if they are not the ones that it approved.
@@ -40,10 +40,10 @@ pub fn secret_of(runs: &[u8]) -> Option<B256> {
 pub fn shown(runs: &[u8], approved: &[B256]) -> Option<B256> {
     let chunks = runs.as_chunks::<RUN_BYTES>().0;
     // Nobody stays silent on a vote that approves nothing.
-    let sound = !approved.is_empty()
+    let is_approved_runs = !approved.is_empty()
         && chunks.len() == approved.len()
         && chunks.iter().map(proof_of).eq(approved.iter().copied());
-    if sound { secret_of(runs) } else { None }
+    if is_approved_runs { secret_of(runs) } else { None }
 }
 
 fn proof_of(run: &[u8; RUN_BYTES]) -> B256 {

@@ -17,7 +17,7 @@ use crate::rewards::{Earned, Sums, Tree};
 use crate::{L1Block, ReadError};
 
 /// Most epochs in one root. Later ones come with the next, so a network that was not paid for long catches up in steps.
-pub(super) const EPOCHS: u64 = 16;
+pub(super) const MAX_EPOCHS: u64 = 16;
 
 /// The last certified earnings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -121,7 +121,8 @@ impl RewardsReader {
     /// # Errors
     /// When there is no answer.
     pub async fn epochs(&self) -> Result<Epochs, RpcError> {
-        let (rpc, now) = (self.chain.rpc(), self.latest().await?.hash);
+        let rpc = self.chain.rpc();
+        let now = self.latest().await?.hash;
         let begin = rpc.call(self.rewards, &epochEndCall { epoch: 0 }, now).await?;
         let seconds = rpc.call(self.rewards, &epochSecondsCall {}, now).await?;
         Ok(Epochs { begin, seconds: seconds.into() })
@@ -160,7 +161,7 @@ impl RewardsReader {
 
 /// The last epoch of the next root.
 pub(crate) fn last_due(epochs: Epochs, over_by: u64, certified: u64) -> u64 {
-    epochs.at(over_by).saturating_sub(1).min(certified + EPOCHS)
+    epochs.at(over_by).saturating_sub(1).min(certified + MAX_EPOCHS)
 }
 
 #[derive(Deserialize)]

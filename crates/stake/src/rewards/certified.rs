@@ -39,11 +39,11 @@ pub struct Exposure {
 impl Certified {
     /// The members whose bit is set, by their index in the set.
     pub fn signers(&self) -> impl Iterator<Item = usize> {
-        let bits = |(byte, bits): (usize, &u8)| {
-            let bits = *bits;
-            (0..8).filter(move |bit| bits >> bit & 1 == 1).map(move |bit| 8 * byte + bit)
-        };
-        self.signers.iter().enumerate().flat_map(bits)
+        self.signers
+            .iter()
+            .copied()
+            .enumerate()
+            .flat_map(|(byte, bits)| (0..8).filter(move |bit| bits >> bit & 1 == 1).map(move |bit| 8 * byte + bit))
     }
 }
 
@@ -90,10 +90,11 @@ impl Submission {
     /// another contract's call. The digest in `event` identifies it.
     pub(super) fn find(
         event: BatchCertified,
-        Transaction { from, to, input }: Transaction,
+        transaction: Transaction,
         domain: &SigningDomain,
         relayed: Option<Proposal>,
     ) -> Option<Self> {
+        let Transaction { from, to, input } = transaction;
         let calls = input.windows(4 + PROPOSAL_BYTES).filter(|call| {
             call.starts_with(&submitCall::SELECTOR) || call.starts_with(&submitWithSchemeCall::SELECTOR)
         });

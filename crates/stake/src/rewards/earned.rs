@@ -105,7 +105,9 @@ impl Sums {
 impl FromIterator<Earned> for Sums {
     fn from_iter<I: IntoIterator<Item = Earned>>(all: I) -> Self {
         let mut sums = Self::default();
-        all.into_iter().for_each(|earned| sums.add(earned));
+        for earned in all {
+            sums.add(earned);
+        }
         sums
     }
 }

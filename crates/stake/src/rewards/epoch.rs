@@ -77,7 +77,7 @@ impl Epoch {
         let shares = Shares::new(pay(rates.attesters), set, rates.seats);
         for (index, member) in certified.signers().filter_map(|index| Some((index, set.members.get(index)?))) {
             let sum = self.attested.entry(member.controller).or_default();
-            *sum = sum.saturating_add(shares.of(index));
+            *sum = sum.saturating_add(shares.share(index));
         }
     }
 
@@ -96,7 +96,9 @@ impl Epoch {
 
     /// Adds the epoch's earnings to those before it.
     pub fn close(self, sums: &mut Sums) {
-        self.earned().for_each(|earned| sums.add(earned));
+        for earned in self.earned() {
+            sums.add(earned);
+        }
     }
 
     /// The earnings of all accounts together.
@@ -104,7 +106,7 @@ impl Epoch {
         self.earned().map(|earned| earned.total()).sum()
     }
 
-    /// An account may have two entries.
+    /// The earnings that are not forfeited. An account's pay as attester is an entry of its own.
     fn earned(&self) -> impl Iterator<Item = Earned> {
         let attested = self.attested.iter().map(|(account, wei)| Earned {
             account: *account,
@@ -127,21 +129,21 @@ struct Shares<'a> {
     powers: &'a [u128],
     total: U256,
     /// The minimum pay for a seat. A member with little power seldom gets one, and over time earns in proportion to it.
-    least: u128,
+    min_share: u128,
 }
 
 impl<'a> Shares<'a> {
     fn new(pot: u128, set: &'a OperatorSet, seats: u16) -> Self {
         let powers = set.frozen_powers();
-        let drawn = seats != 0 && powers.len() > usize::from(seats);
-        let least = if drawn { pot / u128::from(seats) } else { 0 };
+        let has_committee = seats != 0 && powers.len() > usize::from(seats);
+        let min_share = if has_committee { pot / u128::from(seats) } else { 0 };
         let total: u128 = powers.iter().sum();
-        Self { pot, powers, total: U256::from(total.max(1)), least }
+        Self { pot, powers, total: U256::from(total.max(1)), min_share }
     }
 
-    fn of(&self, member: usize) -> u128 {
+    fn share(&self, member: usize) -> u128 {
         let power = U256::from(self.powers.get(member).copied().unwrap_or_default());
-        (U256::from(self.pot) * power / self.total).saturating_to::<u128>().max(self.least)
+        (U256::from(self.pot) * power / self.total).saturating_to::<u128>().max(self.min_share)
     }
 }
 

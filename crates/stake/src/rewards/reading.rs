@@ -15,8 +15,8 @@ use ditto_protocol::operators::OperatorSet;
 use futures::{StreamExt, TryStreamExt};
 
 use crate::bindings::treasury::Rewards::{Exposed, maxGasRewardedCall, ratesOfCall};
-use crate::reads::{Transaction, batched, known};
-use crate::rewards::books::{Certifiable, EPOCHS, Epochs, RewardsReader, last_due};
+use crate::reads::{Transaction, batched, none_if_reverted};
+use crate::rewards::books::{Certifiable, Epochs, MAX_EPOCHS, RewardsReader, last_due};
 use crate::rewards::certified::event;
 use crate::rewards::roots::Roots;
 use crate::rewards::{CertificateLocation, Epoch, Exposure, Rates, Submission};
@@ -27,7 +27,7 @@ const STEP_BLOCKS: u64 = 16_000;
 /// A small `log_blocks` shortens that step to this many pages.
 const STEP_PAGES: u64 = 8;
 /// Transactions that are requested at once. Each has up to 128 KiB, and is not kept.
-const TRANSACTIONS: usize = 16;
+const CONCURRENT_TRANSACTIONS: usize = 16;
 
 #[derive(serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -36,7 +36,7 @@ struct Header {
 }
 
 /// A certificate's event, with what its earnings depend on.
-struct Located {
+struct FetchedCertificate {
     location: CertificateLocation,
     block: u64,
     transaction: Transaction,
@@ -44,9 +44,9 @@ struct Located {
     max_pay: u128,
 }
 
-/// One epoch, up to its last block.
-pub(super) struct Reading<'a> {
-    pub books: &'a RewardsReader,
+/// Reads one epoch, up to its last block.
+pub(super) struct EpochReader<'a> {
+    pub reader: &'a RewardsReader,
     pub epochs: Epochs,
     pub epoch: u64,
     pub end: BlockNumHash,
@@ -54,51 +54,56 @@ pub(super) struct Reading<'a> {
     pub now: B256,
 }
 
-impl Reading<'_> {
-    /// The earnings from the certificates from this block on. Offers those up to each block to `roots`.
+impl EpochReader<'_> {
+    /// The earnings of the certificates from block `first` on. After each block, offers the sum so far to `roots`.
     async fn earnings(&self, first: u64, forfeited: BTreeSet<Address>, roots: &mut Roots) -> Result<Epoch, ReadError> {
-        ditto_chain::internal::require_logs(self.books.chain.rpc(), first, self.books.latest().await?.number).await?;
+        ditto_chain::internal::require_logs(self.reader.chain.rpc(), first, self.reader.latest().await?.number).await?;
         let mut earnings = Epoch::without(forfeited);
         let mut previous_block = None;
-        let (mut rates, mut sets) = (BTreeMap::new(), BTreeMap::new());
+        let mut rates = BTreeMap::new();
+        let mut sets = BTreeMap::new();
         // By batch, for exposures: they come after the certificate.
         let mut locations: BTreeMap<(B256, u16), Vec<CertificateLocation>> = BTreeMap::new();
         let mut exposed: BTreeMap<(B256, u16), Vec<Exposed>> = BTreeMap::new();
         // The contract of release eb6ccadc has no such limit.
-        let max_gas = known(self.books.chain.rpc().call(self.books.rewards, &maxGasRewardedCall {}, self.now).await)?;
-        let step = STEP_BLOCKS.min(self.books.chain.rpc().limits().log_blocks.saturating_mul(STEP_PAGES));
+        let max_gas = none_if_reverted(
+            self.reader.chain.rpc().call(self.reader.rewards, &maxGasRewardedCall {}, self.now).await,
+        )?;
+        let step = STEP_BLOCKS.min(self.reader.chain.rpc().limits().log_blocks.saturating_mul(STEP_PAGES));
         let mut from = first;
         while from <= self.end.number {
             let to = self.end.number.min(from.saturating_add(step - 1));
             let events = [BatchCertified::SIGNATURE_HASH, ProposalRelayed::SIGNATURE_HASH, Exposed::SIGNATURE_HASH];
-            let logs = self.books.logs(&events, from, to, self.end).await?;
+            let logs = self.reader.logs(&events, from, to, self.end).await?;
             for event in logs.iter().filter_map(event::<Exposed>) {
                 exposed.entry((event.proposal, event.index)).or_default().push(event);
             }
             let relayed: BTreeMap<B256, Proposal> = logs.iter().filter_map(|log| self.relayed(log)).collect();
-            let center = self.books.domain.attestation_center;
+            let center = self.reader.domain.attestation_center;
             let found: Vec<_> = logs
                 .iter()
                 .filter(|log| log.address == center)
                 .filter_map(|log| Some(self.certificate(CertificateLocation::of(log)?, log.block_number, max_gas)))
                 .collect();
-            let mut found = futures::stream::iter(found).buffered(TRANSACTIONS);
-            while let Some(Located { location, block, transaction, max_pay }) = found.try_next().await? {
+            let mut found = futures::stream::iter(found).buffered(CONCURRENT_TRANSACTIONS);
+            while let Some(FetchedCertificate { location, block, transaction, max_pay }) = found.try_next().await? {
                 let completed = previous_block.replace(block).filter(|previous| *previous < block);
                 // Under the contract without `max_gas`, an exposure can lower earnings until the epoch's end.
-                if let Some(completed) = completed.filter(|_| max_gas.is_some()) {
+                if max_gas.is_some()
+                    && let Some(completed) = completed
+                {
                     roots.offer(self.epoch, completed, &earnings);
                 }
                 let proposal = relayed.get(&location.event.proposal).cloned();
-                let submission = Submission::find(location.event.clone(), transaction, &self.books.domain, proposal);
+                let submission = Submission::find(location.event.clone(), transaction, &self.reader.domain, proposal);
                 let Some(Submission { event, certified, .. }) = submission else { continue };
                 let Proposal { taskDefinitionId: definition, setId: set, .. } = certified.proposal;
                 let rates = match rates.entry(definition) {
-                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Occupied(cached) => cached.into_mut(),
                     Entry::Vacant(new) => new.insert(self.rates(definition, self.epoch).await?),
                 };
                 let set = match sets.entry(set) {
-                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Occupied(cached) => cached.into_mut(),
                     Entry::Vacant(new) => new.insert(self.set(set).await?),
                 };
                 earnings.add(&certified, set, &rates.capped(max_pay));
@@ -108,8 +113,8 @@ impl Reading<'_> {
         }
         // Only exposures of this epoch's certificates count, so an attacker cannot trigger other lookups.
         for (batch, exposed) in exposed {
-            for position in locations.remove(&batch).unwrap_or_default() {
-                self.expose(&mut earnings, position, &exposed).await?;
+            for location in locations.remove(&batch).unwrap_or_default() {
+                self.expose(&mut earnings, location, &exposed).await?;
             }
         }
         Ok(earnings)
@@ -121,17 +126,18 @@ impl Reading<'_> {
         location: CertificateLocation,
         exposed: &[Exposed],
     ) -> Result<(), ReadError> {
-        let Some(submission) = Submission::read(&self.books.chain, &self.books.domain, location).await? else {
+        let Some(submission) = Submission::read(&self.reader.chain, &self.reader.domain, location).await? else {
             return Ok(());
         };
         let Some(proofs) = submission.approved() else { return Ok(()) };
         let certified = submission.certified;
         let set = self.set(certified.proposal.setId).await?;
         // Signers looked it up when the slot began.
-        let epoch = self.epochs.at(self.books.schedule.start_seconds(certified.proposal.slot));
+        let epoch = self.epochs.at(self.reader.schedule.start_seconds(certified.proposal.slot));
         let attention = self.rates(certified.proposal.taskDefinitionId, epoch).await?.attention;
         for Exposed { witness, runs, .. } in exposed {
-            let (certified, proofs) = (certified.clone(), proofs.clone());
+            let certified = certified.clone();
+            let proofs = proofs.clone();
             let exposure = Exposure { certified, proofs, witness: *witness, runs: runs.clone(), attention };
             earnings.expose(&exposure, &set);
         }
@@ -141,7 +147,7 @@ impl Reading<'_> {
     /// The proposal of a `ProposalRelayed` log, with its digest.
     fn relayed(&self, log: &LogEntry) -> Option<(B256, Proposal)> {
         let proposal = Proposal::abi_decode(&event::<ProposalRelayed>(log)?.proposal.abi_encode()).ok()?;
-        Some((self.books.domain.proposal_digest(&proposal), proposal))
+        Some((self.reader.domain.proposal_digest(&proposal), proposal))
     }
 
     async fn certificate(
@@ -149,21 +155,23 @@ impl Reading<'_> {
         location: CertificateLocation,
         block: u64,
         max_gas: Option<u32>,
-    ) -> Result<Located, RpcError> {
-        let transaction = Transaction::read(&self.books.chain, location.transaction).await?;
-        let Some(gas) = max_gas else { return Ok(Located { location, block, transaction, max_pay: u128::MAX }) };
-        let header: Header = batched(&self.books.chain, Request::block(block)).await?;
+    ) -> Result<FetchedCertificate, RpcError> {
+        let transaction = Transaction::read(&self.reader.chain, location.transaction).await?;
+        let Some(gas) = max_gas else {
+            return Ok(FetchedCertificate { location, block, transaction, max_pay: u128::MAX });
+        };
+        let header: Header = batched(&self.reader.chain, Request::block(block)).await?;
         let max_pay = header.base_fee_per_gas.saturating_mul(U256::from(gas)).saturating_to();
-        Ok(Located { location, block, transaction, max_pay })
+        Ok(FetchedCertificate { location, block, transaction, max_pay })
     }
 
     async fn set(&self, id: u32) -> Result<Arc<OperatorSet>, ReadError> {
-        Ok(self.books.sets.set(id, self.now).await?)
+        Ok(self.reader.sets.set(id, self.now).await?)
     }
 
     async fn rates(&self, id: u16, epoch: u64) -> Result<Rates, RpcError> {
         let call = ratesOfCall { taskDefinitionId: id, epoch };
-        Ok(self.books.chain.rpc().call(self.books.rewards, &call, self.now).await?.into())
+        Ok(self.reader.chain.rpc().call(self.reader.rewards, &call, self.now).await?.into())
     }
 }
 
@@ -194,19 +202,20 @@ impl RewardsReader {
         }
         let complete = self.complete_epoch(&certified, epochs).await?;
         let mut last_block = certified.last_block;
-        for epoch in complete + 1..=due.min(complete + EPOCHS) {
+        for epoch in complete + 1..=due.min(complete + MAX_EPOCHS) {
             let end = finalized_at(self.chain.rpc(), epochs.last_second(epoch)).await?;
             let mut earnings = Epoch::default();
             // An epoch without blocks has no earnings.
             if end.number > last_block {
                 let end = BlockNumHash { number: end.number, hash: end.hash };
                 let now = self.latest().await?.hash;
-                let forfeited = match edition_at(epochs.end(epoch - 1)).rules().idle_forfeits {
-                    true => self.forfeits(epochs, epoch, end, now).await?,
-                    false => BTreeSet::new(),
+                let forfeited = if edition_at(epochs.end(epoch - 1)).rules().idle_forfeits {
+                    self.forfeits(epochs, epoch, end, now).await?
+                } else {
+                    BTreeSet::new()
                 };
-                let reading = Reading { books: self, epochs, epoch, end, now };
-                earnings = reading.earnings(last_block + 1, forfeited, &mut roots).await?;
+                let epoch_reader = EpochReader { reader: self, epochs, epoch, end, now };
+                earnings = epoch_reader.earnings(last_block + 1, forfeited, &mut roots).await?;
                 last_block = end.number;
             }
             roots.close(epoch, last_block, earnings);

@@ -259,7 +259,7 @@ fn two_operations_approved_for_one_occurrence_are_noticed_across_batches() {
     );
     bench.screening.forget(network().valid_until(SLOT) * 1000);
     assert!(
-        bench.screening.twins.of(first.id).next().is_none(),
+        bench.screening.twins.get(first.id).next().is_none(),
         "the conflicting votes are forgotten with their batches"
     );
 }

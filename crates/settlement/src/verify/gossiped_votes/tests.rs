@@ -63,14 +63,14 @@ fn gossiped_votes_count_when_nobody_reaches_the_aggregator_though_a_forger_was_f
     });
     assert_eq!((sim.outcome(), sim.certificates.len()), (vec![0, 0], 1));
     // First all at once, then in parts, then the submitted sum.
-    assert!(checks(&counters) <= 1 + CHECKS_AGAIN + 1, "{} checks", checks(&counters));
+    assert!(checks(&counters) <= 1 + RETRY_CHECKS + 1, "{} checks", checks(&counters));
     sim.nobody_honest_is_banned();
 }
 
 #[test]
 fn an_allowance_is_spent_once_in_a_sweep() {
     let mut allowance = Allowance::default();
-    let spend = |allowance: &mut Allowance| std::iter::from_fn(|| allowance.take(CHECKS_AGAIN, 0)).sum::<u64>();
+    let spend = |allowance: &mut Allowance| std::iter::from_fn(|| allowance.take(RETRY_CHECKS, 0)).sum::<u64>();
     assert_eq!(spend(allowance.at(SWEEP_MS)), CHECKS);
     assert!(allowance.at(2 * SWEEP_MS - 1).is_spent());
     assert_eq!(spend(allowance.at(2 * SWEEP_MS)), CHECKS);
