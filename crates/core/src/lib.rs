@@ -11,61 +11,53 @@
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
 pub mod config;
-#[cfg(not(target_family = "wasm"))]
-pub mod console;
-#[cfg(not(target_family = "wasm"))]
-pub mod doctor;
 pub mod exposed;
-#[cfg(not(target_family = "wasm"))]
-pub mod hardening;
-#[cfg(not(target_family = "wasm"))]
-mod http_server;
-#[cfg(not(target_family = "wasm"))]
-mod instance;
-#[cfg(not(target_family = "wasm"))]
-mod journald;
 pub mod keystore;
-#[cfg(not(target_family = "wasm"))]
-mod node_config;
 pub mod onchain_config;
 pub mod secret;
-#[cfg(not(target_family = "wasm"))]
-pub mod telemetry;
 pub mod terminal;
 pub mod text;
-#[cfg(not(target_family = "wasm"))]
-pub mod top;
+
+cfg_if::cfg_if! {
+    if #[cfg(not(target_family = "wasm"))] {
+        pub mod console;
+        pub mod doctor;
+        pub mod hardening;
+        mod http_server;
+        mod instance;
+        mod journald;
+        mod node_config;
+        pub mod telemetry;
+        pub mod top;
+    }
+}
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
     pub use crate::config::duration::duration_seconds;
     pub use crate::config::key_value::parse_key_value;
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::doctor::listener::Listener;
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::http_server::serve_http;
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::instance::{InstanceCommand, Role, as_service};
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::journald::with_priority;
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::node_config::{ConfigCommand, find_state_dir, own_layers};
     pub use crate::onchain_config::extensions::announced_changes;
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing, follow_for_submitting};
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
     pub use crate::onchain_config::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
     pub use crate::onchain_config::pending::{
         NOTICED_KINDS, Noticed, deployer_of, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
         with_any_registry,
     };
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::onchain_config::powers::UsedPowers;
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::onchain_config::with_state::{missing_history, read_with_state, report_with_state};
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::top::status_line::log_status;
+
+    cfg_if::cfg_if! {
+        if #[cfg(not(target_family = "wasm"))] {
+            pub use crate::doctor::listener::Listener;
+            pub use crate::http_server::serve_http;
+            pub use crate::instance::{InstanceCommand, Role, as_service};
+            pub use crate::journald::with_priority;
+            pub use crate::node_config::{ConfigCommand, find_state_dir, own_layers};
+            pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing, follow_for_submitting};
+            pub use crate::onchain_config::powers::UsedPowers;
+            pub use crate::onchain_config::with_state::{missing_history, read_with_state, report_with_state};
+            pub use crate::top::status_line::log_status;
+        }
+    }
 }
 
 // Released paths of modules that are in other crates or have another name: docs/promises.md.
