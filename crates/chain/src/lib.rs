@@ -21,6 +21,7 @@ mod head;
 mod hosted;
 mod intent;
 mod jsonrpc;
+mod log_probe;
 mod log_search;
 mod logs;
 mod node_error;
@@ -121,6 +122,7 @@ pub mod internal {
     pub use crate::crowding::{CROWDED_PERCENT, is_crowded};
     pub use crate::hosted::{Host, hosted};
     pub use crate::intent::Intent;
+    pub use crate::log_probe::omits_logs;
     pub use crate::old_state::call_at;
     pub use crate::pager::{Page, Pager, page_blocks};
     pub use crate::refusals::{refusal_in_words, refusal_of_module};

@@ -1,14 +1,14 @@
 //! Detects an endpoint that has pruned old logs.
 
-use alloy::rpc::types::Header;
 use ditto_chain::bindings::registry::WorkflowRegistry::countCall;
-use ditto_chain::{Request, Rpc};
-use serde::de::IgnoredAny;
-use serde_json::json;
+use ditto_chain::{Rpc, RpcError};
 
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
 use crate::chain::{logs, publication_time};
+
+/// The logs of this many newest blocks may only be late, so they are not tested.
+const LATE_BLOCKS: u64 = 16;
 
 pub(super) const REMEDY: &str =
     "Use an endpoint that keeps receipts back to the registry's creation, and check `registry_first_block`";
@@ -22,6 +22,7 @@ pub(crate) async fn warning(network: &Network) -> Option<String> {
     })
 }
 
+/// Whether the endpoint is known to lack the log of the first publication. A test that fails shows nothing.
 pub(super) async fn has_pruned(network: &Network) -> bool {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let test = async {
@@ -30,25 +31,54 @@ pub(super) async fn has_pruned(network: &Network) -> bool {
         }
         match logs::cached(network, &publication_time::filter(network, 1), *first_block..=block.number, 0).await {
             Ok(found) => found.logs.is_empty(),
-            Err(error) => error.is_pruned() || omits_logs(rpc, *first_block, block.number).await == Some(true),
+            Err(error) => error.is_pruned() || omits_logs(rpc, *first_block, block.number).await == Ok(true),
         }
     };
     cache::once(network, Key::HasPruned, Box::pin(test)).await
 }
 
-/// Whether the endpoint omits logs that the headers at the start of a range show; `None` if that cannot be tested.
-pub(super) async fn omits_logs(rpc: &Rpc, first: u64, last: u64) -> Option<bool> {
-    /// On a chain that is in use, one of this many blocks has logs. As many newest ones may only be late.
-    const BLOCKS: usize = 16;
-    for number in (first..last.saturating_sub(BLOCKS as u64)).take(BLOCKS) {
-        let header: Header = rpc.ask_for(Request::block(number)).await.ok()?;
-        if !header.logs_bloom.is_zero() {
-            let request = Request::new("eth_getLogs", &json!([{ "blockHash": header.hash }]));
-            return match rpc.ask_for::<Vec<IgnoredAny>>(request).await {
-                Ok(logs) => Some(logs.is_empty()),
-                Err(error) => error.is_pruned().then_some(true),
-            };
-        }
+/// Whether the endpoint omits logs that the headers from block `first` on show.
+pub(super) async fn omits_logs(rpc: &Rpc, first: u64, head: u64) -> Result<bool, RpcError> {
+    ditto_chain::internal::omits_logs(rpc, first..head.saturating_sub(LATE_BLOCKS)).await
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicUsize, Ordering};
+
+    use alloy::primitives::{B256, Bloom, U64};
+    use serde::Deserialize;
+    use serde_json::json;
+
+    use super::*;
+    use crate::fixtures::endpoint;
+
+    /// Tests blocks 1,000 to 10,000 of a chain that has logs from block `busy_from` on. Also counts the requests.
+    async fn tested(busy_from: u64, is_pruned: bool) -> (Result<bool, RpcError>, usize) {
+        let requests = Arc::new(AtomicUsize::new(0));
+        let counter = requests.clone();
+        let rpc = endpoint(move |method, params| {
+            counter.fetch_add(1, Ordering::Relaxed);
+            if method == "eth_getLogs" {
+                return Ok(if is_pruned { json!([]) } else { json!([{}]) });
+            }
+            let number = U64::deserialize(&params[0]).unwrap_or_default();
+            let bloom = if number >= U64::from(busy_from) { Bloom::repeat_byte(1) } else { Bloom::ZERO };
+            Ok(json!({ "number": number, "hash": B256::ZERO, "logsBloom": bloom }))
+        });
+        let result = omits_logs(&rpc, 1_000, 10_000).await;
+        (result, requests.load(Ordering::Relaxed))
     }
-    None
+
+    #[tokio::test]
+    async fn pruning_is_found_after_many_blocks_without_logs() {
+        assert_eq!(tested(1_500, true).await.0, Ok(true));
+        assert_eq!(tested(1_500, false).await.0, Ok(false));
+    }
+
+    #[tokio::test]
+    async fn a_chain_that_is_in_use_takes_two_requests() {
+        assert_eq!(tested(0, false).await, (Ok(false), 2));
+    }
 }

@@ -104,7 +104,7 @@ async fn window(network: &Network) -> anyhow::Result<(u64, u64)> {
     let since = head.timestamp.saturating_sub(WINDOW_SECONDS);
     let first = block_at(&network.rpc, head.number, since).await?.map_or(0, |last| last + 1);
     ensure!(
-        omits_logs(&network.rpc, first, last).await != Some(true),
+        omits_logs(&network.rpc, first, last).await != Ok(true),
         "the endpoint has pruned the logs of the last hours"
     );
     Ok((first, last))

@@ -93,6 +93,6 @@ impl Search<'_> {
     async fn keeps_logs(&self, from: u64) -> bool {
         let Self { network, rpc, head, .. } = *self;
         let keeps_all = rpc.chain() == network.rpc.chain() && !pruning::has_pruned(network).await;
-        keeps_all || pruning::omits_logs(rpc, from, head).await != Some(true)
+        keeps_all || pruning::omits_logs(rpc, from, head).await != Ok(true)
     }
 }
