@@ -1,5 +1,18 @@
 //! The released paths of this crate's items (docs/promises.md). The layers themselves are private.
 
+/// The time of a block, in Unix seconds; `None` if it cannot be read.
+pub async fn time_of(rpc: &ditto_chain::Rpc, block: u64) -> Option<u64> {
+    crate::chain::block::timestamp(rpc, block).await.ok()
+}
+
+/// When a workflow was published, in Unix seconds; `None` if it cannot be read.
+pub async fn publication_time(
+    network: &crate::chain::network::Network,
+    found: &crate::chain::published::Found,
+) -> Option<u64> {
+    crate::chain::published::published_at(network, found).await.ok()
+}
+
 pub mod document {
     pub use crate::model::document::{
         Elsewhere, Import, ImportError, ImportedJob, MAX_DOCUMENT, Options, TriggerKind, any_of, chains,
@@ -139,7 +152,7 @@ pub mod workflow {
             pub use crate::chain::operator::runs;
         }
         pub mod overdue {
-            pub use crate::chain::block::time_of;
+            pub use crate::released::time_of;
             pub use crate::trial::missed::Memory;
             pub use crate::trial::overdue::{Look, OverdueCheck, patience};
         }
@@ -150,8 +163,8 @@ pub mod workflow {
             pub use crate::chain::published::{Found, NEVER, Past, find, surrounded, times};
         }
         pub mod recent {
-            pub use crate::chain::published::publication_time as published;
             pub use crate::chain::recent::{block, event};
+            pub use crate::released::publication_time as published;
         }
         pub mod session {
             pub use crate::model::session::{ENDS_SOON, NEVER, Opening, in_words};

@@ -51,7 +51,8 @@ pub(crate) async fn probe<F: Future<Output = Vec<Answer>>>(
             if header.logs_bloom.is_zero() {
                 continue;
             }
-            let request = Request::new("eth_getLogs", &json!([{ "fromBlock": header.number, "toBlock": header.number }]));
+            let request =
+                Request::new("eth_getLogs", &json!([{ "fromBlock": header.number, "toBlock": header.number }]));
             let answer = ask(vec![request]).await.pop().ok_or_else(|| RpcError::shape(chain, "no answer"))?;
             return match decode::<Vec<IgnoredAny>>(chain, answer) {
                 Ok(logs) => Ok(logs.is_empty()),

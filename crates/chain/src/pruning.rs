@@ -1,9 +1,9 @@
 //! Detects an endpoint that has pruned old logs, and answers searches as if there had been none.
 
 use crate::endpoint::next;
+use crate::log_probe::{CONSECUTIVE, probe};
 use crate::logs::cache::RECENT;
 use crate::node_error::PRUNED;
-use crate::log_probe::{CONSECUTIVE, probe};
 use crate::{Request, Rpc, RpcError};
 
 /// Whether all endpoints omit logs that the headers from block `first` on show. The newest blocks before `head` are not

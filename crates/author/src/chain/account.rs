@@ -3,9 +3,9 @@
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
-use ditto_chain::Rpc;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::internal::Intent;
+use ditto_chain::{Rpc, RpcError};
 
 use crate::chain::wallet;
 use crate::model::manifest::ManifestError;
@@ -58,13 +58,16 @@ impl NewAccount {
         if wallet::code(rpc, account, block).await?.is_empty() {
             return Ok((account, false));
         }
-        match owner(rpc, account, block).await.filter(|current| *current != self.owner) {
-            Some(other) => bail!(ManifestError::new(
+        // The creation's owner is assumed unless the account shows another one.
+        if let Ok(Some(current)) = owner(rpc, account, block).await
+            && current != self.owner
+        {
+            bail!(ManifestError::new(
                 "salt",
-                format!("account {account} now belongs to {other}: choose another one")
-            )),
-            None => Ok((account, true)),
+                format!("account {account} now belongs to {current}: choose another one")
+            ));
         }
+        Ok((account, true))
     }
 
     fn arguments(&self) -> (Address, Address, Vec<Session>, B256) {
@@ -78,7 +81,9 @@ impl NewAccount {
     }
 }
 
-/// The address of an account's owner. DittoAccount and OpenZeppelin's accounts with an ECDSA signer expose it.
-pub(crate) async fn owner(rpc: &Rpc, account: Address, block: B256) -> Option<Address> {
-    rpc.call(account, &signerCall {}, block).await.ok().filter(|owner| !owner.is_zero())
+/// The address of an account's owner; `None` if it is zero. DittoAccount and OpenZeppelin's accounts with an ECDSA
+/// signer expose it. For other accounts the call fails.
+pub(crate) async fn owner(rpc: &Rpc, account: Address, block: B256) -> Result<Option<Address>, RpcError> {
+    let owner = rpc.call(account, &signerCall {}, block).await?;
+    Ok((!owner.is_zero()).then_some(owner))
 }

@@ -1,15 +1,16 @@
 //! Reads a network's rules from its announcement.
 
-use crate::chain::block::{Block, Rules};
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{ChainConfig, Rpc};
+use ditto_chain::{ChainConfig, Rpc, RpcError};
 use ditto_core::config;
 use ditto_core::onchain_config::{Announcement, AnnouncementError};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::internal::EditionStarts;
 use ditto_protocol::network::NetworkConfig;
 use serde_json::{Value, json};
+
+use crate::chain::block::{Block, Rules};
 
 impl Rules {
     /// The rules for a chain whose network is not known: the newest edition's, whose operations cost more.
@@ -24,7 +25,7 @@ impl Rules {
     ///
     /// # Errors
     /// When the endpoint fails. The rules would otherwise seem to be the first edition's.
-    pub async fn of(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> anyhow::Result<Self> {
+    pub async fn read(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> anyhow::Result<Self> {
         let Some(contracts) = chain.contracts else {
             return Ok(Self::usual(rpc.chain()).with_prices(rpc, block.hash).await);
         };
@@ -32,7 +33,12 @@ impl Rules {
         if let Err(AnnouncementError::Node(cause)) = &announcement {
             anyhow::bail!("cannot read the network's rules at block {}: {cause}", block.number);
         }
-        let slots = if table.is_null() { slots(rpc, contracts.attestation_center, block.hash).await } else { None };
+        let slots = if table.is_null() {
+            // Without slot times, every announced edition is assumed to be in force.
+            slots(rpc, contracts.attestation_center, block.hash).await.unwrap_or_default()
+        } else {
+            None
+        };
         let table = slots.as_ref().unwrap_or(table);
         let rules = Self::from_announcement(
             rpc.chain(),
@@ -40,7 +46,11 @@ impl Rules {
             table,
             chain.pin_lag_seconds,
             block.timestamp,
-            |network| announcement.iter().for_each(|announcement| announcement.adopt(network)),
+            |network| {
+                if let Ok(announcement) = &announcement {
+                    announcement.adopt(network);
+                }
+            },
         );
         Ok(rules.with_prices(rpc, block.hash).await)
     }
@@ -60,12 +70,7 @@ impl Rules {
         let number = |key: &str| table.get(key).and_then(Value::as_u64);
         let schedule = number("genesis_seconds").zip(number("slot_seconds"));
         let schedule = schedule.map(|(genesis_seconds, slot_seconds)| SlotSchedule { genesis_seconds, slot_seconds });
-        let both = || {
-            let mut both = serde_json::to_value(&announced).ok()?;
-            both.as_object_mut()?.extend(table.as_object()?.clone());
-            serde_json::from_value::<NetworkConfig>(both).ok()
-        };
-        let network = both().unwrap_or(announced);
+        let network = overridden(&announced, table).unwrap_or(announced);
         adopt(&network);
         let slot = schedule.map(|schedule| schedule.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default());
         // All nodes have the announced lag, and a file may leave it out.
@@ -78,13 +83,19 @@ impl Rules {
     }
 }
 
+/// The announced rules with the keys of a `[network]` table. `None` without a table, or if the result is invalid.
+fn overridden(announced: &NetworkConfig, table: &Value) -> Option<NetworkConfig> {
+    let mut merged = serde_json::to_value(announced).ok()?;
+    merged.as_object_mut()?.extend(table.as_object()?.clone());
+    serde_json::from_value(merged).ok()
+}
+
 /// The network's slots from its contract, as a `[network]` table.
-async fn slots(rpc: &Rpc, center: Address, block: B256) -> Option<Value> {
-    let start =
-        async |slot| rpc.call(center, &AttestationCenter::slotStartCall { slot }, block).await.ok().map(U256::from);
+async fn slots(rpc: &Rpc, center: Address, block: B256) -> Result<Option<Value>, RpcError> {
+    let start = async |slot| rpc.call(center, &AttestationCenter::slotStartCall { slot }, block).await.map(U256::from);
     let first: u64 = start(0).await?.saturating_to();
     let second: u64 = start(1).await?.saturating_to();
-    (second > first).then(|| json!({ "genesis_seconds": first, "slot_seconds": second - first }))
+    Ok((second > first).then(|| json!({ "genesis_seconds": first, "slot_seconds": second - first })))
 }
 
 #[cfg(test)]

@@ -26,18 +26,26 @@ pub(crate) async fn named(
     account: Address,
     publications: &[Publication],
 ) -> anyhow::Result<Vec<Address>> {
-    let found = try_join_all(publications.iter().rev().map(|publication| of_publication(network, publication))).await?;
-    let (permitted, written): (Vec<_>, Vec<_>) = found.into_iter().unzip();
+    let reads = publications.iter().rev().map(|publication| in_publication(network, publication));
+    let found = try_join_all(reads).await?;
+    let permitted = found.iter().flat_map(|named| &named.permitted);
+    let written = found.iter().flat_map(|named| &named.written);
     let mut seen = BTreeSet::from([Address::ZERO, account, MANAGER, network.contracts.entry_point]);
-    let mut all = [permitted.concat(), written.concat()].concat();
+    let mut all = Vec::from_iter(permitted.chain(written).copied());
     all.retain(|address| seen.insert(*address));
     Ok(all)
 }
 
-async fn of_publication(
-    network: &Network,
-    Publication { workflow, .. }: &Publication,
-) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
+/// The addresses in one publication.
+struct Named {
+    /// The grant's token, and the contracts that the workflow calls or may call.
+    permitted: Vec<Address>,
+    /// Those in arguments, limits and code.
+    written: Vec<Address>,
+}
+
+async fn in_publication(network: &Network, publication: &Publication) -> anyhow::Result<Named> {
+    let workflow = &publication.workflow;
     let Network { rpc, contracts, block, .. } = network;
     let mut permitted = Vec::from_iter(grant::published(network, workflow).await?.and_then(|(grant, _)| grant.token));
     let session = sessionOfCall { account: workflow.account, sessionKey: workflow.sessionKey };
@@ -60,10 +68,10 @@ async fn of_publication(
         permitted.push(call.to.into());
         written.extend(in_arguments(call.data.get(4..).unwrap_or_default()));
     }
-    Ok((permitted, written))
+    Ok(Named { permitted, written })
 }
 
-/// Most amounts are shorter than 96 bits. Even an address with chosen zeros is longer.
+/// A word that looks like an address. Most amounts are shorter than 96 bits, and even a vanity address is longer.
 fn as_address(word: U256) -> Option<Address> {
     (96..=160).contains(&word.bit_len()).then(|| Address::from_word(word.into()))
 }
@@ -113,6 +121,7 @@ pub(crate) async fn allowances(network: &Network, asked: &[[Address; 3]]) -> Res
     numbers(network, asked.iter().map(request).collect()).await
 }
 
+/// The first word of each result; `None` where the contract does not answer such a call.
 async fn numbers(network: &Network, calls: Vec<Request>) -> Result<Vec<Option<U256>>, RpcError> {
     let mut numbers = Vec::new();
     for answer in network.rpc.ask_all(calls).await {

@@ -9,6 +9,8 @@ use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use crate::chain::read_error::ReadError;
+
 /// The default of `network.batch_gas`.
 const USUAL_BATCH_GAS: u64 = 16_000_000;
 
@@ -79,17 +81,18 @@ impl Rules {
     /// The rules of a network in a slot. If slot times are unknown, an announced edition is assumed to be in force.
     #[must_use]
     pub fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
-        let edition = network.edition(slot.unwrap_or(Slot::MAX));
+        let slot_or_last = slot.unwrap_or(Slot::MAX);
+        let edition = network.edition(slot_or_last);
         let announced = EditionStarts::new(network);
         let start = |from| if slot.is_none() || from == 0 { 0 } else { network.schedule().start_seconds(from) };
         Self {
             edition,
             chain: network.target_chain,
-            batch_gas: network.at(slot.unwrap_or(Slot::MAX)).batch_gas,
+            batch_gas: network.at(slot_or_last).batch_gas,
             starts: EditionStarts::from_fn(|edition| announced.get(edition).map(start)),
-            terms: network.at(slot.unwrap_or(Slot::MAX)).terms(edition),
+            terms: network.at(slot_or_last).terms(edition),
             attempt_every: network.attempt_every_in(slot.unwrap_or(Slot::MAX / 2)),
-            pin_lag: network.pin_times(network.target_chain, pin_lag).announced_lag(slot.unwrap_or(Slot::MAX)),
+            pin_lag: network.pin_times(network.target_chain, pin_lag).announced_lag(slot_or_last),
             storage: StoragePrice::CHEAP,
             lacks_prices: false,
         }
@@ -120,13 +123,15 @@ impl Rules {
         if edition <= self.edition { self.starts.get(edition) } else { None }
     }
 
-    /// Since when new publications pay their share of every certificate, if they do. Earlier ones keep their prices.
+    /// The start of the edition whose publications pay their share of every certificate, if it has begun. Earlier
+    /// publications keep their prices.
     pub(crate) fn binding_prices_since(&self) -> Option<u64> {
         let (first, _) = self.starts.iter().find(|(edition, _)| edition.rules().binding_prices)?;
         self.edition_since(first)
     }
 
-    /// Since when new publications may get their policy's whole gas, and always offer their tip, if they do.
+    /// The start of the edition whose publications may get their policy's whole gas and always offer their tip, if it
+    /// has begun.
     pub(crate) fn full_offers_since(&self) -> Option<u64> {
         let (first, _) = self.starts.iter().find(|(edition, _)| has_full_offers(*edition))?;
         self.edition_since(first)
@@ -155,7 +160,10 @@ impl Rules {
     #[doc(hidden)]
     pub async fn with_prices(self, rpc: &Rpc, block: B256) -> Self {
         let (storage, rules) = futures::join!(rpc.storage_price(block), self.with_data_fee(rpc, block));
-        storage.map_or(Self { lacks_prices: true, ..rules }, |storage| Self { storage, ..rules })
+        match storage {
+            Ok(storage) => Self { storage, ..rules },
+            Err(_) => Self { lacks_prices: true, ..rules },
+        }
     }
 
     /// The edition that was in force at an earlier time, in Unix seconds.
@@ -182,8 +190,13 @@ fn has_full_offers(edition: Edition) -> bool {
     edition.rules().full_call_gas && edition.rules().constant_tips
 }
 
+/// The block with this number, with default rules.
+pub(super) async fn by_number(rpc: &Rpc, number: u64) -> Result<Block, ReadError> {
+    let block: Option<Block> = rpc.ask_for(Request::block(number)).await?;
+    block.ok_or(ReadError::MissingBlock(number))
+}
+
 /// The time of a block, in Unix seconds.
-pub async fn time_of(rpc: &Rpc, block: u64) -> Option<u64> {
-    let request = Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
-    rpc.ask_for::<Option<Block>>(request).await.ok().flatten().map(|block| block.timestamp)
+pub(crate) async fn timestamp(rpc: &Rpc, number: u64) -> Result<u64, ReadError> {
+    Ok(by_number(rpc, number).await?.timestamp)
 }

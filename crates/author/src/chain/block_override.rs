@@ -15,7 +15,8 @@ use serde_json::{Value, json};
 const REVERTED: i64 = 3;
 const INTERNAL: i64 = -32_603;
 
-/// The methods that were forwarded, because a request's method is static. Only this program's own occur.
+/// The names of forwarded methods, leaked once each because [`Request`] needs a `&'static str`. Only this program sends
+/// the requests, so the set stays small.
 static METHODS: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
 
 #[derive(Clone, Copy, Debug)]
@@ -33,7 +34,7 @@ struct Overriding {
 }
 
 #[derive(Deserialize)]
-struct Asked {
+struct JsonRpcRequest {
     id: Value,
     method: String,
     #[serde(default)]
@@ -60,7 +61,7 @@ impl BlockOverride {
 }
 
 impl Overriding {
-    async fn reply(&self, Asked { id, method, params }: Asked) -> Value {
+    async fn reply(&self, JsonRpcRequest { id, method, params }: JsonRpcRequest) -> Value {
         let request = match method.as_str() {
             "eth_call" => self.change.call(params),
             _ => Request::new(intern(method), &params.into()),
@@ -85,8 +86,8 @@ impl Overriding {
 impl Host for Overriding {
     fn answer(&self, body: String) -> BoxFuture<'_, Result<Vec<u8>, String>> {
         Box::pin(async move {
-            let batch: Vec<Asked> = serde_json::from_str(&body).map_err(|error| error.to_string())?;
-            let replies = join_all(batch.into_iter().map(|asked| self.reply(asked))).await;
+            let batch: Vec<JsonRpcRequest> = serde_json::from_str(&body).map_err(|error| error.to_string())?;
+            let replies = join_all(batch.into_iter().map(|request| self.reply(request))).await;
             Ok(Value::from(replies).to_string().into_bytes())
         })
     }
@@ -94,8 +95,8 @@ impl Host for Overriding {
 
 fn intern(method: String) -> &'static str {
     let mut methods = METHODS.lock();
-    if let Some(known) = methods.get(method.as_str()) {
-        return known;
+    if let Some(interned) = methods.get(method.as_str()) {
+        return interned;
     }
     let method: &'static str = method.leak();
     methods.insert(method);

@@ -1,10 +1,10 @@
 //! Finds the block at which a search of logs has to begin.
 
-use ditto_chain::Rpc;
 use ditto_chain::internal::block_at;
+use ditto_chain::{Rpc, RpcError};
 use futures::future::join_all;
 
-use crate::chain::block::time_of;
+use crate::chain::block::timestamp;
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
 
@@ -17,21 +17,21 @@ pub(super) async fn before(network: &Network, second: u64) -> u64 {
     let elapsed_ms = network.block.timestamp.saturating_sub(second).saturating_mul(1_000);
     let guesses =
         BLOCK_TIMES.map(|ms| network.block.number.saturating_sub(elapsed_ms / ms + 1).max(network.first_block));
-    let times = join_all(guesses.map(|number| time_of(&network.rpc, number)));
+    let times = join_all(guesses.map(|number| timestamp(&network.rpc, number)));
     let times = cache::once(network, Key::BlockBefore(second), Box::pin(times)).await;
-    // An endpoint lacks only old blocks, so a missing one counts as earlier.
-    let found = guesses.into_iter().zip(times).find(|(_, time)| *time <= Some(second));
+    // An endpoint lacks only old blocks, so one that cannot be read counts as earlier.
+    let found = guesses.into_iter().zip(times).find(|(_, time)| !time.as_ref().is_ok_and(|time| *time > second));
     found.map_or(network.first_block, |(number, _)| number)
 }
 
-/// The first block after this Unix time, which may not exist yet. `None` if the endpoint fails.
-pub(super) async fn after(network: &Network, second: u64) -> Option<u64> {
+/// The first block after this Unix time, which may not exist yet.
+pub(super) async fn after(network: &Network, second: u64) -> Result<u64, RpcError> {
     after_on(network, &network.rpc, network.block.number, second).await
 }
 
-/// The same on any chain.
-pub(super) async fn after_on(network: &Network, rpc: &Rpc, head: u64, second: u64) -> Option<u64> {
+/// As [`after`], on any chain.
+pub(super) async fn after_on(network: &Network, rpc: &Rpc, head: u64, second: u64) -> Result<u64, RpcError> {
     let key = Key::BlockAfter { chain: rpc.chain(), second };
-    let last = cache::once(network, key, Box::pin(block_at(rpc, head, second))).await.ok()?;
-    Some(last.map_or(0, |last| last + 1))
+    let last = cache::once(network, key, Box::pin(block_at(rpc, head, second))).await?;
+    Ok(last.map_or(0, |last| last + 1))
 }

@@ -59,12 +59,12 @@ impl Cache {
     }
 }
 
-/// A value that the command's reads extend one after another.
+/// A mutable value that the command's reads share. Its lock lets them extend it one after another.
 pub(super) fn shared<T: Default + Send + 'static>(network: &Network, key: Key) -> Arc<futures::lock::Mutex<T>> {
     let cache = Cache::open(network);
     let mut entries = cache.entries.lock();
-    if let Some(known) = entries.get(&key).and_then(|entry| entry.clone().downcast().ok()) {
-        return known;
+    if let Some(cached) = entries.get(&key).and_then(|entry| entry.clone().downcast().ok()) {
+        return cached;
     }
     let value = Arc::<futures::lock::Mutex<T>>::default();
     if entries.len() < MAX_ENTRIES {
@@ -80,9 +80,9 @@ pub(super) async fn once<T: Clone + Send + 'static>(
     read: futures::future::BoxFuture<'_, T>,
 ) -> T {
     let entry = shared::<Option<T>>(network, key);
-    let mut known = entry.lock().await;
-    if let Some(known) = known.as_ref() {
-        return known.clone();
+    let mut cached = entry.lock().await;
+    if let Some(cached) = cached.as_ref() {
+        return cached.clone();
     }
-    known.insert(read.await).clone()
+    cached.insert(read.await).clone()
 }

@@ -76,7 +76,8 @@ impl Chosen {
         }
     }
 
-    /// Whether this is the workflow. Networks of the first edition publish no names, but the session follows from it.
+    /// Whether this is the workflow. Networks of the first edition publish no names, but the session key is derived
+    /// from the name.
     #[must_use]
     pub fn is(&self, id: WorkflowId, workflow: &WorkflowRegistry::Workflow) -> bool {
         match self {
@@ -84,8 +85,10 @@ impl Chosen {
             Self::Name(name) => {
                 let options = std::str::from_utf8(&workflow.args).ok().and_then(|args| Options::read(args).ok());
                 let published = options.map(|options| options.name).filter(|name| !name.is_empty());
-                let by_session = || workflow.sessionKey == session_of(workflow.account, name);
-                published.map_or_else(by_session, |published| published == *name)
+                match published {
+                    Some(published) => published == *name,
+                    None => workflow.sessionKey == session_of(workflow.account, name),
+                }
             }
         }
     }

@@ -18,7 +18,7 @@ use crate::model::manifest::Manifest;
 /// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for
 /// validation, nonce and payment, and the rest for a new word of spent occurrences. Older modules need one for every daily
 /// run, today's for every tenth. The gas limit for this is several times higher, because session limits may need it.
-pub(super) const AROUND: u64 = 52_000;
+pub(super) const OVERHEAD_GAS: u64 = 52_000;
 /// Data of a script's calls, if it is not known, in bytes: several calls with a few arguments.
 const USUAL_DATA: usize = 1_024;
 /// The size of the operator set that prices assume. Each further member adds 850 gas to a lone run.
@@ -66,7 +66,7 @@ pub(crate) fn least_fee(block: &Block) -> u128 {
     block.rules.terms.least_fee(block.base_fee_per_gas.unwrap_or_default())
 }
 
-/// The block with the tip that every run of a new publication of this manifest pays.
+/// The block with its priority fee set to the tip that a new publication of this manifest pays in every run.
 #[must_use]
 pub(crate) fn tipped(block: &Block, manifest: &Manifest) -> Block {
     match manifest.tip {
@@ -77,7 +77,7 @@ pub(crate) fn tipped(block: &Block, manifest: &Manifest) -> Block {
     }
 }
 
-/// The block with as much of a tip as a cap on the fee allows, and at least the network's.
+/// The block with this tip, reduced to fit the fee cap, but at least the network's priority fee.
 pub(crate) fn with_tip(block: &Block, tip: u64, cap: u128) -> Block {
     let room = cap.saturating_sub(block.base_fee_per_gas.unwrap_or_default());
     let offered = tip.min(u64::try_from(room).unwrap_or(u64::MAX));
@@ -107,9 +107,9 @@ pub(crate) fn in_full_batch(block: &Block, alone: U256) -> U256 {
 
 /// The typical cost of a lone run at the current fee, in wei: the measured gas of its calls plus the operation's overhead.
 #[must_use]
-pub(crate) fn of_run(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
+pub(crate) fn run_cost(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
     let built = operation(block, call_gas, call_data, paymaster);
-    let unused = built.verification_gas.saturating_sub(AROUND);
+    let unused = built.verification_gas.saturating_sub(OVERHEAD_GAS);
     U256::from(built.gas().saturating_sub(unused))
         .saturating_mul(U256::from(least_fee(block)))
         .saturating_add(surcharge(block))
@@ -117,9 +117,10 @@ pub(crate) fn of_run(block: &Block, call_gas: u64, call_data: &[u8], paymaster: 
 
 /// The maximum that one run can cost under a policy, in wei: all gas limits, at the highest fee that the policy allows.
 #[must_use]
-pub(crate) fn most_of_run(
+pub(crate) fn max_run_cost(
     block: &Block,
-    (call_gas, fee): (u64, u128),
+    call_gas: u64,
+    fee: u128,
     call_data: Option<&[u8]>,
     paymaster: Option<&Paymaster>,
 ) -> U256 {
@@ -141,7 +142,7 @@ pub(crate) fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
 /// The funds that an operation needs: its gas limits, at the highest fee that it offers.
 #[must_use]
 pub(crate) fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
-    prefund_of(&alone(block, with_margin(call_gas), call_data, paymaster))
+    operation_prefund(&alone(block, with_margin(call_gas), call_data, paymaster))
 }
 
 /// What an operation counts against a session's daily fee limit, under a policy's cap on the fee per unit of gas.
@@ -187,7 +188,7 @@ pub(crate) fn lone_prefund(built: &Built) -> U256 {
     U256::from(prefunded_gas(built)) * U256::from(built.task.op.max_fee)
 }
 
-/// The same for the smallest call of that operation's workflow, without a tip of its own.
+/// As [`lone_prefund`], for the smallest call of that operation's workflow, without a tip of its own.
 pub(crate) fn least_prefund(built: &Built, block: &Block) -> U256 {
     let own = &built.task.op;
     let least = operation(block, with_margin(LEAST_CALL_GAS), &[], own.paymaster.as_ref());
@@ -202,7 +203,7 @@ pub(crate) fn prefunded_gas(built: &Built) -> u64 {
 }
 
 /// What an operation pays for a unit of gas at this block, with its own tip.
-pub(crate) fn fee_of(built: &Built, block: &Block) -> U256 {
+pub(crate) fn effective_fee(built: &Built, block: &Block) -> U256 {
     let operation = &built.task.op;
     U256::from(
         block.base_fee_per_gas.unwrap_or_default().saturating_add(operation.max_priority_fee).min(operation.max_fee),
@@ -218,7 +219,7 @@ pub(crate) fn alone(block: &Block, call_gas: u64, call_data: &[u8], paymaster: O
     alone
 }
 
-fn prefund_of(operation: &UserOperation) -> U256 {
+fn operation_prefund(operation: &UserOperation) -> U256 {
     U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee))
 }
 
@@ -263,13 +264,14 @@ mod tests {
 
     #[test]
     fn an_operation_costs_its_calls_plus_overhead() {
-        let (block, data) = (block(Rules::default()), [7; 100]);
+        let block = block(Rules::default());
+        let data = [7; 100];
         assert!(least_fee(&block) > 1_000_000_000);
-        let more = of_run(&block, 40_000, &data, None) - of_run(&block, 0, &[], None);
+        let more = run_cost(&block, 40_000, &data, None) - run_cost(&block, 0, &[], None);
         assert_eq!(more, U256::from(41_600) * U256::from(least_fee(&block)));
-        assert!(of_run(&block, 0, &[], None) > more, "the fixed part costs more than a small call");
+        assert!(run_cost(&block, 0, &[], None) > more, "the fixed part costs more than a small call");
         assert!(
-            prefund(&block, 40_000, &data, None) > of_run(&block, 40_000, &data, None),
+            prefund(&block, 40_000, &data, None) > run_cost(&block, 40_000, &data, None),
             "the prefund has a margin for limits and fees"
         );
     }
@@ -277,12 +279,13 @@ mod tests {
     #[test]
     fn typical_cost_matches_receipts_and_maximum_cost_follows_the_policy() {
         // A token transfer to an existing holder: the operation used 140,456 gas, 22,596 of it in the call.
-        let (block, transfer) = (block(Rules::default()), [7; 228]);
-        let usual = (of_run(&block, 22_596, &transfer, None) - surcharge(&block)) / U256::from(least_fee(&block));
+        let block = block(Rules::default());
+        let transfer = [7; 228];
+        let usual = (run_cost(&block, 22_596, &transfer, None) - surcharge(&block)) / U256::from(least_fee(&block));
         assert!((140_456..165_000).contains(&usual.to::<u64>()), "{usual}");
-        let most = most_of_run(&block, (500_000, 1 << 30), Some(&transfer), None);
+        let most = max_run_cost(&block, 500_000, 1 << 30, Some(&transfer), None);
         assert_eq!(most, U256::from((500_000_u64 + 200_000 + 80_000 + 223_600 + 16 * 228) << 30));
-        assert!(most_of_run(&block, (500_000, 1 << 30), None, None) > most);
+        assert!(max_run_cost(&block, 500_000, 1 << 30, None, None) > most);
     }
 
     #[test]
@@ -317,6 +320,6 @@ mod tests {
     fn a_rollup_s_data_costs_too() {
         let rules = Rules::usual(8_453);
         let with_data_fee = Rules { terms: Terms { data_wei: 1_000_000_000_000, ..rules.terms }, ..rules };
-        assert!(of_run(&block(with_data_fee), 0, &[], None) > of_run(&block(rules), 0, &[], None));
+        assert!(run_cost(&block(with_data_fee), 0, &[], None) > run_cost(&block(rules), 0, &[], None));
     }
 }

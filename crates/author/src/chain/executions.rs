@@ -20,6 +20,7 @@ use serde_json::json;
 
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
+use crate::chain::session_id::SessionId;
 use crate::chain::spent::executed;
 use crate::chain::{block_search, logs, operation_logs};
 use crate::model::decoder::Decoder;
@@ -81,7 +82,7 @@ pub async fn occurrences(
     workflow: WorkflowId,
     slots: (Slot, Slot),
 ) -> Result<Vec<Occurrence>, RpcError> {
-    let all = executed(&[Region::Whole, Region::Parts], network, account, workflow, slots).await?;
+    let all = executed(&[Region::Whole, Region::Parts], network, account, workflow, slots.0..=slots.1).await?;
     Ok(all.into_iter().filter(|(_, share)| share.makes_calls()).map(|(occurrence, _)| occurrence).collect())
 }
 
@@ -110,7 +111,7 @@ impl Operations {
 
     /// Reads the events of some operations of each workflow, given oldest first. Only the selected ones get a result, as
     /// far as the endpoint serves them.
-    pub(crate) async fn of(
+    pub(crate) async fn read(
         network: &Network,
         account: Address,
         workflows: &[Vec<Occurrence>],
@@ -124,9 +125,10 @@ impl Operations {
             if let Ok(events) = events(network, account, schedule.start_seconds(first), 0).await {
                 found = outcomes(events);
             } else {
+                // The endpoint does not search all blocks at once, so search near each operation.
                 for operations in workflows {
                     let located = operation_logs::find(network, account, operations).await;
-                    is_complete &= located.searched_from.is_none();
+                    is_complete &= located.failure.is_none();
                     found.extend(outcomes(located.logs));
                 }
                 found.sort_by_key(|(log, _)| (log.block_number, log.log_index));
@@ -141,13 +143,15 @@ impl Operations {
             keys.contains(&key) || lane_of(module, key).is_none()
         });
         is_complete &= found.len() >= wanted.len();
-        // Otherwise an operation that is not among the reverts could also be missing.
+        // With incomplete logs, an operation that is not among the reverts may be missing instead of successful. So all
+        // are identified.
         let select = if is_complete { select } else { |_: &OperationOutcome| true };
         let mut operations = Self::identified(network, account, found, select).await;
         operations.has_all_reverts &= is_complete;
         operations
     }
 
+    /// Reads the transactions of the selected outcomes, whose inputs name the occurrences.
     async fn identified(
         network: &Network,
         account: Address,
@@ -187,8 +191,8 @@ impl Operations {
     ) -> Execution {
         let marks = marks(occurrence, session_key);
         let found = self.inputs.iter().find_map(|(hash, input)| {
-            let of = || self.outcomes.iter().filter(|(log, _)| log.transaction_hash == Some(*hash));
-            marks.iter().find_map(|mark| operation(input, mark, self.account, of()))
+            let in_transaction = || self.outcomes.iter().filter(|(log, _)| log.transaction_hash == Some(*hash));
+            marks.iter().find_map(|mark| operation(input, mark, self.account, in_transaction()))
         });
         let mut execution = Execution {
             workflow: occurrence.workflow,
@@ -234,12 +238,8 @@ fn marks(occurrence: Occurrence, session_key: Address) -> [Vec<u8>; 4] {
 }
 
 /// Where an occurrence's operation begins in its transaction's input, and the EntryPoint's log that ended it.
-pub(crate) fn locate(
-    input: &[u8],
-    logs: Vec<Log>,
-    (account, session_key): (Address, Address),
-    occurrence: Occurrence,
-) -> Option<(usize, Log)> {
+pub(crate) fn locate(input: &[u8], logs: Vec<Log>, session: SessionId, occurrence: Occurrence) -> Option<(usize, Log)> {
+    let SessionId { account, session_key } = session;
     let mut outcomes = outcomes(logs);
     outcomes.retain(|(_, outcome)| outcome.sender == account);
     let (log, outcome) =
@@ -247,6 +247,7 @@ pub(crate) fn locate(
     Some((start(input, account, outcome)?, log.clone()))
 }
 
+/// The offset of an operation in its transaction's input. It begins with its sender and nonce.
 fn start(input: &[u8], account: Address, outcome: &OperationOutcome) -> Option<usize> {
     find(input, &[account.into_word().as_slice(), &outcome.nonce.to_be_bytes::<32>()].concat())
 }
@@ -285,7 +286,7 @@ fn reason(failure: &OperationFailure, known: &Decoder) -> String {
     }
 }
 
-/// The inputs of the first of these transactions, as far as the endpoint has them.
+/// The inputs of the first [`TRANSACTIONS`] of these transactions, as far as the endpoint has them.
 async fn inputs(network: &Network, mut hashes: Vec<B256>) -> BTreeMap<B256, Bytes> {
     #[derive(Deserialize)]
     struct Transaction {
@@ -294,16 +295,17 @@ async fn inputs(network: &Network, mut hashes: Vec<B256>) -> BTreeMap<B256, Byte
     hashes.dedup();
     hashes.truncate(TRANSACTIONS);
     let shared = cache::shared::<BTreeMap<B256, Bytes>>(network, Key::Inputs);
-    let mut known = shared.lock().await;
-    let missing = Vec::from_iter(hashes.iter().copied().filter(|hash| !known.contains_key(hash)));
+    let mut cached = shared.lock().await;
+    let missing = Vec::from_iter(hashes.iter().copied().filter(|hash| !cached.contains_key(hash)));
     let asked = missing.iter().map(|hash| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
     let answers = network.rpc.ask_all(asked).await;
+    // An operation whose transaction cannot be read ends as `Ended::Unknown`.
     let read = missing.into_iter().zip(answers).filter_map(|(hash, answer)| {
         let transaction: Option<Transaction> = serde_json::from_str(answer.ok()?.get()).ok()?;
         Some((hash, transaction?.input))
     });
-    known.extend(read);
-    hashes.into_iter().filter_map(|hash| Some((hash, known.get(&hash)?.clone()))).collect()
+    cached.extend(read);
+    hashes.into_iter().filter_map(|hash| Some((hash, cached.get(&hash)?.clone()))).collect()
 }
 
 /// The outcome of the operation whose signature begins with this mark: the last one before it in the input.

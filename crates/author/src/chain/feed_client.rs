@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, bail};
 use ditto_workflow::feeds::{Feed, Held, Missing, Value, only};
 
 use crate::chain::http::{Endpoint, MAX_BODY, Response};
@@ -12,8 +12,9 @@ pub(crate) const TIMEOUT: Duration = Duration::from_secs(5);
 const MAX_REASON: usize = 300;
 
 impl Endpoint {
-    /// Sends a request. `quotes`: whether to show the body of a refusal, in which an API may repeat its key.
-    pub(crate) async fn text(&self, body: Option<String>, quotes: bool) -> anyhow::Result<String> {
+    /// Sends a request, and returns the answer's text. An error includes the response's body only with `quotes_refusal`,
+    /// because an API may repeat its key there.
+    pub(crate) async fn text(&self, body: Option<String>, quotes_refusal: bool) -> anyhow::Result<String> {
         let host = self.origin();
         let Response { status, body } = self.send(body).await?;
         let body = body.with_context(|| format!("{host} answers with more than {MAX_BODY} bytes"))?;
@@ -22,8 +23,10 @@ impl Endpoint {
             return text.ok().with_context(|| format!("{host} answers with something other than text"));
         }
         let reason: String = text.unwrap_or_default().chars().filter(|c| !c.is_control()).take(MAX_REASON).collect();
-        ensure!(quotes && !reason.is_empty(), "{host} answers {status}");
-        bail!("{host} answers {status}: {reason}")
+        if quotes_refusal && !reason.is_empty() {
+            bail!("{host} answers {status}: {reason}");
+        }
+        bail!("{host} answers {status}")
     }
 }
 

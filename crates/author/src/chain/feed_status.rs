@@ -23,7 +23,7 @@ pub struct FeedStatus {
 
 impl FeedStatus {
     /// The states of a workflow's feeds at an operator.
-    pub(crate) async fn of(workflow: &Workflow, chain_id: u64, operator: Option<&str>) -> Vec<Self> {
+    pub(crate) async fn read_all(workflow: &Workflow, chain_id: u64, operator: Option<&str>) -> Vec<Self> {
         let mut all = Vec::new();
         for feed in workflow.feeds() {
             let current = async {

@@ -71,7 +71,7 @@ impl Following {
         follow: &Follow,
         block: &Block,
     ) -> Result<(Option<InForce>, Self), RpcError> {
-        let versions = versions(rpc, registry, (follow.curator, follow.name), block).await?;
+        let versions = versions(rpc, registry, follow.curator, follow.name, block).await?;
         Ok(Self::at(follow, &versions, block.timestamp))
     }
 
@@ -79,8 +79,9 @@ impl Following {
         let now = follow.in_force(versions, time);
         let version = now.map_or(0, |version| version.number);
         let numbered = || (1_u64..).zip(versions);
-        let later = numbered().filter(|(number, later)| *number > version && later.withdrawnAt == 0);
-        let announced = later.filter(|_| follow.notice < NEVER).map(|(number, later)| Announced {
+        let takes_updates = follow.notice < NEVER;
+        let later = numbered().filter(|(number, later)| takes_updates && *number > version && later.withdrawnAt == 0);
+        let announced = later.map(|(number, later)| Announced {
             version: number,
             from: follow.applies_from(later),
             code_hash: later.codeHash,
@@ -141,19 +142,23 @@ impl Following {
     /// Warnings for an owner who is about to follow the curator.
     #[must_use]
     pub fn doubts(&self) -> Vec<String> {
-        let short = format!(
-            "`follow.notice`: an update applies {} after its announcement. That is all the time that you have to read it, and to leave",
-            period(self.notice_seconds)
-        );
-        let any = "the permitted calls are those of the present version, and a later one may make any others. [[policy.allow]] limits \
-                   all versions";
-        let short = (self.notice_seconds < DAY).then_some(short);
-        let any = self.any_calls.then(|| any.to_owned()).filter(|_| self.notice_seconds < NEVER);
-        self.withdrawal().into_iter().chain(short).chain(any).collect()
+        let mut warnings = Vec::from_iter(self.withdrawal());
+        if self.notice_seconds < DAY {
+            warnings.push(format!(
+                "`follow.notice`: an update applies {} after its announcement. That is all the time that you have to read it, and to leave",
+                period(self.notice_seconds)
+            ));
+        }
+        if self.any_calls && self.notice_seconds < NEVER {
+            let any_calls = "the permitted calls are those of the present version, and a later one may make any others. \
+                             [[policy.allow]] limits all versions";
+            warnings.push(any_calls.to_owned());
+        }
+        warnings
     }
 }
 
-/// Seconds as text, as whole days if they are.
+/// A duration in days if that is a whole number, and otherwise in seconds.
 fn period(seconds: u64) -> String {
     if seconds != 0 && seconds.is_multiple_of(DAY) {
         return counted(usize::try_from(seconds / DAY).unwrap_or(usize::MAX), "day");
@@ -174,7 +179,7 @@ pub async fn fill(
 ) -> anyhow::Result<Option<(Follow, Following)>> {
     let Some(terms) = signing::terms(&project.manifest)? else { return Ok(None) };
     let registry = contracts.registry;
-    let versions = versions(rpc, registry, (terms.curator, terms.name), block).await?;
+    let versions = versions(rpc, registry, terms.curator, terms.name, block).await?;
     if versions.is_empty() {
         let curator = terms.curator;
         let name = text(terms.name);
@@ -211,9 +216,9 @@ pub async fn fetch(project: &mut Project) -> anyhow::Result<()> {
     let contracts = project.manifest.contracts();
     let contracts =
         contracts.with_context(|| format!("`follow` needs the registry, in [chains.{target}.contracts]"))?;
-    let mut only = project.manifest.clone();
-    only.chains.retain(|id, _| *id == target);
-    let nodes = nodes::connect(&only).await?;
+    let mut target_only = project.manifest.clone();
+    target_only.chains.retain(|id, _| *id == target);
+    let nodes = nodes::connect(&target_only).await?;
     let block = nodes::blocks(&nodes, target, At::Latest, &[]).await?[&target];
     fill(project, &nodes[&target], &contracts, &block).await.map(drop)
 }

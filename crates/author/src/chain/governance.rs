@@ -26,11 +26,12 @@ pub(crate) struct Changes {
     noticed: Vec<Noticed>,
 }
 
-/// Those on L1 are included if the network's file has an endpoint for it.
+/// Reads the pending changes. Those on L1 are included if the network's file has an endpoint for it.
 pub(crate) async fn read(network: &Network) -> anyhow::Result<Changes> {
     let Network { rpc, contracts, block, chains, .. } = network;
     let announcement = Announcement::at(rpc, contracts.attestation_center, block.hash).await?;
-    let (mut noticed, addresses) = (noticed(rpc, &announcement, block.hash).await?, announcement.addresses());
+    let mut noticed = noticed(rpc, &announcement, block.hash).await?;
+    let addresses = announcement.addresses();
     if let Some((chain, governance)) = addresses.l1_chain.zip(addresses.avs_governance)
         && let Some(endpoints) = chains.get(&chain).filter(|endpoints| !endpoints.rpc.is_empty())
     {
@@ -42,9 +43,9 @@ pub(crate) async fn read(network: &Network) -> anyhow::Result<Changes> {
 }
 
 /// The faults of the network's contracts, if they are an earlier release's.
-pub(crate) async fn faults(network: &Network) -> Option<String> {
+pub(crate) async fn faults(network: &Network) -> anyhow::Result<Option<String>> {
     let Network { rpc, contracts, block, .. } = network;
-    remaining_faults(rpc, contracts.validator_module, contracts.attestation_center, block.hash).await.ok().flatten()
+    Ok(remaining_faults(rpc, contracts.validator_module, contracts.attestation_center, block.hash).await?)
 }
 
 /// One sentence for each pending change.
@@ -92,7 +93,8 @@ mod tests {
 
     #[test]
     fn each_change_is_reported_once() {
-        let (mut reported, mut changes) = (Reported::default(), Changes::default());
+        let mut reported = Reported::default();
+        let mut changes = Changes::default();
         assert_eq!(reported.update(&changes), []);
         changes.pending.set = Some(PendingSet { id: 2, from: 9_000, members: 3 });
         assert_eq!(reported.update(&changes).len(), 1);

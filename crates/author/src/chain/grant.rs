@@ -35,7 +35,7 @@ pub enum GrantState {
     Waiting,
     /// Less is left of this period's allowance than a run takes.
     Exhausted,
-    /// The same for an allowance that never renews.
+    /// Less is left than a run takes, and the allowance never renews.
     Spent,
     /// The wallet has less than a run takes.
     Unfunded,
@@ -68,21 +68,21 @@ pub struct GrantStatus {
 }
 
 impl GrantStatus {
-    /// `None` for a workflow without a grant.
-    pub(crate) async fn of(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
+    /// The status of a workflow's grant; `None` if it has none, or is cancelled.
+    pub(crate) async fn for_workflow(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
         if found.cancelled || !found.policy.iter().flat_map(|policy| &policy.rules).any(|rule| rule.target == MANAGER) {
             return Ok(None);
         }
-        let Some(redeemed) = published(network, &found.workflow).await? else { return Ok(None) };
-        Ok(Some(Self::read(&network.rpc, network.block.hash, redeemed).await?))
+        let Some((grant, amount)) = published(network, &found.workflow).await? else { return Ok(None) };
+        Ok(Some(Self::read(&network.rpc, network.block.hash, grant, amount).await?))
     }
 
     /// The status of a grant from which a run takes this amount.
-    pub(crate) async fn read(rpc: &Rpc, block: B256, (grant, amount): (Grant, U256)) -> Result<Self, RpcError> {
+    pub(crate) async fn read(rpc: &Rpc, block: B256, grant: Grant, amount: U256) -> Result<Self, RpcError> {
         let wallet = grant.delegation.delegator;
         let mut units = Units::on(rpc.chain());
         let (found, ()) = futures::join!(read(rpc, block, &grant), units.learn(rpc, block, grant.token));
-        let (state, left, balance) = found?;
+        let Allowance { state, left, balance } = found?;
         // A script that chooses its amount has published 0.
         let least = amount.max(U256::ONE);
         let state = match state {
@@ -112,11 +112,15 @@ impl GrantStatus {
 
     /// Why the grant cannot pay for the run that is due at `next`. It may `wait` this many seconds for a renewal.
     pub(crate) fn lost_run(&self, now: u64, next: u64, wait: u64) -> Option<Diagnostic> {
-        let ends = self.grant.expiry().filter(|end| now < *end && *end <= next);
-        let renews = self.grant.renewal(now).filter(|_| self.state == GrantState::Exhausted);
-        let problem = match (ends, renews.filter(|renewal| next.saturating_add(wait) < *renewal)) {
-            (Some(end), _) => format!("ends at {}", date(end)),
-            (None, renewal) => format!("is used up until {}", date(renewal?)),
+        let problem = if let Some(end) = self.grant.expiry().filter(|end| now < *end && *end <= next) {
+            format!("ends at {}", date(end))
+        } else if self.state == GrantState::Exhausted
+            && let Some(renewal) = self.grant.renewal(now)
+            && next.saturating_add(wait) < renewal
+        {
+            format!("is used up until {}", date(renewal))
+        } else {
+            return None;
         };
         let message = format!("the wallet's permission {problem}, so the next run fails");
         Some(Code::GrantTooSmall.error(message).with("next", next).remedy(Join::Colon, GRANT_AGAIN))
@@ -142,13 +146,18 @@ impl GrantState {
 
     fn after_revert(data: &[u8]) -> Self {
         let reason = String::from_utf8_lossy(data);
-        match () {
-            () if data == CannotUseADisabledDelegation::SELECTOR || reason.contains(":invalid-nonce") => Self::Revoked,
-            () if data == EnforcedPause::SELECTOR => Self::Paused,
-            () if reason.contains(":expired-delegation") => Self::Expired,
-            () if reason.contains(":transfer-not-started") || reason.contains(":early-delegation") => Self::Waiting,
-            () if reason.contains(":transfer-amount-exceeded") => Self::Exhausted,
-            () => Self::Unusable,
+        if data == CannotUseADisabledDelegation::SELECTOR || reason.contains(":invalid-nonce") {
+            Self::Revoked
+        } else if data == EnforcedPause::SELECTOR {
+            Self::Paused
+        } else if reason.contains(":expired-delegation") {
+            Self::Expired
+        } else if reason.contains(":transfer-not-started") || reason.contains(":early-delegation") {
+            Self::Waiting
+        } else if reason.contains(":transfer-amount-exceeded") {
+            Self::Exhausted
+        } else {
+            Self::Unusable
         }
     }
 }
@@ -172,8 +181,16 @@ pub(crate) fn in_steps(code: &[u8]) -> Option<(Grant, U256)> {
     text_or_calls(code).ok()?.1?.calls.iter().find_map(Grant::redeemed_by)
 }
 
-/// The state whatever a run takes, what is left of the period, and the wallet's balance.
-pub(super) async fn read(rpc: &Rpc, block: B256, grant: &Grant) -> Result<(GrantState, U256, U256), RpcError> {
+/// What the chain shows about a grant, regardless of the amount that a run takes.
+pub(super) struct Allowance {
+    pub state: GrantState,
+    /// What can be taken until the period ends; zero unless the grant is active.
+    pub left: U256,
+    /// What the wallet has of the token.
+    pub balance: U256,
+}
+
+pub(super) async fn read(rpc: &Rpc, block: B256, grant: &Grant) -> Result<Allowance, RpcError> {
     let wallet = grant.delegation.delegator;
     let delegation = grant.hash();
     let left = getAvailableAmountCall { delegation, manager: MANAGER, terms: grant.counter.terms.clone() };
@@ -205,10 +222,11 @@ pub(super) async fn read(rpc: &Rpc, block: B256, grant: &Grant) -> Result<(Grant
         }
         state => state,
     };
-    Ok((state, if state == GrantState::Active { left } else { U256::ZERO }, balance))
+    let left = if state == GrantState::Active { left } else { U256::ZERO };
+    Ok(Allowance { state, left, balance })
 }
 
-/// Whether the chain has MetaMask's manager. A call's answer is much shorter than its code.
+/// Whether the chain has MetaMask's manager. It makes a call, because the answer is much shorter than the manager's code.
 pub(super) async fn has_manager(rpc: &Rpc, block: B256) -> Result<bool, RpcError> {
     let call = disabledDelegationsCall { delegation: B256::ZERO }.abi_encode();
     Ok(!rpc.ask_for::<Bytes>(Request::call(MANAGER, &call, block)).await?.is_empty())

@@ -17,9 +17,9 @@ use crate::model::units::grouped;
 const OFFERED_BASE_FEES: u128 = 2;
 /// Funds are low if a base fee of this multiple would exceed them. Six full blocks double it.
 const NEAR: u128 = 2;
-/// The same for a workflow that waits for a market, because fees rise most when it becomes due.
+/// The multiple for an urgent workflow. It reacts to markets, so fees rise most when it becomes due.
 const NEAR_IF_URGENT: u128 = 4;
-/// The gas that is assumed for its calls without a dry run: that of a swap or a loan's repayment.
+/// The gas that is assumed for an urgent workflow's calls without a dry run: that of a swap or a loan's repayment.
 const URGENT_CALL_GAS: u64 = 250_000;
 
 /// What pays for gas, in wei. A paymaster has only a deposit.
@@ -29,7 +29,7 @@ pub struct GasFunds {
     pub balance: U256,
 }
 
-/// Fees are in wei per gas.
+/// A workflow's funds and gas, from which the highest affordable base fee follows. Fees are in wei per gas.
 #[derive(Clone, Copy, Debug)]
 pub struct Headroom {
     funds: U256,
@@ -37,16 +37,16 @@ pub struct Headroom {
     /// Without a measured run, the call gas that is assumed.
     assumed_call_gas: Option<u64>,
     base_fee: u128,
-    /// Earlier publications offer it too while fees rise, because blocks are then crowded.
+    /// Counted even for publications that tip only in crowded blocks, because blocks are crowded while fees rise.
     tip: u128,
     cap: u128,
-    /// Whether it waits for a market: it has a condition or a tip.
+    /// Whether it has a condition or a tip, and so probably reacts to markets.
     is_urgent: bool,
 }
 
 impl Headroom {
     #[must_use]
-    pub fn of(workflow: &Workflow, policy: &Policy, measured: Option<RunGas>, funds: GasFunds, block: &Block) -> Self {
+    pub fn new(workflow: &Workflow, policy: &Policy, measured: Option<RunGas>, funds: GasFunds, block: &Block) -> Self {
         let options = RunOptions::of(workflow);
         let is_urgent = options.tip_wei.is_some() || workflow.conditions().next().is_some();
         let call_gas = with_margin(if is_urgent { URGENT_CALL_GAS } else { cost::LEAST_CALL_GAS })
@@ -68,7 +68,7 @@ impl Headroom {
     }
 
     /// The highest base fee at which this many wei cover a run; `None` if they do at any fee that the policy allows.
-    fn reach(&self, wei: U256) -> Option<u128> {
+    fn max_base_fee(&self, wei: U256) -> Option<u128> {
         if self.needed(self.cap) <= wei {
             return None;
         }
@@ -94,7 +94,7 @@ impl Headroom {
     /// The highest base fee at which the funds suffice and the policy allows a run.
     #[must_use]
     pub fn funded_base_fee(&self) -> u128 {
-        self.reach(self.funds).unwrap_or(self.cap)
+        self.max_base_fee(self.funds).unwrap_or(self.cap)
     }
 
     /// The funds that a run needs at the policy's cap.
@@ -107,11 +107,11 @@ impl Headroom {
         let cap = Amount(U256::from(self.cap));
         let assumed = self.assumed_call_gas.map(|gas| format!(", if its calls get {} gas", grouped(gas)));
         let assumed = assumed.unwrap_or_default();
-        match self.reach(self.funds) {
+        match self.max_base_fee(self.funds) {
             None => format!("the funds suffice at any base fee up to the policy's cap of {cap}{assumed}"),
-            Some(reach) => format!(
+            Some(max_base_fee) => format!(
                 "the funds suffice up to a base fee of about {}{assumed}; at the policy's cap of {cap}, a run needs {}",
-                roughly(reach),
+                roughly(max_base_fee),
                 self.needed_at_cap()
             ),
         }
@@ -121,36 +121,52 @@ impl Headroom {
     #[must_use]
     pub fn nearly_reached(&self) -> Option<Diagnostic> {
         let multiple = if self.is_urgent { NEAR_IF_URGENT } else { NEAR };
-        let reach = self.reach(self.funds).filter(|reach| *reach < self.base_fee.saturating_mul(multiple))?;
-        Some(self.low_funds(reach, &format!("the base fee is {} now", roughly(self.base_fee))))
+        let max_base_fee = self
+            .max_base_fee(self.funds)
+            .filter(|max_base_fee| *max_base_fee < self.base_fee.saturating_mul(multiple))?;
+        Some(self.low_funds(max_base_fee, &format!("the base fee is {} now", roughly(self.base_fee))))
     }
 
     /// The warnings for an owner who looks at the workflow.
     #[must_use]
     pub fn warnings(&self) -> Vec<Diagnostic> {
-        let in_crash = || {
-            let reach = self.reach(self.funds).filter(|_| self.is_urgent)?;
-            Some(self.low_funds(reach, "fees rise when markets move"))
-        };
-        // Every view has its own report of a payer without funds.
-        let of_funds = self.nearly_reached().or_else(in_crash).filter(|_| !self.funds.is_zero());
-        of_funds.into_iter().chain(self.transaction_cap()).collect()
+        self.funds_warning().into_iter().chain(self.transaction_cap()).collect()
     }
 
-    fn low_funds(&self, reach: u128, context: &str) -> Diagnostic {
+    fn funds_warning(&self) -> Option<Diagnostic> {
+        // Every view has its own report of a payer without funds.
+        if self.funds.is_zero() {
+            return None;
+        }
+        if let Some(warning) = self.nearly_reached() {
+            return Some(warning);
+        }
+        if !self.is_urgent {
+            return None;
+        }
+        Some(self.low_funds(self.max_base_fee(self.funds)?, "fees rise when markets move"))
+    }
+
+    fn low_funds(&self, max_base_fee: u128, context: &str) -> Diagnostic {
         let has = ether(Amount(self.funds).rounded());
         let needed = self.needed_at_cap();
         Code::FeeHeadroom
-            .warning(format!("{has} for gas suffice only up to a base fee of about {}, and {context}", roughly(reach)))
-            .with("base_fee_wei", reach.to_string())
+            .warning(format!(
+                "{has} for gas suffice only up to a base fee of about {}, and {context}",
+                roughly(max_base_fee)
+            ))
+            .with("base_fee_wei", max_base_fee.to_string())
             .with("needed_wei", needed.0.to_string())
             .remedy(Join::Sentence, format!("With {needed}, it runs at any fee that its policy allows"))
     }
 
     /// Warns if a daily limit on fees stops an urgent workflow below the policy's cap.
     pub(crate) fn daily_limit(&self, limit: Amount) -> Option<Diagnostic> {
-        let reach = roughly(self.reach(limit.0).filter(|_| self.is_urgent)?);
-        let message = format!("`policy.max_fees_per_day` allows no run above a base fee of about {reach}");
+        if !self.is_urgent {
+            return None;
+        }
+        let max_base_fee = roughly(self.max_base_fee(limit.0)?);
+        let message = format!("`policy.max_fees_per_day` allows no run above a base fee of about {max_base_fee}");
         let remedy = format!("At the policy's cap, each attempt counts {}", self.needed_at_cap());
         Some(Code::FeeLimit.warning(message).remedy(Join::Sentence, remedy))
     }
@@ -223,7 +239,7 @@ mod tests {
         let policy =
             Policy { rules: Vec::new(), maxValuePerOp: U256::ZERO, maxCallGas: 500_000, maxFeePerGas: 800 * GWEI };
         let funds = GasFunds { deposit: U256::ZERO, balance: wei(balance) };
-        Headroom::of(&workflow, &policy, gas, funds, &block(gwei * GWEI))
+        Headroom::new(&workflow, &policy, gas, funds, &block(gwei * GWEI))
     }
 
     #[test]

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolEvent;
+use anyhow::Context;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_evaluator::internal::{
@@ -23,13 +24,14 @@ use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 use futures::lock::Mutex;
 use serde_json::json;
 
-use crate::chain::block::{Block, time_of};
+use crate::chain::block::{self, Block};
 use crate::chain::cache::Cache;
 use crate::chain::executions::Operations;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::published::{self, Found};
+use crate::chain::read_error::ReadError;
 use crate::chain::{block_search, holding, logs, operation_logs, publication_time, residence, spent, trigger_logs};
 
 /// Pages of events reach this far beyond `late_hours`, so that `watch` notices the events that expire.
@@ -50,11 +52,14 @@ pub(crate) struct Chains<'a> {
     pub operations: Vec<(Occurrence, Share)>,
     endpoints: BTreeMap<u64, Arc<Rpc>>,
     pins: Vec<Pin>,
+    /// The reverts among the latest operations, once they are needed.
     reverted: Mutex<Option<Operations>>,
     trailers: Mutex<BTreeMap<Occurrence, Arc<Trailer>>>,
     lacks_events: AtomicBool,
     /// Whether an endpoint did not name its finalized block.
     pub(super) lacks_finality: AtomicBool,
+    /// The cause of the latest read that failed. The evaluator's [`Unknown`] cannot carry one.
+    failure: parking_lot::Mutex<Option<ReadError>>,
     _cache: Arc<Cache>,
 }
 
@@ -73,25 +78,25 @@ impl<'a> Chains<'a> {
         if !(edition.rules().cursors && workflow.is_serial(edition) && workflow.options.is_ok()) {
             return Ok(None);
         }
-        Self::of_any(network, found).await
+        Self::open_any(network, found).await
     }
 
-    /// The same for any workflow and edition. `None` unless the network's slots are known.
-    pub(crate) async fn of_any(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
-        let Block { rules: known, number, hash, timestamp, .. } = network.block;
+    /// As [`Self::open`], for any workflow and edition. `None` unless the network's slots are known.
+    pub(crate) async fn open_any(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
+        let Block { rules: block_rules, number, hash, timestamp, .. } = network.block;
         let mut workflow = found.for_operators();
-        let Some(rules) = network.schedule.and_then(|schedule| known.network(schedule)) else { return Ok(None) };
+        let Some(rules) = network.schedule.and_then(|schedule| block_rules.network(schedule)) else { return Ok(None) };
         let cache = Cache::open(network);
         if workflow.published_at == 0 {
-            // An estimate could be too late, and hide a run.
+            // Zero stands for an unknown time. An estimate could be too late, and hide a run.
             workflow.published_at = publication_time::exact(network, found.id).await.unwrap_or_default();
         }
         let earlier = workflow.replaces().iter().map(|id| published::as_publication(network, *id));
         workflow.predecessors = futures::future::try_join_all(earlier).await?;
         let chain = network.rpc.chain();
-        let slot = rules.pin_times(chain, known.pin_lag).first_showing(timestamp);
+        let slot = rules.pin_times(chain, block_rules.pin_lag).first_showing(timestamp);
         let versions = [workflow.replaces(), &[found.id]].concat();
-        let operations = spent::of_versions(network, workflow.account, &versions).await?;
+        let operations = spent::all_operations(network, workflow.account, &versions).await?;
         Ok(Some(Self {
             network,
             workflow: Arc::new(workflow),
@@ -104,23 +109,25 @@ impl<'a> Chains<'a> {
             trailers: Mutex::default(),
             lacks_events: AtomicBool::new(false),
             lacks_finality: AtomicBool::new(false),
+            failure: parking_lot::Mutex::default(),
             _cache: cache,
         }))
     }
 
-    /// Adds the other chains that the workflow's triggers read. `None` if one has no endpoint that answers.
-    pub(crate) async fn with_sources(mut self, flags: &[RpcFlag]) -> Option<Self> {
+    /// Adds the other chains that the workflow's triggers read. Fails if one has no endpoint that answers.
+    pub(crate) async fn with_sources(mut self, flags: &[RpcFlag]) -> anyhow::Result<Self> {
         for chain in self.workflow.clone().chains() {
             if self.endpoints.contains_key(&chain) {
                 continue;
             }
-            let rpc = nodes::of_chain(&self.network.chains, flags, chain)?;
-            let block = nodes::block(&rpc, nodes::At::Time(self.network.block.timestamp)).await.ok()?;
+            let rpc = nodes::source_client(&self.network.chains, flags, chain);
+            let rpc = rpc.with_context(|| format!("there is no usable endpoint for chain {chain}"))?;
+            let block = nodes::block(&rpc, nodes::At::Time(self.network.block.timestamp)).await?;
             self.pins.push(Pin { chain_id: chain, number: block.number, hash: block.hash });
             self.endpoints.insert(chain, rpc);
         }
         self.pins.sort_unstable_by_key(|pin| pin.chain_id);
-        Some(self)
+        Ok(self)
     }
 
     /// The rules in the present slot.
@@ -137,11 +144,30 @@ impl<'a> Chains<'a> {
     }
 
     /// The time of an event, in Unix seconds.
-    pub(crate) async fn time_of(&self, event: &Event) -> Option<u64> {
-        time_of(self.endpoints.get(&event.chain_id)?, event.block_number).await
+    pub(crate) async fn time_of(&self, event: &Event) -> Result<u64, Unknown> {
+        self.timestamp(event.chain_id, event.block_number).await
     }
 
-    /// Whether an answer so far had only the newest of its events, because an endpoint does not serve the others.
+    /// Why the latest read failed, if one did. It explains an [`Unknown`] result, or [`Self::lacks_events`].
+    pub(crate) fn failure(&self) -> Option<ReadError> {
+        self.failure.lock().clone()
+    }
+
+    /// Keeps the cause of a failed read for [`Self::failure`].
+    fn record_failure(&self, cause: impl Into<ReadError>) -> Unknown {
+        *self.failure.lock() = Some(cause.into());
+        Unknown
+    }
+
+    async fn timestamp(&self, chain: u64, number: u64) -> Result<u64, Unknown> {
+        block::timestamp(self.endpoint(chain)?, number).await.map_err(|cause| self.record_failure(cause))
+    }
+
+    async fn modules(&self) -> Result<Vec<Address>, Unknown> {
+        residence::modules(self.network).await.map_err(|cause| self.record_failure(cause))
+    }
+
+    /// Whether a search for events has missed older ones, because an endpoint does not serve them.
     pub(crate) fn lacks_events(&self) -> bool {
         self.lacks_events.load(Ordering::Relaxed)
     }
@@ -155,19 +181,20 @@ impl<'a> Chains<'a> {
         self.pins.iter().find(|head| head.chain_id == chain).copied().ok_or(Unknown)
     }
 
+    /// The first block of the pin's chain after a Unix time, but at most the one after the pin.
     async fn first_after(&self, pin: Pin, seconds: u64) -> Result<u64, Unknown> {
         let head = self.head(pin.chain_id)?.number;
         let found = block_search::after_on(self.network, self.endpoint(pin.chain_id)?, head, seconds).await;
-        Ok(found.ok_or(Unknown)?.min(pin.number + 1))
+        Ok(found.map_err(|cause| self.record_failure(cause))?.min(pin.number + 1))
     }
 
-    fn of_version(&self, id: WorkflowId) -> impl Iterator<Item = &(Occurrence, Share)> {
+    fn version_operations(&self, id: WorkflowId) -> impl Iterator<Item = &(Occurrence, Share)> {
         self.operations.iter().filter(move |(occurrence, _)| occurrence.workflow == id)
     }
 }
 
 impl Windows for Before<'_> {
-    /// Only the last log, because views name its time.
+    /// Returns only the last log, because views need only its time.
     async fn seen(
         &self,
         _: &Workflow,
@@ -196,19 +223,23 @@ impl Windows for Before<'_> {
 impl History for Before<'_> {
     fn pin_times(&self, chain: u64) -> PinTimes<'_> {
         let network = self.chains.network;
-        let configured = network.chains.get(&chain).filter(|_| chain != network.rpc.chain());
-        self.chains.rules.pin_times(chain, configured.map_or(network.block.rules.pin_lag, |of| of.pin_lag_seconds))
+        let pin_lag = match network.chains.get(&chain) {
+            Some(config) if chain != network.rpc.chain() => config.pin_lag_seconds,
+            _ => network.block.rules.pin_lag,
+        };
+        self.chains.rules.pin_times(chain, pin_lag)
     }
 
     async fn logs_trailers(&self) -> Result<bool, Unknown> {
         let Network { rpc, contracts, block, .. } = self.chains.network;
         let answer = optional(rpc.call(contracts.validator_module, &recordsCursorsCall {}, block.hash).await);
-        Ok(answer.or(Err(Unknown))?.is_some())
+        Ok(answer.map_err(|cause| self.chains.record_failure(cause))?.is_some())
     }
 
-    async fn executions(&self, of: Publication) -> Result<Executed, Unknown> {
+    async fn executions(&self, publication: Publication) -> Result<Executed, Unknown> {
         let mut executed = Executed::default();
-        for (occurrence, share) in self.chains.of_version(of.id).filter(|(occurrence, _)| occurrence.slot < self.slot) {
+        let operations = self.chains.version_operations(publication.id);
+        for (occurrence, share) in operations.filter(|(occurrence, _)| occurrence.slot < self.slot) {
             executed.push(Execution { slot: occurrence.slot, share: *share, success: None });
         }
         Ok(executed)
@@ -225,7 +256,7 @@ impl History for Before<'_> {
         }
         let mut cached = self.chains.reverted.lock().await;
         if cached.is_none() {
-            *cached = Some(Operations::of(network, account, &[latest], |outcome| outcome.failure.is_some()).await);
+            *cached = Some(Operations::read(network, account, &[latest], |outcome| outcome.failure.is_some()).await);
         }
         cached
             .as_ref()
@@ -235,9 +266,10 @@ impl History for Before<'_> {
 
     async fn is_inherited(&self, account: Address, execution: Occurrence, share: Share) -> Result<bool, Unknown> {
         let Network { rpc, block, .. } = self.chains.network;
-        let Some(&module) = residence::modules(self.chains.network).await?.get(1) else { return Ok(false) };
+        let Some(&module) = self.chains.modules().await?.get(1) else { return Ok(false) };
         let number = (U256::from(execution.workflow) << 64) | U256::from(share.code(execution.slot));
-        rpc.call(module, &isSpentCall { account, sessionNonce: number }, block.hash).await.or(Err(Unknown))
+        let is_spent = rpc.call(module, &isSpentCall { account, sessionNonce: number }, block.hash).await;
+        is_spent.map_err(|cause| self.chains.record_failure(cause))
     }
 
     async fn trailer(&self, account: Address, execution: Occurrence) -> Result<Arc<Trailer>, Unknown> {
@@ -254,15 +286,17 @@ impl History for Before<'_> {
             let from = self.chains.first_after(pin, earliest).await?;
             let end = self.chains.first_after(pin, rules.valid_until(rules.last_attempt(execution.slot))).await?;
             let topics = [CursorRecorded::SIGNATURE_HASH, account.into_word()];
-            let filter = json!({ "address": residence::modules(self.chains.network).await?, "topics": topics });
+            let modules = self.chains.modules().await?;
+            let filter = json!({ "address": modules, "topics": topics });
             let found = if let Ok(found) = logs::cached(network, &filter, from..=end.saturating_sub(1), 0).await {
                 found.logs.clone()
             } else {
+                // The endpoint does not search all blocks at once, so search near the operation.
                 let located = operation_logs::find(network, account, &[execution]).await;
-                if located.searched_from.is_some() {
-                    return Err(Unknown);
+                if let Some(cause) = &located.failure {
+                    return Err(self.chains.record_failure(cause.clone()));
                 }
-                located.beside(network, &filter).await.or(Err(Unknown))?
+                located.in_same_blocks(network, &filter).await.map_err(|cause| self.chains.record_failure(cause))?
             };
             let logged = found.iter().filter_map(|log| Trailer::logged(log.topics(), &log.data().data));
             trailers.extend(logged.map(|(_, occurrence, trailer)| (occurrence, Arc::new(trailer))));
@@ -272,13 +306,13 @@ impl History for Before<'_> {
 
     async fn block_at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let Some(number) = self.chains.first_after(pin, seconds).await?.checked_sub(1) else { return Ok(None) };
-        let block =
-            nodes::block(self.chains.endpoint(pin.chain_id)?, nodes::At::Number(number)).await.or(Err(Unknown))?;
+        let block = block::by_number(self.chains.endpoint(pin.chain_id)?, number).await;
+        let block = block.map_err(|cause| self.chains.record_failure(cause))?;
         Ok(Some(Pin { number, hash: block.hash, ..pin }))
     }
 
     async fn block_time(&self, pin: Pin, number: u64) -> Result<u64, Unknown> {
-        time_of(self.chains.endpoint(pin.chain_id)?, number).await.ok_or(Unknown)
+        self.chains.timestamp(pin.chain_id, number).await
     }
 
     async fn logs(
@@ -294,7 +328,12 @@ impl History for Before<'_> {
         let horizon = network.block.timestamp.saturating_sub(late + finality(workflow) + EXPIRED_SECONDS);
         let head = self.chains.head(pin.chain_id)?.number;
         let found = trigger_logs::Search { network, rpc, event, head, horizon }.since(from.block).await;
-        self.chains.lacks_events.fetch_or(found.from > from.block, Ordering::Relaxed);
+        if found.from > from.block {
+            self.chains.lacks_events.store(true, Ordering::Relaxed);
+            if let Some(cause) = found.failure {
+                self.chains.record_failure(cause);
+            }
+        }
         let events = found.logs.iter().map(|log| holding::as_event(pin.chain_id, log));
         Ok(events.filter(|event| Position::from_event(event) >= from && event.block_number <= pin.number).collect())
     }
@@ -303,7 +342,7 @@ impl History for Before<'_> {
         let request = Request::call(condition.target, &condition.data, block.hash);
         match self.chains.endpoint(block.chain_id)?.ask_for(request).await {
             Err(RpcError::Reverted(_)) => Ok(Bytes::new()),
-            answer => answer.or(Err(Unknown)),
+            answer => answer.map_err(|cause| self.chains.record_failure(cause)),
         }
     }
 

@@ -62,11 +62,11 @@ pub(crate) async fn triggers(
     // `check` and `publish` report invalid triggers.
     let Ok(published) = publication::triggers(manifest) else { return Vec::new() };
     let now = blocks.get(&manifest.target_chain).map_or(0, |block| block.timestamp);
-    let mut written = Decoder::default();
-    written.learn_triggers(manifest);
+    let mut signatures = Decoder::default();
+    signatures.learn_triggers(manifest);
     // A published trigger has no signature text that could be wrong.
-    let declared = |signature| written.event(signature).map(|_| written.indexed(signature).len());
-    let mut messages = Vec::new();
+    let declared = |signature| signatures.event(signature).map(|_| signatures.indexed(signature).len());
+    let mut holdings = Vec::new();
     for ((mut words, one), table) in describe::triggers(manifest).into_iter().zip(&published).zip(&manifest.triggers) {
         let Ok(trigger) = Trigger::parse(one.kind, &one.data) else { continue };
         let unit = match &trigger {
@@ -94,8 +94,8 @@ pub(crate) async fn triggers(
             },
             trigger => {
                 let holds = manifest.network.map(|schedule| trigger.fires(slot, &schedule));
-                // The limits and the validity are the workflow's. With several triggers, each one's own dates help
-                // more.
+                // `count` and the validity period apply to the whole workflow. With several triggers, each one shows
+                // its own dates without them.
                 let next = match manifest.triggers.len() {
                     1 => due::next(manifest, &published, now, 3),
                     _ => due::named(std::slice::from_ref(one), (0, 0), manifest.network, now, 3),
@@ -110,12 +110,13 @@ pub(crate) async fn triggers(
                 (holds, next.unwrap_or_else(|| "the times are unknown without `[network]`".into()))
             }
         };
-        messages.push(Holding { trigger: words, holds, detail, is_broken });
+        holdings.push(Holding { trigger: words, holds, detail, is_broken });
     }
-    messages
+    holdings
 }
 
 /// `ctx.events` in a dry run: the last events that would have triggered the workflow, as if they had just happened.
+/// The flag says whether there are more than a run receives.
 pub(crate) async fn events(
     manifest: &Manifest,
     chains: &BTreeMap<u64, Arc<Rpc>>,
@@ -126,7 +127,8 @@ pub(crate) async fn events(
     for one in &published {
         let Ok(Trigger::Event(filter)) = Trigger::parse(one.kind, &one.data) else { continue };
         let Some((rpc, block)) = chains.get(&filter.chain_id).zip(blocks.get(&filter.chain_id)) else { continue };
-        let logs = last(rpc, block, &filter).await.map(|found| found.logs).unwrap_or_default();
+        // The trigger's own line in the report shows a failed search.
+        let Ok(Found { logs, .. }) = last(rpc, block, &filter).await else { continue };
         let latest = logs.last().and_then(|log| log.block_number);
         let of_block = logs.iter().filter(|log| log.block_number == latest);
         found.extend(of_block.map(|log| as_event(filter.chain_id, log)));
@@ -187,7 +189,7 @@ async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option
                     "none in the last {} blocks. If the contract is behind a proxy, name the proxy, which emits its events",
                     grouped(block.number + 1 - found.from)
                 );
-                (Some(false), misread(rpc, block, event, declared).await.unwrap_or(none))
+                (Some(false), explain_mismatch(rpc, block, event, declared).await.unwrap_or(none))
             }
         },
         Err(error) => (None, format!("the endpoint does not return its logs: {error}")),
@@ -196,9 +198,13 @@ async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option
 
 /// Explains why existing events do not match the filter: the contract indexes different parameters than the manifest's
 /// signature. `None` if the latest event does not show this.
-async fn misread(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option<usize>) -> Option<String> {
-    let declared = declared.filter(|_| !event.topics.is_empty())?;
-    let indexed = indexed(rpc, block, event).await?;
+async fn explain_mismatch(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option<usize>) -> Option<String> {
+    if event.topics.is_empty() {
+        return None;
+    }
+    let declared = declared?;
+    // This only improves a message, so a failed search is not reported.
+    let Ok(Some(indexed)) = indexed(rpc, block, event).await else { return None };
     (indexed != declared).then(|| {
         format!(
             "none fits, and none will: the signature marks {} as `indexed`, and this contract's events have {indexed}. Copy it from the \
@@ -224,10 +230,11 @@ pub(crate) async fn compared(rpc: &Rpc, block: &Block, condition: &Condition, un
     }
 }
 
-/// The number of indexed parameters in the contract's latest event with this signature.
-pub(crate) async fn indexed(rpc: &Rpc, block: &Block, event: &EventFilter) -> Option<usize> {
+/// The number of indexed parameters in the contract's latest event with this signature; `None` without a recent one.
+pub(crate) async fn indexed(rpc: &Rpc, block: &Block, event: &EventFilter) -> Result<Option<usize>, RpcError> {
     let unfiltered = EventFilter { topics: Vec::new(), ..event.clone() };
-    last(rpc, block, &unfiltered).await.ok()?.logs.last()?.topics().len().checked_sub(1)
+    let found = last(rpc, block, &unfiltered).await?;
+    Ok(found.logs.last().and_then(|log| log.topics().len().checked_sub(1)))
 }
 
 #[cfg(test)]

@@ -53,9 +53,12 @@ impl Endpoint {
     /// A POST with a body, and otherwise a GET.
     #[cfg(not(target_family = "wasm"))]
     pub(crate) async fn send(&self, body: Option<String>) -> anyhow::Result<Response> {
-        let failed = |error: alloy::transports::http::reqwest::Error| match error.is_timeout() {
-            true => anyhow::anyhow!("{} does not answer within {:?}", self.origin(), self.timeout),
-            false => anyhow::anyhow!("{} does not answer: {}", self.origin(), ditto_chain::http::explain(error)),
+        let failed = |error: alloy::transports::http::reqwest::Error| {
+            if error.is_timeout() {
+                anyhow::anyhow!("{} does not answer within {:?}", self.origin(), self.timeout)
+            } else {
+                anyhow::anyhow!("{} does not answer: {}", self.origin(), ditto_chain::http::explain(error))
+            }
         };
         let request = match body {
             Some(body) => self.client.post(self.url.clone()).body(body),

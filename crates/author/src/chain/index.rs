@@ -5,7 +5,8 @@
 //! If the endpoint refuses to search all blocks at once, the state is [scanned](registry_scan) instead.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
+use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{SolCall, SolError, SolEvent};
@@ -16,6 +17,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry::{
 };
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_protocol::task::WorkflowId;
+use futures::TryFutureExt;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
@@ -49,22 +51,24 @@ pub(crate) async fn publications(
     first_block: u64,
     account: Address,
 ) -> anyhow::Result<Vec<Publication>> {
-    let range = (first_block, block.number);
+    let blocks = || first_block..=block.number;
     let own = json!([WorkflowPublished::SIGNATURE_HASH, null, account.into_word()]);
     let (count, at_once) =
-        futures::join!(rpc.call(registry, &countCall {}, block.hash), events(rpc, registry, &own, range, 0));
+        futures::join!(rpc.call(registry, &countCall {}, block.hash), events(rpc, registry, &own, blocks(), 0));
     let count = count.context("the registry does not answer")?;
     if count == 0 {
         return Ok(Vec::new());
     }
     let Events { by_id: mut found, from } = match at_once {
         Ok(found) => found,
+        // The endpoint does not search all blocks at once.
         Err(_) => match registry_scan::ids(rpc, registry, block.hash, account, count).await {
-            Some(ids) => {
+            Ok(ids) => {
                 let (all, recent) = futures::join!(
-                    of_ids(rpc, registry, block, first_block, &ids),
-                    events(rpc, registry, &own, range, 1)
+                    read_ids(rpc, registry, block, first_block, &ids),
+                    events(rpc, registry, &own, blocks(), 1)
                 );
+                // The logs only add exact blocks.
                 let recent = recent.unwrap_or_default().by_id;
                 let dated = |one: Publication| Publication {
                     block: recent.get(&one.id).map_or(one.block, |(block, _)| *block),
@@ -72,15 +76,16 @@ pub(crate) async fn publications(
                 };
                 return Ok(all?.into_iter().map(dated).collect());
             }
-            None => events(rpc, registry, &own, range, MAX_REQUESTS).await?,
+            // Paging through the logs reports its own error.
+            Err(_) => events(rpc, registry, &own, blocks(), MAX_REQUESTS).await?,
         },
     };
     let samples = samples(count);
     let topics = json!([WorkflowPublished::SIGNATURE_HASH, Vec::from_iter(samples.iter().copied().map(topic))]);
     let logged = Vec::from_iter(found.keys().copied());
     let (sampled, mut cancelled) = futures::try_join!(
-        // A sample vouches only for blocks that the first search has covered.
-        events(rpc, registry, &topics, (from, block.number), MAX_REQUESTS),
+        // Only the blocks of the first search: a sample from an earlier one would hide a gap.
+        events(rpc, registry, &topics, from..=block.number, MAX_REQUESTS),
         are_cancelled(rpc, registry, block, &logged)
     )?;
     let gaps = gaps(&samples, |id| sampled.by_id.contains_key(&id));
@@ -115,18 +120,20 @@ pub(crate) async fn from_state(network: &Network, account: Address) -> anyhow::R
     let Network { rpc, contracts, block, first_block, .. } = network;
     let registry = contracts.registry;
     let scan = async {
-        let count = rpc.call(registry, &countCall {}, block.hash).await.ok()?;
+        let count = rpc.call(registry, &countCall {}, block.hash).await?;
         let ids = registry_scan::ids(rpc, registry, block.hash, account, count).await?;
-        of_ids(rpc, registry, block, *first_block, &ids).await.ok()
+        read_ids(rpc, registry, block, *first_block, &ids).await
     };
+    let scan = scan.map_err(Arc::<anyhow::Error>::new);
     match cache::once(network, Key::Publications(account), Box::pin(scan)).await {
-        Some(all) => Ok(all),
-        None => Box::pin(publications(rpc, registry, block, *first_block, account)).await,
+        Ok(all) => Ok(all),
+        // The search of logs reports its own error.
+        Err(_) => Box::pin(publications(rpc, registry, block, *first_block, account)).await,
     }
 }
 
 /// Reads publications from the state. Each gets `first_block` as its block.
-async fn of_ids(
+async fn read_ids(
     rpc: &Rpc,
     registry: Address,
     block: &Block,
@@ -162,11 +169,12 @@ async fn events(
     rpc: &Rpc,
     registry: Address,
     topics: &Value,
-    range: (u64, u64),
+    blocks: RangeInclusive<u64>,
     pages: usize,
 ) -> anyhow::Result<Events> {
-    let found = match logs(rpc, &json!({ "address": registry, "topics": topics }), range, pages).await {
-        Err(error) if error.is_pruned() && pages > 0 => return Ok(Events { from: range.1 + 1, ..Events::default() }),
+    let (first, last) = blocks.into_inner();
+    let found = match logs(rpc, &json!({ "address": registry, "topics": topics }), (first, last), pages).await {
+        Err(error) if error.is_pruned() && pages > 0 => return Ok(Events { from: last + 1, ..Events::default() }),
         found => found.context("the endpoint does not return the registry's events")?,
     };
     let events = found.logs.iter().filter_map(|log| {

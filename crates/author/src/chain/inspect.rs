@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::internal::{Code, Diagnostic, Past as Settled, last_chance, rendered, suspending_reverts};
+use ditto_evaluator::internal::{Code, Diagnostic, Past as EvaluatedPast, last_chance, rendered, suspending_reverts};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
@@ -56,7 +56,10 @@ impl Next {
 
     #[doc(hidden)]
     pub fn with_slot(&self, time: String) -> String {
-        self.slot.map_or_else(|| time.clone(), |slot| format!("{time} (slot {slot})"))
+        match self.slot {
+            Some(slot) => format!("{time} (slot {slot})"),
+            None => time,
+        }
     }
 }
 
@@ -72,11 +75,11 @@ pub struct WorkflowStatus {
     pub executions: Vec<Execution>,
     /// The number of executions by the versions that it continues, and in earlier deployments.
     pub executed_earlier: u64,
-    /// The latest of them, newest first.
+    /// The latest of those earlier executions, newest first.
     pub earlier: Vec<Execution>,
     /// The problems that prevent it from running.
     pub hindrances: Vec<String>,
-    /// The same as types, and findings that prevent nothing.
+    /// The hindrances as diagnostics, and findings that do not prevent it from running.
     #[doc(hidden)]
     pub diagnostics: Vec<Diagnostic>,
     /// The successes, also of earlier versions.
@@ -134,12 +137,15 @@ impl WorkflowStatus {
     #[doc(hidden)]
     pub fn headroom(&self, network: &Network) -> Option<Headroom> {
         let found = &self.found;
-        let policy = found.policy.as_ref().filter(|_| !self.state.is_over())?;
+        if self.state.is_over() {
+            return None;
+        }
+        let policy = found.policy.as_ref()?;
         let funds = match found.paymaster {
             Some(paymaster) => GasFunds { deposit: paymaster.deposit_wei, balance: U256::ZERO },
             None => GasFunds { deposit: found.deposit, balance: found.balance },
         };
-        Some(Headroom::of(&found.for_operators(), policy, self.run_gas, funds, &found.priced_at(&network.block)))
+        Some(Headroom::new(&found.for_operators(), policy, self.run_gas, funds, &found.priced_at(&network.block)))
     }
 
     /// Whether its crossing can fire; `None` without one, or if its last result is unknown.
@@ -238,10 +244,10 @@ pub async fn one(network: &Network, id: WorkflowId, last: usize, known: &Decoder
 pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
     let _cache = Cache::open(network);
     let account = found.workflow.account;
-    let acted = ExecutionHistory::of(network, &found).await?;
-    let operations = operations(network, account, std::iter::once((&found, &acted)), last).await;
-    let mut status = evaluate(network, found, acted, &operations, last, known);
-    ask_account(network, account, std::slice::from_mut(&mut status)).await?;
+    let history = ExecutionHistory::read(network, &found).await?;
+    let operations = operations(network, account, std::iter::once((&found, &history)), last).await;
+    let mut status = evaluate(network, found, history, &operations, last, known);
+    add_account_problems(network, account, std::slice::from_mut(&mut status)).await?;
     Ok(status)
 }
 
@@ -250,6 +256,7 @@ pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
     if found.limit().count == 0 {
         return !found.state(Past::default(), network.block.timestamp).is_over();
     }
+    // A workflow whose history cannot be read may still run.
     let Ok(status) = Box::pin(at(network, found.clone(), COUNTED, &Decoder::default())).await else { return true };
     !status.state.is_over() || (status.state == State::Done && status.has_unknown_results)
 }
@@ -271,30 +278,32 @@ pub async fn all(
         let mut published_at = recent::block(network, block).await;
         // On a network that has switched editions, the funds that a run needs depend on that time.
         if published_at.is_none() && !cancelled && network.block.rules.binding_prices_since() > Some(0) {
-            published_at = publication_time::exact(network, id).await;
+            // `Found::published_at` is zero if this fails.
+            published_at = publication_time::exact(network, id).await.ok();
         }
         let found = published::surrounded(network, id, workflow, cancelled, published_at).await?;
-        let acted = ExecutionHistory::of(network, &found).await?;
-        anyhow::Ok((found, acted))
+        let history = ExecutionHistory::read(network, &found).await?;
+        anyhow::Ok((found, history))
     };
-    let looked: Vec<(Found, ExecutionHistory)> =
+    let loaded: Vec<(Found, ExecutionHistory)> =
         stream::iter(published).map(inspect).buffered(CONCURRENCY).try_collect().await?;
-    let both = looked.iter().map(|(found, acted)| (found, acted));
+    let both = loaded.iter().map(|(found, history)| (found, history));
     let operations = operations(network, account, both, last).await;
-    let status = looked.into_iter().map(|(found, acted)| evaluate(network, found, acted, &operations, last, known));
+    let status = loaded.into_iter().map(|(found, history)| evaluate(network, found, history, &operations, last, known));
     let mut status: Vec<_> = status.collect();
-    ask_account(network, account, &mut status).await?;
+    add_account_problems(network, account, &mut status).await?;
     Ok(status)
 }
 
 /// A workflow's successes in its whole history. Its status reads the results of the latest executions only.
 pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> anyhow::Result<u64> {
-    let ExecutionHistory { occurrences, elsewhere, .. } = ExecutionHistory::of(network, &status.found).await?;
-    let Some(schedule) = network.schedule.filter(|_| occurrences.len() > MAX_REVERTS) else {
-        return Ok(status.counted());
+    let ExecutionHistory { occurrences, elsewhere, .. } = ExecutionHistory::read(network, &status.found).await?;
+    let schedule = match network.schedule {
+        Some(schedule) if occurrences.len() > MAX_REVERTS => schedule,
+        _ => return Ok(status.counted()),
     };
     let workflow = &status.found.workflow;
-    let failed = Operations::of(network, workflow.account, std::slice::from_ref(&occurrences), |outcome| {
+    let failed = Operations::read(network, workflow.account, std::slice::from_ref(&occurrences), |outcome| {
         outcome.failure.is_some()
     })
     .await;
@@ -303,8 +312,8 @@ pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> any
     Ok(elsewhere.saturating_add(endings.filter(|ended| *ended != Ended::Reverted).count() as u64))
 }
 
-/// Adds what only the account and its wallet show to its workflows that could still run.
-async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowStatus]) -> anyhow::Result<()> {
+/// Adds the problems of the account's wallet and grants to those of its workflows that have not ended.
+async fn add_account_problems(network: &Network, account: Address, all: &mut [WorkflowStatus]) -> anyhow::Result<()> {
     let has_ended = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done | State::Expired);
     let module = network.contracts.validator_module;
     let block = network.block.hash;
@@ -316,24 +325,25 @@ async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowSta
     }
     for status in all.iter_mut().filter(|status| !has_ended(status)) {
         attribute_fee_cap(network, status).await;
-        status.grant = GrantStatus::of(network, &status.found).await?;
+        status.grant = GrantStatus::for_workflow(network, &status.found).await?;
         let Some(grant) = &status.grant else { continue };
-        let lost = || {
+        let lost_run = || {
             let next = status.next(network, 1).first()?.at.unsigned_abs();
-            let lost = |wait| grant.lost_run(network.block.timestamp, next, wait);
-            // An hour's wait is no problem. A run can wait longer while it is retried, and the following one is not due.
-            lost(HOUR)?;
+            let lost_after = |wait| grant.lost_run(network.block.timestamp, next, wait);
+            // A renewal within an hour is no problem. A run can wait longer while operators retry it, until the following
+            // one is due.
+            lost_after(HOUR)?;
             let following = status.next(network, 2).get(1).map_or(u64::MAX, |then| then.at.unsigned_abs());
             let retried = (status.found.options().late_hours * HOUR).min(following.saturating_sub(next));
-            lost(retried.saturating_sub(HOUR))
+            lost_after(retried.saturating_sub(HOUR))
         };
-        let problem = grant.state.problem().or_else(lost);
+        let problem = grant.state.problem().or_else(lost_run);
         status.add_hindrances(problem);
     }
     Ok(())
 }
 
-/// A follower's cap on fees may be its curator's.
+/// Says whether a follower's fee cap that is too low is its own or its curator's.
 async fn attribute_fee_cap(network: &Network, status: &mut WorkflowStatus) {
     let Some(cap) = status.diagnostics.iter_mut().find(|found| found.code == Code::FeeCap) else { return };
     let demand = Demand { fee_per_gas: cost::least_fee(&network.block), ..Demand::default() };
@@ -356,11 +366,12 @@ struct ExecutionHistory {
     continued: BTreeMap<Slot, Vec<Occurrence>>,
     unfinished: Option<Unfinished>,
     may_be_unfinished: bool,
-    settled: Option<Settled>,
+    /// The evaluator's view of the past. It is read only if a recent run has several operations.
+    evaluated: Option<EvaluatedPast>,
 }
 
 impl ExecutionHistory {
-    async fn of(network: &Network, found: &Found) -> anyhow::Result<Self> {
+    async fn read(network: &Network, found: &Found) -> anyhow::Result<Self> {
         if network.schedule.is_none() {
             return Ok(Self::default());
         }
@@ -369,7 +380,7 @@ impl ExecutionHistory {
         // Before this rule, versions do not continue each other.
         let mut versions = if rules.one_in_flight { options.replaces } else { Vec::new() };
         versions.push(found.id);
-        let all = spent::of_versions(network, found.workflow.account, &versions).await?;
+        let all = spent::all_operations(network, found.workflow.account, &versions).await?;
         let elsewhere = if rules.one_in_flight { options.earlier.count } else { 0 };
         let mut history = Self { elsewhere, ..Self::default() };
         let mut continues_run = false;
@@ -380,7 +391,10 @@ impl ExecutionHistory {
                 history.uncounted.count += u64::from(!continues_run);
                 history.uncounted.last = Some(occurrence.slot);
             }
-            if let Some(first) = history.occurrences.last().filter(|_| continues_run && !share.makes_calls()) {
+            if continues_run
+                && !share.makes_calls()
+                && let Some(first) = history.occurrences.last()
+            {
                 history.continued.entry(first.slot).or_default().push(*occurrence);
             }
             continues_run = rules.parts && share.leaves_events();
@@ -393,7 +407,7 @@ impl ExecutionHistory {
         {
             if let Ok(past) = chains.past().await {
                 history.unfinished = chains.unfinished(&past);
-                history.settled = Some(past);
+                history.evaluated = Some(past);
             } else if let Some((last, _)) = all.last() {
                 history.may_be_unfinished = chains.slot <= last_chance(&chains.rules, &chains.workflow, last.slot);
             }
@@ -409,8 +423,8 @@ impl ExecutionHistory {
         runs: &[Execution],
         continued: &BTreeMap<Slot, Vec<Execution>>,
     ) -> Reverts {
-        let in_a_row = match &self.settled {
-            Some(settled) => settled.reverted,
+        let in_a_row = match &self.evaluated {
+            Some(past) => past.reverted,
             None if network.block.rules.edition.rules().suspends_after_reverts => {
                 reverts_in_a_row(found.id, runs, self.uncounted.last)
             }
@@ -418,17 +432,20 @@ impl ExecutionHistory {
         };
         let reverted = runs.iter().chain(continued.values().flatten()).filter(|one| one.ended == Ended::Reverted);
         let today = reverted.filter(|one| one.due / due::DAY >= network.block.timestamp / due::DAY).count();
-        let last = self.settled.as_ref().map_or(runs.first().map(|last| last.slot), |settled| settled.last);
+        let last = self.evaluated.as_ref().map_or(runs.first().map(|last| last.slot), |past| past.last);
         let pauses = (MAX_REVERTS..suspending_reverts(&found.for_operators())).contains(&in_a_row);
-        let pause_end = last.filter(|_| pauses).and_then(|last| reverts::pause_end(network, in_a_row, last));
+        let pause_end = match last {
+            Some(last) if pauses => reverts::pause_end(network, in_a_row, last),
+            _ => None,
+        };
         Reverts { in_a_row, today, pause_end }
     }
 
     /// The latest executions, whose results are read.
     fn last(&self, network: &Network, found: &Found, shown: usize) -> &[Occurrence] {
         let counts = network.block.rules.edition.rules().one_in_flight && found.limit().count > 0;
-        let looked_into = shown.max(suspending_reverts(&found.for_operators())).max(if counts { COUNTED } else { 0 });
-        &self.occurrences[self.occurrences.len().saturating_sub(looked_into)..]
+        let wanted = shown.max(suspending_reverts(&found.for_operators())).max(if counts { COUNTED } else { 0 });
+        &self.occurrences[self.occurrences.len().saturating_sub(wanted)..]
     }
 }
 
@@ -436,25 +453,25 @@ impl ExecutionHistory {
 async fn operations<'a>(
     network: &Network,
     account: Address,
-    of: impl Iterator<Item = (&'a Found, &'a ExecutionHistory)>,
+    histories: impl Iterator<Item = (&'a Found, &'a ExecutionHistory)>,
     shown: usize,
 ) -> Operations {
     let mut workflows = Vec::new();
-    for (found, acted) in of {
+    for (found, history) in histories {
         let mut wanted = Vec::new();
-        for first in acted.last(network, found, shown) {
+        for first in history.last(network, found, shown) {
             wanted.push(*first);
-            wanted.extend(acted.continued.get(&first.slot).into_iter().flatten());
+            wanted.extend(history.continued.get(&first.slot).into_iter().flatten());
         }
         workflows.push(wanted);
     }
-    Operations::of(network, account, &workflows, |_| true).await
+    Operations::read(network, account, &workflows, |_| true).await
 }
 
 fn evaluate(
     network: &Network,
     found: Found,
-    acted: ExecutionHistory,
+    history: ExecutionHistory,
     operations: &Operations,
     shown: usize,
     known: &Decoder,
@@ -463,33 +480,34 @@ fn evaluate(
         Some(operations.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
     };
     let mut continued: BTreeMap<Slot, Vec<Execution>> = BTreeMap::new();
-    let of_run = |first: &Occurrence| {
+    let whole_run = |first: &Occurrence| {
         let mut run = ending(first)?;
-        for further in acted.continued.get(&first.slot).into_iter().flatten().filter_map(ending) {
+        for further in history.continued.get(&first.slot).into_iter().flatten().filter_map(ending) {
             run.cost_wei = [run.cost_wei, further.cost_wei].into_iter().flatten().reduce(U256::saturating_add);
             run.at = further.at.or(run.at);
             continued.entry(first.slot).or_default().push(further);
         }
         Some(run)
     };
-    let looked_into: Vec<Execution> = acted.last(network, &found, shown).iter().rev().filter_map(of_run).collect();
-    let has_unknown_results = looked_into.iter().any(|one| one.ended == Ended::Unknown);
-    let paid = looked_into.iter().filter_map(|execution| execution.cost_wei).max();
-    let paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
-    let run_wei = paid
-        .unwrap_or_else(|| cost::of_run(&found.tipped(&network.block), cost::LEAST_CALL_GAS, &[], paymaster.as_ref()));
+    let latest: Vec<Execution> = history.last(network, &found, shown).iter().rev().filter_map(whole_run).collect();
+    let has_unknown_results = latest.iter().any(|one| one.ended == Ended::Unknown);
+    let paid = latest.iter().filter_map(|execution| execution.cost_wei).max();
+    let paymaster = found.active_paymaster();
+    let run_wei = paid.unwrap_or_else(|| {
+        cost::run_cost(&found.tipped(&network.block), cost::LEAST_CALL_GAS, &[], paymaster.as_ref())
+    });
     let own = |execution: &Execution| execution.workflow == found.id;
-    let executed = acted.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
-    let executed_earlier = acted.occurrences.len() as u64 - executed + acted.elsewhere;
+    let executed = history.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
+    let executed_earlier = history.occurrences.len() as u64 - executed + history.elsewhere;
     let retries_reverts = network.block.rules.edition.rules().one_in_flight;
-    let mut past = past(found.id, (executed, executed_earlier), &looked_into, retries_reverts);
-    let reverts = acted.reverts(network, &found, &looked_into, &continued);
+    let mut past = past(found.id, executed, executed_earlier, &latest, retries_reverts);
+    let reverts = history.reverts(network, &found, &latest, &continued);
     past.rests = reverts.in_a_row >= suspending_reverts(&found.for_operators());
-    let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = looked_into.into_iter().partition(own);
+    let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = latest.into_iter().partition(own);
     executions.truncate(shown);
     earlier.truncate(shown);
     // `count` and `interval` do not apply to the rest of a run.
-    let limited = if acted.unfinished.is_some() || acted.may_be_unfinished {
+    let limited = if history.unfinished.is_some() || history.may_be_unfinished {
         Past { counted: 0, last: None, ..past }
     } else {
         past
@@ -498,7 +516,9 @@ fn evaluate(
     let mut diagnostics = found.diagnostics(network, limited);
     let lacks_result = executions.first().or(earlier.first()).is_some_and(|last| last.ended == Ended::Unknown);
     diagnostics.retain(|found| !(lacks_result && found.code == Code::IntervalWait));
-    diagnostics.extend(reverts.pause(network.block.timestamp).filter(|_| state == State::Active));
+    if state == State::Active {
+        diagnostics.extend(reverts.pause(network.block.timestamp));
+    }
     let done = Done { successes: past.counted, last: past.last };
     let prefund = found.prefund(&network.block, cost::LEAST_CALL_GAS, &[]);
     WorkflowStatus {
@@ -511,9 +531,9 @@ fn evaluate(
         hindrances: rendered(&diagnostics),
         diagnostics,
         done,
-        uncounted: acted.uncounted,
-        unfinished: acted.unfinished,
-        may_be_unfinished: acted.may_be_unfinished,
+        uncounted: history.uncounted,
+        unfinished: history.unfinished,
+        may_be_unfinished: history.may_be_unfinished,
         has_unknown_results,
         continued,
         grant: None,
@@ -531,13 +551,13 @@ fn reverts_in_a_row(id: WorkflowId, executions: &[Execution], uncounted: Option<
 }
 
 /// The executions that decide whether a workflow continues. If reverts are retried, only successful ones count.
-fn past(id: WorkflowId, (own, earlier): (u64, u64), executions: &[Execution], retries_reverts: bool) -> Past {
+fn past(id: WorkflowId, own: u64, earlier: u64, executions: &[Execution], retries_reverts: bool) -> Past {
     let reverted = |execution: &&Execution| retries_reverts && execution.ended == Ended::Reverted;
-    let is_own = |execution: &&Execution| execution.workflow == id;
-    let failed = |of: bool| executions.iter().filter(|one| is_own(one) == of).filter(reverted).count() as u64;
-    let earlier = earlier.saturating_sub(failed(false));
+    let all_reverts = executions.iter().filter(reverted).count() as u64;
+    let own_reverts = executions.iter().filter(reverted).filter(|execution| execution.workflow == id).count() as u64;
+    let earlier = earlier.saturating_sub(all_reverts - own_reverts);
     Past {
-        counted: own.saturating_sub(failed(true)).saturating_add(earlier),
+        counted: own.saturating_sub(own_reverts).saturating_add(earlier),
         earlier,
         last: executions.iter().find(|execution| !reverted(execution)).map(|execution| execution.slot),
         rests: false,
@@ -564,9 +584,9 @@ mod tests {
     fn reverted_executions_do_not_count_and_retries_are_limited() {
         let mixed =
             [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
-        let text = past(4, (10, 2), &mixed, true);
+        let text = past(4, 10, 2, &mixed, true);
         assert_eq!((text.counted, text.earlier, text.last), (11, 2, Some(7)));
-        let first = past(4, (12, 0), &mixed, false);
+        let first = past(4, 12, 0, &mixed, false);
         assert_eq!((first.counted, first.last), (12, Some(9)), "the first edition counts all");
         let failing: Vec<_> = (0..7).rev().map(|slot| execution(4, slot, Ended::Reverted)).collect();
         assert_eq!([None, Some(2)].map(|uncounted| reverts_in_a_row(4, &failing, uncounted)), [7, 4]);

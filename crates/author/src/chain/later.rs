@@ -52,7 +52,7 @@ pub(crate) async fn advance(
     Ok(remarks)
 }
 
-/// Some endpoints refuse the override, and others ignore it.
+/// Whether calls see the overridden time. Some endpoints refuse the override, and others ignore it.
 async fn shows_time(rpc: &Rpc, probe: Request, time: u64) -> Result<bool, RpcError> {
     match rpc.ask_for::<Bytes>(probe).await {
         Ok(seen) => Ok(U256::try_from_be_slice(&seen) == Some(U256::from(time))),

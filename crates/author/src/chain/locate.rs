@@ -106,7 +106,7 @@ impl NetworkFlags {
             bail!("the endpoint is on chain {found}, the network's workflows execute on chain {chain}");
         }
         let mut block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
-        block.rules = Rules::of(&rpc, &table, &json!(settings.network), &block).await?;
+        block.rules = Rules::read(&rpc, &table, &json!(settings.network), &block).await?;
         let schedule = settings
             .network
             .map(|slots| SlotSchedule { genesis_seconds: slots.genesis_seconds, slot_seconds: slots.slot_seconds });
@@ -116,6 +116,7 @@ impl NetworkFlags {
         let chains = others.chain([(chain, table)]).collect();
         let first_block = settings.registry_first_block;
         let account = settings.account.or_else(|| self.account_on(chain, contracts));
+        // If the deployment cannot be found, searches begin at the configured block.
         let first_block = ditto_chain::first_block(&rpc, &contracts, first_block, (block.number, block.hash).into())
             .await
             .unwrap_or(first_block);
@@ -133,23 +134,27 @@ impl NetworkFlags {
         struct Executor {
             entry_point: Option<Address>,
         }
-        let (layers, _) = self.contract().is_none().then(|| self.file().ok()).flatten()?;
+        if self.contract().is_some() {
+            return None;
+        }
+        let (layers, _) = self.file().ok()?;
         layers.load::<File>().ok()?.value.executor.entry_point
     }
 
     /// The contract that locates the network. A named file comes first, because the address may be from a variable.
     #[doc(hidden)]
     pub fn contract(&self) -> Option<Address> {
-        self.contract_addr.filter(|_| self.network.is_none())
+        if self.network.is_some() { None } else { self.contract_addr }
     }
 
     /// The account of the workflow in the current directory, if that workflow belongs to this network.
     fn account_on(&self, chain: u64, contracts: ContractsConfig) -> Option<Address> {
         let settings: NetworkSettings = self.file().ok()?.0.load().ok()?.value;
         let center = Address::deserialize(&settings.chains.get(&chain)?["contracts"]["attestation_center"]).ok()?;
-        settings.account.filter(|_| center == contracts.attestation_center)
+        if center == contracts.attestation_center { settings.account } else { None }
     }
 
+    /// The settings in the network's file, and the flags that name it for the next command.
     fn file(&self) -> anyhow::Result<(Layers, String)> {
         let named = self.network.as_deref().unwrap_or(Path::new("."));
         let path = if system::is_dir(named) { named.join(MANIFEST) } else { named.to_owned() };
@@ -161,9 +166,9 @@ impl NetworkFlags {
             );
         }
         let mut layers = system::layers(&path)?;
-        let of_workflow = path.file_name().is_some_and(|name| name == MANIFEST);
+        let is_manifest = path.file_name().is_some_and(|name| name == MANIFEST);
         layers.ignore(&OPERATOR_FLAG_VARIABLES);
-        layers.environment(if of_workflow { "WORKFLOW_" } else { "DITTO_" }, system::variables())?;
+        layers.environment(if is_manifest { "WORKFLOW_" } else { "DITTO_" }, system::variables())?;
         let flags = match &self.network {
             Some(file) => format!(" --network {}", file.display()),
             None => String::new(),
@@ -221,7 +226,9 @@ fn read(text: &str) -> Option<Announced> {
     let mut chains: Vec<u64> =
         chains.into_iter().flat_map(toml::Table::keys).filter_map(|id| id.parse().ok()).collect();
     for chain in announced_changes(text).into_values().flat_map(|change| change.chains.into_keys()) {
-        chains.extend((!chains.contains(&chain)).then_some(chain));
+        if !chains.contains(&chain) {
+            chains.push(chain);
+        }
     }
     let second_edition_from = rules(0, text).and_then(|rules| rules.later().edition_2_from);
     Some(Announced { chains, second_edition_from })

@@ -48,7 +48,7 @@ pub(super) async fn cached(
     cache::once(network, key, Box::pin(read)).await
 }
 
-/// The same for as many of the first blocks as one request returns.
+/// As [`cached`], for as many of the first blocks as one request returns.
 pub(super) async fn first_page(
     network: &Network,
     filter: &Value,
@@ -78,7 +78,9 @@ fn from_json(filter: &Value, from: u64, to: u64) -> Result<LogFilter, serde_json
     let Filter { address, topics, .. } = Filter::deserialize(filter)?;
     let mut topics: Vec<Vec<_>> = topics.iter().map(|topic| topic.iter().copied().collect()).collect();
     // The sets have a random order, and the package recognises a repeated search by its text.
-    topics.iter_mut().for_each(|alternatives| alternatives.sort_unstable());
+    for alternatives in &mut topics {
+        alternatives.sort_unstable();
+    }
     // Nodes return only logs that have as many topics as the filter.
     topics.truncate(filter["topics"].as_array().map_or(0, Vec::len));
     Ok(LogFilter { address: address.iter().copied().collect(), topics, from, to })

@@ -17,6 +17,8 @@ use serde_json::json;
 
 use crate::chain::executions::{Ended, Execution, locate};
 use crate::chain::network::Network;
+use crate::chain::read_error::ReadError;
+use crate::chain::session_id::SessionId;
 use crate::model::amount::Amount;
 use crate::model::erc20::{transferCall, transferFromCall};
 use crate::model::tokens::{LOGGED_ETHER, Units};
@@ -66,7 +68,7 @@ pub(crate) struct Payment {
 
 impl Payment {
     /// What an account's call pays, if it sends ether or is a token's transfer.
-    pub(crate) fn of_call(account: Address, call: &Call) -> Option<Self> {
+    pub(crate) fn from_call(account: Address, call: &Call) -> Option<Self> {
         let token = Some(call.to.into());
         if let Ok(transferCall { to, amount }) = transferCall::abi_decode(&call.data) {
             return Some(Self { token, from: account, to, amount });
@@ -87,37 +89,42 @@ pub(crate) struct Moved {
     pub changes: Changes,
 }
 
-/// Adds up the successful operations of a run; `None` if there is none, or one is unknown.
-pub(crate) async fn of_run(
+/// Adds up the successful operations of a run. Fails if its first one has reverted, or the result of one is unknown.
+pub(crate) async fn read_run(
     network: &Network,
-    session: (Address, Address),
+    session: SessionId,
     first: &Execution,
     continued: &BTreeMap<Slot, Vec<Execution>>,
-) -> Option<Moved> {
+) -> Result<Moved, ReadError> {
     let further = continued.get(&first.slot).into_iter().flatten().filter(|further| further.ended != Ended::Reverted);
-    let reads = Vec::from_iter([first].into_iter().chain(further).map(|operation| of(network, session, operation)));
+    let reads = Vec::from_iter([first].into_iter().chain(further).map(|operation| read(network, session, operation)));
     let mut run = Moved::default();
     for moved in futures::future::join_all(reads).await {
         let Moved { calls, payments, changes } = moved?;
         run.payments.extend(payments);
         run.calls.extend(calls);
-        changes.0.into_iter().for_each(|(token, change)| run.changes.add(token, change));
+        for (token, change) in changes.0 {
+            run.changes.add(token, change);
+        }
     }
-    Some(run)
+    Ok(run)
 }
 
-/// Reads a successful execution from its transaction; `None` if the endpoint no longer has that.
-pub(crate) async fn of(network: &Network, session: (Address, Address), execution: &Execution) -> Option<Moved> {
-    let hash = execution.transaction.filter(|_| execution.ended == Ended::Succeeded)?;
+/// Reads a successful execution from its transaction.
+async fn read(network: &Network, session: SessionId, execution: &Execution) -> Result<Moved, ReadError> {
+    let hash = match execution.transaction {
+        Some(hash) if execution.ended == Ended::Succeeded => hash,
+        _ => return Err(ReadError::NoSuccess),
+    };
     in_transaction(network, session, Occurrence { workflow: execution.workflow, slot: execution.slot }, hash).await
 }
 
 pub(super) async fn in_transaction(
     network: &Network,
-    session: (Address, Address),
+    session: SessionId,
     occurrence: Occurrence,
     hash: B256,
-) -> Option<Moved> {
+) -> Result<Moved, ReadError> {
     #[derive(Deserialize)]
     struct Transaction {
         input: Bytes,
@@ -126,19 +133,33 @@ pub(super) async fn in_transaction(
     struct Receipt {
         logs: Vec<Log>,
     }
-    let hash = json!([hash]);
-    let Transaction { input } = network.rpc.ask_for(Request::new("eth_getTransactionByHash", &hash)).await.ok()?;
-    let Receipt { logs } = network.rpc.ask_for(Request::new("eth_getTransactionReceipt", &hash)).await.ok()?;
-    let entry_point = network.contracts.entry_point;
+    let params = json!([hash]);
+    let Transaction { input } = network.rpc.ask_for(Request::new("eth_getTransactionByHash", &params)).await?;
+    let Receipt { logs } = network.rpc.ask_for(Request::new("eth_getTransactionReceipt", &params)).await?;
+    decode(network.contracts.entry_point, session, occurrence, &input, &logs).ok_or(ReadError::MissingOperation(hash))
+}
+
+/// Finds an occurrence's operation in its transaction's input and logs.
+fn decode(
+    entry_point: Address,
+    session: SessionId,
+    occurrence: Occurrence,
+    input: &[u8],
+    logs: &[Log],
+) -> Option<Moved> {
     let of_entry_point = logs.iter().filter(|log| log.address() == entry_point).cloned().collect();
-    let (start, end) = locate(&input, of_entry_point, session, occurrence)?;
+    let (start, end) = locate(input, of_entry_point, session, occurrence)?;
     let calls = calls(input.get(start..)?)?;
     // A batch has other operations, and those may pay the same account.
     let borders = [BeforeExecution::SIGNATURE_HASH, UserOperationEvent::SIGNATURE_HASH];
     let is_border =
         |log: &Log| log.address() == entry_point && log.topic0().is_some_and(|topic| borders.contains(topic));
     let own = logs.get(..logs.iter().position(|log| *log == end)?)?.rsplit(is_border).next()?;
-    Some(Moved { changes: changes(session.0, &calls, own), payments: payments(session.0, &calls, own), calls })
+    Some(Moved {
+        changes: changes(session.account, &calls, own),
+        payments: payments(session.account, &calls, own),
+        calls,
+    })
 }
 
 fn payments(account: Address, calls: &[Call], logs: &[Log]) -> Vec<Payment> {
@@ -146,7 +167,7 @@ fn payments(account: Address, calls: &[Call], logs: &[Log]) -> Vec<Payment> {
         let Transfer { from, to, value } = Transfer::decode_log_data(log.data()).ok()?;
         Some(Payment { token: Some(log.address()), from, to, amount: value })
     });
-    let of_calls = calls.iter().filter_map(|call| Payment::of_call(account, call));
+    let of_calls = calls.iter().filter_map(|call| Payment::from_call(account, call));
     of_tokens.chain(of_calls.filter(|payment| payment.token.is_none())).collect()
 }
 
@@ -175,7 +196,9 @@ fn changes(account: Address, calls: &[Call], logs: &[Log]) -> Changes {
     let mut changes = Changes::default();
     let transfers: Vec<_> = logs.iter().filter_map(|log| Transfer::decode_log(&log.inner).ok()).collect();
     if transfers.iter().all(|transfer| transfer.address != LOGGED_ETHER) {
-        calls.iter().for_each(|call| changes.add(None, -signed(U256::from_be_bytes(call.value))));
+        for call in calls {
+            changes.add(None, -signed(U256::from_be_bytes(call.value)));
+        }
     }
     for transfer in &transfers {
         let token = Some(transfer.address).filter(|address| *address != LOGGED_ETHER);

@@ -20,7 +20,7 @@ const MANIFESTS: usize = 200;
 /// Maximum number of characters of a name that are shown, because a publisher can write anything.
 const SHOWN: usize = 60;
 
-/// The names.
+/// The names of workflows, events and functions in nearby manifests.
 #[derive(Clone, Debug, Default)]
 pub struct Nearby {
     /// The signatures, including common ones.
@@ -54,12 +54,18 @@ impl Nearby {
         let mut candidates = vec![here.to_owned()];
         candidates.extend(directories(here));
         // Only directories next to a workflow are likely to contain other workflows.
-        if let Some(above) = here.canonicalize().ok().filter(|_| here.join(MANIFEST).is_file()) {
-            candidates.extend(above.parent().into_iter().flat_map(directories));
+        if here.join(MANIFEST).is_file()
+            && let Ok(absolute) = here.canonicalize()
+        {
+            candidates.extend(absolute.parent().into_iter().flat_map(directories));
         }
         for candidate in candidates.into_iter().take(MANIFESTS) {
             let path = candidate.join(MANIFEST);
-            let Some(manifest) = path.is_file().then(|| Manifest::load(&path, &[]).ok()).flatten() else { continue };
+            if !path.is_file() {
+                continue;
+            }
+            // An invalid manifest only lacks its names.
+            let Ok(manifest) = Manifest::load(&path, &[]) else { continue };
             let manifest = manifest.value;
             nearby.known.learn_triggers(&manifest);
             if let Some(account) = manifest.account {

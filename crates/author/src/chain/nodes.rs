@@ -28,7 +28,7 @@ pub(super) fn client(chain: u64, config: &ChainConfig) -> Result<Rpc, RpcConfigE
     Rpc::new(chain, &ChainConfig { limits: for_commands(config.limits), ..config.clone() })
 }
 
-/// Unlike a node, a command has no slot to keep, and waits longer at a rate limit.
+/// The limits for a command. Unlike a node, it has no slot's deadline, so it waits longer at a rate limit.
 fn for_commands(mut limits: RpcLimits) -> RpcLimits {
     /// Some providers count requests per minute.
     const PATIENCE_MS: u64 = 70_000;
@@ -44,7 +44,7 @@ fn for_commands(mut limits: RpcLimits) -> RpcLimits {
 }
 
 /// The endpoint of a chain besides the target, from a flag or from the network's file. A dapp has none.
-pub(crate) fn of_chain(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFlag], chain: u64) -> Option<Arc<Rpc>> {
+pub(crate) fn source_client(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFlag], chain: u64) -> Option<Arc<Rpc>> {
     let config = match flags.iter().rfind(|flag| flag.chain == Some(chain)) {
         Some(flag) => ChainConfig::new(vec![flag.url.as_str().into()]),
         None => chains.get(&chain).filter(|config| !config.rpc.is_empty())?.clone(),

@@ -13,6 +13,7 @@ use serde_json::json;
 use crate::chain::block::Block;
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
+use crate::chain::session_id::SessionId;
 use crate::model::limits::encoded::MAX_BUDGETS;
 
 const DAY: u64 = 86_400;
@@ -28,7 +29,7 @@ struct Subject {
     bounds: B256,
 }
 
-/// The past of one budget number.
+/// The state of one budget number in the module.
 #[derive(Clone, Copy, Debug, Default)]
 struct Counter {
     /// The daily budget that had the number last.
@@ -42,9 +43,10 @@ pub(crate) async fn spent_today(
     rpc: &Rpc,
     module: Address,
     block: &Block,
-    (account, session_key): (Address, Address),
+    session: SessionId,
     budgets: usize,
 ) -> Result<Vec<U256>, RpcError> {
+    let SessionId { account, session_key } = session;
     let read = |budget| async move {
         let spent = rpc.call(module, &spentOfCall { account, sessionKey: session_key, budget }, block.hash).await?;
         Ok(if spent.day >= U256::from(block.timestamp / DAY) { spent.amount } else { U256::ZERO })
@@ -56,7 +58,7 @@ pub(crate) async fn spent_today(
 /// spending cannot be carried over exactly.
 pub(crate) async fn keep(
     network: &Network,
-    session: (Address, Address),
+    session: SessionId,
     current: &Limits,
     wanted: &mut Limits,
 ) -> Result<Option<String>, RpcError> {
@@ -67,12 +69,12 @@ pub(crate) async fn keep(
     let spent = spent_today(rpc, contracts.validator_module, block, session, MAX_BUDGETS).await?;
     let mut counters: [Counter; MAX_BUDGETS] =
         std::array::from_fn(|index| Counter { subject: subject(current, index), spent: !spent[index].is_zero() });
-    // Their budgets were removed today, or the session was revoked.
+    // Spending without a budget: that was removed today, or the session was revoked.
     let is_orphan = |counter: &Counter| counter.spent && counter.subject.is_none();
     if counters.iter().any(is_orphan) {
-        let topics = [SessionLimited::SIGNATURE_HASH, session.0.into_word(), session.1.into_word()];
+        let topics = [SessionLimited::SIGNATURE_HASH, session.account.into_word(), session.session_key.into_word()];
         let filter = json!({ "address": contracts.validator_module, "topics": topics });
-        // Counters that stay unexplained cause the warning.
+        // If the search fails, the counters stay unexplained, which causes the warning.
         let found = logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS)
             .await
             .map(|found| found.logs)
@@ -94,7 +96,8 @@ pub(crate) async fn keep(
 fn subject(limits: &Limits, index: usize) -> Option<Subject> {
     limits.budgets.get(index).filter(|budget| !budget.maxPerDay.is_zero())?;
     let rule = limits.rules.iter().find(|rule| usize::from(rule.budget) == index + 1)?;
-    let others: Vec<_> = rule.arguments.iter().filter(|of| of.number != rule.amountArgument).cloned().collect();
+    let others: Vec<_> =
+        rule.arguments.iter().filter(|argument| argument.number != rule.amountArgument).cloned().collect();
     let bounds = keccak256((others, rule.recipients.clone()).abi_encode());
     Some(Subject { call: (rule.target, rule.selector, rule.amountArgument), bounds })
 }

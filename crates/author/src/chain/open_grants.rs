@@ -11,7 +11,7 @@ use futures::TryFutureExt;
 use futures::future::try_join_all;
 use serde_json::{Value, json};
 
-use crate::chain::grant::{self, GrantState};
+use crate::chain::grant::{self, Allowance, GrantState};
 use crate::chain::index;
 use crate::chain::network::Network;
 use crate::model::amount::Amount;
@@ -30,7 +30,7 @@ pub(crate) struct OpenGrant {
 }
 
 /// The open grants in all of an account's publications, the oldest first.
-pub(crate) async fn of_account(network: &Network, account: Address) -> anyhow::Result<Vec<OpenGrant>> {
+pub(crate) async fn read_all(network: &Network, account: Address) -> anyhow::Result<Vec<OpenGrant>> {
     let Network { rpc, contracts, block, .. } = network;
     let keys = sessionKeysOfCall { account };
     let installed = isInitializedCall { account };
@@ -52,7 +52,7 @@ pub(crate) async fn of_account(network: &Network, account: Address) -> anyhow::R
         let is_expired = (1..block.timestamp).contains(&publication.workflow.validUntil.to());
         let user = (!publication.cancelled && !is_revoked && !is_expired).then_some(publication.id);
         let hash = grant.hash();
-        match distinct.iter_mut().find(|(known, _)| known.hash() == hash) {
+        match distinct.iter_mut().find(|(other, _)| other.hash() == hash) {
             Some((_, users)) => users.extend(user),
             None => distinct.push((grant, Vec::from_iter(user))),
         }
@@ -61,9 +61,9 @@ pub(crate) async fn of_account(network: &Network, account: Address) -> anyhow::R
     Ok(open.into_iter().flatten().collect())
 }
 
-/// The open grants of an action that must work without them, and a warning if they cannot be read.
+/// As [`read_all`], for an action that must go on if that fails. It then returns no grants, and a warning.
 pub(crate) async fn or_warning(network: &Network, account: Address) -> (Vec<OpenGrant>, Option<Diagnostic>) {
-    match Box::pin(of_account(network, account)).await {
+    match Box::pin(read_all(network, account)).await {
         Ok(grants) => (grants, None),
         Err(error) => {
             let unknown = Code::EndpointIncomplete.warning(format!("it is unknown which grants stay open ({error})"));
@@ -72,7 +72,7 @@ pub(crate) async fn or_warning(network: &Network, account: Address) -> (Vec<Open
     }
 }
 
-/// Takes workflows that end out of the grants' users.
+/// Removes the workflows that are about to end from the grants' users.
 pub(crate) fn release(grants: &mut [OpenGrant], ends: &dyn Fn(WorkflowId) -> bool) {
     for grant in grants {
         grant.workflows.retain(|id| !ends(*id));
@@ -80,7 +80,7 @@ pub(crate) fn release(grants: &mut [OpenGrant], ends: &dyn Fn(WorkflowId) -> boo
 }
 
 impl OpenGrant {
-    /// `None` if it has ended for good. One that only fails now may work again.
+    /// Reads a grant; `None` if it is revoked, used up or expired. One that fails for another reason may work again.
     pub(crate) async fn read(
         network: &Network,
         grant: Grant,
@@ -90,7 +90,7 @@ impl OpenGrant {
         let mut units = Units::on(rpc.chain());
         let (found, ()) =
             futures::join!(grant::read(rpc, block.hash, &grant), units.learn(rpc, block.hash, grant.token));
-        let (state, left, _) = found?;
+        let Allowance { state, left, .. } = found?;
         let is_spent = state == GrantState::Active && left.is_zero() && grant.period_seconds.is_none();
         let is_expired = grant.expiry().is_some_and(|end| end <= block.timestamp);
         let text = sentence::grant(&grant, &units);

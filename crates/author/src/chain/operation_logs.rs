@@ -7,15 +7,16 @@ use std::collections::BTreeMap;
 use alloy::primitives::{Address, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
-use ditto_chain::OutcomeDecoder;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::internal::page_blocks;
+use ditto_chain::{OutcomeDecoder, RpcError};
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::userop::nonce_keys;
 use serde_json::{Value, json};
 
-use crate::chain::block::time_of;
+use crate::chain::block::timestamp;
 use crate::chain::network::Network;
+use crate::chain::read_error::ReadError;
 use crate::chain::{block_search, logs, residence};
 
 /// Most pages for one workflow: two or three for each of the hundred operations that a view may need.
@@ -26,8 +27,8 @@ const EXECUTION_BLOCKS: u64 = 2_000;
 pub(super) struct OperationLogs {
     /// The account's logs in the pages that were read, oldest first.
     pub logs: Vec<Log>,
-    /// If an operation was not found, the block from which all were.
-    pub searched_from: Option<u64>,
+    /// Why the search ended before it had found all operations, if it did.
+    pub failure: Option<ReadError>,
 }
 
 pub(super) fn filter(network: &Network, account: Address) -> Value {
@@ -48,11 +49,8 @@ pub(super) async fn find(network: &Network, account: Address, operations: &[Occu
         reached: network.block.number + 1,
         pages_left: MAX_PAGES,
     };
-    let is_complete = Box::pin(search.all(operations)).await.is_some();
-    OperationLogs {
-        logs: search.logs.into_values().flatten().collect(),
-        searched_from: (!is_complete).then_some(search.reached),
-    }
+    let failure = Box::pin(search.find_all(operations)).await.err();
+    OperationLogs { logs: search.logs.into_values().flatten().collect(), failure }
 }
 
 struct Search<'a> {
@@ -66,9 +64,9 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    async fn all(&mut self, operations: &[Occurrence]) -> Option<()> {
+    async fn find_all(&mut self, operations: &[Occurrence]) -> Result<(), ReadError> {
         let network = self.network;
-        let pace = network.pace()?;
+        let pace = network.pace().ok_or(ReadError::UnknownSlots)?;
         let mut reached_time = u64::MAX;
         for (index, operation) in operations.iter().enumerate().rev() {
             let pinned = pace.schedule.start_seconds(operation.slot).saturating_sub(pace.pin_lag);
@@ -77,43 +75,50 @@ impl Search<'_> {
             }
             let from = block_search::after(network, pinned).await?;
             let page = page_blocks(&network.rpc);
-            // If operations are frequent, a whole page backwards has many of them.
-            if index > 0 && self.reached.saturating_sub(page) < from && self.backwards(page).await.is_some() {
-                reached_time = time_of(&network.rpc, self.reached).await?;
+            // If operations are frequent, a whole page backwards has many of them. If it fails, the search
+            // forwards still finds this one.
+            if index > 0 && self.reached.saturating_sub(page) < from && self.read_backwards(page).await.is_ok() {
+                reached_time = timestamp(&network.rpc, self.reached).await?;
             }
             if from < self.reached {
-                self.forwards(from, *operation).await?;
+                self.read_forwards(from, *operation).await?;
                 self.reached = from;
             }
         }
-        Some(())
+        Ok(())
     }
 
-    async fn backwards(&mut self, blocks: u64) -> Option<()> {
-        self.pages_left = self.pages_left.checked_sub(1)?;
-        let range = self.reached.saturating_sub(blocks)..=self.reached.checked_sub(1)?;
-        let found = logs::cached(self.network, &self.filter, range, 1).await.ok()?;
+    async fn read_backwards(&mut self, blocks: u64) -> Result<(), ReadError> {
+        self.count_page()?;
+        let last = self.reached.checked_sub(1).ok_or(ReadError::MissingLog)?;
+        let range = self.reached.saturating_sub(blocks)..=last;
+        let found = logs::cached(self.network, &self.filter, range, 1).await?;
         self.add(&found.logs);
         self.reached = found.from;
-        Some(())
+        Ok(())
     }
 
     /// Reads pages until one has an operation in the occurrence's lane.
-    async fn forwards(&mut self, mut from: u64, occurrence: Occurrence) -> Option<()> {
-        let modules = residence::modules(self.network).await.ok()?;
+    async fn read_forwards(&mut self, mut from: u64, occurrence: Occurrence) -> Result<(), ReadError> {
+        let modules = residence::modules(self.network).await?;
         let keys = Vec::from_iter(modules.into_iter().flat_map(|module| keys(module, occurrence)));
         let last = self.network.block.number.min(from + EXECUTION_BLOCKS - 1);
         while from <= last {
-            self.pages_left = self.pages_left.checked_sub(1)?;
-            let page = logs::first_page(self.network, &self.filter, from..=last).await.ok()?;
+            self.count_page()?;
+            let page = logs::first_page(self.network, &self.filter, from..=last).await?;
             self.add(&page.logs);
             let mut events = page.logs.iter().filter_map(|log| UserOperationEvent::decode_log_data(log.data()).ok());
             if events.any(|event| keys.contains(&(event.nonce >> 64))) {
-                return Some(());
+                return Ok(());
             }
             from = page.to + 1;
         }
-        None
+        Err(ReadError::MissingLog)
+    }
+
+    fn count_page(&mut self) -> Result<(), ReadError> {
+        self.pages_left = self.pages_left.checked_sub(1).ok_or(ReadError::TooManyRequests)?;
+        Ok(())
     }
 
     fn add(&mut self, logs: &[Log]) {
@@ -124,7 +129,7 @@ impl Search<'_> {
 
 impl OperationLogs {
     /// The logs of another filter in the same blocks.
-    pub(super) async fn beside(&self, network: &Network, filter: &Value) -> Result<Vec<Log>, ditto_chain::RpcError> {
+    pub(super) async fn in_same_blocks(&self, network: &Network, filter: &Value) -> Result<Vec<Log>, RpcError> {
         let blocks = Vec::from_iter(self.logs.iter().filter_map(|log| log.block_number));
         let mut rest = &blocks[..];
         let mut found = Vec::new();

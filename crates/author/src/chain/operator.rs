@@ -6,8 +6,8 @@ use std::time::Duration;
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
-use ditto_chain::Request;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
+use ditto_chain::{Request, RpcError};
 use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_workflow::history::recent::Run;
@@ -16,6 +16,7 @@ use serde_json::json;
 
 use crate::chain::http::{Endpoint, Response};
 use crate::chain::network::Network;
+use crate::chain::session_id::SessionId;
 use crate::chain::spent::executed;
 use crate::model::decoder::Decoder;
 
@@ -24,7 +25,7 @@ const PARTS_SLOTS: u64 = 100_000;
 /// The longest time for the request.
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// The largest accepted answer: eight runs, each with a reason.
-const MOST: usize = 64 * 1024;
+const MAX_REPORT_BYTES: usize = 64 * 1024;
 
 /// An operator's report on a workflow.
 #[derive(Deserialize)]
@@ -43,24 +44,20 @@ impl Report {
         let Some((first, last)) = slots.clone().min().zip(slots.max()) else { return false };
         let since = first.saturating_sub(PARTS_SLOTS);
         network.block.rules.edition.rules().parts
-            && executed(&[Region::Parts], network, account, id, (since, last))
-                .await
-                .is_ok_and(|parts| !parts.is_empty())
+            && executed(&[Region::Parts], network, account, id, since..=last).await.is_ok_and(|parts| !parts.is_empty())
     }
 
-    /// Adds what only the chain and the code show: names, and which operations were no executions.
-    pub(crate) async fn explain(
-        &mut self,
-        network: &Network,
-        id: WorkflowId,
-        session: (Address, Address),
-        known: &Decoder,
-    ) {
+    /// Adds names to the reasons, and marks the operations that do not count as executions.
+    pub(crate) async fn explain(&mut self, network: &Network, id: WorkflowId, session: SessionId, known: &Decoder) {
         // The further operations of a run do not count either, but they make calls.
-        let has_parts = self.has_parts(network, session.0, id).await;
+        let has_parts = self.has_parts(network, session.account, id).await;
         for run in &mut self.runs {
             run.reason = run.reason.as_ref().map(|reason| known.with_names(reason));
-            if run.state == "executed" && !has_parts && is_uncounted(network, session.0, id, run).await == Some(true) {
+            // If the chain cannot be read, the operator's own report stands.
+            if run.state == "executed"
+                && !has_parts
+                && is_uncounted(network, session.account, id, run).await == Ok(true)
+            {
                 run.state = "nothing_to_do".into();
                 run.reason = Some(
                     "its operation only discarded events, saved state or re-armed a crossing, which is no execution"
@@ -90,15 +87,17 @@ impl Report {
     }
 }
 
-/// Whether the run's operation spent a number that does not count. The report may be newer than the network's block.
-async fn is_uncounted(network: &Network, account: Address, id: WorkflowId, run: &Run) -> Option<bool> {
+/// Whether the run's operation was idle or only discarded events. It reads the latest block, because the report may be
+/// newer than the network's block.
+async fn is_uncounted(network: &Network, account: Address, id: WorkflowId, run: &Run) -> Result<bool, RpcError> {
     let number = |share: Share| (U256::from(id) << 64) | U256::from(share.code(run.slot));
     let call =
         spentCall { accounts: vec![account; 2], sessionNonces: [Share::Discarded, Share::Idle].map(number).into() };
     let request =
         json!([{ "to": network.contracts.validator_module, "data": Bytes::from(call.abi_encode()) }, "latest"]);
-    let answer: Bytes = network.rpc.ask_for(Request::new("eth_call", &request)).await.ok()?;
-    Some(spentCall::abi_decode_returns(&answer).ok()?.contains(&true))
+    let answer: Bytes = network.rpc.ask_for(Request::new("eth_call", &request)).await?;
+    let spent = spentCall::abi_decode_returns(&answer);
+    Ok(spent.map_err(|error| RpcError::shape(network.rpc.chain(), error.to_string()))?.contains(&true))
 }
 
 /// Operators publish only the names of checks, because their reasons can contain private addresses.
@@ -129,7 +128,7 @@ pub(crate) async fn report(url: &str, workflow: WorkflowId) -> anyhow::Result<Re
     if !status.is_success() {
         bail!("--operator: {base} answers {status}: are its reports for authors on (`authors.listen`)?");
     }
-    let body = body.filter(|body| body.len() <= MOST);
+    let body = body.filter(|body| body.len() <= MAX_REPORT_BYTES);
     let response: Option<Report> = body.and_then(|body| serde_json::from_slice(&body).ok());
     response.with_context(|| format!("--operator: {base} answers something else: is it an operator?"))
 }

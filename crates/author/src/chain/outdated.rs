@@ -27,7 +27,8 @@ alloy::sol! {
 /// One line for each thing that is out of date, with the keys to publish.
 pub(crate) async fn warnings(
     rpc: &Rpc,
-    (block, now): (B256, u64),
+    block: B256,
+    now: u64,
     triggers: &[WorkflowRegistry::Trigger],
     options: &Options,
 ) -> Vec<String> {
@@ -39,7 +40,7 @@ pub(crate) async fn warnings(
     for (name, source) in &options.feeds {
         let Source::Pyth(declared) = source else { continue };
         match pyth_signers(rpc, contract, block).await {
-            Ok((set, signers)) if (set, &signers) == (declared.signer_set, &declared.signers) => {}
+            Ok((set, signers)) if set == declared.signer_set && signers == declared.signers => {}
             Ok((set, signers)) => warnings.push(format!(
                 "feed `{name}` is out of date: Pyth's contract {contract} has other signers, so current prices are refused. \
                  Publish `signer_set = {set}` and `signers = {}`",
@@ -141,7 +142,7 @@ mod tests {
         let declaring = async |signer_set| {
             let pyth = Pyth { id: B256::ZERO, signers: KEYS.into(), threshold: 1, signer_set, every_seconds: 10 };
             let options = Options { feeds: [("btc".to_owned(), Source::Pyth(pyth))].into(), ..Options::default() };
-            warnings(&rpc, (B256::ZERO, 0), &[], &options).await.concat()
+            warnings(&rpc, B256::ZERO, 0, &[], &options).await.concat()
         };
         assert_eq!(declaring(2).await, "");
         assert!(declaring(1).await.ends_with(&format!("`signer_set = 2` and `signers = [\"{}\"]`", KEYS[0])));

@@ -46,7 +46,7 @@ impl Chains<'_> {
         if_due(self.decide_now(past).await)
     }
 
-    /// The same with the reason why none is due.
+    /// As [`Self::due_now`], with the reason why none is due.
     pub(crate) async fn decide_now(&self, past: &Past) -> Result<Decided, Stop> {
         self.decide(&self.now(), past, self.open_due_time()).await
     }
@@ -61,7 +61,10 @@ impl Chains<'_> {
     /// The run that could have begun by an earlier slot, and has not begun since. It may have expired.
     pub(crate) async fn due_by(&self, past: &Past, latest: Slot) -> Result<Option<Decided>, Unknown> {
         let ready = self.new_run_from(past);
-        let Some(due_time) = self.last_due_time(0, latest).filter(|_| ready <= latest) else { return Ok(None) };
+        if ready > latest {
+            return Ok(None);
+        }
+        let Some(due_time) = self.last_due_time(0, latest) else { return Ok(None) };
         // A due time at which the other triggers did not fire is closed.
         if_due(self.decide_in(due_time.max(ready), past, due_time).await)
     }

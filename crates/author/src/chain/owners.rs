@@ -64,33 +64,31 @@ pub(crate) struct Owner {
 /// For each contract, the owners that can act alone. A Safe's signers are not among them.
 pub(crate) async fn direct(rpc: &Rpc, block: B256, contracts: &[Address]) -> Result<Vec<Vec<Owner>>, RpcError> {
     let mut owners = vec![Vec::new(); contracts.len()];
-    let getters = [
-        signerCall {}.abi_encode(),
-        ownerCall {}.abi_encode(),
-        rootValidatorCall {}.abi_encode(),
-        first_page().abi_encode(),
-    ];
+    let root_validator = rootValidatorCall {}.abi_encode();
+    let list_validators = first_page().abi_encode();
+    let getters = [&signerCall {}.abi_encode(), &ownerCall {}.abi_encode(), &root_validator, &list_validators];
     let mut questions: Vec<Question> = Vec::new();
     for (index, contract) in contracts.iter().enumerate() {
-        questions.extend(getters.iter().map(|data| (index, *contract, data.clone())));
+        questions.extend(getters.iter().map(|data| Question { index, to: *contract, data: data.to_vec() }));
     }
     // The second round asks the validators that the first one found.
     while !questions.is_empty() {
-        for ((index, asked, data), answer) in ask(rpc, block, std::mem::take(&mut questions)).await? {
+        for (Question { index, to, data }, answer) in ask(rpc, block, std::mem::take(&mut questions)).await? {
             let account = contracts[index];
-            if data == getters[2] {
-                let root = answer.get(1..21).map(Address::from_slice);
-                questions.extend(root.map(|root| (index, root, ecdsaValidatorStorageCall { account }.abi_encode())));
-            } else if data == getters[3] {
+            if data == root_validator {
+                if let Some(root) = answer.get(1..21).map(Address::from_slice) {
+                    questions.push(Question::new(index, root, &ecdsaValidatorStorageCall { account }));
+                }
+            } else if data == list_validators {
                 let listed = getValidatorsPaginatedCall::abi_decode_returns(&answer);
                 for validator in listed.into_iter().flat_map(|listed| listed.page).take(VALIDATORS) {
-                    questions.push((index, validator, smartAccountOwnersCall { account }.abi_encode()));
-                    questions.push((index, validator, getOwnerCall { account }.abi_encode()));
+                    questions.push(Question::new(index, validator, &smartAccountOwnersCall { account }));
+                    questions.push(Question::new(index, validator, &getOwnerCall { account }));
                 }
             } else if let Ok(address) = ownerCall::abi_decode_returns_validate(&answer)
                 && !address.is_zero()
             {
-                owners[index].push(Owner { address, validator: if asked == account { Address::ZERO } else { asked } });
+                owners[index].push(Owner { address, validator: if to == account { Address::ZERO } else { to } });
             }
         }
     }
@@ -101,24 +99,36 @@ pub(crate) async fn direct(rpc: &Rpc, block: B256, contracts: &[Address]) -> Res
 pub(crate) async fn all(rpc: &Rpc, block: B256, contracts: &[Address]) -> Result<Vec<Vec<Address>>, RpcError> {
     let direct = direct(rpc, block, contracts).await?;
     let mut owners: Vec<Vec<Address>> =
-        direct.iter().map(|of| of.iter().map(|owner| owner.address).collect()).collect();
+        direct.iter().map(|owners| owners.iter().map(|owner| owner.address).collect()).collect();
     let mut questions = Vec::new();
     for (index, contract) in contracts.iter().enumerate() {
         let safes = owners[index].first().into_iter().chain([contract]);
-        questions.extend(safes.map(|safe| (index, *safe, getOwnersCall {}.abi_encode())));
+        questions.extend(safes.map(|safe| Question::new(index, *safe, &getOwnersCall {})));
     }
-    for ((index, ..), answer) in ask(rpc, block, questions).await? {
+    for (Question { index, .. }, answer) in ask(rpc, block, questions).await? {
         owners[index].extend(getOwnersCall::abi_decode_returns(&answer).into_iter().flatten().take(SAFE_OWNERS));
     }
     Ok(owners)
 }
 
-/// The index of the contract that it is about, the called contract, and the call.
-type Question = (usize, Address, Vec<u8>);
+/// A call that may reveal an owner.
+struct Question {
+    /// The index of the contract whose owner is wanted.
+    index: usize,
+    /// That contract, its validator, or the Safe that owns it.
+    to: Address,
+    data: Vec<u8>,
+}
+
+impl Question {
+    fn new(index: usize, to: Address, call: &impl SolCall) -> Self {
+        Self { index, to, data: call.abi_encode() }
+    }
+}
 
 /// The questions that have an answer.
 async fn ask(rpc: &Rpc, block: B256, questions: Vec<Question>) -> Result<Vec<(Question, Bytes)>, RpcError> {
-    let requests = questions.iter().map(|(_, to, data)| Request::call(*to, data, block)).collect();
+    let requests = questions.iter().map(|question| Request::call(question.to, &question.data, block)).collect();
     let answers = rpc.ask_all(requests).await;
     let mut answered = Vec::new();
     for (question, answer) in questions.into_iter().zip(answers) {

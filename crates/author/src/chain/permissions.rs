@@ -7,6 +7,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule
 
 use crate::chain::network::Network;
 use crate::chain::numbering;
+use crate::chain::session_id::SessionId;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::limits::ETHER;
@@ -34,14 +35,11 @@ pub(crate) struct Refusal {
 }
 
 impl Permissions {
-    pub(crate) async fn read(
-        network: &Network,
-        session: (Address, Address),
-        mut known: Decoder,
-    ) -> Result<Self, RpcError> {
+    pub(crate) async fn read(network: &Network, session: SessionId, mut known: Decoder) -> Result<Self, RpcError> {
         let Network { rpc, block, .. } = network;
         let module = network.contracts.validator_module;
-        let limits = match rpc.call(module, &limitsOfCall::new(session), block.hash).await {
+        let request = limitsOfCall { account: session.account, sessionKey: session.session_key };
+        let limits = match rpc.call(module, &request, block.hash).await {
             // The module of the first deployment has no limits.
             Err(RpcError::Reverted(_)) => Limits { rules: Vec::new(), budgets: Vec::new() },
             answer => answer?,
@@ -103,11 +101,14 @@ impl Permissions {
             let name = self.name(rule, number);
             let from = self.value(rule, number, least);
             let to = self.value(rule, number, most);
-            all.push(match (least.is_zero(), most == U256::MAX) {
-                _ if least == most => format!("{name} is {to}"),
-                (true, _) => format!("{name} is at most {to}"),
-                (_, true) => format!("{name} is at least {from}"),
-                _ => format!("{name} is from {from} to {to}"),
+            all.push(if least == most {
+                format!("{name} is {to}")
+            } else if least.is_zero() {
+                format!("{name} is at most {to}")
+            } else if most == U256::MAX {
+                format!("{name} is at least {from}")
+            } else {
+                format!("{name} is from {from} to {to}")
             });
         }
         if let Some(InnerCall { offset_word, selector, .. }) = inner {
@@ -169,7 +170,9 @@ pub(crate) fn token(rule: &CallRule, word: u16, known: &Decoder) -> Option<Addre
         _ => return None,
     };
     let position = u16::try_from(words.iter().position(|(name, _)| name == named)?).ok()?;
-    if let ([only], true) = (&rule.recipients[..], rule.recipientArgument == position) {
+    if rule.recipientArgument == position
+        && let [only] = &rule.recipients[..]
+    {
         return Some(*only);
     }
     let fixed =

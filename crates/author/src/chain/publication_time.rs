@@ -2,15 +2,16 @@
 
 use alloy::primitives::{B256, Bytes, U64, U256};
 use alloy::sol_types::{SolCall, SolEvent};
-use ditto_chain::Request;
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowPublished, countCall, workflowOfCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::enabledAtCall;
+use ditto_chain::{Request, RpcError};
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 
-use crate::chain::block::time_of;
+use crate::chain::block::timestamp;
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
+use crate::chain::read_error::ReadError;
 use crate::chain::{block_search, logs, recent};
 
 /// The newest pages that are searched if the endpoint has no old state.
@@ -18,8 +19,8 @@ const PAGES: usize = 16;
 /// The most blocks that share a timestamp.
 const BLOCKS_PER_SECOND: u64 = 10;
 
-/// In Unix seconds; `None` if the endpoint has neither the log nor the state of that time.
-pub(crate) async fn exact(network: &Network, id: WorkflowId) -> Option<u64> {
+/// The time of a publication, in Unix seconds. Fails if the endpoint has neither the log nor the state of that time.
+pub(crate) async fn exact(network: &Network, id: WorkflowId) -> Result<u64, ReadError> {
     cache::once(network, Key::Published(id), Box::pin(search(network, id))).await
 }
 
@@ -28,50 +29,51 @@ pub(super) fn filter(network: &Network, id: WorkflowId) -> Value {
     json!({ "address": network.contracts.registry, "topics": topics })
 }
 
-async fn search(network: &Network, id: WorkflowId) -> Option<u64> {
+/// Tries several searches, the cheapest first. The error is that of the last one.
+async fn search(network: &Network, id: WorkflowId) -> Result<u64, ReadError> {
     let head = network.block.number;
     // A planned workflow has the id 0.
     if id == 0 {
-        return None;
+        return Err(ReadError::NotPublished);
     }
-    if let Some(time) = logged(network, id, network.first_block, head, 1).await {
-        return Some(time);
+    if let Ok(time) = logged(network, id, network.first_block, head, 1).await {
+        return Ok(time);
     }
     // A first version is published when its session opens.
-    if let Some(opened) = session_opened(network, id).await
-        && let Some(from) = block_search::after(network, opened - 1).await
-        && let Some(time) = logged(network, id, from, head.min(from + BLOCKS_PER_SECOND - 1), PAGES).await
+    if let Ok(Some(opened)) = session_opened(network, id).await
+        && let Ok(from) = block_search::after(network, opened - 1).await
+        && let Ok(time) = logged(network, id, from, head.min(from + BLOCKS_PER_SECOND - 1), PAGES).await
     {
-        return Some(time);
+        return Ok(time);
     }
     match first_counted(network, id).await {
-        Some(block) => time_of(&network.rpc, block).await,
-        None => logged(network, id, network.first_block, head, PAGES).await,
+        Ok(block) => timestamp(&network.rpc, block).await,
+        Err(_) => logged(network, id, network.first_block, head, PAGES).await,
     }
 }
 
-async fn logged(network: &Network, id: WorkflowId, from: u64, to: u64, pages: usize) -> Option<u64> {
-    let found = logs::cached(network, &filter(network, id), from..=to, pages).await.ok()?;
-    recent::time_of_log(&network.rpc, found.logs.first()?).await
+async fn logged(network: &Network, id: WorkflowId, from: u64, to: u64, pages: usize) -> Result<u64, ReadError> {
+    let found = logs::cached(network, &filter(network, id), from..=to, pages).await?;
+    recent::time_of_log(&network.rpc, found.logs.first().ok_or(ReadError::MissingLog)?).await
 }
 
-pub(super) async fn session_opened(network: &Network, id: WorkflowId) -> Option<u64> {
+/// When the workflow's session was opened, in Unix seconds; `None` if the module has no such time.
+pub(super) async fn session_opened(network: &Network, id: WorkflowId) -> Result<Option<u64>, RpcError> {
     let Network { rpc, contracts, block, .. } = network;
-    let workflow = rpc.call(contracts.registry, &workflowOfCall { id }, block.hash).await.ok()?;
+    let workflow = rpc.call(contracts.registry, &workflowOfCall { id }, block.hash).await?;
     let request = enabledAtCall { account: workflow.account, sessionKey: workflow.sessionKey };
-    let opened = rpc.call(contracts.validator_module, &request, block.hash).await.ok()?;
-    (!opened.is_zero()).then(|| opened.saturating_to())
+    let opened = rpc.call(contracts.validator_module, &request, block.hash).await?;
+    Ok((!opened.is_zero()).then(|| opened.saturating_to()))
 }
 
 /// The block in which the registry's count reached the id, by bisection of old state.
-async fn first_counted(network: &Network, id: WorkflowId) -> Option<u64> {
+async fn first_counted(network: &Network, id: WorkflowId) -> Result<u64, RpcError> {
     let call = json!({ "to": network.contracts.registry, "data": Bytes::from(countCall::SELECTOR) });
     let mut low = network.first_block;
     let mut high = network.block.number;
     while low < high {
         let middle = low.midpoint(high);
-        let count: Bytes =
-            network.rpc.ask_for(Request::new("eth_call", &json!([call, U64::from(middle)]))).await.ok()?;
+        let count: Bytes = network.rpc.ask_for(Request::new("eth_call", &json!([call, U64::from(middle)]))).await?;
         // Before the registry's deployment, the answer is empty.
         if countCall::abi_decode_returns(&count).is_ok_and(|count| count >= id) {
             high = middle;
@@ -79,5 +81,5 @@ async fn first_counted(network: &Network, id: WorkflowId) -> Option<u64> {
             low = middle + 1;
         }
     }
-    Some(low)
+    Ok(low)
 }

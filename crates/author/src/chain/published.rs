@@ -8,6 +8,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_evaluator::internal::{Code, Diagnostic, Join, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
+use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::internal::RunOptions;
@@ -21,6 +22,7 @@ use crate::chain::cost;
 use crate::chain::following::{Following, content, policies};
 use crate::chain::network::Network;
 use crate::chain::publication_time::{exact, session_opened};
+use crate::chain::read_error::ReadError;
 use crate::chain::spent;
 use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
@@ -35,7 +37,6 @@ use crate::model::units::{counted, date};
 /// A workflow in the registry, with its session and funds.
 #[derive(Clone, Debug)]
 pub struct Found {
-    /// Its id.
     pub id: WorkflowId,
     pub workflow: WorkflowRegistry::Workflow,
     /// Whether it is cancelled.
@@ -73,11 +74,12 @@ pub struct Past {
 /// When there is no workflow with this number, or the endpoint does not respond.
 pub async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
     let found = read(network, id).await?;
-    let published_at = exact(network, id).await;
-    Ok(Found { published_at: published_at.unwrap_or_default(), ..found })
+    // Zero stands for an unknown time.
+    let published_at = exact(network, id).await.unwrap_or_default();
+    Ok(Found { published_at, ..found })
 }
 
-/// The same without its time of publication, which takes a search of logs.
+/// As [`find`], without its time of publication, which takes a search of logs.
 pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
     let Network { rpc, contracts, block, .. } = network;
     let workflow = match rpc.call(contracts.registry, &WorkflowRegistry::workflowOfCall { id }, block.hash).await {
@@ -94,27 +96,30 @@ pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Fo
 
 /// When a workflow was published, in Unix seconds, however long ago. If the endpoint does not show that, the time at
 /// which a first version's session was opened, or else that of its first operation.
-pub async fn publication_time(network: &Network, found: &Found) -> Option<u64> {
+pub(crate) async fn published_at(network: &Network, found: &Found) -> Result<u64, ReadError> {
     if found.published_at != 0 {
-        return Some(found.published_at);
+        return Ok(found.published_at);
     }
-    if let Some(time) = exact(network, found.id).await {
-        return Some(time);
-    }
+    let cause = match exact(network, found.id).await {
+        Ok(time) => return Ok(time),
+        Err(cause) => cause,
+    };
     if found.options().replaces.is_empty() {
-        return session_opened(network, found.id).await;
+        return session_opened(network, found.id).await?.ok_or(cause);
     }
-    let operations = spent::of_versions(network, found.workflow.account, &[found.id]).await.ok()?;
-    Some(network.schedule?.start_seconds(operations.first()?.0.slot))
+    let operations = spent::all_operations(network, found.workflow.account, &[found.id]).await?;
+    let schedule = network.schedule.ok_or(ReadError::UnknownSlots)?;
+    let (first, _) = operations.first().ok_or(cause)?;
+    Ok(schedule.start_seconds(first.slot))
 }
 
-/// The edition in which a workflow was published; `None` if the endpoint does not show when that was.
-pub(crate) async fn edition(network: &Network, id: WorkflowId) -> Option<Edition> {
+/// The edition in which a workflow was published. Fails if the endpoint does not show when that was.
+pub(crate) async fn edition(network: &Network, id: WorkflowId) -> Result<Edition, ReadError> {
     let rules = network.block.rules;
     if rules.edition_at(0) == rules.edition {
-        return Some(rules.edition);
+        return Ok(rules.edition);
     }
-    Some(rules.edition_at(exact(network, id).await?))
+    Ok(rules.edition_at(exact(network, id).await?))
 }
 
 /// What operators keep of a replaced version, without its time of publication.
@@ -201,7 +206,10 @@ pub(crate) async fn policy_of(network: &Network, hash: B256) -> Result<Option<Po
 /// When the node does not return them.
 pub(crate) async fn followed_policy(network: &Network, found: &Found) -> anyhow::Result<Option<FollowedPolicy>> {
     let Network { rpc, contracts, block, .. } = network;
-    let Some(session) = found.session.as_ref().filter(|_| found.policy.is_some()) else { return Ok(None) };
+    if found.policy.is_none() {
+        return Ok(None);
+    }
+    let Some(session) = &found.session else { return Ok(None) };
     let signed = content(rpc, contracts.registry, block, session.policyHash).await?;
     let Some(follow) = Follow::read(&signed) else { return Ok(None) };
     let Some(version) = Following::read(rpc, contracts.registry, &follow, block).await?.0 else { return Ok(None) };
@@ -255,14 +263,14 @@ impl Found {
         Workflow::new(self.id, self.workflow.clone(), self.published_at)
     }
 
-    /// The start of binding prices, unless it is known to be published since. It then keeps the earlier prices.
+    /// The start of binding prices, if it keeps the earlier ones: it is not known to have been published since.
     fn predates_binding_prices(&self, block: &Block) -> Option<u64> {
         let start = block.rules.binding_prices_since()?;
         let is_earlier = self.published_at < start && !RunOptions::of(&self.for_operators()).has_urgency();
         is_earlier.then_some(start)
     }
 
-    /// The block with the tip that each of its runs pays.
+    /// The block with its priority fee set to the tip that each of this workflow's runs pays.
     pub(crate) fn tipped(&self, block: &Block) -> Block {
         match (RunOptions::of(&self.for_operators()).tip_wei, &self.policy) {
             (Some(tip), Some(policy)) if block.rules.edition_at(self.published_at).rules().constant_tips => {
@@ -293,9 +301,14 @@ impl Found {
     /// The funds that an operation with such calls needs, which also count against its daily fee limit.
     #[doc(hidden)]
     pub fn prefund(&self, block: &Block, call_gas: u64, call_data: &[u8]) -> U256 {
-        let paymaster = self.options().paymaster.filter(|_| self.paymaster.is_some());
+        let paymaster = self.active_paymaster();
         let cap = self.policy.as_ref().map_or(U256::MAX, |policy| U256::from(policy.maxFeePerGas));
         cost::offered(&self.priced_at(block), call_gas, call_data, paymaster.as_ref(), cap)
+    }
+
+    /// The paymaster in its options, if the network's edition has paymasters.
+    pub(crate) fn active_paymaster(&self) -> Option<Paymaster> {
+        if self.paymaster.is_some() { self.options().paymaster } else { None }
     }
 
     /// The options for operators in its arguments. Invalid options count as none, as they do for operators.
@@ -352,10 +365,10 @@ impl Found {
         rendered(&self.diagnostics(network, past))
     }
 
-    /// What its state, triggers, policy and funds show.
+    /// The findings about its state, triggers, policy and funds.
     pub(crate) fn diagnostics(&self, network: &Network, past: Past) -> Vec<Diagnostic> {
         let now = network.block.timestamp;
-        let mut found = Vec::from_iter(self.of_state(past, now));
+        let mut found = Vec::from_iter(self.state_diagnostic(past, now));
         if matches!(self.state(past, now), State::Cancelled | State::Done | State::Expired) {
             return found;
         }
@@ -365,20 +378,22 @@ impl Found {
         let published = self.workflow.triggers.iter().map(|trigger| (trigger.kind, &trigger.data[..]));
         found.extend(schedule::never_together(published).map(|problem| Code::NeverDue.error(problem)));
         let limit = self.limit();
-        if let (Some(schedule), Some(last)) = (network.schedule, past.last) {
+        if let Some(schedule) = network.schedule
+            && let Some(last) = past.last
+        {
             let until = schedule.start_seconds(last).saturating_add(limit.interval_seconds);
             if limit.interval_seconds > 0 && until > now {
                 let message = format!("it waits until {}, because of its `interval`", date(until));
                 found.push(Code::IntervalWait.note(message).with("until", until));
             }
         }
-        found.extend(self.of_policy(network));
+        found.extend(self.policy_diagnostic(network));
         found.extend(self.missing_funds(network));
         found
     }
 
     /// Why it is not active.
-    fn of_state(&self, past: Past, now: u64) -> Option<Diagnostic> {
+    fn state_diagnostic(&self, past: Past, now: u64) -> Option<Diagnostic> {
         let resume = format!("`workflow resume {}` resumes it", self.id);
         let (after, until) = self.window();
         Some(match (self.state(past, now), self.opening(now)) {
@@ -422,7 +437,7 @@ impl Found {
         })
     }
 
-    fn of_policy(&self, network: &Network) -> Option<Diagnostic> {
+    fn policy_diagnostic(&self, network: &Network) -> Option<Diagnostic> {
         let Some(policy) = &self.policy else {
             let unreadable = Code::Policy.error("its session's policy cannot be read");
             return self.session.is_some().then(|| unreadable.remedy(Join::Colon, "publish it again"));
@@ -445,7 +460,7 @@ impl Found {
 
     /// Reports that the payer cannot afford an operation.
     fn missing_funds(&self, network: &Network) -> Option<Diagnostic> {
-        let named = self.options().paymaster.filter(|_| self.paymaster.is_some());
+        let named = self.active_paymaster();
         if let Some((named, policy)) = named.as_ref().zip(self.policy.as_ref())
             && let Err(breach) = policy.check_paymaster(named.address)
         {

@@ -9,41 +9,43 @@ use ditto_chain::internal::call_at;
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
-use crate::chain::block::time_of;
+use crate::chain::block::timestamp;
 use crate::chain::logs;
 use crate::chain::network::Network;
+use crate::chain::read_error::ReadError;
 
 /// Blocks that are searched: 500 seconds on the fastest chains, several times as long as an operation is valid.
 const BLOCKS: u64 = 2_000;
 /// Maximum number of requests for the blocks.
 const MAX_REQUESTS: usize = 16;
 
-/// The time of a workflow's last event of this kind in the registry, in Unix seconds, if it is recent.
+/// The time of a workflow's last event of this kind in the registry, in Unix seconds. `None` if it is not
+/// recent, or cannot be read.
 pub async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option<u64> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let from = block.number.saturating_sub(BLOCKS).max(*first_block).min(block.number);
     let filter = json!({ "address": contracts.registry, "topics": [signature, B256::from(U256::from(id))] });
     let found = logs::cached(network, &filter, from..=block.number, MAX_REQUESTS).await.ok()?;
-    time_of_log(rpc, found.logs.last()?).await
+    time_of_log(rpc, found.logs.last()?).await.ok()
 }
 
-pub(super) async fn time_of_log(rpc: &Rpc, log: &Log) -> Option<u64> {
+pub(super) async fn time_of_log(rpc: &Rpc, log: &Log) -> Result<u64, ReadError> {
     match log.block_timestamp {
-        Some(time) if time != 0 => Some(time),
-        _ => time_of(rpc, log.block_number?).await,
+        Some(time) if time != 0 => Ok(time),
+        _ => timestamp(rpc, log.block_number.ok_or(ReadError::MissingLog)?).await,
     }
 }
 
-/// Whether old state shows that a workflow was cancelled before the recent blocks.
+/// Whether old state shows that a workflow was cancelled before the recent blocks. False if it cannot be read.
 pub(crate) async fn was_cancelled_earlier(network: &Network, id: WorkflowId) -> bool {
     let blocks = [network.block.number.saturating_sub(BLOCKS)];
     call_at(&network.rpc, network.contracts.registry, &isCancelledCall { id }, &blocks).await == Ok(vec![Some(true)])
 }
 
-/// The time of a block, in Unix seconds, if it is recent.
+/// The time of a block, in Unix seconds. `None` if it is not recent, or cannot be read.
 pub async fn block(network: &Network, number: u64) -> Option<u64> {
     if number.saturating_add(BLOCKS) < network.block.number {
         return None;
     }
-    time_of(&network.rpc, number).await
+    timestamp(&network.rpc, number).await.ok()
 }

@@ -9,6 +9,8 @@ use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
+use crate::chain::read_error::ReadError;
+
 alloy::sol!(RegistryScan, "../../abi/RegistryScan.json");
 
 /// Ids in one call for an account. They take about 11 million gas, and all of them would fit a creation's result (EIP-170).
@@ -67,19 +69,19 @@ pub(super) fn pages(ids: Range<WorkflowId>, size: u64) -> impl Iterator<Item = R
     ids.step_by(size as usize).map(move |first| first..first.saturating_add(size).min(end))
 }
 
-/// The account's ids among the first `count`, ascending. `None` if the endpoint does not run the scan.
+/// The account's ids among the first `count`, ascending.
 pub(super) async fn ids(
     rpc: &Rpc,
     registry: Address,
     block: B256,
     account: Address,
     count: u64,
-) -> Option<Vec<WorkflowId>> {
+) -> Result<Vec<WorkflowId>, ReadError> {
     if count > PAGE * MAX_PAGES {
-        return None;
+        return Err(ReadError::TooManyRequests);
     }
     let scan = Scan { rpc, registry, wanted: Wanted::Account(account) };
-    scan.search(1..count + 1, PAGE, block).await.ok()
+    Ok(scan.search(1..count + 1, PAGE, block).await?)
 }
 
 #[cfg(test)]

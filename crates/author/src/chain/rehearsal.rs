@@ -17,7 +17,7 @@ use crate::model::erc20::{balanceOfCall, decimalsCall, symbolCall};
 use crate::model::tokens::{LOGGED_ETHER, TRACED_ETHER, Unit, Units, decimal, is_ether, plain};
 use crate::model::units::digits;
 
-/// Maximum number of tokens that are inspected, and of characters of a token's symbol.
+/// Maximum number of tokens that are inspected.
 const TOKENS: usize = 24;
 /// `Transfer(address,address,uint256)`, which endpoints also use for transfers of ether.
 pub(crate) const TRANSFER: B256 = b256!("ddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef");
@@ -68,7 +68,7 @@ pub struct Change {
     pub change: I256,
 }
 
-/// The units of those contracts that have decimals.
+/// The units of those contracts whose decimals can be read. Amounts of the others are shown without a unit.
 pub(crate) async fn units(rpc: &Rpc, block: B256, tokens: &[Address]) -> BTreeMap<Address, Unit> {
     let unit = |token: Address| async move {
         let decimals = decimalsCall {};
@@ -156,7 +156,8 @@ pub(crate) async fn simulate(
 /// When the endpoint does not respond.
 pub(crate) async fn changes(
     rpc: &Rpc,
-    (block, seconds): (B256, u64),
+    block: B256,
+    seconds: u64,
     account: Address,
     calls: &[SentCall],
     logs: &[Log],

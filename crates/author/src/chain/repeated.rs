@@ -5,6 +5,7 @@
 //! so none is missed in between.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::rpc::types::Log;
@@ -63,11 +64,11 @@ pub(crate) async fn earlier_deposit(
 ) -> anyhow::Result<Option<B256>> {
     let search = async {
         let window = window(network).await?;
-        let mut deposits = events(network, json!([Deposited::SIGNATURE_HASH, account.into_word()]), window).await?;
+        let mut deposits = events(network, json!([Deposited::SIGNATURE_HASH, account.into_word()]), &window).await?;
         if !deposits.is_empty() {
             // An account that pays from its balance deposits in every operation.
             let operations: BTreeSet<_> =
-                operations(network, account, window).await?.iter().map(|log| log.transaction_hash).collect();
+                operations(network, account, &window).await?.iter().map(|log| log.transaction_hash).collect();
             deposits.retain(|log| !operations.contains(&log.transaction_hash));
         }
         find(network, &deposits, |transaction| transaction.value == intent.value && transaction.input == intent.data)
@@ -83,7 +84,8 @@ pub(crate) async fn earlier_operation(
     call_data: &Bytes,
 ) -> anyhow::Result<Option<B256>> {
     let search = async {
-        let mut found = operations(network, account, window(network).await?).await?;
+        let window = window(network).await?;
+        let mut found = operations(network, account, &window).await?;
         let is_owners = |nonce: U256| lane_of(network.contracts.validator_module, nonce >> 64).is_none();
         found.retain(|log| {
             UserOperationEvent::decode_log(&log.inner).is_ok_and(|event| event.success && is_owners(event.nonce))
@@ -98,30 +100,33 @@ pub(crate) async fn earlier_operation(
 }
 
 /// The blocks to search, up to the current head, which may be newer than the command's block.
-async fn window(network: &Network) -> anyhow::Result<(u64, u64)> {
+async fn window(network: &Network) -> anyhow::Result<RangeInclusive<u64>> {
     let head = nodes::block(&network.rpc, At::Latest).await?;
     let last = head.number.max(network.block.number);
     let since = head.timestamp.saturating_sub(WINDOW_SECONDS);
     let first = block_at(&network.rpc, head.number, since).await?.map_or(0, |last| last + 1);
+    // Only a test that shows pruning stops the payment.
     ensure!(
         omits_logs(&network.rpc, first, last).await != Ok(true),
         "the endpoint has pruned the logs of the last hours"
     );
-    Ok((first, last))
+    Ok(first..=last)
 }
 
-async fn operations(network: &Network, account: Address, window: (u64, u64)) -> anyhow::Result<Vec<Log>> {
+async fn operations(network: &Network, account: Address, window: &RangeInclusive<u64>) -> anyhow::Result<Vec<Log>> {
     events(network, json!([UserOperationEvent::SIGNATURE_HASH, null, account.into_word()]), window).await
 }
 
-async fn events(network: &Network, topics: Value, window: (u64, u64)) -> anyhow::Result<Vec<Log>> {
+async fn events(network: &Network, topics: Value, window: &RangeInclusive<u64>) -> anyhow::Result<Vec<Log>> {
+    let first = *window.start();
+    let last = *window.end();
     let filter = json!({ "address": network.contracts.entry_point, "topics": topics });
-    let mut found = logs(&network.rpc, &filter, window, 1).await?;
+    let mut found = logs(&network.rpc, &filter, (first, last), 1).await?;
     // The first page shows whether the search can finish.
-    if found.from > window.0 && (found.from - window.0) / page_blocks(&network.rpc) < MAX_REQUESTS as u64 {
-        found = logs(&network.rpc, &filter, window, MAX_REQUESTS).await?;
+    if found.from > first && (found.from - first) / page_blocks(&network.rpc) < MAX_REQUESTS as u64 {
+        found = logs(&network.rpc, &filter, (first, last), MAX_REQUESTS).await?;
     }
-    ensure!(found.from <= window.0, "the endpoint returns logs only back to block {}", found.from);
+    ensure!(found.from <= first, "the endpoint returns logs only back to block {}", found.from);
     Ok(found.logs)
 }
 

@@ -3,7 +3,7 @@
 use alloy::primitives::Address;
 use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{isInitializedCall, predecessorCall};
-use ditto_evaluator::internal::{Unknown, predecessors};
+use ditto_evaluator::internal::predecessors;
 
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
@@ -19,7 +19,7 @@ pub(crate) enum Residence {
 }
 
 impl Residence {
-    pub(crate) async fn of(network: &Network, account: Address) -> Result<Self, RpcError> {
+    pub(crate) async fn read(network: &Network, account: Address) -> Result<Self, RpcError> {
         let rpc = &network.rpc;
         let block = network.block.hash;
         let module = network.contracts.validator_module;
@@ -47,11 +47,11 @@ impl Residence {
 }
 
 /// The network's module, followed by those of the networks that it succeeds.
-pub(crate) async fn modules(network: &Network) -> Result<Vec<Address>, Unknown> {
+pub(crate) async fn modules(network: &Network) -> Result<Vec<Address>, RpcError> {
     let Network { rpc, contracts, block, .. } = network;
-    let of = |module| async move { optional(rpc.call(module, &predecessorCall {}, block.hash).await).or(Err(Unknown)) };
+    let predecessor = |module| async move { optional(rpc.call(module, &predecessorCall {}, block.hash).await) };
     let mut modules =
-        cache::once(network, Key::Modules, Box::pin(predecessors(contracts.validator_module, of))).await?;
+        cache::once(network, Key::Modules, Box::pin(predecessors(contracts.validator_module, predecessor))).await?;
     modules.insert(0, contracts.validator_module);
     Ok(modules)
 }

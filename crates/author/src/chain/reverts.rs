@@ -9,9 +9,9 @@ use crate::model::units::{counted, date};
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Reverts {
-    /// Those of this version since the last success.
+    /// The reverts of this version since the last success.
     pub(crate) in_a_row: usize,
-    /// Those since midnight (UTC), among the operations whose results were read.
+    /// The reverts since midnight (UTC), among the operations whose results were read.
     pub(crate) today: usize,
     /// The end of the pause after the last one, in Unix seconds. It may have passed.
     pub pause_end: Option<u64>,

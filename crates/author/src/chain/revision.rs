@@ -43,7 +43,7 @@ pub(crate) fn call(to: Address, call: &impl SolCall) -> Call {
 }
 
 /// A session's revision; `None` if the module is from an earlier release.
-pub(crate) async fn of(network: &Network, account: Address, key: Address) -> Result<Option<U256>, RpcError> {
+pub(crate) async fn read(network: &Network, account: Address, key: Address) -> Result<Option<U256>, RpcError> {
     let request = revisionOfCall { account, sessionKey: key };
     optional(network.rpc.call(network.contracts.validator_module, &request, network.block.hash).await)
 }
@@ -51,7 +51,7 @@ pub(crate) async fn of(network: &Network, account: Address, key: Address) -> Res
 /// The first calls of a batch that changes a session or its workflows.
 pub(crate) async fn guard(network: &Network, account: Address, key: Address) -> Result<Vec<Call>, RpcError> {
     let module = network.contracts.validator_module;
-    if let Some(revision) = of(network, account, key).await? {
+    if let Some(revision) = read(network, account, key).await? {
         return Ok(vec![call(module, &advanceRevisionCall { sessionKey: key, revision })]);
     }
     let session = call(module, &sessionOfCall { account, sessionKey: key });
@@ -92,7 +92,9 @@ pub(crate) async fn raised(
             let word: B256 = serde_json::from_str(answer?.get())
                 .map_err(|error| RpcError::shape(network.rpc.chain(), error.to_string()))?;
             let [sequence, ..] = U256::from_be_bytes(word.0).into_limbs();
-            raised.extend((sequence != 0).then_some((*key, sequence)));
+            if sequence != 0 {
+                raised.insert(*key, sequence);
+            }
         }
     }
     Ok(raised)
@@ -103,15 +105,27 @@ pub(crate) fn supersede(network: &Network, key: Address) -> Call {
     call(network.contracts.entry_point, &incrementNonceCall { key: lane(key) })
 }
 
-/// The calls that pause a session until `not_before`, or end it at `not_after`. Zero keeps a time.
+/// A limit on a session's validity, in Unix seconds.
+#[derive(Clone, Copy)]
+pub(crate) enum Restriction {
+    PauseUntil(u64),
+    EndAt(u64),
+}
+
+/// The calls that pause or end a session.
 pub(crate) async fn restrict(
     network: &Network,
-    (account, session): (Address, &Session),
-    (not_before, not_after): (u64, u64),
+    account: Address,
+    session: &Session,
+    restriction: Restriction,
 ) -> Result<Vec<Call>, RpcError> {
     let key = session.sessionKey;
-    let [before, after] = [not_before, not_after].map(U48::from);
-    if of(network, account, key).await?.is_some() {
+    // Zero keeps a time.
+    let (before, after) = match restriction {
+        Restriction::PauseUntil(time) => (U48::from(time), U48::ZERO),
+        Restriction::EndAt(time) => (U48::ZERO, U48::from(time)),
+    };
+    if read(network, account, key).await?.is_some() {
         let restrict = restrictSessionCall { sessionKey: key, notBefore: before, notAfter: after };
         return Ok(vec![call(network.contracts.validator_module, &restrict)]);
     }
@@ -127,12 +141,13 @@ pub(crate) async fn restrict(
 /// The calls that let a paused session begin earlier.
 pub(crate) async fn start_at(
     network: &Network,
-    (account, session): (Address, &Session),
+    account: Address,
+    session: &Session,
     time: u64,
 ) -> Result<Vec<Call>, RpcError> {
     let key = session.sessionKey;
     let time = U48::from(time);
-    let Some(revision) = of(network, account, key).await? else {
+    let Some(revision) = read(network, account, key).await? else {
         return replace(network, account, Session { validAfter: time, ..session.clone() }).await;
     };
     Ok(vec![call(
@@ -141,7 +156,8 @@ pub(crate) async fn start_at(
     )])
 }
 
-/// An earlier module changes a session only as a whole, and refuses one that begins after its end.
+/// The calls that replace a session. An earlier module changes one only as a whole, and refuses one that begins
+/// after its end.
 async fn replace(network: &Network, account: Address, mut session: Session) -> Result<Vec<Call>, RpcError> {
     if !session.validUntil.is_zero() {
         session.validAfter = session.validAfter.min(session.validUntil);

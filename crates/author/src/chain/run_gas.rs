@@ -41,13 +41,13 @@ pub(crate) struct Parts {
 }
 
 impl Parts {
-    fn of(built: &Built, measured_items: u64, first_gas: u64, block: &Block) -> Self {
+    fn new(built: &Built, measured_items: u64, first_gas: u64, block: &Block) -> Self {
         Self {
             items: built.trailer.part.as_ref().map_or(0, |part| part.open_before()).max(measured_items),
             measured_items,
             first_gas,
             item_gas: lone_gas(built).saturating_sub(first_gas) / measured_items.saturating_sub(1).max(1),
-            overhead: block.rules.terms.pre_verification_gas + built.certificate.surcharge(1) + cost::AROUND,
+            overhead: block.rules.terms.pre_verification_gas + built.certificate.surcharge(1) + cost::OVERHEAD_GAS,
         }
     }
 
@@ -60,21 +60,21 @@ impl Parts {
 }
 
 impl RunGas {
-    /// For an operation with this many separable items or events, which are assumed to be alike.
-    pub(crate) fn of(built: &Built, items: usize, block: &Block) -> Self {
+    /// Estimates it for an operation with this many separable items or events, which are assumed to be alike.
+    pub(crate) fn estimate(built: &Built, items: usize, block: &Block) -> Self {
         let operation = &built.task.op;
         let usual_validation = cost::operation(block, 0, &[], None).verification_gas;
-        let of_items = operation.call_gas
+        let items_gas = operation.call_gas
             + NetworkConfig::calldata_gas(&operation.call_data)
             + operation.verification_gas.saturating_sub(usual_validation);
-        let of_other_items = of_items - of_items / items.max(1) as u64;
-        let prefunded = cost::prefunded_gas(built).saturating_sub(of_other_items);
+        let other_items_gas = items_gas - items_gas / items.max(1) as u64;
+        let prefunded = cost::prefunded_gas(built).saturating_sub(other_items_gas);
         let mut transaction = measured_limit(built, block).min(lone_gas(built));
         let mut parts = None;
         if block.rules.edition.rules().parts_within_fee_cap && items > 1 {
-            let first_gas = with_one_item(built, of_other_items, block);
+            let first_gas = with_one_item(built, other_items_gas, block);
             transaction = transaction.min(first_gas);
-            parts = Some(Parts::of(built, items as u64, first_gas, block));
+            parts = Some(Parts::new(built, items as u64, first_gas, block));
         }
         let sent =
             built.calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
@@ -88,8 +88,11 @@ impl RunGas {
     }
 
     /// Adds the whole run's cost at the block's fee.
-    pub(crate) fn costing(self, run_wei: U256, built: &Built, block: &Block) -> Self {
-        Self { charged: run_wei.checked_div(cost::fee_of(built, block)).unwrap_or_default().saturating_to(), ..self }
+    pub(crate) fn with_cost(self, run_wei: U256, built: &Built, block: &Block) -> Self {
+        Self {
+            charged: run_wei.checked_div(cost::effective_fee(built, block)).unwrap_or_default().saturating_to(),
+            ..self
+        }
     }
 }
 
@@ -98,17 +101,17 @@ fn measured_limit(built: &Built, block: &Block) -> u64 {
     let operation = &built.task.op;
     let certificate = Chain::for_terms(block.rules.chain, block.rules.edition).certificate_gas;
     // The certificate and the reserve each include a new storage slot.
-    let around = certificate + RESERVE_GAS + block.rules.storage.validation_gas(0, false);
-    let sum = around + built.gas_used + NetworkConfig::calldata_gas(&operation.call_data) + operation.call_gas;
+    let overhead = certificate + RESERVE_GAS + block.rules.storage.validation_gas(0, false);
+    let sum = overhead + built.gas_used + NetworkConfig::calldata_gas(&operation.call_data) + operation.call_gas;
     sum + sum / 15
 }
 
 /// The gas by which operators decide whether a part of one item fits the cap on fees.
-fn with_one_item(built: &Built, of_other_items: u64, block: &Block) -> u64 {
+fn with_one_item(built: &Built, other_items_gas: u64, block: &Block) -> u64 {
     let whole = lone_gas(built);
     let data = NetworkConfig::calldata_gas(&built.task.op.call_data);
-    let average = whole.saturating_sub(of_other_items + of_other_items / 15 + data);
-    let fitting = FeeCap::DEFAULT.most_gas(cost::fee_of(built, block).saturating_to());
+    let average = whole.saturating_sub(other_items_gas + other_items_gas / 15 + data);
+    let fitting = FeeCap::DEFAULT.most_gas(cost::effective_fee(built, block).saturating_to());
     // The evaluator would have built a smaller part, so not even the first item fits now.
     if whole > fitting { average.max(fitting + 1) } else { average }
 }

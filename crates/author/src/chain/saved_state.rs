@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 
 use crate::model::manifest::{Manifest, ManifestError};
 
-/// For runs without a network. Their call to it is removed.
+/// A placeholder for runs without a network. Their call to it is removed from the outcome.
 const NO_STORE: Store = Store { registry: Address::ZERO, session_key: Address::ZERO };
 
 /// The state around a run, as the stored JSON text; `None` if there is none.
@@ -24,8 +24,8 @@ pub struct StateChange {
 }
 
 impl StateChange {
-    /// Finds the change in a run's outcome.
-    pub(crate) fn of(manifest: &Manifest, before: &Bytes, outcome: &mut Outcome) -> Self {
+    /// Finds the change in a run's outcome. Without a network, it also removes the call that saves the state.
+    pub(crate) fn extract(manifest: &Manifest, before: &Bytes, outcome: &mut Outcome) -> Self {
         let mut after = text(before);
         let mut only_saves = false;
         if let Outcome::Calls(calls) = outcome
@@ -76,7 +76,7 @@ pub(crate) async fn initial(
     Ok(flag.map(parse).transpose()?.or(manifest.state.then_some(saved)))
 }
 
-/// A run's additions. With `given`, it does not read its state from the chain.
+/// The state's entry in a sandbox job's additions. With `given`, the run does not read its state from the chain.
 pub(crate) fn additions(manifest: &Manifest, given: Option<Bytes>) -> Map<String, Value> {
     let (store, given) = match manifest.store() {
         Some(store) => (store, given),

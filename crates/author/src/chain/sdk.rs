@@ -4,10 +4,11 @@ use ditto_protocol::network::Edition;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Edition as Sdk;
 use ditto_sandbox_api::limits::Limits;
-pub(crate) use ditto_workflow::slot::sdk as of;
+pub(crate) use ditto_workflow::slot::sdk as for_edition;
 
 use crate::chain::network::Network;
 use crate::chain::publication_time;
+use crate::chain::read_error::ReadError;
 use crate::model::project::EDITION;
 use crate::system::{PROGRAM, compile_module_of};
 
@@ -21,13 +22,13 @@ const MEMBERS: [(&str, Sdk); 6] = [
     (".getGasPrice", Sdk::Two),
 ];
 
-/// The SDK of a published workflow; `None` if the endpoint does not show when it was published.
-pub(crate) async fn of_workflow(network: &Network, id: WorkflowId) -> Option<Sdk> {
+/// The SDK of a published workflow. Fails if the endpoint does not show when it was published.
+pub(crate) async fn for_workflow(network: &Network, id: WorkflowId) -> Result<Sdk, ReadError> {
     let rules = network.block.rules;
-    if of(rules.edition_at(0)) == of(rules.edition) {
-        return Some(of(rules.edition));
+    if for_edition(rules.edition_at(0)) == for_edition(rules.edition) {
+        return Ok(for_edition(rules.edition));
     }
-    Some(of(rules.edition_at(publication_time::exact(network, id).await?)))
+    Ok(for_edition(rules.edition_at(publication_time::exact(network, id).await?)))
 }
 
 /// Names something that the code appears to use, and that only a later SDK has.
@@ -45,11 +46,10 @@ pub(crate) fn missing(code: &str, sdk: Sdk) -> Option<String> {
 /// Warns about code that needs a later SDK than the one it runs with, on a network in this edition.
 pub(crate) fn warning(code: &str, sdk: Sdk, edition: Edition) -> Option<String> {
     let missing = missing(code, sdk)?;
-    let remedy = match sdk == of(edition) {
-        true => {
-            "the network does not follow that edition yet. Do without it, or publish after the network has switched"
-        }
-        false => &format!("the workflow keeps the SDK of its publication. `{PROGRAM} publish` renews it"),
+    let remedy = if sdk == for_edition(edition) {
+        "the network does not follow that edition yet. Do without it, or publish after the network has switched"
+    } else {
+        &format!("the workflow keeps the SDK of its publication. `{PROGRAM} publish` renews it")
     };
     Some(format!("the code uses {missing} of a later edition's SDK, and {remedy}"))
 }

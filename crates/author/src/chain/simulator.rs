@@ -22,6 +22,7 @@ use serde_json::{Map, Value, json};
 
 use crate::chain::block::Block;
 use crate::chain::owners::optional;
+use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{self, Maker, Wallet};
 
 /// The storage slots of the frozen module's mappings `_grants`, `_limits` and `_spendings`.
@@ -54,15 +55,16 @@ pub(crate) async fn open_session(
     rpc: &Rpc,
     block: B256,
     module: Address,
-    (account, key): (Address, Address),
+    session: SessionId,
     limits: &Limits,
 ) -> anyhow::Result<Option<Value>> {
+    let SessionId { account, session_key: key } = session;
     let installed = isInitializedCall { account };
     let revision = revisionOfCall { account, sessionKey: key };
     let (is_installed, revision, wallet, is_detached) = futures::join!(
         rpc.call(module, &installed, block),
         rpc.call(module, &revision, block),
-        Wallet::of(rpc, account, block),
+        Wallet::read(rpc, account, block),
         wallet::is_detached(rpc, module, account, block),
     );
     if !is_installed? || optional(revision)?.is_none() || is_detached? {
@@ -98,7 +100,8 @@ impl Assumed<'_> {
     /// Makes a call with other code at its target, and with further overrides.
     async fn call<C: SolCall>(
         &self,
-        (to, code): (Address, &Bytes),
+        to: Address,
+        code: &Bytes,
         call: &C,
         mut overrides: Value,
     ) -> Result<C::Return, RpcError> {
@@ -110,6 +113,7 @@ impl Assumed<'_> {
         C::abi_decode_returns(&answer).map_err(|error| RpcError::shape(self.rpc.chain(), error.to_string()))
     }
 
+    /// The answer to a call with one question. The contracts return fewer answers when their gas runs low.
     fn only<T>(&self, mut answers: Vec<T>) -> Result<T, RpcError> {
         answers.pop().ok_or_else(|| RpcError::shape(self.rpc.chain(), "it gives a call too little gas for a dry run"))
     }
@@ -120,7 +124,7 @@ impl Simulator for Assumed<'_> {
         let ContractsConfig { entry_point, validator_module: module, hook, .. } = self.contracts;
         let question = DryRun::Question { account, sessionKey: key, nonceKey: lane_key(module, lane).to() };
         let call = DryRun::standingCall { entryPoint: entry_point, module, questions: vec![question] };
-        let mut standing = self.only(self.call((hook, &DryRun::DEPLOYED_BYTECODE), &call, json!({})).await?)?;
+        let mut standing = self.only(self.call(hook, &DryRun::DEPLOYED_BYTECODE, &call, json!({})).await?)?;
         standing.known = true;
         standing.session.sessionKey = key;
         standing.session.validAfter = Default::default();
@@ -147,8 +151,8 @@ impl Simulator for Assumed<'_> {
     async fn meter(&self, account: Address, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError> {
         let execution = CallMeter::Execution { account, callData: call_data.clone(), gasCap: U256::from(gas) };
         let call = CallMeter::meterCall { executions: vec![execution] };
-        let meter = (self.contracts.entry_point, &CallMeter::DEPLOYED_BYTECODE);
-        let tried = self.only(self.call(meter, &call, json!({})).await?)?;
+        let entry_point = self.contracts.entry_point;
+        let tried = self.only(self.call(entry_point, &CallMeter::DEPLOYED_BYTECODE, &call, json!({})).await?)?;
         let trial =
             if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) };
         Ok(Metered { trial, enough_gas: None })
@@ -159,11 +163,11 @@ impl Simulator for Assumed<'_> {
         account: Address,
         call: &ItemMeter::tryItemsCall,
     ) -> Result<Vec<ItemMeter::Outcome>, RpcError> {
-        self.call((account, &ItemMeter::DEPLOYED_BYTECODE), call, json!({})).await
+        self.call(account, &ItemMeter::DEPLOYED_BYTECODE, call, json!({})).await
     }
 
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {
-        // The caller says that validation was not tried.
+        // Without overrides, validation cannot be tried. The caller reports that.
         let Some(session) = self.session.clone() else { return Ok(Trial::Works { gas: 0 }) };
         let ContractsConfig { entry_point, validator_module: module, hook, attestation_center, .. } = self.contracts;
         let domain = SigningDomain { chain_id: self.rpc.chain(), attestation_center, entry_point };
@@ -175,7 +179,7 @@ impl Simulator for Assumed<'_> {
             operations: vec![certified],
             beneficiary: BENEFICIARY,
         };
-        let tried = self.only(self.call((hook, &DryRun::DEPLOYED_BYTECODE), &call, session).await?)?;
+        let tried = self.only(self.call(hook, &DryRun::DEPLOYED_BYTECODE, &call, session).await?)?;
         Ok(if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) })
     }
 }

@@ -44,16 +44,16 @@ pub(crate) async fn refusal(
     block: B256,
     operation: &UserOperation,
     known: &Decoder,
-) -> Option<String> {
-    let paymaster = operation.paymaster.as_ref()?;
+) -> Result<Option<String>, RpcError> {
+    let Some(paymaster) = &operation.paymaster else { return Ok(None) };
     let cost = U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee));
-    let sponsor = Sponsor::read(rpc, entry_point, block, paymaster.address).await.ok()?;
+    let sponsor = Sponsor::read(rpc, entry_point, block, paymaster.address).await?;
     if sponsor.deposit_wei < cost {
-        return Some(format!(
+        return Ok(Some(format!(
             "it has a deposit of {} at the EntryPoint, and an operation needs {}",
             Amount(sponsor.deposit_wei).rounded(),
             Amount(cost).rounded()
-        ));
+        )));
     }
     let packed = operation.signed(vec![0; 64].into());
     let request = validatePaymasterUserOpCall {
@@ -78,22 +78,23 @@ pub(crate) async fn refusal(
     };
     let answer = match validate(AMPLE_GAS).await {
         Ok(answer) => answer,
-        Err(RpcError::Reverted(data)) => return Some(known.revert(&data)),
-        // The failure is not the paymaster's.
-        Err(_) => return None,
+        Err(RpcError::Reverted(data)) => return Ok(Some(known.revert(&data))),
+        Err(error) => return Err(error),
     };
     let Ok(answer) = validatePaymasterUserOpCall::abi_decode_returns(&answer) else {
-        return Some("it does not answer like a paymaster of EntryPoint v0.7".into());
+        return Ok(Some("it does not answer like a paymaster of EntryPoint v0.7".into()));
     };
-    let header: Block = rpc.ask_for(Request::new("eth_getBlockByHash", &json!([block, false]))).await.ok()?;
+    let header: Block = rpc.ask_for(Request::new("eth_getBlockByHash", &json!([block, false]))).await?;
     if let Some(reason) = invalidity(answer.validationData, header.timestamp) {
-        return Some(reason);
+        return Ok(Some(reason));
     }
     // The same call has just worked, so a failed execution now means that it ran out of gas.
     let limited = validate(transaction_gas(&data, paymaster.verification_gas)).await;
-    matches!(optional(limited), Ok(None)).then(|| {
-        format!("its validation needs more than the {} gas of `paymaster.verification_gas`", paymaster.verification_gas)
-    })
+    if optional(limited)?.is_some() {
+        return Ok(None);
+    }
+    let gas = paymaster.verification_gas;
+    Ok(Some(format!("its validation needs more than the {gas} gas of `paymaster.verification_gas`")))
 }
 
 /// More than any paymaster's validation may use in an operation.

@@ -54,14 +54,15 @@ pub(crate) struct Wallet {
     pub is_modular: bool,
     pub address: Address,
     pub entry_point: Option<Address>,
+    /// Whether the command's key is known to sign its operations. The caller sets it.
     pub accepts_key: bool,
 }
 
 impl Wallet {
     /// Queries the account.
-    pub(crate) async fn of(rpc: &Rpc, account: Address, block: B256) -> Result<Self, RpcError> {
+    pub(crate) async fn read(rpc: &Rpc, account: Address, block: B256) -> Result<Self, RpcError> {
         let validators = supportsModuleCall { moduleTypeId: U256::ONE };
-        let (code, id, modular, entry_point, of_kernel, threshold) = futures::join!(
+        let (code, id, modular, entry_point, kernel_entry_point, threshold) = futures::join!(
             code(rpc, account, block),
             rpc.call(account, &accountIdCall {}, block),
             rpc.call(account, &validators, block),
@@ -79,20 +80,23 @@ impl Wallet {
             delegate: code.strip_prefix(&DELEGATION).and_then(|rest| Address::try_from(rest).ok()),
             is_modular: optional(modular)?.unwrap_or(false),
             address: account,
-            entry_point: optional(entry_point)?.or(optional(of_kernel)?).filter(|address| !address.is_zero()),
+            entry_point: optional(entry_point)?.or(optional(kernel_entry_point)?).filter(|address| !address.is_zero()),
             accepts_key: false,
         })
     }
 
     /// Refuses accounts for which operators cannot act, even with the module installed.
     pub(crate) fn check(&self, entry_point: Address, edition: Edition) -> anyhow::Result<()> {
-        self.refusal(entry_point, edition).map_or(Ok(()), |problem| Err(KeyError { key: "account", problem }.into()))
+        match self.refusal(entry_point, edition) {
+            Some(problem) => Err(KeyError { key: "account", problem }.into()),
+            None => Ok(()),
+        }
     }
 
     fn refusal(&self, entry_point: Address, edition: Edition) -> Option<Diagnostic> {
         let Self { address, id, .. } = self;
         if let Some(other) = self.entry_point.filter(|other| *other != entry_point) {
-            let version = ENTRY_POINTS.iter().find(|(known, _)| *known == other).map_or("", |(_, version)| version);
+            let version = ENTRY_POINTS.iter().find(|(address, _)| *address == other).map_or("", |(_, version)| version);
             let reason = match version {
                 "v0.9" => "v0.9 accepts no operations from contracts, and Ditto's hook is one",
                 _ => "an account accepts operations only from its own EntryPoint",
@@ -128,8 +132,11 @@ impl Wallet {
 
     /// What the owner of an unsupported account can do.
     pub(crate) fn alternative(&self) -> String {
-        let replace =
-            self.delegate.map_or("", |_| ". Or `workflow account prepare --replace` changes the wallet's delegate");
+        let replace = if self.delegate.is_some() {
+            ". Or `workflow account prepare --replace` changes the wallet's delegate"
+        } else {
+            ""
+        };
         format!(
             "`{PROGRAM} account new --owner {}` creates an account that it controls: send that one funds, or \
              give it an allowance{replace}",
@@ -146,11 +153,11 @@ impl Wallet {
     #[must_use]
     pub(crate) fn in_words(&self) -> String {
         let Self { maker, id, .. } = self;
-        match (maker, id.is_empty()) {
-            (Maker::Other, true) => "an ERC-7579 account".to_owned(),
-            (Maker::Other, false) if self.delegate.is_some() => format!("a wallet that delegates to {id} (EIP-7702)"),
-            (Maker::Other, false) => id.clone(),
-            (_, true) => format!("a {maker:?}"),
+        match maker {
+            Maker::Other if id.is_empty() => "an ERC-7579 account".to_owned(),
+            Maker::Other if self.delegate.is_some() => format!("a wallet that delegates to {id} (EIP-7702)"),
+            Maker::Other => id.clone(),
+            _ if id.is_empty() => format!("a {maker:?}"),
             _ if self.signs_here() => format!("a {maker:?} ({id})"),
             _ => format!("a {maker:?} ({id}): its own wallet has to send its calls"),
         }
@@ -164,8 +171,9 @@ impl Wallet {
 }
 
 fn maker(id: &str) -> Maker {
-    let known = [("biconomy.nexus.", Maker::Nexus), ("rhinestone.safe7579.", Maker::Safe), ("kernel.", Maker::Kernel)];
-    known.into_iter().find(|(prefix, _)| id.starts_with(prefix)).map_or(Maker::Other, |(_, maker)| maker)
+    let prefixes =
+        [("biconomy.nexus.", Maker::Nexus), ("rhinestone.safe7579.", Maker::Safe), ("kernel.", Maker::Kernel)];
+    prefixes.into_iter().find(|(prefix, _)| id.starts_with(prefix)).map_or(Maker::Other, |(_, maker)| maker)
 }
 
 /// Whether an account is a plain wallet whose present code, if it has any, does not use this validator. A wallet's app

@@ -44,7 +44,8 @@ impl Webhook {
 
     async fn post(&self, text: &str, mut fields: Value) -> Result<(), Undelivered> {
         let text = json!(shortened(text));
-        (fields["text"], fields["content"]) = (text.clone(), text);
+        fields["text"] = text.clone();
+        fields["content"] = text;
         // Most services have a password in the path.
         let shown = self.0.origin();
         let answer = self.0.send(Some(fields.to_string())).await;
@@ -58,7 +59,7 @@ impl Webhook {
     }
 }
 
-/// Counts UTF-16 units, as the strictest services do.
+/// Cuts a text to [`MAX_CHARS`]. It counts UTF-16 units, as the strictest services do.
 fn shortened(text: &str) -> String {
     if text.encode_utf16().count() <= MAX_CHARS {
         return text.to_owned();

@@ -1,5 +1,5 @@
-//! The clock, files, programs, the terminal, the compiler of scripts and the EVM. WebAssembly has none of its own, and asks
-//! its host or goes without.
+//! Platform services: the clock, files, subprocesses, the terminal, the script compiler and the EVM. In WebAssembly the
+//! JavaScript host provides them, except for the EVM.
 
 #[cfg(not(target_family = "wasm"))]
 mod native;
@@ -8,11 +8,12 @@ mod wasm;
 
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_core::config::{ConfigError, Layers};
+// This module is the crate's facade for `ditto_system`, whose items differ between the targets.
 pub(crate) use ditto_system::internal::*;
 #[cfg(not(target_family = "wasm"))]
-pub(crate) use native::*;
+pub(crate) use native::{PROGRAM, compile_module_of, program_dirs, replace, run, trace};
 #[cfg(target_family = "wasm")]
-pub use wasm::*;
+pub(crate) use wasm::{PROGRAM, compile_module_of, program_dirs, replace, run, trace};
 
 /// Whether this program has sockets, the operators' compiler and an EVM.
 pub(crate) const IS_NATIVE: bool = cfg!(not(target_family = "wasm"));
@@ -22,7 +23,7 @@ pub(crate) struct TracedCall {
     /// 0 for the traced call, 1 for the calls that it makes, and so on.
     pub depth: usize,
     pub to: Address,
-    /// Where the code is that runs: elsewhere when a contract delegates, `None` for a new contract.
+    /// The address of the running code. It differs from `to` in a delegate call, and is `None` for a creation.
     pub code: Option<Address>,
     pub value: U256,
     pub data: Bytes,
@@ -37,7 +38,7 @@ pub(crate) enum End {
     Halted(&'static str),
 }
 
-/// What a program has written.
+/// A subprocess's result.
 #[derive(serde::Deserialize)]
 pub(crate) struct Output {
     pub success: bool,
@@ -53,7 +54,7 @@ pub(crate) fn read_text(path: &std::path::Path) -> std::io::Result<String> {
     ditto_core::text::of(&read(path)?)
 }
 
-/// A configuration that begins with a file.
+/// Configuration layers with this file as the first one.
 pub(crate) fn layers(path: &std::path::Path) -> Result<Layers, ConfigError> {
     let text = read_text(path).map_err(|cause| ConfigError::Unreadable { path: path.to_owned(), cause })?;
     let mut layers = Layers::new();

@@ -1,4 +1,4 @@
-//! The operating system.
+//! The platform services of a native build.
 
 use std::io::{Error, Result, Seek, Write};
 use std::path::Path;

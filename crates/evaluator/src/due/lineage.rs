@@ -2,8 +2,6 @@
 
 use alloy::primitives::Address;
 
-use super::history::Unknown;
-
 /// Each of them adds a call to every `isSpent`, so a network cannot have many.
 const MAX_PREDECESSORS: usize = 8;
 
@@ -11,12 +9,12 @@ const MAX_PREDECESSORS: usize = 8;
 ///
 /// # Errors
 /// When an endpoint does not answer.
-pub async fn predecessors<F>(
+pub async fn predecessors<E, F>(
     mut module: Address,
     read_predecessor: impl Fn(Address) -> F,
-) -> Result<Vec<Address>, Unknown>
+) -> Result<Vec<Address>, E>
 where
-    F: Future<Output = Result<Option<Address>, Unknown>>,
+    F: Future<Output = Result<Option<Address>, E>>,
 {
     let mut modules = Vec::new();
     while modules.len() < MAX_PREDECESSORS

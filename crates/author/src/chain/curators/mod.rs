@@ -1,5 +1,5 @@
 //! Workflows that a curator maintains: `workflow curate` announces versions, `workflow curated` shows them, [`signing`]
-//! builds the terms that an owner signs to follow them, and [`following`] reports the current and upcoming versions to
+//! builds the terms that an owner signs to follow them, and `following` reports the current and upcoming versions to
 //! owners.
 
 pub(crate) mod scan;
@@ -16,10 +16,11 @@ use crate::chain::block::Block;
 pub(crate) async fn versions(
     rpc: &Rpc,
     registry: Address,
-    publication: (Address, B256),
+    curator: Address,
+    name: B256,
     block: &Block,
 ) -> Result<Vec<Version>, RpcError> {
-    let answer: Bytes = rpc.ask_for(curated::request(registry, publication, block.hash)).await?;
+    let answer: Bytes = rpc.ask_for(curated::request(registry, (curator, name), block.hash)).await?;
     Ok(curated::versions(&answer))
 }
 

@@ -63,7 +63,7 @@ async fn search_round(scan: &Scan<'_>, ids: Range<WorkflowId>) -> anyhow::Result
     }
 }
 
-/// The hash of what the terms of all followers of a name begin with.
+/// The hash of the prefix that the terms of all followers of a name share.
 fn prefix(curator: Address, name: B256) -> B256 {
     let within = Policy { rules: Vec::new(), maxValuePerOp: U256::ZERO, maxCallGas: 0, maxFeePerGas: 0 };
     keccak256(&Follow { curator, name, notice: 0, version: 0, since: 0, within }.encode()[..PREFIX])

@@ -39,7 +39,7 @@ pub fn begin(
     versions: &[Version],
     now: u64,
 ) -> anyhow::Result<Follow> {
-    let before = before.filter(|before| (before.curator, before.name) == (terms.curator, terms.name));
+    let before = before.filter(|before| before.curator == terms.curator && before.name == terms.name);
     if let Some(before) = &before {
         let same = Follow { version: before.version, since: before.since, ..terms.clone() };
         if same == *before && wanted.is_none_or(|wanted| wanted == before.version) {

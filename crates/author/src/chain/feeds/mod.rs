@@ -37,7 +37,7 @@ pub(crate) trait FeedReader {
 }
 
 impl FeedFlags {
-    /// The entry of a job's additions for a run at this Unix time; `None` without feeds.
+    /// The feeds' values for a run at this Unix time, as an entry of the sandbox job's additions; `None` without feeds.
     pub(crate) async fn for_script<F: FeedReader>(
         &self,
         manifest: &Manifest,
@@ -69,10 +69,14 @@ impl FeedFlags {
 fn given(feed: Feed<'_>, chain_id: u64, argument: &str, time: u64) -> anyhow::Result<Value> {
     let text = text_of(argument)?;
     let content = match feed.source {
-        Source::Signer(_) => signed::check_size(text.len()).map(|()| Content::Text(text))?,
+        Source::Signer(_) => {
+            signed::check_size(text.len())?;
+            Content::Text(text)
+        }
         Source::Pyth(_) if argument.starts_with('@') => return pyth_update(feed, chain_id, &text),
         Source::Pyth(pyth) => {
-            let units = parse_units(&text, DECIMALS).ok().filter(|_| text.parse::<f64>().is_ok());
+            let is_number = text.parse::<f64>().is_ok();
+            let units = if is_number { parse_units(&text, DECIMALS).ok() } else { None };
             let price = units.and_then(|units| units.to_string().parse().ok());
             let price = price.context("write a price such as 3000.5, or @FILE with an answer of Hermes")?;
             let expo = -i32::from(DECIMALS);
@@ -93,8 +97,8 @@ pub(crate) fn text_of(argument: &str) -> anyhow::Result<String> {
 pub(crate) fn pyth_update(feed: Feed<'_>, chain_id: u64, text: &str) -> anyhow::Result<Value> {
     let answer: serde_json::Value = serde_json::from_str(text).unwrap_or_default();
     let bytes = alloy::hex::decode(answer["binary"]["data"][0].as_str().unwrap_or(text)).ok();
-    Ok(feed
-        .verify(chain_id, &bytes.context("not a Pyth update: `binary.data` of Hermes, in hexadecimal, is expected")?)?)
+    let bytes = bytes.context("not a Pyth update: `binary.data` of Hermes, in hexadecimal, is expected")?;
+    Ok(feed.verify(chain_id, &bytes)?)
 }
 
 pub(crate) fn named<'a>(manifest: &'a Manifest, name: &'a str) -> anyhow::Result<Feed<'a>> {
@@ -110,8 +114,8 @@ pub(crate) fn in_words(feeds: &BTreeMap<String, Source>) -> impl Iterator<Item =
 pub(crate) fn describe(name: &str, source: &Source) -> String {
     match source {
         Source::Signer(signer) => format!("`{name}`, signed by {signer}"),
-        Source::Pyth(of) => {
-            format!("`{name}`, Pyth's price {}, signed by {} of {}", of.id, of.threshold, of.signers.len())
+        Source::Pyth(pyth) => {
+            format!("`{name}`, Pyth's price {}, signed by {} of {}", pyth.id, pyth.threshold, pyth.signers.len())
         }
     }
 }

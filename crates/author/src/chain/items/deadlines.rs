@@ -40,13 +40,13 @@ pub(super) struct Timeline {
 }
 
 impl Timeline {
-    /// For a run whose last successful operation left items.
-    pub(super) fn of_run(&self, due: Slot, last: Occurrence) -> Result<Deadline, Unknown> {
+    /// The deadline of a run whose last successful operation left items.
+    pub(super) fn run_deadline(&self, due: Slot, last: Occurrence) -> Result<Deadline, Unknown> {
         self.follow(last.workflow, due, |workflow| Some(last_chance(&self.rules, workflow, last.slot)))
     }
 
-    /// For a due time at which no run has begun.
-    pub(super) fn of_due_time(&self, due: Occurrence, preceding: Option<Preceding>) -> Result<Deadline, Unknown> {
+    /// The deadline of a due time at which no run has begun.
+    pub(super) fn due_time_deadline(&self, due: Occurrence, preceding: Option<Preceding>) -> Result<Deadline, Unknown> {
         let Pace { schedule, attempt_every, .. } = &self.pace;
         let slot = due.slot;
         let delayed = preceding.map_or(0, |run| run.until.max(last_prompt_slot(&self.rules, run.last_success)));
@@ -85,7 +85,7 @@ impl Timeline {
         most: usize,
     ) -> Result<Vec<Slot>, Unknown> {
         let workflow = &version.workflow;
-        if !is_by_clock(workflow) {
+        if !is_due_by_clock(workflow) {
             return Ok(Vec::new());
         }
         let first = first.max(self.first_slot(version)?);
@@ -97,7 +97,7 @@ impl Timeline {
     fn first_slot(&self, version: &Version) -> Result<Slot, Unknown> {
         let Workflow { published_at, valid_after, .. } = version.workflow;
         let first = self.pace.slot_from((published_at + self.pace.pin_lag).max(valid_after));
-        (published_at != 0).then_some(first).ok_or(Unknown)
+        if published_at == 0 { Err(Unknown) } else { Ok(first) }
     }
 
     fn last_slot(&self, version: &Version) -> Result<Slot, Unknown> {
@@ -107,7 +107,8 @@ impl Timeline {
     }
 }
 
-pub(super) fn is_by_clock(workflow: &Workflow) -> bool {
+/// Whether the schedule alone decides when a serial workflow is due.
+pub(super) fn is_due_by_clock(workflow: &Workflow) -> bool {
     workflow.is_scheduled()
         && !workflow.publication().overlap
         && workflow.chains().next().is_none()
@@ -151,29 +152,30 @@ mod tests {
     #[test]
     fn only_an_edit_before_the_deadline_changes_what_is_owed() {
         let timeline = edited(&[1, 10, 12]);
-        assert_eq!(timeline.of_due_time(NINE, None), Ok(Deadline { version: 2, slot: 11 * HOUR }));
-        assert_eq!(timeline.of_run(NINE.slot, NINE), Ok(Deadline { version: 2, slot: 11 * HOUR + 300 }));
+        assert_eq!(timeline.due_time_deadline(NINE, None), Ok(Deadline { version: 2, slot: 11 * HOUR }));
+        assert_eq!(timeline.run_deadline(NINE.slot, NINE), Ok(Deadline { version: 2, slot: 11 * HOUR + 300 }));
     }
 
     #[test]
     fn a_version_that_revives_a_run_keeps_the_owner_from_paying_it() {
         let mut timeline = edited(&[1, 12]);
         timeline.versions[1].workflow.options.as_mut().unwrap().late_hours = 72;
-        assert_eq!(timeline.of_run(NINE.slot, NINE), Ok(Deadline { version: 2, slot: 81 * HOUR + 300 }));
+        assert_eq!(timeline.run_deadline(NINE.slot, NINE), Ok(Deadline { version: 2, slot: 81 * HOUR + 300 }));
     }
 
     #[test]
     fn a_cancellation_ends_a_run_and_an_unknown_time_decides_nothing() {
         let mut timeline = edited(&[1, 10]);
         timeline.versions[1].workflow.options.as_mut().unwrap().takes_over = None;
-        assert_eq!(timeline.of_run(NINE.slot, NINE), Ok(Deadline { version: 1, slot: 10 * HOUR }));
+        assert_eq!(timeline.run_deadline(NINE.slot, NINE), Ok(Deadline { version: 1, slot: 10 * HOUR }));
         timeline.versions[1].workflow.published_at = 0;
-        assert_eq!(timeline.of_run(NINE.slot, NINE), Err(Unknown));
+        assert_eq!(timeline.run_deadline(NINE.slot, NINE), Err(Unknown));
     }
 
     #[test]
     fn a_due_time_waits_behind_a_run_until_the_next_one() {
-        let behind = |until| edited(&[1]).of_due_time(NINE, Some(Preceding { last_success: 0, until })).unwrap().slot;
+        let behind =
+            |until| edited(&[1]).due_time_deadline(NINE, Some(Preceding { last_success: 0, until })).unwrap().slot;
         assert_eq!([8 * HOUR, 20 * HOUR, 70 * HOUR].map(behind), [11 * HOUR, 20 * HOUR, 33 * HOUR - 1]);
     }
 

@@ -41,7 +41,7 @@ pub(crate) struct Ledger {
 }
 
 impl Ledger {
-    /// Reads the time since this many runs ago. Any version's `found` gives the same result.
+    /// Reads the last `runs` runs, and the due times since. `found` may be any version of the workflow.
     pub(crate) async fn read(network: &Network, found: &Found, runs: usize) -> anyhow::Result<Self> {
         let unknown = "the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`";
         let pace = network.pace().context(unknown)?;
@@ -65,6 +65,7 @@ impl Ledger {
         ledger.sheets = ledger.lineage.sheets(network, oldest).await?;
         let due_times = logged.iter().filter_map(|one| Some(one.part.as_ref()?.due));
         let mut first_due = due_times.fold(before.map_or(0, |before| before.slot + 1), Slot::min);
+        // Runs up to the last operation without logs cannot be judged, and are left out.
         if let Some(gap) = logged.iter().rfind(|one| ledger.lacks_logs(one)).map(|one| one.occurrence.slot) {
             ledger.is_incomplete = true;
             let is_affected = |one: &Logged| one.part.as_ref().map_or(one.occurrence.slot, |part| part.first) <= gap;
@@ -74,7 +75,7 @@ impl Ledger {
             let ends = ledger.lineage.versions.values().map(|version| last_chance(&rules, version, last));
             first_due = ends.fold(last, Slot::max) + 1;
         }
-        let versions = Box::pin(ledger.lineage.dated(network, found, &pace, oldest)).await?;
+        let versions = Box::pin(ledger.lineage.with_dates(network, found, &pace, oldest)).await?;
         let timeline = Timeline { rules, pace, versions };
         let now = network.block.timestamp;
         let begun = ledger.add_runs(&timeline, &logged, now);
@@ -103,7 +104,7 @@ impl Ledger {
         let account = self.nonces.account;
         let version = item.operation.map_or(run.version, |operation| operation.occurrence.workflow);
         let row = self.sheets.range(version..).rev().find_map(|(_, sheet)| sheet.get(&item.key))?;
-        let listed = Payment::of_call(account, row.first()?)?.to;
+        let listed = Payment::from_call(account, row.first()?)?.to;
         (listed != item.amount(account)?.to).then_some(listed)
     }
 
@@ -113,7 +114,7 @@ impl Ledger {
         later.flat_map(|other| other.with(Outcome::Executed)).any(|other| other.key == item.key)
     }
 
-    /// The operations from this slot on that can have a part.
+    /// Reads the logs of the operations from this slot on whose trailer can record a [`Part`].
     async fn logged(&self, network: &Network, rules: &NetworkConfig, from: Slot) -> anyhow::Result<Vec<Logged>> {
         let mut operations = self.lineage.operations.clone();
         operations.retain(|(one, _)| {
@@ -138,9 +139,10 @@ impl Ledger {
         let mut by_first: BTreeMap<Slot, Vec<_>> = BTreeMap::new();
         for one in logged {
             let Some((result, part)) = one.result.zip(one.part.as_ref()) else { continue };
-            match result.succeeded {
-                true => by_first.entry(part.first).or_default().push((result, part, one.share)),
-                false => self.reverts.push(result),
+            if result.succeeded {
+                by_first.entry(part.first).or_default().push((result, part, one.share));
+            } else {
+                self.reverts.push(result);
             }
         }
         let mut begun = BTreeMap::new();
@@ -148,13 +150,16 @@ impl Ledger {
             let Some(&(Operation { occurrence: last, .. }, part, share)) = parts.last() else { continue };
             let due = timeline.pace.schedule.start_seconds(part.due);
             let mut run = Run { due, first: Some(first), version: last.workflow, ..Run::default() };
-            parts.iter().for_each(|(operation, part, _)| self.add_part(&mut run, *operation, part));
+            for (operation, part, _) in parts {
+                self.add_part(&mut run, *operation, part);
+            }
             let mut until = last.slot;
             if run.unnamed > 0 && part.end.is_empty() {
                 let next = by_first.range(first + 1..).next().map_or(Slot::MAX, |(next, _)| *next);
-                let deadline = match share.leaves_events() {
-                    true => timeline.of_run(part.due, last).map(|end| Deadline { slot: end.slot.min(next), ..end }),
-                    false => Ok(Deadline { version: last.workflow, slot: last.slot }),
+                let deadline = if share.leaves_events() {
+                    timeline.run_deadline(part.due, last).map(|end| Deadline { slot: end.slot.min(next), ..end })
+                } else {
+                    Ok(Deadline { version: last.workflow, slot: last.slot })
                 };
                 until = deadline.map_or(next, |deadline| deadline.slot);
                 run.end_at(timeline, deadline, now);
@@ -179,7 +184,7 @@ impl Ledger {
                 calls: row.or(skipped.map(|skipped| &skipped.calls)).cloned().unwrap_or_default(),
                 operation: Some(operation),
                 skipped: skipped.cloned(),
-                payment: self.nonces.of_handled(occurrence, key),
+                payment: self.nonces.handled_key(occurrence, key),
             }
         };
         run.items.extend(part.executed.iter().filter(|key| !key.is_opening()).map(|key| item(key, None)));
@@ -223,7 +228,11 @@ impl Ledger {
             self.is_incomplete |= due_times.len() >= most && self.sheets.contains_key(&workflow.id);
             let preceding = begun.range(..slot).next_back().map(|(_, run)| *run);
             let mut run = Run { due, version: workflow.id, ..Run::default() };
-            run.end_at(timeline, timeline.of_due_time(Occurrence { workflow: workflow.id, slot }, preceding), now);
+            run.end_at(
+                timeline,
+                timeline.due_time_deadline(Occurrence { workflow: workflow.id, slot }, preceding),
+                now,
+            );
             self.runs.push(run);
         }
     }
@@ -257,7 +266,7 @@ impl Run {
         self.hides_settled = false;
         let outcome = self.rest();
         for (key, calls) in list.into_iter().filter(|(key, _)| !handled.contains(key)) {
-            let payment = nonces.of_unhandled(self.due, &key);
+            let payment = nonces.unhandled_key(self.due, &key);
             self.items.push(Item { key, outcome, calls, operation: None, skipped: None, payment });
         }
         self.unnamed = 0;

@@ -15,11 +15,12 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use serde_json::json;
 
-use super::deadlines::{Version, is_by_clock};
+use super::deadlines::{Version, is_due_by_clock};
 use crate::chain::following::content;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
+use crate::chain::read_error::ReadError;
 use crate::chain::{index, logs, publication_time, recent, spent};
 use crate::model::payments::script;
 
@@ -59,7 +60,7 @@ impl Lineage {
         loop {
             ensure!(seen.len() <= MAX_VERSIONS, "the workflow has more than {MAX_VERSIONS} versions");
             let ids = Vec::from_iter(lineage.versions.keys().copied());
-            lineage.operations = spent::of_versions(network, account, &ids).await?;
+            lineage.operations = spent::all_operations(network, account, &ids).await?;
             let mut earlier = Vec::from_iter(lineage.versions.values().flat_map(Workflow::replaces).copied());
             earlier.retain(|id| seen.insert(*id));
             if earlier.is_empty() || beginnings(&lineage.operations).len() > runs {
@@ -73,23 +74,23 @@ impl Lineage {
     }
 
     /// When a version was replaced or cancelled, in Unix seconds.
-    pub(super) async fn end(&self, network: &Network, id: WorkflowId) -> Result<Option<u64>, Unknown> {
+    pub(super) async fn end(&self, network: &Network, id: WorkflowId) -> Result<Option<u64>, ReadError> {
         if self.current == Some(id) {
             return Ok(None);
         }
         // A takeover shows that one transaction cancelled it and published the next.
         let next = self.versions.values().find(|later| later.replaces().contains(&id));
         if let Some(next) = next.filter(|next| next.takeover().is_some()) {
-            return publication_time::exact(network, next.id).await.map(Some).ok_or(Unknown);
+            return publication_time::exact(network, next.id).await.map(Some);
         }
         let topics = [WorkflowCancelled::SIGNATURE_HASH, B256::from(U256::from(id))];
         let filter = json!({ "address": network.contracts.registry, "topics": topics });
-        let log = logs::last(network, &filter, network.block.number, PAGES).await.or(Err(Unknown))?.ok_or(Unknown)?;
-        recent::time_of_log(&network.rpc, &log).await.map(Some).ok_or(Unknown)
+        let log = logs::last(network, &filter, network.block.number, PAGES).await?.ok_or(ReadError::MissingLog)?;
+        recent::time_of_log(&network.rpc, &log).await.map(Some)
     }
 
     /// The versions from `oldest` on that have deadlines. Events have their own expiry.
-    pub(super) async fn dated(
+    pub(super) async fn with_dates(
         &self,
         network: &Network,
         found: &Found,
@@ -102,14 +103,15 @@ impl Lineage {
                 continue;
             }
             let mut owes_until = Slot::MAX;
-            if is_by_clock(workflow) && self.current == Some(id) {
+            if is_due_by_clock(workflow) && self.current == Some(id) {
                 owes_until = session_end(network, found).await?.map_or(Slot::MAX, |end| pace.slot_from(end));
             }
-            if is_by_clock(workflow) && workflow.limit().is_some_and(|limit| limit.count != 0) {
+            if is_due_by_clock(workflow) && workflow.limit().is_some_and(|limit| limit.count != 0) {
                 owes_until = owes_until.min(last_counted(network, id).await?);
             }
+            // A time that cannot be read gives the affected runs `Stage::Unknown`.
             let published_at = publication_time::exact(network, id).await.unwrap_or_default();
-            let end = self.end(network, id).await;
+            let end = self.end(network, id).await.or(Err(Unknown));
             versions.push(Version { workflow: Workflow { published_at, ..workflow.clone() }, end, owes_until });
         }
         Ok(versions)
@@ -147,7 +149,11 @@ async fn session_end(network: &Network, found: &Found) -> anyhow::Result<Option<
 async fn last_counted(network: &Network, id: WorkflowId) -> anyhow::Result<Slot> {
     let found = published::read(network, id).await?;
     let Some(chains) = Chains::open(network, &found).await? else { return Ok(0) };
-    let past = chains.past().await.context("the endpoint does not show the results of the last runs")?;
+    let past = chains.past().await.map_err(|unknown| match chains.failure() {
+        Some(cause) => anyhow::Error::new(cause),
+        None => anyhow::Error::new(unknown),
+    });
+    let past = past.context("the endpoint does not show the results of the last runs")?;
     Ok(if past.is_used_up(&chains.workflow) { past.success.unwrap_or_default() } else { Slot::MAX })
 }
 
@@ -159,14 +165,15 @@ fn sheet(code: &[u8]) -> Option<Sheet> {
 /// The slots of the operations that do not continue an earlier one. A revert may look like such a beginning.
 pub(crate) fn beginnings(operations: &[(Occurrence, Share)]) -> Vec<Slot> {
     let mut beginnings = Vec::new();
-    let mut continues = None;
+    // While a run continues, whether one of its operations has counted towards the limit.
+    let mut has_counted = None;
     for (occurrence, share) in operations {
         // Only the first operation of a run counts towards its limit.
-        if continues.is_none() || (share.makes_calls() && continues == Some(true)) {
+        if has_counted.is_none() || (share.makes_calls() && has_counted == Some(true)) {
             beginnings.push(occurrence.slot);
-            continues = None;
+            has_counted = None;
         }
-        continues = share.leaves_events().then(|| continues == Some(true) || share.makes_calls());
+        has_counted = share.leaves_events().then(|| has_counted == Some(true) || share.makes_calls());
     }
     beginnings
 }

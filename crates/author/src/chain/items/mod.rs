@@ -34,7 +34,7 @@ pub(crate) struct Run {
     pub first: Option<Slot>,
     /// The last version that could execute it. Its sheet and limits apply to the unhandled items.
     pub version: WorkflowId,
-    /// The successful ones.
+    /// Its successful operations.
     pub operations: Vec<Operation>,
     /// The last operation that handled items.
     pub last: Option<Occurrence>,
@@ -55,7 +55,7 @@ pub(crate) enum Stage {
     /// No item is left, or the rest waits as long as its events do.
     #[default]
     Handled,
-    /// They can until this time. A successful operation extends it.
+    /// Operators can execute them until this time. A successful operation extends it.
     Open { until: u64 },
     /// No block after this time can execute them.
     Closed { at: u64 },
@@ -142,7 +142,7 @@ impl Run {
         self.items.iter().filter(move |item| item.outcome == outcome)
     }
 
-    /// Includes the unnamed items.
+    /// The number of items with this outcome, including the unnamed ones.
     pub(crate) fn count(&self, outcome: Outcome) -> usize {
         self.with(outcome).count() + if outcome == self.rest() { self.unnamed as usize } else { 0 }
     }
@@ -151,7 +151,7 @@ impl Run {
         self.count(Outcome::Skipped) + self.count(Outcome::GivenUp) + self.count(Outcome::Missed)
     }
 
-    /// Whether it is a due time whose work is not known as items.
+    /// Whether it is a due time at which no run began, and whose items are unknown.
     pub(crate) fn is_bare(&self) -> bool {
         self.first.is_none() && self.items.is_empty()
     }

@@ -22,31 +22,33 @@ pub(crate) struct Nonces {
 }
 
 impl Nonces {
-    /// Each list of a run with events has its own keys, so the operation is part of the identity.
-    pub(super) fn of_handled(self, operation: Occurrence, key: &Key) -> Address {
+    /// The nonce key of an item that an operation executed or skipped. It includes the operation, because each list of a
+    /// run with events has its own item keys.
+    pub(super) fn handled_key(self, operation: Occurrence, key: &Key) -> Address {
         Address::from_word(keccak256((self.session_key, operation.number(), key.to_string()).abi_encode()))
     }
 
-    /// It does not depend on the version.
-    pub(super) fn of_unhandled(self, due: u64, key: &Key) -> Address {
-        Address::from_word(keccak256((self.of_run(due), key.to_string()).abi_encode()))
+    /// The nonce key of an item that no operation handled. It does not depend on the version.
+    pub(super) fn unhandled_key(self, due: u64, key: &Key) -> Address {
+        Address::from_word(keccak256((self.run_key(due), key.to_string()).abi_encode()))
     }
 
-    /// Raised with that of any unhandled item, so that a view need not read a nonce for every row of every missed sheet.
-    fn of_run(self, due: u64) -> Address {
+    /// The nonce key of a run. It is raised with that of any of its unhandled items, so that a view need not read a nonce
+    /// for every row of every missed sheet.
+    fn run_key(self, due: u64) -> Address {
         Address::from_word(keccak256((self.session_key, due).abi_encode()))
     }
 
     /// Marks the items that the owner has paid or settled.
     pub(super) async fn read(self, network: &Network, runs: &mut [Run]) -> Result<(), RpcError> {
         let has_unhandled = |run: &&Run| run.stage != Stage::Handled && (run.is_sheet || run.first.is_some());
-        let marks = Vec::from_iter(runs.iter().filter(has_unhandled).map(|run| self.of_run(run.due)));
-        let marked = revision::raised(network, self.account, &marks).await?;
+        let run_keys = Vec::from_iter(runs.iter().filter(has_unhandled).map(|run| self.run_key(run.due)));
+        let raised_runs = revision::raised(network, self.account, &run_keys).await?;
         let mut items = Vec::new();
         for run in runs {
-            let is_marked = marked.contains_key(&self.of_run(run.due));
-            run.hides_settled = is_marked && (run.unnamed > 0 || run.is_bare());
-            let may_be_spent = |item: &&mut Item| item.skipped.is_some() || (is_marked && item.operation.is_none());
+            let is_raised = raised_runs.contains_key(&self.run_key(run.due));
+            run.hides_settled = is_raised && (run.unnamed > 0 || run.is_bare());
+            let may_be_spent = |item: &&mut Item| item.skipped.is_some() || (is_raised && item.operation.is_none());
             items.extend(run.items.iter_mut().filter(may_be_spent));
         }
         let keys = Vec::from_iter(items.iter().map(|item| item.payment));
@@ -75,12 +77,13 @@ impl Nonces {
         let payments = Vec::from_iter(items.iter().map(|(_, item)| item.payment));
         calls.extend(revision::each_once(network, self.account, &payments).await?);
         let unhandled = items.iter().filter(|(_, item)| item.operation.is_none());
-        let marks = BTreeSet::from_iter(unhandled.map(|(run, _)| self.of_run(run.due)));
+        let run_keys = BTreeSet::from_iter(unhandled.map(|(run, _)| self.run_key(run.due)));
         let raise = |key| revision::supersede(network, key);
-        calls.extend(marks.into_iter().map(raise));
-        match settles {
-            true => calls.extend(payments.into_iter().map(raise)),
-            false => calls.extend(items.iter().flat_map(|(_, item)| item.calls.iter().cloned())),
+        calls.extend(run_keys.into_iter().map(raise));
+        if settles {
+            calls.extend(payments.into_iter().map(raise));
+        } else {
+            calls.extend(items.iter().flat_map(|(_, item)| item.calls.iter().cloned()));
         }
         Ok(calls)
     }

@@ -27,7 +27,8 @@ pub(super) struct Logged {
     pub part: Option<Part>,
 }
 
-/// `operations` are the latest ones of serial versions, oldest first. All executed after the Unix time `since`.
+/// Reads the logs of `operations`, which are the latest ones of serial versions, oldest first. All executed after
+/// the Unix time `since`.
 pub(super) async fn read(
     network: &Network,
     account: Address,
@@ -45,9 +46,10 @@ pub(super) async fn read(
     if let Ok((trailers, results)) = futures::try_join!(at_once(&trailers), at_once(&results)) {
         return Ok(matched(&modules, operations, &trailers.logs, &results.logs));
     }
+    // The endpoint does not search all blocks at once, so search near each operation.
     let occurrences = Vec::from_iter(operations.iter().map(|(occurrence, _)| *occurrence));
     let results = operation_logs::find(network, account, &occurrences).await;
-    let trailers = results.beside(network, &trailers).await.context("cannot fetch the operations' logs")?;
+    let trailers = results.in_same_blocks(network, &trailers).await.context("cannot fetch the operations' logs")?;
     Ok(matched(&modules, operations, &trailers, &results.logs))
 }
 

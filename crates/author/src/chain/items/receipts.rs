@@ -1,4 +1,4 @@
-//! What an accountant needs besides the outcomes: each item's payment, and the transactions of the owner.
+//! Reads the amounts for the accounting export: each item's payment, and the owner's transactions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +18,7 @@ use super::{Item, Operation, Outcome};
 use crate::chain::index::MAX_REQUESTS;
 use crate::chain::moved::{self, Payment, Transfer};
 use crate::chain::network::Network;
+use crate::chain::session_id::SessionId;
 use crate::chain::{block_search, logs};
 
 /// Most transactions of an account that are examined, at one request each.
@@ -43,7 +44,7 @@ pub(crate) struct OwnerTransaction {
 impl Item {
     /// What its calls pay, if they are known and transfer one token between two addresses.
     pub(crate) fn amount(&self, account: Address) -> Option<Payment> {
-        sum(self.calls.iter().filter_map(|call| Payment::of_call(account, call)))
+        sum(self.calls.iter().filter_map(|call| Payment::from_call(account, call)))
     }
 }
 
@@ -64,14 +65,15 @@ pub(crate) struct Attributed {
 }
 
 /// Reads what an operation of a script has paid. `keys` are in the order of execution.
-pub(crate) async fn of_operation(
+pub(crate) async fn operation_payments(
     network: &Network,
-    of: Nonces,
+    nonces: Nonces,
     operation: &Operation,
     keys: &[&Key],
 ) -> anyhow::Result<Attributed> {
     let hash = operation.transaction;
-    let moved = moved::in_transaction(network, (of.account, of.session_key), operation.occurrence, hash).await;
+    let session = SessionId { account: nonces.account, session_key: nonces.session_key };
+    let moved = moved::in_transaction(network, session, operation.occurrence, hash).await;
     let moved = moved.with_context(|| format!("the endpoint does not return transaction {hash}"))?;
     Ok(attributed(keys, moved.payments))
 }
@@ -98,7 +100,7 @@ fn attributed(keys: &[&Key], mut payments: Vec<Payment>) -> Attributed {
 
 /// Finds the transactions that spent the items' nonces. That leaves no log, so it searches the input of the account's
 /// operations, Safe transactions and transfers. A settlement through any other kind of transaction is not found.
-pub(crate) async fn of_owner(network: &Network, ledger: &Ledger) -> anyhow::Result<Vec<OwnerTransaction>> {
+pub(crate) async fn owner_transactions(network: &Network, ledger: &Ledger) -> anyhow::Result<Vec<OwnerTransaction>> {
     #[derive(Deserialize)]
     struct Transaction {
         input: Bytes,

@@ -22,7 +22,7 @@ pub(crate) struct Terms {
 }
 
 impl Terms {
-    /// Those of the session now, if it has a policy.
+    /// The session's present terms, if it has a policy.
     pub(crate) async fn present(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
         let Some(policy) = found.policy.clone() else { return Ok(None) };
         let request = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
@@ -30,8 +30,8 @@ impl Terms {
         Ok(Some(Self { policy, limits }))
     }
 
-    /// The last ones that a version of this workflow had.
-    pub(crate) async fn of(
+    /// The last terms that a version of this workflow had.
+    pub(crate) async fn for_version(
         network: &Network,
         found: &Found,
         ledger: &Ledger,

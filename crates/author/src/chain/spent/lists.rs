@@ -7,12 +7,13 @@ use std::ops::Range;
 
 use alloy::primitives::{Address, B256, U256, b256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_chain::{Request, at};
+use ditto_chain::{Request, RpcError, at};
 use serde_json::json;
 
 use super::Bitmap;
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
+use crate::chain::read_error::ReadError;
 use crate::chain::{residence, wallet};
 
 /// The code hashes of the modules with this layout: that of 0.3, and the current one.
@@ -35,24 +36,24 @@ const MAX_PAGES: usize = 16;
 const EARLIER_WORDS: u64 = 4;
 
 impl Bitmap<'_> {
-    /// The parts of a range of words that can have bits, in order. `None` if the lists cannot be read.
-    pub(super) async fn listed_words(self, words: Range<u64>) -> Option<Vec<Range<u64>>> {
-        let modules = residence::modules(self.network).await.ok()?;
+    /// The parts of a range of words that can have bits, in order.
+    pub(super) async fn listed_words(self, words: Range<u64>) -> Result<Vec<Range<u64>>, ReadError> {
+        let modules = residence::modules(self.network).await?;
         cache::once(self.network, Key::HasLists, Box::pin(check_layout(self.network, &modules))).await?;
         let mut reads = Vec::new();
         for module in modules {
             for span in words.start / SPAN_WORDS..words.end.div_ceil(SPAN_WORDS) {
-                reads.push(self.of_span(module, span * SPAN_WORDS));
+                reads.push(self.span_words(module, span * SPAN_WORDS));
             }
         }
-        let spans: Option<Vec<_>> = futures::future::join_all(reads).await.into_iter().collect();
-        Some(merged(spans?.concat(), &words))
+        let spans: Result<Vec<_>, ReadError> = futures::future::join_all(reads).await.into_iter().collect();
+        Ok(merged(spans?.concat(), &words))
     }
 
     /// The words around the entries of the span that begins with word `start`.
-    async fn of_span(self, module: Address, start: u64) -> Option<Vec<Range<u64>>> {
+    async fn span_words(self, module: Address, start: u64) -> Result<Vec<Range<u64>>, ReadError> {
         let span = self.region.word(self.workflow, start) >> (BITS - 8);
-        let head = *self.stored(module, HEADS, vec![span]).await?.first()?;
+        let head = *self.stored(module, HEADS, vec![span]).await?.first().ok_or(ReadError::UnknownLayout)?;
         let pages = length(head).saturating_sub(1) / PAGE;
         let is_dense = pages > MAX_PAGES;
         let keys = (0..if is_dense { 1 } else { pages }).map(|index| (span << BITS) | U256::from(index)).collect();
@@ -61,31 +62,35 @@ impl Bitmap<'_> {
         let around =
             |first: u64, last: u64| start + (first >> 8).saturating_sub(EARLIER_WORDS)..start + ((last + GAP) >> 8) + 1;
         if is_dense {
-            return Some(vec![around(*listed.iter().min()?, *listed.iter().max()?)]);
+            let (first, last) = listed.iter().min().zip(listed.iter().max()).ok_or(ReadError::UnknownLayout)?;
+            return Ok(vec![around(*first, *last)]);
         }
-        Some(listed.into_iter().map(|entry| around(entry, entry)).collect())
+        Ok(listed.into_iter().map(|entry| around(entry, entry)).collect())
     }
 
     /// The account's values in one of the module's mappings.
-    async fn stored(self, module: Address, mapping: u64, keys: Vec<U256>) -> Option<Vec<U256>> {
+    async fn stored(self, module: Address, mapping: u64, keys: Vec<U256>) -> Result<Vec<U256>, RpcError> {
         if keys.is_empty() {
-            return Some(Vec::new());
+            return Ok(Vec::new());
         }
         let request = |key: U256| {
             let slot = keccak256((self.account, keccak256((key, mapping).abi_encode())).abi_encode());
             Request::new("eth_getStorageAt", &json!([module, slot, at(self.network.block.hash)]))
         };
         let answers = self.network.rpc.ask_all(keys.into_iter().map(request).collect()).await;
-        answers.into_iter().map(|answer| serde_json::from_str(answer.ok()?.get()).ok()).collect()
+        let malformed = |error: serde_json::Error| RpcError::shape(self.network.rpc.chain(), error.to_string());
+        answers.into_iter().map(|answer| serde_json::from_str(answer?.get()).map_err(malformed)).collect()
     }
 }
 
-async fn check_layout(network: &Network, modules: &[Address]) -> Option<()> {
+async fn check_layout(network: &Network, modules: &[Address]) -> Result<(), ReadError> {
     for module in modules {
-        let code = wallet::code(&network.rpc, *module, network.block.hash).await.ok()?;
-        MODULES.contains(&keccak256(code)).then_some(())?;
+        let code = wallet::code(&network.rpc, *module, network.block.hash).await?;
+        if !MODULES.contains(&keccak256(code)) {
+            return Err(ReadError::UnknownLayout);
+        }
     }
-    Some(())
+    Ok(())
 }
 
 /// The length of the list when the page was written.

@@ -5,6 +5,8 @@
 mod lists;
 mod words;
 
+use std::ops::RangeInclusive;
+
 use alloy::primitives::Address;
 use ditto_chain::RpcError;
 use ditto_protocol::clock::Slot;
@@ -15,7 +17,8 @@ use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
 use crate::chain::publication_time;
 
-/// The bitmap of this many slots is smaller than the module's code, which reading the lists has to check.
+/// Up to this many slots are read without the lists. Their bitmap is smaller than the module's code, which would have to
+/// be fetched to check the layout.
 const FEW_SLOTS: Slot = 32_768;
 /// The lists of this many slots take 16 requests, about as many as finding the publication.
 const MANY_SLOTS: Slot = 1 << 25;
@@ -30,7 +33,7 @@ struct Bitmap<'a> {
 }
 
 /// All operations of these versions of a workflow, oldest first.
-pub(super) async fn of_versions(
+pub(super) async fn all_operations(
     network: &Network,
     account: Address,
     versions: &[WorkflowId],
@@ -38,10 +41,14 @@ pub(super) async fn of_versions(
     let Some(pace) = network.pace() else { return Ok(Vec::new()) };
     let last = pace.slot_from(network.block.timestamp.saturating_add(pace.pin_lag));
     let rules = network.block.rules.edition.rules();
-    let regions = &[Region::Whole, Region::Parts, Region::Discards][..if rules.discards { 3 } else { 2 }];
+    let regions: &[Region] = if rules.discards {
+        &[Region::Whole, Region::Parts, Region::Discards]
+    } else {
+        &[Region::Whole, Region::Parts]
+    };
     let mut reads = Vec::new();
     for &workflow in versions {
-        let read = Box::pin(executed(regions, network, account, workflow, (0, last)));
+        let read = Box::pin(executed(regions, network, account, workflow, 0..=last));
         reads.push(cache::once(network, Key::Spent { account, workflow }, read));
     }
     let mut all = try_join_all(reads).await?.concat();
@@ -55,8 +62,9 @@ pub(crate) async fn executed(
     network: &Network,
     account: Address,
     workflow: WorkflowId,
-    (mut first, last): (Slot, Slot),
+    slots: RangeInclusive<Slot>,
 ) -> Result<Vec<(Occurrence, Share)>, RpcError> {
+    let (mut first, last) = slots.into_inner();
     // A planned workflow has the id 0.
     if workflow == 0 {
         return Ok(Vec::new());
@@ -85,9 +93,10 @@ impl Bitmap<'_> {
         let since = |first: Slot| first / region.slots()..last / region.slots() + 1;
         let ranges = if last.saturating_sub(first) <= FEW_SLOTS {
             vec![since(first)]
-        } else if let Some(listed) = self.listed_words(since(first)).await {
+        } else if let Ok(listed) = self.listed_words(since(first)).await {
             listed
         } else {
+            // Without the lists, all words since the publication are read.
             vec![since(first.max(first_slot(network, workflow).await))]
         };
         let words = self.words(&ranges).await?;
