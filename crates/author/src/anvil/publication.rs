@@ -117,7 +117,7 @@ impl Installed {
     async fn plan(&self, network: &Network, known: &Decoder) -> anyhow::Result<Plan> {
         let _cache = Cache::open(network);
         let manifest = &self.project.manifest;
-        let wallet = Wallet::of(&network.rpc, self.account, network.block.hash).await?;
+        let wallet = Wallet::read(&network.rpc, self.account, network.block.hash).await?;
         let wanted = plan::wanted(manifest, build(&self.project)?.code, None, wallet)?;
         let found = onchain::read(network, &wanted.look_for()).await?;
         let inputs = Inputs { network, manifest, options: Choices::default(), found: &found, known, script: None };

@@ -117,7 +117,7 @@ pub(crate) async fn next(network: &Network, request: &Request) -> anyhow::Result
 
 async fn top_up(network: &Network, request: &Request) -> anyhow::Result<Step> {
     let amount = request.amount.filter(|amount| !amount.0.is_zero());
-    if !Wallet::of(&network.rpc, request.account, network.block.hash).await?.has_code {
+    if !Wallet::read(&network.rpc, request.account, network.block.hash).await?.has_code {
         return Ok(refused("This address is no smart account now, so its workflows could not use a deposit."));
     }
     let deposit = |amount| repeated::deposit(network.contracts.entry_point, request.account, amount, Address::ZERO);
@@ -191,10 +191,10 @@ async fn change_session(network: &Network, request: &Request) -> anyhow::Result<
                     Some(revokeSessionCall { sessionKey: session.sessionKey }.abi_encode())
                 }
                 (Action::Resume, Some(session), Some(Opening::Paused(_))) => {
-                    last(revision::start_at(network, (account, session), 0).await?)
+                    last(revision::start_at(network, account, session, 0).await?)
                 }
                 (Action::Pause, Some(session), Some(Opening::Open(_))) => {
-                    last(revision::restrict(network, (account, session), (NEVER, 0)).await?)
+                    last(revision::restrict(network, account, session, revision::Restriction::PauseUntil(NEVER)).await?)
                 }
                 _ => None,
             }
@@ -215,7 +215,7 @@ async fn route(network: &Network, request: &Request, calls: &[Call]) -> anyhow::
     let Request { account, from, .. } = *request;
     let rpc = &network.rpc;
     let block = network.block.hash;
-    let wallet = Wallet::of(rpc, account, block).await?;
+    let wallet = Wallet::read(rpc, account, block).await?;
     let stranger = || refused(format!("{from} is no owner of {account}. Choose the owner's address in your wallet."));
     let execute = operation::call_data(calls);
     if wallet.maker == Maker::Safe {

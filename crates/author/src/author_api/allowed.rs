@@ -8,6 +8,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::CallRule;
 use crate::author_api::balances::ether;
 use crate::chain::network::Network;
 use crate::chain::permissions::{self, Permissions};
+use crate::chain::session_id::SessionId;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::{approveCall, transferCall, transferFromCall};
 use crate::model::grant::MANAGER;
@@ -24,9 +25,9 @@ pub(crate) struct Allowed {
 }
 
 impl Allowed {
-    pub(crate) async fn read(network: &Network, session: (Address, Address), known: Decoder) -> Result<Self, RpcError> {
+    pub(crate) async fn read(network: &Network, session: SessionId, known: Decoder) -> Result<Self, RpcError> {
         let permissions = Permissions::read(network, session, known).await?;
-        let mut allowed = Self { permissions, account: session.0, registry: network.contracts.registry };
+        let mut allowed = Self { permissions, account: session.account, registry: network.contracts.registry };
         let tokens =
             Vec::from_iter(allowed.permissions.limits.rules.iter().filter_map(|rule| allowed.swapped(rule)).flatten());
         allowed.permissions.known.units.learn(&network.rpc, network.block.hash, tokens).await;

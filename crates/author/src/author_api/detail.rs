@@ -23,6 +23,7 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::operator::Report;
 use crate::chain::published::{self, Found};
+use crate::chain::session_id::SessionId;
 use crate::model::bundle::libraries;
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
@@ -47,7 +48,7 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     let _cache = Cache::open(network);
     let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, Some(losses::RUNS)).await?;
     let found = published::find(network, id).await?;
-    let session = (full.status.account, full.status.session_key);
+    let session = SessionId { account: full.status.account, session_key: full.status.session_key };
     let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };
     report.explain(network, id, session, &full.known).await;
     full.add_hindrances(layout::stalled(&report.runs));
@@ -66,7 +67,7 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
 
     let mut history = Vec::new();
     for execution in status.executions.iter().chain(&status.earlier_executions).take(EXECUTIONS) {
-        history.push((execution, moved::of_run(network, session, execution, &full.continued).await));
+        history.push((execution, moved::read_run(network, session, execution, &full.continued).await.ok()));
     }
     let (intro, calls) =
         match (&declared, history.iter().find_map(|(of, moved)| moved.as_ref().filter(|_| of.workflow == id))) {

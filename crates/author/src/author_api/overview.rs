@@ -19,6 +19,7 @@ use crate::author_api::layout::{self, badge, buttons, link, title};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::operator::Report;
+use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{Maker, Wallet};
 use crate::chain::{governance, published};
 use crate::model::decoder::Decoder;
@@ -95,7 +96,7 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
     }
     let mut purposes = BTreeMap::new();
     for Entry { line, verdict, session_key, diagnostics, summary, .. } in &mut entries {
-        let session = (address, *session_key);
+        let session = SessionId { account: address, session_key: *session_key };
         if line.state == State::Active {
             // This operator's runs replace a dry run, which visitors must not be able to start.
             let mut report = Report { runs: recent.of(line.workflow), failing_checks: Vec::new() };
@@ -112,7 +113,7 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
             purposes.extend(allowed.purpose().map(|purpose| (line.workflow, purpose)));
         }
     }
-    let kind = match Wallet::of(rpc, address, block.hash).await? {
+    let kind = match Wallet::read(rpc, address, block.hash).await? {
         Wallet { delegate: Some(_), .. } => "Wallet".to_owned(),
         Wallet { maker: Maker::Other, .. } => "Account".to_owned(),
         Wallet { maker, .. } => format!("{maker:?}"),

@@ -1,7 +1,6 @@
 //! What a published workflow may do, read from the chain and with amounts in token units.
 
 use alloy::primitives::{Address, U256};
-use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits, limitsOfCall};
 

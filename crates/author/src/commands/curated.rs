@@ -59,7 +59,7 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
     let Publication { curator, name, text } = &options.publication;
     let network = options.network.open().await?;
     let (rpc, registry, block) = (&network.rpc, network.contracts.registry, &network.block);
-    let versions = versions(rpc, registry, (*curator, *name), block).await?;
+    let versions = versions(rpc, registry, *curator, *name, block).await?;
     if versions.is_empty() {
         bail!("{curator} has announced nothing under this name on this network");
     }

@@ -19,7 +19,7 @@ use alloy::primitives::{Address, B256, U256};
 use anyhow::{Context, bail, ensure};
 use clap::Args;
 
-use crate::chain::block::time_of;
+use crate::chain::block;
 use crate::chain::items::{Item, Ledger, Operation, Outcome, Run, Stage, receipts};
 use crate::chain::moved::Payment;
 use crate::chain::network::Network;
@@ -134,7 +134,7 @@ pub(crate) async fn write(
 
 impl Export<'_> {
     async fn read_later(&mut self) {
-        let found = receipts::of_owner(self.network, self.ledger).await;
+        let found = receipts::owner_transactions(self.network, self.ledger).await;
         for one in found.iter().flatten() {
             let booking = Booking { transaction: one.hash, block: one.block, fee: one.fee };
             self.later.extend(one.items.iter().copied().zip(booking.shares(one.items.len())));
@@ -167,7 +167,7 @@ impl Export<'_> {
         let mut paid = receipts::Attributed::default();
         if executed.iter().any(|item| item.calls.is_empty()) {
             let keys = Vec::from_iter(executed.iter().map(|item| &item.key));
-            match receipts::of_operation(self.network, self.ledger.nonces, operation, &keys).await {
+            match receipts::operation_payments(self.network, self.ledger.nonces, operation, &keys).await {
                 Ok(found) => paid = found,
                 Err(_) => self.gaps.extend(["some amounts"]),
             }
@@ -252,7 +252,9 @@ async fn encode(network: &Network, rows: Vec<Row>) -> anyhow::Result<Vec<u8>> {
             && let Entry::Vacant(entry) = times.entry(block)
         {
             entry.insert(
-                time_of(rpc, block).await.with_context(|| format!("the endpoint does not return block {block}"))?,
+                block::timestamp(rpc, block)
+                    .await
+                    .with_context(|| format!("the endpoint does not return block {block}"))?,
             );
         }
         let cells: [Option<String>; COLUMNS.len()] = [

@@ -139,7 +139,7 @@ pub(crate) async fn send_and_report(
     Extras { fields: further, once }: Extras<'_>,
 ) -> anyhow::Result<()> {
     let Network { rpc, contracts, block, .. } = network;
-    let mut wallet = Wallet::of(rpc, account, block.hash).await?;
+    let mut wallet = Wallet::read(rpc, account, block.hash).await?;
     let mut owner = match wallet.maker {
         Maker::Safe => None,
         _ => owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?,

@@ -19,6 +19,7 @@ use crate::chain::permissions::Permissions;
 use crate::chain::pruning;
 use crate::chain::published::times;
 use crate::chain::residence::Residence;
+use crate::chain::session_id::SessionId;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{governance, operator};
 use crate::commands::items_csv::{self, CsvFlag};
@@ -111,7 +112,14 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag, only_acti
         full.add_warnings(Code::EndpointIncomplete.warnings(incomplete));
     }
     if let Some(mut report) = runs? {
-        report.explain(&network, id, (full.status.account, full.status.session_key), &full.known).await;
+        report
+            .explain(
+                &network,
+                id,
+                SessionId { account: full.status.account, session_key: full.status.session_key },
+                &full.known,
+            )
+            .await;
         full.add_report(report);
     }
     let warnings = warnings(&network, &full).await;
@@ -141,10 +149,15 @@ async fn warnings(network: &Network, full: &FullStatus) -> Vec<Diagnostic> {
     let mut warnings = Code::EndpointIncomplete.warnings(pruning::warning(network).await);
     warnings
         .extend(Code::GovernanceChange.warnings(governance::read(network).await.iter().flat_map(governance::describe)));
-    warnings.extend(Code::WrongNetwork.warnings(governance::faults(network).await));
-    let residence = Residence::of(network, status.account).await;
+    warnings.extend(Code::WrongNetwork.warnings(governance::faults(network).await.unwrap_or_default()));
+    let residence = Residence::read(network, status.account).await;
     warnings.extend(Code::WrongNetwork.warnings(residence.ok().and_then(Residence::warning)));
-    let permissions = Permissions::read(network, (status.account, status.session_key), full.known.clone()).await;
+    let permissions = Permissions::read(
+        network,
+        SessionId { account: status.account, session_key: status.session_key },
+        full.known.clone(),
+    )
+    .await;
     if !status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {
         let message = "its session has no limits on the chain, so only the operators check its policy";
         warnings.push(Code::SessionLimits.warning(message));

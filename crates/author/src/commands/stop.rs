@@ -55,7 +55,7 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
     let found = published::read(&network, id).await?;
     let account = found.workflow.account;
     let closing = Closing::of(&network, &found).await;
-    let session = match Residence::of(&network, account).await?.warning() {
+    let session = match Residence::read(&network, account).await?.warning() {
         Some(warning) => format!("Its session stays open, because {warning}."),
         None => closing.in_words(&network.flags),
     };

@@ -88,7 +88,7 @@ pub(super) async fn end_grants(
     network: &Network,
     Parameters { account, from, contexts, .. }: Parameters,
 ) -> anyhow::Result<Planned> {
-    let mut grants = if contexts.is_none() { open_grants::of_account(network, account).await? } else { Vec::new() };
+    let mut grants = if contexts.is_none() { open_grants::read_all(network, account).await? } else { Vec::new() };
     for context in contexts.unwrap_or_default() {
         let grant = Grant::read(&context).map_err(|why| ManifestError::new("contexts", why.to_string()))?;
         if grants.iter().all(|known| known.grant.hash() != grant.hash()) {

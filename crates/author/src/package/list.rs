@@ -12,6 +12,7 @@ use crate::chain::executions::Ended;
 use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
+use crate::chain::session_id::SessionId;
 use crate::chain::{index, inspect, moved};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
@@ -85,14 +86,14 @@ fn next(network: &Network, status: &WorkflowStatus, renewal: Option<u64>) -> Opt
 
 /// The latest runs of all versions, newest first. Adds the units of their tokens and the steps' to the summary.
 async fn history(network: &Network, status: &WorkflowStatus, summary: &mut Summary) -> Vec<Value> {
-    let session = (status.found.workflow.account, status.found.workflow.sessionKey);
+    let session = SessionId::from(&status.found.workflow);
     let runs = Vec::from_iter(status.executions.iter().chain(&status.earlier).take(HISTORY));
     let steps = summary.is_certain.then_some(&summary.calls);
     // A curator can change the steps of one version.
     let steps = steps.filter(|_| !summary.is_curated);
     let reads = runs.iter().map(async |run| match (&run.ended, steps) {
         (Ended::Succeeded, Some(steps)) if run.workflow == status.found.id => steps.clone(),
-        _ => moved::of_run(network, session, run, &status.continued).await.unwrap_or_default().calls,
+        _ => moved::read_run(network, session, run, &status.continued).await.unwrap_or_default().calls,
     });
     let calls = futures::future::join_all(reads).await;
     let tokens =

@@ -16,6 +16,7 @@ use futures::future::{LocalBoxFuture, join_all};
 
 use crate::chain::index::{self, Publication};
 use crate::chain::network::Network;
+use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{self, Wallet};
 use crate::chain::{cost, inspect, numbering, open_grants, owners, published, saved_state};
 use crate::model::decoder::Decoder;
@@ -39,7 +40,7 @@ fn of_session(network: &Network, account: Address, key: Address) -> Vec<Read<'_>
     let session = sessionOfCall { account, sessionKey: key };
     let revision = revisionOfCall { account, sessionKey: key };
     vec![
-        read(Wallet::of(rpc, account, block.hash)),
+        read(Wallet::read(rpc, account, block.hash)),
         read(async move { owners::direct(rpc, block.hash, &[account]).await }),
         read(cost::funds(rpc, contracts.entry_point, block.hash, account)),
         calls(network, contracts.validator_module, &[revision.abi_encode()]),
@@ -82,7 +83,7 @@ pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, wanted:
     reads.extend([contracts.registry, module, contracts.entry_point].map(|at| read(wallet::code(rpc, at, block.hash))));
     reads.extend(manifest.store().map(|store| read(saved_state::read(rpc, block.hash, account, store))));
     if manifest.policy.max_fees_per_day.is_some() || manifest.policy.allow.iter().any(|allow| allow.budget.is_some()) {
-        reads.push(read(numbering::spent_today(rpc, module, block, (account, session_key), MAX_BUDGETS)));
+        reads.push(read(numbering::spent_today(rpc, module, block, SessionId { account, session_key }, MAX_BUDGETS)));
     }
     if wanted.is_new {
         return reads;
@@ -115,7 +116,7 @@ async fn earlier(network: &Network, account: Address, key: Address) -> anyhow::R
             let previous = previous.await?;
             let known = Decoder::default();
             let history = read(inspect::at(network, previous.clone(), 1, &known));
-            join_all(vec![history, read(published::publication_time(network, &previous))]).await;
+            join_all(vec![history, read(published::published_at(network, &previous))]).await;
             anyhow::Ok(())
         }));
     }

@@ -106,7 +106,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     let draft = Draft { project: &project, written: &written, pending_grant };
     let (network, known, mistakes) = read_ahead(network, description, draft, is_new).await;
     let network = &network;
-    let wallet = Wallet::of(rpc, account, block.hash).await?;
+    let wallet = Wallet::read(rpc, account, block.hash).await?;
     wallet.check(contracts.entry_point, block.rules.edition)?;
     // A plan may be passed again after it was sent.
     let creation = after.filter(|_| !wallet.has_code);
@@ -175,7 +175,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
 fn fees(block: &Block, funds: U256) -> Value {
     let gas = cost::granted_transfer_gas(block, true);
     let data = [0; cost::GRANTED_TRANSFER_DATA];
-    let per_run = cost::of_run(block, gas, &data, None);
+    let per_run = cost::run_cost(block, gas, &data, None);
     let runs = cost::runs(funds, per_run, cost::prefund(block, gas, &data, None));
     json!({ "perRun": Amount(per_run), "runsLeft": runs.saturating_to::<u32>() })
 }

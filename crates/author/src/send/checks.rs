@@ -110,8 +110,14 @@ pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) ->
     let (alike, twins): (Vec<u64>, Vec<Diagnostic>) = twins.into_iter().unzip();
     let mut warnings = twins.clone();
     let declared = Options { feeds: manifest.feeds.clone(), ..Options::default() };
-    let at = (network.block.hash, network.block.timestamp);
-    let outdated = outdated::warnings(&network.rpc, at, &plan.wanted.workflow.triggers, &declared).await;
+    let outdated = outdated::warnings(
+        &network.rpc,
+        network.block.hash,
+        network.block.timestamp,
+        &plan.wanted.workflow.triggers,
+        &declared,
+    )
+    .await;
     warnings.extend(Code::Outdated.warnings(outdated));
     if plan.publishes.is_some() {
         warnings.extend(similar::warnings(network, &plan.wanted, &found.others, nearby, &alike).await);
@@ -168,7 +174,7 @@ pub(crate) async fn headroom(
         funds = GasFunds { deposit: sponsor.deposit_wei, balance: U256::ZERO };
     }
     let workflow = Workflow::new(0, plan.wanted.workflow.clone(), block.timestamp);
-    Some(Headroom::of(&workflow, &publication::policy_in_force(manifest).ok()?, measured, funds, block))
+    Some(Headroom::new(&workflow, &publication::policy_in_force(manifest).ok()?, measured, funds, block))
 }
 
 /// Reports what would stop runs at a fee that the policy allows.

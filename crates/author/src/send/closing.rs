@@ -59,7 +59,7 @@ impl Closing {
         if !Opening::of(session, now).outlasts(end) {
             return Self::Closed;
         }
-        match revision::restrict(network, (found.workflow.account, session), (0, end)).await {
+        match revision::restrict(network, found.workflow.account, session, revision::Restriction::EndAt(end)).await {
             Ok(mut calls) => calls.pop().map_or(Self::Closed, |call| Self::Ends(call, Some(end))),
             Err(error) => Self::Unknown(error.to_string()),
         }

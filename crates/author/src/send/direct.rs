@@ -32,7 +32,7 @@ pub(crate) async fn account_calls(
 ) -> anyhow::Result<(Address, Vec<Intent>)> {
     let rpc = &network.rpc;
     let block = network.block.hash;
-    if Wallet::of(rpc, account, block).await?.obeys_owner()
+    if Wallet::read(rpc, account, block).await?.obeys_owner()
         && let Some(owner) = owners::direct(rpc, block, &[account]).await?.concat().first()
     {
         let execute =

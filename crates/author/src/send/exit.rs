@@ -65,7 +65,7 @@ impl Exit {
         let Network { rpc, contracts, block, .. } = network;
         let accounts = [account];
         let (wallet, owners, revocation, (mut grants, unread), named) = futures::join!(
-            Wallet::of(rpc, account, block.hash),
+            Wallet::read(rpc, account, block.hash),
             owners::direct(rpc, block.hash, &accounts),
             stopping::revoke(network, account),
             open_grants::or_warning(network, account),

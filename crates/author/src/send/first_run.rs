@@ -67,8 +67,8 @@ impl FirstRun {
 }
 
 async fn grant_status(network: &Network, plan: &Plan) -> Option<GrantStatus> {
-    let redeemed = grant::in_arguments(&plan.wanted.workflow).or_else(|| grant::in_steps(&plan.wanted.code))?;
-    GrantStatus::read(&network.rpc, network.block.hash, redeemed).await.ok()
+    let (grant, amount) = grant::in_arguments(&plan.wanted.workflow).or_else(|| grant::in_steps(&plan.wanted.code))?;
+    GrantStatus::read(&network.rpc, network.block.hash, grant, amount).await.ok()
 }
 
 /// When the grant can pay for a run, if it cannot now.

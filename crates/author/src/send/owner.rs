@@ -38,7 +38,7 @@ pub(crate) fn load_unless(
 /// When the key is not the owner's.
 pub(crate) async fn confirm(rpc: &Rpc, account: Address, block: B256, key: Address) -> anyhow::Result<()> {
     match account::owner(rpc, account, block).await {
-        Some(owner) if owner != key => {
+        Ok(Some(owner)) if owner != key => {
             bail!("this is not the key of the account's owner: it belongs to {key}, and {owner} owns account {account}")
         }
         _ => Ok(()),

@@ -89,7 +89,7 @@ impl Prepared {
         let rpc = nodes::connect(&here).await?.remove(&target).context("the target chain is not connected")?;
         let mut block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
         let (chain, slots) = (&project.manifest.chains[&target], json!(project.manifest.network));
-        block.rules = crate::chain::block::Rules::of(&rpc, chain, &slots, &block).await?;
+        block.rules = crate::chain::block::Rules::read(&rpc, chain, &slots, &block).await?;
         publication::check_edition(&project.manifest, block.rules.edition)?;
         let unsupported = urgency::remove_unsupported(&mut project.manifest, block.rules.edition);
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
@@ -189,7 +189,7 @@ impl Prepared {
         let edition = block.rules.edition;
         if expected.threw
             && plan.publishes.is_some()
-            && let Some(problem) = sdk::warning(&project.code, sdk::of(edition), edition)
+            && let Some(problem) = sdk::warning(&project.code, sdk::for_edition(edition), edition)
         {
             bail!("operators could not run it: {problem}");
         }
@@ -250,7 +250,7 @@ impl Keys {
             Some(sender) => sender.payer().clone(),
             None => {
                 let owner = crate::chain::account::owner(rpc, account, block.hash).await;
-                Payer::new(rpc.clone(), owner.unwrap_or(account), base_fee).await
+                Payer::new(rpc.clone(), owner.ok().flatten().unwrap_or(account), base_fee).await
             }
         };
         Ok(Self { owner, sender, payer })
@@ -276,7 +276,7 @@ async fn wallet(
 ) -> anyhow::Result<Wallet> {
     let Network { rpc, contracts, block, .. } = network;
     let mut wallet = match project.manifest.account {
-        Some(account) => Wallet::of(rpc, account, block.hash).await?,
+        Some(account) => Wallet::read(rpc, account, block.hash).await?,
         None => Wallet::default(),
     };
     wallet.check(contracts.entry_point, block.rules.edition)?;

@@ -42,12 +42,12 @@ pub(crate) async fn outdated(
         if project.declared.is_some() {
             continue;
         }
-        match sdk::of_workflow(network, id).await {
-            Some(sdk) if sdk == sdk::of(rules.edition) => {}
-            Some(sdk) if sdk::missing(&project.code, sdk).is_some() => renewed.push(id),
+        match sdk::for_workflow(network, id).await {
+            Ok(sdk) if sdk == sdk::for_edition(rules.edition) => {}
+            Ok(sdk) if sdk::missing(&project.code, sdk).is_some() => renewed.push(id),
             _ if requested => renewed.push(id),
             sdk => {
-                let runs = if sdk.is_some() { "runs" } else { "may run" };
+                let runs = if sdk.is_ok() { "runs" } else { "may run" };
                 notes.push(format!("workflow {id} {runs} with the SDK of an earlier edition: `--renew` publishes it again with the current one"));
             }
         }

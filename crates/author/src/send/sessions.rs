@@ -26,7 +26,7 @@ impl Move {
     /// `None` unless the account uses the predecessor's module.
     pub(crate) async fn plan(network: &Network, account: Address) -> anyhow::Result<Option<Self>> {
         let (rpc, block, module) = (&network.rpc, network.block.hash, network.contracts.validator_module);
-        let Residence::Predecessor(old) = Residence::of(network, account).await? else { return Ok(None) };
+        let Residence::Predecessor(old) = Residence::read(network, account).await? else { return Ok(None) };
         let keys = rpc.call(old, &sessionKeysOfCall { account }, block).await?;
         let (mut reads, mut calls) = (vec![call(old, &sessionKeysOfCall { account })], Vec::new());
         for key in keys.iter().copied() {

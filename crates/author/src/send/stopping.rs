@@ -50,8 +50,8 @@ pub(crate) async fn pause(network: &Network, found: &Found, until: Option<u64>) 
     let [current, begin] =
         [session.validAfter.to(), begin].map(|time| if (1..=time).contains(&end) { NEVER } else { time });
     let calls = match begin < current {
-        true => revision::start_at(network, (account, session), begin).await?,
-        false => revision::restrict(network, (account, session), (begin, 0)).await?,
+        true => revision::start_at(network, account, session, begin).await?,
+        false => revision::restrict(network, account, session, revision::Restriction::PauseUntil(begin)).await?,
     };
     Ok(Pause { calls, until: (begin != NEVER).then_some(begin), is_unchanged: begin == current })
 }
@@ -62,14 +62,14 @@ pub(crate) async fn resume(network: &Network, found: &Found) -> anyhow::Result<V
     if session.validAfter.to::<u64>() <= network.block.timestamp {
         return Ok(Vec::new());
     }
-    Ok(revision::start_at(network, (found.workflow.account, session), 0).await?)
+    Ok(revision::start_at(network, found.workflow.account, session, 0).await?)
 }
 
 async fn session<'a>(network: &Network, found: &'a Found) -> anyhow::Result<&'a Session> {
     let problem = match &found.session {
         _ if found.cancelled => format!("workflow {} is cancelled", found.id),
         Some(session) => return Ok(session),
-        None => match Residence::of(network, found.workflow.account).await?.warning() {
+        None => match Residence::read(network, found.workflow.account).await?.warning() {
             Some(warning) => warning.to_owned(),
             None => format!("the account has no session for workflow {}, so nothing executes for it", found.id),
         },
@@ -88,7 +88,7 @@ pub(crate) async fn cancel(network: &Network, found: &Found, closing: &Closing) 
     let account = found.workflow.account;
     let key = found.workflow.sessionKey;
     // Otherwise an older file could still open the session. On an earlier module, closing writes the whole session.
-    let needs_guard = closes.is_none() || revision::of(network, account, key).await?.is_none();
+    let needs_guard = closes.is_none() || revision::read(network, account, key).await?.is_none();
     let guard = if needs_guard { revision::guard(network, account, key).await? } else { Vec::new() };
     Ok(guard.into_iter().chain(cancels).chain(closes).collect())
 }
@@ -112,11 +112,11 @@ pub(crate) async fn revoke(network: &Network, account: Address) -> anyhow::Resul
     let ends_all = optional(call_from(rpc, account, module, &all.data.clone().into(), block).await)?.is_some();
     let revoked = |key: &Address| revision::call(module, &revokeSessionCall { sessionKey: *key });
     let mut calls = if ends_all { vec![all] } else { keys.iter().map(revoked).collect() };
-    let residence = Residence::of(network, account).await?;
+    let residence = Residence::read(network, account).await?;
     if let Residence::Predecessor(old) = residence {
         calls.push(revision::call(old, &revokeAllSessionsCall {}));
     }
-    if residence != Residence::Here || revision::of(network, account, Address::ZERO).await?.is_none() {
+    if residence != Residence::Here || revision::read(network, account, Address::ZERO).await?.is_none() {
         calls.push(revision::supersede(network, Address::ZERO));
     }
     Ok(Revocation { calls, sessions: keys.len(), ends_all, residence })

@@ -54,7 +54,7 @@ pub(crate) async fn takeover(
     }
     // Operators reach back no further than the oldest version, which may have been cancelled.
     let unknown = if old.replaces().is_empty() { 0 } else { now };
-    let published = publication_time::exact(network, id).await;
+    let published = publication_time::exact(network, id).await.ok();
     old.published_at = published.unwrap_or(unknown);
     let new = Workflow::new(0, new.clone(), now);
     let takeover = match rules.parts {

@@ -27,6 +27,7 @@ use crate::chain::nodes::{self, At, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::{self, Found};
+use crate::chain::session_id::SessionId;
 use crate::chain::{cost, curators, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{FollowTable, FollowedPolicy, Manifest, TriggerTable};
@@ -105,7 +106,7 @@ pub(super) async fn with_policy(run: ScriptRun<'_>, followed: Option<FollowedPol
     let feeds = FeedFlags { values: Vec::new(), operator: network.operator.clone() };
     // Programs read the calls of `status --json`.
     let options = RunOptions { id: found.id, slot, feeds, json: true, ..RunOptions::default() };
-    let sdk = if project.declared.is_none() { sdk::of_workflow(network, found.id).await } else { None };
+    let sdk = if project.declared.is_none() { sdk::for_workflow(network, found.id).await.ok() } else { None };
     let limits = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
     // The module of the first deployment has none.
     let limits = optional(network.rpc.call(network.contracts.validator_module, &limits, network.block.hash).await)?;
@@ -190,7 +191,7 @@ async fn of_session(
 ) -> Result<Refusal, RpcError> {
     let mut known = Decoder::standard();
     known.learn_code(code);
-    let permissions = Permissions::read(network, (found.workflow.account, found.workflow.sessionKey), known).await?;
+    let permissions = Permissions::read(network, SessionId::from(&found.workflow), known).await?;
     if let Some(built) = operation {
         let calls = built.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
         return Ok(permissions.refusal(calls, Some(cost::lone_prefund(built))));

@@ -203,7 +203,7 @@ async fn explain_funds(
     let rpc = context.rpc;
     let block = context.block.hash;
     let grant = match calls.iter().find_map(Grant::redeemed_by) {
-        Some(redeemed) => Some(GrantStatus::read(rpc, block, redeemed).await?),
+        Some((grant, amount)) => Some(GrantStatus::read(rpc, block, grant, amount).await?),
         None => None,
     };
     if let Some(GrantStatus { state, in_words, .. }) = grant.as_ref().filter(|grant| grant.state != GrantState::Active)
@@ -267,10 +267,10 @@ async fn costs(
     let data = ditto_workflow::policy::account::execute(calls);
     let for_limits = limits::enforced::gas(manifest, context.block.rules.validation_room());
     let tipped = cost::tipped(context.block, manifest);
-    let run_wei = cost::of_run(&tipped, gas.saturating_add(for_limits), &data, named);
+    let run_wei = cost::run_cost(&tipped, gas.saturating_add(for_limits), &data, named);
     let policy = &manifest.policy;
     let fee = policy.max_fee_per_gas.0.saturating_to();
-    let most_wei = cost::most_of_run(context.block, (policy.max_call_gas, fee), Some(&data), named);
+    let most_wei = cost::max_run_cost(context.block, policy.max_call_gas, fee, Some(&data), named);
     let entry_point = entry_point(manifest);
     let block = context.block.hash;
     // Without an EntryPoint at its usual address, the cost is unknown.
@@ -299,7 +299,10 @@ async fn unpaid(
     let operation = UserOperation { sender: account, ..built };
     let entry_point = entry_point(manifest);
     let block = context.block.hash;
-    let refusal = sponsor::refusal(context.rpc, entry_point, block, &operation, known).await?;
+    // A failed request says nothing about the paymaster.
+    let Ok(Some(refusal)) = sponsor::refusal(context.rpc, entry_point, block, &operation, known).await else {
+        return None;
+    };
     Some(format!("paymaster {} would not pay: {refusal}", paymaster.address))
 }
 

@@ -108,15 +108,15 @@ pub(crate) async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedF
     let data = data.as_ref().map(|data| &data[..]);
     let policy = &project.manifest.policy;
     let paymaster = project.manifest.paymaster.as_ref();
-    let limits = (policy.max_call_gas, policy.max_fee_per_gas.0.saturating_to());
+    let max_fee = policy.max_fee_per_gas.0.saturating_to();
     Expected {
-        run_wei: cost::of_run(
+        run_wei: cost::run_cost(
             &cost::tipped(block, &project.manifest),
             cost::LEAST_CALL_GAS,
             data.unwrap_or_default(),
             paymaster,
         ),
-        most_wei: cost::most_of_run(block, limits, data, paymaster),
+        most_wei: cost::max_run_cost(block, policy.max_call_gas, max_fee, data, paymaster),
         gas,
         sponsor: None,
         changes,

@@ -105,8 +105,8 @@ pub(crate) async fn first_attempt<A: Attempts>(
             break;
         }
         let found = published::find(network, *id).await?;
-        let chains = Chains::of_any(network, &found).await?.ok_or(Unknown)?;
-        let chains = chains.with_sources(nodes).await.ok_or(Unknown)?;
+        let chains = Chains::open_any(network, &found).await?.ok_or(Unknown)?;
+        let chains = chains.with_sources(nodes).await.or(Err(Unknown))?;
         let earlier = Version { found: &found, chains: &chains, past: &chains.past().await? };
         if Box::pin(earlier.attempt(attempts, due_slot, replaced_in, nodes)).await? == FirstAttempt::Empty {
             return Ok(FirstAttempt::Empty);
@@ -155,7 +155,7 @@ impl Version<'_> {
         }
         let others = network.chains.keys().filter(|chain| **chain != network.rpc.chain());
         for chain in others {
-            let Some(rpc) = nodes::of_chain(&network.chains, flags, *chain) else { continue };
+            let Some(rpc) = nodes::source_client(&network.chains, flags, *chain) else { continue };
             let block = nodes::block(&rpc, At::Time(pin.timestamp)).await?;
             if self.refuses_state(&rpc, block).await {
                 return Ok(true);

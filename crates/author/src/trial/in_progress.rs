@@ -36,7 +36,7 @@ pub(super) async fn subject(manifest: &Manifest, block: Block) -> anyhow::Result
     if !subject.workflow.events().map(|(_, event)| event).eq(chains.workflow.events().map(|(_, event)| event)) {
         return Ok(None);
     }
-    let Some(chains) = chains.with_sources(&[]).await else { anyhow::bail!("a trigger's chain does not answer") };
+    let chains = chains.with_sources(&[]).await.map_err(|cause| cause.context("a trigger's chain does not answer"))?;
     let continued = chains.owed().await?.map(|owed| Subject { owed, ..subject });
     Ok(continued.filter(Subject::has_begun).map(|subject| (found.id, subject)))
 }

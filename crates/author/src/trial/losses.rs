@@ -275,7 +275,7 @@ impl Losses {
             self.is_incomplete |= !ends.iter().all(is_known);
             ends.retain(is_known);
         }
-        let Some(chains) = chains.with_sources(search.nodes.unwrap_or_default()).await else {
+        let Ok(chains) = chains.with_sources(search.nodes.unwrap_or_default()).await else {
             self.is_incomplete = true;
             return;
         };

@@ -137,7 +137,7 @@ async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<Vec<Run>>
 
 async fn owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<Owed>> {
     let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
-    let Some(chains) = chains.with_sources(&[]).await else { return Ok(None) };
+    let Ok(chains) = chains.with_sources(&[]).await else { return Ok(None) };
     Ok(chains.owed().await?)
 }
 

@@ -212,8 +212,8 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
         return returned_false(index, &calls[index]);
     }
     let logs: Vec<Log> = late.iter().flat_map(|result| result.logs.clone()).collect();
-    let at = (context.block, latest);
-    let changes = rehearsal::changes(context.rpc, at, context.account, &made, &logs).await.unwrap_or_default();
+    let changes =
+        rehearsal::changes(context.rpc, context.block, latest, context.account, &made, &logs).await.unwrap_or_default();
     let trial = metered.filter(|trial| trial.works.is_some()).unwrap_or_else(|| {
         let gas = late.iter().map(|result| result.gas(context.storage)).sum();
         let explanation =

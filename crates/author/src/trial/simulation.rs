@@ -147,7 +147,7 @@ pub(crate) async fn simulate_with<R: Runner>(
     let rpc = &chains[&manifest.target_chain];
     let block = &blocks[&manifest.target_chain];
     let state = saved_state::initial(manifest, options.state.as_deref(), rpc, block.hash).await?;
-    let sdk = published.as_ref().and_then(|published| published.sdk).unwrap_or_else(|| sdk::of(edition));
+    let sdk = published.as_ref().and_then(|published| published.sdk).unwrap_or_else(|| sdk::for_edition(edition));
     let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
 
     let runner = R::new(manifest, &chains, &pins, notes);
@@ -179,7 +179,7 @@ pub(crate) async fn simulate_with<R: Runner>(
         matches!(made.report.outcome, Outcome::NothingToDo | Outcome::TimedOut | Outcome::OutOfMemory);
     let mut is_incomplete = (evaluated.is_none() || block.rules.lacks_prices) && !needs_no_operation;
     let returned = show_plain_calls(&mut made.report.outcome, evaluated.as_ref());
-    let state = state.map(|before| StateChange::of(manifest, &before, &mut made.report.outcome));
+    let state = state.map(|before| StateChange::extract(manifest, &before, &mut made.report.outcome));
     // The sandbox reports `return "discard"` as a run without calls.
     let discards = returned.is_none() && matches!(&made.report.outcome, Outcome::Calls(calls) if calls.is_empty());
     if discards {
@@ -237,7 +237,7 @@ async fn read_rules(
     let id = manifest.target_chain;
     if let Some(block) = blocks.get_mut(&id) {
         let network = serde_json::json!(manifest.network);
-        block.rules = crate::chain::block::Rules::of(&chains[&id], &manifest.chains[&id], &network, block).await?;
+        block.rules = crate::chain::block::Rules::read(&chains[&id], &manifest.chains[&id], &network, block).await?;
     }
     Ok(())
 }

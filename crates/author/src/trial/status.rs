@@ -352,9 +352,15 @@ async fn outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<FeedSt
         return Default::default();
     }
     let found = &status.found;
-    let feeds = FeedStatus::of(&found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await;
-    let at = (network.block.hash, network.block.timestamp);
-    let outdated = outdated::warnings(&network.rpc, at, &found.workflow.triggers, &found.options()).await;
+    let feeds = FeedStatus::read_all(&found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await;
+    let outdated = outdated::warnings(
+        &network.rpc,
+        network.block.hash,
+        network.block.timestamp,
+        &found.workflow.triggers,
+        &found.options(),
+    )
+    .await;
     (feeds, Code::Outdated.warnings(outdated))
 }
 

@@ -18,6 +18,7 @@ use crate::chain::moved;
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
 use crate::chain::published;
+use crate::chain::session_id::SessionId;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::{balanceOfCall, transferFromCall};
 use crate::model::restored::text_or_calls;
@@ -81,16 +82,16 @@ impl Summary {
         let Network { rpc, block, contracts, .. } = network;
         let found = &status.found;
         let workflow = found.for_operators();
-        let session = (found.workflow.account, found.workflow.sessionKey);
+        let session = SessionId::from(&found.workflow);
         let is_curated = !code.is_empty() && keccak256(code) != found.workflow.codeHash;
         let (script, declared) = text_or_calls(code).unwrap_or_default();
         let steps = declared.as_ref().map(|declared| &declared.calls[..]);
         let mut runs = Vec::new();
         let successes = status.executions.iter().filter(|execution| execution.ended == Ended::Succeeded);
         for execution in successes.take(if steps.is_some() { 1 } else { REPEATED }) {
-            runs.extend(moved::of_run(network, session, execution, &status.continued).await);
+            runs.extend(moved::read_run(network, session, execution, &status.continued).await);
         }
-        let store = Store { registry: contracts.registry, session_key: session.1 };
+        let store = Store { registry: contracts.registry, session_key: session.session_key };
         let paid = |calls: &[Call]| Payments::of(store.split(calls).0);
         let expected = match (steps, &runs[..]) {
             (Some(steps), _) => paid(steps),
@@ -126,7 +127,7 @@ impl Summary {
                 let for_gas =
                     if found.paymaster.is_some() { U256::ZERO } else { status.prefund.saturating_sub(found.deposit) };
                 let grant = status.grant.as_ref();
-                shortfall((rpc, block.hash), (session.0, for_gas), grant, &payments, &known.units).await
+                shortfall((rpc, block.hash), (session.account, for_gas), grant, &payments, &known.units).await
             }
             None => Ok(None),
         };

@@ -9,10 +9,7 @@ const MAX_PREDECESSORS: usize = 8;
 ///
 /// # Errors
 /// When an endpoint does not answer.
-pub async fn predecessors<E, F>(
-    mut module: Address,
-    read_predecessor: impl Fn(Address) -> F,
-) -> Result<Vec<Address>, E>
+pub async fn predecessors<E, F>(mut module: Address, read_predecessor: impl Fn(Address) -> F) -> Result<Vec<Address>, E>
 where
     F: Future<Output = Result<Option<Address>, E>>,
 {

@@ -14,7 +14,7 @@ pub(crate) struct EndGrantsOptions {
 
 pub(super) async fn run(EndGrantsOptions { flags }: &EndGrantsOptions) -> anyhow::Result<()> {
     let (network, account) = flags.open().await?;
-    let grants = open_grants::of_account(&network, account).await?;
+    let grants = open_grants::read_all(&network, account).await?;
     let mut transactions = Transactions::new(&network, &flags.owner).await?;
     let wallets = Vec::from_iter(grants.iter().filter(|grant| grant.workflows.is_empty()).map(OpenGrant::wallet));
     let signer = transactions.signer().filter(|signer| wallets.contains(signer));

@@ -41,7 +41,7 @@ pub(crate) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
     let network = flags.network.open().await?;
     let Network { rpc, contracts, block, .. } = &network;
     let account = options.account.or(network.account).context("name the wallet with `--account ADDRESS`")?;
-    let wallet = Wallet::of(rpc, account, block.hash).await?;
+    let wallet = Wallet::read(rpc, account, block.hash).await?;
     let supported = wallet.check(contracts.entry_point, block.rules.edition);
     if let Some(sessions) = Move::plan(&network, account).await? {
         supported?;

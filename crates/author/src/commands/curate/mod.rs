@@ -98,7 +98,7 @@ pub(crate) async fn run_with(options: CurateOptions, trials: &TrialFlags) -> any
     };
     let curator = sender.as_ref().map(Sender::address).or(options.curator);
     let versions = match curator {
-        Some(curator) => versions(&rpc, contracts.registry, (curator, name), &block).await?,
+        Some(curator) => versions(&rpc, contracts.registry, curator, name, &block).await?,
         None => Vec::new(),
     };
     if !options.json {

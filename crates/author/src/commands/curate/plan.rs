@@ -107,7 +107,7 @@ impl Curated<'_> {
             return skipped("they were not searched, because of `--max-trials 0`".to_owned());
         }
         let Network { rpc, block, chains, .. } = self.network;
-        match Rules::of(rpc, &chains[&rpc.chain()], &json!(project.manifest.network), block).await {
+        match Rules::read(rpc, &chains[&rpc.chain()], &json!(project.manifest.network), block).await {
             Ok(rules) => {
                 let network = Network { block: Block { rules, ..*block }, ..self.network.clone() };
                 Box::pin(Survey::of(&network, update, max_trials)).await

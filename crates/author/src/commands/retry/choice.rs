@@ -55,7 +55,7 @@ impl<'a> Choice<'a> {
         let finalized = nodes::block(&network.rpc, At::Number(number)).await?;
         let read = nodes::block(&network.rpc, At::Number(network.block.number)).await?;
         ensure!(read.hash == network.block.hash, "nothing was sent: the chain has reorganised, so run this again");
-        let elsewhere = Residence::of(network, account).await?.warning();
+        let elsewhere = Residence::read(network, account).await?.warning();
         choice.refuse(|run, item| match (item.operation, run.stage) {
             (Some(skip), _) => (skip.block > number).then(|| format!("its block {} is not finalized yet", skip.block)),
             (None, Stage::Closed { at }) if at <= finalized.timestamp => elsewhere.map(str::to_owned),
@@ -159,7 +159,7 @@ impl Permits {
         let mut by_version = BTreeMap::new();
         for version in items.iter().flat_map(|(run, item)| versions(run, item)) {
             if let Entry::Vacant(entry) = by_version.entry(version) {
-                entry.insert(Terms::of(network, found, ledger, version).await?);
+                entry.insert(Terms::for_version(network, found, ledger, version).await?);
             }
         }
         let contracts = &network.contracts;

@@ -165,8 +165,8 @@ mod tests {
 
         let rules = crate::chain::block::Rules { storage: StoragePrice(110_020), ..Default::default() };
         let block = Block { number: 1, hash: B256::ZERO, timestamp: 0, base_fee_per_gas: Some(1), rules };
-        let caps = (manifest.policy.max_call_gas, manifest.policy.max_fee_per_gas.0.to());
-        let highest = cost::most_of_run(&block, caps, None, None);
+        let fee = manifest.policy.max_fee_per_gas.0.to();
+        let highest = cost::max_run_cost(&block, manifest.policy.max_call_gas, fee, None, None);
         assert_eq!(refused_fee(limits, &[], highest), None);
         assert!(refused_fee(limits, &[], highest * U256::from(2)).is_some());
     }

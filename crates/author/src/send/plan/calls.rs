@@ -13,6 +13,7 @@ use ditto_workflow::internal::RunOptions;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
 use crate::chain::network::Network;
+use crate::chain::session_id::SessionId;
 use crate::chain::{numbering, revision, saved_state};
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::ManifestError;
@@ -64,7 +65,8 @@ impl Plan {
         let mut calls = Vec::new();
         let mut parts = Vec::new();
         if let (Enforced::Limited(limits), Some(current)) = (&mut self.enforced, &found.limits) {
-            let inexact = numbering::keep(network, (wanted.account, wanted.session_key), current, limits).await?;
+            let session_id = SessionId { account: wanted.account, session_key: wanted.session_key };
+            let inexact = numbering::keep(network, session_id, current, limits).await?;
             self.warnings.extend(Code::SessionLimits.warnings(inexact));
         }
         let revoke = |key| call_to(module, revokeSessionCall { sessionKey: key }.abi_encode());
@@ -75,7 +77,7 @@ impl Plan {
             parts.push(format!("remove the unused session {key}"));
         }
         if opening::loses_limits(self.enforced.limits(), found) {
-            let has_revisions = revision::of(network, wanted.account, wanted.session_key).await?.is_some();
+            let has_revisions = revision::read(network, wanted.account, wanted.session_key).await?.is_some();
             let remove = revision::call(module, &removeLimitsCall { sessionKey: wanted.session_key });
             // An earlier module forgets limits with their session.
             calls.push(if has_revisions { remove } else { revoke(wanted.session_key) });

@@ -44,15 +44,15 @@ impl<'a> DueRun<'a> {
         if follows_feed || network.schedule.is_none() || !status.found.for_operators().has_triggers() {
             return Ok(None);
         }
-        let published_at = published::publication_time(network, &status.found).await.ok_or(Gap::Publication)?;
+        let published_at = published::published_at(network, &status.found).await.or(Err(Gap::Publication))?;
         let found = Found { published_at, ..status.found.clone() };
-        let chains = Chains::of_any(network, &found).await.or(Err(Gap::Result))?.ok_or(Gap::Triggers)?;
+        let chains = Chains::open_any(network, &found).await.or(Err(Gap::Result))?.ok_or(Gap::Triggers)?;
         let is_named =
-            |chain| chain == network.rpc.chain() || nodes::of_chain(&network.chains, scope.nodes, chain).is_some();
+            |chain| chain == network.rpc.chain() || nodes::source_client(&network.chains, scope.nodes, chain).is_some();
         if !chains.workflow.chains().all(is_named) {
             return Err(Gap::OtherChain);
         }
-        let chains = Arc::new(chains.with_sources(scope.nodes).await.ok_or(Gap::Triggers)?);
+        let chains = Arc::new(chains.with_sources(scope.nodes).await.or(Err(Gap::Triggers))?);
         let latest = network.block.timestamp.saturating_sub(scope.patience);
         let due = Self::decided(&chains, &found, latest).await?;
         if chains.lacks_events() && due.as_ref().is_none_or(|due| due.is_late != Ok(true)) {

@@ -14,6 +14,7 @@ use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
 use crate::chain::published::{self, Found};
 use crate::chain::run_gas::RunGas;
+use crate::chain::session_id::SessionId;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Demand;
 use crate::trial::call_check::RunContext;
@@ -49,7 +50,7 @@ impl Steps<'_> {
         if let Err(breach) = policy.check(calls, &[]) {
             return only(Some(self.breach(Code::Policy, &breach).await));
         }
-        let session = (found.workflow.account, found.workflow.sessionKey);
+        let session = SessionId::from(&found.workflow);
         let permissions =
             Permissions::read(network, session, known.clone()).await.map_err(|_| Gap::failed_request())?;
         let made = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));

@@ -30,6 +30,7 @@ pub(crate) use self::report::{check_calls, in_words};
 use crate::chain::block::Block;
 use crate::chain::cost;
 use crate::chain::run_gas::RunGas;
+use crate::chain::session_id::SessionId;
 use crate::chain::simulator::{self, Assumed};
 use crate::model::limits::enforced;
 use crate::model::manifest::Manifest;
@@ -154,8 +155,9 @@ async fn evaluate(case: &Case<'_>, script: &impl Script, outcome: Outcome, is_de
     let Subject { workflow, limits, owed } = subject;
     let contracts = contracts?;
     let network = block.rules.network(schedule.unwrap_or(USUAL_SLOTS))?;
-    let keys = (workflow.account, workflow.session_key);
-    let session = simulator::open_session(rpc, block.hash, contracts.validator_module, keys, limits).await.ok()?;
+    let session_id = SessionId { account: workflow.account, session_key: workflow.session_key };
+    let session =
+        simulator::open_session(rpc, block.hash, contracts.validator_module, session_id, limits).await.ok()?;
     let chain = Assumed { rpc, block, contracts, policy: Arc::new(policy.clone()), limits: limits.clone(), session };
     let slot = network.pin_times(rpc.chain(), block.rules.pin_lag.max(1)).first_showing(block.timestamp);
     let pricing = Pricing {
@@ -260,7 +262,7 @@ impl Evaluated {
             0 => built.calls.len(),
             keys => keys,
         };
-        let gas = RunGas::of(built, items, block).costing(run_wei.unwrap_or_default(), built, block);
+        let gas = RunGas::estimate(built, items, block).with_cost(run_wei.unwrap_or_default(), built, block);
         Some(RunGas { full_prefund: self.gets_all_gas().then(|| cost::lone_prefund(built)), ..gas })
     }
 

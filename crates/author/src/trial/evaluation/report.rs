@@ -220,7 +220,7 @@ fn add_cost(checked: &mut CheckedCalls, evaluated: &Evaluated, built: &Built, ex
     let operation = &built.task.op;
     let funds = cost.paymaster.map_or(cost.deposit_wei.saturating_add(cost.balance_wei), |of| of.deposit_wei);
     let mut needed = cost::lone_prefund(built);
-    let fee = cost::fee_of(built, context.block);
+    let fee = cost::effective_fee(built, context.block);
     if evaluated.is_validated {
         cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.certificate.surcharge(1)) * fee;
     }

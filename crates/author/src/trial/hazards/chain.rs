@@ -120,7 +120,7 @@ fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
 fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
     let cap = policy.max_fee_per_gas.0.saturating_to::<u128>();
     let current_fee = cost::least_fee(block);
-    let most = cost::most_of_run(block, (policy.max_call_gas, cap), None, None);
+    let most = cost::max_run_cost(block, policy.max_call_gas, cap, None, None);
     let gwei = |fee: u128| {
         // The fee changes with each block, and the warning should not.
         let rounded = Amount(U256::from(fee)).rounded().0;
@@ -167,7 +167,7 @@ pub(crate) async fn of_targets(
 
 /// Finds out whether the account is a smart account: only a contract can act for its owner.
 pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<Diagnostic> {
-    let wallet = wallet::Wallet::of(rpc, account, block.hash).await.ok()?;
+    let wallet = wallet::Wallet::read(rpc, account, block.hash).await.ok()?;
     let problem = match wallet.delegate {
         _ if !wallet.has_code => format!("there is no smart account at {account} on chain {}", rpc.chain()),
         _ if wallet.is_modular => return None,

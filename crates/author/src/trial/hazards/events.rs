@@ -29,7 +29,9 @@ pub(crate) async fn of(
         // A published trigger has no signature text that could be wrong.
         let Some(name) = written.event(event.signature) else { continue };
         let declared = written.indexed(event.signature).len();
-        if let Some(actual) = holding::indexed(rpc, block, &event).await.filter(|actual| *actual != declared) {
+        if let Ok(Some(actual)) = holding::indexed(rpc, block, &event).await
+            && actual != declared
+        {
             warnings.push(format!(
                 "{name}: the signature marks {} as `indexed`, and the contract's events have {actual}, so they can be \
                  neither filtered nor decoded. Copy the signature from the contract's source",

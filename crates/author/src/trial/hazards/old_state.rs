@@ -15,7 +15,7 @@ use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_protocol::internal::Chain;
 use ditto_workflow::registry::triggers::Trigger;
 
-use crate::chain::block::time_of;
+use crate::chain::block::timestamp;
 use crate::chain::network::Network;
 use crate::chain::nodes;
 use crate::chain::published::Found;
@@ -83,11 +83,11 @@ fn pin_lag(network: &Network, chain: u64) -> u64 {
 /// The average time between a chain's recent blocks, if it has an endpoint.
 async fn block_ms(network: &Network, chain: u64) -> Option<u64> {
     let is_target = chain == network.rpc.chain();
-    let rpc = if is_target { network.rpc.clone() } else { nodes::of_chain(&network.chains, &[], chain)? };
+    let rpc = if is_target { network.rpc.clone() } else { nodes::source_client(&network.chains, &[], chain)? };
     let head = if is_target { network.block } else { nodes::block(&rpc, nodes::At::Latest).await.ok()? };
     // The genesis block can have any time.
     let blocks = head.number.saturating_sub(1).min(USABLE_BLOCKS);
-    let seconds = head.timestamp.saturating_sub(time_of(&rpc, head.number - blocks).await?);
+    let seconds = head.timestamp.saturating_sub(timestamp(&rpc, head.number - blocks).await.ok()?);
     seconds.saturating_mul(1_000).checked_div(blocks).filter(|ms| *ms > 0)
 }
 
