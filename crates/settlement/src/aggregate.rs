@@ -125,7 +125,8 @@ impl Aggregate {
             Ok(ended) => self.report.ended(&ended, now_ms),
             // The certificate is on disk, so its rejections end with the batch's validity at the latest.
             Err(error) => {
-                self.not_recorded(certified, &error);
+                tracing::error!(batch = %certified.batch.id, %error, "cannot record a certificate's rejections");
+                self.ledger_check.not_ready(error.to_string());
             }
         }
     }

@@ -7,7 +7,8 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{self, spentWordsCall};
+use ditto_chain::internal::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
 use ditto_chain::{Batcher, RpcError};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::task::{Region, WorkflowId};
@@ -22,13 +23,11 @@ use ditto_workflow::registry::triggers::Limit;
 
 /// Occurrences per call of `spent`: every provider's `eth_call` has enough gas for them.
 pub(crate) const SPENT: usize = 256;
-/// Words per call: at 2,100 gas for each (EIP-2929), a sixth of the gas that a call may use.
-pub(super) const WORDS: u64 = 2_048;
 /// A read of more words than this covers hours of history, as after a start.
 const LONG_READ_WORDS: u64 = 64;
 /// Most words of long reads that are requested at once. With many more, the reads would share the endpoint until the
 /// slot's end, and none would finish a call. A check that exceeds the budget fails at once, so as not to hold up others.
-const LONG_READ_BUDGET: usize = 8 * WORDS as usize;
+const LONG_READ_BUDGET: usize = 8 * MAX_SPENT_WORDS as usize;
 
 /// The part of the bitmap that holds one kind of a publication's executions.
 #[derive(Clone, Copy)]
@@ -94,12 +93,13 @@ impl Bitmap {
             end_seconds.saturating_add(SETTLED_SECONDS) < context.start_seconds
         };
         let is_long = is_settled(word.saturating_add(LONG_READ_WORDS));
-        let per_call = WORDS.min(last.saturating_sub(word)) as u32;
+        let per_call = MAX_SPENT_WORDS.min(last.saturating_sub(word)) as u32;
         let _permit =
             if is_long { Some(self.long_reads.try_acquire_many(per_call).map_err(|_| Unknown)?) } else { None };
         while word <= last {
-            let end = word + WORDS.min(last - word + 1);
-            for bits in self.words((workflow, account, region), word, end - word, context).await? {
+            let end = word + MAX_SPENT_WORDS.min(last - word + 1);
+            let call = spent_words_call(account, workflow, region, word..end);
+            for bits in self.words(&call, context.head.hash).await? {
                 if !bits.is_zero() {
                     for (slot, share) in region.executed(word, bits) {
                         executed.push(Execution { slot, share, success: None });
@@ -115,20 +115,12 @@ impl Bitmap {
         Ok(executed)
     }
 
-    async fn words(
-        &self,
-        (workflow, account, region): (WorkflowId, Address, Region),
-        first: u64,
-        count: u64,
-        context: &SlotContext,
-    ) -> Result<Vec<U256>, Unknown> {
-        let first = region.word(workflow, first);
-        let call = DittoValidatorModule::spentWordsCall { account, first, count: U256::from(count) };
-        let words = self.node.call(self.module, &call, context.head.hash, None).await.map_err(|error| {
+    async fn words(&self, call: &spentWordsCall, block: B256) -> Result<Vec<U256>, Unknown> {
+        let answer = self.node.call(self.module, call, block, None).await;
+        answer.and_then(|words| complete_spent_words(self.node.rpc().chain(), call, words)).map_err(|error| {
             self.failures.explain("cannot count executions", &error);
             Unknown
-        })?;
-        (words.len() as u64 == count).then_some(words).ok_or(Unknown)
+        })
     }
 }
 

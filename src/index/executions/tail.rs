@@ -9,9 +9,8 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, U256};
-use ditto_chain::bindings::validator_module::DittoValidatorModule::spentWordsCall;
-use ditto_chain::internal::yield_to_due_work;
+use alloy::primitives::{Address, B256};
+use ditto_chain::internal::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call, yield_to_due_work};
 use ditto_chain::{Batcher, ContractsConfig, RpcError};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{Region, Share, WorkflowId};
@@ -19,7 +18,6 @@ use ditto_protocol::userop::nonce_keys;
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, watch};
 
-use super::bitmap::WORDS;
 use super::old_nonces::OldNonces;
 use super::records::{Executed, Execution, Record};
 use crate::index::Unknown;
@@ -31,7 +29,7 @@ pub(super) const WORD_SLOTS: Slot = 256;
 /// The slots of the first step back. Later steps grow by a factor, up to one call for the densest region.
 const FIRST_SLOTS: Slot = 64 * WORD_SLOTS;
 const GROWTH: Slot = 4;
-const MAX_SLOTS: Slot = WORDS * WORD_SLOTS / 2;
+const MAX_SLOTS: Slot = MAX_SPENT_WORDS * WORD_SLOTS / 2;
 /// Finding an execution's time from old nonces takes about as many requests as reading this many slots.
 const DATING_SLOTS: Slot = 8 * MAX_SLOTS;
 /// Reads in progress. Each keeps a node's thread busy.
@@ -236,25 +234,18 @@ impl Tails {
 
     /// The executions in whole words, the newest first.
     async fn read(&self, lane: Lane, slots: Range<Slot>, block: B256) -> Result<Vec<Execution>, RpcError> {
-        let of_region = |region: Region| {
+        let read_region = |region: Region| {
             let first = slots.start / region.slots();
-            let count = slots.end / region.slots() - first;
-            let call = spentWordsCall {
-                account: lane.account,
-                first: region.word(lane.workflow, first),
-                count: U256::from(count),
-            };
+            let call = spent_words_call(lane.account, lane.workflow, region, first..slots.end / region.slots());
             async move {
                 let words = self.node.call_at_node(self.contracts.validator_module, &call, block).await?;
-                if words.len() as u64 != count {
-                    return Err(RpcError::shape(self.node.rpc().chain(), "spentWords() gave another number of words"));
-                }
+                let words = complete_spent_words(self.node.rpc().chain(), &call, words)?;
                 let used = (first..).zip(words).filter(|(_, bits)| !bits.is_zero());
                 let found = used.flat_map(|(word, bits)| region.executed(word, bits));
                 Ok(found.map(|(slot, share)| Execution { slot, share, success: None }).collect::<Vec<_>>())
             }
         };
-        let mut executions = futures::future::try_join_all(REGIONS.map(of_region)).await?.concat();
+        let mut executions = futures::future::try_join_all(REGIONS.map(read_region)).await?.concat();
         executions.sort_by_key(|execution| std::cmp::Reverse(execution.slot));
         Ok(executions)
     }
