@@ -4,6 +4,7 @@
 //! of them.
 
 pub(crate) mod listen;
+pub(crate) mod local_signer;
 mod methods;
 
 pub use crate::commands::{arguments, check, run, source, top};

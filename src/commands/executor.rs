@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
-use alloy::signers::local::PrivateKeySigner;
 use anyhow::Context;
 use ditto_chain::{Batcher, ChainConfig, Head, Heads, Rpc, RpcError};
 use ditto_core::internal::{Role, log_status, own_layers};
@@ -28,6 +27,8 @@ use crate::observe::checks::neighbour::{self, Neighbour};
 // Released names.
 #[doc(hidden)]
 pub use self::ExecutorTarget as Place;
+#[doc(hidden)]
+pub use crate::released::local_signer::signer;
 
 /// Longest wait of a command for the chain's head.
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -124,12 +125,6 @@ pub fn settings(overrides: &[(String, String)]) -> anyhow::Result<Settings> {
 /// Names the variable or flag that is wrong.
 pub fn keys(overrides: &[(String, String)]) -> anyhow::Result<KeysConfig> {
     Ok(settings(overrides)?.keys)
-}
-
-// Released name.
-#[doc(hidden)]
-pub fn signer(keys: &KeysConfig) -> anyhow::Result<PrivateKeySigner> {
-    keys.local_signer()
 }
 
 /// A secret that all processes with this signer share. A remote signer yields one only if it answers, and signs

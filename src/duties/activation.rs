@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
-use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 use ditto_chain::Rpc;
@@ -42,11 +41,6 @@ struct Activator {
 impl Presence {
     /// Activates the operator, and repeats that while it runs: the deactivation from its last stop may be mined
     /// only now. `account` is shared with the other senders of this process that use the signer.
-    #[must_use]
-    pub fn begin(rpc: Arc<Rpc>, obls: Address, signer: PrivateKeySigner, account: Option<Arc<Account>>) -> Self {
-        Self::with_signer(rpc, obls, signer.into(), account)
-    }
-
     pub(crate) fn with_signer(rpc: Arc<Rpc>, obls: Address, signer: Signer, account: Option<Arc<Account>>) -> Self {
         let activator = Activator { rpc, obls, signer, account };
         let task = tokio::spawn(activator.clone().keep_active());

@@ -61,7 +61,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::OperatorConfig;
 use crate::duties::stake;
-use crate::keyring::{Keys, NodeKeys};
+use crate::keyring::NodeKeys;
 use crate::observe::income::Income;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
@@ -110,18 +110,6 @@ struct TurnSearch {
 
 impl StatusSource {
     /// The components that exist from the start.
-    #[must_use]
-    pub fn new(
-        config: &Arc<OperatorConfig>,
-        clock: &SlotClock,
-        stats: &Arc<SlotStats>,
-        readiness: &Readiness,
-        keys: &Keys,
-    ) -> Self {
-        let keys = Keys { consensus: keys.consensus.clone(), signer: keys.signer.clone().into() };
-        Self::with_keys(config, clock, stats, readiness, &keys)
-    }
-
     pub(crate) fn with_keys(
         config: &Arc<OperatorConfig>,
         clock: &SlotClock,
@@ -352,6 +340,7 @@ mod tests {
     use alloy::primitives::B256;
 
     use super::*;
+    use crate::keyring::Keys;
 
     fn set(powers: &[u128]) -> (Vec<PublicKey>, OperatorSet) {
         let keys: Vec<_> =

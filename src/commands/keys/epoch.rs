@@ -1,7 +1,6 @@
 //! `ditto-operator arrange`: begins the next epoch at a `DittoEntryPoint`. Executors do this automatically; the command
 //! is for an entry point without a running executor.
 
-use alloy::signers::local::PrivateKeySigner;
 use anstream::{eprintln, println};
 use anyhow::Context;
 use ditto_chain::Heads;
@@ -16,14 +15,11 @@ use crate::commands::executor::ExecutorTarget;
 use crate::transactions::{Call, Caller, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{DIM, GOOD};
 
+#[doc(hidden)]
+pub use crate::released::local_signer::arrange;
+
 /// Blocks within which the node must show a mined call.
 const SHOWS: u64 = 4;
-
-// Released signature.
-#[doc(hidden)]
-pub fn arrange(target: &ExecutorTarget, key: PrivateKeySigner, flags: &SendFlags) -> anyhow::Result<()> {
-    arrange_with(target, key.into(), flags)
-}
 
 /// Sends the two calls that the next epoch needs, and waits in between for the block that draws its order. Without `--send`,
 /// shows the next call.

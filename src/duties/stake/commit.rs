@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use alloy::primitives::U256;
-use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::Rpc;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 use ditto_settlement::tx::Account;
@@ -39,11 +38,6 @@ pub struct Commit {
 
 impl Commit {
     /// The stage. `account` assigns the signer's nonces on the target chain, if other parts of the process send with it.
-    #[must_use]
-    pub fn new(chains: [Arc<Rpc>; 2], signer: PrivateKeySigner, account: Option<Arc<Account>>, report: Report) -> Self {
-        Self::with_signer(chains, signer.into(), account, report)
-    }
-
     pub(crate) fn with_signer(
         [target, l1]: [Arc<Rpc>; 2],
         signer: Signer,

@@ -4,6 +4,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bloom, Bytes, U64};
+use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use ditto_core::telemetry::measured;
 use ditto_stake::bindings::handler::InternalTaskHandler::{Certificate, JailList, jailedCall};
