@@ -68,27 +68,7 @@ impl Keys {
     /// The keys' files that the next start would not find, or could not read, with the fix. Opens no keystore.
     #[must_use]
     pub fn lacking(config: &OperatorConfig) -> Vec<String> {
-        let lacks = |(field, source): (&str, &SecretSource)| {
-            let password = || {
-                let file = source.password_file.clone().map(SecretSource::file)?;
-                let source = SecretSource { allow_exposed_file: true, ..file };
-                source.load_text(&format!("{field}.password_file")).err()
-            };
-            // The usual error would advise generating new keys.
-            if let Some(path) = source.file.as_ref().filter(|_| !source.is_there()) {
-                return Some(format!(
-                    "`{field}`: {} is gone. Put it back from your backup, and make no new key",
-                    shown(path)
-                ));
-            }
-            let error = match source.kept() {
-                None => source.load_text(field).err(),
-                Some(Kept::Keystore) => password(),
-                Some(Kept::Bare | Kept::Environment) => None,
-            };
-            error.map(|error| error.to_string())
-        };
-        config.keys.local().filter_map(lacks).collect()
+        config.keys.local().filter_map(|(field, source)| key_file_problem(field, source)).collect()
     }
 
     /// Reads only the consensus key.
@@ -108,6 +88,26 @@ impl Keys {
     pub fn signer(config: &OperatorConfig) -> anyhow::Result<PrivateKeySigner> {
         config.keys.local_signer()
     }
+}
+
+/// Describes why the next start could not read this key's files, if it could not.
+fn key_file_problem(field: &str, source: &SecretSource) -> Option<String> {
+    // The usual error would advise generating new keys.
+    if let Some(path) = &source.file
+        && !source.is_there()
+    {
+        return Some(format!("`{field}`: {} is gone. Put it back from your backup, and make no new key", shown(path)));
+    }
+    let error = match source.kept() {
+        None => source.load_text(field).err(),
+        Some(Kept::Keystore) => {
+            let file = SecretSource::file(source.password_file.clone()?);
+            let password = SecretSource { allow_exposed_file: true, ..file };
+            password.load_text(&format!("{field}.password_file")).err()
+        }
+        Some(Kept::Bare | Kept::Environment) => None,
+    };
+    error.map(|error| error.to_string())
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 //! They exist for programs that use this library; the operator itself does not use them. `testing/released` names each
 //! of them.
 
+mod broker;
 pub(crate) mod listen;
 pub(crate) mod local_signer;
 mod methods;

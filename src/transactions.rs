@@ -1,4 +1,4 @@
-//! Shows a transaction to OBLS, or to a DittoEntryPoint, and sends it on request.
+//! Shows a transaction to one of the network's contracts, and sends it on request.
 //!
 //! Nothing is sent without `--send`. With it, the user must confirm in the terminal or pass `--yes`.
 
@@ -47,9 +47,11 @@ pub(crate) struct Caller {
     pub role: &'static str,
 }
 
-/// The call, and the texts about it.
+/// A contract call, and the texts that describe it to the user.
 pub(crate) struct Call<'a> {
+    /// What the call does, in words.
     pub what: &'a str,
+    /// The contract and function, such as `OBLS.register`.
     pub name: &'a str,
     pub data: Vec<u8>,
     /// The next steps.
@@ -57,7 +59,7 @@ pub(crate) struct Call<'a> {
 }
 
 impl<'a> Call<'a> {
-    pub fn of(step: &'a Step, name: &'a str, next: &'a str) -> Self {
+    pub fn from_step(step: &'a Step, name: &'a str, next: &'a str) -> Self {
         Self { what: &step.intent.what, name, data: step.intent.data.to_vec(), next }
     }
 }
@@ -77,7 +79,7 @@ impl Step {
 pub(crate) struct ContractView {
     pub rpc: Arc<Rpc>,
     /// The contract that is called.
-    pub obls: Address,
+    pub address: Address,
     /// Its name.
     name: &'static str,
     block: Block,
@@ -101,7 +103,7 @@ impl ContractView {
         let rpc = Arc::new(Rpc::new(target, chain)?);
         // On the wrong chain, the transaction would be useless but still cost money.
         rpc.check_chain_ids().await?;
-        let view = Self::now(rpc, obls).await?;
+        let view = Self::obls(rpc, obls).await?;
         let code: Bytes = view.rpc.ask_for(Request::new("eth_getCode", &json!([obls, at(view.block.hash)]))).await?;
         if code.is_empty() {
             bail!("there is no contract at {obls} on chain {target}: correct `chains.{target}.contracts.obls`");
@@ -109,30 +111,30 @@ impl ContractView {
         Ok(view)
     }
 
-    /// Reads OBLS at the chain's latest block.
-    pub async fn now(rpc: Arc<Rpc>, obls: Address) -> anyhow::Result<Self> {
+    /// A view of OBLS at the chain's latest block.
+    pub async fn obls(rpc: Arc<Rpc>, address: Address) -> anyhow::Result<Self> {
+        Self::latest(rpc, address, "OBLS").await
+    }
+
+    /// A view of any contract at the chain's latest block.
+    pub async fn latest(rpc: Arc<Rpc>, address: Address, name: &'static str) -> anyhow::Result<Self> {
         let block: Block = rpc.ask_for(Request::latest_block()).await?;
-        Ok(Self { rpc, obls, name: "OBLS", block })
+        Ok(Self { rpc, address, name, block })
     }
 
-    /// Another contract, at the chain's latest block.
-    pub async fn of(rpc: Arc<Rpc>, contract: Address, name: &'static str) -> anyhow::Result<Self> {
-        Ok(Self { name, ..Self::now(rpc, contract).await? })
-    }
-
-    /// Hash of that block.
+    /// The hash of the view's block.
     pub fn block(&self) -> B256 {
         self.block.hash
     }
 
-    /// Unix time of that block.
+    /// The Unix time of the view's block.
     pub fn time(&self) -> u64 {
         self.block.timestamp.to()
     }
 
     /// Calls the contract.
     pub async fn ask<C: SolCall>(&self, call: &C) -> anyhow::Result<C::Return> {
-        let answer = self.rpc.call(self.obls, call, self.block.hash).await;
+        let answer = self.rpc.call(self.address, call, self.block.hash).await;
         answer.with_context(|| format!("{} does not answer", self.name))
     }
 
@@ -148,14 +150,14 @@ impl ContractView {
 
     /// A controller's registration at OBLS; `None` when it is not registered.
     pub async fn operator(&self, controller: Address) -> anyhow::Result<Option<OBLS::operatorOfReturn>> {
-        let found = self.rpc.call(self.obls, &OBLS::operatorOfCall { controller }, self.block.hash).await;
+        let found = self.rpc.call(self.address, &OBLS::operatorOfCall { controller }, self.block.hash).await;
         let found = found.context("cannot read the registration from OBLS")?;
         Ok((!found.member.key.is_empty()).then_some(found))
     }
 
     /// The controller of this delegated signer; zero if there is none.
     pub async fn controller_of(&self, signer: Address) -> anyhow::Result<Address> {
-        let found = self.rpc.call(self.obls, &OBLS::controllerOfCall { signer }, self.block.hash).await;
+        let found = self.rpc.call(self.address, &OBLS::controllerOfCall { signer }, self.block.hash).await;
         found.context("cannot read the signer's controller from OBLS")
     }
 }
@@ -188,12 +190,14 @@ pub(crate) async fn carry_out_claim(
     call: Call<'_>,
     claimed: Option<U256>,
 ) -> anyhow::Result<()> {
-    let ContractView { rpc, obls, name: contract, block } = view;
+    let ContractView { rpc, address, name: contract, block } = view;
     let Call { what, name, data, next } = call;
-    let intent = Intent { what: what.to_owned(), to: *obls, value: U256::ZERO, data: data.into() };
-    let asked = json!([{ "from": caller.address, "to": intent.to, "data": intent.data }]);
-    let estimate =
-        rpc.ask_for::<U256>(Request::new("eth_estimateGas", &asked)).await.map_err(|error| refused(error, contract))?;
+    let intent = Intent { what: what.to_owned(), to: *address, value: U256::ZERO, data: data.into() };
+    let params = json!([{ "from": caller.address, "to": intent.to, "data": intent.data }]);
+    let estimate = rpc
+        .ask_for::<U256>(Request::new("eth_estimateGas", &params))
+        .await
+        .map_err(|error| refused(error, contract))?;
     // Unused gas is not paid, and the execution may need more by the time it is mined.
     let gas = estimate.saturating_to::<u64>().saturating_add(estimate.saturating_to::<u64>() / 5);
     let base_fee = block.base_fee_per_gas.saturating_to::<u128>();
@@ -228,25 +232,29 @@ pub(crate) async fn carry_out_claim(
         println!("  cost   {} ether at most; the {} has {}", format_ether(cost), caller.role, format_ether(balance));
         println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}\n");
     }
-    let (true, Some(sender)) = (flags.send, sender) else {
-        if flags.json {
-            println!("{}", serde_json::to_string_pretty(&report)?);
-        } else if caller.key.is_some() {
-            println!("{WARNING}nothing was sent{WARNING:#}: `--send` sends it");
-        } else {
-            println!("Anybody may see this; only the {} can send it.", caller.role);
+    let sender = match sender {
+        Some(sender) if flags.send => sender,
+        _ => {
+            if flags.json {
+                println!("{}", serde_json::to_string_pretty(&report)?);
+            } else if caller.key.is_some() {
+                println!("{WARNING}nothing was sent{WARNING:#}: `--send` sends it");
+            } else {
+                println!("Anybody may see this; only the {} can send it.", caller.role);
+            }
+            return Ok(());
         }
-        return Ok(());
     };
     if balance < cost {
-        let (role, address, missing) = (caller.role, caller.address, format_ether(cost - balance));
-        bail!("the {role} {address} has too little: send it {missing} ether more");
+        let missing = format_ether(cost - balance);
+        bail!("the {} {} has too little: send it {missing} ether more", caller.role, caller.address);
     }
     if !flags.yes && !confirmed(flags.json)? {
         bail!("nothing was sent");
     }
     let receipt = sender.send(&intent, gas).await?;
-    let (hash, used) = (receipt.transaction_hash, receipt.gas_used);
+    let hash = receipt.transaction_hash;
+    let used = receipt.gas_used;
     if flags.json {
         report["transaction"] = json!(hash);
         report["block"] = json!(receipt.block_number);
@@ -259,7 +267,7 @@ pub(crate) async fn carry_out_claim(
     Ok(())
 }
 
-/// Why the chain would refuse it, with the contract's own reason if it has one.
+/// Explains a failed gas estimate, with the contract's own reason if it has one.
 pub(crate) fn refused(error: RpcError, contract: &str) -> anyhow::Error {
     let RpcError::Reverted(data) = &error else {
         return anyhow::Error::new(error).context("the node returns no gas estimate");

@@ -15,15 +15,15 @@ const OPTIONS_ON_SUBCOMMANDS: [&str; 3] = ["config", "instance", "workflow"];
 /// Parses the process's command line. On a mistake, prints a message and exits.
 #[must_use]
 pub fn parse<C: Parser>() -> C {
-    let words = gathered(std::env::args_os().collect());
+    let words = move_config_options(std::env::args_os().collect());
     // Below `workflow`, the same words mean something else.
-    let of_workflow = words.iter().skip(1).find(|word| !is_flag(word)).is_some_and(|word| word == "workflow");
-    parse_with_contract(words).unwrap_or_else(|error| refuse(&error, of_workflow))
+    let is_workflow = words.iter().skip(1).find(|word| !is_flag(word)).is_some_and(|word| word == "workflow");
+    parse_with_contract(words).unwrap_or_else(|error| print_and_exit(&error, is_workflow))
 }
 
-fn refuse(error: &clap::Error, of_workflow: bool) -> ! {
+fn print_and_exit(error: &clap::Error, is_workflow: bool) -> ! {
     let mut text = console::display_error(&error.render().ansi().to_string());
-    if let Some(hint) = hint(error, of_workflow) {
+    if let Some(hint) = hint(error, is_workflow) {
         text = format!("{}\n\n{hint}\n", text.trim_end());
     }
     // Distinguishes mistakes from requested output such as `--help`.
@@ -36,14 +36,14 @@ fn refuse(error: &clap::Error, of_workflow: bool) -> ! {
 }
 
 /// A hint for common mistakes.
-fn hint(error: &clap::Error, of_workflow: bool) -> Option<String> {
+fn hint(error: &clap::Error, is_workflow: bool) -> Option<String> {
     let word = |kind| match error.get(kind) {
         Some(ContextValue::String(word)) => Some(word.as_str()),
         _ => None,
     };
     match error.kind() {
-        ErrorKind::InvalidSubcommand if of_workflow => {
-            Some(for_authors(word(ContextKind::InvalidSubcommand)?)?.to_owned())
+        ErrorKind::InvalidSubcommand if is_workflow => {
+            Some(workflow_hint(word(ContextKind::InvalidSubcommand)?)?.to_owned())
         }
         ErrorKind::InvalidSubcommand => {
             let meant = match word(ContextKind::InvalidSubcommand)? {
@@ -70,7 +70,7 @@ fn hint(error: &clap::Error, of_workflow: bool) -> Option<String> {
 }
 
 /// A hint at the `workflow` subcommand that the user probably means.
-fn for_authors(word: &str) -> Option<&'static str> {
+fn workflow_hint(word: &str) -> Option<&'static str> {
     Some(match word {
         "stop" | "end" | "delete" | "remove" | "disable" | "kill" => {
             "`ditto-operator workflow pause ID` stops a workflow until `resume ID`, `cancel ID` ends it"
@@ -89,10 +89,10 @@ fn for_authors(word: &str) -> Option<&'static str> {
 }
 
 /// Moves configuration options to the command that takes them, wherever they appear.
-fn gathered(given: Vec<OsString>) -> Vec<OsString> {
+fn move_config_options(given: Vec<OsString>) -> Vec<OsString> {
     let mut given = given.into_iter();
     let mut others: Vec<OsString> = given.next().into_iter().collect();
-    let mut named = Vec::new();
+    let mut options = Vec::new();
     while let Some(word) = given.next() {
         let text = word.to_string_lossy();
         if text == "--" {
@@ -100,18 +100,19 @@ fn gathered(given: Vec<OsString>) -> Vec<OsString> {
             break;
         }
         if CONFIG_OPTIONS.contains(&&*text) {
-            named.push(word);
-            named.extend(given.next());
-        } else if is_with_value(&text) {
-            named.push(word);
+            options.push(word);
+            options.extend(given.next());
+        } else if has_inline_value(&text) {
+            options.push(word);
         } else {
             others.push(word);
         }
     }
     others.extend(given);
-    let words: Vec<usize> =
+    // The positions of the command and its subcommands.
+    let positions: Vec<usize> =
         others.iter().enumerate().skip(1).filter(|(_, word)| !is_flag(word)).map(|(at, _)| at).take(3).collect();
-    let command = match words.as_slice() {
+    let command = match positions.as_slice() {
         [first, second, third] if others[*first] == "workflow" && others[*second] == "account" => *third,
         [first, second, ..]
             if OPTIONS_ON_SUBCOMMANDS.iter().any(|above| others.get(*first).is_some_and(|word| word == above)) =>
@@ -122,7 +123,7 @@ fn gathered(given: Vec<OsString>) -> Vec<OsString> {
         [] => 0,
     };
     let after = others.split_off(others.len().min(command + 1));
-    others.into_iter().chain(named).chain(after).collect()
+    others.into_iter().chain(options).chain(after).collect()
 }
 
 fn is_flag(word: &OsString) -> bool {
@@ -130,7 +131,7 @@ fn is_flag(word: &OsString) -> bool {
 }
 
 /// Whether the text is `--config=FILE` or `-cFILE`.
-fn is_with_value(text: &str) -> bool {
+fn has_inline_value(text: &str) -> bool {
     let long = text.split_once('=').is_some_and(|(name, _)| CONFIG_OPTIONS.contains(&name));
     long || (text.starts_with("-c") && text.len() > 2)
 }
@@ -143,7 +144,8 @@ mod tests {
     fn configuration_options_may_appear_anywhere() {
         let gathered = |line: &str| {
             let words = line.split(' ').map(OsString::from).collect();
-            let words: Vec<_> = gathered(words).into_iter().map(|word| word.to_string_lossy().into_owned()).collect();
+            let words: Vec<_> =
+                move_config_options(words).into_iter().map(|word| word.to_string_lossy().into_owned()).collect();
             words.join(" ")
         };
         for (typed, meant) in [

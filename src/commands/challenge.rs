@@ -66,20 +66,24 @@ struct Row<'a> {
 pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Result<()> {
     let flags = &options.sending;
     let given_directory = options.file.as_ref().filter(|path| path.is_dir());
-    let known = match given_directory {
+    let paths = match given_directory {
         Some(directory) => paths_in(directory).with_context(|| directory.display().to_string())?,
         None => record_paths(&config.state_dir),
     };
     if let Some(directory) = &options.export {
         ensure!(config.state_dir.is_dir(), "`state_dir`: there is no directory {}", config.state_dir.display());
-        let files = known.iter().map(|path| RecordFile::read(path));
+        let files = paths.iter().map(|path| RecordFile::read(path));
         let exported = export(files, directory, &config.network, SystemClock.now_ms() / 1_000)?;
         println!("{}", if flags.json { serde_json::to_string_pretty(&exported)? } else { exported.to_string() });
         return Ok(());
     }
-    // The list names files without their directories.
-    let file = options.file.as_ref().filter(|_| given_directory.is_none());
-    let file = file.map(|file| known.iter().find(|path| path.file_name() == Some(file.as_os_str())).unwrap_or(file));
+    let file = match &options.file {
+        Some(file) if given_directory.is_none() => {
+            // The list names files without their directories.
+            Some(paths.iter().find(|path| path.file_name() == Some(file.as_os_str())).unwrap_or(file))
+        }
+        _ => None,
+    };
     if let Some(file) = file {
         ensure!(file.exists(), "there is no file {}", file.display());
     }
@@ -90,17 +94,17 @@ pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Resul
         let client = ChallengeClient::find(config).await?;
         match file {
             Some(file) => client.prove(file, flags, config).await,
-            None if flags.send => match client.first(&known).await {
+            None if flags.send => match client.first_double_signing(&paths).await {
                 Some(file) => client.prove(file, flags, config).await,
                 None => already(flags, "no record would convict anybody of double signing", &json!([])),
             },
-            None => client.list(&known, flags.json, given_directory.unwrap_or(&config.state_dir)).await,
+            None => client.list(&paths, flags.json, given_directory.unwrap_or(&config.state_dir)).await,
         }
     })
 }
 
 /// The file's record, if its signatures are valid and show a fault.
-fn proven(file: &RecordFile) -> anyhow::Result<&Record> {
+fn proven_record(file: &RecordFile) -> anyhow::Result<&Record> {
     let record = file.record.as_ref().map_err(|error| anyhow!("{}: {error}", file.name))?;
     file.proven.with_context(|| format!("{} proves nothing", file.name))?;
     Ok(record)
@@ -112,11 +116,11 @@ async fn submit(flags: &SendFlags, view: &ContractView, config: &OperatorConfig,
         Ok(key) => key,
         Err(error) if flags.send => return Err(error.context("name any funded key with `--set keys.signer.file=FILE`")),
         Err(error) => {
-            let trial = view.rpc.ask(Request::call(view.obls, &call.data, view.block())).await;
+            let trial = view.rpc.ask(Request::call(view.address, &call.data, view.block())).await;
             trial.map_err(|error| refused(error, call.name))?;
             let data = alloy::hex::encode_prefixed(&call.data);
             if flags.json {
-                let report = json!({ "chain": view.rpc.chain(), "call": call.name, "to": view.obls, "value": "0", "data": data });
+                let report = json!({ "chain": view.rpc.chain(), "call": call.name, "to": view.address, "value": "0", "data": data });
                 println!("{}", serde_json::to_string_pretty(&report)?);
             } else {
                 println!("The contract accepts this proof. Sending it would {}.", call.what);
@@ -129,8 +133,8 @@ async fn submit(flags: &SendFlags, view: &ContractView, config: &OperatorConfig,
     carry_out(flags, view, &Caller { address: key.address(), key: Some(key), role: "signer" }, call).await
 }
 
-/// Only the contracts of earlier releases pay a bounty on the target chain.
-fn reward(bounty: U256) -> String {
+/// Tells the user how a bounty is paid. Only the contracts of earlier releases pay a bounty on the target chain.
+fn bounty_hint(bounty: U256) -> String {
     if bounty.is_zero() {
         return "L1 pays any bounty for contradictory votes to the first who sends them with `--l1`.".to_owned();
     }
@@ -148,7 +152,7 @@ async fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Arc<Rpc>, Cont
 /// Shows or sends a record's proof to L1.
 async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
     let file = RecordFile::read(file);
-    let record = proven(&file)?;
+    let record = proven_record(&file)?;
     if matches!(record.kind(), Kind::Dissent | Kind::Rejected) {
         bail!("L1 cannot verify {}: send it without `--l1`, and the operators take the penalty to L1", file.name);
     }
@@ -171,7 +175,7 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
             already(flags, text, &json!({ "slashes": false }))
         }
         ProofStatus::Slashes | ProofStatus::Blocked => {
-            let slasher = ContractView::of(l1, proof.slasher, "Slasher").await?;
+            let slasher = ContractView::latest(l1, proof.slasher, "Slasher").await?;
             let call = Call {
                 what: &format!("slash {} on L1 for double signing; this cannot be undone", proof.operator),
                 name: "Slasher.slash",
@@ -186,19 +190,19 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
 impl ChallengeClient {
     async fn find(config: &OperatorConfig) -> anyhow::Result<Self> {
         let (rpc, contracts) = target_chain(config).await?;
-        let now = ContractView::now(rpc.clone(), contracts.obls).await?;
-        let found = Challenger::find(rpc.clone(), contracts, now.block()).await?;
+        let obls_view = ContractView::obls(rpc.clone(), contracts.obls).await?;
+        let found = Challenger::find(rpc.clone(), contracts, obls_view.block()).await?;
         let challenger = found.context("this network convicts nobody: its power source names no ChallengeManager")?;
-        let view = ContractView::of(rpc, challenger.manager, "ChallengeManager").await?;
+        let view = ContractView::latest(rpc, challenger.manager, "ChallengeManager").await?;
         Ok(Self { challenger, view })
     }
 
-    /// The contract's answer, and the same in words.
-    async fn ask(&self, record: &Record) -> anyhow::Result<(Answer, String)> {
+    /// Simulates the challenge. Returns the contract's answer, and its description for the user.
+    async fn simulate(&self, record: &Record) -> anyhow::Result<(Answer, String)> {
         let simulated = self.challenger.simulate(record, self.view.block()).await;
         let (answer, refusal) =
             simulated.with_context(|| format!("cannot check it against operator set {}", record.set_id))?;
-        let words = match (&answer, refusal) {
+        let description = match (&answer, refusal) {
             (Answer::Convicts(_), _) => "would convict".to_owned(),
             (Answer::Convicted(number), _) => format!("covered by conviction {number}"),
             (_, Some(Refusal::NotPunished(_))) => {
@@ -211,16 +215,19 @@ impl ChallengeClient {
             (Answer::Never(Reason::Refused), Some(refusal)) => format!("the contract refuses the proof: {refusal:?}"),
             (Answer::Never(reason), _) => reason.to_string(),
         };
-        Ok((answer, words))
+        Ok((answer, description))
     }
 
     /// The first record that convicts of double signing. The optional penalties can hit honest operators, so their
     /// proofs must be named.
-    async fn first<'a>(&self, files: &'a [PathBuf]) -> Option<&'a Path> {
+    async fn first_double_signing<'a>(&self, files: &'a [PathBuf]) -> Option<&'a Path> {
         for path in files {
             let file = RecordFile::read(path);
-            let Some(record) = proven(&file).ok().filter(|record| record.kind().is_double_signing()) else { continue };
-            if let Ok((Answer::Convicts(_), _)) = self.ask(record).await {
+            // A record that is invalid or cannot be checked is skipped. The list shows why.
+            if let Ok(record) = proven_record(&file)
+                && record.kind().is_double_signing()
+                && let Ok((Answer::Convicts(_), _)) = self.simulate(record).await
+            {
                 return Some(path);
             }
         }
@@ -229,19 +236,20 @@ impl ChallengeClient {
 
     /// The challenger's bounty for the next conviction.
     async fn bounty(&self) -> anyhow::Result<U256> {
-        let (bounty, free) = (self.view.ask(&bountyCall {}).await?, self.view.ask(&freeCall {}).await?);
+        let bounty = self.view.ask(&bountyCall {}).await?;
+        let free = self.view.ask(&freeCall {}).await?;
         Ok(free.min(U256::from(bounty)))
     }
 
     /// A file's state in the JSON, and in words.
     async fn state(&self, file: &RecordFile) -> anyhow::Result<(&'static str, String)> {
-        let (answer, words) = self.ask(proven(file)?).await?;
+        let (answer, description) = self.simulate(proven_record(file)?).await?;
         let state = match answer {
             Answer::Convicts(_) => "convicts",
             Answer::Convicted(_) => "convicted",
             Answer::Never(_) => "never",
         };
-        Ok((state, words))
+        Ok((state, description))
     }
 
     async fn row<'a>(&self, path: &'a Path) -> Row<'a> {
@@ -265,16 +273,16 @@ impl ChallengeClient {
             rows.push(self.row(path).await);
         }
         if as_json {
-            let one = |Row { path, file, operator, state, why }: &Row<'_>| {
-                let known = file.record.as_ref().ok();
+            let to_json = |Row { path, file, operator, state, why }: &Row<'_>| {
+                let record = file.record.as_ref().ok();
                 json!({
                     "file": file.name, "path": path, "state": state, "why": why,
-                    "operator": operator, "slot": known.map(|known| known.slot), "fault": known.map(Record::label),
+                    "operator": operator, "slot": record.map(|record| record.slot), "fault": record.map(Record::label),
                 })
             };
             let report = json!({
                 "challenge_manager": self.challenger.manager, "bounty_wei": bounty.to_string(),
-                "records": rows.iter().map(one).collect::<Vec<Value>>(),
+                "records": rows.iter().map(to_json).collect::<Vec<Value>>(),
             });
             println!("{}", serde_json::to_string_pretty(&report)?);
             return Ok(());
@@ -301,7 +309,7 @@ impl ChallengeClient {
             println!(
                 "\nNext: `ditto-operator challenge FILE` shows the transaction, `--send` sends it. It takes no bond."
             );
-            println!("{}", reward(bounty));
+            println!("{}", bounty_hint(bounty));
         }
         Ok(())
     }
@@ -309,8 +317,8 @@ impl ChallengeClient {
     /// Shows or sends a record's next transaction: the proof, or the bounty's payment.
     async fn prove(&self, path: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
         let file = RecordFile::read(path);
-        let record = proven(&file)?;
-        let (answer, words) = self.ask(record).await?;
+        let record = proven_record(&file)?;
+        let (answer, description) = self.simulate(record).await?;
         let operator = self.accused(record).await?;
         match answer {
             Answer::Convicts(data) => {
@@ -319,15 +327,16 @@ impl ChallengeClient {
                     Kind::Rejected => format!("prove that a quorum rejected a proposal of {operator}, {HONEST}"),
                     _ => format!("prove that {operator} contradicted itself"),
                 };
-                let next = match record.kind().is_double_signing() {
-                    true => format!("Next: the operator is jailed. {}", reward(self.bounty().await?)),
-                    false => format!("Next: {PENALTY_STEPS}."),
+                let next = if record.kind().is_double_signing() {
+                    format!("Next: the operator is jailed. {}", bounty_hint(self.bounty().await?))
+                } else {
+                    format!("Next: {PENALTY_STEPS}.")
                 };
                 let call = Call { what: &what, name: "ChallengeManager.challenge", data, next: &next };
                 submit(flags, &self.view, config, call).await
             }
             Answer::Convicted(conviction) => self.collect(record, operator, conviction, flags, config).await,
-            Answer::Never(_) => bail!("{} convicts nobody: {words}", file.name),
+            Answer::Never(_) => bail!("{} convicts nobody: {description}", file.name),
         }
     }
 
@@ -340,19 +349,19 @@ impl ChallengeClient {
         flags: &SendFlags,
         config: &OperatorConfig,
     ) -> anyhow::Result<()> {
-        let known = self.view.ask(&convictionOfCall { conviction }).await?;
-        let is_payable = !known.bounty.is_zero() && known.finalFrom <= self.view.time();
-        if !is_payable || known.challenger != config.keys.open_signer()?.address() {
+        let stored = self.view.ask(&convictionOfCall { conviction }).await?;
+        let is_payable = !stored.bounty.is_zero() && stored.finalFrom <= self.view.time();
+        if !is_payable || stored.challenger != config.keys.open_signer()?.address() {
             let next = match record.kind() {
-                _ if known.refused => "governance has refused that",
+                _ if stored.refused => "governance has refused that",
                 Kind::Dissent | Kind::Rejected => PENALTY_STEPS,
                 Kind::DoubleProposal => "it is jailed",
                 _ => "`--l1` shows whether L1 would slash it",
             };
-            let report = json!({ "conviction": conviction, "final_from": known.finalFrom, "refused": known.refused });
+            let report = json!({ "conviction": conviction, "final_from": stored.finalFrom, "refused": stored.refused });
             return already(flags, &format!("{operator} is convicted ({conviction}); {next}"), &report);
         }
-        let ether = format_ether(U256::from(known.bounty));
+        let ether = format_ether(U256::from(stored.bounty));
         let call = Call {
             what: &format!("have {ether} ether paid for conviction {conviction}"),
             name: "ChallengeManager.payBounty",

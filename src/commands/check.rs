@@ -21,11 +21,12 @@ use crate::workers::broker::Dialer;
 /// # Errors
 /// When a problem prevents the operator from starting.
 pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool> {
-    let mut wrong: Vec<String> = loaded.doubts.iter().map(ToString::to_string).collect();
+    let mut problems: Vec<String> = loaded.doubts.iter().map(ToString::to_string).collect();
     let config = &loaded.value;
     let (keys, chains) = open_local_parts(&loaded)?;
     let own = config.shared();
-    let (mut dead, mut silent) = (Vec::new(), Vec::new());
+    let mut unreachable_chains = Vec::new();
+    let mut endpoint_warnings = Vec::new();
     let mut missing = Vec::new();
     let compared = if offline {
         own.offline()
@@ -33,10 +34,13 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         for chain in &chains {
             match runtime.block_on(chain.silent_endpoints()) {
-                Err(error) => wrong.push(error.to_string()),
-                Ok((causes, all)) => {
-                    dead.extend(all.then(|| chain.chain().to_string()));
-                    silent.extend(causes.into_iter().map(|cause| format!("`chains.{}.rpc`: {cause}", chain.chain())));
+                Err(error) => problems.push(error.to_string()),
+                Ok((causes, are_all_silent)) => {
+                    if are_all_silent {
+                        unreachable_chains.push(chain.chain().to_string());
+                    }
+                    endpoint_warnings
+                        .extend(causes.into_iter().map(|cause| format!("`chains.{}.rpc`: {cause}", chain.chain())));
                 }
             }
         }
@@ -45,17 +49,21 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
                 Rpc::new(stake.chain, &ChainConfig::new(stake.rpc.clone()))?.silent_endpoints().await
             });
             match checked {
-                Err(error) => silent.push(format!("`stake.rpc`: {error}")),
-                Ok((causes, _)) => silent.extend(causes.into_iter().map(|cause| format!("`stake.rpc`: {cause}"))),
+                Err(error) => endpoint_warnings.push(format!("`stake.rpc`: {error}")),
+                Ok((causes, _)) => {
+                    endpoint_warnings.extend(causes.into_iter().map(|cause| format!("`stake.rpc`: {cause}")))
+                }
             }
         }
-        if let ditto_tx::Signer::Remote(remote) = &keys.signer {
-            wrong.extend(runtime.block_on(remote.probe()).err().map(|error| error.to_string()));
+        if let ditto_tx::Signer::Remote(remote) = &keys.signer
+            && let Err(error) = runtime.block_on(remote.probe())
+        {
+            problems.push(error.to_string());
         }
         if let Some(target) = ExecutorTarget::of(config) {
             let rpc = Arc::new(Rpc::new(target.chain, &target.endpoints)?);
             if let Err(NotConnected::Elsewhere(why)) = runtime.block_on(target.connect(rpc, keys.signer.address())) {
-                wrong.push(format!(
+                problems.push(format!(
                     "`executor.entry_point` ({}): {}",
                     loaded.origin("executor.entry_point"),
                     why.cause()
@@ -68,27 +76,31 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
         }
         compared
     };
-    silent.iter().for_each(|silent| eprintln!("warning: {}", without_keys(silent)));
+    for warning in &endpoint_warnings {
+        eprintln!("warning: {}", without_keys(warning));
+    }
     let found = compared.checked(own, |key| loaded.origin(key));
-    found.doubtful.iter().for_each(|doubtful| eprintln!("warning: {}", without_keys(doubtful)));
-    wrong.extend(found.wrong);
+    for doubtful in &found.doubtful {
+        eprintln!("warning: {}", without_keys(doubtful));
+    }
+    problems.extend(found.wrong);
     for chain in &missing {
         if chain.is_read() {
-            wrong.push(chain.to_string());
+            problems.push(chain.to_string());
         } else {
             eprintln!("warning: {chain}");
         }
     }
-    for wrong in &wrong {
-        eprintln!("ditto-operator: {}", without_keys(wrong));
+    for problem in &problems {
+        eprintln!("ditto-operator: {}", without_keys(problem));
     }
-    if !wrong.is_empty() {
+    if !problems.is_empty() {
         return Ok(false);
     }
-    if !dead.is_empty() {
+    if !unreachable_chains.is_empty() {
         println!(
             "the configuration can be loaded, but an operator cannot work with it now: no node of chain {} answers",
-            dead.join(" and ")
+            unreachable_chains.join(" and ")
         );
     } else if !missing.is_empty() {
         println!("the configuration works now, but lacks a chain that the network will read");
@@ -122,7 +134,9 @@ fn open_local_parts(loaded: &Loaded<OperatorConfig>) -> anyhow::Result<(NodeKeys
     let config = &loaded.value;
     log::check(&config.telemetry.log)?;
     config.sandbox.check()?;
-    config.workers.as_ref().map(Dialer::new).transpose()?;
+    if let Some(workers) = &config.workers {
+        Dialer::new(workers)?;
+    }
     let keys = NodeKeys::open(config)?;
     let chains = config.chains.iter().map(|(chain, table)| Rpc::new(*chain, table)).collect::<Result<_, _>>()?;
     for old in &loaded.old_names {

@@ -58,7 +58,8 @@ impl ExecutorTarget {
     #[must_use]
     pub fn of(config: &OperatorConfig) -> Option<Self> {
         let chain = config.network.target_chain;
-        let (entry_point, endpoints) = (config.executor.entry_point?, config.chains.get(&chain)?.clone());
+        let entry_point = config.executor.entry_point?;
+        let endpoints = config.chains.get(&chain)?.clone();
         Some(Self { endpoints, chain, entry_point })
     }
 
@@ -154,18 +155,20 @@ pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactiv
         let metrics = Metrics::install("ditto-operator", env!("CARGO_PKG_VERSION"))?;
         crate::observe::metrics::describe_all();
         let address = signer.address();
-        let (readiness, stop, began) = (Readiness::new(), CancellationToken::new(), Instant::now());
-        let known = Status {
+        let readiness = Readiness::new();
+        let stop = CancellationToken::new();
+        let started = Instant::now();
+        let base_status = Status {
             binary: "ditto-operator".to_owned(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             network: "vaults".to_owned(),
             target_chain: target.chain,
             ..Status::default()
         };
-        metrics.set_network(&known.network, known.target_chain);
+        metrics.set_network(&base_status.network, base_status.target_chain);
         if let Some(directory) = &settings.state_dir {
             disk::watch(directory);
-            disk::wait_for_space(&settings.telemetry, &metrics, known.clone()).await?;
+            disk::wait_for_space(&settings.telemetry, &metrics, base_status.clone()).await?;
             disk::follow(readiness.check("disk"), stop.clone());
         }
         // Until here, a signal ends the process at once.
@@ -180,14 +183,17 @@ pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactiv
         tokio::spawn(report_doppelganger(neighbour, alone.clone(), stop.clone()));
         let directory = settings.state_dir.map(|directory| directory.join("executor"));
         let checks = (readiness.check("executor"), alone);
-        let (endpoints, entry_point) = (&target.endpoints, target.entry_point);
+        let endpoints = &target.endpoints;
+        let entry_point = target.entry_point;
         let executor =
             Executor::stand_alone(target.chain, endpoints, entry_point, signer, settings.executor, directory, checks)
                 .await?;
-        let status = status(known, &executor, &readiness, began);
+        let status = status_handler(base_status, &executor, &readiness, started);
         let serving = serve(&settings.telemetry, metrics, readiness.clone(), status.clone()).await?;
         tokio::spawn(stop.clone().run_until_cancelled_owned(log_status(status, readiness.clone())));
-        let (chain, mut heads, stopping) = (readiness.check("chain"), executor.heads.clone(), stop.clone());
+        let chain = readiness.check("chain");
+        let mut heads = executor.heads.clone();
+        let stopping = stop.clone();
         tokio::spawn(async move {
             while !stopping.is_cancelled() {
                 chain.set(heads.stalled(SystemClock.now_ms()));
@@ -216,20 +222,22 @@ pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactiv
     })
 }
 
-/// The same format as an operator's of the consensus network, so that `top` and `doctor` read it.
-fn status(known: Status, executor: &Executor, readiness: &Readiness, began: Instant) -> StatusFn {
-    let (report, depths, heads, readiness) =
-        (executor.report(), executor.depths(), executor.heads.clone(), readiness.clone());
+/// The handler of `/status`. It has the same format as a consensus operator's, so that `top` and `doctor` can read it.
+fn status_handler(base_status: Status, executor: &Executor, readiness: &Readiness, started: Instant) -> StatusFn {
+    let report = executor.report();
+    let depths = executor.depths();
+    let heads = executor.heads.clone();
+    let readiness = readiness.clone();
     Arc::new(move || {
         let checks = readiness.report();
         let status = Status {
-            uptime_seconds: began.elapsed().as_secs(),
+            uptime_seconds: started.elapsed().as_secs(),
             ready: checks.ready,
             checks: checks.checks,
-            chains: vec![ChainStatus::of(known.target_chain, heads.latest(), SystemClock.now_ms())],
+            chains: vec![ChainStatus::of(base_status.target_chain, heads.latest(), SystemClock.now_ms())],
             stages: depths.read(),
             executor: Some(report()),
-            ..known.clone()
+            ..base_status.clone()
         };
         // A status has only text and numbers, which always serialise.
         serde_json::to_value(status).unwrap_or_default()

@@ -57,7 +57,7 @@ pub fn init_if_new(config: &OperatorConfig) -> anyhow::Result<()> {
     let path = Journal::path(&config.state_dir);
     if !path.exists() {
         make_state_dir(config)?;
-        let floor = Journal::init(&config.state_dir, &identity(config)?, now(config))?;
+        let floor = Journal::init(&config.state_dir, &identity(config)?, current_slot(config))?;
         tracing::warn!(floor, "created {}: this consensus key must sign nowhere else", shown(&path));
     }
     Ok(())
@@ -68,7 +68,7 @@ fn identity(config: &OperatorConfig) -> anyhow::Result<StoreIdentity> {
     Ok(Journal::identity(&config.network.name, config.network.target_chain, &key))
 }
 
-fn now(config: &OperatorConfig) -> Slot {
+fn current_slot(config: &OperatorConfig) -> Slot {
     SlotClock::new(config.network.schedule(), std::sync::Arc::new(SystemClock)).current().unwrap_or_default()
 }
 
@@ -78,7 +78,7 @@ fn export(exporting: &Exporting, to: Option<&Path>, retire: bool) -> anyhow::Res
     let content = &exporting.content;
     let text = serde_json::to_string_pretty(content).context("cannot serialise the journal as JSON")? + "\n";
     if let Some(to) = to {
-        // The file gets its name only when the journal no longer signs.
+        // With `retire`, the file gets its final name only after the journal has stopped signing.
         write_new_when(to, text.as_bytes(), || {
             if retire { exporting.retire().map_err(std::io::Error::other) } else { Ok(()) }
         })?;
@@ -93,7 +93,7 @@ fn export(exporting: &Exporting, to: Option<&Path>, retire: bool) -> anyhow::Res
         exporting.retire()?;
     }
     let mut out = std::io::stdout().lock();
-    out.write_all(text.as_bytes()).and_then(|()| out.flush()).and_then(|()| synced(&out)).with_context(|| {
+    out.write_all(text.as_bytes()).and_then(|()| out.flush()).and_then(|()| sync_stdout(&out)).with_context(|| {
         let again = "The journal is retired and has lost nothing: run `journal export` again";
         format!(
             "the export is incomplete, because standard output failed. {}",
@@ -103,7 +103,7 @@ fn export(exporting: &Exporting, to: Option<&Path>, retire: bool) -> anyhow::Res
 }
 
 /// Syncs standard output if it is a file. Other outputs, such as pipes, cannot be synced.
-fn synced(out: &std::io::StdoutLock<'_>) -> std::io::Result<()> {
+fn sync_stdout(out: &std::io::StdoutLock<'_>) -> std::io::Result<()> {
     match rustix::fs::fsync(out) {
         Err(rustix::io::Errno::INVAL | rustix::io::Errno::NOTSUP | rustix::io::Errno::ROFS) | Ok(()) => Ok(()),
         Err(error) => Err(error.into()),
@@ -118,7 +118,7 @@ pub fn act(config: &OperatorConfig, what: &JournalCommand) -> anyhow::Result<()>
     let identity = identity(config)?;
     let directory = &config.state_dir;
     let path = Journal::path(directory);
-    let now = now(config);
+    let now = current_slot(config);
     match what {
         JournalCommand::Init { replace: false } => {
             make_state_dir(config)?;
@@ -134,7 +134,7 @@ pub fn act(config: &OperatorConfig, what: &JournalCommand) -> anyhow::Result<()>
             println!("created {}; it signs from slot {floor} on", shown(&path));
         }
         JournalCommand::Check => {
-            // With the clock alone, without an endpoint.
+            // There is no endpoint here, so the clock's slot also stands for the latest block's.
             Journal::open(directory, &identity, &config.journal, now)?.update_time(now, now)?;
             println!("{} is good", shown(&path));
         }

@@ -87,7 +87,7 @@ impl std::fmt::Display for Leaving {
 #[derive(Clone, Debug)]
 pub struct Former {
     pub controller: Address,
-    /// The set in force, its power, and this operator's part of it.
+    /// The id of the set in force, its total power, and this operator's power in it.
     pub set: (u32, u128, u128),
     pub leaving: Leaving,
 }
@@ -103,7 +103,7 @@ impl Former {
         let chain = config.chains.get(&target).context("the target chain has no table")?;
         let rpc = Arc::new(Rpc::new(target, chain)?);
         let stop = CancellationToken::new();
-        let _ends = stop.clone().drop_guard();
+        let _stop_on_drop = stop.clone().drop_guard();
         let mut heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop);
         let head = first_head(&mut heads).await?;
         let sets = SetReader::new(rpc.clone(), obls, config.network.settling());
@@ -151,12 +151,13 @@ impl OblsView<'_> {
 
     /// The controller and exit progress of an operator that was in the previous set.
     pub async fn left(&self, is_own: impl Fn(&Member) -> bool, current: u32) -> Option<(Address, Leaving)> {
-        let before = current.checked_sub(1).filter(|id| *id > 0)?;
-        let set = self.sets.set(before, self.head.hash).await.ok()?;
+        let previous = current.checked_sub(1).filter(|id| *id > 0)?;
+        // A set that cannot be read counts as one without this operator.
+        let Ok(set) = self.sets.set(previous, self.head.hash).await else { return None };
         let controller = set.members.iter().find(|member| is_own(member))?.controller;
-        let accepted = self.rpc.call(self.obls, &OBLS::isAcceptedCall { setId: before }, self.head.hash).await;
-        let leaving = match (accepted, self.accepted_until(before).await) {
-            (Ok(true), Ok(until)) => Leaving::Accepted { set: before, current, until },
+        let accepted = self.rpc.call(self.obls, &OBLS::isAcceptedCall { setId: previous }, self.head.hash).await;
+        let leaving = match (accepted, self.accepted_until(previous).await) {
+            (Ok(true), Ok(until)) => Leaving::Accepted { set: previous, current, until },
             _ => Leaving::Over { current },
         };
         Some((controller, leaving))

@@ -52,9 +52,9 @@ struct Account {
     epochs: Epochs,
     /// The last epoch whose earnings are certified in full.
     complete: u64,
-    /// The contract's wei that no certified earnings need.
+    /// The contract's balance beyond the certified earnings, in wei.
     free: U256,
-    /// Paid, or given up by not claiming it for years.
+    /// The amount that was paid, or forfeited by not claiming it for years.
     settled: U256,
 }
 
@@ -88,17 +88,17 @@ impl Account {
         let contracts = config.contracts().context("the target chain names no contracts")?;
         let rpc = Arc::new(Rpc::new(target, config.chains.get(&target).context("the target chain has no table")?)?);
         rpc.check_chain_ids().await?;
-        let now = ContractView::now(rpc.clone(), contracts.obls).await?;
+        let obls = ContractView::obls(rpc.clone(), contracts.obls).await?;
         let rewards = match options.rewards {
             Some(rewards) => rewards,
-            None => named(&now, &rpc).await?,
+            None => find_rewards(&obls, &rpc).await?,
         };
         let address = match options.account {
             Some(account) => account,
             None => {
                 let signer =
                     config.keys.open_signer().context("no account is known: pass `--account ADDRESS`")?.address();
-                let controller = now.controller_of(signer).await?;
+                let controller = obls.controller_of(signer).await?;
                 if controller.is_zero() {
                     bail!("{signer} is no operator's delegated signer: name the account with `--account ADDRESS`");
                 }
@@ -106,9 +106,10 @@ impl Account {
             }
         };
         let books = books(config, &contracts, rpc.clone(), rewards);
-        let (standing, epochs) = (books.standing().await?, books.epochs().await?);
+        let standing = books.standing().await?;
+        let epochs = books.epochs().await?;
         let complete = books.complete_epoch(&standing, epochs).await?;
-        let view = ContractView::of(rpc, rewards, "Rewards").await?;
+        let view = ContractView::latest(rpc, rewards, "Rewards").await?;
         let settled = view.ask(&settledOfCall { account: address }).await?;
         let free = view.ask(&freeCall {}).await?;
         Ok(Self { view, earned: standing.sums.of(address), standing, epochs, complete, free, settled })
@@ -166,7 +167,8 @@ impl Account {
             let epoch = self.complete + 1;
             println!("{DIM}certified up to block {block}, in epoch {epoch}; later work is not in it yet{DIM:#}");
         } else {
-            let (epoch, end) = (self.standing.epoch, self.end_of(self.standing.epoch));
+            let epoch = self.standing.epoch;
+            let end = self.end_of(self.standing.epoch);
             println!("{DIM}certified up to epoch {epoch}, which ended {end}; later work is not in it yet{DIM:#}");
         }
         if self.uncertified_epochs() > 0 {
@@ -197,7 +199,8 @@ impl Account {
         let proof = Tree::new(&list).proof(index.context("the account has earned nothing")?);
         let key = config.keys.open_signer()?;
         let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
-        let (account, ether) = (self.earned.account, format_ether(self.claimable()));
+        let account = self.earned.account;
+        let ether = format_ether(self.claimable());
         let call = Call {
             what: &format!("have {ether} ether paid to {account}"),
             name: "Rewards.claim",
@@ -208,9 +211,9 @@ impl Account {
     }
 }
 
-/// The contract that the network's `InternalTaskHandler` names.
-async fn named(obls: &ContractView, rpc: &Arc<Rpc>) -> anyhow::Result<Address> {
-    let handler = ContractView::of(rpc.clone(), obls.ask(&powerSourceCall {}).await?, "the power source").await?;
+/// The `Rewards` contract that the network's `InternalTaskHandler` names.
+async fn find_rewards(obls: &ContractView, rpc: &Arc<Rpc>) -> anyhow::Result<Address> {
+    let handler = ContractView::latest(rpc.clone(), obls.ask(&powerSourceCall {}).await?, "the power source").await?;
     // The power source may be governance's key, which has no such function.
     let rewards = handler.ask(&rewardsCall {}).await.unwrap_or_default();
     if rewards.is_zero() {

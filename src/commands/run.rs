@@ -42,7 +42,7 @@ pub(super) fn run_with(
     on_open: impl FnOnce(&Path),
 ) -> anyhow::Result<()> {
     let config = load()?;
-    let again = || load().map_err(|error| with_causes(&error));
+    let reload = || load().map_err(|error| with_causes(&error));
     let log = log::install(&config.telemetry.log)?;
     let mut in_force = InForce::new(&config, &config.chains, log);
     if options.new_journal {
@@ -68,7 +68,7 @@ pub(super) fn run_with(
                 node = &mut starting => break node?,
                 () = &mut stopped => return Ok(()),
                 _ = hangup.recv() => {
-                    in_force.reload_with(&again, |config| (&config.telemetry.log, &config.chains), Keys::lacking).await;
+                    in_force.reload_with(&reload, |config| (&config.telemetry.log, &config.chains), Keys::lacking).await;
                 }
             }
         };
@@ -78,7 +78,7 @@ pub(super) fn run_with(
                 () = &mut stopped => break None,
                 fault = node.fault() => break Some(fault),
                 _ = hangup.recv() => {
-                    in_force.reload_with(&again, |config| (&config.telemetry.log, &config.chains), Keys::lacking).await;
+                    in_force.reload_with(&reload, |config| (&config.telemetry.log, &config.chains), Keys::lacking).await;
                 }
             }
         };
@@ -87,8 +87,12 @@ pub(super) fn run_with(
             tracing::error!(%fault, "stopping");
         }
         // After a fault, the service manager restarts the process, so it stays active.
-        let leaves = fault.is_none() && !node.has_twin();
-        let (presence, executor) = (node.presence().filter(|_| leaves), node.executor());
+        let should_leave = fault.is_none() && !node.has_twin();
+        let mut presence = node.presence();
+        if !should_leave {
+            presence = None;
+        }
+        let executor = node.executor();
         let leaving = async {
             if let Some(presence) = presence {
                 presence.end().await;
@@ -96,7 +100,7 @@ pub(super) fn run_with(
         };
         let deactivating = async {
             if let Some(executor) = executor {
-                executor.shutdown(options.auto_deactivate && leaves).await;
+                executor.shutdown(options.auto_deactivate && should_leave).await;
             }
         };
         tokio::join!(leaving, deactivating, node.shutdown());

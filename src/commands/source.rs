@@ -64,10 +64,11 @@ impl Source {
         if !self.preset.is_empty() {
             overrides.push(("preset".to_owned(), serde_json::to_string(&self.preset)?));
         }
-        let state_dir = self
-            .contract
-            .contract_addr
-            .and_then(|_| find_state_dir(Role::Operator, self.config.as_deref(), &overrides));
+        let state_dir = if self.contract.contract_addr.is_some() {
+            find_state_dir(Role::Operator, self.config.as_deref(), &overrides)
+        } else {
+            None
+        };
         let network = self.contract.read_with_state(&mut overrides, state_dir.as_deref())?;
         Ok(match network {
             // The packages' file is an example until somebody edits it: ignore it when flags name the network.

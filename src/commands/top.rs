@@ -11,7 +11,7 @@ use ditto_core::top::{self, TopError, TopOptions};
 use ditto_core::terminal::with_causes;
 
 /// The default address of an operator.
-const DEFAULT: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9_400);
+const DEFAULT_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9_400);
 
 #[derive(Args)]
 pub struct TopFlags {
@@ -32,20 +32,26 @@ pub struct TopFlags {
 /// # Errors
 /// When nothing answers.
 pub fn run(flags: &TopFlags, listens: impl FnOnce() -> anyhow::Result<SocketAddr>) -> anyhow::Result<()> {
-    let (url, unread) = match flags.url.clone().map_or_else(|| listens().map(top::url_of), Ok) {
+    let configured = match &flags.url {
+        Some(url) => Ok(url.clone()),
+        None => listens().map(top::url_of),
+    };
+    let (url, config_error) = match configured {
         Ok(url) => (url, None),
-        Err(error) => (top::url_of(DEFAULT), Some(with_causes(&error))),
+        Err(error) => (top::url_of(DEFAULT_ADDRESS), Some(with_causes(&error))),
     };
     let options = TopOptions { url: url.as_str().into(), once: flags.once, every: Duration::from_millis(flags.every) };
-    let shown = tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(top::run(&options));
-    match (shown, unread) {
-        (Err(TopError::Fetch(error)), Some(unread)) => {
-            bail!("the configuration does not say where the operator listens: {unread}. At the usual address, {error}")
+    let result = tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(top::run(&options));
+    match (result, config_error) {
+        (Err(TopError::Fetch(error)), Some(config_error)) => {
+            bail!(
+                "the configuration does not say where the operator listens: {config_error}. At the usual address, {error}"
+            )
         }
-        (shown, unread) => {
-            shown?;
-            if let Some(unread) = unread {
-                eprintln!("That was the operator at the usual address: {}", display_error(&unread));
+        (result, config_error) => {
+            result?;
+            if let Some(config_error) = config_error {
+                eprintln!("That was the operator at the usual address: {}", display_error(&config_error));
             }
             Ok(())
         }

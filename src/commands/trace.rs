@@ -14,7 +14,7 @@ use ditto_core::terminal::with_causes;
 #[derive(Args)]
 pub struct TraceOptions {
     /// Id of the workflow, or WORKFLOW@SLOT for one occurrence; without a slot, the latest known one
-    #[arg(value_name = "WORKFLOW[@SLOT]", value_parser = task)]
+    #[arg(value_name = "WORKFLOW[@SLOT]", value_parser = parse_task)]
     task: (u64, Option<Slot>),
     /// Print one JSON object per line
     #[arg(long)]
@@ -24,7 +24,7 @@ pub struct TraceOptions {
     offline: bool,
 }
 
-fn task(text: &str) -> Result<(u64, Option<Slot>), String> {
+fn parse_task(text: &str) -> Result<(u64, Option<Slot>), String> {
     let number = |text: &str| text.parse().map_err(|_| format!("{text:?} is no number; write 12 or 12@345678"));
     match text.split_once('@') {
         Some((workflow, slot)) => Ok((number(workflow)?, Some(number(slot)?))),
@@ -42,7 +42,7 @@ pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bo
         anyhow::bail!(
             "`state_dir` ({}) belongs to network {}: give each instance its own",
             config.state_dir.display(),
-            plain(&other)
+            sanitize(&other)
         );
     }
     let lines = trace(&config.state_dir, workflow, slot)
@@ -64,27 +64,27 @@ pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bo
             println!("{}", serde_json::to_string(line)?);
         } else {
             // Results on the chain are read some time after they happen.
-            let later = i128::from(line.at_ms) - i128::from(start);
-            let later = if line.event.is_shown() { String::new() } else { format!("{later} ms") };
+            let offset = i128::from(line.at_ms) - i128::from(start);
+            let offset = if line.event.is_shown() { String::new() } else { format!("{offset} ms") };
             let attempt = if line.attempt == line.slot { String::new() } else { format!("  [slot {}]", line.attempt) };
-            println!("{later:>11}  {}{attempt}", plain(&line.event));
+            println!("{offset:>11}  {}{attempt}", sanitize(&line.event));
         }
     }
     if options.offline || is_ended(&lines) {
         return Ok(true);
     }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    match runtime.block_on(ask(config, &lines)) {
-        Ok(shown) => {
-            for event in shown.iter().filter(|event| lines.iter().all(|line| line.event != **event)) {
+    match runtime.block_on(read_from_chain(config, &lines)) {
+        Ok(events) => {
+            for event in events.iter().filter(|event| lines.iter().all(|line| line.event != **event)) {
                 if options.json {
                     println!("{}", serde_json::to_string(event)?);
                 } else {
-                    println!("{:>11}  {}", "", plain(event));
+                    println!("{:>11}  {}", "", sanitize(event));
                 }
             }
-            if !options.json && !shown.iter().any(Event::is_end) {
-                println!("{:>11}  {}", "", unseen(&config.network, &lines, SystemClock.now_ms() / 1_000));
+            if !options.json && !events.iter().any(Event::is_end) {
+                println!("{:>11}  {}", "", not_executed_message(&config.network, &lines, SystemClock.now_ms() / 1_000));
             }
         }
         Err(error) => eprintln!("cannot read the chain: {}", with_causes(&error)),
@@ -93,7 +93,7 @@ pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bo
 }
 
 /// Searches the target chain for the occurrence with this history.
-async fn ask(config: &OperatorConfig, lines: &[Line]) -> anyhow::Result<Vec<Event>> {
+async fn read_from_chain(config: &OperatorConfig, lines: &[Line]) -> anyhow::Result<Vec<Event>> {
     let contracts = config.contracts().context("the target chain names no contracts")?;
     let target = config.network.target_chain;
     let rpc = Rpc::new(target, &config.chains[&target])?;
@@ -102,7 +102,7 @@ async fn ask(config: &OperatorConfig, lines: &[Line]) -> anyhow::Result<Vec<Even
 
 /// The message if the chain shows no result of the latest attempt: it may still come until the operation's validity
 /// ends.
-fn unseen(network: &NetworkConfig, lines: &[Line], now: u64) -> String {
+fn not_executed_message(network: &NetworkConfig, lines: &[Line], now: u64) -> String {
     let latest = lines.iter().map(|line| line.attempt).max().unwrap_or_default();
     if now <= network.valid_until(latest) {
         let until = network.expiry(latest);
@@ -111,8 +111,8 @@ fn unseen(network: &NetworkConfig, lines: &[Line], now: u64) -> String {
     "the chain does not show it executed".to_owned()
 }
 
-/// One line, without control characters for the terminal, because workflows and contracts write some of the text.
-fn plain(what: &dyn std::fmt::Display) -> String {
+/// Replaces control characters for the terminal, because workflows and contracts write some of the text.
+fn sanitize(what: &dyn std::fmt::Display) -> String {
     what.to_string().chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect()
 }
 
@@ -123,10 +123,10 @@ mod tests {
 
     #[test]
     fn a_task_is_a_workflow_with_or_without_a_slot() {
-        assert_eq!(task("12"), Ok((12, None)));
-        assert_eq!(task("12@34"), Ok((12, Some(34))));
+        assert_eq!(parse_task("12"), Ok((12, None)));
+        assert_eq!(parse_task("12@34"), Ok((12, Some(34))));
         for bad in ["", "@", "12@", "x@1", "-1", "1@2@3"] {
-            assert!(task(bad).unwrap_err().contains("12@345678"), "{bad}");
+            assert!(parse_task(bad).unwrap_err().contains("12@345678"), "{bad}");
         }
     }
 
@@ -138,12 +138,12 @@ mod tests {
         .unwrap();
         let event = Event::Refused { why: String::new() };
         let lines = [Line { at_ms: 0, workflow: 3, slot: 65, attempt: 70, event }];
-        assert!(unseen(&network, &lines, 146).ends_with("yet; it may be until slot 73"));
-        assert!(unseen(&network, &lines, 147).ends_with("executed"));
+        assert!(not_executed_message(&network, &lines, 146).ends_with("yet; it may be until slot 73"));
+        assert!(not_executed_message(&network, &lines, 147).ends_with("executed"));
     }
 
     #[test]
     fn control_characters_in_untrusted_text_are_removed() {
-        assert_eq!(plain(&"\u{1b}[2Jgone\nagain"), "\u{fffd}[2Jgone\u{fffd}again");
+        assert_eq!(sanitize(&"\u{1b}[2Jgone\nagain"), "\u{fffd}[2Jgone\u{fffd}again");
     }
 }

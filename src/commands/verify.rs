@@ -32,8 +32,9 @@ use crate::verification::{Batch, Finding, Location, Verifier};
 
 /// `--follow` stays this many blocks behind the head, which is replaced most often.
 const CONFIRMATIONS: u64 = 2;
-/// A batch is tried this often before it counts as unknown, with this pause, which is also the one between polls.
+/// A batch is tried this often before it counts as unknown.
 const ATTEMPTS: usize = 3;
+/// Pause between two attempts, and between two polls.
 const PAUSE: Duration = Duration::from_secs(1);
 
 #[derive(Args)]
@@ -138,12 +139,14 @@ impl<'a> Session<'a> {
         for (id, settings) in &config.chains {
             chains.insert(*id, Batcher::start(Arc::new(Rpc::new(*id, settings)?), settings.batch));
         }
-        let (rpc, readiness) = (chains[&announcement.chain].rpc().clone(), Readiness::new());
+        let rpc = chains[&announcement.chain].rpc().clone();
+        let readiness = Readiness::new();
         let head = read_head(&rpc, Request::latest_block()).await?;
         let first = first_block(&rpc, &contracts, config.registry_first_block, (head.number, head.hash).into()).await?;
         let mut heads = Heads::follow(rpc.clone(), PAUSE, CancellationToken::new());
         while heads.latest().is_none() && heads.changed().await {}
-        let (check, announcement) = (readiness.check("rules"), readiness.check("announcement"));
+        let check = readiness.check("rules");
+        let announcement = readiness.check("announcement");
         let compared = watch::Sender::default();
         let rules =
             Rules { config: config.clone(), node: rpc.clone(), heads, contract: center, check, announcement, compared };
@@ -172,7 +175,7 @@ impl<'a> Session<'a> {
         let end = read_head(&self.rpc, Request::latest_block()).await?.number;
         let directory = self.options.state_dir.as_deref();
         let mut position = follow.then(|| Position::new(directory, self.rpc.chain(), self.center));
-        // A later block is of a local chain that was started again.
+        // A saved block beyond the head belongs to a local chain that has since been reset.
         let resumed = position.as_ref().and_then(Position::next_block).filter(|next| *next <= end + 1);
         let mut next = from_block.or(resumed).unwrap_or(end);
         let mut pager = LogPager::default();
@@ -181,7 +184,7 @@ impl<'a> Session<'a> {
         }
         ensure!(follow || next <= end, "`--from-block`: the latest block is {end}");
         while follow || next <= end {
-            match self.page(&mut pager, next, (!follow).then_some(end)).await {
+            match self.check_page(&mut pager, next, (!follow).then_some(end)).await {
                 Ok(Some(last)) => {
                     next = last + 1;
                     if let Some(position) = &mut position {
@@ -201,7 +204,7 @@ impl<'a> Session<'a> {
     }
 
     /// Checks some blocks from `from` on, and returns the last one; `None` if there is no new block.
-    async fn page(&mut self, pager: &mut LogPager, from: u64, end: Option<u64>) -> anyhow::Result<Option<u64>> {
+    async fn check_page(&mut self, pager: &mut LogPager, from: u64, end: Option<u64>) -> anyhow::Result<Option<u64>> {
         let head = read_head(&self.rpc, Request::latest_block()).await?;
         let to = end.unwrap_or(head.number.saturating_sub(CONFIRMATIONS));
         if to < from {
@@ -219,16 +222,17 @@ impl<'a> Session<'a> {
     async fn check(&mut self, logs: &[Log]) {
         for log in logs {
             let (transaction, block) = log.transaction_hash.zip(log.block_number).unwrap_or_default();
-            let findings = match self.batch(log, transaction, block).await {
+            let findings = match self.verify_batch(log, transaction, block).await {
                 Ok(batch) => {
                     show(&batch, self.options.json);
                     batch.operations.into_iter().map(|operation| operation.finding).collect()
                 }
                 Err(error) => {
                     let problem = with_causes(&error);
-                    let line = match self.options.json {
-                        true => json!({ "transaction": transaction, "block": block, "error": problem }).to_string(),
-                        false => format!("batch {transaction} in block {block}: NOT VERIFIED: {problem}"),
+                    let line = if self.options.json {
+                        json!({ "transaction": transaction, "block": block, "error": problem }).to_string()
+                    } else {
+                        format!("batch {transaction} in block {block}: NOT VERIFIED: {problem}")
                     };
                     println!("{}", with_priority(stdout(), Level::WARN, &line));
                     vec![Finding::Unknown(problem)]
@@ -241,12 +245,13 @@ impl<'a> Session<'a> {
         }
     }
 
-    async fn batch(&mut self, log: &Log, transaction: B256, block: u64) -> anyhow::Result<Batch> {
+    async fn verify_batch(&mut self, log: &Log, transaction: B256, block: u64) -> anyhow::Result<Batch> {
         let location = Location { event: BatchCertified::decode_log(&log.inner)?.data, transaction, block };
-        let is_known = |batch: &Batch| !batch.operations.iter().any(|one| matches!(one.finding, Finding::Unknown(_)));
+        let is_conclusive =
+            |batch: &Batch| !batch.operations.iter().any(|operation| matches!(operation.finding, Finding::Unknown(_)));
         for _ in 1..ATTEMPTS {
             match self.verifier.verify(&location).await {
-                Ok(batch) if is_known(&batch) => return Ok(batch),
+                Ok(batch) if is_conclusive(&batch) => return Ok(batch),
                 _ => tokio::time::sleep(PAUSE).await,
             }
         }
@@ -275,6 +280,8 @@ fn show(batch: &Batch, as_json: bool) {
         print(format!("  workflow {} of {}: {result}", operation.workflow, operation.account));
     }
     if operations.iter().any(|operation| matches!(operation.finding, Finding::Different(_))) {
-        signers.iter().for_each(|signer| print(format!("  signed by operator {signer}")));
+        for signer in signers {
+            print(format!("  signed by operator {signer}"));
+        }
     }
 }

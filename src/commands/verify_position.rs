@@ -44,7 +44,7 @@ impl Position {
         let Some(file) = &self.file else { return };
         let written = keystore::replace(file, format!("{next}\n").as_bytes());
         let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());
-        if let (Err(error), false) = (written, was_failing) {
+        if !was_failing && let Err(error) = written {
             warn(&format!("a restart will not continue at block {next}: {}", with_causes(&error.into())));
         }
     }

@@ -28,21 +28,28 @@ pub struct WorkerOptions {
 /// # Errors
 /// When it cannot start.
 pub fn run(options: WorkerOptions, load: impl Fn() -> anyhow::Result<OperatorConfig>) -> anyhow::Result<()> {
-    let host = || std::fs::read_to_string("/proc/sys/kernel/hostname").map(|name| name.trim().to_owned());
-    let name = options.name.map_or_else(host, Ok).context("cannot read the host's name; give `--name`")?;
+    let name = match options.name {
+        Some(name) => name,
+        None => {
+            let host = std::fs::read_to_string("/proc/sys/kernel/hostname");
+            host.context("cannot read the host's name; give `--name`")?.trim().to_owned()
+        }
+    };
     ensure!(wire::is_name(&name), "`--name`: use 1 to 64 letters, digits, dots, hyphens and underscores");
     let config = load()?;
     let workers = config.workers.as_ref().context("`workers.broker` is not set: add the operator's [workers] table")?;
     let mut in_force = InForce::new(&config, &config.chains, log::install(&config.telemetry.log)?);
     tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(async {
-        let (mut terminate, mut interrupt) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+        let mut terminate = signal(SignalKind::terminate())?;
+        let mut interrupt = signal(SignalKind::interrupt())?;
         let mut hangup = signal(SignalKind::hangup())?;
         let version = env!("CARGO_PKG_VERSION");
         let metrics = Metrics::install("ditto-worker", version)?;
         metrics.set_network(&config.network.name, config.network.target_chain);
         ditto_sandbox::describe_metrics();
         ditto_chain::describe();
-        let (readiness, stop) = (Readiness::new(), CancellationToken::new());
+        let readiness = Readiness::new();
+        let stop = CancellationToken::new();
         let status = json!({ "worker": name, "version": version, "engine_id": wire::Identity::of(&config).engine });
         let _serving = serve(&config.telemetry, metrics, readiness.clone(), Arc::new(move || status.clone())).await?;
         let mut working = pin!(service::serve(name, (&config, workers), in_force.clients(), readiness, stop.clone()));
@@ -52,8 +59,8 @@ pub fn run(options: WorkerOptions, load: impl Fn() -> anyhow::Result<OperatorCon
                 _ = terminate.recv() => break,
                 _ = interrupt.recv() => break,
                 _ = hangup.recv() => {
-                    let again = || load().map_err(|error| with_causes(&error));
-                    in_force.reload(again, |config| (&config.telemetry.log, &config.chains)).await;
+                    let reload = || load().map_err(|error| with_causes(&error));
+                    in_force.reload(reload, |config| (&config.telemetry.log, &config.chains)).await;
                 }
             }
         }

@@ -24,8 +24,9 @@ impl AbstainConfig {
     pub(crate) fn covers(&self, code: B256, operation: &UserOperation) -> bool {
         let (Payer::Account(payer) | Payer::Paymaster(payer)) = operation.payer();
         // Calls that are nested or packed have their addresses at any offset.
-        let named = operation.call_data.windows(Address::len_bytes()).map(Address::from_slice);
-        let mut all = [operation.sender, payer].into_iter().chain(named);
-        self.code.contains(&code) || (!self.addresses.is_empty() && all.any(|one| self.addresses.contains(&one)))
+        let in_calls = operation.call_data.windows(Address::len_bytes()).map(Address::from_slice);
+        let mut involved = [operation.sender, payer].into_iter().chain(in_calls);
+        self.code.contains(&code)
+            || (!self.addresses.is_empty() && involved.any(|address| self.addresses.contains(&address)))
     }
 }

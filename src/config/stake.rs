@@ -46,8 +46,10 @@ impl StakeConfig {
         let cause = format!(
             "the announced AvsGovernance {governance} has no release's code; to trust it, set `stake.governance`"
         );
-        let code = ditto_chain::internal::released(l1, "AvsGovernance", governance, block).await?;
-        code.map(drop).ok_or(RpcError::Shape { chain: l1.chain(), cause })
+        match ditto_chain::internal::released(l1, "AvsGovernance", governance, block).await? {
+            Some(_) => Ok(()),
+            None => Err(RpcError::Shape { chain: l1.chain(), cause }),
+        }
     }
 
     fn ethereum() -> u64 {
@@ -58,7 +60,8 @@ impl StakeConfig {
         300
     }
 
-    /// Ethereum finalizes a block at most three epochs (19 minutes) after it, and full nodes keep 128 states (25).
+    /// Ethereum finalizes a block at most three epochs (19 minutes) after it, and full nodes keep 128 states
+    /// (25 minutes).
     fn default_lag() -> u64 {
         1_200
     }

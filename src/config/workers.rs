@@ -51,11 +51,11 @@ impl WorkersConfig {
     }
 
     fn address(&self) -> Option<ServerAddr> {
-        self.broker
-            .trim()
-            .parse()
-            .ok()
-            .filter(|address: &ServerAddr| !address.is_websocket() && !address.host().is_empty())
+        let address: ServerAddr = self.broker.trim().parse().ok()?;
+        if address.is_websocket() || address.host().is_empty() {
+            return None;
+        }
+        Some(address)
     }
 
     /// Whether the token could cross a network without encryption.

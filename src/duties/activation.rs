@@ -17,11 +17,11 @@ use crate::transactions::ContractView;
 use ditto_tx::sender::{Intent, Sender};
 
 /// Pause between two attempts: about one block of the slowest chain.
-const PAUSE: Duration = Duration::from_secs(12);
+const ACTIVATION_INTERVAL: Duration = Duration::from_secs(12);
 /// How long a stopping operator tries to deactivate. A container gets ten seconds before it is killed.
 const DEACTIVATION_TIMEOUT: Duration = Duration::from_secs(8);
-/// Pause between two of these attempts.
-const SHORT_PAUSE: Duration = Duration::from_millis(500);
+/// Pause between two attempts to deactivate.
+const DEACTIVATION_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Activates and deactivates the operator at OBLS.
 pub struct Presence {
@@ -54,7 +54,7 @@ impl Presence {
         let leaving = async {
             while let Err(error) = self.activator.deactivate().await {
                 tracing::warn!("cannot deactivate this operator yet; retrying: {error:#}");
-                tokio::time::sleep(SHORT_PAUSE).await;
+                tokio::time::sleep(DEACTIVATION_INTERVAL).await;
             }
         };
         if tokio::time::timeout(DEACTIVATION_TIMEOUT, leaving).await.is_err() {
@@ -67,17 +67,17 @@ impl Activator {
     async fn keep_active(self) {
         let mut last_logged = String::new();
         loop {
-            let now = match self.activate().await {
+            let message = match self.activate().await {
                 Ok(()) => {
                     "this operator is active: the next operator sets include it, if it has voting power".to_owned()
                 }
                 Err(error) => format!("this operator is not active yet; retrying: {error:#}"),
             };
-            if now != last_logged {
-                tracing::info!("{now}");
-                last_logged = now;
+            if message != last_logged {
+                tracing::info!("{message}");
+                last_logged = message;
             }
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(ACTIVATION_INTERVAL).await;
         }
     }
 
@@ -95,8 +95,8 @@ impl Activator {
         Ok(())
     }
 
-    /// Sends the deactivation whatever OBLS says now: an earlier activation that is not mined yet would otherwise
-    /// come later, and count.
+    /// Sends the deactivation even if OBLS shows the operator as inactive: a pending activation could otherwise be mined
+    /// afterwards.
     async fn deactivate(&self) -> anyhow::Result<()> {
         let Some((_, sender)) = self.read_status().await? else { return Ok(()) };
         let (intent, gas) = self.intent(&sender, false).await?;
@@ -108,11 +108,11 @@ impl Activator {
     /// Whether the operator is active, and a sender that can change it; `None` when the signer belongs to no
     /// operator.
     async fn read_status(&self) -> anyhow::Result<Option<(bool, Sender)>> {
-        let view = ContractView::now(self.rpc.clone(), self.obls).await?;
+        let view = ContractView::obls(self.rpc.clone(), self.obls).await?;
         let controller = view.controller_of(self.signer.address()).await?;
-        let Some(found) = view.operator(controller).await? else { return Ok(None) };
+        let Some(registration) = view.operator(controller).await? else { return Ok(None) };
         let sender = view.sender(self.signer.clone()).await?.sharing(self.account.clone());
-        Ok(Some((found.active, sender)))
+        Ok(Some((registration.active, sender)))
     }
 
     /// The transaction that activates or deactivates, and its gas.

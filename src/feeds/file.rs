@@ -44,7 +44,11 @@ impl FeedsFile {
 
     /// Writes the feeds that have changed. After a failure, the next save tries again.
     pub(crate) async fn save(&self) {
-        let Some(writer) = &self.writer else { return drop(self.feeds.take_changed()) };
+        let Some(writer) = &self.writer else {
+            // Without a file, only clear the list of changes.
+            self.feeds.take_changed();
+            return;
+        };
         let writer = writer.lock().await;
         let changed = self.feeds.take_changed();
         let ids: Vec<B256> = changed.iter().map(|(id, _)| *id).collect();
@@ -54,7 +58,11 @@ impl FeedsFile {
         let written = writer.write(move |tx| {
             let mut table = tx.open_table(VALUES)?;
             for (id, values) in &changed {
-                if values.is_empty() { table.remove(id.0) } else { table.insert(id.0, values) }?;
+                if values.is_empty() {
+                    table.remove(id.0)?;
+                } else {
+                    table.insert(id.0, values)?;
+                }
             }
             Ok(())
         });
@@ -66,9 +74,9 @@ impl FeedsFile {
 }
 
 /// A feed's id, and the bytes of its values.
-type Stored = (B256, Vec<Vec<u8>>);
+type StoredFeed = (B256, Vec<Vec<u8>>);
 
-fn read(writer: &Writer) -> Result<Vec<Stored>, StoreError> {
+fn read(writer: &Writer) -> Result<Vec<StoredFeed>, StoreError> {
     writer.store().read(|tx| match tx.open_table(VALUES) {
         Ok(table) => {
             let entries = table.iter()?.map(|entry| entry.map(|(id, values)| (id.value().into(), values.value())));

@@ -11,20 +11,20 @@ use ditto_workflow::feeds::{Feed, Held, Invalid, Missing, Source, Value, only};
 use ditto_workflow::registry::Workflow;
 use parking_lot::Mutex;
 
-use super::shares::{Holder, Rate, Shares};
+use super::shares::{Holder, RateLimiter, Shares};
 use super::{FeedsConfig, Inputs};
 
 /// Most values of one feed: one per second, despite the longest pin lags.
-const MOST_VALUES: usize = 64;
+const MAX_VALUES_PER_FEED: usize = 64;
 /// New values that a feed may deliver at once.
 const BURST: u32 = 16;
 /// A known value is gossiped again after this time, for operators that have restarted.
-const REPEAT: Duration = Duration::from_secs(30);
+const REPEAT_INTERVAL: Duration = Duration::from_secs(30);
 /// Values are repeated for this long after a peer has connected. It needs some slots to read the workflows, and gossip
 /// drops a message that it has seen lately.
-const RETURN: Duration = Duration::from_secs(150);
+const REPEAT_WINDOW: Duration = Duration::from_secs(150);
 
-/// The store.
+/// The in-memory store of signed values.
 #[derive(Debug, Default)]
 pub struct Feeds {
     chain_id: u64,
@@ -34,28 +34,51 @@ pub struct Feeds {
 
 #[derive(Debug, Default)]
 struct State {
-    /// Each with the holder whose share it uses.
-    declared: HashMap<B256, (Arc<(String, Source)>, Holder)>,
+    declared: HashMap<B256, Declared>,
     shares: Shares,
     /// The values from before a restart, until the first plan has declared the feeds.
     restored: Vec<(B256, Vec<Vec<u8>>)>,
     /// The feeds whose values differ from those in the file.
     changed: BTreeSet<B256>,
     /// The feeds that have values.
-    active: HashMap<B256, Active>,
+    active: HashMap<B256, ActiveFeed>,
     /// The pin time of the last planned slot.
     time: u64,
     /// The pin time of the oldest slot that may still be judged.
     oldest: u64,
-    gossip: Rate,
+    gossip: RateLimiter,
     repeat_until: Option<Instant>,
 }
 
+/// A feed that a published workflow declares.
+#[derive(Clone, Debug)]
+struct Declared {
+    /// The feed's name and source.
+    definition: Arc<(String, Source)>,
+    /// The holder whose share the feed uses.
+    holder: Holder,
+}
+
+impl Declared {
+    fn feed(&self) -> Feed<'_> {
+        let (name, source) = &*self.definition;
+        Feed { name, source }
+    }
+}
+
+/// A feed that has values.
 #[derive(Debug, Default)]
-struct Active {
-    /// Ordered by the start of their periods, each with the time of its last gossip.
-    values: Vec<(Arc<Value>, Option<Instant>)>,
-    rate: Rate,
+struct ActiveFeed {
+    /// Ordered by the start of their periods.
+    values: Vec<Stored>,
+    rate: RateLimiter,
+}
+
+#[derive(Debug)]
+struct Stored {
+    value: Arc<Value>,
+    /// When it was last gossiped.
+    gossiped_at: Option<Instant>,
 }
 
 /// A value that the store has.
@@ -96,44 +119,47 @@ impl Feeds {
         self.declare_for(workflows.map(|workflow| (&**workflow, Payer::Account(workflow.account))));
     }
 
-    /// The same, with the payer of each workflow.
+    /// Like [`Self::declare`], with the payer of each workflow.
     pub(crate) fn declare_for<'a>(&self, workflows: impl Iterator<Item = (&'a Workflow, Payer)>) {
         let feeds = workflows.flat_map(|(workflow, payer)| workflow.feeds().map(move |feed| (feed.id(), feed, payer)));
         let feeds: Vec<_> = feeds.collect();
         let restored = {
             let state = &mut *self.state.lock();
-            state.shares.follow(feeds.iter().map(|(.., payer)| *payer));
+            state.shares.set_payers(feeds.iter().map(|(.., payer)| *payer));
             state.declared.clear();
             for (id, feed, payer) in feeds {
-                let declared = || (Arc::new((feed.name.to_owned(), feed.source.clone())), None);
-                let (_, holder) = state.declared.entry(id).or_insert_with(declared);
-                *holder = holder.or(state.shares.holder(payer));
+                let declared = state.declared.entry(id).or_insert_with(|| Declared {
+                    definition: Arc::new((feed.name.to_owned(), feed.source.clone())),
+                    holder: None,
+                });
+                declared.holder = declared.holder.or(state.shares.holder(payer));
             }
             state.prune();
             state.changed.extend(state.restored.iter().map(|(id, _)| *id));
             std::mem::take(&mut state.restored)
         };
         for (id, values) in restored {
-            let Some((declared, _)) = self.state.lock().declared.get(&id).cloned() else { continue };
-            let feed = Feed { name: &declared.0, source: &declared.1 };
-            // Those that have expired are dropped.
-            values
-                .iter()
-                .flat_map(|bytes| self.verify(feed, bytes))
-                .for_each(|value| drop(self.insert(id, value, None)));
+            let Some(declared) = self.state.lock().declared.get(&id).cloned() else { continue };
+            for bytes in &values {
+                // Values that are invalid or have expired are dropped.
+                if let Ok(value) = self.verify(declared.feed(), bytes) {
+                    drop(self.insert(id, value, None));
+                }
+            }
         }
     }
 
     /// Notes a planned slot's pin time, and drops the values that have ended by `oldest`.
     pub fn advance(&self, time: u64, oldest: u64) {
         let mut state = self.state.lock();
-        (state.time, state.oldest) = (time, oldest);
+        state.time = time;
+        state.oldest = oldest;
         state.prune();
     }
 
     /// The payers whose funds should be read next.
-    pub(crate) fn next_payers(&self, most: usize) -> BTreeSet<Payer> {
-        self.state.lock().shares.next_payers(most)
+    pub(crate) fn next_payers(&self, limit: usize) -> BTreeSet<Payer> {
+        self.state.lock().shares.next_payers(limit)
     }
 
     /// Records whether payers can pay for an operation. The next declaration uses it.
@@ -157,21 +183,23 @@ impl Feeds {
     }
 
     pub(crate) fn peer_connected(&self, now: Instant) {
-        self.state.lock().repeat_until = Some(now + RETURN);
+        self.state.lock().repeat_until = Some(now + REPEAT_WINDOW);
     }
 
-    /// A second's worth of the values that a peer may have missed, which then count as gossiped. It leaves three
+    /// Returns one second's batch of the values that a peer may have missed, and marks them as gossiped. It leaves three
     /// quarters of the rate to new values.
     pub(crate) fn repeat(&self, now: Instant) -> Vec<(B256, Bytes)> {
         let state = &mut *self.state.lock();
-        let is_unheard = |last| Some(last) < state.repeat_until && last + REPEAT <= now;
+        let is_due = |last| Some(last) < state.repeat_until && last + REPEAT_INTERVAL <= now;
         let declared = state.active.iter_mut().filter(|(id, _)| state.declared.contains_key(*id));
-        let values = declared.flat_map(|(id, feed)| feed.values.iter_mut().map(move |value| (*id, value)));
-        let mut unheard: Vec<_> = values.filter(|(_, (_, gossiped))| gossiped.is_none_or(is_unheard)).collect();
-        unheard.sort_unstable_by_key(|(id, (_, gossiped))| (*gossiped, *id));
-        unheard.truncate(self.config.values_per_second.get().div_ceil(4) as usize);
-        unheard.iter_mut().for_each(|(_, (_, gossiped))| *gossiped = Some(now));
-        unheard.into_iter().map(|(id, (value, _))| (id, value.bytes.clone())).collect()
+        let values = declared.flat_map(|(id, feed)| feed.values.iter_mut().map(move |stored| (*id, stored)));
+        let mut due: Vec<_> = values.filter(|(_, stored)| stored.gossiped_at.is_none_or(is_due)).collect();
+        due.sort_unstable_by_key(|(id, stored)| (stored.gossiped_at, *id));
+        due.truncate(self.config.values_per_second.get().div_ceil(4) as usize);
+        for (_, stored) in &mut due {
+            stored.gossiped_at = Some(now);
+        }
+        due.into_iter().map(|(id, stored)| (id, stored.value.bytes.clone())).collect()
     }
 
     /// Verifies and stores a value. One that conflicts with another is stored too, so that neither is used.
@@ -179,17 +207,21 @@ impl Feeds {
     /// # Errors
     /// When the value is invalid or beyond a limit.
     pub fn add(&self, id: B256, bytes: &[u8], now: Instant) -> Result<Added, Refusal> {
-        let declared = self.state.lock().declared.get(&id).cloned().ok_or(Refusal::Undeclared)?.0;
-        let value = self.verify(Feed { name: &declared.0, source: &declared.1 }, bytes)?;
+        let declared = self.state.lock().declared.get(&id).cloned().ok_or(Refusal::Undeclared)?;
+        let value = self.verify(declared.feed(), bytes)?;
         self.insert(id, value, Some(now))
     }
 
     fn verify(&self, feed: Feed<'_>, bytes: &[u8]) -> Result<Arc<Value>, Invalid> {
-        let known = self.state.lock().values(feed.id()).find(|value| value.bytes[..] == *bytes).cloned();
-        known.map_or_else(|| feed.verify(self.chain_id, bytes).map(Arc::new), Ok)
+        let stored = self.state.lock().values(feed.id()).find(|value| value.bytes[..] == *bytes).cloned();
+        match stored {
+            Some(value) => Ok(value),
+            None => feed.verify(self.chain_id, bytes).map(Arc::new),
+        }
     }
 
-    /// Without `now`, the value has been accepted before: no rate applies, and it is gossiped later.
+    /// Stores a verified value. `now` is `None` for one that is restored from the file: no rate limit applies to it, and
+    /// it is gossiped later.
     fn insert(&self, id: B256, value: Arc<Value>, now: Option<Instant>) -> Result<Added, Refusal> {
         let state = &mut *self.state.lock();
         // The next value of a feed with the longest period is signed before the current one begins at the pin.
@@ -197,37 +229,41 @@ impl Feeds {
             return Err(Refusal::OutOfTime);
         }
         let rate = self.config.values_per_second.get();
-        let pause = Duration::from_secs(1) / rate;
-        if !state.values(id).any(|known| known.is_copy_of(&value)) {
+        let interval = Duration::from_secs(1) / rate;
+        if !state.values(id).any(|stored| stored.is_copy_of(&value)) {
             let holders = state.shares.used.len().max(1) as u32;
             let share = state.shares.used.entry(state.holder(id)).or_default();
             let feed = state.active.entry(id).or_default();
             let burst = BURST.max(rate.saturating_mul(2) / holders);
-            let is_allowed = |now| {
-                feed.rate.allows(Duration::from_secs(1), BURST, now) && share.rate.allows(pause * holders, burst, now)
-            };
-            if !now.is_none_or(is_allowed) {
-                return Err(Refusal::Limited);
+            if let Some(now) = now {
+                let is_allowed = feed.rate.try_acquire(Duration::from_secs(1), BURST, now)
+                    && share.rate.try_acquire(interval * holders, burst, now);
+                if !is_allowed {
+                    return Err(Refusal::Limited);
+                }
             }
-            feed.values
-                .insert(feed.values.partition_point(|(known, _)| known.from <= value.from), (value.clone(), None));
+            let index = feed.values.partition_point(|stored| stored.value.from <= value.from);
+            feed.values.insert(index, Stored { value: value.clone(), gossiped_at: None });
             share.values += 1;
             state.changed.insert(id);
             state.make_room(id, self.config.max_values);
         }
         let values = &mut state.active.entry(id).or_default().values;
-        let conflicts =
-            values.iter().filter(|(other, _)| other.from < value.until && value.from < other.until).count() > 1;
-        let (value, gossiped) =
-            values.iter_mut().find(|(known, _)| known.is_copy_of(&value)).ok_or(Refusal::Limited)?;
+        let overlapping =
+            values.iter().filter(|other| other.value.from < value.until && value.from < other.value.until).count();
+        // The value overlaps itself.
+        let conflicts = overlapping > 1;
+        // `make_room` may have evicted it again.
+        let stored = values.iter_mut().find(|stored| stored.value.is_copy_of(&value)).ok_or(Refusal::Limited)?;
         // The bursts of many feeds together would get this operator banned.
         let gossip = now.is_some_and(|now| {
-            gossiped.is_none_or(|last| last + REPEAT <= now) && state.gossip.allows(pause, rate.saturating_mul(2), now)
+            stored.gossiped_at.is_none_or(|last| last + REPEAT_INTERVAL <= now)
+                && state.gossip.try_acquire(interval, rate.saturating_mul(2), now)
         });
         if gossip {
-            *gossiped = now;
+            stored.gossiped_at = now;
         }
-        Ok(Added { value: value.clone(), conflicts, gossip })
+        Ok(Added { value: stored.value.clone(), conflicts, gossip })
     }
 
     /// A feed's value for a pin time.
@@ -275,7 +311,7 @@ impl Feeds {
 
 impl State {
     fn holder(&self, id: B256) -> Holder {
-        self.declared.get(&id).and_then(|(_, holder)| *holder)
+        self.declared.get(&id).and_then(|declared| declared.holder)
     }
 
     /// Drops the values that have ended.
@@ -286,19 +322,23 @@ impl State {
     fn prune(&mut self) {
         self.active.retain(|id, feed| {
             let before = feed.values.len();
-            feed.values.retain(|(value, _)| value.until > self.oldest);
-            self.changed.extend((feed.values.len() < before).then_some(*id));
+            feed.values.retain(|stored| stored.value.until > self.oldest);
+            if feed.values.len() < before {
+                self.changed.insert(*id);
+            }
             !feed.values.is_empty()
         });
         let feeds: Vec<_> = self.active.iter().map(|(id, feed)| (self.holder(*id), feed.values.len())).collect();
         self.shares.recount(feeds.into_iter());
     }
 
-    /// Drops a value if a feed's new one exceeds a limit: of that feed, or of the largest holder. That holder loses one
-    /// of an undeclared feed, or else of its largest. It is the latest, because anybody can deliver values that were signed
-    /// in advance.
+    /// Evicts one value if the new value of the feed `added` exceeds a limit.
+    ///
+    /// If that feed has too many values, it loses one. If the store is full, the largest holder loses one: from an
+    /// undeclared feed, or else from its largest feed. The latest value goes, because anybody can deliver values that
+    /// were signed in advance.
     fn make_room(&mut self, added: B256, max_values: usize) {
-        let from = if self.values(added).count() > MOST_VALUES {
+        let victim = if self.values(added).count() > MAX_VALUES_PER_FEED {
             Some(added)
         } else if self.shares.total() > max_values {
             let largest = self.shares.largest();
@@ -309,13 +349,13 @@ impl State {
         } else {
             None
         };
-        let Some(id) = from else { return };
+        let Some(id) = victim else { return };
         self.active.entry(id).or_default().values.pop();
         self.shares.used.entry(self.holder(id)).and_modify(|share| share.values -= 1);
         self.changed.insert(id);
     }
 
     fn values(&self, id: B256) -> impl Iterator<Item = &Arc<Value>> {
-        self.active.get(&id).into_iter().flat_map(|feed| &feed.values).map(|(value, _)| value)
+        self.active.get(&id).into_iter().flat_map(|feed| &feed.values).map(|stored| &stored.value)
     }
 }

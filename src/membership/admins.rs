@@ -35,10 +35,10 @@ pub(crate) enum OtherSender {
 impl Position {
     /// The operator's admins at EigenLayer. Without any, that is the operator itself.
     pub(crate) async fn admins(&self) -> Result<Vec<Address>, RpcError> {
-        self.l1.call(self.permissions().await?, eigen::getAdminsCall { account: self.controller }).await
+        self.l1.call(self.permission_controller().await?, eigen::getAdminsCall { account: self.controller }).await
     }
 
-    /// Cuts off the steps from the first one that `sender` may not send, and says who may. Later steps go too, because
+    /// Truncates `steps` at the first one that `sender` may not send, and returns who may. Later steps go too, because
     /// their order matters: a member must not lose its key before it has left.
     pub(crate) async fn keep_permitted(
         &self,
@@ -46,7 +46,7 @@ impl Position {
         steps: &mut Vec<Step>,
     ) -> Result<Option<OtherSender>, RpcError> {
         for index in 0..steps.len() {
-            if let Some(other) = self.other_sender(sender, &steps[index]).await? {
+            if let Some(other) = self.required_sender(sender, &steps[index]).await? {
                 steps.truncate(index);
                 return Ok(Some(other));
             }
@@ -54,15 +54,15 @@ impl Position {
         Ok(None)
     }
 
-    async fn other_sender(&self, sender: Address, step: &Step) -> Result<Option<OtherSender>, RpcError> {
+    async fn required_sender(&self, sender: Address, step: &Step) -> Result<Option<OtherSender>, RpcError> {
         let operator = self.controller;
         let what = step.intent.what.clone();
         if !step.needs_admin {
             return Ok((sender != operator).then_some(OtherSender::Operator { what, operator }));
         }
         let selector = FixedBytes::from_slice(&step.intent.data[..4]);
-        let question = eigen::canCallCall { account: operator, caller: sender, target: step.intent.to, selector };
-        if self.l1.call(self.permissions().await?, question).await? {
+        let can_call = eigen::canCallCall { account: operator, caller: sender, target: step.intent.to, selector };
+        if self.l1.call(self.permission_controller().await?, can_call).await? {
             return Ok(None);
         }
         let admins = self.admins().await?;
@@ -72,7 +72,7 @@ impl Position {
         Ok(Some(OtherSender::Admin { what, operator, sender, admins }))
     }
 
-    async fn permissions(&self) -> Result<Address, RpcError> {
+    async fn permission_controller(&self) -> Result<Address, RpcError> {
         self.l1.call(self.l1.delegation, eigen::permissionControllerCall {}).await
     }
 }

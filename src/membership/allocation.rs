@@ -6,7 +6,7 @@ use super::eigenlayer as eigen;
 use super::l1::{Holding, Position};
 use super::steps::{Step, admin_step};
 
-/// A strategy of which other services have more than an allocation would leave them.
+/// A strategy that cannot be allocated as requested, because too much of it is allocated to other services.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "other services have part of the strategy {strategy}, so it is left out. `stake allocate --strategy {strategy} \
@@ -47,19 +47,19 @@ impl Position {
         percent: u8,
     ) -> anyhow::Result<(Vec<Step>, Vec<Taken>)> {
         self.require_operator()?;
-        let mut holdings = self.select(strategy)?;
+        let mut holdings = self.select_holdings(strategy)?;
         if strategy.is_none() {
             // A strategy without weight gives no power, and is on its way out.
-            holdings.retain(|held| held.weight > 0 || held.future_magnitude() > 0);
+            holdings.retain(|holding| holding.weight > 0 || holding.future_magnitude() > 0);
         }
         let (free, taken): (Vec<_>, Vec<_>) =
-            holdings.into_iter().partition(|held| held.magnitude_for(percent) <= held.reachable_magnitude());
+            holdings.into_iter().partition(|holding| holding.magnitude_for(percent) <= holding.reachable_magnitude());
         let what = format!("let the network slash {percent}% of the operator's and its delegators' stake");
-        let step = self.modify(&what, free, percent);
+        let step = self.modify_allocations(&what, free, percent);
         if step.is_none()
-            && let Some(held) = taken.iter().find(|held| strategy.is_some() || !held.shares.is_zero())
+            && let Some(holding) = taken.iter().find(|holding| strategy.is_some() || !holding.shares.is_zero())
         {
-            return Err(held.taken().into());
+            return Err(holding.taken().into());
         }
         Ok((step.into_iter().collect(), taken.into_iter().map(Holding::taken).collect()))
     }
@@ -70,28 +70,31 @@ impl Position {
         if self.by_signature {
             return Vec::new();
         }
-        let staked = self.holdings.iter().filter(|held| held.weight > 0 && !held.shares.is_zero());
-        let unallocated = staked.filter(|held| held.future_magnitude() == 0);
-        let describe = |held: &Holding| {
-            if held.reachable_magnitude() == 0 {
-                Unallocated::Taken(held.strategy)
+        let staked = self.holdings.iter().filter(|holding| holding.weight > 0 && !holding.shares.is_zero());
+        let unallocated = staked.filter(|holding| holding.future_magnitude() == 0);
+        let describe = |holding: &Holding| {
+            if holding.reachable_magnitude() == 0 {
+                Unallocated::Taken(holding.strategy)
             } else {
-                Unallocated::Free(held.strategy)
+                Unallocated::Free(holding.strategy)
             }
         };
         unallocated.map(describe).collect()
     }
 
-    pub(super) fn modify(&self, what: &str, holdings: Vec<&Holding>, percent: u8) -> Option<Step> {
-        let changed = holdings.into_iter().filter(|held| held.future_magnitude() != held.magnitude_for(percent));
+    /// The step that sets these holdings' allocations to `percent`; `None` if none would change.
+    pub(super) fn modify_allocations(&self, what: &str, holdings: Vec<&Holding>, percent: u8) -> Option<Step> {
+        let changed =
+            holdings.into_iter().filter(|holding| holding.future_magnitude() != holding.magnitude_for(percent));
         let (strategies, magnitudes): (Vec<_>, Vec<_>) =
-            changed.map(|held| (held.strategy, held.magnitude_for(percent))).unzip();
+            changed.map(|holding| (holding.strategy, holding.magnitude_for(percent))).unzip();
         if strategies.is_empty() {
             return None;
         }
         let what = format!("{what} in {strategies:?}");
-        let all = vec![eigen::Allocate { set: self.l1.set(), strategies, magnitudes }];
-        Some(admin_step(what, self.l1.allocations, eigen::modifyAllocationsCall { operator: self.controller, all }))
+        let allocations = vec![eigen::Allocate { set: self.l1.set(), strategies, magnitudes }];
+        let call = eigen::modifyAllocationsCall { operator: self.controller, all: allocations };
+        Some(admin_step(what, self.l1.allocations, call))
     }
 }
 

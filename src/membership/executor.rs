@@ -15,8 +15,8 @@ use super::steps::{Step, step};
 /// A Safe's owners may take days to sign. The signature need not expire, because it names this entry point, which
 /// accepts it only from the operator itself.
 const EXPIRY: U256 = U256::MAX;
-/// Each registration spends a salt. This ends the search at a directory that calls all of them spent.
-const MOST_SALTS: u64 = 1_000;
+/// Each registration spends a salt. This bounds the search if a directory reports all of them as spent.
+const MAX_SALTS: u64 = 1_000;
 
 alloy::sol! {
     /// OblsRestaking's name for `operatorSaltIsSpent`.
@@ -39,7 +39,7 @@ impl Registration {
     pub async fn next(rpc: &Rpc, entry_point: Address, operator: Address) -> anyhow::Result<Self> {
         let block = Block::latest(rpc).await?.hash;
         let directory = rpc.call(entry_point, &Dep::avsDirectoryCall {}, block).await?;
-        for salt in (0..MOST_SALTS).map(|number| keccak256((entry_point, number).abi_encode())) {
+        for salt in (0..MAX_SALTS).map(|number| keccak256((entry_point, number).abi_encode())) {
             let is_spent = match rpc.call(directory, &operatorSaltIsSpentCall { operator, salt }, block).await {
                 Err(RpcError::Reverted(_)) => rpc.call(directory, &isSpentCall { operator, salt }, block).await?,
                 answer => answer?,
@@ -49,7 +49,7 @@ impl Registration {
                 return Ok(Self { entry_point, operator, salt, digest: rpc.call(entry_point, &digest, block).await? });
             }
         }
-        bail!("{directory} reports {MOST_SALTS} earlier registrations; check `--contract-addr`")
+        bail!("{directory} reports {MAX_SALTS} earlier registrations; check `--contract-addr`")
     }
 
     /// The transaction of an operator that has a key.

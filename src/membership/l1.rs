@@ -79,7 +79,7 @@ pub(crate) struct Holding {
     pub allocation: eigen::Allocation,
     /// The magnitude that stands for all shares. Slashing lowers it.
     pub max_magnitude: u64,
-    /// The part of it that no service has.
+    /// The part of it that is not allocated to any service.
     pub free_magnitude: u64,
 }
 
@@ -106,7 +106,8 @@ impl L1 {
         if config.stake.as_ref().is_none_or(|stake| stake.is_announced) {
             crate::config::StakeConfig::check_announced(&rpc, governance, Block::latest(&rpc).await?.hash).await?;
         }
-        let obls = announced.l1_obls.filter(|_| announced.avs_governance == Some(governance));
+        // The announced OBLS belongs to the announced AvsGovernance only.
+        let obls = if announced.avs_governance == Some(governance) { announced.l1_obls } else { None };
         Self::find(rpc, governance, obls).await.map(Some)
     }
 
@@ -125,8 +126,13 @@ impl L1 {
         let obls = match rpc.call(governance, &oblsCall {}, block.hash).await {
             Err(RpcError::Reverted(_)) => {
                 let slasher = rpc.call(governance, &AvsGovernance::slasherCall {}, block.hash).await?;
-                let obls = rpc.call(slasher, &oblsCall {}, block.hash).await.ok().or(announced_obls);
-                obls.context("cannot find the OBLS on L1: ask governance to announce `addresses.l1_obls`")?
+                match rpc.call(slasher, &oblsCall {}, block.hash).await {
+                    Ok(obls) => obls,
+                    // The slasher may lack this function too, so fall back to the announcement.
+                    Err(error) => announced_obls
+                        .ok_or(error)
+                        .context("cannot find the OBLS on L1: ask governance to announce `addresses.l1_obls`")?,
+                }
             }
             obls => obls?,
         };
@@ -148,12 +154,13 @@ impl L1 {
     /// When the endpoint does not answer.
     pub async fn position(self, operator: Address) -> Result<Position, RpcError> {
         let weights = self.call(self.governance, AvsGovernance::weightsCall {}).await?;
-        let holdings = try_join_all(weights.iter().map(|weight| self.holding(operator, weight))).await?;
+        let holdings = try_join_all(weights.iter().map(|weight| self.read_holding(operator, weight))).await?;
         let delay = u64::from(self.call(self.delegation, eigen::minWithdrawalDelayBlocksCall {}).await?);
         let queued =
             self.call(self.delegation, eigen::getQueuedWithdrawalsCall { staker: operator }).await?.withdrawals;
-        let has_token =
-            |strategy: &Address| holdings.iter().any(|held| held.strategy == *strategy && held.token.is_some());
+        let has_token = |strategy: &Address| {
+            holdings.iter().any(|holding| holding.strategy == *strategy && holding.token.is_some())
+        };
         let queued = queued.into_iter().filter(|withdrawal| withdrawal.strategies.iter().all(has_token));
         let withdrawals = queued
             .map(|withdrawal| {
@@ -177,7 +184,7 @@ impl L1 {
             slashable: self
                 .call(self.allocations, eigen::isOperatorSlashableCall { operator, set: self.set() })
                 .await?,
-            counted: self.counts(operator).await?,
+            counted: self.is_in_recent_set(operator).await?,
             power: stakes.first().map_or(0, |stake| stake.power.to()),
             holdings,
             withdrawals,
@@ -191,7 +198,7 @@ impl L1 {
         self.position(controller).await
     }
 
-    async fn holding(&self, operator: Address, weight: &AvsGovernance::Weight) -> Result<Holding, RpcError> {
+    async fn read_holding(&self, operator: Address, weight: &AvsGovernance::Weight) -> Result<Holding, RpcError> {
         let strategy = weight.strategy;
         let underlying = if strategy == BEACON_ETHER {
             None
@@ -203,7 +210,7 @@ impl L1 {
             Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => underlying,
             Err(error) => return Err(error),
         };
-        let all = eigen::getOperatorsSharesCall { operators: vec![operator], strategies: vec![strategy] };
+        let total = eigen::getOperatorsSharesCall { operators: vec![operator], strategies: vec![strategy] };
         let own = eigen::getWithdrawableSharesCall { staker: operator, strategies: vec![strategy] };
         Ok(Holding {
             strategy,
@@ -211,7 +218,7 @@ impl L1 {
             underlying,
             decimals: weight.decimals,
             weight: weight.perToken.to(),
-            shares: self.call(self.delegation, all).await?.concat().pop().unwrap_or_default(),
+            shares: self.call(self.delegation, total).await?.concat().pop().unwrap_or_default(),
             own_shares: self.call(self.delegation, own).await?.deposited.pop().unwrap_or_default(),
             allocation: self
                 .call(self.allocations, eigen::getAllocationCall { operator, set: self.set(), strategy })
@@ -223,8 +230,8 @@ impl L1 {
         })
     }
 
-    /// Searches the settling sets, and then the accepted ones before them.
-    async fn counts(&self, operator: Address) -> Result<bool, RpcError> {
+    /// Whether an accepted or future set contains the operator. Searches the settling sets, and then the accepted ones before them.
+    async fn is_in_recent_set(&self, operator: Address) -> Result<bool, RpcError> {
         let mut seen_accepted = false;
         for id in (1..=self.call(self.obls, OBLS::currentSetIdCall {}).await?).rev().take(RECENT_SETS) {
             let accepted = self.call(self.obls, OBLS::isAcceptedCall { setId: id }).await?;
@@ -257,7 +264,7 @@ impl Position {
 }
 
 impl Holding {
-    /// The token to deposit or receive, if the user has named this address.
+    /// The token to deposit or receive: the underlying one if the user named that, and otherwise the stakers' token.
     pub(super) fn token_for(&self, named: Option<Address>) -> Option<Address> {
         if named == self.underlying { self.underlying } else { self.token }
     }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256, Bytes, Signature};
 use alloy::sol_types::{SolCall, SolStruct, eip712_domain};
-use anyhow::ensure;
+use anyhow::{bail, ensure};
 use ditto_chain::{Rpc, RpcError};
 use serde_json::{Value, json};
 
@@ -40,15 +40,16 @@ impl Message<'_> {
         })
     }
 
-    /// Combines owners' signatures in any order, or takes the complete one of any contract. `None` if none is given
-    /// and the Safe needs some.
+    /// Builds the Safe's signature from its owners' signatures, given in any order. A complete ERC-1271 signature of any
+    /// contract is returned as it is. `None` if no signature is given and the Safe needs some.
     pub(crate) async fn signature(&self, given: &[Bytes]) -> anyhow::Result<Option<Bytes>> {
-        let (safe, digest) = (self.safe, self.digest);
-        let whole: Bytes = given.iter().flatten().collect();
-        if self.accepts(&whole).await? {
-            return Ok(Some(whole));
+        let safe = self.safe;
+        let digest = self.digest;
+        let concatenated: Bytes = given.iter().flatten().collect();
+        if self.accepts(&concatenated).await? {
+            return Ok(Some(concatenated));
         }
-        let owners = self.ask(getOwnersCall {}).await?.unwrap_or_default();
+        let owners = self.try_call(getOwnersCall {}).await?.unwrap_or_default();
         ensure!(
             !owners.is_empty(),
             "`--controller`: {safe} is not a Safe on this chain. A key signs its registration with `--keystore`; \
@@ -67,15 +68,16 @@ impl Message<'_> {
         // A Safe wants them in the order of the owners' addresses.
         let mut by_owner = BTreeMap::new();
         for (number, bytes) in (1..).zip(given) {
-            let signed = recover(bytes);
-            ensure!(
-                signed.is_some(),
-                "`--signature` {number} is not an owner's signature of the current message; without `--signature`, \
-                 this command prints that"
-            );
-            by_owner.extend(signed);
+            let Some((owner, signature)) = recover(bytes) else {
+                bail!(
+                    "`--signature` {number} is not an owner's signature of the current message; without `--signature`, \
+                     this command prints that"
+                );
+            };
+            by_owner.insert(owner, signature);
         }
-        let (count, needed) = (by_owner.len() as u64, self.ask(getThresholdCall {}).await?.unwrap_or_default());
+        let count = by_owner.len() as u64;
+        let needed = self.try_call(getThresholdCall {}).await?.unwrap_or_default();
         ensure!(count >= needed, "`--signature`: the Safe needs {needed} owners' signatures, and has {count}");
         let sorted: Bytes = by_owner.into_values().flatten().collect();
         ensure!(
@@ -87,11 +89,11 @@ impl Message<'_> {
 
     async fn accepts(&self, signature: &Bytes) -> Result<bool, RpcError> {
         let call = isValidSignatureCall { digest: self.digest, signature: signature.clone() };
-        Ok(self.ask(call).await?.is_some_and(|magic| magic == isValidSignatureCall::SELECTOR))
+        Ok(self.try_call(call).await?.is_some_and(|magic| magic == isValidSignatureCall::SELECTOR))
     }
 
-    /// `None` if the address lacks the function, or refuses.
-    async fn ask<C: SolCall>(&self, call: C) -> Result<Option<C::Return>, RpcError> {
+    /// Calls the Safe. `None` if the address lacks the function, or the call reverts.
+    async fn try_call<C: SolCall>(&self, call: C) -> Result<Option<C::Return>, RpcError> {
         match self.rpc.call(self.safe, &call, self.block).await {
             Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => Ok(None),
             answer => answer.map(Some),

@@ -9,18 +9,19 @@ use ditto_stake::internal::{power_for_seat, read_registered, read_registrations}
 use super::l1::{Block, Holding, Position, target_chain};
 use crate::config::OperatorConfig;
 
-/// An operator's chances of a seat on the target chain, with today's stakes of all others.
+/// An operator's power and the power needed to enter the target chain's operator set, whose size is limited. It assumes
+/// the current stakes of all other operators.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Seat {
     /// A member's power. For others, the power that they would have after joining, once their allocations apply.
     pub power: u128,
-    /// The least power for a seat.
+    /// The minimum power to enter the set.
     pub needed: u128,
     /// The network's cap on an operator's power.
     maximum: u128,
 }
 
-/// Why an operator gets no seat.
+/// Why an operator would not enter the operator set.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NoSeat {
     #[error(
@@ -61,7 +62,7 @@ impl Position {
         let registrations = read_registrations(&target, contracts.obls, keys, block).await?;
         let needed = power_for_seat(&state, &registrations, key);
         let maximum = terms.maximumPower.to();
-        let power = if self.is_member() { self.power } else { self.weigh(Holding::allocated_shares).await? };
+        let power = if self.is_member() { self.power } else { self.power_of_shares(Holding::allocated_shares).await? };
         Ok(Seat { power: power.min(maximum), needed: needed.max(terms.minimumPower.to()), maximum })
     }
 
@@ -74,12 +75,12 @@ impl Position {
     ) -> anyhow::Result<Seat> {
         let unit = U256::from(10).pow(U256::from(holding.decimals));
         let added: u128 = (amount.saturating_mul(U256::from(holding.weight)) / unit).saturating_to();
-        let power = self.weigh(|held| held.shares).await?.saturating_add(added);
+        let power = self.power_of_shares(|holding| holding.shares).await?.saturating_add(added);
         let seat = self.seat(config).await?;
         Ok(Seat { power: power.min(seat.maximum), ..seat })
     }
 
-    async fn weigh(&self, shares: impl Fn(&Holding) -> U256) -> Result<u128, RpcError> {
+    async fn power_of_shares(&self, shares: impl Fn(&Holding) -> U256) -> Result<u128, RpcError> {
         let shares = self.holdings.iter().map(shares).collect();
         Ok(self.l1.call(self.l1.governance, powerOfSharesCall { shares }).await?.saturating_to())
     }

@@ -50,7 +50,8 @@ impl Position {
         allocation_delay: u32,
         metadata: &str,
     ) -> anyhow::Result<Vec<Step>> {
-        let (l1, mut steps) = (&self.l1, Vec::new());
+        let l1 = &self.l1;
+        let mut steps = Vec::new();
         let call = registration(consensus, signer, self.controller, l1.rpc.chain(), l1.obls);
         match &self.key {
             None => steps.push(step(format!("register the consensus key and the signer {signer}"), l1.obls, call)),
@@ -86,8 +87,10 @@ impl Position {
 
     /// The strategy of a deposit, and its amount in the token's smallest unit.
     pub(crate) fn parse_deposit(&self, strategy: Option<Address>, tokens: &str) -> anyhow::Result<(&Holding, U256)> {
-        let [holding] = self.select(strategy)?[..] else { bail!("choose a `--strategy`: {}", self.strategies()) };
-        let amount = amount(tokens, holding.decimals).with_context(|| {
+        let [holding] = self.select_holdings(strategy)?[..] else {
+            bail!("choose a `--strategy`: {}", self.strategy_list())
+        };
+        let amount = parse_amount(tokens, holding.decimals).with_context(|| {
             format!(
                 "`--amount`: write a positive number of tokens with at most {} decimals, such as 1.5",
                 holding.decimals
@@ -101,7 +104,8 @@ impl Position {
     /// # Errors
     /// When the strategy or the amount is wrong, or the endpoint does not answer.
     pub async fn deposit(&self, strategy: Option<Address>, tokens: &str) -> anyhow::Result<Vec<Step>> {
-        let (l1, owner) = (&self.l1, self.controller);
+        let l1 = &self.l1;
+        let owner = self.controller;
         let (holding, amount) = self.parse_deposit(strategy, tokens)?;
         let token =
             holding.token_for(strategy).context("`--strategy`: validators' ether is restaked through an EigenPod")?;
@@ -138,7 +142,9 @@ impl Position {
             spender,
             call,
         ));
-        steps.iter_mut().skip(1).for_each(|step| step.needs_previous = true);
+        for step in steps.iter_mut().skip(1) {
+            step.needs_previous = true;
+        }
         Ok(steps)
     }
 
@@ -155,13 +161,14 @@ impl Position {
 
     /// Sets the operator's share of what the network pays its stakers. `percent` is a decimal number.
     pub(crate) async fn split(&self, sender: Address, percent: &str) -> anyhow::Result<Vec<Step>> {
-        let split =
-            basis_points(percent).context("`--percent`: write 0 to 100 with at most two decimals, such as 7.5")?;
+        let split = parse_basis_points(percent)
+            .context("`--percent`: write 0 to 100 with at most two decimals, such as 7.5")?;
         self.require_operator()?;
         let (coordinator, current) =
             self.current_split().await?.context("the network does not pay stakers, so there is nothing to split")?;
         let call = eigen::setOperatorSetSplitCall { operator: self.controller, set: self.l1.set(), split };
-        // While another value is pending, EigenLayer refuses the call, and the user must hear of it.
+        // Skip an unchanged split only if the call would succeed: while another value is pending, EigenLayer refuses it,
+        // and the user must see that error.
         let probe = json!([{ "from": sender, "to": coordinator, "data": Bytes::from(call.abi_encode()) }, "latest"]);
         if split == current && self.l1.rpc.ask_for::<Bytes>(Request::new("eth_call", &probe)).await.is_ok() {
             return Ok(Vec::new());
@@ -189,7 +196,9 @@ impl Position {
 
     /// Ends the registrations and the allocations. An allocation with a pending change must wait for that.
     pub(crate) fn leave(&self) -> Vec<Step> {
-        let (l1, operator, mut steps) = (&self.l1, self.controller, Vec::new());
+        let l1 = &self.l1;
+        let operator = self.controller;
+        let mut steps = Vec::new();
         if self.in_operator_set {
             let leave = eigen::Leave { operator, avs: l1.governance, sets: vec![l1.set().id] };
             steps.push(admin_step(
@@ -205,8 +214,8 @@ impl Position {
                 AvsGovernance::deregisterOperatorFromAVSCall { operator },
             ));
         }
-        let settled = self.holdings.iter().filter(|held| held.allocation.pending == 0).collect();
-        steps.extend(self.modify("deallocate the operator's and its delegators' stake", settled, 0));
+        let settled = self.holdings.iter().filter(|holding| holding.allocation.pending == 0).collect();
+        steps.extend(self.modify_allocations("deallocate the operator's and its delegators' stake", settled, 0));
         if self.key.is_some() {
             steps.push(step("deregister the consensus key", l1.obls, OBLS::deregisterCall {}));
         }
@@ -215,8 +224,8 @@ impl Position {
 
     /// Completes the withdrawals that are due, or else queues the controller's own tokens.
     pub(crate) fn withdraw(&self, strategy: Option<Address>) -> anyhow::Result<Vec<Step>> {
-        let mut holdings = self.select(strategy)?;
-        let token = |queued: &Address| holdings.iter().find(|held| held.strategy == *queued)?.token_for(strategy);
+        let mut holdings = self.select_holdings(strategy)?;
+        let token = |queued: &Address| holdings.iter().find(|holding| holding.strategy == *queued)?.token_for(strategy);
         let due = self.withdrawals.iter().filter(|(_, due)| *due <= self.block_number());
         let steps: Vec<Step> = due
             .filter_map(|(withdrawal, _)| {
@@ -230,7 +239,7 @@ impl Position {
                 ))
             })
             .collect();
-        holdings.retain(|held| held.token.is_some() && !held.own_shares.is_zero());
+        holdings.retain(|holding| holding.token.is_some() && !holding.own_shares.is_zero());
         if !steps.is_empty() || holdings.is_empty() {
             return Ok(steps);
         }
@@ -238,7 +247,7 @@ impl Position {
             !self.is_member() || strategy.is_some(),
             "run `ditto-operator stake leave` first, or the operator keeps its delegators' vote. To stay, name one `--strategy`"
         );
-        let (strategies, shares) = holdings.iter().map(|held| (held.strategy, held.own_shares)).unzip();
+        let (strategies, shares) = holdings.iter().map(|holding| (holding.strategy, holding.own_shares)).unzip();
         let call =
             eigen::queueWithdrawalsCall { all: vec![eigen::Queue { strategies, shares, withdrawer: self.controller }] };
         Ok(vec![step(
@@ -254,34 +263,40 @@ impl Position {
     }
 
     /// The strategy with this address or token, or all.
-    pub(super) fn select(&self, wanted: Option<Address>) -> anyhow::Result<Vec<&Holding>> {
+    pub(super) fn select_holdings(&self, wanted: Option<Address>) -> anyhow::Result<Vec<&Holding>> {
         ensure!(!self.holdings.is_empty(), "the network's governance has not weighted any strategy yet");
-        let matches =
-            |held: &&Holding| wanted.is_none() || [Some(held.strategy), held.token, held.underlying].contains(&wanted);
+        let matches = |holding: &&Holding| {
+            wanted.is_none() || [Some(holding.strategy), holding.token, holding.underlying].contains(&wanted)
+        };
         let found: Vec<_> = self.holdings.iter().filter(matches).collect();
-        ensure!(!found.is_empty(), "`--strategy`: the network accepts only {}", self.strategies());
+        ensure!(!found.is_empty(), "`--strategy`: the network accepts only {}", self.strategy_list());
         Ok(found)
     }
 
-    fn strategies(&self) -> String {
-        self.holdings.iter().map(|held| held.strategy.to_string()).collect::<Vec<_>>().join(", ")
+    fn strategy_list(&self) -> String {
+        self.holdings.iter().map(|holding| holding.strategy.to_string()).collect::<Vec<_>>().join(", ")
     }
 }
 
-fn amount(text: &str, decimals: u8) -> Option<U256> {
-    decimal(text, decimals).filter(|amount| !amount.is_zero())
+fn parse_amount(text: &str, decimals: u8) -> Option<U256> {
+    parse_decimal(text, decimals).filter(|amount| !amount.is_zero())
 }
 
-fn basis_points(percent: &str) -> Option<u16> {
-    u16::try_from(decimal(percent.strip_suffix('%').unwrap_or(percent), 2)?).ok().filter(|points| *points <= 10_000)
+fn parse_basis_points(percent: &str) -> Option<u16> {
+    u16::try_from(parse_decimal(percent.strip_suffix('%').unwrap_or(percent), 2)?)
+        .ok()
+        .filter(|points| *points <= 10_000)
 }
 
 /// Parses a decimal number exactly. `parse_units` would accept a sign, and cut off extra decimals.
-fn decimal(text: &str, decimals: u8) -> Option<U256> {
+fn parse_decimal(text: &str, decimals: u8) -> Option<U256> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let digits = format!("{whole}{fraction}{}", "0".repeat(usize::from(decimals).checked_sub(fraction.len())?));
     let is_plain = digits.bytes().all(|byte| byte.is_ascii_digit());
-    U256::from_str_radix(&digits, 10).ok().filter(|_| is_plain && whole.len() + fraction.len() > 0)
+    if !is_plain || (whole.is_empty() && fraction.is_empty()) {
+        return None;
+    }
+    U256::from_str_radix(&digits, 10).ok()
 }
 
 #[cfg(test)]
@@ -290,15 +305,15 @@ mod tests {
 
     #[test]
     fn a_percentage_may_be_zero_but_not_empty() {
-        assert_eq!(["0", "7.5", "100%"].map(basis_points), [0, 750, 10_000].map(Some));
-        assert_eq!(["", "%", ".", "100.01", "7,5", "1.234"].map(basis_points), [None; 6]);
+        assert_eq!(["0", "7.5", "100%"].map(parse_basis_points), [0, 750, 10_000].map(Some));
+        assert_eq!(["", "%", ".", "100.01", "7,5", "1.234"].map(parse_basis_points), [None; 6]);
     }
 
     #[test]
     fn an_amount_is_read_exactly_or_refused() {
-        assert_eq!(amount("1.5", 6), Some(U256::from(1_500_000)));
+        assert_eq!(parse_amount("1.5", 6), Some(U256::from(1_500_000)));
         for wrong in ["", ".", "0", "-1", "1,5", "1e3", "0x10", "1.2.3", "1.0000001", "1.00000é", &"9".repeat(77)] {
-            assert_eq!(amount(wrong, 6), None, "{wrong}");
+            assert_eq!(parse_amount(wrong, 6), None, "{wrong}");
         }
     }
 }

@@ -17,9 +17,9 @@ use tokio_util::sync::CancellationToken;
 /// Pause between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Number of slots without any agreement that counts as a problem.
-const SLOTS: usize = 5;
+const STREAK_SLOTS: usize = 5;
 /// Fewest refused performers that count as a problem.
-const PERFORMERS: usize = 2;
+const MIN_PERFORMERS: usize = 2;
 /// The outcome of an accepted proposal.
 pub(super) const TAKEN: Outcome = "taken";
 /// The outcomes of a proposal whose performer may have other rules.
@@ -48,74 +48,72 @@ struct Streak {
 impl Streak {
     fn add(&mut self, slot: Slot, reason: &str) {
         self.slots.insert(slot);
-        while self.slots.len() > SLOTS {
+        while self.slots.len() > STREAK_SLOTS {
             self.slots.pop_first();
         }
         *self.reasons.entry(reason.to_owned()).or_default() += 1;
     }
 
     fn is_long(&self) -> bool {
-        self.slots.len() >= SLOTS
+        self.slots.len() >= STREAK_SLOTS
     }
 
     /// The most frequent reason.
-    fn reason(&self) -> (&str, u64) {
+    fn most_frequent_reason(&self) -> (&str, u64) {
         let most = self.reasons.iter().max_by_key(|(_, count)| **count);
         most.map_or(("", 0), |(reason, count)| (reason, *count))
     }
 }
 
 impl Agreement {
-    /// Another member's proposal was taken or refused.
+    /// Records whether another member's proposal was accepted or refused.
     pub fn proposal(&self, slot: Slot, performer: Address, outcome: Outcome) {
-        let mut apart = self.0.lock();
-        match outcome {
-            TAKEN => {
-                apart.proposals = Streak::default();
-                apart.performers.clear();
-            }
-            _ if DISAGREEMENTS.contains(&outcome) => {
-                apart.proposals.add(slot, outcome);
-                apart.performers.insert(performer);
-            }
-            // These do not depend on a rule.
-            _ => {}
+        let mut disagreements = self.0.lock();
+        // Other outcomes do not depend on a rule.
+        if outcome == TAKEN {
+            disagreements.proposals = Streak::default();
+            disagreements.performers.clear();
+        } else if DISAGREEMENTS.contains(&outcome) {
+            disagreements.proposals.add(slot, outcome);
+            disagreements.performers.insert(performer);
         }
     }
 
-    /// The chain shows that a quorum approved or rejected an operation for which this operator had this verdict.
+    /// Records a quorum's decision on an operation, for which this operator's verdict was `own`.
     pub fn decided(&self, slot: Slot, own: &str, approved: bool) {
-        let mut apart = self.0.lock();
+        let mut disagreements = self.0.lock();
         let approves = own == "approve";
         if approves == approved {
-            apart.verdicts = Streak::default();
+            disagreements.verdicts = Streak::default();
             return;
         }
         metrics::counter!(OUTVOTED, "verdict" => if approves { "approve" } else { "reject" }).increment(1);
-        apart.verdicts.add(slot, own);
+        disagreements.verdicts.add(slot, own);
     }
 
     /// Describes the problem, if this operator disagrees with all others.
     #[must_use]
     pub fn lacking(&self) -> Option<String> {
-        let apart = self.0.lock();
-        let (what, (reason, times)) = if apart.proposals.is_long() && apart.performers.len() >= PERFORMERS {
-            ("this operator refuses the proposals of all others", apart.proposals.reason())
-        } else if apart.verdicts.is_long() {
-            ("a quorum decides against all verdicts of this operator", apart.verdicts.reason())
+        let disagreements = self.0.lock();
+        let (what, (reason, times)) = if disagreements.proposals.is_long()
+            && disagreements.performers.len() >= MIN_PERFORMERS
+        {
+            ("this operator refuses the proposals of all others", disagreements.proposals.most_frequent_reason())
+        } else if disagreements.verdicts.is_long() {
+            ("a quorum decides against all verdicts of this operator", disagreements.verdicts.most_frequent_reason())
         } else {
             return None;
         };
         Some(format!(
             "{what}, most often ({times} times) for the reason {reason}, so its votes are lost. Compare with another operator's \
              `ditto-operator config show`: {}",
-            to_compare(reason)
+            keys_to_compare(reason)
         ))
     }
 }
 
-/// The keys that cause this disagreement, if they differ.
-pub(super) fn to_compare(reason: &str) -> &'static str {
+/// The configuration keys that can cause this kind of disagreement.
+pub(super) fn keys_to_compare(reason: &str) -> &'static str {
     match reason {
         "wrong_pin" => {
             "the list of `chains`, which must be the same everywhere, and `pin_lag_seconds` of each; then the endpoints"
@@ -184,11 +182,11 @@ mod tests {
         let outvoted = || measured("ditto_operator_outvoted_total", &[("verdict", "reject")]);
         let before = outvoted();
         let agreement = Agreement::default();
-        for slot in 0..SLOTS as u64 {
+        for slot in 0..STREAK_SLOTS as u64 {
             assert_eq!(agreement.lacking(), None);
             agreement.decided(slot, "reject (other_operation)", true);
         }
-        assert!(outvoted() >= before + SLOTS as f64);
+        assert!(outvoted() >= before + STREAK_SLOTS as f64);
         let reason = agreement.lacking().unwrap_or_default();
         assert!(reason.contains("quorum") && reason.contains("`network.verification_gas`"), "{reason}");
         agreement.decided(9, "reject (policy)", false);

@@ -17,7 +17,8 @@ use ditto_protocol::proposal::BatchId;
 use super::participation::RETAINED_SLOTS;
 use super::slot_stats::SlotStats;
 
-/// Slots per search while the operator opens none. The check tolerates more lost slots than this, so more requests would gain little.
+/// Slots between two log queries while the operator opens no slot. The check tolerates more lost slots than this, so more
+/// requests would gain little.
 const SEARCH_SLOTS: u64 = 5;
 
 pub(crate) struct Certificates {
@@ -28,9 +29,11 @@ pub(crate) struct Certificates {
     pub stats: Arc<SlotStats>,
 }
 
-/// The first block that is not searched, and the first slot that is not judged.
+/// The progress through the chain.
 struct Cursor {
+    /// The first block whose logs are not read yet.
     block: u64,
+    /// The first slot that is not judged yet.
     slot: Slot,
     certified: BTreeMap<Slot, BTreeSet<BatchId>>,
 }
@@ -55,7 +58,7 @@ impl Certificates {
                     tracing::debug!(%error, "cannot read the certified batches");
                 }
             }
-            // At a slot's pin, the search shares that slot's request.
+            // At a slot's pin, the query shares that slot's request. After a timeout, the latest head is used instead.
             pin = tokio::time::timeout(pause, next_opened(&heads)).await.ok();
         }
     }

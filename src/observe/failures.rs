@@ -19,7 +19,8 @@ use crate::slot_state::delay::OPEN_SLOTS;
 
 /// Slots in a row in which most of a kind of work must fail. One lost request does not make an operator unready.
 const STREAK: u64 = 3;
-/// Slots without such work after which its failures are forgotten: more than lie between two attempts at a due time.
+/// Failures are forgotten after this many slots without such work. That is longer than the gap between two attempts at
+/// a run.
 const QUIET_SLOTS: Slot = 384;
 /// Interval between two updates of the checks, and between two log lines about a cause.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -74,7 +75,7 @@ pub struct Failures(Mutex<State>);
 
 #[derive(Default)]
 struct State {
-    /// By the kind of work, and whether it only watches.
+    /// By the kind of work, and whether it was done for sleeping workflows.
     tallies: BTreeMap<(Work, bool), Tally>,
     trigger_cause: Option<(Instant, String)>,
     trial_cause: String,
@@ -87,20 +88,20 @@ struct State {
 impl Failures {
     /// Counts finished work of a slot.
     pub fn count(&self, work: Work, slot: Slot, succeeded: u64, failed: u64) {
-        self.tally((work, false), slot, succeeded, failed);
+        self.tally(work, false, slot, succeeded, failed);
     }
 
-    /// Counts work that only watches. It is counted apart, or sleeping workflows would hide the failures of due ones.
+    /// Counts work for sleeping workflows. It is counted separately, or it would hide the failures of due ones.
     pub(crate) fn count_watched(&self, work: Work, slot: Slot, succeeded: u64, failed: u64) {
-        self.tally((work, true), slot, succeeded, failed);
+        self.tally(work, true, slot, succeeded, failed);
     }
 
-    fn tally(&self, work: (Work, bool), slot: Slot, succeeded: u64, failed: u64) {
+    fn tally(&self, work: Work, is_watched: bool, slot: Slot, succeeded: u64, failed: u64) {
         if succeeded + failed == 0 {
             return;
         }
         let mut state = self.0.lock();
-        let tally = state.tallies.entry(work).or_default();
+        let tally = state.tallies.entry((work, is_watched)).or_default();
         // Work on earlier slots may finish after this one's has begun.
         if !(slot..slot + OPEN_SLOTS as Slot).contains(&tally.slot) {
             *tally = Tally { slot, succeeded: 0, failed: 0, streak: tally.failed_slots(slot) };

@@ -14,8 +14,8 @@ use ditto_workflow::governance::Pending;
 use metrics::{describe_gauge, gauge};
 use tokio_util::sync::CancellationToken;
 
-const METRIC: &str = "ditto_operator_governance_pending";
-const POWERS: &str = "ditto_governance_power_used";
+const PENDING: &str = "ditto_operator_governance_pending";
+const POWER_USED: &str = "ditto_governance_power_used";
 /// Notice periods last a day or more.
 const INTERVAL: Duration = Duration::from_secs(300);
 /// Or this many slots, if that is longer. A reading takes some dozen requests.
@@ -23,11 +23,11 @@ const INTERVAL_SLOTS: u64 = 150;
 
 pub(crate) fn describe() {
     describe_gauge!(
-        METRIC,
+        PENDING,
         "1 while governance's change of this kind has not taken effect, or for a week after the power source changed."
     );
     describe_gauge!(
-        POWERS,
+        POWER_USED,
         "1 for a week after governance used a power that the contracts do not limit, or while another slasher is proposed."
     );
 }
@@ -95,7 +95,7 @@ impl Exporter {
             ("slasher_changed", self.on_l1.iter().any(|change| change.kind == "slasher")),
             ("successor_announced", used.successor_announced),
         ] {
-            gauge!(POWERS, "power" => power).set(f64::from(is_used));
+            gauge!(POWER_USED, "power" => power).set(f64::from(is_used));
         }
     }
 
@@ -113,7 +113,7 @@ impl Exporter {
             ("notice", pending.notice.is_some()),
         ];
         for (change, is_pending) in own.into_iter().chain(others) {
-            gauge!(METRIC, "change" => change).set(f64::from(is_pending));
+            gauge!(PENDING, "change" => change).set(f64::from(is_pending));
         }
         for Noticed { kind, detail, from } in changes.iter().filter(|change| !self.logged.contains(&change.detail)) {
             tracing::warn!(kind, from, "governance has announced a change: {detail}");

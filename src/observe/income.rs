@@ -104,10 +104,11 @@ impl Reader {
     async fn read(&self, certified: &mut Certified) -> Result<Option<IncomeStatus>, ReadError> {
         let sets = self.sets.get();
         let own = sets.current().and_then(|set| Some(set.by_key(&self.key)?.1.controller));
-        let (Some(account), Some(rule), Some(head)) = (own, self.attention.rule(), self.heads.latest()) else {
-            return Ok(None);
-        };
-        let (rpc, rewards) = (self.books.chain.rpc(), rule.rewards);
+        let Some(account) = own else { return Ok(None) };
+        let Some(rule) = self.attention.rule() else { return Ok(None) };
+        let Some(head) = self.heads.latest() else { return Ok(None) };
+        let rpc = self.books.chain.rpc();
+        let rewards = rule.rewards;
         if certified.rewards != rewards {
             *certified = Certified { rewards, ..Certified::default() };
         }
@@ -124,13 +125,13 @@ impl Reader {
         }
         let settled = rpc.call(rewards, &settledOfCall { account }, head.hash).await?;
         let free = rpc.call(rewards, &freeCall {}, head.hash).await?;
-        let over = epochs.at(head.timestamp).saturating_sub(1);
-        Ok(Some(certified.status(account, settled, free, over)))
+        let last_ended = epochs.at(head.timestamp).saturating_sub(1);
+        Ok(Some(certified.status(account, settled, free, last_ended)))
     }
 }
 
 impl Certified {
-    /// The operators have certified more.
+    /// Takes over newly certified earnings, and counts the epochs in which only others earned.
     fn follow(&mut self, now: Standing, account: Address) {
         let before = std::mem::replace(&mut self.standing, now);
         // Earnings that were certified before the start cannot be attributed to epochs.
@@ -140,19 +141,19 @@ impl Certified {
         let own = |standing: &Standing| standing.sums.of(account).total();
         if own(&self.standing) > own(&before) {
             self.unpaid = 0;
-        } else if all(&self.standing) > all(&before) {
+        } else if total_earnings(&self.standing) > total_earnings(&before) {
             self.unpaid += self.standing.epoch.saturating_sub(before.epoch);
         }
     }
 
-    /// `over`: the last epoch that has ended.
-    fn status(&self, account: Address, settled: U256, free: U256, over: u64) -> IncomeStatus {
+    /// Updates the metrics, and returns the state for `/status`. `last_ended` is the last epoch that has ended.
+    fn status(&self, account: Address, settled: U256, free: U256, last_ended: u64) -> IncomeStatus {
         let Standing { epoch, sums, .. } = &self.standing;
         let earned = U256::from(sums.of(account).total());
         let claimable = earned.saturating_sub(settled);
-        let average = all(&self.standing) / u128::from(self.complete.max(1));
+        let average = total_earnings(&self.standing) / u128::from(self.complete.max(1));
         let funded = (average > 0).then(|| f64::from(free) / average as f64);
-        let uncertified = over.saturating_sub(self.complete);
+        let uncertified = last_ended.saturating_sub(self.complete);
         gauge!(EARNED).set(f64::from(earned));
         gauge!(CLAIMABLE).set(f64::from(claimable));
         gauge!(UNPAID).set(self.unpaid as f64);
@@ -173,7 +174,7 @@ impl Certified {
 }
 
 /// The total earnings of all accounts.
-fn all(standing: &Standing) -> u128 {
+fn total_earnings(standing: &Standing) -> u128 {
     standing.sums.list().iter().map(|earned| earned.total()).sum()
 }
 

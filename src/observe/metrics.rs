@@ -118,7 +118,7 @@ pub fn describe() {
     crate::workers::describe();
     ditto_sandbox::describe_metrics();
     ditto_chain::describe();
-    zero();
+    start_at_zero();
 }
 
 fn describe_planning() {
@@ -186,9 +186,9 @@ fn describe_reads() {
     describe_gauge!("ditto_reads_cache_bytes", Unit::Bytes, "Estimated size of the read cache.");
 }
 
-/// Starts a counter at zero: a counter that first appears with an event shows no increase for it, and alerts would
+/// Starts the counters at zero: a counter that first appears with an event shows no increase for it, and alerts would
 /// miss it.
-fn zero() {
+fn start_at_zero() {
     let plain = [
         "ditto_operator_votes_resent_total",
         "ditto_operator_equivocations_total",
@@ -210,7 +210,9 @@ fn zero() {
     for name in plain {
         counter!(name).increment(0);
     }
-    Resource::ALL.into_iter().for_each(|resource| resource.count(0));
+    for resource in Resource::ALL {
+        resource.count(0);
+    }
     for verdict in ["approve", "reject", "abstain"] {
         counter!("ditto_operator_verdicts_total", "verdict" => verdict).increment(0);
     }

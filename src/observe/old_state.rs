@@ -6,8 +6,8 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 
 /// Most workflows that are remembered and named.
-const NAMED: usize = 5;
-/// Slots for which a failure is shown. A workflow that waits for finality reads its oldest block once in so many.
+const MAX_WORKFLOWS: usize = 5;
+/// Slots for which a failure is shown. A workflow that waits for finality reads its oldest block once in this many slots.
 const SHOWN_SLOTS: Slot = 64;
 
 #[derive(Default)]
@@ -20,7 +20,7 @@ pub(super) struct OldState {
 impl OldState {
     pub(super) fn note(&mut self, workflow: WorkflowId, slot: Slot, cause: String) {
         self.workflows.retain(|_, last| last.abs_diff(slot) <= SHOWN_SLOTS);
-        if self.workflows.len() >= NAMED && !self.workflows.contains_key(&workflow) {
+        if self.workflows.len() >= MAX_WORKFLOWS && !self.workflows.contains_key(&workflow) {
             return;
         }
         if self.workflows.insert(workflow, slot).is_none() {
@@ -35,7 +35,7 @@ impl OldState {
         let noun = match ids.len() {
             0 => return None,
             1 => "workflow",
-            NAMED => "at least workflows",
+            MAX_WORKFLOWS => "at least workflows",
             _ => "workflows",
         };
         let ids = ids.join(", ");

@@ -11,7 +11,7 @@ use ditto_protocol::proposal::BatchId;
 use ditto_runtime::stage::Outcome;
 use parking_lot::Mutex;
 
-use super::agreement::{DISAGREEMENTS, TAKEN, to_compare};
+use super::agreement::{DISAGREEMENTS, TAKEN, keys_to_compare};
 
 /// Remembered slots. A slot is judged a few slots after its operations have expired.
 pub(crate) const RETAINED_SLOTS: u64 = 256;
@@ -69,7 +69,7 @@ enum Loss {
     Unplanned,
     #[error("it had no block of chain {0}, and refused the others' proposals. Check `chains.{0}.rpc`")]
     Unpinned(u64),
-    #[error("it refused the others' proposals as {reason}. Compare with another operator's settings: {}", to_compare(.reason))]
+    #[error("it refused the others' proposals as {reason}. Compare with another operator's settings: {}", keys_to_compare(.reason))]
     Refused { reason: Outcome },
     #[error("the aggregator refused its vote, or the vote reached nobody. The log has the reason")]
     Undelivered,
@@ -96,11 +96,18 @@ impl Record {
         if self.has_undelivered {
             return Some(Loss::Undelivered);
         }
-        if let Some(reason) = self.refusal.filter(|_| !self.has_accepted) {
+        if !self.has_accepted
+            && let Some(reason) = self.refusal
+        {
             // Nothing is certified if the quorum needs this operator. Its own operation then shows that there was work.
             let had_work = is_certified || self.has_operation;
-            let unpinned = self.unpinned.filter(|_| !self.may_abstain);
-            return had_work.then_some(unpinned.map_or(Loss::Refused { reason }, Loss::Unpinned));
+            if !had_work {
+                return None;
+            }
+            return Some(match self.unpinned {
+                Some(chain) if !self.may_abstain => Loss::Unpinned(chain),
+                _ => Loss::Refused { reason },
+            });
         }
         if !is_certified || self.may_abstain || (self.lacks_old_state && self.has_accepted) {
             return None;
@@ -118,7 +125,7 @@ impl Participation {
         let slots = &mut self.0.lock().slots;
         change(slots.entry(slot).or_default());
         if slots.len() as u64 > RETAINED_SLOTS {
-            // The furthest one, which is in the future after the clock was set back.
+            // Drop the slot furthest from this one. After the clock was set back, that is a future slot.
             let furthest = slots.keys().copied().max_by_key(|other| other.abs_diff(slot));
             slots.retain(|other, _| Some(*other) != furthest);
         }

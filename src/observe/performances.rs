@@ -19,9 +19,9 @@ use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
 use parking_lot::Mutex;
 
 /// Number of a performer's last turns that count.
-const LAST: usize = 5;
+const RETAINED_TURNS: usize = 5;
 /// Bad turns among them that make a performer bad: one or two may be a brief fault of its node, or of ours.
-const BAD: usize = 3;
+const MIN_BAD_TURNS: usize = 3;
 
 /// The last turns of each performer, by its controller.
 #[derive(Debug, Default)]
@@ -46,8 +46,9 @@ impl Performances {
         let mut all = self.0.lock();
         let turns = all.entry(performer).or_default();
         let turn = turns.entry(slot).or_default();
-        (turn.approved, turn.rejected) = (turn.approved + approved, turn.rejected + rejected);
-        if turns.len() > LAST {
+        turn.approved += approved;
+        turn.rejected += rejected;
+        if turns.len() > RETAINED_TURNS {
             turns.pop_first();
         }
     }
@@ -66,7 +67,7 @@ impl Performances {
     #[must_use]
     pub fn bad(&self) -> Vec<Address> {
         let is_bad = |turns: &BTreeMap<Slot, TurnVerdicts>| {
-            turns.values().filter(|turn| turn.rejected > turn.approved).count() >= BAD
+            turns.values().filter(|turn| turn.rejected > turn.approved).count() >= MIN_BAD_TURNS
         };
         self.0.lock().iter().filter(|(_, turns)| is_bad(turns)).map(|(performer, _)| *performer).collect()
     }
@@ -95,7 +96,7 @@ mod tests {
         assert!(!judge(&[NO, YES]) && !judge(&[Verdict::Abstain]), "half is not most, and no verdict is no turn");
         assert!(judge(&[NO, Verdict::Abstain]));
         assert!(judge(&[YES]) && !judge(&[YES]), "only the last turns count");
-        assert_eq!(performances.0.lock()[&one].len(), LAST);
+        assert_eq!(performances.0.lock()[&one].len(), RETAINED_TURNS);
     }
 
     #[test]

@@ -26,9 +26,9 @@ use ditto_workflow::slot::begins;
 /// Number of remembered slots: two minutes of two-second slots, enough to read after a problem.
 const RETAINED_SLOTS: usize = 64;
 /// Overload begins when one in this many occurrences is not finished in time, as in the alert `DittoOverloaded`.
-const TOO_MANY: u64 = 10;
+const OVERLOAD_RATIO: u64 = 10;
 /// Fewest late occurrences that count as overload: fewer may be a single slow workflow.
-const LEAST: u64 = 5;
+const MIN_LATE: u64 = 5;
 /// The backlog is the largest of this many slots, because the newest two may be incomplete.
 const BACKLOG_SLOTS: usize = 3;
 /// Interval between two checks of the load.
@@ -74,7 +74,7 @@ impl SlotCounts {
             Some(rank) => format!("performer of rank {rank}"),
             None if self.attests => "attester".to_owned(),
             // The slot's roles are unknown. The missing plan has its own log line.
-            None if self.missed => UNKNOWN.to_owned(),
+            None if self.missed => UNKNOWN_ROLE.to_owned(),
             // Not in the set, or without power or seat.
             None => "watcher".to_owned(),
         }
@@ -83,7 +83,7 @@ impl SlotCounts {
 
 /// A slot as `/status` shows it.
 #[derive(Serialize)]
-pub(crate) struct Shown {
+pub(crate) struct SlotStatus {
     #[serde(flatten)]
     counts: SlotCounts,
     /// Due occurrences that were deferred, or not finished in time.
@@ -93,7 +93,7 @@ pub(crate) struct Shown {
 }
 
 /// The role in a slot without a plan.
-const UNKNOWN: &str = "unknown";
+const UNKNOWN_ROLE: &str = "unknown";
 
 /// The record of a slot.
 #[derive(Default)]
@@ -103,14 +103,14 @@ struct SlotRecord {
     late: u64,
     waiting_for_room: u64,
     /// Whether there was no peer to send votes to.
-    alone: bool,
+    had_no_peers: bool,
 }
 
 /// The recent slots, and access to the history of their occurrences.
 #[derive(Default)]
 pub struct SlotStats {
     slots: Mutex<BTreeMap<Slot, SlotRecord>>,
-    /// The slot that is being prepared. It is not shown before it begins.
+    /// The slot whose work has begun early. It is not shown before it begins.
     prepared: Mutex<Option<Slot>>,
     /// The time by which the last plan's deadlines were extended.
     extension: Mutex<Duration>,
@@ -148,12 +148,12 @@ impl SlotStats {
         self.readiness.get_or_init(|| readiness.clone());
     }
 
-    /// Work on a slot begins before the slot does.
+    /// Marks a slot whose work begins before the slot does, and hides it until [`Self::begin`].
     pub fn prepare(&self, slot: Slot) {
         *self.prepared.lock() = Some(slot);
     }
 
-    /// A slot begins: none is only prepared any more.
+    /// Shows the prepared slot, because it has begun.
     pub fn begin(&self) {
         *self.prepared.lock() = None;
     }
@@ -169,10 +169,10 @@ impl SlotStats {
 
     /// Changes a slot's counts.
     pub fn note(&self, slot: Slot, change: impl FnOnce(&mut SlotCounts)) {
-        let alone = self.readiness.get().is_some_and(|readiness| readiness.fails("peers"));
-        self.change(slot, |noted| {
-            change(&mut noted.counts);
-            noted.alone = alone;
+        let had_no_peers = self.readiness.get().is_some_and(|readiness| readiness.fails("peers"));
+        self.change(slot, |record| {
+            change(&mut record.counts);
+            record.had_no_peers = had_no_peers;
         });
     }
 
@@ -190,7 +190,7 @@ impl SlotStats {
     /// The only source of both the check `load` and the alert `DittoOverloaded`, so that they agree.
     fn count_late(&self, slot: Slot, count: u64) {
         count_deferred(count as usize);
-        self.change(slot, |noted| noted.late += count);
+        self.change(slot, |record| record.late += count);
     }
 
     /// Counts occurrences that are deferred for lack of time in a slot, and reports them to their authors.
@@ -204,7 +204,7 @@ impl SlotStats {
         let SlotCounts { due, .. } = self.of(slot);
         let detail = format!("this run waits for its turn among the {due} that were due in its slot");
         let count = self.record_deferrals(slot, occurrences, CHAIN_FULL, &detail);
-        self.change(slot, |noted| noted.waiting_for_room += count);
+        self.change(slot, |record| record.waiting_for_room += count);
     }
 
     /// Counts deferred occurrences, and reports them to their authors.
@@ -220,7 +220,7 @@ impl SlotStats {
         self.due(slot, count);
         match deferral {
             Deferral::NoTime => self.count_late(slot, count as u64),
-            Deferral::NoRoom => self.change(slot, |noted| noted.waiting_for_room += count as u64),
+            Deferral::NoRoom => self.change(slot, |record| record.waiting_for_room += count as u64),
         }
     }
 
@@ -251,7 +251,8 @@ impl SlotStats {
     pub fn chain_backlog(&self) -> Option<String> {
         let slots = self.slots.lock();
         let recent = slots.values().rev().take(BACKLOG_SLOTS);
-        let (waiting, due) = recent.map(|noted| (noted.waiting_for_room, noted.counts.due)).max().unwrap_or_default();
+        let (waiting, due) =
+            recent.map(|record| (record.waiting_for_room, record.counts.due)).max().unwrap_or_default();
         metrics::gauge!("ditto_operator_waiting_for_room").set(waiting as f64);
         (waiting > 0).then(|| {
             format!("the chain is full: {waiting} of a slot's {due} due occurrences wait for room in its blocks")
@@ -262,9 +263,9 @@ impl SlotStats {
     #[must_use]
     pub fn overload(&self) -> Option<String> {
         let slots = self.slots.lock();
-        let (late, due) =
-            slots.values().fold((0_u64, 0_u64), |(late, due), noted| (late + noted.late, due + noted.counts.due));
-        (late >= LEAST && late.saturating_mul(TOO_MANY) >= due).then(|| {
+        let late: u64 = slots.values().map(|record| record.late).sum();
+        let due: u64 = slots.values().map(|record| record.counts.due).sum();
+        (late >= MIN_LATE && late.saturating_mul(OVERLOAD_RATIO) >= due).then(|| {
             format!(
                 "{late} of the last {} due occurrences were not finished in time, so this operator had no verdict on them: this machine \
                  or its node is too slow, or requests are limited. Look at the processors, at the node's answers (`ditto_rpc_seconds`), and at requests \
@@ -291,7 +292,7 @@ impl SlotStats {
 
     #[must_use]
     pub fn last_vote(&self) -> Option<Done> {
-        aged(&self.vote)
+        with_age(&self.vote)
     }
 
     /// Records that the chain has a certificate for a batch that this operator voted on.
@@ -299,7 +300,7 @@ impl SlotStats {
         let mut last = self.certificate.lock();
         let what = batch.to_string();
         // Certificates are found repeatedly, and not in order.
-        if last.as_ref().is_none_or(|(known, _)| known.slot < Some(slot)) {
+        if last.as_ref().is_none_or(|(previous, _)| previous.slot < Some(slot)) {
             let done = Done { slot: Some(slot), what, outcome: "on the chain".to_owned(), age_seconds: 0 };
             *last = Some((done, Instant::now()));
         }
@@ -307,19 +308,19 @@ impl SlotStats {
 
     #[must_use]
     pub fn last_certificate(&self) -> Option<Done> {
-        aged(&self.certificate)
+        with_age(&self.certificate)
     }
 
     #[must_use]
     pub fn of(&self, slot: Slot) -> SlotCounts {
         let slots = self.slots.lock();
-        slots.get(&slot).map_or(SlotCounts { slot, ..SlotCounts::default() }, |noted| noted.counts)
+        slots.get(&slot).map_or(SlotCounts { slot, ..SlotCounts::default() }, |record| record.counts)
     }
 
     /// The role in a slot, as text.
     fn role(&self, slot: Slot) -> String {
         let slots = self.slots.lock();
-        slots.get(&slot).map_or_else(|| UNKNOWN.to_owned(), |noted| noted.counts.role())
+        slots.get(&slot).map_or_else(|| UNKNOWN_ROLE.to_owned(), |record| record.counts.role())
     }
 
     #[must_use]
@@ -327,12 +328,12 @@ impl SlotStats {
         self.shown().into_iter().map(|shown| shown.counts).collect()
     }
 
-    pub(crate) fn shown(&self) -> Vec<Shown> {
+    pub(crate) fn shown(&self) -> Vec<SlotStatus> {
         let slots = self.slots.lock();
-        let shown = |noted: &SlotRecord| Shown {
-            counts: SlotCounts { attests: noted.counts.attests && !noted.alone, ..noted.counts },
-            late: noted.late,
-            waiting_for_room: noted.waiting_for_room,
+        let shown = |record: &SlotRecord| SlotStatus {
+            counts: SlotCounts { attests: record.counts.attests && !record.had_no_peers, ..record.counts },
+            late: record.late,
+            waiting_for_room: record.waiting_for_room,
         };
         let prepared = *self.prepared.lock();
         slots.values().map(shown).filter(|shown| Some(shown.counts.slot) != prepared).collect()
@@ -359,14 +360,14 @@ pub async fn watch_load(stats: Arc<SlotStats>, check: Check, stop: CancellationT
     }
 }
 
-fn aged(last: &Mutex<Option<(Done, Instant)>>) -> Option<Done> {
+fn with_age(last: &Mutex<Option<(Done, Instant)>>) -> Option<Done> {
     let last = last.lock();
     last.as_ref().map(|(done, at)| Done { age_seconds: at.elapsed().as_secs(), ..done.clone() })
 }
 
-/// Waits until half a slot after the slot's end, when no more proposals or results arrive. Returns the slot that is
-/// over; immediately an earlier one, if the clock was set back.
-async fn over(clock: &SlotClock, slot: Slot) -> Slot {
+/// Waits until half a slot after the slot's end, when no more proposals or results arrive. Returns the slot that has
+/// begun by then. If the clock was set back, returns that earlier slot immediately.
+async fn wait_until_settled(clock: &SlotClock, slot: Slot) -> Slot {
     let current = begins(clock, slot + 1).await;
     let half = clock.schedule().slot_seconds.saturating_mul(500);
     // Limits each wait, in case the clock changes.
@@ -384,7 +385,7 @@ pub async fn log_slots(stats: Arc<SlotStats>, clock: SlotClock, stopping: Cancel
     loop {
         let current = tokio::select! {
             () = stopping.cancelled() => return,
-            current = over(&clock, slot) => current,
+            current = wait_until_settled(&clock, slot) => current,
         };
         if current <= slot {
             // The clock was set back.
@@ -437,10 +438,10 @@ mod tests {
     async fn a_slot_is_over_after_the_fallback_performers_have_proposed() {
         let clock = |ms| SlotClock::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 1_000 }, ManualClock::at(ms));
         let just_ended = clock(10_000_000);
-        assert!(futures::poll!(std::pin::pin!(over(&just_ended, 9))).is_pending());
-        assert_eq!(over(&clock(10_500_000), 9).await, 10);
-        assert_eq!(over(&clock(20_000_000), 9).await, 20, "the machine slept");
-        assert_eq!(over(&clock(1_000_000), 9).await, 1, "the clock was set back");
+        assert!(futures::poll!(std::pin::pin!(wait_until_settled(&just_ended, 9))).is_pending());
+        assert_eq!(wait_until_settled(&clock(10_500_000), 9).await, 10);
+        assert_eq!(wait_until_settled(&clock(20_000_000), 9).await, 20, "the machine slept");
+        assert_eq!(wait_until_settled(&clock(1_000_000), 9).await, 1, "the clock was set back");
     }
 
     #[test_fork::test]

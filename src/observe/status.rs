@@ -67,7 +67,7 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 
 /// How often the signer's balance is read.
-const BALANCE_EVERY: Duration = Duration::from_secs(15);
+const BALANCE_INTERVAL: Duration = Duration::from_secs(15);
 /// Or once in this many slots, if that is longer.
 const BALANCE_SLOTS: u64 = 10;
 /// How many slots ahead to search for the next turn; an operator with less than a thousandth of the power may have
@@ -195,15 +195,15 @@ impl StatusSource {
         let status = self.clone();
         tokio::spawn(async move {
             let slots = Duration::from_secs(BALANCE_SLOTS.saturating_mul(status.0.config.network.slot_seconds));
-            let mut every = tokio::time::interval(BALANCE_EVERY.max(slots));
+            let mut ticks = tokio::time::interval(BALANCE_INTERVAL.max(slots));
             loop {
                 tokio::select! {
                     () = stop.cancelled() => return,
-                    _ = every.tick() => {}
+                    _ = ticks.tick() => {}
                 }
-                let asked = Request::new("eth_getBalance", &json!([status.0.signer, "latest"]));
+                let request = Request::new("eth_getBalance", &json!([status.0.signer, "latest"]));
                 // The task that follows the chain reports an outage.
-                if let Ok(wei) = target.ask_for::<U256>(asked).await {
+                if let Ok(wei) = target.ask_for::<U256>(request).await {
                     metrics::gauge!("ditto_operator_balance_wei").set(f64::from(wei));
                     *status.0.balance.lock() = Some((wei, Instant::now()));
                 }
@@ -219,12 +219,14 @@ impl StatusSource {
         let edition = rules.edition(slot.unwrap_or_default());
         let set = self.0.sets.get().and_then(|sets| sets.get().current().cloned());
         let executor = self.0.executor.get();
+        let network = self.0.network.get();
+        let stages = self.0.stages.get().into_iter().chain(executor.map(|(_, stages)| stages));
         let more = [
             ("consensus_key", json!(alloy::hex::encode_prefixed(self.0.key.to_bytes()))),
             ("waits", json!(self.0.readiness.waits())),
             ("signer", json!(self.0.signer)),
             ("workflows", json!(*self.0.stats.workflows.lock())),
-            ("peer_id", json!(self.0.network.get().map(|network| network.local_peer_id().to_string()))),
+            ("peer_id", json!(network.map(|network| network.local_peer_id().to_string()))),
         ];
         Status {
             binary: "ditto-operator".to_owned(),
@@ -253,29 +255,16 @@ impl StatusSource {
                 }
             }),
             chains: config.chains.keys().map(|id| self.chain(*id)).collect(),
-            peers: self
-                .0
-                .network
-                .get()
+            peers: network
                 .map_or_else(Vec::new, |network| network.peers().iter().map(|peer| peer.role.to_string()).collect()),
-            listen: self
-                .0
-                .network
-                .get()
+            listen: network
                 .map_or_else(Vec::new, |network| network.listen_addresses().iter().map(ToString::to_string).collect()),
             balance: self.0.balance.lock().map(|(wei, at)| BalanceStatus {
                 address: self.0.signer.to_string(),
                 wei: wei.to_string(),
                 age_seconds: at.elapsed().as_secs(),
             }),
-            stages: self
-                .0
-                .stages
-                .get()
-                .into_iter()
-                .chain(executor.map(|(_, stages)| stages))
-                .flat_map(Depths::read)
-                .collect(),
+            stages: stages.flat_map(Depths::read).collect(),
             last_vote: self.0.stats.last_vote(),
             last_certificate: self.0.stats.last_certificate(),
             last_submission: self.0.standby.get().and_then(|report| report.last().submission()),
@@ -297,12 +286,12 @@ impl StatusSource {
         let mut last = self.0.turn.lock();
         // Computing a thousand elections takes a while, so the result is reused until that turn, or half of the
         // searched range, has passed.
-        let known = last.as_ref().filter(|(of, turn)| {
-            Arc::ptr_eq(of, set)
+        let cached = last.as_ref().filter(|(cached_set, turn)| {
+            Arc::ptr_eq(cached_set, set)
                 && turn.from <= slot
                 && turn.found.map_or(slot < turn.from + LOOK_AHEAD / 2, |found| found > slot)
         });
-        let found = match known {
+        let found = match cached {
             Some((_, turn)) => turn.found,
             None => {
                 let found = turn_after(set, &self.0.key, slot);
@@ -380,12 +369,12 @@ mod tests {
         use axum::Json;
         use axum::routing::post;
         use serde_json::Value;
-        let one = move |asked: &Value| {
-            let result = if asked["method"] == "eth_chainId" { "0x7a69" } else { wei };
-            json!({ "jsonrpc": "2.0", "id": asked["id"], "result": result })
+        let one = move |request: &Value| {
+            let result = if request["method"] == "eth_chainId" { "0x7a69" } else { wei };
+            json!({ "jsonrpc": "2.0", "id": request["id"], "result": result })
         };
-        let answer = move |Json(asked): Json<Value>| async move {
-            Json(asked.as_array().map_or_else(|| one(&asked), |all| all.iter().map(one).collect()))
+        let answer = move |Json(request): Json<Value>| async move {
+            Json(request.as_array().map_or_else(|| one(&request), |all| all.iter().map(one).collect()))
         };
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());

@@ -19,10 +19,12 @@ use crate::observe::slot_stats::SlotStats;
 use crate::observe::status::StatusSource;
 use crate::transactions::SendFlags;
 
+#[doc(hidden)]
 pub fn signer(keys: &KeysConfig) -> anyhow::Result<PrivateKeySigner> {
     keys.local_signer()
 }
 
+#[doc(hidden)]
 pub fn arrange(target: &ExecutorTarget, key: PrivateKeySigner, flags: &SendFlags) -> anyhow::Result<()> {
     arrange_with(target, key.into(), flags)
 }

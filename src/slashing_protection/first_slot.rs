@@ -1,4 +1,4 @@
-//! The slot from which a journal may sign, by its last signature and the time.
+//! Computes the first slot for which a journal may sign, from its last signature and the current time.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -7,10 +7,10 @@ use ditto_protocol::clock::Slot;
 
 /// How many slots after the current one a new or paused journal starts to sign: nobody proposes further ahead than
 /// one slot.
-pub(super) const AHEAD: Slot = 2;
+pub(super) const PAUSE_SLOTS: Slot = 2;
 
 /// If the last signature is at most this many slots old, a start counts as a mere restart, which costs no vote.
-pub(super) const RESTART: Slot = 1;
+pub(super) const RESTART_SLOTS: Slot = 1;
 
 /// Largest accepted difference between clock and latest block: some chains rarely make blocks, and one or two may
 /// be missing.
@@ -18,29 +18,36 @@ pub(super) const MAX_CLOCK_GAP: Slot = 16;
 
 /// The first slot that is open for signatures since the journal was opened. Clones share it.
 #[derive(Clone, Debug)]
-pub(super) struct Since(Arc<Opening>);
+pub(super) struct FirstSlot(Arc<State>);
 
 #[derive(Debug)]
-struct Opening {
+struct State {
+    /// Zero after a mere restart: no slot is closed.
     first: AtomicU64,
-    /// The last signature before the opening.
-    last: Slot,
+    /// The slot of the last signature before the journal was opened.
+    last_signed: Slot,
     /// Whether a block has been compared with the clock.
-    compared: AtomicBool,
-    /// The latest slots that the clock and a block have shown.
-    clock: AtomicU64,
-    block: AtomicU64,
+    has_seen_block: AtomicBool,
+    /// The highest slot that the clock has shown.
+    highest_clock: AtomicU64,
+    /// The highest slot that a block has shown; zero before the first one.
+    highest_block: AtomicU64,
 }
 
-impl Since {
+impl FirstSlot {
     /// For a journal that is opened in slot `now`, with its last signature in slot `last`.
-    pub fn opened(last: Slot, now: Slot) -> Self {
-        let first = if last.saturating_add(RESTART) >= now { 0 } else { now.saturating_add(AHEAD) };
+    pub fn new(last: Slot, now: Slot) -> Self {
+        let first = if last.saturating_add(RESTART_SLOTS) >= now { 0 } else { now.saturating_add(PAUSE_SLOTS) };
         if first > 0 {
             tracing::info!(last, from = first, "no recent signature: signing resumes in a few slots");
         }
-        let [first, clock, block] = [first, now, 0].map(AtomicU64::new);
-        Self(Arc::new(Opening { first, last, compared: AtomicBool::new(false), clock, block }))
+        Self(Arc::new(State {
+            first: AtomicU64::new(first),
+            last_signed: last,
+            has_seen_block: AtomicBool::new(false),
+            highest_clock: AtomicU64::new(now),
+            highest_block: AtomicU64::new(0),
+        }))
     }
 
     pub fn first(&self) -> Slot {
@@ -49,10 +56,10 @@ impl Since {
 
     /// Pauses signing for all slots for which another process may have signed by now.
     pub fn pause(&self, now: Slot) {
-        self.wait_for(now.saturating_add(AHEAD));
+        self.wait_for(now.saturating_add(PAUSE_SLOTS));
     }
 
-    /// Opens no slot before this one.
+    /// Raises the first open slot to at least this one.
     pub fn wait_for(&self, slot: Slot) {
         self.0.first.fetch_max(slot, Ordering::SeqCst);
     }
@@ -62,23 +69,25 @@ impl Since {
     /// # Errors
     /// When the clock is behind.
     pub fn update_time(&self, clock: Slot, block: Slot) -> Result<(), ClockBehind> {
-        if !self.0.compared.swap(true, Ordering::SeqCst) {
-            // A restart costs no vote only because of blocks whose time is rounded up.
-            let rounded = if self.first() == 0 { RESTART } else { 0 };
-            if block > clock.saturating_add(rounded) && block > self.0.last.saturating_add(RESTART) {
+        let is_first_block = !self.0.has_seen_block.swap(true, Ordering::SeqCst);
+        if is_first_block {
+            // A block's time may be rounded up. Tolerate that after a mere restart, so that the restart costs no vote.
+            let tolerance = if self.first() == 0 { RESTART_SLOTS } else { 0 };
+            if block > clock.saturating_add(tolerance) && block > self.0.last_signed.saturating_add(RESTART_SLOTS) {
                 self.pause(block);
             }
         }
-        let was_set_back = self.0.clock.fetch_max(clock, Ordering::SeqCst) > clock;
-        let is_new_block = (1..block).contains(&self.0.block.fetch_max(block, Ordering::SeqCst));
+        let was_set_back = self.0.highest_clock.fetch_max(clock, Ordering::SeqCst) > clock;
+        let previous_block = self.0.highest_block.fetch_max(block, Ordering::SeqCst);
+        let is_new_block = previous_block > 0 && previous_block < block;
         if block > clock.saturating_add(MAX_CLOCK_GAP) {
             self.pause(block);
             return Err(ClockBehind { clock, block });
         }
-        // A new block that confirms a corrected clock is as much evidence as an opening has. One more slot lets copies of
-        // this operator meet.
+        // A new block that confirms a corrected clock is as good a reference as the time of opening. The extra slot lets
+        // copies of this operator detect each other.
         let is_confirmed = was_set_back && is_new_block && block == clock;
-        let latest = if is_confirmed { clock.saturating_add(AHEAD + 1) } else { latest(clock, block) };
+        let latest = if is_confirmed { clock.saturating_add(PAUSE_SLOTS + 1) } else { max_first_slot(clock, block) };
         if self.0.first.fetch_min(latest, Ordering::SeqCst) > latest {
             tracing::warn!(
                 from = latest,
@@ -89,8 +98,8 @@ impl Since {
     }
 }
 
-/// The latest slot in which a journal may start to sign, at this time.
-pub(super) fn latest(clock: Slot, block: Slot) -> Slot {
+/// The upper bound for a journal's first open slot, given the current slots by the clock and by the latest block.
+pub(super) fn max_first_slot(clock: Slot, block: Slot) -> Slot {
     clock.max(block).saturating_add(MAX_CLOCK_GAP)
 }
 

@@ -1,7 +1,8 @@
 //! Exports and imports the signing journal as JSON, to move an operator to another server.
 //!
 //! The format follows the ideas of EIP-3076: it holds everything that was signed and is still remembered, the first
-//! remembered slot, and the owner. An import never lowers a mark and never forgets: afterwards both journals bind.
+//! remembered slot, and the owner. An import never lowers a mark and never forgets: afterwards the signatures
+//! of both journals restrict what may be signed.
 //! A journal that was exported for a move is *retired*, so that the key does not sign in two places.
 //!
 //! An export has the journal's identity, the first retained slot (`floor`), the last signed slot (`high`), a digest for
@@ -15,11 +16,11 @@ use alloy::primitives::B256;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::store::{ReadableTable, Store, StoreError, StoreIdentity, redb};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::journal::{
-    FLOOR, HIGH, Journal, JournalError, MARKS, PROPOSALS, RETIRED, SINCE, VERDICTS, forget_retired, is_retired, key,
-    move_away, note_retired, raise,
+    FLOOR, HIGH, Journal, JournalError, MARKS, PROPOSALS, RETIRED, SINCE, VERDICTS, create_retired_note, is_retired,
+    move_away, raise, remove_retired_note, verdict_key,
 };
 use super::record::Record;
 
@@ -87,7 +88,7 @@ pub struct SignedVerdicts {
 
 /// 64-bit numbers as strings, because JSON parsers in other languages round them.
 mod decimal {
-    use super::*;
+    use serde::{Deserialize, Deserializer, Serializer};
 
     pub fn serialize<S: Serializer>(number: &u64, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(number)
@@ -161,7 +162,7 @@ impl Exporting {
     /// # Errors
     /// When the journal is missing or not trusted, or the operator is running.
     pub fn open(state_dir: &Path, identity: &StoreIdentity) -> Result<Self, InterchangeError> {
-        let store = Journal::store_of(state_dir, identity)?;
+        let store = Journal::open_store(state_dir, identity)?;
         let content = read(&store, identity)?;
         Ok(Self { store, content })
     }
@@ -172,30 +173,30 @@ impl Exporting {
     /// When that cannot be written; the journal is then not retired.
     pub fn retire(&self) -> Result<(), StoreError> {
         self.store.write(|tx| raise(tx, RETIRED, 1))?;
-        note_retired(self.store.path());
+        create_retired_note(self.store.path());
         Ok(())
     }
 }
 
 fn read(store: &Store, identity: &StoreIdentity) -> Result<Interchange, StoreError> {
     let mark = |name| store.get(MARKS, name, |mark| mark).map(Option::unwrap_or_default);
-    let missing = |error: &redb::TableError| matches!(error, redb::TableError::TableDoesNotExist(_));
+    let is_missing = |error: &redb::TableError| matches!(error, redb::TableError::TableDoesNotExist(_));
     let proposals = store.read(|tx| match tx.open_table(PROPOSALS) {
         Ok(table) => table
             .iter()?
-            .map(|line| line.map(|(slot, digest)| SignedProposal { slot: slot.value(), digest: digest.value().into() }))
-            .map(|line| line.map_err(Into::into))
+            .map(|row| row.map(|(slot, digest)| SignedProposal { slot: slot.value(), digest: digest.value().into() }))
+            .map(|row| row.map_err(Into::into))
             .collect::<Result<Vec<_>, redb::Error>>(),
-        Err(error) if missing(&error) => Ok(Vec::new()),
+        Err(error) if is_missing(&error) => Ok(Vec::new()),
         Err(error) => Err(error.into()),
     })?;
     let verdicts = store.read(|tx| match tx.open_table(VERDICTS) {
         Ok(table) => table
             .iter()?
-            .map(|line| line.map(|(key, record)| signed(key.value(), &Record::read(record.value()))))
-            .map(|line| line.map_err(Into::into))
+            .map(|row| row.map(|(key, record)| signed_verdicts(key.value(), &Record::read(record.value()))))
+            .map(|row| row.map_err(Into::into))
             .collect::<Result<Vec<_>, redb::Error>>(),
-        Err(error) if missing(&error) => Ok(Vec::new()),
+        Err(error) if is_missing(&error) => Ok(Vec::new()),
         Err(error) => Err(error.into()),
     })?;
     Ok(Interchange {
@@ -205,7 +206,7 @@ fn read(store: &Store, identity: &StoreIdentity) -> Result<Interchange, StoreErr
             network: identity.network.clone(),
             consensus_key: identity.key.clone(),
         },
-        // Slots before the last pause are closed there as well as here.
+        // Slots before the last pause must stay closed in the importing journal too.
         floor: mark(FLOOR)?.max(mark(SINCE)?),
         high: mark(HIGH)?,
         proposals,
@@ -218,18 +219,18 @@ fn read(store: &Store, identity: &StoreIdentity) -> Result<Interchange, StoreErr
 /// # Errors
 /// When the text is not one.
 pub fn parse(text: &str) -> Result<Interchange, InterchangeError> {
-    let read: Interchange = serde_json::from_str(text)?;
-    let Metadata { format, version, .. } = &read.metadata;
+    let interchange: Interchange = serde_json::from_str(text)?;
+    let Metadata { format, version, .. } = &interchange.metadata;
     if format != KIND || *version != VERSION {
         return Err(InterchangeError::Format { format: format.clone(), version: *version });
     }
-    Ok(read)
+    Ok(interchange)
 }
 
 /// Whether a retired journal's key may be signing on another server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Elsewhere {
-    /// Another server may.
+    /// Another server may be signing.
     Possible,
     /// No: that server is lost, or never started. The user asserts this.
     Nobody,
@@ -248,7 +249,7 @@ pub fn import(
     elsewhere: Elsewhere,
 ) -> Result<Imported, InterchangeError> {
     let Metadata { network, consensus_key, .. } = &from.metadata;
-    if (network, consensus_key) != (&identity.network, &identity.key) {
+    if *network != identity.network || *consensus_key != identity.key {
         return Err(InterchangeError::Foreign {
             found_key: consensus_key.clone(),
             found_network: network.clone(),
@@ -256,9 +257,9 @@ pub fn import(
             network: identity.network.clone(),
         });
     }
-    let store = match Journal::store_of(state_dir, identity) {
+    let store = match Journal::open_store(state_dir, identity) {
         Err(JournalError::Absent { path }) => Store::create_with_marks(path, identity, |_| Ok(()))?,
-        // It cannot be read, so nothing shows whether this file is newer than what was exported here.
+        // The retired journal is unreadable, so nothing shows whether this file is newer than what was exported here.
         Err(JournalError::Retired { path }) if elsewhere == Elsewhere::Possible => {
             return Err(InterchangeError::NothingNew { path });
         }
@@ -273,7 +274,7 @@ pub fn import(
     if is_retired(&store)? && elsewhere == Elsewhere::Possible && from.high <= high {
         return Err(InterchangeError::NothingNew { path: store.path().to_owned() });
     }
-    forget_retired(store.path())?;
+    remove_retired_note(store.path())?;
     Ok(store.write(|tx| {
         raise(tx, FLOOR, from.floor)?;
         raise(tx, HIGH, from.high)?;
@@ -281,8 +282,8 @@ pub fn import(
         let floor = tx.open_table(MARKS)?.get(FLOOR)?.map_or(0, |floor| floor.value());
         let mut imported = Imported { floor, ..Imported::default() };
         let mut proposals = tx.open_table(PROPOSALS)?;
-        for SignedProposal { slot, digest } in from.proposals.iter().filter(|one| one.slot >= floor) {
-            // The first one stays: whichever is kept, the other is never signed here.
+        for SignedProposal { slot, digest } in from.proposals.iter().filter(|proposal| proposal.slot >= floor) {
+            // Keep an existing proposal. Whichever digest is kept, the other is never signed here.
             if proposals.get(slot)?.is_none() {
                 proposals.insert(slot, &digest.0)?;
             }
@@ -290,11 +291,13 @@ pub fn import(
         }
         let mut verdicts = tx.open_table(VERDICTS)?;
         for entry in from.verdicts.iter().filter(|entry| entry.slot >= floor) {
-            let key = key(Occurrence { workflow: entry.workflow, slot: entry.due }, entry.slot);
-            let mut record = verdicts.get(&key)?.map(|known| Record::read(known.value())).unwrap_or_default();
-            let sealed = record.is_sealed();
+            let key = verdict_key(Occurrence { workflow: entry.workflow, slot: entry.due }, entry.slot);
+            let mut record = verdicts.get(&key)?.map(|stored| Record::read(stored.value())).unwrap_or_default();
+            let was_sealed = record.is_sealed();
             record.merge(&Record { approved: entry.approved.unwrap_or_default(), rejected: entry.rejected.clone() });
-            imported.sealed += usize::from(record.is_sealed() && !sealed);
+            if record.is_sealed() && !was_sealed {
+                imported.sealed += 1;
+            }
             imported.verdicts += 1;
             verdicts.insert(&key, record.bytes().as_slice())?;
         }
@@ -302,7 +305,7 @@ pub fn import(
     })?)
 }
 
-fn signed(key: &[u8; 24], record: &Record) -> SignedVerdicts {
+fn signed_verdicts(key: &[u8; 24], record: &Record) -> SignedVerdicts {
     let word = |at: usize| u64::from_be_bytes(std::array::from_fn(|byte| key[at * 8 + byte]));
     SignedVerdicts {
         slot: word(0),

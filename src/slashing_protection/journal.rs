@@ -29,7 +29,7 @@ use ditto_runtime::store::{
 };
 use tokio_util::sync::CancellationToken;
 
-use crate::slashing_protection::first_slot::{AHEAD, ClockBehind, Since, latest};
+use crate::slashing_protection::first_slot::{ClockBehind, FirstSlot, PAUSE_SLOTS, max_first_slot};
 use crate::slashing_protection::location::Location;
 use crate::slashing_protection::owner_file;
 use crate::slashing_protection::record::Record;
@@ -53,7 +53,7 @@ const FILE: &str = "journal.redb";
 const MARKS_FILE: &str = "journal.redb.marks";
 /// An empty file beside a retired journal. It still shows that the key moved when the journal is damaged, lost, or
 /// replaced by an older copy.
-const NOTE: &str = "journal.redb.retired";
+const RETIRED_NOTE_FILE: &str = "journal.redb.retired";
 const SCHEMA: u32 = 1;
 /// Number of remembered slots. Consents are valid for a few slots; this covers hours, in case a clock was wrong.
 const RETAINED_SLOTS: Slot = 8_192;
@@ -140,7 +140,7 @@ pub enum JournalError {
 }
 
 impl JournalError {
-    fn of(error: StoreError) -> Self {
+    fn from_store(error: StoreError) -> Self {
         match error {
             StoreError::Distrusted { path, why: Distrust::Absent } => Self::Absent { path },
             StoreError::Distrusted { path, why } => Self::Distrusted { path, why },
@@ -168,8 +168,8 @@ fn network_label(network: &str, target_chain: u64) -> String {
 #[derive(Clone)]
 pub struct Journal {
     writer: Writer,
-    since: Since,
-    /// Of the journal and its marks. Empty on a simulated disk.
+    first_slot: FirstSlot,
+    /// The locations of the journal and its marks. Empty on a simulated disk.
     locations: Arc<[Location]>,
 }
 
@@ -214,10 +214,10 @@ impl Journal {
         config: &WriterConfig,
         now: Slot,
     ) -> Result<Self, JournalError> {
-        let store = Self::store_of(state_dir, identity)?;
+        let store = Self::open_store(state_dir, identity)?;
         if is_retired(&store)? {
             // Journals that an earlier release retired have no note.
-            note_retired(store.path());
+            create_retired_note(store.path());
             return Err(JournalError::Retired { path: store.path().to_owned() });
         }
         let locations = [Location::record(state_dir.join(FILE))?, Location::record(state_dir.join(MARKS_FILE))?];
@@ -225,36 +225,36 @@ impl Journal {
         Ok(Self { locations: Arc::new(locations), ..journal })
     }
 
-    /// Opens the store, for reading.
-    pub(super) fn store_of(state_dir: &Path, identity: &StoreIdentity) -> Result<Store, JournalError> {
+    /// Opens the store, and checks or records its owner.
+    pub(super) fn open_store(state_dir: &Path, identity: &StoreIdentity) -> Result<Store, JournalError> {
         let path = Self::path(state_dir);
         let opened = Store::open_with_marks(&path, identity);
         match &opened {
             Ok(_) => owner_file::record(&path, identity),
             Err(StoreError::Foreign { .. }) => {}
-            Err(StoreError::Distrusted { why: Distrust::Absent, .. }) if !is_noted_retired(&path) => {}
+            Err(StoreError::Distrusted { why: Distrust::Absent, .. }) if !has_retired_note(&path) => {}
             Err(_) => owner_file::check(&path, identity)?,
         }
         opened.map_err(|error| match error {
-            StoreError::Distrusted { .. } | StoreError::Damaged { .. } if is_noted_retired(&path) => {
+            StoreError::Distrusted { .. } | StoreError::Damaged { .. } if has_retired_note(&path) => {
                 JournalError::Retired { path }
             }
-            error => JournalError::of(error),
+            error => JournalError::from_store(error),
         })
     }
 
-    /// Creates a journal that signs for no slot before `now` plus [`AHEAD`], so that it cannot contradict earlier
+    /// Creates a journal that signs for no slot before `now` plus [`PAUSE_SLOTS`], so that it cannot contradict earlier
     /// signatures of this key. Returns the first slot that it signs for.
     ///
     /// # Errors
     /// When a journal exists.
     pub fn init(state_dir: &Path, identity: &StoreIdentity, now: Slot) -> Result<Slot, JournalError> {
-        let floor = now.saturating_add(AHEAD);
-        if is_noted_retired(&Self::path(state_dir)) {
+        let floor = now.saturating_add(PAUSE_SLOTS);
+        if has_retired_note(&Self::path(state_dir)) {
             return Err(JournalError::Retired { path: Self::path(state_dir) });
         }
         Store::create_with_marks(Self::path(state_dir), identity, |tx| raise(tx, FLOOR, floor))
-            .map_err(JournalError::of)?;
+            .map_err(JournalError::from_store)?;
         owner_file::record(&Self::path(state_dir), identity);
         Ok(floor)
     }
@@ -273,7 +273,8 @@ impl Journal {
     ) -> Result<(Slot, Vec<PathBuf>), JournalError> {
         let path = Self::path(state_dir);
         // Even an untrusted journal may know a later slot than this machine's clock.
-        let high = match path.exists().then(|| Store::open(&path, identity)) {
+        let existing = if path.exists() { Some(Store::open(&path, identity)) } else { None };
+        let high = match existing {
             Some(Ok(store)) => {
                 if is_retired(&store)? {
                     return Err(JournalError::Retired { path });
@@ -283,20 +284,20 @@ impl Journal {
             // A running operator would continue to sign, and a second one could start beside it.
             Some(Err(error @ StoreError::InUse { .. })) => return Err(error.into()),
             // It protects the stake of another key, or in another network.
-            Some(Err(error @ StoreError::Foreign { .. })) => return Err(JournalError::of(error)),
+            Some(Err(error @ StoreError::Foreign { .. })) => return Err(JournalError::from_store(error)),
             Some(Err(_)) | None => {
                 owner_file::check(&path, identity)?;
                 None
             }
         };
-        if is_noted_retired(&path) {
+        if has_retired_note(&path) {
             return Err(JournalError::Retired { path });
         }
         let moved = move_away(state_dir, moved_at)?;
         match Self::init(state_dir, identity, now.max(high.unwrap_or_default())) {
             Ok(floor) => Ok((floor, moved.into_iter().map(|(_, aside)| aside).collect())),
             Err(error) => {
-                // With a full disk, for example. The old journal knows more than none.
+                // The disk may be full, for example. Restore the old files, which protect better than no journal.
                 for (old, aside) in moved {
                     std::fs::rename(&aside, &old).map_err(|cause| JournalError::Move { path: aside, cause })?;
                 }
@@ -312,7 +313,7 @@ impl Journal {
     /// When it cannot be read.
     pub fn over(writer: Writer, now: Slot) -> Result<Self, StoreError> {
         let high = writer.store().get(MARKS, HIGH, |high| high)?.unwrap_or_default();
-        Ok(Self { writer, since: Since::opened(high, now), locations: Arc::default() })
+        Ok(Self { writer, first_slot: FirstSlot::new(high, now), locations: Arc::default() })
     }
 
     /// Fails if the journal or its marks have left their path, and then cancels [`Self::failed`].
@@ -328,20 +329,20 @@ impl Journal {
         verified
     }
 
-    /// Pauses until slot `now` plus [`AHEAD`], because another process with its own journal may be signing.
+    /// Pauses until slot `now` plus [`PAUSE_SLOTS`], because another process with its own journal may be signing.
     pub fn pause(&self, now: Slot) {
-        self.since.pause(now);
+        self.first_slot.pause(now);
     }
 
     /// Whether it may have forgotten signatures, so that it paused when it was opened.
     #[must_use]
     pub fn has_paused(&self) -> bool {
-        self.since.first() > 0
+        self.first_slot.first() > 0
     }
 
     /// Signs nothing for slots before this one.
     pub fn wait_for(&self, slot: Slot) {
-        self.since.wait_for(slot);
+        self.first_slot.wait_for(slot);
     }
 
     /// Updates the current slot, by this machine's clock and by the target chain's latest block.
@@ -350,9 +351,9 @@ impl Journal {
     /// When nothing can be signed for some time, with the reason and a remedy.
     pub fn update_time(&self, clock: Slot, block: Slot) -> Result<(), JournalError> {
         self.verify_location()?;
-        self.since.update_time(clock, block)?;
+        self.first_slot.update_time(clock, block)?;
         let first = self.opens()?;
-        if first > latest(clock, block) {
+        if first > max_first_slot(clock, block) {
             return Err(JournalError::Ahead { path: self.store().path().to_owned(), first, now: clock });
         }
         Ok(())
@@ -364,7 +365,7 @@ impl Journal {
     /// When it cannot be read.
     pub fn opens(&self) -> Result<Slot, StoreError> {
         let mark = |name| self.store().get(MARKS, name, |mark| mark).map(Option::unwrap_or_default);
-        Ok(mark(FLOOR)?.max(mark(SINCE)?).max(self.since.first()))
+        Ok(mark(FLOOR)?.max(mark(SINCE)?).max(self.first_slot.first()))
     }
 
     /// The underlying store.
@@ -386,15 +387,15 @@ impl Journal {
     /// # Errors
     /// When they cannot be made durable: then nothing may be signed.
     pub fn record(&self, slot: Slot, entries: Vec<Entry>) -> Result<VerdictVector, StoreError> {
-        let since = self.since.first();
+        let since = self.first_slot.first();
         let allowed = self.writer.write_blocking(move |transaction| {
-            if slot < since.max(forget(transaction, slot)?) {
+            if slot < since.max(prune(transaction, slot)?) {
                 return Ok(VerdictVector(vec![Verdict::Abstain; entries.len()]));
             }
             let mut table = transaction.open_table(VERDICTS)?;
             let mut allowed = Vec::with_capacity(entries.len());
             for entry in &entries {
-                let key = key(entry.occurrence, slot);
+                let key = verdict_key(entry.occurrence, slot);
                 let mut record = match table.get(&key)? {
                     Some(bytes) => Record::read(bytes.value()),
                     None => Record::default(),
@@ -410,7 +411,7 @@ impl Journal {
             raise(transaction, HIGH, slot)?;
             Ok(VerdictVector(allowed))
         })?;
-        // After the write, which shows that the next start would find these verdicts.
+        // Check after the write: only then does it show that the next start would find these verdicts.
         self.verify_location()?;
         Ok(allowed)
     }
@@ -420,22 +421,22 @@ impl Journal {
     /// # Errors
     /// When it cannot be made durable: then nothing may be signed.
     pub async fn propose(&self, slot: Slot, digest: B256) -> Result<bool, StoreError> {
-        let since = self.since.first();
+        let since = self.first_slot.first();
         let is_allowed = self
             .writer
             .write(move |transaction| {
-                if slot < since.max(forget(transaction, slot)?) {
+                if slot < since.max(prune(transaction, slot)?) {
                     return Ok(false);
                 }
                 let mut table = transaction.open_table(PROPOSALS)?;
-                let before = table.get(slot)?.map(|known| B256::from(*known.value()));
+                let before = table.get(slot)?.map(|stored| B256::from(*stored.value()));
                 if before.is_none() {
                     table.insert(slot, &digest.0)?;
                 }
                 drop(table);
                 raise(transaction, SINCE, since)?;
                 raise(transaction, HIGH, slot)?;
-                Ok(before.is_none_or(|known| known == digest))
+                Ok(before.is_none_or(|stored| stored == digest))
             })
             .await?;
         self.verify_location()?;
@@ -459,31 +460,31 @@ pub(super) fn move_away(state_dir: &Path, moved_at: u64) -> Result<Vec<(PathBuf,
 
 /// Whether the journal's key signs elsewhere.
 pub(super) fn is_retired(store: &Store) -> Result<bool, StoreError> {
-    Ok(is_noted_retired(store.path()) || store.get(MARKS, RETIRED, |_| ())?.is_some())
+    Ok(has_retired_note(store.path()) || store.get(MARKS, RETIRED, |_| ())?.is_some())
 }
 
-fn is_noted_retired(journal: &Path) -> bool {
-    journal.with_file_name(NOTE).exists()
+fn has_retired_note(journal: &Path) -> bool {
+    journal.with_file_name(RETIRED_NOTE_FILE).exists()
 }
 
 /// Creates the retirement note beside the journal. The journal records its retirement too, so a failure is not fatal.
-pub(super) fn note_retired(journal: &Path) {
-    let path = journal.with_file_name(NOTE);
-    let note = || {
+pub(super) fn create_retired_note(journal: &Path) {
+    let path = journal.with_file_name(RETIRED_NOTE_FILE);
+    let create = || {
         owner::create(OpenOptions::new().write(true).mode(0o600), &path)?.sync_all()?;
         File::open(path.parent().unwrap_or(Path::new(".")))?.sync_all()
     };
-    match note() {
-        Err(error) if error.kind() != ErrorKind::AlreadyExists => {
-            tracing::warn!(%error, path = %path.display(), "cannot note that the journal is retired");
-        }
-        _ => {}
+    if let Err(error) = create()
+        && error.kind() != ErrorKind::AlreadyExists
+    {
+        tracing::warn!(%error, path = %path.display(), "cannot note that the journal is retired");
     }
 }
 
-/// Removes this note. Before the journal signs again, so that a crash in between leaves it retired.
-pub(super) fn forget_retired(journal: &Path) -> Result<(), StoreError> {
-    let path = journal.with_file_name(NOTE);
+/// Removes the retirement note. Call this before clearing the mark [`RETIRED`], so that a crash in between leaves the
+/// journal retired.
+pub(super) fn remove_retired_note(journal: &Path) -> Result<(), StoreError> {
+    let path = journal.with_file_name(RETIRED_NOTE_FILE);
     match std::fs::remove_file(&path) {
         Err(cause) if cause.kind() != ErrorKind::NotFound => Err(StoreError::File { action: "remove", path, cause }),
         _ => Ok(()),
@@ -491,32 +492,33 @@ pub(super) fn forget_retired(journal: &Path) -> Result<(), StoreError> {
 }
 
 /// Removes old entries, and returns the first slot that is open for signatures.
-fn forget(transaction: &WriteTransaction, slot: Slot) -> Result<Slot, redb::Error> {
+fn prune(transaction: &WriteTransaction, slot: Slot) -> Result<Slot, redb::Error> {
     let mut marks = transaction.open_table(MARKS)?;
     let floor = marks.get(FLOOR)?.map_or(0, |floor| floor.value());
     let since = marks.get(SINCE)?.map_or(0, |since| since.value());
-    let wanted = slot.saturating_sub(RETAINED_SLOTS) / STEP * STEP;
-    if wanted <= floor {
+    let new_floor = slot.saturating_sub(RETAINED_SLOTS) / STEP * STEP;
+    if new_floor <= floor {
         return Ok(floor.max(since));
     }
-    marks.insert(FLOOR, wanted)?;
-    let end = key(Occurrence { workflow: 0, slot: 0 }, wanted);
+    marks.insert(FLOOR, new_floor)?;
+    let end = verdict_key(Occurrence { workflow: 0, slot: 0 }, new_floor);
     transaction.open_table(VERDICTS)?.retain_in::<&[u8; 24], _>(..&end, |_, _| false)?;
-    transaction.open_table(PROPOSALS)?.retain_in(..wanted, |_, _| false)?;
-    Ok(wanted.max(since))
+    transaction.open_table(PROPOSALS)?.retain_in(..new_floor, |_, _| false)?;
+    Ok(new_floor.max(since))
 }
 
 /// Raises a mark; never lowers it.
 pub(super) fn raise(transaction: &WriteTransaction, mark: &'static str, to: u64) -> Result<(), redb::Error> {
     let mut marks = transaction.open_table(MARKS)?;
-    let now = marks.get(mark)?.map_or(0, |now| now.value());
-    if to > now {
+    let current = marks.get(mark)?.map_or(0, |current| current.value());
+    if to > current {
         marks.insert(mark, to)?;
     }
     Ok(())
 }
 
-pub(super) fn key(occurrence: Occurrence, slot: Slot) -> [u8; 24] {
+/// The key in [`VERDICTS`] for an attempt at an occurrence in `slot`.
+pub(super) fn verdict_key(occurrence: Occurrence, slot: Slot) -> [u8; 24] {
     let mut key = [0; 24];
     key[..8].copy_from_slice(&slot.to_be_bytes());
     key[8..16].copy_from_slice(&occurrence.workflow.to_be_bytes());

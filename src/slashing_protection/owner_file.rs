@@ -1,7 +1,7 @@
 //! A file beside the journal that says whose it is.
 //!
-//! The journal's own identity cannot be read while it is locked, damaged or lost. This copy then keeps another network's
-//! commands away. A readable journal has the last word, and rewrites the copy.
+//! The journal's own identity cannot be read while it is locked, damaged or lost. This copy then stops the commands of
+//! another network from touching it. A readable journal takes precedence, and rewrites the copy.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use ditto_core::keystore;
 use ditto_runtime::store::{StoreError, StoreIdentity};
 
-/// The consensus key, a line break and the network.
+/// The file's path. It holds the consensus key, a line break and the network.
 fn file(journal: &Path) -> PathBuf {
     journal.with_extension("redb.owner")
 }

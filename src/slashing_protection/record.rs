@@ -5,7 +5,7 @@ use ditto_protocol::verdict::Verdict;
 
 /// Most rejected operations remembered per occurrence and slot. An honest slot has none; beyond the limit the
 /// operator abstains, so that forged operations cannot grow the journal.
-const REJECTED: usize = 16;
+const MAX_REJECTED: usize = 16;
 
 /// The verdicts on an occurrence in a slot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,9 +36,9 @@ impl Record {
         self.approved == SEALED
     }
 
-    /// Merges another journal's verdicts on the same occurrence: the result binds at least as much as each of them.
+    /// Merges another journal's verdicts on the same occurrence: the result forbids all that either one forbids.
     pub fn merge(&mut self, other: &Self) {
-        let both_approve = !self.approved.is_zero() && !other.approved.is_zero() && self.approved != other.approved;
+        let approvals_differ = !self.approved.is_zero() && !other.approved.is_zero() && self.approved != other.approved;
         if self.approved.is_zero() {
             self.approved = other.approved;
         }
@@ -48,7 +48,7 @@ impl Record {
             }
         }
         // The contradiction happened elsewhere; do not add to it.
-        if both_approve || self.rejected.contains(&self.approved) {
+        if approvals_differ || self.rejected.contains(&self.approved) {
             self.approved = SEALED;
         }
     }
@@ -62,7 +62,8 @@ impl Record {
                 self.rejected.contains(&operation) || (!self.approved.is_zero() && self.approved != operation)
             }
             Verdict::Reject(_) => {
-                self.approved == operation || (!self.rejected.contains(&operation) && self.rejected.len() >= REJECTED)
+                self.approved == operation
+                    || (!self.rejected.contains(&operation) && self.rejected.len() >= MAX_REJECTED)
             }
         };
         if conflicts {

@@ -27,25 +27,25 @@ use tokio_util::sync::CancellationToken;
 use crate::slashing_protection::Journal;
 pub use crate::slashing_protection::first_slot::ClockBehind;
 
-/// A block that is this many slots ahead of the clock shows that the clock is behind, and not how blocks are timed.
-const BEHIND: Slot = 2;
+/// A block this many slots ahead of the clock shows that the clock is behind. A smaller lead may be normal block timing.
+const CLOCK_BEHIND_SLOTS: Slot = 2;
 /// Pause between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// The same until the first block is known: nothing should be signed before it was compared.
+/// Pause between two checks until the first block arrives: nothing should be signed before it is compared with the clock.
 const FIRST_CHECK_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Updates the journal's time immediately and then periodically, until `stop`; reports to `check` whether it can
 /// sign.
 pub fn follow(journal: Journal, clock: SlotClock, heads: Heads, check: Check, stop: CancellationToken) {
     let update = move || {
-        // The block first: the clock is read later, and so cannot be earlier.
+        // Read the block before the clock, so that a correct clock cannot be earlier than the block.
         let Some(head) = heads.latest() else { return FIRST_CHECK_INTERVAL };
         let block = clock.schedule().slot_at_ms(head.timestamp.saturating_mul(1_000)).unwrap_or_default();
         let now = clock.current().unwrap_or_default();
         check.change(match journal.update_time(now, block) {
-            Ok(()) => match waits(&journal, now) {
+            Ok(()) => match pause_reason(&journal, now) {
                 Some(reason) => Condition::Waits(Wait::FirstSlot, reason),
-                None => late(now, block).map_or(Condition::Ready, Condition::Fails),
+                None => late_clock_warning(now, block).map_or(Condition::Ready, Condition::Fails),
             },
             Err(error) => Condition::Fails(error.to_string()),
         });
@@ -62,9 +62,9 @@ pub fn follow(journal: Journal, clock: SlotClock, heads: Heads, check: Check, st
     });
 }
 
-/// The reason why votes come too late, though they are signed.
-fn late(clock: Slot, block: Slot) -> Option<String> {
-    (block >= clock.saturating_add(BEHIND)).then(|| {
+/// The warning if the clock is so far behind that votes, though signed, come too late.
+fn late_clock_warning(clock: Slot, block: Slot) -> Option<String> {
+    (block >= clock.saturating_add(CLOCK_BEHIND_SLOTS)).then(|| {
         format!(
             "this machine's clock is behind: it is slot {clock} by it, and the target chain has a block of slot {block}. So votes come too \
              late to count. Set the clock right: `chronyc tracking` or `timedatectl` shows what it follows"
@@ -73,7 +73,7 @@ fn late(clock: Slot, block: Slot) -> Option<String> {
 }
 
 /// The reason why nothing is signed for the present slot, if the journal was opened after a pause.
-fn waits(journal: &Journal, now: Slot) -> Option<String> {
+fn pause_reason(journal: &Journal, now: Slot) -> Option<String> {
     let first = journal.opens().ok().filter(|first| *first > now)?;
     Some(format!(
         "{SIGNS_SOON} {first}, and it is slot {now}: earlier signatures may have been lost in a pause. Nothing to do"
@@ -83,28 +83,28 @@ fn waits(journal: &Journal, now: Slot) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::slashing_protection::first_slot::{AHEAD, MAX_CLOCK_GAP, Since};
+    use crate::slashing_protection::first_slot::{FirstSlot, MAX_CLOCK_GAP, PAUSE_SLOTS};
 
     #[test]
     fn a_clock_that_was_ahead_is_compensated_and_a_correct_one_changes_nothing() {
-        let since = Since::opened(90, 1_000_000);
+        let since = FirstSlot::new(90, 1_000_000);
         assert_eq!((since.update_time(100, 98), since.first()), (Ok(()), 100 + MAX_CLOCK_GAP));
         assert_eq!(
             (since.update_time(101, 99), since.first()),
             (Ok(()), 100 + MAX_CLOCK_GAP),
             "the first open slot does not move on"
         );
-        let right = Since::opened(90, 100);
+        let right = FirstSlot::new(90, 100);
         for slot in 100..200 {
-            assert_eq!((right.update_time(slot, slot - 6), right.first()), (Ok(()), 100 + AHEAD));
+            assert_eq!((right.update_time(slot, slot - 6), right.first()), (Ok(()), 100 + PAUSE_SLOTS));
         }
-        let restarted = Since::opened(99, 100);
+        let restarted = FirstSlot::new(99, 100);
         assert_eq!((restarted.update_time(100, 94), restarted.first()), (Ok(()), 0), "a restart costs no vote");
     }
 
     #[test]
     fn only_a_new_block_of_the_same_slot_confirms_a_corrected_clock() {
-        let since = Since::opened(90, 1_000);
+        let since = FirstSlot::new(90, 1_000);
         let first = |(clock, block)| since.update_time(clock, block).map(|()| since.first());
         let times = [(100, 100), (100, 100), (102, 101), (102, 102), (103, 103), (95, 94), (95, 95)];
         assert_eq!(times.map(first), [116, 116, 116, 105, 105, 105, 105].map(Ok));
@@ -113,11 +113,11 @@ mod tests {
     /// Opened in slot 100 with a restored journal: signatures up to slot 101 are forgotten.
     #[test]
     fn a_clock_that_is_set_back_opens_no_slot_that_may_have_been_signed_for() {
-        let since = Since::opened(50, 100);
+        let since = FirstSlot::new(50, 100);
         for clock in (0..100).rev() {
             // The chain continues, with blocks several slots apart.
             since.update_time(clock, 94).ok();
-            assert!(since.first() >= 100 + AHEAD, "with the clock at slot {clock}: {}", since.first());
+            assert!(since.first() >= 100 + PAUSE_SLOTS, "with the clock at slot {clock}: {}", since.first());
         }
         assert!(since.update_time(0, 94).is_err());
     }
@@ -125,26 +125,30 @@ mod tests {
     /// The key has signed up to slot 369, and the clock shows 354.
     #[test]
     fn the_first_block_reveals_a_clock_that_is_slightly_behind() {
-        let lost = Since::opened(0, 354);
-        assert_eq!((lost.update_time(354, 369), lost.first()), (Ok(()), 369 + AHEAD));
-        assert_eq!((lost.update_time(355, 370), lost.first()), (Ok(()), 369 + AHEAD), "later blocks change nothing");
-        let from_a_backup = Since::opened(353, 354);
-        assert_eq!((from_a_backup.update_time(354, 369), from_a_backup.first()), (Ok(()), 369 + AHEAD));
-        let restarted = Since::opened(353, 354);
+        let lost = FirstSlot::new(0, 354);
+        assert_eq!((lost.update_time(354, 369), lost.first()), (Ok(()), 369 + PAUSE_SLOTS));
+        assert_eq!(
+            (lost.update_time(355, 370), lost.first()),
+            (Ok(()), 369 + PAUSE_SLOTS),
+            "later blocks change nothing"
+        );
+        let from_a_backup = FirstSlot::new(353, 354);
+        assert_eq!((from_a_backup.update_time(354, 369), from_a_backup.first()), (Ok(()), 369 + PAUSE_SLOTS));
+        let restarted = FirstSlot::new(353, 354);
         assert_eq!(
             (restarted.update_time(354, 355), restarted.first()),
             (Ok(()), 0),
             "this block's time is rounded up"
         );
-        assert!(late(354, 369).is_some() && late(354, 355).is_none());
+        assert!(late_clock_warning(354, 369).is_some() && late_clock_warning(354, 355).is_none());
     }
 
     #[test]
     fn a_start_with_a_clock_that_is_behind_is_no_restart() {
-        let since = Since::opened(50, 51);
+        let since = FirstSlot::new(50, 51);
         assert_eq!(since.first(), 0);
         assert_eq!(since.update_time(51, 100), Err(ClockBehind { clock: 51, block: 100 }));
-        assert_eq!(since.first(), 100 + AHEAD);
-        assert_eq!((since.update_time(101, 100), since.first()), (Ok(()), 100 + AHEAD));
+        assert_eq!(since.first(), 100 + PAUSE_SLOTS);
+        assert_eq!((since.update_time(101, 100), since.first()), (Ok(()), 100 + PAUSE_SLOTS));
     }
 }

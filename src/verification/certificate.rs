@@ -18,9 +18,9 @@ use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::task::{Occurrence, Share};
 use serde::Deserialize;
 
-/// Most places in a transaction's data that are tried as the call of `submit`. A contract may relay several.
+/// Most offsets in a transaction's data that are decoded as a call of `submit`. A contract may relay several.
 const MAX_CALLS: usize = 64;
-/// The verdicts that are no rejection.
+/// The verdict codes that are not rejections.
 const APPROVED: u8 = 0;
 const ABSTAINED: u8 = u8::MAX;
 
@@ -54,7 +54,7 @@ struct Transaction {
 }
 
 impl Certificates {
-    /// The batch that an event in `block` announces.
+    /// Verifies the certificate of the batch that an event in `block` announces, and returns the batch.
     pub(super) async fn verify(
         &self,
         event: &BatchCertified,
@@ -68,11 +68,13 @@ impl Certificates {
         let signers: Vec<usize> = (0..set.members.len()).filter(is_signer).collect();
         let keys = set.key_sum(&signers);
         // A relaying contract's data may hold decoys, so only the signature identifies the call.
-        let signed = calls(&input).find_map(|(proposal, batch, certificate)| {
+        let signed = submissions(&input).find_map(|(proposal, batch, certificate)| {
             let digest = self.domain.proposal_digest(&proposal);
-            let votes =
-                self.votes(digest, &batch).filter(|_| (digest, batch.index) == (event.proposal, event.index))?;
-            let sum = SignatureSum::of([&signature(&certificate)?].into_iter(), &keys);
+            if digest != event.proposal || batch.index != event.index {
+                return None;
+            }
+            let votes = self.votes(digest, &batch)?;
+            let sum = SignatureSum::of([&decode_signature(&certificate)?].into_iter(), &keys);
             sum.verified(&votes.eip712_signing_hash(&self.domain.eip712()).0, Purpose::Vote)?;
             Some((proposal, batch, votes.approved))
         });
@@ -112,7 +114,7 @@ impl Certificates {
         Some(VerdictBatch { proposal, approved, rejected: rejected.collect() })
     }
 
-    /// An operation's signature holds its terms: `ConsentTerms::encode`.
+    /// Rebuilds an operation's consent. Its signature field holds the terms, as `ConsentTerms::encode` writes them.
     fn consent(&self, op: &PackedUserOperation) -> Option<UserOpConsent> {
         let terms = <&[u8; 64]>::try_from(&op.signature[..]).ok()?;
         let [init_code, call_data, paymaster] = [&op.initCode, &op.callData, &op.paymasterAndData].map(keccak256);
@@ -140,22 +142,24 @@ impl Certificates {
 }
 
 /// The submissions in a transaction's data.
-fn calls(input: &[u8]) -> impl Iterator<Item = (Proposal, Center::Batch, Certificate)> {
+fn submissions(input: &[u8]) -> impl Iterator<Item = (Proposal, Center::Batch, Certificate)> {
     let selectors = [submitCall::SELECTOR, submitWithSchemeCall::SELECTOR];
     let starts = (0..input.len()).map(|start| &input[start..]);
-    starts.filter(move |data| selectors.iter().any(|selector| data.starts_with(selector))).take(MAX_CALLS).filter_map(
-        |data| {
-            let (batch, certificate) = match submitWithSchemeCall::abi_decode(data) {
-                Ok(call) => (call.batch, Certificate::abi_decode(&call.certificate).ok()?),
-                Err(_) => submitCall::abi_decode(data).map(|call| (call.batch, call.certificate)).ok()?,
-            };
-            Some((Proposal::abi_decode(&data[submitCall::SELECTOR.len()..]).ok()?, batch, certificate))
-        },
-    )
+    let calls = starts.filter(move |data| selectors.iter().any(|selector| data.starts_with(selector)));
+    calls.take(MAX_CALLS).filter_map(decode_submission)
+}
+
+fn decode_submission(data: &[u8]) -> Option<(Proposal, Center::Batch, Certificate)> {
+    let (batch, certificate) = match submitWithSchemeCall::abi_decode(data) {
+        Ok(call) => (call.batch, Certificate::abi_decode(&call.certificate).ok()?),
+        Err(_) => submitCall::abi_decode(data).map(|call| (call.batch, call.certificate)).ok()?,
+    };
+    let proposal = Proposal::abi_decode(&data[submitCall::SELECTOR.len()..]).ok()?;
+    Some((proposal, batch, certificate))
 }
 
 /// EIP-2537 pads each coordinate from 48 bytes to 64.
-fn signature(certificate: &Certificate) -> Option<Signature> {
+fn decode_signature(certificate: &Certificate) -> Option<Signature> {
     let padded = certificate.signature.map(|word| word.0).concat();
     Signature::from_bytes(&[&padded[16..64], &padded[80..]].concat().try_into().ok()?)
 }

@@ -75,8 +75,8 @@ impl Verifier {
         contracts: ContractsConfig,
         first_block: u64,
     ) -> anyhow::Result<Self> {
-        let (chain_id, ContractsConfig { attestation_center, entry_point, obls, .. }) =
-            (config.network.target_chain, contracts);
+        let chain_id = config.network.target_chain;
+        let ContractsConfig { attestation_center, entry_point, obls, .. } = contracts;
         let target = chains[&chain_id].clone();
         let sets = SetReader::new(target.rpc().clone(), obls, 0);
         let domain = SigningDomain { chain_id, attestation_center, entry_point };
@@ -112,7 +112,8 @@ impl Verifier {
             account: operation.account,
             finding,
         });
-        let (operations, signers) = (operations.collect(), certified.signers);
+        let operations = operations.collect();
+        let signers = certified.signers;
         Ok(Batch { transaction: *transaction, block: *block, slot: event.slot, signers, operations })
     }
 }

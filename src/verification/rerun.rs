@@ -33,8 +33,9 @@ use crate::pipeline::messages::{Due, SlotContext};
 use crate::pipeline::script::DueScript;
 
 const NO_VALUES: &str = "its feeds' signed values are not on the chain; everything else matches";
+const NO_CODE: &str = "the endpoint does not return its code";
 /// The time for one batch's reads. An old workflow's history may take many requests.
-const PATIENCE: Duration = Duration::from_secs(300);
+const READ_TIMEOUT: Duration = Duration::from_secs(300);
 /// A run gets this multiple of its usual time, so that a slow machine finds no difference.
 const TIME_FACTOR: u32 = 10;
 
@@ -59,9 +60,10 @@ impl Reruns {
         domain: SigningDomain,
         first_block: u64,
     ) -> anyhow::Result<Self> {
-        let (network, target) = (Arc::new(config.network.clone()), chains[&config.network.target_chain].clone());
-        let (reads, index) =
-            (ReadCache::new(chains, &config.reads), IndexOptions { first_block, ..IndexOptions::default() });
+        let network = Arc::new(config.network.clone());
+        let target = chains[&config.network.target_chain].clone();
+        let reads = ReadCache::new(chains, &config.reads);
+        let index = IndexOptions { first_block, ..IndexOptions::default() };
         let configs = Arc::new(config.chains.clone());
         let occurrences = Occurrences::with_index(
             network.clone(),
@@ -91,19 +93,19 @@ impl Reruns {
 
     /// One finding for each operation of a batch that executed in `block`.
     pub(super) async fn check(&mut self, batch: &Certified, block: &Head) -> anyhow::Result<Vec<Finding>> {
-        let Some(context) = self.open(batch, block).await?.map(Arc::new) else {
+        let Some(context) = self.rebuild_context(batch, block).await?.map(Arc::new) else {
             let finding = Finding::Different("it was computed on another block than its slot's pin".into());
             return Ok(vec![finding; batch.operations.len()]);
         };
         self.registry.sync(&self.target, self.pin_of(&context.head), |_| {}).await?;
-        // Only a scheduler needs them.
+        // Only a scheduler needs the list of changes.
         drop(self.registry.take_changes());
         self.registry.forget_unused_code();
         self.occurrences.begin(&context).await;
         let mut findings = Vec::new();
         for operation in &batch.operations {
-            let compared = self.due(operation, &context).await;
-            findings.push(match compared {
+            let due = self.find_due(operation, &context).await;
+            findings.push(match due {
                 Ok(due) => self.compare(operation, &due, batch.size).await.unwrap_or_else(|finding| finding),
                 Err(finding) => finding,
             });
@@ -116,13 +118,19 @@ impl Reruns {
     }
 
     async fn pin_in(&self, slot: Slot, tip: Pin) -> anyhow::Result<Pin> {
-        let pin = self.occurrences.pin_in(slot, tip).await.ok().flatten();
-        pin.with_context(|| format!("the endpoint of chain {} does not return the blocks of slot {slot}", tip.chain_id))
+        match self.occurrences.pin_in(slot, tip).await {
+            Ok(Some(pin)) => Ok(pin),
+            // The error carries no cause.
+            Ok(None) | Err(_) => {
+                bail!("the endpoint of chain {} does not return the blocks of slot {slot}", tip.chain_id)
+            }
+        }
     }
 
     /// The target chain's pin; `None` if the rules do not allow the one that was signed.
     async fn target_pin(&self, batch: &Certified, block: &Head) -> anyhow::Result<Option<Head>> {
-        let (slot, tip) = (batch.slot, self.pin_of(block));
+        let slot = batch.slot;
+        let tip = self.pin_of(block);
         let mut number = self.pin_in(slot, tip).await?.number;
         if self.network.edition(slot).rules().checked_pins {
             // If its block is late, a slot keeps the previous pin.
@@ -135,16 +143,18 @@ impl Reruns {
         Ok(Some(read_head(self.target.rpc(), Request::block(number)).await?))
     }
 
-    /// The slot as its operators saw it.
-    async fn open(&self, batch: &Certified, block: &Head) -> anyhow::Result<Option<SlotContext>> {
+    /// Rebuilds the slot as its operators saw it; `None` if the rules do not allow the signed pin.
+    async fn rebuild_context(&self, batch: &Certified, block: &Head) -> anyhow::Result<Option<SlotContext>> {
         let Some(head) = self.target_pin(batch, block).await? else { return Ok(None) };
-        let (slot, target, mut all) = (batch.slot, self.network.target_chain, Vec::new());
+        let slot = batch.slot;
+        let target = self.network.target_chain;
+        let mut all_pins = Vec::new();
         let is_missing = |(chain, from): &(u64, Slot)| *from <= slot && !self.reads.chains().contains_key(chain);
         if let Some((chain, from)) = added_chains(&self.network).into_iter().find(is_missing) {
             bail!("the network reads chain {chain} from slot {from} on; add `--rpc {chain}=URL`");
         }
         for (&chain_id, node) in self.reads.chains().iter().filter(|(id, _)| reads_chain(&self.network, **id, slot)) {
-            all.push(if chain_id == target {
+            all_pins.push(if chain_id == target {
                 self.pin_of(&head)
             } else {
                 let Head { number, hash, .. } = read_head(node.rpc(), Request::latest_block()).await?;
@@ -154,9 +164,9 @@ impl Reruns {
         let edition = self.network.edition(slot);
         let terms = terms_at(&self.network, self.target.rpc(), slot, &head).await?;
         // Operators leave out a chain that has paused.
-        let paused = all.iter().map(|pin| Some(pin.chain_id)).filter(|chain| *chain != Some(target));
+        let paused = all_pins.iter().map(|pin| Some(pin.chain_id)).filter(|chain| *chain != Some(target));
         for paused in std::iter::once(None).chain(paused) {
-            let pins: Vec<Pin> = all.iter().copied().filter(|pin| Some(pin.chain_id) != paused).collect();
+            let pins: Vec<Pin> = all_pins.iter().copied().filter(|pin| Some(pin.chain_id) != paused).collect();
             let context = SlotContext {
                 edition,
                 terms,
@@ -166,7 +176,7 @@ impl Reruns {
                 pins_hash: hash_pins(&proposed_pins(edition, &pins, target)),
                 reads: Arc::new(self.reads.slot(slot, &pins)),
                 pins,
-                end: Deadline::after(PATIENCE),
+                end: Deadline::after(READ_TIMEOUT),
                 ..SlotContext::bare(slot)
             };
             if context.signed_pins(target) == batch.pins {
@@ -176,8 +186,8 @@ impl Reruns {
         bail!("the signed pins are not those of the chains now: a reorganisation may have replaced one")
     }
 
-    /// The run that an operation claims to be.
-    async fn due(&mut self, operation: &Approved, context: &Arc<SlotContext>) -> Result<Due, Finding> {
+    /// Finds the due run that an operation claims to execute.
+    async fn find_due(&mut self, operation: &Approved, context: &Arc<SlotContext>) -> Result<Due, Finding> {
         let different = |why: &str| Finding::Different(why.to_owned());
         let workflow = self.registry.workflow(operation.occurrence.workflow).cloned();
         let workflow =
@@ -185,11 +195,12 @@ impl Reruns {
         if (workflow.account, workflow.session_key) != (operation.account, operation.session_key) {
             return Err(different("the workflow belongs to another account or session"));
         }
-        // Otherwise the check of a run that goes on would depend on how far the index has come.
+        // Load the workflow's past first. Otherwise the check of a continued run would depend on the index's progress.
         if context.edition.rules().parts {
             let past = context.end.within(self.occurrences.past(&workflow, context)).await;
-            past.and_then(Result::ok)
-                .ok_or_else(|| Finding::Unknown("the endpoint does not return its past".into()))?;
+            if !matches!(past, Some(Ok(_))) {
+                return Err(Finding::Unknown("the endpoint does not return its past".into()));
+            }
         }
         let mut checks = self.occurrences.checks_of(&workflow, context.slot, Origin::Proposed).into_iter();
         let check = checks.find(|check| check.occurrence == operation.occurrence);
@@ -200,12 +211,15 @@ impl Reruns {
             decided.map_err(|why| Finding::Different(format!("the workflow was not due ({why:?})")))?;
         let evidence =
             evidence.map_err(|_| Finding::Unknown("the endpoint does not answer its triggers' reads".into()))?;
-        let (hash, pin): (B256, _) = (workflow.code_hash, (&context.head, context.edition));
-        let code = self.registry.running(&self.target, [hash].into(), pin, context.end).await.remove(&hash);
-        let code = code
-            .and_then(Result::ok)
-            .ok_or_else(|| Finding::Unknown("the endpoint does not return its code".into()))?;
-        let (context, workflow) = (context.clone(), workflow.running(code.hash));
+        let hash = workflow.code_hash;
+        let pin = (&context.head, context.edition);
+        let code = match self.registry.running(&self.target, [hash].into(), pin, context.end).await.remove(&hash) {
+            Some(Ok(code)) => code,
+            Some(Err(error)) => return Err(Finding::Unknown(format!("{NO_CODE}: {error}"))),
+            None => return Err(Finding::Unknown(NO_CODE.into())),
+        };
+        let context = context.clone();
+        let workflow = workflow.running(code.hash);
         Ok(Due { context, occurrence, due_slot, workflow, code: code.bytes, evidence, events, permit: None })
     }
 
@@ -232,7 +246,7 @@ impl Reruns {
         let ran = |outcome| Ran { outcome, reads: B256::ZERO };
         let evaluation = match without_script(&due.code, &due.events.owed) {
             Some(outcome) => evaluator.evaluate(ran(outcome)).await,
-            None if has_feeds => match claimed(operation)? {
+            None if has_feeds => match claimed_calls(operation)? {
                 // Only the script knows which calls belong to which item or event.
                 (calls, trailer) if trailer.part.is_some() && due.events.owed.progress.is_some() => {
                     evaluator.rebuild(calls, operation.share, trailer).await
@@ -240,9 +254,9 @@ impl Reruns {
                 (calls, _) => evaluator.evaluate(ran(Outcome::Calls(calls))).await,
             },
             None => {
-                let first =
+                let (report, _) =
                     script.run_first().await.map_err(|_| Finding::Unknown("the sandbox did not run it".into()))?;
-                evaluator.evaluate(ran(first.0.outcome)).await
+                evaluator.evaluate(ran(report.outcome)).await
             }
         };
         Ok(match evaluation.map_err(|error| Finding::Unknown(format!("its dry run is not possible: {error}")))? {
@@ -262,7 +276,7 @@ impl Reruns {
 }
 
 /// The calls and the trailer of an operation whose script cannot run again, because its signed values are not on the chain.
-fn claimed(operation: &Approved) -> Result<(Vec<Call>, Trailer), Finding> {
+fn claimed_calls(operation: &Approved) -> Result<(Vec<Call>, Trailer), Finding> {
     let malformed = || Finding::Different("its call data is not that of an operator".into());
     let (calls, trailer) = read_call_data(&operation.op.callData).ok_or_else(malformed)?;
     Ok((calls, Trailer::decode(trailer).ok_or_else(malformed)?))

@@ -19,7 +19,7 @@ pub fn mix(seed: u64, value: u64) -> u64 {
     word ^ (word >> 31)
 }
 
-/// The shares of the workers with these seeds, of which there is at least one.
+/// Divides the items among the workers with these seeds, and returns each worker's share. `seeds` must not be empty.
 pub(super) fn assign<T>(seeds: &[u64], items: Vec<(WorkflowId, T)>) -> Vec<Vec<(WorkflowId, T)>> {
     let cap = (items.len() * CAP_PERCENT).div_ceil(100 * seeds.len().max(1)) + SLACK;
     let mut shares: Vec<Vec<_>> = seeds.iter().map(|_| Vec::new()).collect();

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_nats::connection::State;
-use async_nats::{Client, ConnectError, ConnectErrorKind, ConnectOptions, Subscriber, rustls};
+use async_nats::{
+    Client, ConnectError, ConnectErrorKind, ConnectOptions, PublishError, SubscribeError, Subscriber, rustls,
+};
 use ditto_core::exposed::shown;
 use ditto_core::secret::SecretError;
 use serde::Serialize;
@@ -14,11 +16,11 @@ use tokio::sync::watch;
 use crate::config::WorkersConfig;
 
 /// Pause between two attempts to connect. The broker is the operator's own, so there is no back-off.
-const RECONNECT: Duration = Duration::from_millis(500);
+const RECONNECT_INTERVAL: Duration = Duration::from_millis(500);
 /// A connection counts as lost after three unanswered pings.
-const PING: Duration = Duration::from_secs(2);
+const PING_INTERVAL: Duration = Duration::from_secs(2);
 /// Most messages that wait in one subscription, or to be sent. A dropped one makes its work late.
-const QUEUE: usize = 512;
+const QUEUE_CAPACITY: usize = 512;
 
 /// Why the broker cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -39,7 +41,18 @@ pub enum BrokerError {
     Lost,
 }
 
-/// The checked settings for connections.
+/// Why a message cannot be sent, or a subject subscribed to.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum MessageError {
+    #[error("cannot subscribe at the broker: {0}")]
+    Subscribe(#[from] SubscribeError),
+    #[error("cannot encode the message: {0}")]
+    Encode(#[from] serde_json::Error),
+    #[error("cannot send the message to the broker: {0}")]
+    Publish(#[from] PublishError),
+}
+
+/// Connects to the broker, with settings that have been checked.
 pub struct Dialer {
     config: WorkersConfig,
     token: String,
@@ -65,9 +78,9 @@ impl Dialer {
     pub async fn connect(&self) -> Result<Broker, BrokerError> {
         let mut options = ConnectOptions::with_token(self.token.clone())
             .ignore_discovered_servers()
-            .ping_interval(PING)
-            .client_capacity(QUEUE)
-            .subscription_capacity(QUEUE);
+            .ping_interval(PING_INTERVAL)
+            .client_capacity(QUEUE_CAPACITY)
+            .subscription_capacity(QUEUE_CAPACITY);
         if let Some(path) = &self.config.ca_file {
             options = options.add_root_certificates(path.clone()).require_tls(true);
         }
@@ -89,14 +102,14 @@ impl Dialer {
                     Ok(broker) => {
                         drop(sender.send_replace(Ok(broker.clone())));
                         while broker.is_usable() && !sender.is_closed() {
-                            tokio::time::sleep(RECONNECT).await;
+                            tokio::time::sleep(RECONNECT_INTERVAL).await;
                         }
                         BrokerError::Lost
                     }
                     Err(error) => error,
                 };
                 drop(sender.send_replace(Err(error.to_string().into())));
-                tokio::time::sleep(RECONNECT).await;
+                tokio::time::sleep(RECONNECT_INTERVAL).await;
             }
         });
         connection
@@ -115,20 +128,22 @@ impl Broker {
         self.0.connection_state() == State::Connected && self.0.server_info().auth_required
     }
 
-    pub(super) async fn subscribe(&self, subject: String) -> Option<Subscriber> {
-        self.0.subscribe(subject).await.ok()
+    pub(super) async fn subscribe(&self, subject: String) -> Result<Subscriber, MessageError> {
+        Ok(self.0.subscribe(subject).await?)
     }
 
     /// Sends a message, at most once.
-    pub(super) async fn send(&self, subject: String, message: &impl Serialize) -> Option<()> {
-        self.0.publish(subject, serde_json::to_vec(message).ok()?.into()).await.ok()
+    pub(super) async fn send(&self, subject: String, message: &impl Serialize) -> Result<(), MessageError> {
+        let payload = serde_json::to_vec(message)?;
+        Ok(self.0.publish(subject, payload.into()).await?)
     }
 
     /// Sends a message, and returns its replies. If nobody listens, the broker sends an empty one.
-    pub async fn ask(&self, subject: String, message: &impl Serialize) -> Option<Subscriber> {
+    pub(crate) async fn request(&self, subject: String, message: &impl Serialize) -> Result<Subscriber, MessageError> {
         let inbox = self.0.new_inbox();
         let replies = self.subscribe(inbox.clone()).await?;
-        self.0.publish_with_reply(subject, inbox, serde_json::to_vec(message).ok()?.into()).await.ok()?;
-        Some(replies)
+        let payload = serde_json::to_vec(message)?;
+        self.0.publish_with_reply(subject, inbox, payload.into()).await?;
+        Ok(replies)
     }
 }

@@ -9,11 +9,12 @@ use ditto_protocol::task::WorkflowId;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use parking_lot::Mutex;
+use tokio::time::error::Elapsed;
 use tokio::time::{sleep_until, timeout_at};
 use tokio_util::sync::CancellationToken;
 
 use super::assign::assign;
-use super::broker::{Broker, BrokerError, Connection, Dialer};
+use super::broker::{Broker, BrokerError, Connection, Dialer, MessageError};
 use super::roster::{Roster, Worker};
 use super::wire::{self, Hello, Identity, Idle, Reply, Request, SlotView};
 use crate::config::OperatorConfig;
@@ -26,8 +27,21 @@ const REPLIES_PER_SLOT: u32 = 25;
 const MISSED_REPLIES: u32 = 5;
 /// Length of the pause of a worker that completes nothing, in slots.
 const PAUSE_SLOTS: u32 = 10;
-/// A request of fewer scripts pauses no worker, because the scripts themselves may be the cause.
-const TELLING_SCRIPTS: usize = 8;
+/// A request with fewer scripts never pauses its worker, because the scripts themselves may be slow.
+const MIN_SCRIPTS_TO_PAUSE: usize = 8;
+
+/// Why a request to a worker ended early.
+#[derive(Debug, thiserror::Error)]
+enum ExchangeError {
+    #[error(transparent)]
+    Send(#[from] MessageError),
+    #[error("the worker did not reply in time")]
+    Timeout(#[from] Elapsed),
+    #[error("the subscription to the replies has ended")]
+    Closed,
+    #[error("cannot decode the worker's reply: {0}")]
+    Decode(#[from] serde_json::Error),
+}
 
 /// An operator's simulation workers.
 pub struct Fleet {
@@ -49,8 +63,8 @@ impl Fleet {
         stop: CancellationToken,
     ) -> Result<Option<Arc<Self>>, BrokerError> {
         let Some(workers) = &config.workers else { return Ok(None) };
-        let (connection, slot) =
-            (Dialer::new(workers)?.keep_connected(), Duration::from_secs(config.network.slot_seconds));
+        let connection = Dialer::new(workers)?.keep_connected();
+        let slot = Duration::from_secs(config.network.slot_seconds);
         let fleet = Arc::new(Self {
             connection,
             roster: Mutex::default(),
@@ -63,25 +77,31 @@ impl Fleet {
 
     async fn discover(self: Arc<Self>, own: Identity, check: Check) {
         check.ready();
-        // Gives the first connection its time, so that a normal start has no warning.
+        // Wait for the first attempt to connect, so that a normal start has no warning.
         drop(tokio::time::timeout(DISCOVERY_PERIOD, self.connection.clone().changed()).await);
         loop {
             let next = (Instant::now() + DISCOVERY_PERIOD).into();
             let listen = async {
-                let mut replies = self.broker()?.ask(wire::DISCOVERY.into(), &own).await?;
+                let Some(broker) = self.broker() else { return };
+                // The check below reports a lost connection or missing workers, and the next round asks again.
+                let Ok(mut replies) = broker.request(wire::DISCOVERY.into(), &own).await else { return };
+                // The subscription does not need this handle.
+                drop(broker);
                 while let Some(message) = replies.next().await {
                     if let Some(hello) = Hello::decode(&message.payload) {
-                        self.roster.lock().hear(&own, &hello, Instant::now());
+                        self.roster.lock().record_hello(&own, &hello, Instant::now());
                     }
                 }
-                Some(())
             };
             if timeout_at(next, listen).await.is_ok() {
                 sleep_until(next).await;
             }
             let problem = self.roster.lock().report(Instant::now());
             let lost = self.connection.borrow().as_ref().err().map(|why| format!("{why}; scripts run locally"));
-            lost.or(problem).map_or_else(|| check.ready(), |problem| check.warn(problem));
+            match lost.or(problem) {
+                Some(problem) => check.warn(problem),
+                None => check.ready(),
+            }
         }
     }
 
@@ -89,8 +109,8 @@ impl Fleet {
         self.connection.borrow().as_ref().ok().filter(|broker| broker.is_usable()).cloned()
     }
 
-    /// Has the scripts of these distinct workflows run. Passes each item to `done` once, at the latest at `until`:
-    /// with its run if that returned nothing, and otherwise with `None`.
+    /// Runs the scripts of these distinct workflows on the workers. Passes each item to `done` once, at the latest at
+    /// `until`: with its run if the script returned nothing, and otherwise with `None`.
     pub async fn run<T>(
         &self,
         slot: &SlotView,
@@ -101,17 +121,21 @@ impl Fleet {
         let mut workers = self.roster.lock().available(Instant::now());
         let mut requests = FuturesUnordered::new();
         loop {
-            match self.broker().filter(|_| !workers.is_empty() && Instant::now() < until) {
-                Some(broker) => {
-                    let seeds: Vec<u64> = workers.iter().map(|worker| worker.seed).collect();
-                    for (worker, mut share) in workers.iter().zip(assign(&seeds, items)) {
-                        while !share.is_empty() {
-                            let part = share.drain(share.len().saturating_sub(wire::MAX_WORKFLOWS)..).collect();
-                            requests.push(self.request(broker.clone(), worker.clone(), slot, part, until, done));
-                        }
+            if let Some(broker) = self.broker()
+                && !workers.is_empty()
+                && Instant::now() < until
+            {
+                let seeds: Vec<u64> = workers.iter().map(|worker| worker.seed).collect();
+                for (worker, mut share) in workers.iter().zip(assign(&seeds, items)) {
+                    while !share.is_empty() {
+                        let part = share.drain(share.len().saturating_sub(wire::MAX_WORKFLOWS)..).collect();
+                        requests.push(self.request(broker.clone(), worker.clone(), slot, part, until, done));
                     }
                 }
-                None => items.into_iter().for_each(|(_, item)| done(item, None)),
+            } else {
+                for (_, item) in items {
+                    done(item, None);
+                }
             }
             let Some((instance, unanswered)) = requests.next().await else { return };
             items = unanswered;
@@ -131,25 +155,28 @@ impl Fleet {
         until: Instant,
         done: &impl Fn(T, Option<Idle>),
     ) -> (u64, Vec<(WorkflowId, T)>) {
-        let (began, interval) = (Instant::now(), self.slot / REPLIES_PER_SLOT);
+        let began = Instant::now();
+        let interval = self.slot / REPLIES_PER_SLOT;
         let ms = |time: Duration| u32::try_from(time.as_millis()).unwrap_or(u32::MAX);
         let workflows = pending.keys().copied().collect();
         let request = Request { slot: slot.clone(), workflows, within_ms: ms(until - began), reply_ms: ms(interval) };
-        let patience = || (Instant::now() + interval * MISSED_REPLIES).min(until).into();
+        let reply_deadline = || (Instant::now() + interval * MISSED_REPLIES).min(until).into();
         let exchange = async {
             let mut replies =
-                timeout_at(patience(), broker.ask(wire::requests(worker.instance), &request)).await.ok()??;
+                timeout_at(reply_deadline(), broker.request(wire::requests(worker.instance), &request)).await??;
             while !pending.is_empty() && Instant::now() < until {
-                let message = timeout_at(patience(), replies.next()).await.ok()??;
-                if settle(&worker, serde_json::from_slice(&message.payload).ok()?, &mut pending, done) {
-                    self.roster.lock().delivered(&worker.name, Instant::now());
+                let message = timeout_at(reply_deadline(), replies.next()).await?.ok_or(ExchangeError::Closed)?;
+                let reply = serde_json::from_slice(&message.payload)?;
+                if settle(&worker, reply, &mut pending, done) {
+                    self.roster.lock().record_result(&worker.name, Instant::now());
                 }
             }
-            Some(())
+            Ok::<(), ExchangeError>(())
         };
-        if exchange.await.is_none() && Instant::now() < until {
-            self.roster.lock().fell_silent(&worker.name);
-        } else if request.workflows.len() >= TELLING_SCRIPTS && until - began >= interval * MISSED_REPLIES {
+        // Whatever the cause, the worker gets no work until it answers discovery again. The roster logs a lasting silence.
+        if exchange.await.is_err() && Instant::now() < until {
+            self.roster.lock().mark_silent(&worker.name);
+        } else if request.workflows.len() >= MIN_SCRIPTS_TO_PAUSE && until - began >= interval * MISSED_REPLIES {
             self.roster.lock().pause_if_stuck(&worker.name, began, until + self.slot * PAUSE_SLOTS);
         }
         worker.count("late", pending.len());
@@ -158,17 +185,21 @@ impl Fleet {
     }
 }
 
-/// Passes on a reply's results, as far as they were asked for. Returns whether a run was completed.
+/// Passes a reply's results to `done`, except those that are not pending. Returns whether a run was completed.
 fn settle<T>(
     worker: &Worker,
     reply: Reply,
     pending: &mut HashMap<WorkflowId, T>,
     done: &impl Fn(T, Option<Idle>),
 ) -> bool {
-    let mut pass = |id, idle| pending.remove(&id).map(|item| done(item, idle));
-    let idle = reply.idle.into_iter().filter_map(|(id, idle)| pass(id, Some(idle))).count();
-    let [active, failed] =
-        [reply.active, reply.failed].map(|ids| ids.into_iter().filter_map(|id| pass(id, None)).count());
+    let mut finish = |id, idle| {
+        let Some(item) = pending.remove(&id) else { return 0 };
+        done(item, idle);
+        1
+    };
+    let idle: usize = reply.idle.into_iter().map(|(id, idle)| finish(id, Some(idle))).sum();
+    let active: usize = reply.active.into_iter().map(|id| finish(id, None)).sum();
+    let failed: usize = reply.failed.into_iter().map(|id| finish(id, None)).sum();
     for (result, runs) in [("idle", idle), ("active", active), ("failed", failed)] {
         worker.count(result, runs);
     }

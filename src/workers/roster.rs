@@ -10,7 +10,7 @@ use super::wire::{Hello, Identity, Refusal};
 
 /// A worker that has not answered discovery for this long is gone.
 const EXPIRY: Duration = Duration::from_secs(3);
-/// Most names since the operator's start, because each has its own metrics.
+/// Most distinct workers' names since the operator's start, because each has its own metrics.
 const MAX_NAMES: usize = 1_024;
 
 /// Describes the metrics that an operator has about its workers.
@@ -29,7 +29,7 @@ pub fn describe() {
 pub(super) struct Worker {
     pub name: String,
     pub instance: u64,
-    /// Its rank of workflows follows from this.
+    /// Its seed for rendezvous hashing.
     pub seed: u64,
 }
 
@@ -42,7 +42,7 @@ impl Worker {
 struct Member {
     worker: Worker,
     /// Its last acceptable answer to discovery, unless it has left a request unanswered since.
-    heard: Option<Instant>,
+    last_hello: Option<Instant>,
     refused: Option<(Refusal, Instant)>,
     last_result: Option<Instant>,
     paused_until: Option<Instant>,
@@ -51,7 +51,7 @@ struct Member {
 
 impl Member {
     fn is_alive(&self, now: Instant) -> bool {
-        self.heard.is_some_and(|heard| now < heard + EXPIRY)
+        self.last_hello.is_some_and(|last_hello| now < last_hello + EXPIRY)
     }
 
     fn is_up(&self, now: Instant) -> bool {
@@ -63,22 +63,31 @@ impl Member {
 pub(super) struct Roster(BTreeMap<String, Member>);
 
 impl Roster {
-    pub(super) fn hear(&mut self, own: &Identity, hello: &Hello, now: Instant) {
+    pub(super) fn record_hello(&mut self, own: &Identity, hello: &Hello, now: Instant) {
         if self.0.len() >= MAX_NAMES && !self.0.contains_key(&hello.name) {
             return;
         }
         let member = self.0.entry(hello.name.clone()).or_insert_with(|| {
             let seed = U256::from_be_bytes(keccak256(&hello.name).0).wrapping_to();
             let worker = Worker { name: hello.name.clone(), instance: hello.instance, seed };
-            ["idle", "active", "failed", "late"].into_iter().for_each(|result| worker.count(result, 0));
-            Member { worker, heard: None, refused: None, last_result: None, paused_until: None, was_up: false }
+            for result in ["idle", "active", "failed", "late"] {
+                worker.count(result, 0);
+            }
+            Member { worker, last_hello: None, refused: None, last_result: None, paused_until: None, was_up: false }
         });
-        let is_taken = member.worker.instance != hello.instance && member.is_alive(now);
-        match own.accepts(&hello.identity).and(if is_taken { Err(Refusal::Name) } else { Ok(()) }) {
-            Ok(()) => (member.worker.instance, member.heard) = (hello.instance, hello.is_ready.then_some(now)),
+        let mut admission = own.accepts(&hello.identity);
+        let is_name_taken = member.worker.instance != hello.instance && member.is_alive(now);
+        if admission.is_ok() && is_name_taken {
+            admission = Err(Refusal::Name);
+        }
+        match admission {
+            Ok(()) => {
+                member.worker.instance = hello.instance;
+                member.last_hello = hello.is_ready.then_some(now);
+            }
             Err(refusal) => {
-                if member.refused.replace((refusal, now)).is_none_or(|(last, at)| last != refusal || at + EXPIRY < now)
-                {
+                let previous = member.refused.replace((refusal, now));
+                if previous.is_none_or(|(last, at)| last != refusal || at + EXPIRY < now) {
                     tracing::warn!(worker = hello.name, %refusal, "a worker is refused");
                 }
             }
@@ -90,12 +99,16 @@ impl Roster {
     }
 
     /// Gives a worker no work until it answers discovery again.
-    pub(super) fn fell_silent(&mut self, name: &str) {
-        self.0.get_mut(name).into_iter().for_each(|member| member.heard = None);
+    pub(super) fn mark_silent(&mut self, name: &str) {
+        if let Some(member) = self.0.get_mut(name) {
+            member.last_hello = None;
+        }
     }
 
-    pub(super) fn delivered(&mut self, name: &str, now: Instant) {
-        self.0.get_mut(name).into_iter().for_each(|member| member.last_result = Some(now));
+    pub(super) fn record_result(&mut self, name: &str, now: Instant) {
+        if let Some(member) = self.0.get_mut(name) {
+            member.last_result = Some(now);
+        }
     }
 
     /// Pauses a worker that replies but has completed no run `since` then, as when its RPC node is behind.
@@ -107,16 +120,19 @@ impl Roster {
 
     /// Updates metrics and log, and returns what needs attention.
     pub(super) fn report(&mut self, now: Instant) -> Option<String> {
-        let (mut available, mut problem) = (0, None);
+        let mut available = 0;
+        let mut problem = None;
         for (name, member) in &mut self.0 {
             let is_up = member.is_up(now);
-            match (std::mem::replace(&mut member.was_up, is_up), is_up) {
-                (false, true) => tracing::info!(worker = name, "a worker joined"),
-                (true, false) if member.is_alive(now) => {
-                    tracing::warn!(worker = name, "a worker completes no runs; pausing it")
+            let was_up = std::mem::replace(&mut member.was_up, is_up);
+            if is_up && !was_up {
+                tracing::info!(worker = name, "a worker joined");
+            } else if was_up && !is_up {
+                if member.is_alive(now) {
+                    tracing::warn!(worker = name, "a worker completes no runs; pausing it");
+                } else {
+                    tracing::warn!(worker = name, "a worker is silent or not ready; its share moves");
                 }
-                (true, false) => tracing::warn!(worker = name, "a worker is silent or not ready; its share moves"),
-                _ => {}
             }
             available += u32::from(is_up);
             gauge!("ditto_workers_up", "worker" => name.clone()).set(u32::from(is_up));
@@ -125,7 +141,10 @@ impl Roster {
             }
         }
         gauge!("ditto_workers_available").set(available);
-        problem.or_else(|| (available == 0).then(|| "no worker is available; scripts run locally".to_owned()))
+        if problem.is_none() && available == 0 {
+            return Some("no worker is available; scripts run locally".to_owned());
+        }
+        problem
     }
 }
 
@@ -140,11 +159,11 @@ mod tests {
     #[test]
     fn a_name_passes_to_another_process_only_after_the_first_is_gone() {
         let (mut roster, own, now) = (Roster::default(), Identity::default(), Instant::now());
-        roster.hear(&own, &hello(1), now);
-        roster.hear(&own, &hello(2), now);
+        roster.record_hello(&own, &hello(1), now);
+        roster.record_hello(&own, &hello(2), now);
         assert_eq!(roster.available(now)[0].instance, 1);
         assert!(roster.report(now).unwrap().contains("--name"));
-        roster.hear(&own, &hello(2), now + EXPIRY);
+        roster.record_hello(&own, &hello(2), now + EXPIRY);
         assert_eq!((roster.available(now + EXPIRY)[0].instance, roster.report(now + EXPIRY)), (2, None));
     }
 
@@ -152,11 +171,11 @@ mod tests {
     fn a_worker_without_results_is_paused_although_it_answers_discovery() {
         let (mut roster, own, now) = (Roster::default(), Identity::default(), Instant::now());
         let later = now + EXPIRY / 2;
-        roster.hear(&own, &hello(1), now);
+        roster.record_hello(&own, &hello(1), now);
         roster.pause_if_stuck("a", now, later);
-        roster.hear(&own, &hello(1), now);
+        roster.record_hello(&own, &hello(1), now);
         assert_eq!([now, later].map(|at| roster.available(at).len()), [0, 1]);
-        roster.delivered("a", later);
+        roster.record_result("a", later);
         roster.pause_if_stuck("a", now, later + EXPIRY);
         assert_eq!(roster.available(later).len(), 1);
     }

@@ -25,23 +25,23 @@ const CODE_CHUNK: usize = 256;
 const MAX_READ_BYTES: usize = 32 << 10;
 
 /// The result of one script.
-pub(super) enum Ran {
+pub(super) enum RunResult {
     Idle(Idle),
     Active,
     Failed,
 }
 
 /// Has room for all results of a request.
-pub(super) type Results = mpsc::Sender<(WorkflowId, Ran)>;
+pub(super) type Results = mpsc::Sender<(WorkflowId, RunResult)>;
 
 pub(super) struct Runner {
     pub target: Batcher,
-    /// With the block at which it is known.
+    /// The registry, and the block to which it is synced.
     pub registry: Mutex<(Registry, Option<Head>)>,
     pub reads: Arc<ReadCache>,
     pub sandbox: Sandbox,
-    /// Runs in the sandbox, over all requests.
-    pub room: Arc<Semaphore>,
+    /// Limits the concurrent runs in the sandbox, over all requests.
+    pub permits: Arc<Semaphore>,
     pub costs: Arc<Costs>,
 }
 
@@ -63,46 +63,55 @@ impl Runner {
         registry
             .sync(&self.target, Pin { chain_id: rpc.chain(), number: head.number, hash: head.hash }, |_| {})
             .await?;
-        // Only a scheduler needs them.
+        // Only a scheduler needs the list of changes.
         drop(registry.take_changes());
         *synced = Some(head);
         Ok(())
     }
 
     /// Starts the request's runs, until its deadline. Returns early if the registry cannot be read.
-    pub(super) async fn run(&self, Request { slot, workflows, within_ms, .. }: Request, results: Results) {
+    pub(super) async fn run(&self, request: Request, results: Results) {
+        let Request { slot, workflows, within_ms, .. } = request;
         let until = Deadline::after(Duration::from_millis(within_ms.into()));
         let report = |id, ran| drop(results.try_send((id, ran)));
         if let Err(error) = self.sync(slot.head).await {
             tracing::warn!(%error, block = slot.head.number, "cannot read the registry at the operator's pin");
-            return workflows.into_iter().for_each(|id| report(id, Ran::Failed));
+            for id in workflows {
+                report(id, RunResult::Failed);
+            }
+            return;
         }
-        let mut known = Vec::with_capacity(workflows.len());
+        let mut published = Vec::with_capacity(workflows.len());
         {
             let (registry, _) = &*self.registry.lock().await;
             for id in workflows {
-                registry.workflow(id).map_or_else(|| report(id, Ran::Failed), |workflow| known.push(workflow.clone()));
+                match registry.workflow(id) {
+                    Some(workflow) => published.push(workflow.clone()),
+                    None => report(id, RunResult::Failed),
+                }
             }
         }
         let reads = Arc::new(self.reads.slot(slot.input.slot, &slot.pins));
         let reader = Arc::new(Reader { reads, runtime: Handle::current(), span: Span::current() });
-        for chunk in self.in_turns(known, &slot).chunks(CODE_CHUNK) {
+        for chunk in self.fair_order(published, &slot).chunks(CODE_CHUNK) {
             let hashes = chunk.iter().map(|workflow| workflow.code_hash).collect();
             let codes =
                 self.registry.lock().await.0.running(&self.target, hashes, (&slot.head, slot.edition), until).await;
             for workflow in chunk {
+                if until.expired() {
+                    return;
+                }
                 match codes.get(&workflow.code_hash) {
-                    _ if until.expired() => return,
-                    Some(Ok(code)) if declared_calls(&code.bytes).is_some() => report(workflow.id, Ran::Active),
+                    Some(Ok(code)) if declared_calls(&code.bytes).is_some() => report(workflow.id, RunResult::Active),
                     Some(Ok(code)) => self.submit(workflow, code, &slot, &reader, until, results.clone()).await,
-                    _ => report(workflow.id, Ran::Failed),
+                    _ => report(workflow.id, RunResult::Failed),
                 }
             }
         }
     }
 
-    /// Orders workflows so that payers take turns, and slow scripts take several.
-    fn in_turns(&self, mut workflows: Vec<Arc<Workflow>>, slot: &SlotView) -> Vec<Arc<Workflow>> {
+    /// Orders workflows round-robin by payer. A slow script uses up several of its payer's turns.
+    fn fair_order(&self, mut workflows: Vec<Arc<Workflow>>, slot: &SlotView) -> Vec<Arc<Workflow>> {
         let mut turns = HashMap::new();
         workflows.sort_by_cached_key(|workflow| {
             let weight = self.costs.weight(workflow.account, workflow.id);
@@ -122,37 +131,41 @@ impl Runner {
         until: Deadline,
         results: Results,
     ) {
-        let Ok(permit) = self.room.clone().acquire_owned().await else { return };
-        let (id, account, costs) = (workflow.id, workflow.account, self.costs.clone());
+        let Ok(permit) = self.permits.clone().acquire_owned().await else { return };
+        let id = workflow.id;
+        let account = workflow.account;
+        let costs = self.costs.clone();
         let input = slot.input.of(workflow, Occurrence { workflow: id, slot: slot.input.slot });
         let limits = self.sandbox.limits_of(&input.workflow);
         let job = Job { code: code.bytes.clone(), input, limits, until: until.instant() };
         // A curator's code may change, so its followers do not sleep.
-        let is_own = code.hash == workflow.code_hash;
+        let has_own_code = code.hash == workflow.code_hash;
         let sender = results.clone();
         let done = Box::new(move |report: Report, observed: Observed| {
             drop(permit);
             // A run that the deadline cut short says nothing about its cost.
             if !until.expired() {
                 costs.charge(account, id, report.cpu, !report.outcome.trouble());
-                drop(sender.try_send((id, Ran::of(report, is_own && observed == Observed::ReadsOnly))));
+                let may_sleep = has_own_code && observed == Observed::ReadsOnly;
+                drop(sender.try_send((id, RunResult::from_report(report, may_sleep))));
             }
         });
         if self.sandbox.submit_observed(job, reader.clone(), done).is_err() {
-            drop(results.try_send((id, Ran::Failed)));
+            drop(results.try_send((id, RunResult::Failed)));
         }
     }
 }
 
-impl Ran {
-    fn of(Report { outcome, reads, cpu, .. }: Report, may_sleep: bool) -> Self {
+impl RunResult {
+    fn from_report(report: Report, may_sleep: bool) -> Self {
+        let Report { outcome, reads, cpu, .. } = report;
         if outcome != Outcome::NothingToDo {
             return if outcome.trouble() { Self::Failed } else { Self::Active };
         }
         let may_sleep = may_sleep
             && reads.iter().map(|(read, _)| read.method.len() + read.params.len()).sum::<usize>() <= MAX_READ_BYTES;
         let reads = reads.into_iter().map(|(read, answer)| (read.chain_id, read.method, read.params, answer.into()));
-        let cpu_ms = u16::try_from(cpu.as_millis()).ok().filter(|_| cpu > CHEAP_CPU_TIME);
+        let cpu_ms = if cpu > CHEAP_CPU_TIME { u16::try_from(cpu.as_millis()).ok() } else { None };
         Self::Idle(Idle { cpu_ms, reads: may_sleep.then(|| reads.collect()) })
     }
 }

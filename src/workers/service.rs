@@ -17,24 +17,24 @@ use tokio::sync::{Mutex, Semaphore, mpsc};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-use super::broker::{Broker, Connection, Dialer};
-use super::runner::{Ran, Runner};
+use super::broker::{Broker, Connection, Dialer, MessageError};
+use super::runner::{RunResult, Runner};
 use super::wire::{self, Hello, Identity, Reply, Request};
 use crate::config::{OperatorConfig, WorkersConfig};
 use crate::load::costs::Costs;
 
 /// Requests in progress at once. The operator gives further ones to other workers.
-const REQUESTS: usize = 256;
+const MAX_REQUESTS: usize = 256;
 /// A reply is sent when it has about this many bytes, well below NATS' default limit of 1 MB.
 const REPLY_BYTES: usize = 256 << 10;
 /// An upper bound for the JSON of a result or a read, besides the read's texts.
 const ITEM_BYTES: usize = 100;
 /// Operators ask every second. After this long without one, the worker is not ready.
-const LONELY: Duration = Duration::from_secs(5);
-/// The registry is followed at this pace between requests,
-const FOLLOW: Duration = Duration::from_secs(10);
-/// and at this one after a failure.
-const RETRY: Duration = Duration::from_millis(500);
+const OPERATOR_TIMEOUT: Duration = Duration::from_secs(5);
+/// Interval between two syncs of the registry, besides those for requests.
+const SYNC_INTERVAL: Duration = Duration::from_secs(10);
+/// Interval after a failure.
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 
 struct Service {
     hello: Hello,
@@ -54,7 +54,8 @@ pub async fn serve(
     readiness: Readiness,
     stop: CancellationToken,
 ) -> anyhow::Result<()> {
-    let (chain, operator) = (readiness.check("chain"), readiness.check("operator"));
+    let chain = readiness.check("chain");
+    let operator = readiness.check("operator");
     let dialer = Dialer::new(workers)?;
     let contracts = config.contracts().context("the target chain names no contracts")?;
     let mut chains = Chains::new();
@@ -65,8 +66,8 @@ pub async fn serve(
     let target = chains[&config.network.target_chain].clone();
     let poll = Duration::from_millis(config.chains[&config.network.target_chain].poll_ms);
     let heads = Heads::follow(target.rpc().clone(), poll, stop.clone());
-    let room = config.sandbox.workers.saturating_mul(config.sandbox.children_per_worker);
-    let sandbox = Sandbox::start_with(Edition::Three, SandboxConfig { queue: room, ..config.sandbox.clone() })?;
+    let max_runs = config.sandbox.workers.saturating_mul(config.sandbox.children_per_worker);
+    let sandbox = Sandbox::start_with(Edition::Three, SandboxConfig { queue: max_runs, ..config.sandbox.clone() })?;
     supervisor::up(readiness, stop);
 
     let first = loop {
@@ -84,14 +85,14 @@ pub async fn serve(
             },
             None => chain.not_ready(heads.lacking(SystemClock.now_ms())),
         }
-        sleep(RETRY).await;
+        sleep(RETRY_INTERVAL).await;
     };
     let runner = Runner {
         target,
         registry: Mutex::new((Registry::new(contracts.registry, first), None)),
         reads: ReadCache::new(Arc::new(chains), &config.reads),
         sandbox,
-        room: Arc::new(Semaphore::new(room)),
+        permits: Arc::new(Semaphore::new(max_runs)),
         costs: Arc::new(Costs::new(config.sandbox.workers)),
     };
     chain.not_ready("reading the registry");
@@ -111,7 +112,7 @@ impl Service {
                 None => Some(heads.lacking(SystemClock.now_ms())),
             };
             let problem = problem.or_else(|| heads.stalled(SystemClock.now_ms()));
-            let pause = if problem.is_some() { RETRY } else { FOLLOW };
+            let pause = if problem.is_some() { RETRY_INTERVAL } else { SYNC_INTERVAL };
             self.chain.set(problem);
             self.runner.registry.lock().await.0.forget_unused_code();
             sleep(pause).await;
@@ -136,6 +137,7 @@ impl Service {
             let current = connection.borrow_and_update().clone();
             let serving = async {
                 match &current {
+                    // Serving fails when the connection does, and the next state of `connection` names the cause.
                     Ok(broker) => _ = self.serve(broker).await,
                     Err(why) => self.report(Some(why.to_string())),
                 }
@@ -148,22 +150,26 @@ impl Service {
         }
     }
 
-    async fn serve(self: &Arc<Self>, broker: &Broker) -> Option<()> {
+    async fn serve(self: &Arc<Self>, broker: &Broker) -> Result<(), MessageError> {
         let requests = broker.subscribe(wire::requests(self.hello.instance)).await?;
+        // The operator takes back the work of a request whose replies do not arrive.
         let answering =
-            requests.for_each_concurrent(REQUESTS, |message| async move { _ = self.answer(broker, message).await });
-        tokio::join!(answering, self.announce(broker)).1
+            requests.for_each_concurrent(MAX_REQUESTS, |message| async move { _ = self.answer(broker, message).await });
+        let ((), announced) = tokio::join!(answering, self.announce(broker));
+        announced
     }
 
-    async fn announce(&self, broker: &Broker) -> Option<()> {
+    /// Answers operators' discovery messages, until the subscription ends.
+    async fn announce(&self, broker: &Broker) -> Result<(), MessageError> {
         let mut questions = broker.subscribe(wire::DISCOVERY.into()).await?;
         loop {
-            let Ok(question) = timeout(LONELY, questions.next()).await else {
+            let Ok(question) = timeout(OPERATOR_TIMEOUT, questions.next()).await else {
                 self.report(Some("no operator uses this broker: is it running, with a [workers] table?".into()));
                 continue;
             };
-            let Message { payload, reply, .. } = question?;
-            let (Ok(operator), Some(inbox)) = (serde_json::from_slice::<Identity>(&payload), reply) else { continue };
+            let Some(Message { payload, reply, .. }) = question else { return Ok(()) };
+            let Ok(operator) = serde_json::from_slice::<Identity>(&payload) else { continue };
+            let Some(inbox) = reply else { continue };
             self.report(operator.accepts(&self.hello.identity).err().map(|refusal| format!("refused: {refusal}")));
             broker
                 .send(inbox.to_string(), &Hello { is_ready: self.chain.failure().is_none(), ..self.hello.clone() })
@@ -171,9 +177,10 @@ impl Service {
         }
     }
 
-    /// Runs a request, and replies at its interval until the last run has ended.
-    async fn answer(self: &Arc<Self>, broker: &Broker, message: Message) -> Option<()> {
-        let (request, inbox): (Request, _) = (serde_json::from_slice(&message.payload).ok()?, message.reply?);
+    /// Runs a request, and replies at its interval until the last run has ended. Ignores a malformed request.
+    async fn answer(self: &Arc<Self>, broker: &Broker, message: Message) -> Result<(), MessageError> {
+        let Ok(request) = serde_json::from_slice::<Request>(&message.payload) else { return Ok(()) };
+        let Some(inbox) = message.reply else { return Ok(()) };
         let interval = Duration::from_millis(request.reply_ms.max(1).into());
         let (sender, mut results) = mpsc::channel(request.workflows.len().max(1));
         let service = self.clone();
@@ -181,11 +188,13 @@ impl Service {
         tokio::spawn(async move { service.runner.run(request, sender).await });
         let mut is_running = true;
         while is_running {
-            let (mut reply, mut bytes, next) = (Reply::default(), 0, Instant::now() + interval);
+            let mut reply = Reply::default();
+            let mut bytes = 0;
+            let next = Instant::now() + interval;
             while is_running && bytes < REPLY_BYTES {
                 bytes += ITEM_BYTES;
                 match timeout_at(next, results.recv()).await {
-                    Ok(Some((id, Ran::Idle(idle)))) => {
+                    Ok(Some((id, RunResult::Idle(idle)))) => {
                         bytes += idle
                             .reads
                             .iter()
@@ -194,14 +203,14 @@ impl Service {
                             .sum::<usize>();
                         reply.idle.push((id, idle));
                     }
-                    Ok(Some((id, Ran::Active))) => reply.active.push(id),
-                    Ok(Some((id, Ran::Failed))) => reply.failed.push(id),
+                    Ok(Some((id, RunResult::Active))) => reply.active.push(id),
+                    Ok(Some((id, RunResult::Failed))) => reply.failed.push(id),
                     Ok(None) => is_running = false,
                     Err(_) => break,
                 }
             }
             broker.send(inbox.to_string(), &reply).await?;
         }
-        Some(())
+        Ok(())
     }
 }

@@ -81,7 +81,7 @@ impl Identity {
         if worker.engine != self.engine {
             return Err(Refusal::Engine { worker: worker.engine, operator: self.engine });
         }
-        if (worker.chain, worker.registry) != (self.chain, self.registry) {
+        if worker.chain != self.chain || worker.registry != self.registry {
             return Err(Refusal::Network { chain: worker.chain, registry: worker.registry });
         }
         Ok(())

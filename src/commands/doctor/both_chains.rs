@@ -26,11 +26,11 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: &No
 async fn compare(findings: &mut Findings, config: &OperatorConfig, key: B256) -> anyhow::Result<()> {
     let Some(l1) = L1::connect(config).await? else { return Ok(()) };
     // The key identifies the operator; its controllers may differ.
-    let of_key = OBLS::controllerOfKeyCall::new((key,));
+    let controller_call = OBLS::controllerOfKeyCall::new((key,));
     let target = ContractView::connect(config).await?;
-    let signer = target.operator(target.ask(&of_key).await?).await?.map(|found| found.member.signer);
+    let signer = target.operator(target.ask(&controller_call).await?).await?.map(|found| found.member.signer);
     let position = l1.position_by_key(key).await?;
-    super::stake::counted(findings, config, &position).await;
+    super::stake::check_member_stake(findings, config, &position).await;
     let mut warn = |detail: &str, fix: &str| findings.warn(SECTION, WHAT, detail, fix);
     match (signer, position.is_member()) {
         (None, true) => warn(

@@ -13,8 +13,9 @@ use crate::slashing_protection::{Journal, JournalError};
 const SECTION: &str = "disk";
 const WHAT: &str = "journal";
 
-/// `runs`: an operator answers at the configured address. Returns whether the journal belongs to another consensus key.
-pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, runs: bool) -> bool {
+/// Checks the journal, and returns whether it belongs to another consensus key. `is_running` says whether an operator
+/// answers at the configured address.
+pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, is_running: bool) -> bool {
     let path = Journal::path(&config.state_dir);
     let Some(keys) = keys else {
         if path.exists() {
@@ -50,7 +51,7 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&N
                        it protects that key's stake. Until then `run` does not start.";
             findings.fail(SECTION, WHAT, detail, fix);
         }
-        JournalError::Store(StoreError::InUse { .. }) if runs => {
+        JournalError::Store(StoreError::InUse { .. }) if is_running => {
             findings.ok(SECTION, WHAT, "the running operator signs with it");
         }
         JournalError::Store(StoreError::InUse { .. }) => {

@@ -7,7 +7,7 @@ use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter::taskDefinitionCall;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, Rpc, SetError, SetReader, at, task_rule};
+use ditto_chain::{Request, Rpc, RpcError, SetError, SetReader, at, task_rule};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
 use ditto_protocol::bls::PublicKey;
@@ -30,14 +30,16 @@ pub const NOT_RUNNING: &str = "it is not running on this machine, and the networ
 pub const START: &str = "Start it: `systemctl start ditto-operator`, or `ditto-operator run`. If it runs on another machine, leave it \
                          there: never run two operators with one key. `instance list` names a further instance's service.";
 
-/// `idle`: no operator runs on this machine. Returns whether `keys.signer` is not the registered key: then nothing should be sent to
-/// its address, or registered for it.
+/// Checks the registration and the balance. `is_stopped` says that no operator runs on this machine.
+///
+/// Returns whether `keys.signer` is not the registered key: then nothing should be sent to its address, or registered
+/// for it.
 pub async fn examine(
     findings: &mut Findings,
     config: &OperatorConfig,
     keys: Option<&NodeKeys>,
     heads: &Heads,
-    idle: bool,
+    is_stopped: bool,
 ) -> bool {
     let target = config.network.target_chain;
     let (Some(keys), Some(head), Some(contracts)) = (keys, heads.get(&target), config.contracts()) else {
@@ -48,7 +50,7 @@ pub async fn examine(
     let rpc = Arc::new(rpc);
     let code = rpc.ask_for::<Bytes>(Request::new("eth_getCode", &json!([contracts.obls, at(head.hash)]))).await;
     if code.is_ok_and(|code| code.is_empty()) {
-        balance(findings, &rpc, keys, head.hash).await;
+        check_balance(findings, &rpc, keys, head.hash).await;
         findings.skip(SECTION, "registration", "needs the right `obls` in the chain's contracts");
         return false;
     }
@@ -70,22 +72,23 @@ pub async fn examine(
         }
         Ok(set) => match set.by_key(&own) {
             Some((index, member)) => {
-                minimum(findings, &view, contracts.attestation_center, config.network.task_definition, member).await;
-                counted(findings, &view, &set, (index, member), signer, idle).await
+                let definition = config.network.task_definition;
+                check_minimum_power(findings, &view, contracts.attestation_center, definition, member).await;
+                check_member(findings, &view, &set, index, member, signer, is_stopped).await
             }
-            None => absent(findings, &view, keys, set.id).await,
+            None => check_non_member(findings, &view, keys, set.id).await,
         },
     };
     if wrong_signer {
         findings.skip(SECTION, "balance", "needs the registered key in `keys.signer`");
     } else {
-        balance(findings, &rpc, keys, head.hash).await;
+        check_balance(findings, &rpc, keys, head.hash).await;
     }
     wrong_signer
 }
 
 /// Checks a member's power against the task definition.
-async fn minimum(findings: &mut Findings, view: &OblsView<'_>, center: Address, id: u16, member: &Member) {
+async fn check_minimum_power(findings: &mut Findings, view: &OblsView<'_>, center: Address, id: u16, member: &Member) {
     // The section "network" reports a contract that does not answer.
     let Ok(definition) = view.rpc.call(center, &taskDefinitionCall { id }, view.head.hash).await else { return };
     let minimum = task_rule(id, &definition).minimum_attester_power;
@@ -95,21 +98,22 @@ async fn minimum(findings: &mut Findings, view: &OblsView<'_>, center: Address, 
     }
 }
 
-/// For a member of the set in force: reports its power. Returns whether `keys.signer` is not the registered key.
-async fn counted(
+/// Reports the power of a member of the set in force. Returns whether `keys.signer` is not the registered key.
+async fn check_member(
     findings: &mut Findings,
     view: &OblsView<'_>,
     set: &OperatorSet,
-    (index, member): (usize, &Member),
+    index: usize,
+    member: &Member,
     signer: Address,
-    idle: bool,
+    is_stopped: bool,
 ) -> bool {
-    // Check this before advising a start: the consensus key may be another operator's.
+    // Check this before advising a start: the consensus key may be another operator's. A failed read skips the check.
     if member.signer != signer
-        && let Some(found) = operator_of(view.rpc, view.obls, view.head.hash, signer).await
+        && let Ok(Some(found)) = operator_of(view.rpc, view.obls, view.head.hash, signer).await
         && !has_key(&found, &member.key)
     {
-        mixed(findings);
+        report_mixed_keys(findings);
         return true;
     }
     let power = member.power as f64 / set.total_power.max(1) as f64 * 100.0;
@@ -125,7 +129,7 @@ async fn counted(
         findings.fail(SECTION, "registration", detail, fix);
     } else {
         findings.ok(SECTION, "registration", detail);
-        if idle {
+        if is_stopped {
             findings.wait(SECTION, "process", NOT_RUNNING, START);
         }
     }
@@ -137,8 +141,8 @@ async fn counted(
     next_sets::examine(findings, view, set, member, signer).await
 }
 
-/// Not in the set in force: checks whether it is in a newer one. Returns whether `keys.signer` is not the registered key.
-async fn absent(findings: &mut Findings, view: &OblsView<'_>, keys: &NodeKeys, current: u32) -> bool {
+/// Explains why the operator is not in the set in force. Returns whether `keys.signer` is not the registered key.
+async fn check_non_member(findings: &mut Findings, view: &OblsView<'_>, keys: &NodeKeys, current: u32) -> bool {
     let OblsView { rpc, obls, sets, head, .. } = *view;
     let newest = rpc.call(obls, &OBLS::currentSetIdCall {}, head.hash).await.unwrap_or(current);
     if newest > current
@@ -149,33 +153,35 @@ async fn absent(findings: &mut Findings, view: &OblsView<'_>, keys: &NodeKeys, c
         findings.wait(SECTION, "registration", detail, WAIT);
         return false;
     }
-    let (own, signer) = (keys.consensus.public(), keys.signer.address());
-    let of_signer = operator_of(rpc, obls, head.hash, signer).await;
+    let own = keys.consensus.public();
+    let signer = keys.signer.address();
+    // The registration only refines the advice. After a failed read, the general finding at the end still holds.
+    let of_signer = operator_of(rpc, obls, head.hash, signer).await.unwrap_or(None);
     let registered = of_signer.as_ref().filter(|found| has_key(found, &own));
     if registered.is_none()
-        && let Some(other) = signer_of(rpc, obls, head.hash, &own).await
+        && let Ok(Some(other)) = signer_of(rpc, obls, head.hash, &own).await
         && other != signer
     {
         if of_signer.is_some() {
-            mixed(findings);
+            report_mixed_keys(findings);
         } else {
-            next_sets::wrong_signer(findings, other, signer);
+            next_sets::report_wrong_signer(findings, other, signer);
         }
         return true;
     }
     // A deactivated operator leaves the sets like a deregistered one, and must keep running as long.
-    let back = match registered {
+    let rejoin_command = match registered {
         None => Some("register"),
         Some(found) if !found.active && !found.jailed => Some("activate --send"),
         Some(_) => None,
     };
-    if let Some(back) = back
-        && next_sets::left(findings, view, &own, current, back).await
+    if let Some(rejoin_command) = rejoin_command
+        && next_sets::report_exit(findings, view, &own, current, rejoin_command).await
     {
         return false;
     }
     if let Some(found) = registered {
-        waiting(findings, found);
+        report_waiting(findings, found);
         return false;
     }
     let detail = format!("this consensus key is not in operator set {current}: the operator would only watch");
@@ -193,7 +199,7 @@ async fn absent(findings: &mut Findings, view: &OblsView<'_>, keys: &NodeKeys, c
 }
 
 /// Reports that each of the two keys is registered, but not for the same operator.
-fn mixed(findings: &mut Findings) {
+fn report_mixed_keys(findings: &mut Findings) {
     let fix = "One of them is the wrong key: restore this operator's. `ditto-operator keys` prints both public keys.";
     findings.fail(SECTION, "keys", "`keys.consensus` and `keys.signer` are registered for different operators", fix);
 }
@@ -203,21 +209,26 @@ fn has_key(found: &OBLS::operatorOfReturn, key: &PublicKey) -> bool {
 }
 
 /// The present registration at OBLS of the operator with this signer, whatever the sets contain.
-async fn operator_of(rpc: &Rpc, obls: Address, block: B256, signer: Address) -> Option<OBLS::operatorOfReturn> {
-    let controller = rpc.call(obls, &OBLS::controllerOfCall { signer }, block).await.ok()?;
-    let found = rpc.call(obls, &OBLS::operatorOfCall { controller }, block).await.ok()?;
-    (!found.member.key.is_empty()).then_some(found)
+async fn operator_of(
+    rpc: &Rpc,
+    obls: Address,
+    block: B256,
+    signer: Address,
+) -> Result<Option<OBLS::operatorOfReturn>, RpcError> {
+    let controller = rpc.call(obls, &OBLS::controllerOfCall { signer }, block).await?;
+    let found = rpc.call(obls, &OBLS::operatorOfCall { controller }, block).await?;
+    Ok((!found.member.key.is_empty()).then_some(found))
 }
 
 /// The signer with which this consensus key is registered at OBLS now, if it is.
-pub async fn signer_of(rpc: &Rpc, obls: Address, block: B256, key: &PublicKey) -> Option<Address> {
-    let controller = rpc.call(obls, &OBLS::controllerOfKeyCall { keyHash: own_key(key) }, block).await.ok()?;
-    let found = rpc.call(obls, &OBLS::operatorOfCall { controller }, block).await.ok()?;
-    (!found.member.key.is_empty()).then_some(found.member.signer)
+pub async fn signer_of(rpc: &Rpc, obls: Address, block: B256, key: &PublicKey) -> Result<Option<Address>, RpcError> {
+    let controller = rpc.call(obls, &OBLS::controllerOfKeyCall { keyHash: own_key(key) }, block).await?;
+    let found = rpc.call(obls, &OBLS::operatorOfCall { controller }, block).await?;
+    Ok((!found.member.key.is_empty()).then_some(found.member.signer))
 }
 
-/// Registered, but in no set: reports what it waits for.
-fn waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
+/// Reports what a registered operator that is in no set waits for.
+fn report_waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
     let what = "registration";
     if found.jailed {
         let fix = "Ask the network's governance why, and look at the log for a fault first.";
@@ -235,13 +246,13 @@ fn waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
     }
 }
 
-async fn balance(findings: &mut Findings, rpc: &Rpc, keys: &NodeKeys, block: B256) {
+async fn check_balance(findings: &mut Findings, rpc: &Rpc, keys: &NodeKeys, block: B256) {
     let signer = keys.signer.address();
-    let asked = Request::new("eth_getBalance", &json!([signer, at(block)]));
-    match rpc.ask_for::<U256>(asked).await {
+    let request = Request::new("eth_getBalance", &json!([signer, at(block)]));
+    match rpc.ask_for::<U256>(request).await {
         Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Look at the node."),
         Ok(wei) => {
-            let detail = format!("the signer {signer} has {} ether", trimmed(&format_ether(wei)));
+            let detail = format!("the signer {signer} has {} ether", trim_zeros(&format_ether(wei)));
             if wei < U256::from(GOOD_BALANCE) {
                 let fix = "Send it some: 0.05 ether pays for submitting when the aggregator is silent.";
                 findings.warn(SECTION, "balance", detail, fix);
@@ -252,6 +263,6 @@ async fn balance(findings: &mut Findings, rpc: &Rpc, keys: &NodeKeys, block: B25
     }
 }
 
-fn trimmed(text: &str) -> &str {
+fn trim_zeros(text: &str) -> &str {
     text.trim_end_matches('0').trim_end_matches('.')
 }

@@ -56,7 +56,7 @@ pub(crate) fn run_with(
     Ok(show(&runtime.block_on(examine(config, requires_votes)), options.json))
 }
 
-/// The same for an executor of vaults' workflows that runs alone.
+/// Like [`run`], for an executor of vaults' workflows that runs alone.
 ///
 /// # Errors
 /// When the flags or variables are wrong, or the findings cannot be printed.
@@ -82,19 +82,22 @@ pub fn run_alone(
                 findings.fail("keys", "signer", with_causes(error), fix);
             }
         }
-        let mut of_chains = Findings::default();
-        let (heads, still) =
-            chain::examine(&mut of_chains, &[(target.chain, target.endpoints.clone())].into(), target.chain).await;
-        let listens = settings.telemetry.listen;
-        let running = ports::answers("ditto-operator", listens).await;
-        let counted = running.as_ref().and_then(|status| status.executor.clone());
-        // It has no peers.
+        let mut chain_findings = Findings::default();
+        let (heads, stalled_chains) =
+            chain::examine(&mut chain_findings, &[(target.chain, target.endpoints.clone())].into(), target.chain).await;
+        let listen_address = settings.telemetry.listen;
+        let running = ports::answers("ditto-operator", listen_address).await;
+        let executor_status = running.as_ref().and_then(|status| status.executor.clone());
+        // An executor has no peers.
         let p2p = P2pConfig { listen: Vec::new(), bootstrap: Vec::new(), ..P2pConfig::default() };
-        ports::examine(&mut findings, "executor", listens, &p2p, running, !heads.is_empty() && still.is_empty()).await;
-        of_chains.list().into_iter().for_each(|finding| findings.take(finding));
+        let node_works = !heads.is_empty() && stalled_chains.is_empty();
+        ports::examine(&mut findings, "executor", listen_address, &p2p, running, node_works).await;
+        for finding in chain_findings.list() {
+            findings.take(finding);
+        }
         let signer = key.ok().map(|key| key.address());
-        vaults::examine(&mut findings, target, &settings.executor, signer, heads.get(&target.chain), counted.as_ref())
-            .await;
+        let head = heads.get(&target.chain);
+        vaults::examine(&mut findings, target, &settings.executor, signer, head, executor_status.as_ref()).await;
         findings.list()
     });
     Ok(show(&findings, options.json))
@@ -113,36 +116,40 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     let own_key = keys.as_ref().map(|keys| ("consensus_key", encode_prefixed(keys.consensus.public().to_bytes())));
     let listener = Listener::find("ditto-operator", config.telemetry.listen, &config.network, own_key).await;
     let running = listener.running();
-    let counted = running.and_then(|status| status.executor.clone());
+    let executor_status = running.and_then(|status| status.executor.clone());
     // If another process holds the port, the "ports" section reports it.
-    let absent = running.is_none() && ports::is_free(config.telemetry.listen);
+    let is_stopped = running.is_none() && ports::is_free(config.telemetry.listen);
     disk::examine(&mut findings, &config.state_dir);
     let wrong_key = journal::examine(&mut findings, &config, keys.as_ref(), running.is_some());
     // Give no registration advice for a wrong consensus key: the user would register that key.
-    let registered = keys.as_ref().filter(|_| !wrong_key);
-    let mut of_chains = Findings::default();
-    let (heads, still) = chain::examine(&mut of_chains, &config.chains, config.network.target_chain).await;
+    let trusted_keys = if wrong_key { None } else { keys.as_ref() };
+    let mut chain_findings = Findings::default();
+    let (heads, stalled_chains) =
+        chain::examine(&mut chain_findings, &config.chains, config.network.target_chain).await;
     let node_answers = heads.contains_key(&config.network.target_chain);
-    let node_works = node_answers && !still.contains(&config.network.target_chain);
+    let node_works = node_answers && !stalled_chains.contains(&config.network.target_chain);
     listener.examine(&mut findings, "operator", &config.p2p, node_works).await;
     if config.p2p.bootstrap.is_empty() {
         let fix = "Name the aggregator's address in `p2p.bootstrap`: without it this operator finds only the peers that it has saved.";
         findings.warn("ports", "p2p.bootstrap", "no bootstrap node is configured", fix);
     }
-    of_chains.list().into_iter().for_each(|finding| findings.take(finding));
+    for finding in chain_findings.list() {
+        findings.take(finding);
+    }
     if let Some(head) = heads.get(&config.network.target_chain) {
         registry::examine(&mut findings, &config, head.number).await;
     }
-    clock::against_chains(&mut findings, config.network.schedule(), &heads, &still);
+    clock::against_chains(&mut findings, config.network.schedule(), &heads, &stalled_chains);
     pace::examine(&mut findings, &config.network, &config.chains, &heads).await;
     if node_answers {
         network::examine(&mut findings, config.shared(), &config.p2p).await;
         announced_chains::examine(&mut findings, &config).await;
         // A running operator reports this itself.
-        if absent {
+        if is_stopped {
             announcements::examine(&mut findings, &config).await;
         }
-        let (standby, head) = (&config.standby, &heads[&config.network.target_chain]);
+        let standby = &config.standby;
+        let head = &heads[&config.network.target_chain];
         storage::examine(&mut findings, &config.network, &config.chains, head).await;
         fee_check::examine_room(&mut findings, &config.network, &config.chains, head).await;
         if standby.enabled {
@@ -153,16 +160,16 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     } else {
         findings.skip("network", "rules and contracts", "needs a node of the target chain");
     }
-    let wrong_signer = membership::examine(&mut findings, &config, registered, &heads, absent).await;
-    stake::examine(&mut findings, &config, registered, &heads).await;
-    if let Some(keys) = registered.filter(|_| node_answers) {
+    let wrong_signer = membership::examine(&mut findings, &config, trusted_keys, &heads, is_stopped).await;
+    stake::examine(&mut findings, &config, trusted_keys, &heads).await;
+    if node_answers && let Some(keys) = trusted_keys {
         both_chains::examine(&mut findings, &config, keys).await;
     }
     workers::examine(&mut findings, &config).await;
     if let Some(target) = ExecutorTarget::of(&config) {
-        let signer = keys.as_ref().filter(|_| !wrong_signer).map(|keys| keys.signer.address());
-        vaults::examine(&mut findings, &target, &config.executor, signer, heads.get(&target.chain), counted.as_ref())
-            .await;
+        let signer = if wrong_signer { None } else { keys.as_ref().map(|keys| keys.signer.address()) };
+        let head = heads.get(&target.chain);
+        vaults::examine(&mut findings, &target, &config.executor, signer, head, executor_status.as_ref()).await;
     }
     findings.list()
 }

@@ -21,48 +21,58 @@ pub async fn examine(
     member: &Member,
     signer: Address,
 ) -> bool {
-    let asked = view.rpc.call(view.obls, &OBLS::operatorOfCall { controller: member.controller }, view.head.hash).await;
-    let Ok(now) = asked else {
-        findings.skip(SECTION, "next operator set", "cannot read it from OBLS");
-        return member.signer != signer;
+    let response =
+        view.rpc.call(view.obls, &OBLS::operatorOfCall { controller: member.controller }, view.head.hash).await;
+    let registration = match response {
+        Ok(registration) => registration,
+        Err(error) => {
+            findings.skip(SECTION, "next operator set", format!("cannot read it from OBLS: {error}"));
+            return member.signer != signer;
+        }
     };
-    let registered = !now.member.key.is_empty();
-    signers(findings, set.id, member.signer, registered.then_some(now.member.signer), signer);
+    let registered = !registration.member.key.is_empty();
+    compare_signers(findings, set.id, member.signer, registered.then_some(registration.member.signer), signer);
     let own = &member.key;
     match view.replaced(own, set.id).await {
         Ok(Some(leaving)) => findings.warn(SECTION, "leaving", leaving.to_string(), leaving.advice()),
         Err(error) => findings.skip(SECTION, "leaving", error.to_string()),
-        Ok(None) if !registered || !now.active => {
-            let (state, back) = if registered {
+        Ok(None) if !registered || !registration.active => {
+            let (state, rejoin) = if registered {
                 ("inactive", "; `ditto-operator activate --send` keeps it in")
             } else {
                 ("deregistered", "")
             };
             let leaving = Leaving::Counted;
-            findings.warn(SECTION, "leaving", format!("it is {state}: {leaving}{back}"), leaving.advice());
+            findings.warn(SECTION, "leaving", format!("it is {state}: {leaving}{rejoin}"), leaving.advice());
         }
         Ok(None) => {}
     }
-    member.signer != signer && (!registered || now.member.signer != signer)
+    member.signer != signer && (!registered || registration.member.signer != signer)
 }
 
 /// Reports that the configured signer is not the registered one.
-pub fn wrong_signer(findings: &mut Findings, registered: Address, configured: Address) {
+pub fn report_wrong_signer(findings: &mut Findings, registered: Address, configured: Address) {
     let detail = format!("registered is {registered}, configured is {configured}: everybody refuses its proposals");
     findings.fail(SECTION, WHAT, detail, "`keys.signer` is the wrong key: restore the registered one.");
 }
 
 /// Compares the signer in the set in force, the one registered at OBLS now, and the configured one.
-fn signers(findings: &mut Findings, set: u32, of_set: Address, of_next: Option<Address>, configured: Address) {
-    match of_next {
-        Some(next) if of_set != configured && next == configured => {
+fn compare_signers(
+    findings: &mut Findings,
+    set: u32,
+    in_force: Address,
+    upcoming: Option<Address>,
+    configured: Address,
+) {
+    match upcoming {
+        Some(next) if in_force != configured && next == configured => {
             let detail = format!(
-                "{configured} counts from the next operator set on; set {set} has {of_set}, and others refuse proposals of any other"
+                "{configured} counts from the next operator set on; set {set} has {in_force}, and others refuse proposals of any other"
             );
             let fix = "Run with the earlier key until the next set is in force; then restart with this one.";
             findings.warn(SECTION, WHAT, detail, fix);
         }
-        _ if of_set != configured => wrong_signer(findings, of_set, configured),
+        _ if in_force != configured => report_wrong_signer(findings, in_force, configured),
         Some(next) if next != configured => {
             let detail = format!("it is {configured} in operator set {set}, and {next} from the next one on");
             findings.warn(
@@ -76,14 +86,21 @@ fn signers(findings: &mut Findings, set: u32, of_set: Address, of_next: Option<A
     }
 }
 
-/// Reports that this key was in the previous set, with advice. `back` is the command that rejoins the next sets.
-pub async fn left(findings: &mut Findings, view: &OblsView<'_>, own: &PublicKey, current: u32, back: &str) -> bool {
+/// If this key was in the previous set, reports its exit with advice, and returns `true`. `rejoin` is the command that
+/// rejoins the next sets.
+pub async fn report_exit(
+    findings: &mut Findings,
+    view: &OblsView<'_>,
+    own: &PublicKey,
+    current: u32,
+    rejoin: &str,
+) -> bool {
     let Some((_, leaving)) = view.left(|member| member.key == *own, current).await else { return false };
-    let back = match leaving {
-        Leaving::Over { .. } => format!(" To come back, `ditto-operator {back}`."),
+    let rejoin = match leaving {
+        Leaving::Over { .. } => format!(" To come back, `ditto-operator {rejoin}`."),
         _ => String::new(),
     };
-    findings.wait(SECTION, "registration", leaving.to_string(), &format!("{}{back}", leaving.advice()));
+    findings.wait(SECTION, "registration", leaving.to_string(), &format!("{}{rejoin}", leaving.advice()));
     true
 }
 
@@ -96,7 +113,7 @@ mod tests {
     #[test]
     fn each_step_of_a_signer_s_change_has_its_own_advice() {
         let (old, new, strange) = (Address::repeat_byte(1), Address::repeat_byte(2), Address::repeat_byte(3));
-        for (of_set, of_next, configured, found) in [
+        for (in_force, upcoming, configured, found) in [
             (old, Some(old), old, None),
             // `set-signer` was sent, and the next set is not in force yet.
             (old, Some(new), old, Some((Status::Warn, "Restart the operator with the new key"))),
@@ -109,10 +126,10 @@ mod tests {
             (old, None, old, None),
         ] {
             let mut findings = Findings::default();
-            signers(&mut findings, 4, of_set, of_next, configured);
+            compare_signers(&mut findings, 4, in_force, upcoming, configured);
             let list = findings.list();
             let (status, fix) = list.first().map(|one| (one.status, one.fix.clone().unwrap())).unzip();
-            assert_eq!(status, found.map(|(status, _)| status), "{of_set} {of_next:?} {configured}");
+            assert_eq!(status, found.map(|(status, _)| status), "{in_force} {upcoming:?} {configured}");
             assert!(found.is_none_or(|(_, advice)| fix.unwrap().contains(advice)));
         }
     }

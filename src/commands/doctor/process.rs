@@ -7,7 +7,7 @@ use crate::config::OperatorConfig;
 
 const SECTION: &str = "machine";
 /// File descriptors: two for each run, and those for peers, endpoints and the store.
-const DESCRIPTORS: u64 = 4_096;
+const MIN_DESCRIPTORS: u64 = 4_096;
 /// Memory of the operator itself: engine, zygotes, and the reads of a slot.
 const OWN_MEMORY: u64 = 512 << 20;
 
@@ -19,11 +19,14 @@ pub fn examine(findings: &mut Findings, config: Option<&OperatorConfig>) {
     }
 
     let sandbox = config.map(|config| config.sandbox.clone()).unwrap_or_default();
-    let computing = (sandbox.workers * sandbox.running_per_worker) as u64;
-    let wanted = OWN_MEMORY + computing * sandbox.limits.memory_bytes;
-    if let Some(memory) = memory() {
-        let (has, wants) = (memory >> 20, wanted >> 20);
-        let detail = format!("{has} MiB; {computing} runs at their limit and the operator take {wants} MiB");
+    let concurrent_runs = (sandbox.workers * sandbox.running_per_worker) as u64;
+    let wanted = OWN_MEMORY + concurrent_runs * sandbox.limits.memory_bytes;
+    if let Some(memory) = available_memory() {
+        let available_mib = memory >> 20;
+        let wanted_mib = wanted >> 20;
+        let detail = format!(
+            "{available_mib} MiB; {concurrent_runs} runs at their limit and the operator take {wanted_mib} MiB"
+        );
         if memory < wanted {
             findings.warn(SECTION, "memory", detail, "Give it more memory, or lower `sandbox.workers`.");
         } else {
@@ -33,11 +36,11 @@ pub fn examine(findings: &mut Findings, config: Option<&OperatorConfig>) {
 
     let descriptors = getrlimit(Resource::Nofile).current;
     match descriptors {
-        Some(limit) if limit < DESCRIPTORS => findings.warn(
+        Some(limit) if limit < MIN_DESCRIPTORS => findings.warn(
             SECTION,
             "open files",
             format!("a process here may have {limit} open at once; the service's own limit may be another"),
-            format!("Give the service {DESCRIPTORS} or more: LimitNOFILE= in its unit, or `ulimit -n`."),
+            format!("Give the service {MIN_DESCRIPTORS} or more: LimitNOFILE= in its unit, or `ulimit -n`."),
         ),
         Some(limit) => findings.ok(SECTION, "open files", format!("{limit} at once")),
         None => findings.ok(SECTION, "open files", "no limit"),
@@ -45,7 +48,7 @@ pub fn examine(findings: &mut Findings, config: Option<&OperatorConfig>) {
 }
 
 /// The machine's memory in bytes, or the control group's limit if that is lower.
-fn memory() -> Option<u64> {
+fn available_memory() -> Option<u64> {
     let info = std::fs::read_to_string("/proc/meminfo").ok()?;
     let line = info.lines().find_map(|line| line.strip_prefix("MemTotal:"))?;
     let total = line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()? * 1_024;

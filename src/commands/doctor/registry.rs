@@ -11,14 +11,15 @@ use crate::config::OperatorConfig;
 
 const SECTION: &str = "chains";
 /// Blocks that a healthy endpoint may be behind the most advanced one.
-const BEHIND: u64 = 3;
+const MAX_LAG_BLOCKS: u64 = 3;
 const FIX: &str = "Set `registry_first_block` to the block in which the registry was created; your network's announcement has \
                    it. Use a node that keeps logs and receipts back to that block.";
 
 /// `head` is the number of the target chain's newest block.
 pub async fn examine(findings: &mut Findings, config: &OperatorConfig, head: u64) {
-    let head = head.saturating_sub(BEHIND);
-    let (id, first) = (config.network.target_chain, config.registry_first_block);
+    let head = head.saturating_sub(MAX_LAG_BLOCKS);
+    let id = config.network.target_chain;
+    let first = config.registry_first_block;
     let Some((chain, contracts)) = config.chains.get(&id).and_then(|chain| Some((chain, chain.contracts?))) else {
         return;
     };
@@ -35,19 +36,23 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, head: u64
         findings.warn(SECTION, "contracts", faults, "Governance can found a successor of this network.");
     }
     let probes = chain.rpc.iter().map(|url| async move {
-        let mut alone = chain.clone();
-        (alone.rpc, alone.limits.retries) = (vec![url.clone()], 0);
-        // The endpoint's own check reports one that is down or behind.
-        let rpc = Arc::new(Rpc::new(id, &alone).ok()?);
-        let anchor = rpc.log_anchor(head).await.ok()?;
+        let mut single = chain.clone();
+        single.rpc = vec![url.clone()];
+        single.limits.retries = 0;
+        let rpc = Arc::new(Rpc::new(id, &single)?);
+        let anchor = rpc.log_anchor(head).await?;
         let first = first_block(&rpc, &contracts, first, anchor).await.unwrap_or(first);
-        Some((first, Registry::new(contracts.registry, first).probe(&Batcher::start(rpc, 1), anchor).await))
+        anyhow::Ok((first, Registry::new(contracts.registry, first).probe(&Batcher::start(rpc, 1), anchor).await))
     });
     for (index, probe) in join_all(probes).await.into_iter().enumerate() {
         let what = format!("registry events, node {index}");
-        let Some((first, probe)) = probe else {
-            findings.skip(SECTION, what, format!("it does not return block {head}"));
-            continue;
+        let (first, probe) = match probe {
+            Ok(probed) => probed,
+            // The endpoint's own check fails if it is down or behind.
+            Err(error) => {
+                findings.skip(SECTION, what, format!("it does not return block {head}: {error}"));
+                continue;
+            }
         };
         match probe {
             Ok(FirstEvents::Present) => findings.ok(SECTION, what, format!("returns them from block {first} on")),

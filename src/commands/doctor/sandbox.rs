@@ -26,14 +26,12 @@ impl Reads for NoChain {
 pub async fn examine(findings: &mut Findings, config: Option<&SandboxConfig>) {
     for layer in protections().layers {
         let what = layer.name.replace('_', " ");
-        match (layer.holds, layer.required) {
-            (true, _) => findings.ok(SECTION, what, layer.explanation),
-            (false, true) => {
-                findings.fail(SECTION, what, layer.explanation, "Run the operator on a kernel that has it.")
-            }
-            (false, false) => {
-                findings.warn(SECTION, what, layer.explanation, "The sandbox runs without it; fix it if you can.");
-            }
+        if layer.holds {
+            findings.ok(SECTION, what, layer.explanation);
+        } else if layer.required {
+            findings.fail(SECTION, what, layer.explanation, "Run the operator on a kernel that has it.");
+        } else {
+            findings.warn(SECTION, what, layer.explanation, "The sandbox runs without it; fix it if you can.");
         }
     }
     let config = SandboxConfig { workers: 1, ..config.cloned().unwrap_or_default() };

@@ -1,6 +1,7 @@
 //! Checks that the stake on L1 gives this operator voting power, in networks where power follows stake.
 
 use alloy::primitives::{Address, B256, U64};
+use anyhow::Context;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_core::doctor::Findings;
@@ -27,12 +28,12 @@ const SECTION: &str = "stake";
 pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, heads: &Heads) {
     let Some(stake) = &config.stake else {
         if heads.contains_key(&config.network.target_chain) {
-            missing_table(findings, config).await;
+            check_missing_table(findings, config).await;
         }
         return;
     };
     let own = keys.map(|keys| own_key(&keys.consensus.public()));
-    if let Some((rpc, mut l1)) = l1(findings, config, stake).await {
+    if let Some((rpc, mut l1)) = check_l1(findings, config, stake).await {
         if let Err(error) = add_barred(&mut l1, &rpc, stake.governance, own.into_iter().collect()).await {
             findings.skip(SECTION, "standing on L1", error.to_string());
         }
@@ -41,14 +42,17 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Opt
             findings.skip(SECTION, "next step on L1", with_causes(&error));
             None
         });
-        registration(findings, &l1, latest.as_ref().unwrap_or(&l1), keys, next.as_deref());
-        match deployer(config, heads).await {
-            Some(deployer) => governance(findings, &rpc, deployer, stake.governance, &l1).await,
-            None => findings.skip(SECTION, "slasher", "needs the network's announcement on the target chain"),
+        check_registration(findings, &l1, latest.as_ref().unwrap_or(&l1), keys, next.as_deref());
+        match read_deployer(config, heads).await {
+            Ok(deployer) => check_governance(findings, &rpc, deployer, stake.governance, &l1).await,
+            Err(error) => {
+                let detail = format!("needs the network's announcement on the target chain: {error}");
+                findings.skip(SECTION, "slasher", detail);
+            }
         }
     }
-    if let Some((rpc, handler, block)) = power_source(findings, config, heads).await {
-        match convicted(&rpc, handler, own, block).await {
+    if let Some((rpc, handler, block)) = check_power_source(findings, config, heads).await {
+        match find_conviction(&rpc, handler, own, block).await {
             Ok(None) => findings.ok(SECTION, "convictions", "this operator is not convicted"),
             Ok(Some(own)) => {
                 let what = match own.fault {
@@ -76,7 +80,7 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Opt
 }
 
 /// Warns if the network announces stake, which the configuration leaves out.
-async fn missing_table(findings: &mut Findings, config: &OperatorConfig) {
+async fn check_missing_table(findings: &mut Findings, config: &OperatorConfig) {
     // The section "network" reports an announcement that cannot be read.
     let Ok(addresses) = announced(config).await else { return };
     let Some((chain, governance)) = addresses.l1_chain.zip(addresses.avs_governance) else { return };
@@ -89,14 +93,16 @@ async fn missing_table(findings: &mut Findings, config: &OperatorConfig) {
     findings.warn(SECTION, "[stake]", detail, fix);
 }
 
-async fn deployer(config: &OperatorConfig, heads: &Heads) -> Option<Deployer> {
+async fn read_deployer(config: &OperatorConfig, heads: &Heads) -> anyhow::Result<Deployer> {
     let target = config.network.target_chain;
-    let rpc = Rpc::new(target, config.chains.get(&target)?).ok()?;
-    Deployer::read(&rpc, config.contracts()?.attestation_center, heads.get(&target)?.hash).await.ok()
+    let rpc = Rpc::new(target, config.chains.get(&target).context("the target chain has no table")?)?;
+    let contracts = config.contracts().context("the target chain names no contracts")?;
+    let head = heads.get(&target).context("no node of that chain answers")?;
+    Ok(Deployer::read(&rpc, contracts.attestation_center, head.hash).await?)
 }
 
 /// The conviction for which this key's operator is jailed, if there is one.
-async fn convicted(
+async fn find_conviction(
     rpc: &Rpc,
     handler: Address,
     own: Option<B256>,
@@ -111,10 +117,12 @@ async fn convicted(
     Ok(jailed.then_some(last))
 }
 
-/// L1's state at its last finalized block.
-async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfig) -> Option<(Rpc, L1State)> {
-    let (chain, governance) = (stake.chain, stake.governance);
-    let (what, fix) = (format!("L1, chain {chain}"), "Correct `stake.rpc` and `stake.chain`.");
+/// Checks L1's endpoints, and returns its client and its state at the last finalized block.
+async fn check_l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfig) -> Option<(Rpc, L1State)> {
+    let chain = stake.chain;
+    let governance = stake.governance;
+    let what = format!("L1, chain {chain}");
+    let fix = "Correct `stake.rpc` and `stake.chain`.";
     // The configuration was checked, so there are endpoints.
     let rpc = match Rpc::new(chain, &stake.l1(&config.chains)?) {
         Ok(rpc) => rpc,
@@ -138,7 +146,8 @@ async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfi
     };
     match state {
         Ok(state) => {
-            let (number, count) = (state.block.number, state.stakes.len());
+            let number = state.block.number;
+            let count = state.stakes.len();
             let detail =
                 format!("AvsGovernance at {governance} has {count} operators, at the finalized block {number}");
             findings.ok(SECTION, what, detail);
@@ -174,9 +183,15 @@ async fn step_to_join(config: &OperatorConfig, own: Option<B256>) -> anyhow::Res
     Ok(Some(next_step(&position, config).await))
 }
 
-/// Whether this operator is registered on L1, and its power. Only the finalized state counts. `next` is from
+/// Checks this operator's registration and power on L1. Only the finalized state counts. `next` is from
 /// [`step_to_join`].
-fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: Option<&NodeKeys>, next: Option<&str>) {
+fn check_registration(
+    findings: &mut Findings,
+    l1: &L1State,
+    latest: &L1State,
+    keys: Option<&NodeKeys>,
+    next: Option<&str>,
+) {
     let what = "registration on L1";
     let Some(keys) = keys else { return findings.skip(SECTION, what, "needs the right keys") };
     let own = own_key(&keys.consensus.public());
@@ -210,8 +225,8 @@ fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: O
     }
 }
 
-/// Whether all of a member's stake counts, and wins it a seat.
-pub(super) async fn counted(findings: &mut Findings, config: &OperatorConfig, position: &Position) {
+/// Checks that all of a member's stake is allocated, and that its power suffices to enter the operator set.
+pub(super) async fn check_member_stake(findings: &mut Findings, config: &OperatorConfig, position: &Position) {
     if !position.is_member() {
         return;
     }
@@ -219,7 +234,7 @@ pub(super) async fn counted(findings: &mut Findings, config: &OperatorConfig, po
         let fix = "Until then its delegators share in the pay, without risk and without adding to the vote.";
         findings.warn(SECTION, "allocation", unallocated.to_string(), fix);
     }
-    // `registration` names the causes of that.
+    // `check_registration` reports a stake without power.
     if position.power == 0 {
         return;
     }
@@ -240,8 +255,8 @@ pub(super) async fn counted(findings: &mut Findings, config: &OperatorConfig, po
     }
 }
 
-/// Whether the slasher in force and a proposed one need proofs, and what else governance has announced on L1.
-async fn governance(findings: &mut Findings, rpc: &Rpc, deployer: Deployer, governance: Address, l1: &L1State) {
+/// Checks that the slasher in force and a proposed one need proofs, and lists governance's pending changes on L1.
+async fn check_governance(findings: &mut Findings, rpc: &Rpc, deployer: Deployer, governance: Address, l1: &L1State) {
     const FIX: &str = "Ask the network's governance. To leave in time, run `ditto-operator stake leave`.";
     let read = async {
         let slasher = rpc.call(governance, &slasherCall {}, l1.block.hash).await?;
@@ -256,25 +271,32 @@ async fn governance(findings: &mut Findings, rpc: &Rpc, deployer: Deployer, gove
             } else {
                 findings.warn(SECTION, what, detail, FIX)
             }
-            changes.into_iter().for_each(|change| findings.warn(SECTION, "announced", change.detail, FIX));
+            for change in changes {
+                findings.warn(SECTION, "announced", change.detail, FIX);
+            }
         }
         Err(error) => findings.skip(SECTION, what, error.to_string()),
     }
 }
 
 /// Checks that the target chain takes powers from certified sets. Returns the client, the handler and the block.
-async fn power_source(findings: &mut Findings, config: &OperatorConfig, heads: &Heads) -> Option<(Rpc, Address, B256)> {
-    let (what, target) = ("power source", config.network.target_chain);
+async fn check_power_source(
+    findings: &mut Findings,
+    config: &OperatorConfig,
+    heads: &Heads,
+) -> Option<(Rpc, Address, B256)> {
+    let what = "power source";
+    let target = config.network.target_chain;
     let (Some(head), Some(contracts)) = (heads.get(&target), config.contracts()) else {
         findings.skip(SECTION, what, "needs a node of the target chain");
         return None;
     };
     let rpc = Rpc::new(target, &config.chains[&target]).ok()?;
-    let asked = async {
+    let read = async {
         let handler = rpc.call(contracts.obls, &OBLS::powerSourceCall {}, head.hash).await?;
         Ok::<_, RpcError>((handler, rpc.call(handler, &oblsCall {}, head.hash).await))
     };
-    match asked.await {
+    match read.await {
         Ok((handler, Ok(obls))) if obls == contracts.obls => {
             findings.ok(SECTION, what, format!("the InternalTaskHandler at {handler}, which operators certify"));
             return Some((rpc, handler, head.hash));
@@ -309,7 +331,7 @@ mod tests {
         let block = L1Block { number: 1, hash: B256::ZERO, timestamp: 1 };
         let findings_for = |stakes: Vec<Stake>, barred: Vec<B256>| {
             let (mut findings, state) = (Findings::default(), L1State { block, members: 4, stakes, barred });
-            registration(&mut findings, &state, &state, Some(&keys), None);
+            check_registration(&mut findings, &state, &state, Some(&keys), None);
             let found = findings.list().remove(0);
             (found.status, found.detail)
         };
@@ -323,7 +345,7 @@ mod tests {
         let [finalized, latest] =
             [vec![], stake(own, 250)].map(|stakes| L1State { block, members: 4, stakes, barred: vec![] });
         let mut findings = Findings::default();
-        registration(&mut findings, &finalized, &latest, Some(&keys), None);
+        check_registration(&mut findings, &finalized, &latest, Some(&keys), None);
         assert_eq!(findings.list()[0].status, Status::Warn);
     }
 }

@@ -18,16 +18,16 @@ use crate::commands::executor::{ExecutorTarget, NotConnected};
 
 const SECTION: &str = "vaults";
 
-/// Checks each `DittoEntryPoint`, and the signer's status there. `counted`: the running executor's statistics.
+/// Checks each `DittoEntryPoint`, and the signer's status there. `running` has the running executor's statistics.
 pub async fn examine(
     findings: &mut Findings,
     target: &ExecutorTarget,
     config: &ExecutorConfig,
     signer: Option<Address>,
     head: Option<&Head>,
-    counted: Option<&ExecutorStatus>,
+    running: Option<&ExecutorStatus>,
 ) {
-    examine_one(findings, target, config, signer, head, counted).await;
+    examine_one(findings, target, config, signer, head, running).await;
     if let Some(entry_point) = config.earlier_entry_point {
         let earlier = ExecutorTarget { entry_point, ..target.clone() };
         examine_one(findings, &earlier, config, signer, head, None).await;
@@ -40,7 +40,7 @@ async fn examine_one(
     config: &ExecutorConfig,
     signer: Option<Address>,
     head: Option<&Head>,
-    counted: Option<&ExecutorStatus>,
+    running: Option<&ExecutorStatus>,
 ) {
     let entry_point = target.entry_point;
     let (Some(signer), Some(head)) = (signer, head) else {
@@ -50,35 +50,37 @@ async fn examine_one(
     let Ok(rpc) = Rpc::new(target.chain, &target.endpoints) else { return };
     let read = async {
         let node = target.connect(Arc::new(rpc), signer).await?;
-        let now = Situation::read(&node, *head).await.map_err(NotConnected::Node)?;
+        let situation = Situation::read(&node, *head).await.map_err(NotConnected::Node)?;
         let operator = operator_of(&node, head).await.map_err(NotConnected::Node)?;
-        let simulated = match asked(&now, config) {
-            Some(fees) => probe(&node, &now, fees).await,
+        let simulated = match asked(&situation, config) {
+            Some(fees) => probe(&node, &situation, fees).await,
             None => Ok(()),
         };
-        Ok::<_, NotConnected>((now, operator, simulated))
+        Ok::<_, NotConnected>((situation, operator, simulated))
     };
     match read.await {
-        Ok((now, operator, simulated)) => {
-            let detail =
-                format!("at {entry_point}, with {} active executors and {} workflows", now.executors, now.workflows);
+        Ok((situation, operator, simulated)) => {
+            let detail = format!(
+                "at {entry_point}, with {} active executors and {} workflows",
+                situation.executors, situation.workflows
+            );
             findings.ok(SECTION, "DittoEntryPoint", detail);
-            simulation(findings, simulated);
-            if let Some(why) = asked(&now, config).and_then(|fees| unprofitable_terms(&now, &fees)) {
+            check_simulation(findings, simulated);
+            if let Some(why) = asked(&situation, config).and_then(|fees| unprofitable_terms(&situation, &fees)) {
                 findings.warn(SECTION, "terms", why, "Nothing to fix here: tell the network's governance.");
             }
             if operator.is_none()
-                && counted.is_some_and(|counted| counted.took_part() && counted.executor == signer.to_string())
+                && running.is_some_and(|running| running.took_part() && running.executor == signer.to_string())
             {
                 let detail = format!("the operator of {signer} has left, or has another signer there");
                 let fix = "Take `executor.entry_point` out of the configuration, or configure that signer's key.";
                 return findings.warn(SECTION, "registration", detail, fix);
             }
-            registration(findings, target, signer, operator);
+            check_registration(findings, target, signer, operator);
             if operator.is_some() {
-                activity(findings, config, &now);
+                check_activity(findings, config, &situation);
             }
-            funds(findings, config, signer, &now);
+            check_funds(findings, config, signer, &situation);
         }
         Err(NotConnected::Elsewhere(why)) => {
             findings.fail(SECTION, "DittoEntryPoint", why.cause(), sentence(&why.remedy()));
@@ -87,7 +89,7 @@ async fn examine_one(
     }
 }
 
-fn simulation(findings: &mut Findings, simulated: Result<(), RpcError>) {
+fn check_simulation(findings: &mut Findings, simulated: Result<(), RpcError>) {
     const WHAT: &str = "simulation";
     match simulated {
         Ok(()) => findings.ok(SECTION, WHAT, "the node simulates the next block"),
@@ -98,13 +100,18 @@ fn simulation(findings: &mut Findings, simulated: Result<(), RpcError>) {
     }
 }
 
-fn registration(findings: &mut Findings, target: &ExecutorTarget, signer: Address, operator: Option<(Address, U256)>) {
+fn check_registration(
+    findings: &mut Findings,
+    target: &ExecutorTarget,
+    signer: Address,
+    operator: Option<(Address, U256)>,
+) {
     const WHAT: &str = "registration";
-    let there = format!("--node-url URL --contract-addr {}", target.entry_point);
+    let flags = format!("--node-url URL --contract-addr {}", target.entry_point);
     match operator {
         None => {
             let fix = format!(
-                "With the operator's own key: `ditto-operator register {there} --send`, then `ditto-operator set-signer {there} \
+                "With the operator's own key: `ditto-operator register {flags} --send`, then `ditto-operator set-signer {flags} \
                  --address {signer} --send`. The DittoEntryPoint has its own registration. If the operator has left, take \
                  `executor.entry_point` out of the configuration."
             );
@@ -125,35 +132,35 @@ fn registration(findings: &mut Findings, target: &ExecutorTarget, signer: Addres
     }
 }
 
-fn activity(findings: &mut Findings, config: &ExecutorConfig, now: &Situation) {
+fn check_activity(findings: &mut Findings, config: &ExecutorConfig, situation: &Situation) {
     const WHAT: &str = "activity";
-    match now.role {
-        _ if !now.active && config.activates => {
-            let fix =
-                "A running executor activates itself. If it runs, the check `executor` above says why it does not.";
-            findings.warn(SECTION, WHAT, "inactive: it gets no turns from the next epoch on", fix);
-        }
-        _ if !now.active => {
-            let fix = "`ditto-operator activate` with the DittoEntryPoint's address, or `executor.activates = true`.";
-            findings.warn(SECTION, WHAT, "inactive: it gets no turns from the next epoch on", fix);
-        }
+    if !situation.active {
+        let fix = if config.activates {
+            "A running executor activates itself. If it runs, the check `executor` above says why it does not."
+        } else {
+            "`ditto-operator activate` with the DittoEntryPoint's address, or `executor.activates = true`."
+        };
+        findings.warn(SECTION, WHAT, "inactive: it gets no turns from the next epoch on", fix);
+        return;
+    }
+    match situation.role {
         Role::NotExecutor => findings.ok(SECTION, WHAT, "active: it gets turns from the next epoch on"),
         Role::Waiting => {
-            findings.ok(SECTION, WHAT, format!("active, and waits for its turn in epoch {}", now.epoch.number))
+            findings.ok(SECTION, WHAT, format!("active, and waits for its turn in epoch {}", situation.epoch.number))
         }
         Role::OnDuty | Role::Ending => findings.ok(SECTION, WHAT, "active, and on duty now"),
     }
 }
 
-fn funds(findings: &mut Findings, config: &ExecutorConfig, signer: Address, now: &Situation) {
+fn check_funds(findings: &mut Findings, config: &ExecutorConfig, signer: Address, situation: &Situation) {
     const WHAT: &str = "funds";
-    match SkipReason::foreseen(now, config, signer) {
+    match SkipReason::foreseen(situation, config, signer) {
         None => findings.ok(
             SECTION,
             WHAT,
             format!(
                 "{signer} has {} ether, enough to run workflows with the lowest gas limits",
-                format_ether(now.balance)
+                format_ether(situation.balance)
             ),
         ),
         Some(why @ SkipReason::TooDear { .. }) => findings.warn(SECTION, WHAT, why.cause(), sentence(&why.remedy())),
@@ -161,6 +168,7 @@ fn funds(findings: &mut Findings, config: &ExecutorConfig, signer: Address, now:
     }
 }
 
+/// Capitalises the text, and adds a full stop.
 fn sentence(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().map_or_else(String::new, |first| format!("{}{}.", first.to_uppercase(), letters.as_str()))

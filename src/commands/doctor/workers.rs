@@ -12,10 +12,11 @@ use crate::workers::broker::Dialer;
 use crate::workers::wire::{DISCOVERY, Hello, Identity, Refusal};
 
 const SECTION: &str = "workers";
+const NO_WORKERS: &str = "none answers, so all scripts run locally";
 /// How long workers have to answer.
-const PATIENCE: Duration = Duration::from_secs(2);
+const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(2);
 /// Most answers that are read.
-const LISTED: usize = 1_024;
+const MAX_ANSWERS: usize = 1_024;
 
 pub(super) async fn examine(findings: &mut Findings, config: &OperatorConfig) {
     let Some(workers) = &config.workers else { return };
@@ -32,13 +33,16 @@ pub(super) async fn examine(findings: &mut Findings, config: &OperatorConfig) {
     };
     findings.ok(SECTION, "broker", "accepts the token");
     let own = Identity::of(config);
-    let replies = futures::stream::iter(broker.ask(DISCOVERY.into(), &own).await).flatten();
-    let replies = replies.take_until(tokio::time::sleep(PATIENCE)).take(LISTED);
+    let fix = "Start `ditto-operator worker` with the same [workers] table.";
+    let replies = match broker.request(DISCOVERY.into(), &own).await {
+        Ok(replies) => replies,
+        Err(error) => return findings.warn(SECTION, "workers", format!("{NO_WORKERS}: {error}"), fix),
+    };
+    let replies = replies.take_until(tokio::time::sleep(DISCOVERY_TIMEOUT)).take(MAX_ANSWERS);
     let mut hellos: Vec<Hello> = replies.filter_map(|message| ready(Hello::decode(&message.payload))).collect().await;
     hellos.sort_by(|one, other| one.name.cmp(&other.name));
     if hellos.is_empty() {
-        let fix = "Start `ditto-operator worker` with the same [workers] table.";
-        findings.warn(SECTION, "workers", "none answers, so all scripts run locally", fix);
+        findings.warn(SECTION, "workers", NO_WORKERS, fix);
     }
     let mut names = BTreeSet::new();
     for Hello { name, identity, is_ready, .. } in hellos {

@@ -22,7 +22,7 @@ pub fn set_active(active: bool, flags: &SendFlags, config: &OperatorConfig) -> a
             bail!(
                 "{} is no operator's delegated signer at OBLS {}: `ditto-operator register` or `set-signer` makes it one",
                 signer.address,
-                view.obls
+                view.address
             );
         }
         let found = view.operator(controller).await?.context("OBLS changed while it was read: try again")?;

@@ -17,17 +17,17 @@ use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_
 
 const NAME: &str = "DittoEntryPoint";
 
-pub(super) async fn view(found: &ExecutorTarget) -> anyhow::Result<ContractView> {
-    let rpc = Rpc::new(found.chain, &found.endpoints)?;
-    ContractView::of(Arc::new(rpc), found.entry_point, NAME).await
+pub(super) async fn view(target: &ExecutorTarget) -> anyhow::Result<ContractView> {
+    let rpc = Rpc::new(target.chain, &target.endpoints)?;
+    ContractView::latest(Arc::new(rpc), target.entry_point, NAME).await
 }
 
 /// Registers the operator as one of this service, with its signature over the digest that the contract gives.
 ///
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
-pub fn register(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
-    register_signed(found, options, &[])
+pub fn register(target: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
+    register_signed(target, options, &[])
 }
 
 /// As [`register`], with the signatures of a Safe's owners. Without any, prints what they have to sign.
@@ -35,14 +35,14 @@ pub fn register(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::
 /// # Errors
 /// As [`register`], or when the signatures are wrong or too few.
 pub fn register_signed(
-    found: &ExecutorTarget,
+    target: &ExecutorTarget,
     options: &ControllerOptions,
     signatures: &[Bytes],
 ) -> anyhow::Result<()> {
     let operator = load(options)?;
     block_on(async {
-        let view = view(found).await?;
-        let registration = Registration::next(&view.rpc, found.entry_point, operator.address).await?;
+        let view = view(target).await?;
+        let registration = Registration::next(&view.rpc, target.entry_point, operator.address).await?;
         let step = if let Some(Signer::Local(key)) = &operator.key {
             registration.signed_by(key)?
         } else {
@@ -52,7 +52,7 @@ pub fn register_signed(
             registration.with_signature(signature)
         };
         let next = "Next: `ditto-operator set-signer --address ADDRESS`.";
-        options.carry_out(&view, &operator, Call::of(&step, "DittoEntryPoint.registerOperatorToAVS", next)).await
+        options.carry_out(&view, &operator, Call::from_step(&step, "DittoEntryPoint.registerOperatorToAVS", next)).await
     })
 }
 
@@ -70,19 +70,19 @@ fn ask_owners(message: &Message<'_>, options: &ControllerOptions) -> anyhow::Res
 ///
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
-pub fn set_signer(found: &ExecutorTarget, options: &SetSignerOptions) -> anyhow::Result<()> {
+pub fn set_signer(target: &ExecutorTarget, options: &SetSignerOptions) -> anyhow::Result<()> {
     let operator = load(&options.controller)?;
     let signer: Address = options.address.context("which signer? Give `--address ADDRESS`")?;
     block_on(async {
-        let contract_view = view(found).await?;
+        let contract_view = view(target).await?;
         let sending = &options.controller.sending;
         if contract_view.ask(&Dep::getAssignedOperatorCall { delegatedSigner: signer }).await? == operator.address {
             let message = format!("{signer} is the delegated signer already");
             return already(sending, &message, &json!({ "signer": signer, "already": true }));
         }
-        let step = executor::set_signer(found.entry_point, signer);
+        let step = executor::set_signer(target.entry_point, signer);
         let next = "Next: give it about 0.01 ether, and start `ditto-operator run` with its key.";
-        let call = Call::of(&step, "DittoEntryPoint.setDelegatedSigner", next);
+        let call = Call::from_step(&step, "DittoEntryPoint.setDelegatedSigner", next);
         options.controller.carry_out(&contract_view, &operator, call).await
     })
 }
@@ -91,14 +91,14 @@ pub fn set_signer(found: &ExecutorTarget, options: &SetSignerOptions) -> anyhow:
 ///
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
-pub fn deregister(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
+pub fn deregister(target: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
     let operator = load(options)?;
     block_on(async {
-        let contract_view = view(found).await?;
-        let step = executor::deregister(found.entry_point, operator.address);
+        let contract_view = view(target).await?;
+        let step = executor::deregister(target.entry_point, operator.address);
         let next = "It runs no vaults' workflows any more: take `executor.entry_point` out of its configuration, if that has it.\n\
                     A registration at OBLS goes on. To come back, register again.";
-        let call = Call::of(&step, "DittoEntryPoint.deregisterOperatorFromAVS", next);
+        let call = Call::from_step(&step, "DittoEntryPoint.deregisterOperatorFromAVS", next);
         options.carry_out(&contract_view, &operator, call).await
     })
 }
@@ -109,24 +109,24 @@ pub fn deregister(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow
 /// When something is missing, or the chain would refuse the transaction.
 pub fn set_active(
     active: bool,
-    found: &ExecutorTarget,
+    target: &ExecutorTarget,
     overrides: &[(String, String)],
     flags: &SendFlags,
 ) -> anyhow::Result<()> {
     let key = keys(overrides)?.open_signer()?;
     let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
-        let contract_view = view(found).await?;
+        let contract_view = view(target).await?;
         if contract_view.ask(&Dep::isActiveExecutorCall { delegatedSigner: signer.address }).await? == active {
             let state = if active { "active" } else { "inactive" };
             let message = format!("the executor is {state} already");
             return already(flags, &message, &json!({ "active": active, "already": true }));
         }
-        let step = executor::set_active(found.entry_point, active);
+        let step = executor::set_active(target.entry_point, active);
         let call = if active {
-            Call::of(&step, "DittoEntryPoint.activateExecutor", "Next: it has slots from the next epoch on.")
+            Call::from_step(&step, "DittoEntryPoint.activateExecutor", "Next: it has slots from the next epoch on.")
         } else {
-            Call::of(&step, "DittoEntryPoint.deactivateExecutor", "It has no slots any more.")
+            Call::from_step(&step, "DittoEntryPoint.deactivateExecutor", "It has no slots any more.")
         };
         carry_out(flags, &contract_view, &signer, call).await
     })

@@ -19,7 +19,7 @@ use ditto_core::terminal::{DIM, GOOD};
 pub use crate::released::local_signer::arrange;
 
 /// Blocks within which the node must show a mined call.
-const SHOWS: u64 = 4;
+const RESEND_AFTER_BLOCKS: u64 = 4;
 
 /// Sends the two calls that the next epoch needs, and waits in between for the block that draws its order. Without `--send`,
 /// shows the next call.
@@ -30,15 +30,20 @@ pub fn arrange_with(target: &ExecutorTarget, key: Signer, flags: &SendFlags) -> 
     let caller = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
         let (node, mut heads, _following) = target.follow(caller.address).await?;
-        // The last call that was sent, and the block at which that was.
+        // The last call that was sent, and the chain's head at that time.
         let mut sent: Option<(Step, u64)> = None;
         let mut last_reported = None;
         loop {
-            let now = read(&node, &heads).await?;
-            let (block, progress) = (now.head.number, Progress::of(&now));
+            let situation = read(&node, &heads).await?;
+            let block = situation.head.number;
+            let progress = Progress::of(&situation);
             match progress {
-                Progress::NotOver(_) | Progress::Begun(_) => return finish(flags, &now, progress, sent.is_some()),
-                Progress::Due(step, _) if sent.is_none_or(|(last, at)| last != step || block > at + SHOWS) => {
+                Progress::NotOver(_) | Progress::Begun(_) => {
+                    return finish(flags, &situation, progress, sent.is_some());
+                }
+                Progress::Due(step, _)
+                    if sent.is_none_or(|(last, at)| last != step || block > at + RESEND_AFTER_BLOCKS) =>
+                {
                     if let Err(error) = send(target, &node, flags, &caller, step).await {
                         heads.changed().await;
                         if Progress::of(&read(&node, &heads).await?) == progress {
@@ -87,21 +92,21 @@ async fn send(
     carry_out(flags, &view(target).await?, caller, Call { what, name, data, next }).await
 }
 
-fn finish(flags: &SendFlags, now: &Situation, progress: Progress, did: bool) -> anyhow::Result<()> {
+fn finish(flags: &SendFlags, situation: &Situation, progress: Progress, has_sent: bool) -> anyhow::Result<()> {
     let (epoch, message, block) = match progress {
         Progress::Begun(start) => {
-            (now.next.number, format!("epoch {} starts with block {start}", now.next.number), start)
+            (situation.next.number, format!("epoch {} starts with block {start}", situation.next.number), start)
         }
         Progress::NotOver(end) => {
-            let left = end.saturating_sub(now.head.number);
-            let number = now.epoch.number;
+            let left = end.saturating_sub(situation.head.number);
+            let number = situation.epoch.number;
             (number, format!("epoch {number} is in force, and the next one can be arranged in {left} blocks"), end)
         }
         Progress::Due(..) | Progress::Drawing(_) => return Ok(()),
     };
     let begun = matches!(progress, Progress::Begun(_));
-    let as_json = json!({ "epoch": epoch, "begun": begun, "block": block, "already": !did });
-    if !did {
+    let as_json = json!({ "epoch": epoch, "begun": begun, "block": block, "already": !has_sent });
+    if !has_sent {
         return already(flags, &message, &as_json);
     }
     if flags.json {

@@ -8,6 +8,7 @@ use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::keystore::command::{CostFlag, PasswordFlags};
 use ditto_core::keystore::{self, KeyKind, PasswordError, public_of, seal, write_new};
+use ditto_core::secret::Secret;
 use serde_json::json;
 
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
@@ -38,27 +39,35 @@ const KEYS: [(&str, KeyKind, &str); 3] = [
     ("consensus", KeyKind::Bls, "signs votes; moves no funds"),
 ];
 
+struct NewKey {
+    name: &'static str,
+    kind: KeyKind,
+    purpose: &'static str,
+    secret: Secret,
+    public: String,
+}
+
 /// Creates the keys.
 ///
 /// # Errors
 /// When a file exists, or cannot be written.
 pub fn generate(options: &GenerateOptions) -> anyhow::Result<()> {
-    let mut made = Vec::with_capacity(KEYS.len());
+    let mut keys = Vec::with_capacity(KEYS.len());
     for (name, kind, purpose) in KEYS {
         let secret = keystore::generate(kind).context("the system provides no random numbers")?;
         let public = public_of(kind, &secret)?;
-        made.push((name, kind, purpose, secret, public));
+        keys.push(NewKey { name, kind, purpose, secret, public });
     }
     if options.show_private_keys {
         if options.json {
-            let entries = made.iter().map(|(name, _, _, secret, public)| {
+            let entries = keys.iter().map(|NewKey { name, secret, public, .. }| {
                 (*name, json!({ "public": public, "private_key": hex::encode(secret.expose()) }))
             });
             println!("{}", serde_json::to_string_pretty(&entries.collect::<std::collections::BTreeMap<_, _>>())?);
             return Ok(());
         }
         eprintln!("These are private keys: whoever sees them can act for you. Keystores are safer.");
-        for (name, _, _, secret, public) in &made {
+        for NewKey { name, secret, public, .. } in &keys {
             println!("{name:<11} {public}\n{:<11} {}", "", hex::encode(secret.expose()));
         }
         return Ok(());
@@ -66,8 +75,8 @@ pub fn generate(options: &GenerateOptions) -> anyhow::Result<()> {
 
     // Check this before asking for a password.
     let path = |name: &str| options.out.join(format!("{name}.json"));
-    if let Some(there) = KEYS.iter().map(|(name, ..)| path(name)).find(|path| path.exists()) {
-        bail!("{} is there already and is not written over; choose another directory with `--out`", there.display());
+    if let Some(existing) = KEYS.iter().map(|(name, ..)| path(name)).find(|path| path.exists()) {
+        bail!("{} is there already and is not written over; choose another directory with `--out`", existing.display());
     }
     let password = match options.password.source().chosen("the new keys") {
         Ok(password) => password,
@@ -76,18 +85,18 @@ pub fn generate(options: &GenerateOptions) -> anyhow::Result<()> {
         }
         Err(error) => return Err(error.into()),
     };
-    for (name, kind, _, secret, _) in &made {
+    for NewKey { name, kind, secret, .. } in &keys {
         let json = seal(*kind, secret, &password, options.cost.cost())?;
         write_new(&path(name), json.as_bytes())?;
     }
     if options.json {
         let entries =
-            made.iter().map(|(name, _, _, _, public)| (*name, json!({ "public": public, "file": path(name) })));
+            keys.iter().map(|NewKey { name, public, .. }| (*name, json!({ "public": public, "file": path(name) })));
         println!("{}", serde_json::to_string_pretty(&entries.collect::<std::collections::BTreeMap<_, _>>())?);
         return Ok(());
     }
     println!("{GOOD}made three keys{GOOD:#}, each in a keystore that your password opens");
-    for (name, _, purpose, _, public) in &made {
+    for NewKey { name, purpose, public, .. } in &keys {
         println!("  {BOLD}{name:<11}{BOLD:#} {}  {DIM}{purpose}{DIM:#}", path(name).display());
         println!("  {:<11} {public}", "");
     }

@@ -27,7 +27,7 @@ use crate::membership;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
 /// The variable that the documented containers use.
-const VARIABLE: &str = "OPERATOR_PRIVATE_KEY";
+const KEY_VARIABLE: &str = "OPERATOR_PRIVATE_KEY";
 
 /// The controller, and whether to send.
 #[derive(Args)]
@@ -56,7 +56,7 @@ impl ControllerOptions {
         call: Call<'_>,
     ) -> anyhow::Result<()> {
         let intent =
-            Intent { what: call.what.to_owned(), to: view.obls, value: U256::ZERO, data: call.data.clone().into() };
+            Intent { what: call.what.to_owned(), to: view.address, value: U256::ZERO, data: call.data.clone().into() };
         carry_out(&self.sending, view, controller, call).await?;
         self.write_safe_file(&view.rpc, &[intent]).await
     }
@@ -92,10 +92,10 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
         .context("registering takes the consensus key as well, which signs that it is this operator's")?;
     // In the documented container setup, the signer is set afterwards. A configured but missing signer key is an
     // error.
-    let later = config.keys.web3signer.is_none()
+    let is_signer_deferred = config.keys.web3signer.is_none()
         && !config.keys.signer.is_there()
         && config.keys.signer == KeysConfig::default().signer;
-    let signer = if later { controller.address } else { config.keys.open_signer()?.address() };
+    let signer = if is_signer_deferred { controller.address } else { config.keys.open_signer()?.address() };
     block_on(async {
         let view = ContractView::connect(config).await?;
         if let Some(found) = view.operator(controller.address).await? {
@@ -108,8 +108,9 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
                 found.member.signer
             );
         }
-        let step = membership::register(&consensus, signer, controller.address, config.network.target_chain, view.obls);
-        let (what, next) = if later {
+        let step =
+            membership::register(&consensus, signer, controller.address, config.network.target_chain, view.address);
+        let (what, next) = if is_signer_deferred {
             (
                 "register the configured consensus key; as no signer's key is configured, the controller is its own signer"
                     .to_owned(),
@@ -122,7 +123,7 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
                  Where power follows stake, `ditto-operator stake status` names the next step instead.",
             )
         };
-        let call = Call { what: &what, ..Call::of(&step, "OBLS.register", next) };
+        let call = Call { what: &what, ..Call::from_step(&step, "OBLS.register", next) };
         options.carry_out(&view, &controller, call).await
     })
 }
@@ -140,7 +141,7 @@ pub fn set_signer(options: &SetSignerOptions, config: &OperatorConfig) -> anyhow
     };
     block_on(async {
         let view = ContractView::connect(config).await?;
-        let old = registered(&view, &controller).await?.member.signer;
+        let old = require_registration(&view, &controller).await?.member.signer;
         if old == signer {
             let message = format!("{signer} is the delegated signer already");
             return already(sending, &message, &json!({ "signer": signer, "already": true }));
@@ -165,7 +166,7 @@ pub fn deregister(options: &ControllerOptions, config: &OperatorConfig) -> anyho
     let controller = load(options)?;
     block_on(async {
         let view = ContractView::connect(config).await?;
-        if let Err(error) = registered(&view, &controller).await {
+        if let Err(error) = require_registration(&view, &controller).await {
             let Some(former) = Former::find(config, |member| member.controller == controller.address).await? else {
                 return Err(error);
             };
@@ -192,9 +193,9 @@ pub fn deregister(options: &ControllerOptions, config: &OperatorConfig) -> anyho
     })
 }
 
-async fn registered(view: &ContractView, controller: &Caller) -> anyhow::Result<OBLS::operatorOfReturn> {
+async fn require_registration(view: &ContractView, controller: &Caller) -> anyhow::Result<OBLS::operatorOfReturn> {
     let found = view.operator(controller.address).await?;
-    found.with_context(|| format!("{} is not registered at OBLS {}: register first", controller.address, view.obls))
+    found.with_context(|| format!("{} is not registered at OBLS {}: register first", controller.address, view.address))
 }
 
 pub(crate) fn load(options: &ControllerOptions) -> anyhow::Result<Caller> {
@@ -207,9 +208,9 @@ pub(crate) fn load(options: &ControllerOptions) -> anyhow::Result<Caller> {
         Some(file) => {
             SecretSource { password_file: options.password.password_file.clone(), ..SecretSource::file(file) }
         }
-        None if std::env::var_os(VARIABLE).is_some() => SecretSource::env(VARIABLE),
+        None if std::env::var_os(KEY_VARIABLE).is_some() => SecretSource::env(KEY_VARIABLE),
         None => bail!(
-            "whose operator? Give the controller's key with `--keystore FILE` or the variable {VARIABLE}, or its \
+            "whose operator? Give the controller's key with `--keystore FILE` or the variable {KEY_VARIABLE}, or its \
              address with `--controller ADDRESS` to see the call"
         ),
     };

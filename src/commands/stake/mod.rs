@@ -156,7 +156,7 @@ async fn deposit(
 ) -> anyhow::Result<Plan> {
     let steps = position.deposit(strategy, tokens).await?;
     let (holding, amount) = position.parse_deposit(strategy, tokens)?;
-    let seat = known_seat(position.seat_after_deposit(config, holding, amount).await);
+    let seat = seat_or_warn(position.seat_after_deposit(config, holding, amount).await);
     let mut plan = Plan::from(steps);
     if let Some(Err(no_seat)) = seat.map(|seat| seat.check()) {
         plan.warnings.push(format!("with this deposit and everything allocated, {no_seat}"));
@@ -170,7 +170,7 @@ async fn join(position: &Position, config: &OperatorConfig) -> Plan {
         return plan;
     }
     plan.warnings.extend(position.unallocated().iter().map(ToString::to_string));
-    if let Some(Err(no_seat)) = known_seat(position.seat(config).await).map(|seat| seat.check()) {
+    if let Some(Err(no_seat)) = seat_or_warn(position.seat(config).await).map(|seat| seat.check()) {
         plan.warnings.push(no_seat.to_string());
     }
     plan
@@ -178,7 +178,7 @@ async fn join(position: &Position, config: &OperatorConfig) -> Plan {
 
 fn leave(position: &Position) -> Plan {
     let mut plan = Plan::from(position.leave());
-    // An admin must not take this for its operator's exit.
+    // An admin must not mistake this for its operator's exit.
     if position.key.is_none() && !position.is_eigenlayer_operator {
         plan.warnings.push(format!(
             "{} is not an operator, so nothing was sent and no operator has left. To leave as an operator's admin, add \
@@ -191,11 +191,11 @@ fn leave(position: &Position) -> Plan {
 
 /// The operator's next step on L1, as `stake status` names it.
 pub(super) async fn next_step(position: &Position, config: &OperatorConfig) -> String {
-    next::next_step(position, known_seat(position.seat(config).await))
+    next::next_step(position, seat_or_warn(position.seat(config).await))
 }
 
-/// Reports a failed read and goes on, because commands on L1 must work while the target chain is down.
-fn known_seat(read: anyhow::Result<Seat>) -> Option<Seat> {
+/// Turns a failed read into a warning, because commands on L1 must work while the target chain is down.
+fn seat_or_warn(read: anyhow::Result<Seat>) -> Option<Seat> {
     match read {
         Ok(seat) => Some(seat),
         Err(error) => {

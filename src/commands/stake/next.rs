@@ -41,7 +41,7 @@ fn for_candidate(position: &Position, seat: Option<Seat>) -> String {
         return format!("wait for a free seat before `stake join`: {no_seat}.");
     }
     let needs = seat.map(|seat| format!(" A seat needs power {}.", seat.needed)).unwrap_or_default();
-    if position.holdings.iter().all(|held| held.shares.is_zero()) {
+    if position.holdings.iter().all(|holding| holding.shares.is_zero()) {
         return format!("`stake deposit --amount TOKENS`, or find delegators.{needs}");
     }
     if !is_allocated(position) {
@@ -50,13 +50,16 @@ fn for_candidate(position: &Position, seat: Option<Seat>) -> String {
     if let Some(Err(no_seat)) = seat.map(|seat| seat.check()) {
         return format!("deposit or allocate more before `stake join`: {no_seat}.");
     }
-    format!("{}`stake join`. If the network has a whitelist, governance must admit it first.", wait(position))
+    format!(
+        "{}`stake join`. If the network has a whitelist, governance must admit it first.",
+        wait_for_allocation(position)
+    )
 }
 
 /// For an operator that has left, or has never registered.
 fn for_outsider(position: &Position) -> String {
     if is_allocated(position) {
-        return format!("{}`stake leave` deallocates the rest; {REGISTER}", wait(position));
+        return format!("{}`stake leave` deallocates the rest; {REGISTER}", wait_for_allocation(position));
     }
     if let Some(due) = position.withdrawals.iter().map(|(_, due)| due).min() {
         return format!("`stake withdraw` receives the tokens from block {due} on.");
@@ -66,18 +69,19 @@ fn for_outsider(position: &Position) -> String {
                 `stake leave` deregisters the consensus key."
             .into();
     }
-    if position.holdings.iter().any(|held| held.token.is_some() && !held.own_shares.is_zero()) {
+    if position.holdings.iter().any(|holding| holding.token.is_some() && !holding.own_shares.is_zero()) {
         return format!("`stake withdraw` takes the controller's tokens out; {REGISTER}");
     }
     REGISTER.into()
 }
 
 fn is_allocated(position: &Position) -> bool {
-    position.holdings.iter().any(|held| held.future_magnitude() > 0)
+    position.holdings.iter().any(|holding| holding.future_magnitude() > 0)
 }
 
-fn wait(position: &Position) -> String {
-    let rising = position.holdings.iter().filter(|held| held.allocation.pending > 0);
-    let block = rising.map(|held| held.allocation.effectBlock).max();
+/// The instruction to wait for pending increases of allocations; empty if there are none.
+fn wait_for_allocation(position: &Position) -> String {
+    let rising = position.holdings.iter().filter(|holding| holding.allocation.pending > 0);
+    let block = rising.map(|holding| holding.allocation.effectBlock).max();
     block.map(|block| format!("wait for the allocation to apply in block {block}, then ")).unwrap_or_default()
 }

@@ -22,7 +22,8 @@ pub(super) async fn show_and_send(
     steps: &[Step],
 ) -> anyhow::Result<()> {
     let l1 = &position.l1;
-    let (flags, chain) = (&options.sending, l1.rpc.chain());
+    let flags = &options.sending;
+    let chain = l1.rpc.chain();
     if steps.is_empty() {
         let message = if position.is_eigenlayer_operator {
             "no transaction is due"
@@ -31,11 +32,12 @@ pub(super) async fn show_and_send(
         };
         return already(flags, message, &json!({ "already": true, "transactions": [] }));
     }
-    let view = ContractView::now(l1.rpc.clone(), l1.obls).await?;
+    let view = ContractView::obls(l1.rpc.clone(), l1.obls).await?;
     let payer = view.payer(caller.address).await;
     let estimate =
         async |step: &Step| payer.estimate(&step.intent).await.map_err(|error| refused(error, step.function));
-    let (mut total, mut transactions) = (0_u64, Vec::new());
+    let mut total = 0_u64;
+    let mut transactions = Vec::new();
     for step @ Step { intent, function, .. } in steps {
         let gas = if step.needs_previous { ASSUMED_GAS } else { estimate(step).await? };
         total = total.saturating_add(gas);
@@ -56,7 +58,9 @@ pub(super) async fn show_and_send(
         println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}\n");
     }
     options.write_safe_file(&l1.rpc, &steps.iter().map(|step| step.intent.clone()).collect::<Vec<_>>()).await?;
-    if let Some(key) = caller.key.clone().filter(|_| flags.send) {
+    if flags.send
+        && let Some(key) = caller.key.clone()
+    {
         ensure!(balance >= cost, "send the {role} {} ether more on chain {chain}", format_ether(cost - balance));
         let sender = view.sender(key).await?.for_command();
         ensure!(flags.yes || confirmed(flags.json)?, "nothing was sent");

@@ -7,8 +7,8 @@ use anyhow::ensure;
 use ditto_chain::bindings::obls::OBLS;
 use serde_json::json;
 
-use super::known_seat;
 use super::next::next_step;
+use super::seat_or_warn;
 use crate::config::OperatorConfig;
 use crate::duties::stake::own_key;
 use crate::keyring::Keys;
@@ -32,7 +32,7 @@ pub(super) async fn print(
          operator's own address, never from an admin"
     );
     let position = l1.position(controller).await?;
-    let seat = known_seat(position.seat(config).await);
+    let seat = seat_or_warn(position.seat(config).await);
     let chain = position.l1.rpc.chain();
     let block = position.block_number();
     let next = next_step(&position, seat);
@@ -64,20 +64,23 @@ pub(super) async fn print(
         text += &format!("  {:<21}{percent}% of the stakers' pay\n", "split");
     }
     let mut strategies = Vec::new();
-    for held in &position.holdings {
-        let percent = |magnitude: u64| (magnitude as f64 * 10_000.0 / held.max_magnitude.max(1) as f64).round() / 100.0;
-        let (now, future) = (percent(held.allocation.magnitude), percent(held.future_magnitude()));
-        let from = (held.allocation.pending != 0).then_some(held.allocation.effectBlock);
-        let (shares, own) = (format_units(held.shares, held.decimals)?, format_units(held.own_shares, held.decimals)?);
+    for holding in &position.holdings {
+        let percent =
+            |magnitude: u64| (magnitude as f64 * 10_000.0 / holding.max_magnitude.max(1) as f64).round() / 100.0;
+        let now = percent(holding.allocation.magnitude);
+        let future = percent(holding.future_magnitude());
+        let from = (holding.allocation.pending != 0).then_some(holding.allocation.effectBlock);
+        let shares = format_units(holding.shares, holding.decimals)?;
+        let own = format_units(holding.own_shares, holding.decimals)?;
         let pending = from.map(|from| format!(", {future}% from block {from}")).unwrap_or_default();
         text += &format!(
             "\n  strategy {}, with power {} for each token\n    {shares} shares, {own} deposited by the controller\n    {now}% allocated{pending}\n",
-            held.strategy, held.weight
+            holding.strategy, holding.weight
         );
         strategies.push(json!({
-            "strategy": held.strategy, "token": held.token, "weight": held.weight.to_string(),
-            "shares": held.shares.to_string(),
-            "own_shares": held.own_shares.to_string(), "percent": now, "future_percent": future, "from_block": from,
+            "strategy": holding.strategy, "token": holding.token, "weight": holding.weight.to_string(),
+            "shares": holding.shares.to_string(),
+            "own_shares": holding.own_shares.to_string(), "percent": now, "future_percent": future, "from_block": from,
         }));
     }
     let due: Vec<u64> = position.withdrawals.iter().map(|(_, due)| *due).collect();

@@ -6,11 +6,11 @@ use std::time::Duration;
 use alloy::primitives::{Address, U256};
 use anstream::println;
 use anyhow::Context;
-use ditto_chain::{Heads, Request, Rpc, SetReader};
+use ditto_chain::{Heads, Request, Rpc, SetError, SetReader};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
-use super::{ether, row, yes};
+use super::{ether, flag_row, row};
 use crate::commands::doctor::membership::signer_of;
 use crate::commands::executor::first_head;
 use crate::commands::leaving::Former;
@@ -38,14 +38,45 @@ struct Registered {
     controller: Address,
     active: bool,
     jailed: bool,
-    /// The set in force, its total power, and this operator's power; `None` if there is no set.
-    set: Option<(u32, u128, u128)>,
+    /// Its power in the set in force, or the reason why that is unknown.
+    set: Result<SetPower, SetError>,
     /// Its total and claimable earnings, or the reason why they are unknown.
     earned: Result<[U256; 2], String>,
 }
 
+/// An operator's power in an operator set.
+#[derive(Clone, Copy)]
+struct SetPower {
+    id: u32,
+    total: u128,
+    own: u128,
+}
+
+impl SetPower {
+    fn from_former(former: &Former) -> Self {
+        let (id, total, own) = former.set;
+        Self { id, total, own }
+    }
+
+    fn add_to(self, report: &mut Value) {
+        report["operator_set"] = json!(self.id);
+        report["power"] = json!(self.own.to_string());
+        report["total_power"] = json!(self.total.to_string());
+    }
+
+    fn print(self) {
+        let Self { id, total, own } = self;
+        if own == 0 {
+            return row("power", "0", &format!("in operator set {id}: it only watches"));
+        }
+        let share = own as f64 / total.max(1) as f64 * 100.0;
+        row("power", &format!("{own} of {total}"), &format!("{share:.1} %, in operator set {id}"));
+    }
+}
+
 impl ConsensusStatus {
-    /// Reads the state at the latest block. `is_own`: the signer is the configured one, like the consensus key.
+    /// Reads the state at the latest block. `is_own` says that `signer` comes from the configuration, so that the
+    /// configured consensus key belongs to it.
     ///
     /// # Errors
     /// When the node does not answer.
@@ -56,27 +87,30 @@ impl ConsensusStatus {
         let rpc = Arc::new(Rpc::new(target, chain)?);
         let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([signer, "latest"]))).await?;
         let controller = view.controller_of(signer).await?;
-        let (mut former, mut registered_signer) = (None, None);
+        let mut former = None;
+        let mut registered_signer = None;
         let operator = match view.operator(controller).await? {
             None => {
                 former = Former::find(config, |member| member.signer == signer).await?;
                 // Opening a keystore takes about a second, so it is done only when needed.
                 if is_own && let Ok(key) = Keys::consensus(config) {
-                    registered_signer = signer_of(&rpc, view.obls, view.block(), &key.public()).await;
+                    // This only refines the advice for an unregistered signer, so a failed read is ignored.
+                    registered_signer =
+                        signer_of(&rpc, view.address, view.block(), &key.public()).await.unwrap_or(None);
                 }
                 // A registered operator has not left: this signer only belongs to the previous set.
-                former = former.filter(|former| registered_signer.is_none() || former.set.2 > 0);
+                former = former.filter(|former| registered_signer.is_none() || SetPower::from_former(former).own > 0);
                 None
             }
             Some(found) => {
                 let stop = CancellationToken::new();
-                let _ends = stop.clone().drop_guard();
+                let _stop_on_drop = stop.clone().drop_guard();
                 let mut heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop);
                 let head = first_head(&mut heads).await?;
-                let sets = SetReader::new(rpc, view.obls, config.network.settling());
-                let set = sets.current(&head).await.ok().map(|set| {
+                let sets = SetReader::new(rpc, view.address, config.network.settling());
+                let set = sets.current(&head).await.map(|set| {
                     let own = set.members.iter().find(|member| member.controller == controller);
-                    (set.id, set.total_power, own.map_or(0, |member| member.power))
+                    SetPower { id: set.id, total: set.total_power, own: own.map_or(0, |member| member.power) }
                 });
                 let earned = rewards::sums(config, controller).await.map_err(|error| error.to_string());
                 Some(Registered { controller, active: found.active, jailed: found.jailed, set, earned })
@@ -95,9 +129,10 @@ impl ConsensusStatus {
 
     /// Whether the network counts on its votes.
     pub fn has_power(&self) -> bool {
-        let set =
-            self.operator.as_ref().map_or_else(|| self.former.as_ref().map(|former| former.set), |found| found.set);
-        set.is_some_and(|(_, _, own)| own > 0)
+        match &self.operator {
+            Some(registered) => registered.set.as_ref().is_ok_and(|set| set.own > 0),
+            None => self.former.as_ref().is_some_and(|former| SetPower::from_former(former).own > 0),
+        }
     }
 
     /// Whether `keys.signer` is not the registered key.
@@ -113,21 +148,21 @@ impl ConsensusStatus {
         if let Some(registered) = self.registered_signer {
             report["registered_signer"] = json!(registered);
         }
-        if let Some(Former { controller, set: (id, total, own), leaving }) = &self.former {
-            (report["controller"], report["operator_set"]) = (json!(controller), json!(id));
-            (report["power"], report["total_power"]) = (json!(own.to_string()), json!(total.to_string()));
-            report["leaving"] = json!(leaving.to_string());
+        if let Some(former) = &self.former {
+            report["controller"] = json!(former.controller);
+            SetPower::from_former(former).add_to(&mut report);
+            report["leaving"] = json!(former.leaving.to_string());
         }
         if let Some(Registered { controller, active, jailed, set, earned }) = &self.operator {
             report["controller"] = json!(controller);
-            (report["active"], report["jailed"]) = (json!(active), json!(jailed));
-            if let Some((id, total, own)) = set {
-                report["operator_set"] = json!(id);
-                (report["power"], report["total_power"]) = (json!(own.to_string()), json!(total.to_string()));
+            report["active"] = json!(active);
+            report["jailed"] = json!(jailed);
+            if let Ok(set) = set {
+                set.add_to(&mut report);
             }
             if let Ok([earned, claimable]) = earned {
-                (report["earned_wei"], report["claimable_wei"]) =
-                    (json!(earned.to_string()), json!(claimable.to_string()));
+                report["earned_wei"] = json!(earned.to_string());
+                report["claimable_wei"] = json!(claimable.to_string());
             }
         }
         report
@@ -135,11 +170,12 @@ impl ConsensusStatus {
 
     pub fn print(&self) {
         println!("{BOLD}Consensus{BOLD:#}  {DIM}network {}, chain {}{DIM:#}\n", self.network, self.chain);
-        if let Some(Former { controller, set, leaving }) = &self.former {
+        if let Some(former @ Former { controller, leaving, .. }) = &self.former {
             row("deregistered", &controller.to_string(), "the controller");
             row("signer", &self.signer.to_string(), "");
-            if set.2 > 0 {
-                power(*set);
+            let set = SetPower::from_former(former);
+            if set.own > 0 {
+                set.print();
             }
             row("balance", &ether(self.balance), "the signer's, for transactions");
             println!("\n{WARNING}leaving{WARNING:#}: {leaving}. {}\n", leaving.advice());
@@ -163,7 +199,7 @@ impl ConsensusStatus {
         };
         row("registered", &controller.to_string(), "the controller");
         row("signer", &self.signer.to_string(), "");
-        yes("active", *active, "`ditto-operator activate --send`");
+        flag_row("active", *active, "`ditto-operator activate --send`");
         if *jailed {
             println!(
                 "  {:<12} {WARNING}yes{WARNING:#}  {DIM}its votes do not count: `ditto-operator doctor` says why{DIM:#}",
@@ -171,8 +207,11 @@ impl ConsensusStatus {
             );
         }
         match set {
-            Some(set) => power(*set),
-            None => row("power", "unknown", "there is no operator set in force"),
+            Ok(set) => set.print(),
+            Err(SetError::None { .. } | SetError::Unsettled { .. }) => {
+                row("power", "unknown", "there is no operator set in force");
+            }
+            Err(error) => row("power", "unknown", &format!("cannot read the operator set: {error}")),
         }
         row("balance", &ether(self.balance), "the signer's, for transactions");
         match earned {
@@ -184,13 +223,4 @@ impl ConsensusStatus {
         }
         println!();
     }
-}
-
-/// Prints its power in the set in force.
-fn power((id, total, own): (u32, u128, u128)) {
-    if own == 0 {
-        return row("power", "0", &format!("in operator set {id}: it only watches"));
-    }
-    let share = own as f64 / total.max(1) as f64 * 100.0;
-    row("power", &format!("{own} of {total}"), &format!("{share:.1} %, in operator set {id}"));
 }

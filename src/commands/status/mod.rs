@@ -15,11 +15,13 @@ use ditto_chain::{Rpc, Still, still};
 use ditto_core::doctor::ports;
 use ditto_core::telemetry::STARTING;
 use ditto_core::telemetry::status::Status;
+use ditto_executor::config::ExecutorConfig;
 use serde_json::{Value, json};
 
 use super::doctor::membership::{NOT_RUNNING, START};
 use super::executor::{ExecutorTarget, settings};
 use super::source::Source;
+use crate::config::{KeysConfig, OperatorConfig};
 use crate::transactions::block_on;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging, with_causes};
 
@@ -45,28 +47,48 @@ pub fn act(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
     show(source, options).map_err(|error| anyhow!("{}. {OFFLINE_HINT}", with_causes(&error).trim_end_matches('.')))
 }
 
-fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
-    // With the address of a DittoEntryPoint, there is no other part.
-    let alone = source.entry_point()?;
-    let (config, executor_target, keys, executor, listens) = match alone {
-        Some(executor_target) => {
+/// The settings of an operator, or of an executor that runs alone.
+struct Setup {
+    /// `None` for an executor that runs alone.
+    config: Option<OperatorConfig>,
+    executor_target: Option<ExecutorTarget>,
+    keys: KeysConfig,
+    executor: ExecutorConfig,
+    listen_address: SocketAddr,
+}
+
+impl Setup {
+    fn load(source: &Source) -> anyhow::Result<Self> {
+        // With the address of a DittoEntryPoint, there is no consensus part.
+        if let Some(target) = source.entry_point()? {
             let settings = settings(source.overrides())?;
-            (None, Some(executor_target), settings.keys, settings.executor, settings.telemetry.listen)
+            return Ok(Self {
+                config: None,
+                executor_target: Some(target),
+                keys: settings.keys,
+                executor: settings.executor,
+                listen_address: settings.telemetry.listen,
+            });
         }
-        None => {
-            let config = source.load()?;
-            let (executor_target, keys, executor) =
-                (ExecutorTarget::of(&config), config.keys.clone(), config.executor.clone());
-            let listens = config.telemetry.listen;
-            (Some(config), executor_target, keys, executor, listens)
-        }
-    };
+        let config = source.load()?;
+        Ok(Self {
+            executor_target: ExecutorTarget::of(&config),
+            keys: config.keys.clone(),
+            executor: config.executor.clone(),
+            listen_address: config.telemetry.listen,
+            config: Some(config),
+        })
+    }
+}
+
+fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
+    let Setup { config, executor_target, keys, executor, listen_address } = Setup::load(source)?;
     let address = match options.address {
         Some(address) => address,
         None => keys.open_signer()?.address(),
     };
     block_on(async {
-        let running = ports::answers("ditto-operator", listens).await;
+        let running = ports::answers("ditto-operator", listen_address).await;
         let mut report = json!({ "running": running.as_ref().map(|status| json!({ "ready": status.ready, "checks": status.checks })) });
         let mut add = |more: Value| {
             if let (Value::Object(report), Value::Object(more)) = (&mut report, more) {
@@ -74,7 +96,7 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
             }
         };
         if !options.json {
-            process(listens, running.as_ref());
+            print_process(listen_address, running.as_ref());
         }
         let target = config.as_ref().and_then(|config| config.chains.get_key_value(&config.network.target_chain));
         let (chain, endpoints) = match (&executor_target, target) {
@@ -86,7 +108,7 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
         if let Some(still) = still {
             add(json!({ "no_block_since": still.since }));
             if !options.json {
-                frozen(chain, &still);
+                print_stalled(chain, &still);
             }
         }
         let mut wrong_signer = false;
@@ -98,14 +120,20 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
             } else {
                 standing.print();
                 // The local process is irrelevant for another operator's address.
-                if options.address.is_none() && standing.has_power() && running.is_none() && ports::is_free(listens) {
+                if options.address.is_none()
+                    && standing.has_power()
+                    && running.is_none()
+                    && ports::is_free(listen_address)
+                {
                     println!("{WARNING}not running{WARNING:#}: {}\n", hanging(&format!("{NOT_RUNNING}. {START}"), 2));
                 }
             }
         }
         // For a wrong signer, this section could only advise registering it.
-        if let Some(executor_target) = executor_target.as_ref().filter(|_| options.json || !wrong_signer) {
-            let seen = vaults::VaultsStatus::read(
+        if let Some(executor_target) = &executor_target
+            && (options.json || !wrong_signer)
+        {
+            let vaults_status = vaults::VaultsStatus::read(
                 executor_target,
                 address,
                 &executor,
@@ -114,9 +142,9 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
             )
             .await?;
             if options.json {
-                add(seen.as_json());
+                add(vaults_status.as_json());
             } else {
-                seen.print();
+                vaults_status.print();
             }
         }
         if options.json {
@@ -127,7 +155,7 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
 }
 
 /// Warns that the chain has stalled, so the rest of the output is stale.
-fn frozen(chain: u64, still: &Still) {
+fn print_stalled(chain: u64, still: &Still) {
     let message = format!(
         "chain {chain} has had {still}. What follows is as of block {}; `ditto-operator doctor` says what to do",
         still.newest
@@ -135,24 +163,24 @@ fn frozen(chain: u64, still: &Still) {
     println!("{WARNING}frozen{WARNING:#}: {}\n", hanging(&message, 2));
 }
 
-/// The operator on this machine, and why it cannot work.
-fn process(listens: SocketAddr, running: Option<&Status>) {
+/// Prints whether an operator runs on this machine, and why it is not ready.
+fn print_process(listen_address: SocketAddr, running: Option<&Status>) {
     let Some(status) = running else {
-        let held = if ports::is_free(listens) {
+        let held = if ports::is_free(listen_address) {
             ""
         } else {
             ", but a process listens there: `ditto-operator doctor` says more"
         };
-        println!("{BOLD}Operator{BOLD:#}  {DIM}none answers at {listens}{held}{DIM:#}\n");
+        println!("{BOLD}Operator{BOLD:#}  {DIM}none answers at {listen_address}{held}{DIM:#}\n");
         return;
     };
     let ready = if status.ready { format!("{GOOD}ready{GOOD:#}") } else { format!("{WARNING}not ready{WARNING:#}") };
-    println!("{BOLD}Operator{BOLD:#}  {ready}  {DIM}at {listens}{DIM:#}");
+    println!("{BOLD}Operator{BOLD:#}  {ready}  {DIM}at {listen_address}{DIM:#}");
     let reasons = || status.checks.iter().filter_map(|(name, check)| Some((name, check.reason.as_ref()?)));
-    let all_begin = reasons().all(|(_, reason)| reason == STARTING);
+    let are_all_starting = reasons().all(|(_, reason)| reason == STARTING);
     for (name, reason) in reasons() {
         // Checks that are merely starting would hide the real problems.
-        if all_begin || reason != STARTING {
+        if are_all_starting || reason != STARTING {
             println!("  {WARNING}{name}{WARNING:#}: {}", reason.replace(char::is_control, " "));
         }
     }
@@ -164,14 +192,14 @@ fn ether(wei: U256) -> String {
     format!("{} ether", format_ether(wei).trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// A line of a table.
+/// Prints a row of a table.
 fn row(name: &str, value: &str, more: &str) {
     println!("  {name:<12} {value:<44} {DIM}{more}{DIM:#}");
 }
 
-/// A state that should be `true`.
-fn yes(name: &str, is: bool, otherwise: &str) {
-    if is {
+/// Prints a row for a state that should be `true`, with the hint `otherwise` if it is not.
+fn flag_row(name: &str, value: bool, otherwise: &str) {
+    if value {
         println!("  {name:<12} {GOOD}yes{GOOD:#}");
     } else {
         println!("  {name:<12} {WARNING}no{WARNING:#}{}  {DIM}{otherwise}{DIM:#}", " ".repeat(41));

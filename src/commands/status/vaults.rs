@@ -11,7 +11,7 @@ use ditto_executor::skip_reason::SkipReason;
 use ditto_executor::standing::Standing;
 use serde_json::{Value, json};
 
-use super::{ether, row, yes};
+use super::{ether, flag_row, row};
 use crate::commands::executor::ExecutorTarget;
 use ditto_core::terminal::{BOLD, DIM, WARNING, hanging};
 
@@ -23,11 +23,12 @@ pub struct VaultsStatus<'a> {
     /// The on-chain problem that prevents runs, if any.
     skip_reason: Option<SkipReason>,
     /// The local executor's statistics, if it has this signer.
-    counted: Option<ExecutorStatus>,
+    running: Option<ExecutorStatus>,
 }
 
 impl<'a> VaultsStatus<'a> {
-    /// Reads the state at the latest block. `still`: the chain has stalled, so turns are computed from the clock.
+    /// Reads the state at the latest block. `still` is set if the chain has stalled; turns are then computed from the
+    /// clock.
     ///
     /// # Errors
     /// When the node does not answer.
@@ -35,7 +36,7 @@ impl<'a> VaultsStatus<'a> {
         target: &'a ExecutorTarget,
         signer: Address,
         config: &ExecutorConfig,
-        counted: Option<ExecutorStatus>,
+        running: Option<ExecutorStatus>,
         still: Option<Still>,
     ) -> anyhow::Result<Self> {
         let (node, heads, _following) = target.follow(signer).await?;
@@ -43,8 +44,8 @@ impl<'a> VaultsStatus<'a> {
         let present = still.map_or(head.number, |still| still.expected.max(head.number));
         let standing = Standing::read(&node, head, present).await?;
         let skip_reason = SkipReason::foreseen(&standing.now, config, signer);
-        let counted = counted.filter(|counted| counted.executor == signer.to_string());
-        Ok(Self { target, signer, standing, skip_reason, counted })
+        let running = running.filter(|running| running.executor == signer.to_string());
+        Ok(Self { target, signer, standing, skip_reason, running })
     }
 
     pub fn as_json(&self) -> Value {
@@ -58,9 +59,9 @@ impl<'a> VaultsStatus<'a> {
             "earned_wei": money.earned.to_string(), "spent_wei": money.spent.to_string(), "last_run": money.last_run,
             "hindered": self.skip_reason.as_ref().map(ToString::to_string),
         });
-        if let Some(counted) = &self.counted {
-            report["counted"] = json!(counted);
-            report["missed_turns"] = json!(counted.missed_turns);
+        if let Some(running) = &self.running {
+            report["counted"] = json!(running);
+            report["missed_turns"] = json!(running.missed_turns);
         }
         report
     }
@@ -72,7 +73,7 @@ impl<'a> VaultsStatus<'a> {
         let block = now.head.number;
         let Some(operator) = operator else {
             row("signer", &self.signer.to_string(), "no operator's delegated signer");
-            if self.counted.as_ref().is_some_and(ExecutorStatus::took_part) {
+            if self.running.as_ref().is_some_and(ExecutorStatus::took_part) {
                 println!(
                     "\nthe operator has left, or has another signer there: take `executor.entry_point` out of the configuration, or configure \
                      that signer's key"
@@ -86,7 +87,7 @@ impl<'a> VaultsStatus<'a> {
         };
         row("registered", &operator.to_string(), "the operator");
         row("signer", &self.signer.to_string(), "");
-        yes("active", now.active, "it activates itself when it runs, or by `ditto-operator activate`");
+        flag_row("active", now.active, "it activates itself when it runs, or by `ditto-operator activate`");
         row("stake", &stake.unwrap_or_default().to_string(), "delegated, as the contract weighs it");
         row("balance", &ether(now.balance), "the signer's, for gas");
         if now.epoch.number == 0 {
@@ -109,30 +110,32 @@ impl<'a> VaultsStatus<'a> {
             let ago = money.last_run.map_or_else(String::new, |run| format!("{} blocks ago", block - run));
             row("last run", &last, &ago);
         }
-        match &self.counted {
-            Some(counted) => print_counted(counted),
+        match &self.running {
+            Some(running) => print_totals(running),
             None => {
                 row("all in all", "unknown", "the executor that runs with this signer knows it, and none answers here")
             }
         }
         // For a running executor, this is already printed above.
-        if let (Some(why), None) = (&self.skip_reason, &self.counted) {
+        if self.running.is_none()
+            && let Some(why) = &self.skip_reason
+        {
             println!("\n{WARNING}it cannot run anything{WARNING:#}: {}", hanging(&why.to_string(), 2));
         }
     }
 }
 
 /// Prints the figures that only the running executor has: sums over all epochs, and missed turns.
-fn print_counted(counted: &ExecutorStatus) {
+fn print_totals(running: &ExecutorStatus) {
     let time = |seconds: u64| {
         let at = i64::try_from(seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
         at.map_or_else(String::new, |at| at.format("%Y-%m-%d %H:%M UTC").to_string())
     };
     let amount = |wei: &str| wei.parse::<U256>().map_or_else(|_| "?".to_owned(), ether);
-    let since = format!("since {}; {} spent", time(counted.since), amount(&counted.spent_wei));
-    row("all earned", &amount(&counted.earned_wei), &since);
-    let missed = format!("{} of {} turns", counted.missed_turns, counted.turns);
-    match &counted.last_missed {
+    let since = format!("since {}; {} spent", time(running.since), amount(&running.spent_wei));
+    row("all earned", &amount(&running.earned_wei), &since);
+    let missed = format!("{} of {} turns", running.missed_turns, running.turns);
+    match &running.last_missed {
         None => row("missed", &missed, ""),
         Some(last) => {
             row(

@@ -17,9 +17,9 @@ use super::{Reporter, Rule};
 /// Counts exposures, which cost this operator an epoch's pay as an attester.
 const EXPOSURES: &str = "ditto_operator_exposures_total";
 /// Blocks before an exposure in which its certificate is searched: reporters need a few minutes at most.
-const BEFORE: u64 = 4_096;
+const LOOKBACK_BLOCKS: u64 = 4_096;
 /// Most exposures that one check examines. Anybody can send false ones, and each costs some requests.
-const MOST: usize = 16;
+const MAX_EXPOSURES: usize = 16;
 
 /// Starts the counter at zero.
 pub(crate) fn describe() {
@@ -32,19 +32,21 @@ pub(crate) fn describe() {
 
 impl Reporter {
     /// Examines the exposures from this block on.
-    pub(super) async fn exposures(&self, rule: &Rule, from: u64, to: BlockNumHash) -> Result<(), ReadError> {
+    pub(super) async fn check_exposures(&self, rule: &Rule, from: u64, to: BlockNumHash) -> Result<(), ReadError> {
         let logs = |address, topics, from| {
             let filter = LogFilter { address: vec![address], topics, from, to: to.number };
             async move { self.chain.logs(to, &filter).await }
         };
         let exposed = logs(rule.rewards, vec![vec![Exposed::SIGNATURE_HASH]], from).await?;
-        for exposed in exposed.iter().filter_map(read).take(MOST) {
+        for exposed in exposed.iter().filter_map(decode_exposure).take(MAX_EXPOSURES) {
             let topics = vec![vec![BatchCertified::SIGNATURE_HASH], vec![exposed.proposal]];
-            let certificates = logs(self.domain.attestation_center, topics, from.saturating_sub(BEFORE)).await?;
+            let certificates =
+                logs(self.domain.attestation_center, topics, from.saturating_sub(LOOKBACK_BLOCKS)).await?;
             let locations = certificates.iter().filter_map(Place::of);
             for location in locations.filter(|location| location.event.index == exposed.index) {
                 let Some(submission) = Submission::read(&self.chain, &self.domain, location).await? else { continue };
-                let (Some(proofs), certified) = (submission.approved(), submission.certified) else { continue };
+                let Some(proofs) = submission.approved() else { continue };
+                let certified = submission.certified;
                 let set = self.sets.set(certified.proposal.setId, to.hash).await?;
                 let slot = certified.proposal.slot;
                 let attention = rule.attention(self.schedule.start_seconds(slot));
@@ -57,7 +59,7 @@ impl Reporter {
     }
 }
 
-fn read(log: &LogEntry) -> Option<Exposed> {
+fn decode_exposure(log: &LogEntry) -> Option<Exposed> {
     Exposed::decode_log_data(&alloy::primitives::LogData::new(log.topics.clone(), log.data.clone())?).ok()
 }
 

@@ -31,7 +31,7 @@ pub use reporter::Reporter as Witness;
 
 /// Runs that are remembered: those of some minutes, with up to half a kilobyte each. Their certificates are on the chain
 /// by then.
-const RUNS: usize = 16_384;
+const MAX_RUNS: usize = 16_384;
 
 /// The reads of this operator's last runs, and the test in force.
 #[derive(Debug, Default)]
@@ -45,7 +45,7 @@ pub struct Attention {
 /// The preimage of each proof of task.
 #[derive(Debug, Default)]
 struct Runs {
-    known: HashMap<B256, Vec<u8>>,
+    preimages: HashMap<B256, Vec<u8>>,
     order: VecDeque<B256>,
 }
 
@@ -59,13 +59,13 @@ impl Attention {
         let bytes = [&run.words()[..], task.evidence_hash().as_slice(), &terms].concat();
         let proof = task.proof();
         let mut runs = self.runs.lock();
-        if runs.known.insert(proof, bytes).is_none() {
+        if runs.preimages.insert(proof, bytes).is_none() {
             runs.order.push_back(proof);
         }
-        if runs.order.len() > RUNS
+        if runs.order.len() > MAX_RUNS
             && let Some(oldest) = runs.order.pop_front()
         {
-            runs.known.remove(&oldest);
+            runs.preimages.remove(&oldest);
         }
     }
 
@@ -73,7 +73,7 @@ impl Attention {
     fn runs(&self, proofs: impl IntoIterator<Item = B256>) -> Option<Vec<u8>> {
         let runs = self.runs.lock();
         let found: Option<Vec<&[u8]>> =
-            proofs.into_iter().map(|proof| runs.known.get(&proof).map(Vec::as_slice)).collect();
+            proofs.into_iter().map(|proof| runs.preimages.get(&proof).map(Vec::as_slice)).collect();
         Some(found?.concat())
     }
 

@@ -21,7 +21,7 @@ use ditto_tx::Signer;
 use tokio_util::sync::CancellationToken;
 
 use super::{Attention, Rule};
-use crate::transactions as sending;
+use crate::transactions::ContractView;
 use ditto_tx::sender::Intent;
 
 /// Interval between two checks of the chain. Runs are remembered for longer.
@@ -29,11 +29,11 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(20);
 /// The test is read once in this many slots, if that is longer.
 const RULE_SLOTS: u64 = 20;
 /// Distance from the head at which blocks are checked: a certificate in a replaced block proves nothing.
-const BEHIND: u64 = 3;
+const CONFIRMATIONS: u64 = 3;
 /// Most blocks per check. After a pause, older blocks are left to other operators.
-const BLOCKS: u64 = 256;
+const MAX_BLOCKS: u64 = 256;
 /// Delay between consecutive reporters. The first one's transaction is mined by then.
-const STEP: Duration = Duration::from_secs(30);
+const REPORTER_DELAY: Duration = Duration::from_secs(30);
 /// Number of reporters for a slot's certificates, in the order of its standbys.
 const REPORTERS: usize = 4;
 
@@ -55,13 +55,13 @@ pub struct Reporter {
 }
 
 /// A certificate, and the operators that should not have signed it.
-struct Case {
+struct Violation {
     proposal: B256,
     index: u16,
     runs: Vec<u8>,
     slot: u64,
     set: Arc<OperatorSet>,
-    lazy: Vec<Address>,
+    offenders: Vec<Address>,
     block: u64,
 }
 
@@ -70,13 +70,13 @@ impl Reporter {
     pub async fn follow(self, stop: CancellationToken) {
         tokio::select! {
             () = stop.cancelled() => {}
-            () = self.keep_rule() => {}
+            () = self.refresh_rule() => {}
             () = self.watch() => {}
         }
     }
 
     /// Reads the test again before it can have changed: otherwise this operator would sign when it must not.
-    async fn keep_rule(&self) {
+    async fn refresh_rule(&self) {
         let slots = Duration::from_secs(RULE_SLOTS.saturating_mul(self.schedule.slot_seconds));
         loop {
             let mut interval = CHECK_INTERVAL;
@@ -96,32 +96,33 @@ impl Reporter {
 
     async fn watch(&self) {
         let mut last = None;
-        // One exposure is enough for a whole epoch.
-        let mut shown = BTreeMap::new();
+        // The epoch in which each operator was last reported. One exposure is enough for a whole epoch.
+        let mut reported = BTreeMap::new();
         loop {
-            if let Err(error) = self.poll(&mut last, &mut shown).await {
+            if let Err(error) = self.poll(&mut last, &mut reported).await {
                 tracing::debug!(%error, "cannot check certificates for the attention test; trying again");
             }
             tokio::time::sleep(CHECK_INTERVAL).await;
         }
     }
 
-    async fn poll(&self, last: &mut Option<u64>, shown: &mut BTreeMap<Address, u64>) -> Result<(), ReadError> {
-        let Some(head) = self.heads.followed_by(BEHIND) else { return Ok(()) };
-        let from = last.replace(head.number).unwrap_or(head.number).max(head.number.saturating_sub(BLOCKS)) + 1;
-        let Some(rule) = self.attention.rule().filter(|rule| rule.is_on() && from <= head.number) else {
+    async fn poll(&self, last: &mut Option<u64>, reported: &mut BTreeMap<Address, u64>) -> Result<(), ReadError> {
+        let Some(head) = self.heads.followed_by(CONFIRMATIONS) else { return Ok(()) };
+        let from = last.replace(head.number).unwrap_or(head.number).max(head.number.saturating_sub(MAX_BLOCKS)) + 1;
+        let Some(rule) = self.attention.rule() else { return Ok(()) };
+        if !rule.is_on() || from > head.number {
             return Ok(());
-        };
+        }
         let epoch = rule.epoch(head.timestamp);
-        shown.retain(|_, since| *since == epoch);
+        reported.retain(|_, since| *since == epoch);
         let to = BlockNumHash { number: head.number, hash: head.hash };
-        self.exposures(&rule, from, to).await?;
-        for case in self.cases(&rule, from, to).await? {
-            if case.lazy.iter().all(|operator| shown.contains_key(operator)) {
+        self.check_exposures(&rule, from, to).await?;
+        for violation in self.find_violations(&rule, from, to).await? {
+            if violation.offenders.iter().all(|operator| reported.contains_key(operator)) {
                 continue;
             }
-            shown.extend(case.lazy.iter().map(|operator| (*operator, epoch)));
-            if let Err(error) = self.show(&case, &rule).await {
+            reported.extend(violation.offenders.iter().map(|operator| (*operator, epoch)));
+            if let Err(error) = self.report(&violation, &rule).await {
                 tracing::warn!("cannot report operators that sign without simulating: {error:#}");
             }
         }
@@ -129,14 +130,14 @@ impl Reporter {
     }
 
     /// The certificates in these blocks with a signer that had to stay silent.
-    async fn cases(&self, rule: &Rule, from: u64, to: BlockNumHash) -> Result<Vec<Case>, ReadError> {
+    async fn find_violations(&self, rule: &Rule, from: u64, to: BlockNumHash) -> Result<Vec<Violation>, ReadError> {
         let filter = LogFilter {
             address: vec![self.domain.attestation_center],
             topics: vec![vec![BatchCertified::SIGNATURE_HASH]],
             from,
             to: to.number,
         };
-        let mut cases = Vec::new();
+        let mut violations = Vec::new();
         for log in self.chain.logs(to, &filter).await? {
             let Some(location) = Place::of(&log) else { continue };
             let block = log.block_number;
@@ -144,36 +145,38 @@ impl Reporter {
             let Some(runs) = submission.approved().and_then(|proofs| self.attention.runs(proofs)) else { continue };
             let Some(secret) = secret_of(&runs) else { continue };
             let certified = submission.certified;
-            let (slot, set) = (certified.proposal.slot, certified.proposal.setId);
+            let slot = certified.proposal.slot;
             let attention = rule.attention(self.schedule.start_seconds(slot));
-            let set = self.sets.set(set, to.hash).await?;
+            let set = self.sets.set(certified.proposal.setId, to.hash).await?;
             let signers = certified.signers().filter_map(|index| Some(set.members.get(index)?.controller));
-            let lazy: Vec<Address> = signers.filter(|signer| is_silent(secret, *signer, attention)).collect();
-            if !lazy.is_empty() {
-                let (proposal, index) = (submission.event.proposal, submission.event.index);
-                cases.push(Case { proposal, index, runs, slot, set, lazy, block });
+            let offenders: Vec<Address> = signers.filter(|signer| is_silent(secret, *signer, attention)).collect();
+            if !offenders.is_empty() {
+                let proposal = submission.event.proposal;
+                let index = submission.event.index;
+                violations.push(Violation { proposal, index, runs, slot, set, offenders, block });
             }
         }
-        Ok(cases)
+        Ok(violations)
     }
 
     /// Sends the exposure, unless another operator did.
-    async fn show(&self, case: &Case, rule: &Rule) -> anyhow::Result<()> {
-        let rank = case.set.standby_rank(case.slot, self.signer.address());
+    async fn report(&self, violation: &Violation, rule: &Rule) -> anyhow::Result<()> {
+        let rank = violation.set.standby_rank(violation.slot, self.signer.address());
         let Some(rank) = rank.filter(|rank| *rank < REPORTERS) else { return Ok(()) };
-        tokio::time::sleep(STEP.saturating_mul(rank.try_into().unwrap_or(u32::MAX))).await;
-        let view = sending::ContractView::of(self.chain.rpc().clone(), rule.rewards, "Rewards").await?;
+        tokio::time::sleep(REPORTER_DELAY.saturating_mul(rank.try_into().unwrap_or(u32::MAX))).await;
+        let view = ContractView::latest(self.chain.rpc().clone(), rule.rewards, "Rewards").await?;
         let Some(head) = self.heads.latest() else { return Ok(()) };
         let filter = LogFilter {
             address: vec![rule.rewards],
-            topics: vec![vec![Exposed::SIGNATURE_HASH], vec![case.proposal]],
-            from: case.block,
+            topics: vec![vec![Exposed::SIGNATURE_HASH], vec![violation.proposal]],
+            from: violation.block,
             to: head.number,
         };
         if !self.chain.logs(BlockNumHash { number: head.number, hash: head.hash }, &filter).await?.is_empty() {
             return Ok(());
         }
-        let data = exposeCall { proposal: case.proposal, index: case.index, runs: case.runs.clone().into() };
+        let data =
+            exposeCall { proposal: violation.proposal, index: violation.index, runs: violation.runs.clone().into() };
         let intent = Intent {
             what: "report operators that sign without simulating".to_owned(),
             to: rule.rewards,
@@ -184,7 +187,7 @@ impl Reporter {
         let gas = sender.estimate(&intent).await?;
         let mined = sender.send(&intent, gas).await?;
         tracing::warn!(
-            operators = ?case.lazy, slot = case.slot, transaction = %mined.transaction_hash,
+            operators = ?violation.offenders, slot = violation.slot, transaction = %mined.transaction_hash,
             "operators signed a batch that they had not run; showed it on the chain"
         );
         Ok(())

@@ -15,7 +15,7 @@ pub struct Rule {
     /// The contract that pays operators.
     pub rewards: Address,
     epochs: Epochs,
-    /// The epoch before the running one.
+    /// The number of the epoch before the running one.
     first: u64,
     /// For each epoch from that one on: an operator is silent in one of this many batches.
     attention: [u16; 3],
@@ -29,9 +29,9 @@ impl Rule {
     pub async fn read(rpc: &Rpc, obls: Address, definition: u16, block: B256) -> Result<Option<Self>, RpcError> {
         let source = rpc.call(obls, &powerSourceCall {}, block).await?;
         // Governance's key, or a contract that is not an InternalTaskHandler, names no rewards contract.
-        let Some(rewards) = answered(rpc.call(source, &rewardsCall {}, block).await)?.filter(|named| !named.is_zero())
-        else {
-            return Ok(None);
+        let rewards = match rpc.call(source, &rewardsCall {}, block).await {
+            Ok(Address::ZERO) | Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => return Ok(None),
+            rewards => rewards?,
         };
         let begin = rpc.call(rewards, &epochEndCall { epoch: 0 }, block).await?;
         let seconds = rpc.call(rewards, &epochSecondsCall {}, block).await?;
@@ -56,8 +56,8 @@ impl Rule {
         self.attention != [0; 3]
     }
 
-    /// The test for a slot that starts at this Unix time: silent in one of so many batches; 0: never. Later epochs have
-    /// the last known one.
+    /// The test for a slot that starts at this Unix time: an operator is silent in one of this many batches, or never if
+    /// it is 0. Later epochs have the last known value.
     #[must_use]
     pub fn attention(&self, start_seconds: u64) -> u16 {
         let [before, running, next] = self.attention;
@@ -78,20 +78,11 @@ impl Rule {
     /// A test that never changes.
     #[cfg(test)]
     pub(crate) fn always(attention: u16) -> Self {
-        Self::of(0, u64::MAX, 0, [attention; 3])
+        Self::new(0, u64::MAX, 0, [attention; 3])
     }
 
     #[cfg(test)]
-    pub(crate) fn of(begin: u64, seconds: u64, first: u64, attention: [u16; 3]) -> Self {
+    pub(crate) fn new(begin: u64, seconds: u64, first: u64, attention: [u16; 3]) -> Self {
         Self { rewards: Address::ZERO, epochs: Epochs { begin, seconds }, first, attention }
-    }
-}
-
-/// `None` when the contract has no such function.
-fn answered<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
-    match answer {
-        Ok(value) => Ok(Some(value)),
-        Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => Ok(None),
-        Err(error) => Err(error),
     }
 }

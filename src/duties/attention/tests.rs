@@ -57,20 +57,20 @@ fn the_last_runs_are_remembered() {
     let first = ran(1, B256::ZERO);
     attention.note(&first.0, &first.1);
     attention.note(&first.0, &first.1);
-    for seed in 0..RUNS as u64 {
+    for seed in 0..MAX_RUNS as u64 {
         let (task, run) = ran(seed + 2, B256::ZERO);
         attention.note(&task, &run);
     }
     assert_eq!(attention.runs([first.0.proof()]), None);
-    assert_eq!(attention.runs.lock().known.len(), RUNS);
+    assert_eq!(attention.runs.lock().preimages.len(), MAX_RUNS);
 }
 
 /// Governance announces a change more than an epoch ahead, so the last rule holds until it is read again.
 #[test]
 fn the_test_belongs_to_the_epoch_of_the_slot() {
-    let rule = Rule::of(1_000, 100, 4, [2, 0, 8]);
+    let rule = Rule::new(1_000, 100, 4, [2, 0, 8]);
     // Epoch 4 begins at 1,300 s.
     let expected = [(999, 0), (1_299, 0), (1_300, 2), (1_399, 2), (1_400, 0), (1_500, 8), (9_999, 8)];
     assert_eq!(expected.map(|(start, _)| (start, rule.attention(start))), expected);
-    assert!(rule.is_on() && !Rule::of(1_000, 100, 4, [0; 3]).is_on());
+    assert!(rule.is_on() && !Rule::new(1_000, 100, 4, [0; 3]).is_on());
 }

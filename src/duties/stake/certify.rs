@@ -11,11 +11,11 @@ use ditto_protocol::operators::OperatorSet;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_stake::{Certified, Domain, Elsewhere, Message, Round, Vote, VoteError};
 
-use super::early::{Buffered, Early};
+use super::early::{Buffered, EarlyVotes};
 use super::{Due, Report};
 
 /// Rounds whose votes are counted: an operator that is a little late may still complete the one before.
-const OPEN: usize = 2;
+const OPEN_ROUNDS: usize = 2;
 /// How often a vote is resent in a round, for operators that had not computed the message or were not connected.
 const COPIES: u8 = 7;
 
@@ -31,7 +31,7 @@ pub struct Planned {
     pub messages: Vec<Message>,
     /// The messages that the same members certify for L1.
     pub on_l1: Option<Elsewhere>,
-    /// The message that is sent without a signature.
+    /// The messages that are sent without a signature.
     pub ready: Vec<Certified>,
 }
 
@@ -47,36 +47,37 @@ pub enum Input {
     },
 }
 
-/// The stage.
+/// The stage that signs a round's messages and counts the votes on them.
 pub struct Certify {
     key: SecretKey,
     signer: Address,
     /// Delay between one sender and the next.
     step: Duration,
     /// Pause before votes are sent again.
-    again: Duration,
+    resend_interval: Duration,
     transport: Arc<dyn Transport>,
     commit: Outbox<Due>,
     report: Report,
     /// The last rounds, the newest one last.
-    open: VecDeque<Open>,
-    early: Early,
+    open: VecDeque<OpenRound>,
+    early: EarlyVotes,
 }
 
-/// A round, and our part in it.
-struct Open {
+/// A round whose votes are still counted.
+struct OpenRound {
     number: u64,
     round: Round,
-    /// The message that needs no signature, until it is passed on.
+    /// The messages that need no signature, until they are passed on.
     ready: Vec<Certified>,
+    /// This operator's own votes.
     votes: Vec<Vote>,
-    /// How often they were sent again, and when they will be.
+    /// How often the votes were resent, and when they are resent next.
     copies: u8,
     next_copy: Instant,
 }
 
 impl Certify {
-    /// The stage of the operator with these keys. `round` is a round's length; `step` the delay between one sender and
+    /// Creates the stage for the operator with these keys. `round` is a round's length; `step` the delay between one sender and
     /// the next.
     #[must_use]
     pub fn new(
@@ -86,26 +87,36 @@ impl Certify {
         commit: Outbox<Due>,
         report: Report,
     ) -> Self {
-        let again = round / u32::from(COPIES);
-        Self { key, signer, step, again, transport, commit, report, open: VecDeque::new(), early: Early::default() }
+        let resend_interval = round / u32::from(COPIES);
+        Self {
+            key,
+            signer,
+            step,
+            resend_interval,
+            transport,
+            commit,
+            report,
+            open: VecDeque::new(),
+            early: EarlyVotes::default(),
+        }
     }
 
     async fn begin(&mut self, planned: Planned) -> Outcome {
         let Planned { round: number, domain, set, messages, on_l1, ready } = planned;
-        let nothing = messages.is_empty() && on_l1.is_none();
+        let is_idle = messages.is_empty() && on_l1.is_none();
         let mut round = Round::new(set, messages, &domain);
         if let Some(on_l1) = on_l1 {
             round = round.and(on_l1);
         }
         let votes = round.sign(&self.key);
         for vote in self.early.votes() {
-            // It may be for another message, or by a member of another set.
+            // A buffered vote may fail to count: it may be for another message, or by a member of another set.
             round.count(vote).ok();
         }
         self.early.next_round();
-        let next_copy = Instant::now() + self.again;
-        self.open.push_back(Open { number, round, ready, votes, copies: 0, next_copy });
-        while self.open.len() > OPEN {
+        let next_copy = Instant::now() + self.resend_interval;
+        self.open.push_back(OpenRound { number, round, ready, votes, copies: 0, next_copy });
+        while self.open.len() > OPEN_ROUNDS {
             let Some(old) = self.open.pop_front() else { break };
             if old.round.lacks_quorum() {
                 self.report.not_certified();
@@ -122,8 +133,8 @@ impl Certify {
             }
         }
         self.publish().await;
-        self.pass_on().await;
-        if nothing {
+        self.queue_certified().await;
+        if is_idle {
             self.report.idle();
             return "idle";
         }
@@ -133,7 +144,7 @@ impl Certify {
     /// Gossips our votes of the newest round.
     async fn publish(&self) {
         let Some(open) = self.open.back() else { return };
-        // A message may be the same in the next round, and its votes must still be delivered.
+        // Gossip drops duplicates, and a message may be the same in the next round. So each copy gets its own number.
         let copy = (open.number % 32) as u8 * (COPIES + 1) + open.copies;
         for vote in &open.votes {
             match self.transport.publish(Topic::Internal, vote.to_bytes(copy).to_vec()).await {
@@ -144,28 +155,28 @@ impl Certify {
     }
 
     /// Counts or buffers a vote. Only new votes are forwarded, so a peer cannot make this node repeat old ones.
-    fn hear(&mut self, vote: Vote) -> (Outcome, Acceptance) {
+    fn count_vote(&mut self, vote: Vote) -> (Outcome, Acceptance) {
         for open in self.open.iter_mut().rev() {
             match open.round.count(&vote) {
                 Ok(true) => return ("counted", Acceptance::Accept),
                 Ok(false) => return ("known", Acceptance::Ignore),
                 Err(VoteError::Unknown(_)) => {}
-                Err(error) => return refused(error),
+                Err(error) => return classify_error(error),
             }
         }
         let Some(open) = self.open.iter().rev().find(|open| open.round.set().id == vote.set) else {
             return ("no_member", Acceptance::Ignore);
         };
-        match self.early.keep(vote, open.round.set()) {
-            Ok(Buffered::Yes) => ("kept", Acceptance::Accept),
+        match self.early.insert(vote, open.round.set()) {
+            Ok(Buffered::New) => ("kept", Acceptance::Accept),
             Ok(Buffered::Known) => ("known", Acceptance::Ignore),
             Ok(Buffered::Full) => ("too_many", Acceptance::Ignore),
-            Err(error) => refused(error),
+            Err(error) => classify_error(error),
         }
     }
 
     /// Passes on certified messages, to be sent in this operator's turn.
-    async fn pass_on(&mut self) {
+    async fn queue_certified(&mut self) {
         for open in &mut self.open {
             let mut certified = open.round.certified();
             if !certified.is_empty() && open.round.is_over() {
@@ -188,7 +199,7 @@ impl Certify {
 
 /// A forged vote is its sender's fault, because every node checks before forwarding. Nodes may briefly disagree about
 /// membership.
-fn refused(error: VoteError) -> (Outcome, Acceptance) {
+fn classify_error(error: VoteError) -> (Outcome, Acceptance) {
     match error {
         VoteError::Invalid(_) => ("forged", Acceptance::Reject),
         VoteError::Stranger(_) | VoteError::OtherSet(_) | VoteError::Unknown(_) => ("no_member", Acceptance::Ignore),
@@ -205,10 +216,10 @@ impl Actor for Certify {
             Input::Planned(planned) => self.begin(planned).await,
             Input::Heard { vote, token } => {
                 // A signature takes a millisecond, and peers that send forged ones are banned soon.
-                let (outcome, acceptance) = self.hear(vote);
+                let (outcome, acceptance) = self.count_vote(vote);
                 self.transport.report(token, acceptance);
                 if outcome == "counted" {
-                    self.pass_on().await;
+                    self.queue_certified().await;
                 }
                 outcome
             }
@@ -223,7 +234,7 @@ impl Actor for Certify {
     async fn tick(&mut self) {
         if let Some(open) = self.open.back_mut() {
             open.copies += 1;
-            open.next_copy = Instant::now() + self.again;
+            open.next_copy = Instant::now() + self.resend_interval;
         }
         self.publish().await;
     }

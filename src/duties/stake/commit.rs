@@ -16,7 +16,7 @@ use crate::transactions::ContractView;
 use ditto_tx::sender::Intent;
 
 /// Most messages that wait for their turn. Each is certified again in the next round, so the oldest can go.
-const WAITING: usize = 16;
+const MAX_WAITING: usize = 16;
 
 /// A certified message, and when this operator sends it.
 #[derive(Clone, Debug)]
@@ -25,8 +25,8 @@ pub struct Due {
     pub at: Instant,
 }
 
-/// The stage. It handles one transaction after the other, so this operator never sends two at a time. The delegated
-/// signer pays.
+/// The stage that sends certified messages. It handles one transaction after the other, so this operator never sends two
+/// at a time. The delegated signer pays.
 pub struct Commit {
     target: Arc<Rpc>,
     l1: Arc<Rpc>,
@@ -37,7 +37,8 @@ pub struct Commit {
 }
 
 impl Commit {
-    /// The stage. `account` assigns the signer's nonces on the target chain, if other parts of the process send with it.
+    /// Creates the stage. `account` assigns the signer's nonces on the target chain, if other parts of the process send
+    /// with it.
     pub(crate) fn with_signer(
         [target, l1]: [Arc<Rpc>; 2],
         signer: Signer,
@@ -49,12 +50,14 @@ impl Commit {
 
     /// Sends the message, unless another operator did. Returns the outcome.
     async fn send(&self, due: &Due) -> anyhow::Result<&'static str> {
-        let (message, domain) = (&due.certified.message, &due.certified.domain);
-        let (chain, account) = match domain.chain_id == self.target.chain() {
-            true => (&self.target, self.account.clone()),
-            false => (&self.l1, None),
+        let message = &due.certified.message;
+        let domain = &due.certified.domain;
+        let (chain, account) = if domain.chain_id == self.target.chain() {
+            (&self.target, self.account.clone())
+        } else {
+            (&self.l1, None)
         };
-        let view = ContractView::of(chain.clone(), domain.handler, "the message's contract").await?;
+        let view = ContractView::latest(chain.clone(), domain.handler, "the message's contract").await?;
         if message.is_done(chain, domain, view.block()).await? {
             return Ok("sent_by_others");
         }
@@ -64,7 +67,8 @@ impl Commit {
         // Fails if the contract would refuse the message, so no gas is wasted.
         let gas = sender.estimate(&intent).await.map_err(|error| anyhow::anyhow!(explain_error(&error)))?;
         let mined = sender.send(&intent, gas).await?;
-        let (transaction, gas) = (mined.transaction_hash, mined.gas_used);
+        let transaction = mined.transaction_hash;
+        let gas = mined.gas_used;
         tracing::info!(%transaction, gas, what = message.name(), "sent a certified message");
         Ok("mined")
     }
@@ -74,7 +78,7 @@ impl Actor for Commit {
     type Item = Due;
 
     async fn handle(&mut self, due: Due, _deadline: Deadline) -> Outcome {
-        if self.waiting.len() == WAITING {
+        if self.waiting.len() == MAX_WAITING {
             self.waiting.remove(0);
         }
         self.waiting.push(due);

@@ -14,7 +14,7 @@ use super::Report;
 use super::report::Convicted;
 
 /// Most slashings that are certified in a round. The next ones follow when L1 has finalized these.
-const AT_ONCE: usize = 4;
+const MAX_PER_ROUND: usize = 4;
 /// `Fault.Votes` and `Fault.Proposals` in the contract. Only these faults jail.
 const VOTES: u8 = 0;
 const PROPOSALS: u8 = 1;
@@ -42,7 +42,7 @@ pub(super) struct Slashings {
 }
 
 impl Convictions {
-    /// For the operator with this key.
+    /// Follows the convictions for the operator whose key has the hash `own`.
     #[must_use]
     pub fn new(l1: Arc<Rpc>, target: Arc<Rpc>, governance: Address, own: B256, report: Report) -> Self {
         Self { l1, target, governance, own, report, proofs: None, open_from: Mutex::new((Address::ZERO, 1)) }
@@ -77,21 +77,22 @@ impl Convictions {
         l1: &L1State,
         over_by: u64,
     ) -> Result<Slashings, ReadError> {
-        let mut found = Convicted { own: l1.barred.contains(&self.own), ..Convicted::default() };
+        let mut summary = Convicted { own: l1.barred.contains(&self.own), ..Convicted::default() };
         let mut slashings = Slashings::default();
         if let Some(manager) = challenges(&self.target, handler, block).await? {
-            let (known, from) = *self.open_from.lock();
+            let (last_manager, from) = *self.open_from.lock();
             // Each manager numbers its convictions from 1.
-            let mut closed = if known == manager { from } else { 1 };
-            for (number, conviction) in convictions(&self.target, manager, closed, block).await? {
+            let mut first_open = if last_manager == manager { from } else { 1 };
+            for (number, conviction) in convictions(&self.target, manager, first_open, block).await? {
                 let mut progress = Progress::of(&conviction, over_by);
                 let is_final = progress == Progress::Final;
-                // L1 knows no veto against contradictory votes.
-                if (is_final || conviction.fault == VOTES) && slashings.calls.len() + slashings.proofs.len() >= AT_ONCE
-                {
+                // L1 has no veto period for contradictory votes, so it can slash them before they are final.
+                let is_slashable = is_final || conviction.fault == VOTES;
+                let is_round_full = slashings.calls.len() + slashings.proofs.len() >= MAX_PER_ROUND;
+                if is_slashable && is_round_full {
                     progress = Progress::Final;
-                } else if is_final || conviction.fault == VOTES {
-                    match self.step(manager, number, &conviction, block, l1.block).await {
+                } else if is_slashable {
+                    match self.next_step(manager, number, &conviction, block, l1.block).await {
                         Ok(Step::Send(proof)) => {
                             slashings.proofs.push(*proof);
                             progress = Progress::Final;
@@ -99,22 +100,24 @@ impl Convictions {
                         Ok(Step::Sign(call)) if is_final => slashings.calls.push(call),
                         Ok(Step::Done) if is_final => progress = Progress::Over,
                         Err(error) if is_final => return Err(error),
+                        // A later round reviews it again, also after a failed read.
                         Ok(_) | Err(_) => {}
                     }
                 }
                 // The block with a refusal may be replaced until the conviction would be final.
-                if progress == Progress::Over && conviction.finalFrom <= over_by && closed == number {
-                    closed += 1;
+                if progress == Progress::Over && conviction.finalFrom <= over_by && first_open == number {
+                    first_open += 1;
                 }
-                self.count(&mut found, &conviction, progress);
+                self.count(&mut summary, &conviction, progress);
             }
-            *self.open_from.lock() = (manager, closed);
+            *self.open_from.lock() = (manager, first_open);
         }
-        self.report.convicted(found);
+        self.report.convicted(summary);
         Ok(slashings)
     }
 
-    async fn step(
+    /// Decides what L1 needs next to slash for a conviction.
+    async fn next_step(
         &self,
         manager: Address,
         number: u64,
@@ -138,13 +141,13 @@ impl Convictions {
         Ok(contracts.step(&self.l1, id, conviction, fault).await?)
     }
 
-    fn count(&self, found: &mut Convicted, conviction: &Conviction, progress: Progress) {
+    fn count(&self, summary: &mut Convicted, conviction: &Conviction, progress: Progress) {
         match progress {
-            Progress::Refusable => found.refusable += 1,
-            Progress::Final => found.waiting += 1,
+            Progress::Refusable => summary.refusable += 1,
+            Progress::Final => summary.waiting += 1,
             Progress::Over => return,
         }
-        found.own |= conviction.keyHash == self.own && matches!(conviction.fault, VOTES | PROPOSALS);
+        summary.own |= conviction.keyHash == self.own && matches!(conviction.fault, VOTES | PROPOSALS);
     }
 }
 

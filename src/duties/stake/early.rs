@@ -11,49 +11,51 @@ const MAX_PER_MEMBER: usize = 8;
 /// Verified votes of this round and the previous one. An attacker can fill a member's quota only by replaying its votes
 /// from earlier rounds, and the votes of this round are resent.
 #[derive(Debug, Default)]
-pub struct Early {
-    now: BTreeMap<(u32, u16), Vec<Vote>>,
-    before: BTreeMap<(u32, u16), Vec<Vote>>,
+pub struct EarlyVotes {
+    /// By operator set and member.
+    current: BTreeMap<(u32, u16), Vec<Vote>>,
+    previous: BTreeMap<(u32, u16), Vec<Vote>>,
 }
 
 /// The result of buffering a vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Buffered {
     /// It is new.
-    Yes,
+    New,
     /// It was already buffered.
     Known,
     /// Its member's quota is full.
     Full,
 }
 
-impl Early {
+impl EarlyVotes {
     /// Keeps a vote of a member of `set`, after checking its signature.
     ///
     /// # Errors
     /// When it does not count.
-    pub fn keep(&mut self, vote: Vote, set: &OperatorSet) -> Result<Buffered, VoteError> {
+    pub fn insert(&mut self, vote: Vote, set: &OperatorSet) -> Result<Buffered, VoteError> {
         let member = (vote.set, vote.member);
-        let [kept, before] = [&self.now, &self.before].map(|votes| votes.get(&member).map_or(&[][..], Vec::as_slice));
-        // Both cost nothing, unlike checking a signature.
-        if kept.iter().chain(before).any(|known| known.digest == vote.digest) {
+        let [kept, previous] =
+            [&self.current, &self.previous].map(|votes| votes.get(&member).map_or(&[][..], Vec::as_slice));
+        // These two checks come first, because they are much cheaper than checking a signature.
+        if kept.iter().chain(previous).any(|buffered| buffered.digest == vote.digest) {
             return Ok(Buffered::Known);
         }
         if kept.len() >= MAX_PER_MEMBER {
             return Ok(Buffered::Full);
         }
         vote.check(set)?;
-        self.now.entry(member).or_default().push(vote);
-        Ok(Buffered::Yes)
+        self.current.entry(member).or_default().push(vote);
+        Ok(Buffered::New)
     }
 
     /// All votes.
     pub fn votes(&self) -> impl Iterator<Item = &Vote> {
-        self.before.values().chain(self.now.values()).flatten()
+        self.previous.values().chain(self.current.values()).flatten()
     }
 
-    /// A round begins: forgets the votes of the one before the last.
+    /// Starts a new round, and drops the votes that are now two rounds old.
     pub fn next_round(&mut self) {
-        self.before = std::mem::take(&mut self.now);
+        self.previous = std::mem::take(&mut self.current);
     }
 }

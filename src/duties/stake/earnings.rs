@@ -33,11 +33,11 @@ pub struct Earnings {
     schedule: SlotSchedule,
     /// Without it, the rules before the sixth edition apply.
     network: Option<NetworkConfig>,
-    computed: Mutex<Option<Computed>>,
+    computed: Mutex<Option<Computation>>,
 }
 
 /// The candidates for the next root, or their computation.
-struct Computed {
+struct Computation {
     inputs: Inputs,
     state: State,
 }
@@ -116,27 +116,33 @@ impl Earnings {
         let certified = rpc.call(rewards, &lastCertifiedCall {}, block).await?.epoch;
         let edition = edition_at(self.network.as_ref(), over_by);
         let inputs = Inputs { rewards, certified, due, edition };
-        if computed.as_ref().is_none_or(|known| known.inputs != inputs) {
+        if computed.as_ref().is_none_or(|computation| computation.inputs != inputs) {
             let network = self.network.clone();
             let running = async move { books.roots(over_by, |time| edition_at(network.as_ref(), time)).await };
-            *computed = Some(Computed { inputs, state: State::Running(tokio::spawn(running)) });
+            *computed = Some(Computation { inputs, state: State::Running(tokio::spawn(running)) });
         }
-        let Some(known) = computed.as_mut() else { return Ok(None) };
-        if let State::Running(running) = &mut known.state {
+        let Some(computation) = computed.as_mut() else { return Ok(None) };
+        if let State::Running(running) = &mut computation.state {
             let Ok(ended) = tokio::time::timeout(TIMEOUT, running).await else { return Ok(None) };
             match ended {
-                Ok(Ok(roots)) => known.state = State::Done(roots),
-                // The next round tries again.
-                failed => {
+                Ok(Ok(roots)) => computation.state = State::Done(roots),
+                // After a failure, the next round starts the computation again.
+                Ok(Err(error)) => {
                     *computed = None;
-                    return failed.map_or(Ok(None), |result| result.map(|_| None));
+                    return Err(error);
+                }
+                // The task panicked or was cancelled.
+                Err(_) => {
+                    *computed = None;
+                    return Ok(None);
                 }
             }
         }
-        let State::Done(roots) = &known.state else { return Ok(None) };
-        let funds = match edition.rules().partial_rewards {
-            true => rpc.call(rewards, &freeCall {}, block).await?.saturating_to(),
-            false => u128::MAX,
+        let State::Done(roots) = &computation.state else { return Ok(None) };
+        let funds = if edition.rules().partial_rewards {
+            rpc.call(rewards, &freeCall {}, block).await?.saturating_to()
+        } else {
+            u128::MAX
         };
         if let Some(lacking_wei @ 1..) = roots.cost().checked_sub(funds) {
             tracing::warn!(%rewards, lacking_wei, "Rewards cannot pay the next epochs, at most 16, in full; the rest stays owed");

@@ -15,13 +15,13 @@ impl Feed {
         Self(Some(certify))
     }
 
-    /// Without the stage. Nothing arrives then, because the operator does not subscribe.
+    /// A feed without the stage. Nothing arrives then, because the operator does not subscribe.
     #[must_use]
     pub fn none() -> Self {
         Self(None)
     }
 
-    /// Takes a message of this peer.
+    /// Handles a gossiped message that the peer `from` forwarded.
     pub fn gossiped(&self, bytes: &[u8], from: PeerId, token: MessageToken, transport: &dyn Transport) {
         // A dropped token means *ignore*.
         let Some(certify) = &self.0 else { return };

@@ -11,9 +11,9 @@ use ditto_stake::{Certified, Elsewhere, L1Block, Message, ReadError};
 /// The pending messages for L1.
 #[derive(Debug, Default)]
 pub struct OnL1 {
-    /// To be signed.
+    /// The messages that L1's operator set must sign.
     pub messages: Option<Elsewhere>,
-    /// Needs no signature.
+    /// A message that needs no signature.
     pub ready: Option<Certified>,
 }
 
@@ -31,8 +31,10 @@ impl OnL1 {
     ) -> Result<Self, ReadError> {
         let Some(court) = Court::find(l1, governance, block).await? else { return Ok(Self::default()) };
         if calls.is_empty() {
-            let ready = if court.settles_slowly(l1).await? { court.sync(l1).await? } else { None };
-            let ready = if ready.is_some() { ready } else { court.clearing(l1).await? };
+            let mut ready = if court.settles_slowly(l1).await? { court.sync(l1).await? } else { None };
+            if ready.is_none() {
+                ready = court.clearing(l1).await?;
+            }
             return Ok(Self { messages: None, ready });
         }
         let ready = court.sync(l1).await?;

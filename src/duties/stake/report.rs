@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 
 use super::Abstention;
 
-const FOLLOWED: &str = "ditto_operator_stake_followed_timestamp_seconds";
+const FOLLOWED_TIMESTAMP: &str = "ditto_operator_stake_followed_timestamp_seconds";
 const ROUNDS: &str = "ditto_operator_stake_rounds_total";
 const ABSTENTIONS: &str = "ditto_operator_stake_abstentions_total";
 const TRANSACTIONS: &str = "ditto_operator_stake_transactions_total";
@@ -22,7 +22,7 @@ const UNLISTED: &str = "ditto_operator_unlisted_strategy";
 /// Describes the metrics.
 pub fn describe() {
     describe_gauge!(
-        FOLLOWED,
+        FOLLOWED_TIMESTAMP,
         Unit::Seconds,
         "Time of the last block of L1 whose stakes the operators' certified powers correspond to."
     );
@@ -110,17 +110,17 @@ impl Report {
 
     pub(super) fn read(&self, reading: Reading) {
         if let Some(seconds) = reading.followed {
-            gauge!(FOLLOWED).set(seconds as f64);
+            gauge!(FOLLOWED_TIMESTAMP).set(seconds as f64);
         }
         self.0.lock().reading = Some(reading);
     }
 
-    pub(super) fn convicted(&self, found: Convicted) {
-        gauge!(CONVICTIONS, "state" => "refusable").set(found.refusable as f64);
-        gauge!(CONVICTIONS, "state" => "final").set(found.waiting as f64);
-        gauge!(CONVICTED).set(f64::from(u8::from(found.own)));
-        let before = std::mem::replace(&mut self.0.lock().convicted, found);
-        if found.own && !before.own {
+    pub(super) fn convicted(&self, summary: Convicted) {
+        gauge!(CONVICTIONS, "state" => "refusable").set(summary.refusable as f64);
+        gauge!(CONVICTIONS, "state" => "final").set(summary.waiting as f64);
+        gauge!(CONVICTED).set(f64::from(u8::from(summary.own)));
+        let before = std::mem::replace(&mut self.0.lock().convicted, summary);
+        if summary.own && !before.own {
             tracing::error!(
                 "this operator is convicted or barred, and its votes do not count: stop it, and see `doctor`"
             );
@@ -153,7 +153,7 @@ impl Report {
         state.unlisted = strategies;
     }
 
-    /// This operator signs nothing in a round.
+    /// Records that this operator signs nothing in a round.
     pub(super) fn abstained(&self, why: &Abstention) {
         let message = why.to_string();
         let mut state = self.0.lock();
@@ -166,26 +166,27 @@ impl Report {
         counter!(ABSTENTIONS, "reason" => why.label()).increment(1);
     }
 
-    /// The powers are up to date.
+    /// Records a round that had nothing to certify.
     pub(super) fn idle(&self) {
-        self.over("idle", 0);
+        self.end_round("idle", 0);
     }
 
-    /// A quorum has certified all messages of a round.
+    /// Records that a quorum has certified all messages of a round.
     pub(super) fn certified(&self) {
-        self.over("certified", 0);
+        self.end_round("certified", 0);
     }
 
-    /// A round ended without a quorum for this operator's messages.
+    /// Records that a round ended without a quorum for this operator's messages.
     pub(super) fn not_certified(&self) {
         let before = self.0.lock().uncertified;
-        self.over("no_quorum", before.saturating_add(1));
+        self.end_round("no_quorum", before.saturating_add(1));
     }
 
-    fn over(&self, outcome: &'static str, uncertified: u64) {
+    fn end_round(&self, outcome: &'static str, uncertified: u64) {
         counter!(ROUNDS, "outcome" => outcome).increment(1);
         let mut state = self.0.lock();
-        (state.abstains, state.uncertified) = (None, uncertified);
+        state.abstains = None;
+        state.uncertified = uncertified;
     }
 
     pub(super) fn sent(&self, outcome: &'static str) {

@@ -27,8 +27,8 @@ use ditto_workflow::slot;
 const VALID_SECONDS: u64 = 600;
 /// A round has this many attempts, in its first half. A later vote would hardly help to certify in time.
 const ATTEMPTS: u64 = 30;
-/// Shortest pause between two of them.
-const PAUSE: Duration = Duration::from_millis(250);
+/// Shortest pause between two attempts.
+const MIN_PAUSE: Duration = Duration::from_millis(250);
 
 /// The inputs of a round's messages.
 pub struct Reader {
@@ -62,7 +62,7 @@ pub async fn rounds(reader: Reader, certify: Outbox<Input>, stop: CancellationTo
     loop {
         let reading = async {
             let round = slot::begins(&reader.clock, next).await;
-            (round, reader.persist(round).await)
+            (round, reader.read_with_retries(round).await)
         };
         let (round, read) = tokio::select! {
             () = stop.cancelled() => return,
@@ -81,10 +81,10 @@ pub async fn rounds(reader: Reader, certify: Outbox<Input>, stop: CancellationTo
 }
 
 impl Reader {
-    /// Tries again in the first half of the round.
-    async fn persist(&self, round: u64) -> Result<Planned, Abstention> {
+    /// Reads a round's messages, and retries during the first half of the round.
+    async fn read_with_retries(&self, round: u64) -> Result<Planned, Abstention> {
         let half_ms = self.config.round_seconds.saturating_mul(500);
-        let pause = PAUSE.max(Duration::from_millis(half_ms / ATTEMPTS));
+        let pause = MIN_PAUSE.max(Duration::from_millis(half_ms / ATTEMPTS));
         loop {
             match self.read(round).await {
                 Err(why) if why.may_pass() && self.clock.since_ms(round) < half_ms => {
@@ -104,10 +104,10 @@ impl Reader {
         }
         let mut l1 = read_registered(&self.l1, self.config.governance, block).await.map_err(ReadError::from)?;
 
-        let patience = Duration::from_secs(self.config.round_seconds) / 2;
+        let pin_timeout = Duration::from_secs(self.config.round_seconds) / 2;
         // This pin needs a later block. Without a lag, a short round would wait too long for that.
-        let pin = tokio::time::timeout(patience, self.heads.pin(time.saturating_sub(self.pin_lag.max(1)))).await;
-        let pin = pin.ok().flatten().ok_or(Abstention::NoPin)?;
+        let pin = tokio::time::timeout(pin_timeout, self.heads.pin(time.saturating_sub(self.pin_lag.max(1)))).await;
+        let Ok(Some(pin)) = pin else { return Err(Abstention::NoPin) };
         let handler = self.target.call(self.obls, &OBLS::powerSourceCall {}, pin.hash).await?;
         match self.target.call(handler, &oblsCall {}, pin.hash).await {
             Ok(obls) if obls == self.obls => {}
@@ -125,18 +125,17 @@ impl Reader {
         let at_risk = backing.at_risk(&self.l1, self.config.governance, &l1).await.map_err(ReadError::from)?;
 
         let own = own_key(&self.key);
-        self.report.read(Reading {
-            l1_block: block.number,
-            power: l1.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power),
-            followed: if follows(&at_risk, &chain) {
-                Some(block.timestamp)
-            } else {
-                self.time_of(chain.last_blocks.0).await
-            },
-        });
+        let power = l1.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power);
+        let followed = if follows(&at_risk, &chain) {
+            Some(block.timestamp)
+        } else {
+            // The time is only reported, so a failed read is no reason to abstain.
+            self.certified_block_time(chain.last_blocks.0).await.unwrap_or(None)
+        };
+        self.report.read(Reading { l1_block: block.number, power, followed });
         // The target chain has finalized as much as L1, because rollups are final with it.
         let over_by = time.saturating_sub(self.config.lag_seconds);
-        // Powers do not wait for it either.
+        // A failure to read the convictions must not delay changes of power.
         let Slashings { mut calls, proofs } =
             self.convictions.review(handler, pin.hash, &l1, over_by).await.unwrap_or_else(|why| {
                 tracing::debug!(round, %why, "convictions are left to a later round");
@@ -147,7 +146,7 @@ impl Reader {
         }
         let domain = Domain { chain_id: self.target.chain(), handler };
         let mut messages = backing.plan(&at_risk);
-        // Powers do not wait for pay: reading it takes time, and a round without other messages comes soon.
+        // Pay and verdicts are slow to read, so they wait for a round without changes of power, which comes soon.
         if messages.is_empty() {
             let books = self.earnings.books(handler, pin.hash).await.unwrap_or_else(|why| {
                 tracing::debug!(round, %why, "earnings are left to a later round");
@@ -183,19 +182,20 @@ impl Reader {
         Ok(Planned { round, domain, set, messages, on_l1, ready: proofs.into_iter().chain(ready).collect() })
     }
 
-    /// The time of the block of L1 that the last certified set names; `None` when none was certified yet, or while L1
-    /// does not answer, which is no reason to abstain.
-    async fn time_of(&self, number: u64) -> Option<u64> {
-        let known = *self.certified.lock();
-        if let Some((_, time)) = known.filter(|(known, _)| *known == number) {
-            return Some(time);
+    /// The time of the block of L1 that the last certified set names; `None` when no set was certified yet.
+    async fn certified_block_time(&self, number: u64) -> Result<Option<u64>, RpcError> {
+        let cached = *self.certified.lock();
+        if let Some((cached_number, time)) = cached
+            && cached_number == number
+        {
+            return Ok(Some(time));
         }
         if number == 0 {
-            return None;
+            return Ok(None);
         }
-        let time = L1Block::read(&self.l1, number).await.ok()?.timestamp;
+        let time = L1Block::read(&self.l1, number).await?.timestamp;
         *self.certified.lock() = Some((number, time));
-        Some(time)
+        Ok(Some(time))
     }
 }
 

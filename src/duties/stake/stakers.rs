@@ -19,7 +19,7 @@ pub struct Stakers {
     l1: Arc<Rpc>,
     /// `AvsGovernance`.
     governance: Address,
-    /// The target chain's.
+    /// The target chain's OBLS.
     obls: Address,
     report: Report,
 }

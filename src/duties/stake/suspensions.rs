@@ -11,11 +11,11 @@ use ditto_stake::{Domain, Message};
 use crate::observe::performances::Performances;
 
 /// Turns that a performer loses on average, whatever the network's size: several times as many as it takes to notice.
-const TURNS: u64 = 16;
+const LOST_TURNS: u64 = 16;
 /// The longest suspension after its message expires, in seconds: a day less than the contract allows from its start.
-const LONGEST: u64 = 6 * 24 * 3_600;
+const MAX_SECONDS: u64 = 6 * 24 * 3_600;
 /// Most suspensions that are certified in a round. Each is a transaction.
-const MOST: usize = 4;
+const MAX_PER_ROUND: usize = 4;
 
 /// Judges the performers by this operator's verdicts on their proposals.
 #[derive(Clone, Debug)]
@@ -41,9 +41,12 @@ impl Suspensions {
     ) -> Result<Vec<Message>, RpcError> {
         let mut messages = Vec::new();
         for operator in self.performances.bad() {
+            if messages.len() >= MAX_PER_ROUND {
+                break;
+            }
             let found = set.members.iter().find(|member| member.controller == operator && member.power > 0);
-            let Some(member) = found.filter(|_| messages.len() < MOST) else { continue };
-            let until = valid_until.saturating_add(self.length(set, member));
+            let Some(member) = found else { continue };
+            let until = valid_until.saturating_add(self.suspension_seconds(set, member));
             let message = Message::Rest(PerformerRest { operator, until, validUntil: valid_until });
             if !message.is_done(chain, domain, block).await? {
                 tracing::info!(%operator, until, "voting to suspend performer: most proposals rejected");
@@ -53,10 +56,11 @@ impl Suspensions {
         Ok(messages)
     }
 
-    /// A member is the first performer in a share of the slots equal to its share of the power.
-    fn length(&self, set: &OperatorSet, member: &Member) -> u64 {
-        let slots = u128::from(TURNS).saturating_mul(set.total_power) / member.power.max(1);
-        u64::try_from(slots).unwrap_or(u64::MAX).saturating_mul(self.slot_seconds).min(LONGEST)
+    /// The seconds in which the member would have [`LOST_TURNS`] turns. Its share of the slots as first performer equals its
+    /// share of the power.
+    fn suspension_seconds(&self, set: &OperatorSet, member: &Member) -> u64 {
+        let slots = u128::from(LOST_TURNS).saturating_mul(set.total_power) / member.power.max(1);
+        u64::try_from(slots).unwrap_or(u64::MAX).saturating_mul(self.slot_seconds).min(MAX_SECONDS)
     }
 }
 
@@ -104,7 +108,7 @@ mod tests {
             Ok::<_, RpcError>(messages.iter().map(rest).collect::<Vec<_>>())
         };
         // The first is already suspended. The others: a turn in nearly each slot, and in one of half a million.
-        let (often, seldom) = ((controller(3), 1_000 + 16 * 12), (controller(2), 1_000 + LONGEST));
+        let (often, seldom) = ((controller(3), 1_000 + 16 * 12), (controller(2), 1_000 + MAX_SECONDS));
         assert_eq!(wanted(&set).await.unwrap(), [seldom, often]);
         let four = operator_set(&[1; 4]);
         assert_eq!(wanted(&four).await.unwrap()[0], (controller(2), 1_000 + 16 * 4 * 12));

@@ -22,11 +22,11 @@ use tokio_util::sync::CancellationToken;
 use crate::pipeline::messages::{Ballot, FIRST_STANDBYS};
 
 /// Most messages that wait.
-const WAITING: usize = 1_024;
+const QUEUE_CAPACITY: usize = 1_024;
 /// Most batches that are remembered; a slot has a handful.
 const MAX_BATCHES: usize = 256;
 /// Most ids remembered of batches that others voted on before this operator did.
-const WANTED: usize = 1_024;
+const MAX_WANTED: usize = 1_024;
 
 /// A message to the standby.
 #[derive(Debug)]
@@ -55,7 +55,7 @@ impl Feed {
     /// Creates a feed and its receiver.
     #[must_use]
     pub fn new() -> (Self, mpsc::Receiver<Heard>) {
-        let (sender, heard) = mpsc::channel(WAITING);
+        let (sender, heard) = mpsc::channel(QUEUE_CAPACITY);
         (Self(Some(sender)), heard)
     }
 
@@ -104,14 +104,16 @@ impl Feed {
 pub(super) struct Turn {
     pub governance: Governance,
     pub signer: Address,
-    /// The time between two operators, and for which operations are valid.
+    /// The delay between consecutive submitters.
     pub step_seconds: u64,
+    /// How long operations are valid.
     pub validity_seconds: u64,
 }
 
 impl Turn {
-    /// Whether this operator may have to act on the batch. The first standbys ask for votes in parts.
-    fn comes(&self, ballot: &Ballot) -> bool {
+    /// Whether this operator may have to act on the batch: its turn comes before the operations expire, or it is among
+    /// the first standbys, which ask for votes in parts.
+    fn may_act_on(&self, ballot: &Ballot) -> bool {
         let set = ballot.batch.proposal.setId;
         let among_all = || self.governance.sets().get().set(set)?.standby_rank(ballot.slot, self.signer);
         let rank = rank_among_attesters(&self.governance, set, ballot.slot, self.signer).or_else(among_all);
@@ -137,7 +139,7 @@ pub(super) async fn run(
         };
         // The operator is stopping.
         let Some(next) = next else { return };
-        if matches!(&next, Heard::Own(ballot, _) if !turn.comes(ballot)) {
+        if matches!(&next, Heard::Own(ballot, _) if !turn.may_act_on(ballot)) {
             continue;
         }
         for event in intake.hear(next) {
@@ -154,25 +156,26 @@ struct VotedBatch {
     /// The first vote, which contains the batch, and the votes on parts of it.
     votes: Vec<Arc<Ballot>>,
     until: Deadline,
-    handed_on: bool,
+    is_forwarded: bool,
 }
 
 struct Intake {
     own: PeerId,
-    known: HashMap<BatchId, VotedBatch>,
+    batches: HashMap<BatchId, VotedBatch>,
+    /// The batches that others voted on before this operator did.
     wanted: HashSet<BatchId>,
 }
 
 impl Intake {
     fn new(own: PeerId) -> Self {
-        Self { own, known: HashMap::new(), wanted: HashSet::new() }
+        Self { own, batches: HashMap::new(), wanted: HashSet::new() }
     }
 
     fn hear(&mut self, heard: Heard) -> Vec<Event> {
         match heard {
-            Heard::Own(ballot, until) => self.voted(ballot, until),
+            Heard::Own(ballot, until) => self.record_own_vote(ballot, until),
             Heard::Gossiped(batch, bytes, from, role) => {
-                let mut events = self.wanted(batch);
+                let mut events = self.forward_batch(batch);
                 let token = MessageToken::detached();
                 events.push(Event::Gossip { topic: Topic::Votes, bytes, from, role, token });
                 events
@@ -182,49 +185,48 @@ impl Intake {
                     reply.refuse(VoteRefusal::Malformed);
                     return Vec::new();
                 };
-                let mut events = self.wanted(vote.batch);
+                let mut events = self.forward_batch(vote.batch);
                 events.push(Event::Vote { bytes, from, role, reply });
                 events
             }
         }
     }
 
-    fn voted(&mut self, ballot: Arc<Ballot>, until: Deadline) -> Vec<Event> {
-        self.known.retain(|_, known| !known.until.expired());
+    fn record_own_vote(&mut self, ballot: Arc<Ballot>, until: Deadline) -> Vec<Event> {
+        self.batches.retain(|_, voted| !voted.until.expired());
         let id = ballot.id;
-        if let Some(known) = self.known.get_mut(&id) {
-            let events =
-                if known.handed_on { vec![gossip(Topic::Votes, ballot.bytes.clone(), self.own)] } else { vec![] };
-            if !known.handed_on {
-                known.votes.push(ballot);
+        if let Some(voted) = self.batches.get_mut(&id) {
+            if voted.is_forwarded {
+                return vec![gossip(Topic::Votes, ballot.bytes.clone(), self.own)];
             }
-            return events;
+            voted.votes.push(ballot);
+            return Vec::new();
         }
-        if self.known.len() >= MAX_BATCHES {
+        if self.batches.len() >= MAX_BATCHES {
             metrics::counter!("ditto_operator_standby_dropped_total", "what" => "batch").increment(1);
             return Vec::new();
         }
-        self.known.insert(id, VotedBatch { votes: vec![ballot], until, handed_on: false });
-        if self.wanted.remove(&id) { self.wanted(id) } else { Vec::new() }
+        self.batches.insert(id, VotedBatch { votes: vec![ballot], until, is_forwarded: false });
+        if self.wanted.remove(&id) { self.forward_batch(id) } else { Vec::new() }
     }
 
-    /// The batch and our own votes on it, if they were not passed on yet.
-    fn wanted(&mut self, id: BatchId) -> Vec<Event> {
-        let Some(known) = self.known.get_mut(&id) else {
+    /// Returns the batch and our own votes on it as events, unless they were passed on before.
+    fn forward_batch(&mut self, id: BatchId) -> Vec<Event> {
+        let Some(voted) = self.batches.get_mut(&id) else {
             // The pipeline keeps the vote until the batch follows, after this operator has judged it.
-            if self.wanted.len() >= WANTED {
+            if self.wanted.len() >= MAX_WANTED {
                 self.wanted.clear();
             }
             self.wanted.insert(id);
             return Vec::new();
         };
-        if std::mem::replace(&mut known.handed_on, true) {
+        if std::mem::replace(&mut voted.is_forwarded, true) {
             return Vec::new();
         }
-        let Some(batch) = known.votes.first().and_then(|vote| encode_batch(&vote.batch).ok()) else {
+        let Some(batch) = voted.votes.first().and_then(|vote| encode_batch(&vote.batch).ok()) else {
             return Vec::new();
         };
-        let votes = known.votes.iter().map(|vote| gossip(Topic::Votes, vote.bytes.clone(), self.own));
+        let votes = voted.votes.iter().map(|vote| gossip(Topic::Votes, vote.bytes.clone(), self.own));
         std::iter::once(gossip(Topic::Proposals, batch, self.own)).chain(votes).collect()
     }
 }

@@ -42,11 +42,11 @@ use tokio_util::sync::CancellationToken;
 pub use intake::{Feed, Heard};
 
 /// Most of our own requests for votes that wait for the judge.
-const QUESTIONS: usize = 64;
+const QUESTIONS_CAPACITY: usize = 64;
 /// Milliseconds that a shutdown waits for these stages, after the operator's own.
 const DRAIN_MS: u64 = 3_000;
 /// Most votes and batches that wait for the first stage.
-const EVENTS: usize = 1_024;
+const EVENTS_CAPACITY: usize = 1_024;
 
 /// The `[standby]` table.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -135,9 +135,9 @@ impl Standby {
         };
         let ledger_check = checks.ledger.clone();
         let validity_slots = network.validity_in(clock.current().unwrap_or_default());
-        let validity = network.slot_seconds.saturating_mul(validity_slots).saturating_mul(1_000);
+        let validity_ms = network.slot_seconds.saturating_mul(validity_slots).saturating_mul(1_000);
         // Votes may arrive long before this operator has judged their batch: up to a whole slot.
-        let collection = CollectionConfig { park_ms: validity, ..CollectionConfig::default() };
+        let collection = CollectionConfig { park_ms: validity_ms, ..CollectionConfig::default() };
         let StandbyConfig { step_seconds, submission, ledger, evidence, .. } = config;
         let stages = StagesConfig { drain_ms: DRAIN_MS, ..StagesConfig::default() };
         let tuning = Tuning { stages, collection, submission, ledger, evidence, ..Tuning::default() };
@@ -146,12 +146,12 @@ impl Standby {
             governance: governance.clone(),
             signer: signer.address(),
             step_seconds,
-            validity_seconds: validity / 1_000,
+            validity_seconds: validity_ms / 1_000,
         };
         let right_of_way =
             RightOfWay::Member { governance: governance.clone(), step_seconds, peers: peers.watch_peers() };
-        let (ask, questions) = mpsc::channel(QUESTIONS);
-        let (to_events, events) = mpsc::channel(EVENTS);
+        let (to_judge, questions) = mpsc::channel(QUESTIONS_CAPACITY);
+        let (to_events, events) = mpsc::channel(EVENTS_CAPACITY);
         let stop = CancellationToken::new();
         let service = Service::start(ditto_settlement::service::Deps {
             network: network.clone(),
@@ -165,7 +165,7 @@ impl Standby {
             governance,
             signer,
             right_of_way,
-            transport: Arc::new(Asking { peers: peers.clone(), own: ask }),
+            transport: Arc::new(LoopbackTransport { peers: peers.clone(), own: to_judge }),
             peers: peers.clone(),
             events,
             checks,
@@ -218,15 +218,15 @@ impl Standby {
 
 /// The operator's p2p node, as the standby's pipeline uses it. Gossip does not return to its sender, so requests
 /// for votes are also passed to this operator's own judge.
-struct Asking {
+struct LoopbackTransport {
     peers: Network,
     own: mpsc::Sender<Split>,
 }
 
-impl Transport for Asking {
+impl Transport for LoopbackTransport {
     fn publish(&self, topic: Topic, bytes: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
         Box::pin(async move {
-            let question = (topic == Topic::Splits).then(|| Split::decode(&bytes).ok()).flatten();
+            let question = if topic == Topic::Splits { Split::decode(&bytes).ok() } else { None };
             self.peers.publish(topic, bytes).await?;
             if let Some(question) = question
                 && self.own.try_send(question).is_err()

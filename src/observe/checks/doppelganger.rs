@@ -25,7 +25,7 @@ use crate::slashing_protection::Journal;
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Time that a new process needs after its first peer to get the proof of a copy, or to connect to it.
-const MEETING: Duration = Duration::from_secs(3);
+const DETECTION_TIME: Duration = Duration::from_secs(3);
 
 /// Checks for a doppelganger until `stop`, and updates `check`.
 pub async fn watch(
@@ -37,36 +37,36 @@ pub async fn watch(
     check: Check,
     stop: CancellationToken,
 ) {
-    // A mere restart costs no vote.
-    let mut meets = journal.has_paused();
+    // After a pause, the first peer starts the wait for a copy's proof. A mere restart skips it, and costs no vote.
+    let mut awaits_first_peer = journal.has_paused();
     let mut remote_copy: Option<String> = None;
     loop {
         let connected = peers.borrow().clone();
-        if meets && !connected.is_empty() {
-            meets = false;
-            journal.wait_for(after(&clock, MEETING));
+        if awaits_first_peer && !connected.is_empty() {
+            awaits_first_peer = false;
+            journal.wait_for(first_slot_after(&clock, DETECTION_TIME));
         }
         if let Some(copy) = find(&connected, &sets, &key) {
             remote_copy = Some(format!("as peer {} at {}", copy.peer_id, copy.address));
         } else if remote_copy.is_some() && connected.iter().any(|peer| peer.role.is_aggregator()) {
             // Both copies dial the aggregator, so only it can show that one has ended. It may just have restarted.
             remote_copy = None;
-            journal.wait_for(after(&clock, MEETING));
+            journal.wait_for(first_slot_after(&clock, DETECTION_TIME));
         }
-        let here = match *neighbour.borrow() {
+        let local_copy = match *neighbour.borrow() {
             Neighbour::Process(number) => Some(format!("on this machine, as process {number}")),
             Neighbour::None | Neighbour::Unknown => None,
         };
-        let met = here.or_else(|| remote_copy.clone()).map(|twin| {
+        let problem = local_copy.or_else(|| remote_copy.clone()).map(|twin| {
             format!(
                 "another process runs with this operator's consensus key, {twin}. With two journals, they can sign \
                  contradictions, which are slashed: end one of them. Until then, this one signs nothing"
             )
         });
-        if met.is_some() {
+        if problem.is_some() {
             journal.pause(clock.current().unwrap_or_default());
         }
-        check.set(met);
+        check.set(problem);
         tokio::select! {
             () = stop.cancelled() => return,
             () = tokio::time::sleep(CHECK_INTERVAL) => {}
@@ -74,8 +74,8 @@ pub async fn watch(
     }
 }
 
-/// The first slot that begins after this time.
-fn after(clock: &SlotClock, time: Duration) -> Slot {
+/// The first slot that begins more than `time` from now.
+fn first_slot_after(clock: &SlotClock, time: Duration) -> Slot {
     let then = clock.now_ms().saturating_add(u64::try_from(time.as_millis()).unwrap_or(u64::MAX));
     clock.schedule().slot_at_ms(then).map_or(0, |slot| slot + 1)
 }

@@ -16,11 +16,11 @@ pub(crate) struct MissingChain {
 /// The votes that a missing chain costs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Effect {
-    /// None before this slot.
+    /// No votes are lost before this slot.
     Later(Slot),
-    /// Those on the workflows that read it.
+    /// The votes on the workflows that read the chain are lost.
     SomeVotes,
-    /// All, because proposals sign every chain's pin before the fifth edition.
+    /// All votes are lost, because proposals sign every chain's pin before the fifth edition.
     AllVotes,
 }
 

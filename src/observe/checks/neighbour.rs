@@ -21,11 +21,11 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 /// Pause between two attempts to bind the name.
-const PAUSE: Duration = Duration::from_millis(250);
+const BIND_INTERVAL: Duration = Duration::from_millis(250);
 /// A process with the key answers at once.
-const TIMEOUT: Duration = Duration::from_secs(1);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Connections at once. Only processes without the key open more.
-const MOST: usize = 16;
+const MAX_CONNECTIONS: usize = 16;
 
 /// Whether another process on this machine has the key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,7 +43,8 @@ pub async fn watch(key: &SecretKey, stop: CancellationToken) -> watch::Receiver<
     watch_for(&key.to_bytes(), stop).await
 }
 
-/// The same among the processes that serve one contract on one chain. Signatures for others cannot conflict.
+/// Like [`watch_for`], but only among the processes that serve one contract on one chain. Signatures for other contracts
+/// cannot conflict.
 pub(crate) async fn watch_in(
     key: &[u8],
     (chain, contract): (u64, Address),
@@ -52,10 +53,10 @@ pub(crate) async fn watch_in(
     watch_for(&[key, &chain.to_be_bytes(), contract.as_slice()].concat(), stop).await
 }
 
-/// The same, for any key.
+/// Like [`watch()`], for any kind of key.
 pub async fn watch_for(key: &[u8], stop: CancellationToken) -> watch::Receiver<Neighbour> {
-    let (state, mut met) = watch::channel(Neighbour::Unknown);
-    let secret = Secret::of(key);
+    let (state, mut receiver) = watch::channel(Neighbour::Unknown);
+    let secret = Secret::derive(key);
     tokio::spawn(async move {
         tokio::select! {
             () = stop.cancelled() => {}
@@ -63,26 +64,26 @@ pub async fn watch_for(key: &[u8], stop: CancellationToken) -> watch::Receiver<N
         }
     });
     // Fails only after `stop`.
-    met.wait_for(|neighbour| *neighbour != Neighbour::Unknown).await.ok();
-    met
+    receiver.wait_for(|neighbour| *neighbour != Neighbour::Unknown).await.ok();
+    receiver
 }
 
 async fn poll(secret: &Secret, state: &watch::Sender<Neighbour>) {
     let mut warned = false;
     loop {
-        let looked = match secret.address().and_then(|name| bind(&name)) {
-            Ok(listener) => first(secret, &listener, state).await,
-            Err(error) if error.kind() == io::ErrorKind::AddrInUse => second(secret, state).await,
+        let result = match secret.address().and_then(|name| bind(&name)) {
+            Ok(listener) => listen(secret, &listener, state).await,
+            Err(error) if error.kind() == io::ErrorKind::AddrInUse => connect(secret, state).await,
             Err(error) => Err(error),
         };
         state.send_replace(Neighbour::None);
-        if let Err(error) = looked
+        if let Err(error) = result
             && !std::mem::replace(&mut warned, true)
         {
             tracing::warn!(%error, "a second process with this key on this machine is not detected here, at most on the \
                 network");
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(BIND_INTERVAL).await;
     }
 }
 
@@ -92,16 +93,16 @@ fn bind(name: &SocketAddr) -> io::Result<UnixListener> {
     UnixListener::from_std(listener)
 }
 
-/// Keeps the name, and waits for others.
-async fn first(secret: &Secret, listener: &UnixListener, state: &watch::Sender<Neighbour>) -> io::Result<()> {
+/// Holds the socket's name, and accepts other processes.
+async fn listen(secret: &Secret, listener: &UnixListener, state: &watch::Sender<Neighbour>) -> io::Result<()> {
     state.send_replace(Neighbour::None);
     let mut others = JoinSet::new();
     loop {
         tokio::select! {
-            came = listener.accept() => {
-                let (stream, _) = came?;
-                if others.len() < MOST {
-                    others.spawn(greet(secret.clone(), stream, state.clone()));
+            accepted = listener.accept() => {
+                let (stream, _) = accepted?;
+                if others.len() < MAX_CONNECTIONS {
+                    others.spawn(accept(secret.clone(), stream, state.clone()));
                 }
             }
             Some(_) = others.join_next() => {}
@@ -109,31 +110,32 @@ async fn first(secret: &Secret, listener: &UnixListener, state: &watch::Sender<N
     }
 }
 
-async fn greet(secret: Secret, mut stream: UnixStream, state: watch::Sender<Neighbour>) {
+/// The listener's side of the handshake, in which both sides prove that they have the key.
+async fn accept(secret: Secret, mut stream: UnixStream, state: watch::Sender<Neighbour>) {
     let own = nonce();
-    let proven = timeout(TIMEOUT, async {
-        let theirs = read(&mut stream).await?;
+    let proven = timeout(HANDSHAKE_TIMEOUT, async {
+        let theirs = read_word(&mut stream).await?;
         stream.write_all(&secret.proof("first", &theirs).0).await?;
         stream.write_all(&own.0).await?;
-        io::Result::Ok(read(&mut stream).await? == secret.proof("second", &own))
+        io::Result::Ok(read_word(&mut stream).await? == secret.proof("second", &own))
     });
     if matches!(proven.await, Ok(Ok(true))) {
-        beside(&mut stream, &state).await;
+        report_until_closed(&mut stream, &state).await;
     }
 }
 
-/// Another process has the name: does it have the key?
-async fn second(secret: &Secret, state: &watch::Sender<Neighbour>) -> io::Result<()> {
+/// Connects to the process that holds the socket's name, and reports it if it proves that it has the key.
+async fn connect(secret: &Secret, state: &watch::Sender<Neighbour>) -> io::Result<()> {
     let stream = StdStream::connect_addr(&secret.address()?)?;
     stream.set_nonblocking(true)?;
     let mut stream = UnixStream::from_std(stream)?;
     let own = nonce();
-    let proven = timeout(TIMEOUT, async {
+    let proven = timeout(HANDSHAKE_TIMEOUT, async {
         stream.write_all(&own.0).await?;
-        if read(&mut stream).await? != secret.proof("first", &own) {
+        if read_word(&mut stream).await? != secret.proof("first", &own) {
             return io::Result::Ok(false);
         }
-        let theirs = read(&mut stream).await?;
+        let theirs = read_word(&mut stream).await?;
         stream.write_all(&secret.proof("second", &theirs).0).await?;
         Ok(true)
     });
@@ -143,7 +145,7 @@ async fn second(secret: &Secret, state: &watch::Sender<Neighbour>) -> io::Result
             detect each other",
         ));
     }
-    beside(&mut stream, state).await;
+    report_until_closed(&mut stream, state).await;
     Ok(())
 }
 
@@ -152,14 +154,14 @@ fn nonce() -> B256 {
     B256::from(rand::random::<[u8; 32]>())
 }
 
-async fn read(stream: &mut UnixStream) -> io::Result<B256> {
+async fn read_word(stream: &mut UnixStream) -> io::Result<B256> {
     let mut word = B256::ZERO;
     stream.read_exact(&mut word.0).await?;
     Ok(word)
 }
 
 /// Reports the other process until it ends.
-async fn beside(stream: &mut UnixStream, state: &watch::Sender<Neighbour>) {
+async fn report_until_closed(stream: &mut UnixStream, state: &watch::Sender<Neighbour>) {
     let process = stream.peer_cred().ok().and_then(|peer| peer.pid()).unwrap_or_default();
     state.send_replace(Neighbour::Process(process));
     // Nothing more is sent, so any result means that it ended.
@@ -172,7 +174,7 @@ async fn beside(stream: &mut UnixStream, state: &watch::Sender<Neighbour>) {
 struct Secret(B256);
 
 impl Secret {
-    fn of(key: &[u8]) -> Self {
+    fn derive(key: &[u8]) -> Self {
         Self(hash(&[b"ditto: one key, one process", key]))
     }
 
@@ -188,7 +190,9 @@ impl Secret {
 
 fn hash(parts: &[&[u8]]) -> B256 {
     let mut hash = Keccak256::new();
-    parts.iter().for_each(|part| hash.update(part));
+    for part in parts {
+        hash.update(part);
+    }
     hash.finalize()
 }
 
@@ -231,7 +235,7 @@ mod tests {
     async fn a_process_that_holds_the_name_without_the_key_does_not_stop_signing() {
         let _held = hold_clock();
         let key = key();
-        let squatter = bind(&Secret::of(&key.to_bytes()).address().unwrap()).unwrap();
+        let squatter = bind(&Secret::derive(&key.to_bytes()).address().unwrap()).unwrap();
         tokio::spawn(async move {
             let (mut stream, _) = squatter.accept().await.unwrap();
             stream.write_all(&[7; 64]).await.unwrap();

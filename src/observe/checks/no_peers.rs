@@ -34,30 +34,31 @@ pub struct RuleSources {
 /// Reports the rules that differ while the aggregator is not connected, until `stop`.
 pub fn watch(
     config: Arc<OperatorConfig>,
-    others: RuleSources,
+    sources: RuleSources,
     stop: CancellationToken,
 ) -> watch::Receiver<Option<String>> {
-    let (reason_sender, apart) = watch::channel(None);
+    let (reason_sender, reason) = watch::channel(None);
     tokio::spawn(async move {
         tokio::select! {
             () = stop.cancelled() => {}
-            () = poll(config, others, &reason_sender) => {}
+            () = poll(config, sources, &reason_sender) => {}
         }
     });
-    apart
+    reason
 }
 
-async fn poll(config: Arc<OperatorConfig>, mut others: RuleSources, reason_sender: &watch::Sender<Option<String>>) {
+async fn poll(config: Arc<OperatorConfig>, mut sources: RuleSources, reason_sender: &watch::Sender<Option<String>>) {
     loop {
         tokio::time::sleep(GRACE_PERIOD).await;
-        let connected = others.peers.borrow_and_update().iter().any(|peer| peer.role.is_aggregator());
-        let (contract, nodes) = (others.contract.borrow_and_update().clone(), others.nodes.borrow_and_update().clone());
+        let connected = sources.peers.borrow_and_update().iter().any(|peer| peer.role.is_aggregator());
+        let contract = sources.contract.borrow_and_update().clone();
+        let nodes = sources.nodes.borrow_and_update().clone();
         let why = if connected { None } else { reason(&Compared::clone(&contract).with_nodes(config.shared(), nodes)) };
         reason_sender.send_replace(why);
         let changed = tokio::select! {
-            changed = others.peers.changed() => changed,
-            changed = others.contract.changed() => changed,
-            changed = others.nodes.changed() => changed,
+            changed = sources.peers.changed() => changed,
+            changed = sources.contract.changed() => changed,
+            changed = sources.nodes.changed() => changed,
         };
         if changed.is_err() {
             return;
@@ -65,21 +66,22 @@ async fn poll(config: Arc<OperatorConfig>, mut others: RuleSources, reason_sende
     }
 }
 
-/// The differences that prevent a connection. Rules of later editions do not: they apply from a slot on.
+/// Describes the differences that prevent a connection. Rules of later editions prevent none: they apply from a slot on.
 fn reason(compared: &Compared) -> Option<String> {
     if let Contract::Stranger(cause) = &compared.contract {
         return Some(cause.clone());
     }
-    let apart = compared.differing.iter().filter(|one| one.keeps_apart());
-    let apart: Vec<String> = apart.map(|one| format!("`{}`: {}. {}", one.key, in_words(one), remedy(one))).collect();
-    if !apart.is_empty() {
-        return Some(format!("nodes with other rules cannot connect: {} {RESTART}", apart.join(" ")));
+    let blocking = compared.differing.iter().filter(|rule| rule.keeps_apart());
+    let blocking: Vec<String> =
+        blocking.map(|rule| format!("`{}`: {}. {}", rule.key, in_words(rule), remedy(rule))).collect();
+    if !blocking.is_empty() {
+        return Some(format!("nodes with other rules cannot connect: {} {RESTART}", blocking.join(" ")));
     }
     if compared.nodes != OthersRules::Unknown {
         return None;
     }
-    let doubtful = compared.unconfirmed.iter().filter(|one| one.keeps_apart());
-    let doubtful: Vec<String> = doubtful.map(|one| format!("`{}`: {}", one.key, untold(one))).collect();
+    let doubtful = compared.unconfirmed.iter().filter(|rule| rule.keeps_apart());
+    let doubtful: Vec<String> = doubtful.map(|rule| format!("`{}`: {}", rule.key, untold(rule))).collect();
     (!doubtful.is_empty()).then(|| format!("no node answers yet, and nothing confirms {}", doubtful.join("; ")))
 }
 

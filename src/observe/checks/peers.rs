@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 /// Operators that can reach each other connect within this time, also when one of them restarts.
-const CONNECTING: Duration = Duration::from_secs(20);
+const CONNECT_GRACE: Duration = Duration::from_secs(20);
 const ISOLATED: &str = "not connected to any other operator, so nothing executes if the aggregator stops. Open the port of \
     `p2p.listen` for TCP and UDP; if the public port differs, set `p2p.external`";
 
@@ -24,7 +24,7 @@ const ISOLATED: &str = "not connected to any other operator, so nothing executes
 pub(crate) fn follow(
     network: Network,
     (sets, key): (AcceptedSets, PublicKey),
-    (set_changed, mut apart): (Arc<Notify>, watch::Receiver<Option<String>>),
+    (set_changed, mut rule_mismatch): (Arc<Notify>, watch::Receiver<Option<String>>),
     ready: Check,
     stop: CancellationToken,
 ) {
@@ -37,12 +37,12 @@ pub(crate) fn follow(
             let connected = peers.borrow_and_update().clone();
             let now = Instant::now();
             if set.is_some_and(|set| is_isolated(&set, &key, &connected)) {
-                warns_at.get_or_insert(now + CONNECTING);
+                warns_at.get_or_insert(now + CONNECT_GRACE);
             } else {
                 warns_at = None;
             }
             let warns = warns_at.is_some_and(|time| time <= now);
-            ready.change(match condition(power, &connected, apart.borrow_and_update().as_deref()) {
+            ready.change(match condition(power, &connected, rule_mismatch.borrow_and_update().as_deref()) {
                 Condition::Ready if warns => Condition::Warns(ISOLATED.to_owned()),
                 condition => condition,
             });
@@ -51,7 +51,7 @@ pub(crate) fn follow(
                 () = sleep_until(warns_at.unwrap_or(now)), if warns_at.is_some() && !warns => {}
                 () = set_changed.notified() => network.recheck(),
                 changed = peers.changed() => if changed.is_err() { return },
-                Ok(()) = apart.changed() => {}
+                Ok(()) = rule_mismatch.changed() => {}
             }
         }
     });
@@ -64,10 +64,11 @@ fn is_isolated(set: &OperatorSet, key: &PublicKey, peers: &[PeerInfo]) -> bool {
     !peers.is_empty() && !roles.is_empty() && !peers.iter().any(|peer| roles.contains(&peer.role))
 }
 
-/// `power`: in the current set. `apart`: the rules that keep this node from connecting.
-fn condition(power: Option<u128>, peers: &[PeerInfo], apart: Option<&str>) -> Condition {
+/// The check's state. `power` is this operator's in the current set. `rule_mismatch` describes the rules that keep this
+/// node from connecting.
+fn condition(power: Option<u128>, peers: &[PeerInfo], rule_mismatch: Option<&str>) -> Condition {
     let has_aggregator = peers.iter().any(|peer| peer.role.is_aggregator());
-    if let Some(why) = apart.filter(|_| !has_aggregator) {
+    if !has_aggregator && let Some(why) = rule_mismatch {
         return Condition::Fails(format!("not connected to the aggregator: {why}"));
     }
     let problem = match power {

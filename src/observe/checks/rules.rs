@@ -19,9 +19,9 @@ use tokio_util::sync::CancellationToken;
 use super::no_peers::RESTART;
 use crate::config::OperatorConfig;
 
-/// The data for the comparison.
+/// Inputs and outputs of the comparison.
 pub struct Rules {
-    /// The operator's own.
+    /// The operator's configuration.
     pub config: Arc<OperatorConfig>,
     /// The target chain's node.
     pub node: Arc<Rpc>,
@@ -56,17 +56,20 @@ impl Rules {
         // If the address has no such contract, other reads of it report the problem.
         let compared = announcement.map_or_else(|error| own.refused(error), |announcement| own.against(announcement));
         let wrong = contradiction(&compared.differing);
-        self.compared.send_if_modified(|known| std::mem::replace(known, Arc::new(compared)) != *known);
+        self.compared.send_if_modified(|current| std::mem::replace(current, Arc::new(compared)) != *current);
         if let Some(wrong) = &wrong {
             tracing::error!(reason = wrong, "this operator has other rules than the network, so its votes are lost");
         }
         self.check.set(wrong);
-        self.unread_chain().into_iter().for_each(|warning| self.announcement.warn(warning));
+        if let Some(warning) = self.chain_mismatch() {
+            self.announcement.warn(warning);
+        }
     }
 
-    /// A chain that only the network or only this operator means to read.
-    fn unread_chain(&self) -> Option<String> {
-        let (network, configured) = (&self.config.network, &self.config.chains);
+    /// The warning about a chain that is announced but not configured, or configured but not announced.
+    fn chain_mismatch(&self) -> Option<String> {
+        let network = &self.config.network;
+        let configured = &self.config.chains;
         if let Some((chain, slot)) = announced_chains(network).into_iter().find(|(id, _)| !configured.contains_key(id))
         {
             return Some(format!(
@@ -83,11 +86,11 @@ impl Rules {
 /// The differences between the file and the network, in words. Other checks cover the addresses of endpoints and
 /// contracts.
 fn contradiction(differing: &[Difference]) -> Option<String> {
-    let rules = differing.iter().filter(|one| !one.key.starts_with("chains."));
+    let rules = differing.iter().filter(|rule| !rule.key.starts_with("chains."));
     let describe =
-        |one: &Difference| format!("`{}`: {}; {}. {}", one.key, in_words(one), consequence(one), remedy(one));
-    let describe: Vec<String> = rules.map(describe).collect();
-    (!describe.is_empty()).then(|| format!("{} {RESTART}", describe.join(" ")))
+        |rule: &Difference| format!("`{}`: {}; {}. {}", rule.key, in_words(rule), consequence(rule), remedy(rule));
+    let descriptions: Vec<String> = rules.map(describe).collect();
+    (!descriptions.is_empty()).then(|| format!("{} {RESTART}", descriptions.join(" ")))
 }
 
 #[cfg(test)]

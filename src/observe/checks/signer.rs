@@ -13,13 +13,15 @@ use tokio_util::sync::CancellationToken;
 /// Pause between two checks: sets change rarely.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Compares the two until `stop`, and reports to `check`.
+/// Compares the configured signer with the operator set's until `stop`, and reports to `check`.
 pub async fn watch(sets: AcceptedSets, key: PublicKey, signer: Address, check: Check, stop: CancellationToken) {
     let mut last_logged = None;
     loop {
-        let problem = other(&sets, &key, signer);
+        let problem = signer_mismatch(&sets, &key, signer);
         // The check itself logs only a change from ready to not ready.
-        if let Some(problem) = problem.as_ref().filter(|_| problem != last_logged) {
+        if problem != last_logged
+            && let Some(problem) = &problem
+        {
             tracing::warn!("{problem}");
         }
         last_logged.clone_from(&problem);
@@ -32,7 +34,7 @@ pub async fn watch(sets: AcceptedSets, key: PublicKey, signer: Address, check: C
 }
 
 /// The problem, if the current set has another signer.
-fn other(sets: &AcceptedSets, key: &PublicKey, signer: Address) -> Option<String> {
+fn signer_mismatch(sets: &AcceptedSets, key: &PublicKey, signer: Address) -> Option<String> {
     let accepted = sets.get();
     let set = accepted.current()?;
     let (_, member) = set.by_key(key)?;
@@ -65,15 +67,15 @@ mod tests {
             Arc::new(OperatorSet::new(id, vec![member], B256::ZERO))
         };
         let sets = AcceptedSets::new();
-        assert_eq!(other(&sets, &key(1), own), None, "no set is known yet");
+        assert_eq!(signer_mismatch(&sets, &key(1), own), None, "no set is known yet");
         sets.replace(vec![set(1, old)]);
-        let problem = other(&sets, &key(1), own).unwrap();
+        let problem = signer_mismatch(&sets, &key(1), own).unwrap();
         assert!(
             problem.contains(&own.to_string()) && problem.contains(&old.to_string()) && problem.contains("set 1"),
             "{problem}"
         );
-        assert_eq!(other(&sets, &key(2), own), None, "an operator outside the set proposes nothing");
+        assert_eq!(signer_mismatch(&sets, &key(2), own), None, "an operator outside the set proposes nothing");
         sets.replace(vec![set(2, own)]);
-        assert_eq!(other(&sets, &key(1), own), None);
+        assert_eq!(signer_mismatch(&sets, &key(1), own), None);
     }
 }

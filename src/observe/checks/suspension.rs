@@ -15,7 +15,7 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Reports to `check`, until `stop`.
 pub async fn watch(sets: AcceptedSets, key: PublicKey, check: Check, stop: CancellationToken) {
     loop {
-        match resting(&sets, &key) {
+        match suspension_warning(&sets, &key) {
             Some(why) => check.warn(why),
             None => check.ready(),
         }
@@ -27,10 +27,11 @@ pub async fn watch(sets: AcceptedSets, key: PublicKey, check: Check, stop: Cance
 }
 
 /// The warning, if this operator is suspended.
-fn resting(sets: &AcceptedSets, key: &PublicKey) -> Option<String> {
+fn suspension_warning(sets: &AcceptedSets, key: &PublicKey) -> Option<String> {
     let accepted = sets.get();
     let set = accepted.current()?;
-    let until = *set.resting().get(&set.by_key(key)?.0)?;
+    let (index, _) = set.by_key(key)?;
+    let until = *set.resting().get(&index)?;
     let until = DateTime::from_timestamp(i64::try_from(until).ok()?, 0)?.format("%Y-%m-%d %H:%M:%S UTC");
     Some(format!(
         "this operator is suspended as a performer until {until}, because a quorum rejected most of its proposals. Its votes \
@@ -50,13 +51,13 @@ mod tests {
     #[test]
     fn only_a_suspended_operator_is_warned_with_the_end_time() {
         let (sets, own) = (AcceptedSets::new(), secret(1).public());
-        assert_eq!(resting(&sets, &own), None, "no set is known yet");
+        assert_eq!(suspension_warning(&sets, &own), None, "no set is known yet");
         let set = operator_set(&[1; 3]);
         sets.replace(vec![Arc::new(set.with_resting(&[(controller(1), 1_800_000_000)].into()))]);
-        let message = resting(&sets, &own).unwrap();
+        let message = suspension_warning(&sets, &own).unwrap();
         assert!(message.contains("2027-01-15 08:00:00 UTC"), "{message}");
-        assert_eq!(resting(&sets, &secret(2).public()), None);
+        assert_eq!(suspension_warning(&sets, &secret(2).public()), None);
         sets.replace(vec![Arc::new(set)]);
-        assert_eq!(resting(&sets, &own), None, "it is over");
+        assert_eq!(suspension_warning(&sets, &own), None, "it is over");
     }
 }

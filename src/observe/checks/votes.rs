@@ -15,7 +15,7 @@ use crate::observe::slot_stats::SlotStats;
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// Votes that are lost while one of these checks fails are not counted. Otherwise an operator that has recovered would
 /// stay unready until the network has work again.
-const EXPLAINING: [&str; 6] = ["alone", "chain", "journal", "operator_set", "peers", "rules"];
+const EXPLAINING_CHECKS: [&str; 6] = ["alone", "chain", "journal", "operator_set", "peers", "rules"];
 
 pub(crate) const BELOW_MINIMUM: &str =
     "this operator has less power than the network's `minimum_attester_power`, so its votes do not count";
@@ -31,7 +31,7 @@ pub(crate) async fn watch(
     let participation = &stats.participation;
     loop {
         let now = clock.current().unwrap_or_default();
-        if EXPLAINING.iter().any(|name| readiness.fails(name)) {
+        if EXPLAINING_CHECKS.iter().any(|name| readiness.fails(name)) {
             participation.note(now, |record| record.is_explained = true);
         }
         let missing = missing_chains::find(&config.network, &config.chains, now);

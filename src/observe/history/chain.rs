@@ -18,9 +18,9 @@ use super::{Event, Line};
 use ditto_workflow::dry_run::decode_revert;
 
 /// Blocks after the pin that `trace` searches: minutes on any chain, far more than an operation's validity.
-const BLOCKS: u64 = 256;
+const SEARCH_BLOCKS: u64 = 256;
 /// Most values in one `eth_getLogs`: geth accepts no more alternatives for a topic.
-const AT_ONCE: usize = 1_000;
+const MAX_TOPICS: usize = 1_000;
 /// The events to search for. All four have the operation or the proposal in the same topic.
 const EVENTS: [B256; 4] = [
     UserOperationEvent::SIGNATURE_HASH,
@@ -32,8 +32,8 @@ const EVENTS: [B256; 4] = [
 /// The hashes by which the chain knows occurrences. An operation's hash does not contain its occurrence, so a
 /// performer may propose one operation for several.
 #[derive(Debug, Default)]
-pub(super) struct Names {
-    /// The earliest pin at which they were read: they can only be in later blocks.
+pub(super) struct Hashes {
+    /// The earliest pin of the occurrences. Their events can only be in later blocks.
     pin: Option<u64>,
     operations: BTreeSet<(B256, Occurrence)>,
     batches: BTreeSet<(BatchId, Occurrence)>,
@@ -41,7 +41,7 @@ pub(super) struct Names {
     verdicts: BTreeMap<B256, String>,
 }
 
-impl Names {
+impl Hashes {
     /// Adds the hashes in a history line.
     pub fn note(&mut self, line: &Line) {
         let occurrence = line.occurrence();
@@ -82,10 +82,10 @@ impl Names {
 }
 
 /// The occurrences that have this hash.
-fn called<N: Copy + Ord>(name: N, names: &BTreeSet<(N, Occurrence)>) -> Vec<Occurrence> {
+fn occurrences_with<H: Copy + Ord>(hash: H, hashes: &BTreeSet<(H, Occurrence)>) -> Vec<Occurrence> {
     let first = Occurrence { workflow: 0, slot: 0 };
-    let from = names.range((name, first)..);
-    from.take_while(|(other, _)| *other == name).map(|(_, occurrence)| *occurrence).collect()
+    let from = hashes.range((hash, first)..);
+    from.take_while(|(other, _)| *other == hash).map(|(_, occurrence)| *occurrence).collect()
 }
 
 /// Searches the target chain for the occurrence with this history.
@@ -93,54 +93,60 @@ fn called<N: Copy + Ord>(name: N, names: &BTreeSet<(N, Occurrence)>) -> Vec<Occu
 /// # Errors
 /// When no endpoint answers.
 pub async fn ask(contracts: &ContractsConfig, rpc: &Rpc, lines: &[Line]) -> Result<Vec<Event>, RpcError> {
-    let mut names = Names::default();
-    lines.iter().for_each(|line| names.note(line));
+    let mut hashes = Hashes::default();
+    for line in lines {
+        hashes.note(line);
+    }
     let pins = lines.iter().filter_map(|line| if let Event::Due { pin, .. } = line.event { Some(pin) } else { None });
-    let (Some(last), false) = (pins.max(), names.operations.is_empty()) else { return Ok(Vec::new()) };
+    let Some(last) = pins.max() else { return Ok(Vec::new()) };
+    if hashes.operations.is_empty() {
+        return Ok(Vec::new());
+    }
     // Some nodes refuse to search beyond their latest block.
     let head: U64 = rpc.ask_for(Request::new("eth_blockNumber", &json!([]))).await?;
-    let until = last.saturating_add(BLOCKS).min(head.to());
-    let shown = search(rpc, contracts, &names, until).await?;
-    Ok(shown.into_iter().map(|(_, event)| event).collect())
+    let until = last.saturating_add(SEARCH_BLOCKS).min(head.to());
+    let events = search(rpc, contracts, &hashes, until).await?;
+    Ok(events.into_iter().map(|(_, event)| event).collect())
 }
 
 /// The events on the chain up to a block, in chronological order.
 pub(super) async fn search(
     rpc: &Rpc,
     contracts: &ContractsConfig,
-    names: &Names,
+    hashes: &Hashes,
     until: u64,
 ) -> Result<Vec<(Occurrence, Event)>, RpcError> {
-    let Some(from) = names.pin.map(|pin| pin.saturating_add(1)).filter(|from| *from <= until) else {
+    let Some(from) = hashes.pin.map(|pin| pin.saturating_add(1)).filter(|from| *from <= until) else {
         return Ok(Vec::new());
     };
-    let operations = names.operations.iter().map(|(operation, _)| *operation);
-    let about: BTreeSet<B256> = operations.chain(names.batches.iter().map(|(batch, _)| batch.proposal)).collect();
-    let about: Vec<B256> = about.into_iter().collect();
-    if about.is_empty() {
+    let operations = hashes.operations.iter().map(|(operation, _)| *operation);
+    let topics: BTreeSet<B256> = operations.chain(hashes.batches.iter().map(|(batch, _)| batch.proposal)).collect();
+    let topics: Vec<B256> = topics.into_iter().collect();
+    if topics.is_empty() {
         return Ok(Vec::new());
     }
     let anchor = rpc.log_anchor(until).await?;
     let address = vec![contracts.entry_point, contracts.attestation_center];
-    let filter = |about: &[B256]| LogFilter {
+    let filter = |topics: &[B256]| LogFilter {
         address: address.clone(),
-        topics: vec![EVENTS.to_vec(), about.to_vec()],
+        topics: vec![EVENTS.to_vec(), topics.to_vec()],
         from,
         to: until,
     };
-    let filters: Vec<LogFilter> = about.chunks(AT_ONCE).map(filter).collect();
+    let filters: Vec<LogFilter> = topics.chunks(MAX_TOPICS).map(filter).collect();
     let found = try_join_all(filters.iter().map(|filter| rpc.logs(anchor, filter))).await?;
     let logs: Vec<LogEntry> = found.into_iter().flatten().filter_map(LogEntry::from_log).collect();
-    Ok(read(&logs, contracts, names))
+    Ok(decode_events(&logs, contracts, hashes))
 }
 
-fn read(logs: &[LogEntry], contracts: &ContractsConfig, names: &Names) -> Vec<(Occurrence, Event)> {
+fn decode_events(logs: &[LogEntry], contracts: &ContractsConfig, hashes: &Hashes) -> Vec<(Occurrence, Event)> {
     let mut decoder = OutcomeDecoder::default();
-    let mut shown = Vec::new();
+    let mut events = Vec::new();
     for log in logs {
         let Some(data) = LogData::new(log.topics.clone(), log.data.clone()) else { continue };
-        let (block, transaction) = (log.block_number, log.transaction_hash);
-        let (about, event) = if log.address == contracts.entry_point {
+        let block = log.block_number;
+        let transaction = log.transaction_hash;
+        let (occurrences, event) = if log.address == contracts.entry_point {
             let Some(outcome) = decoder.decode(&log.topics, &log.data) else { continue };
             let operation = outcome.operation;
             let reverted = |reason| Event::Reverted { operation, reason, block, transaction };
@@ -149,24 +155,25 @@ fn read(logs: &[LogEntry], contracts: &ContractsConfig, names: &Names) -> Vec<(O
                 Some(OperationFailure::Calls(data)) => reverted(decode_revert(&data)),
                 Some(_) => reverted(String::new()),
             };
-            (called(operation, &names.operations), end)
+            (occurrences_with(operation, &hashes.operations), end)
         } else if log.address != contracts.attestation_center {
             continue;
         } else if let Ok(event) = BatchCertified::decode_log_data(&data) {
-            let (proposal, index) = (event.proposal, event.index);
+            let proposal = event.proposal;
+            let index = event.index;
             let signers = event.signers.iter().map(|byte| byte.count_ones()).sum();
             let certified = Event::Certified { proposal, index, signers, block, transaction };
-            (called(BatchId { proposal, index }, &names.batches), certified)
+            (occurrences_with(BatchId { proposal, index }, &hashes.batches), certified)
         } else if let Some(Rejection { operation, reason, .. }) = Rejection::decode(&log.topics, &log.data) {
-            (called(operation, &names.operations), Event::Rejected { operation, reason, block, transaction })
+            (occurrences_with(operation, &hashes.operations), Event::Rejected { operation, reason, block, transaction })
         } else {
             continue;
         };
-        shown.extend(about.into_iter().map(|occurrence| (block, occurrence, event.clone())));
+        events.extend(occurrences.into_iter().map(|occurrence| (block, occurrence, event.clone())));
     }
     // The contract emits a certificate's event after those of its tasks.
-    shown.sort_by_key(|(block, _, event)| (*block, event.is_end()));
-    shown.into_iter().map(|(_, occurrence, event)| (occurrence, event)).collect()
+    events.sort_by_key(|(block, _, event)| (*block, event.is_end()));
+    events.into_iter().map(|(_, occurrence, event)| (occurrence, event)).collect()
 }
 
 #[cfg(test)]
@@ -194,13 +201,17 @@ pub(super) mod tests {
 
     pub fn log(address: Address, block: u64, event: &impl SolEvent) -> LogEntry {
         let data = event.encode_log_data();
-        let (topics, transaction_hash) = (data.topics().to_vec(), B256::with_last_byte(0xee));
-        let (block_hash, data) = (B256::ZERO, data.data);
+        let topics = data.topics().to_vec();
+        let transaction_hash = B256::with_last_byte(0xee);
+        let block_hash = B256::ZERO;
+        let data = data.data;
         LogEntry { address, topics, data, block_number: block, block_hash, transaction_hash, log_index: 0 }
     }
 
     pub fn ended(operation: B256, success: bool) -> UserOperationEvent {
-        let (sender, paymaster, none) = (Address::ZERO, Address::ZERO, U256::ZERO);
+        let sender = Address::ZERO;
+        let paymaster = Address::ZERO;
+        let none = U256::ZERO;
         UserOperationEvent {
             userOpHash: operation,
             sender,
@@ -225,7 +236,9 @@ pub(super) mod tests {
 
     #[test]
     fn only_the_occurrence_s_own_events_are_returned_in_order() {
-        let (ours, theirs, proposal) = (B256::repeat_byte(5), B256::repeat_byte(6), B256::repeat_byte(7));
+        let ours = B256::repeat_byte(5);
+        let theirs = B256::repeat_byte(6);
+        let proposal = B256::repeat_byte(7);
         let judged = Event::Judged {
             performer: Address::ZERO,
             proposal,
@@ -233,8 +246,8 @@ pub(super) mod tests {
             operation: ours,
             verdict: "approve".to_owned(),
         };
-        let mut names = Names::default();
-        names.note(&Line { at_ms: 0, workflow: 3, slot: 7, attempt: 7, event: judged });
+        let mut hashes = Hashes::default();
+        hashes.note(&Line { at_ms: 0, workflow: 3, slot: 7, attempt: 7, event: judged });
         let why = UserOperationRevertReason {
             userOpHash: ours,
             sender: Address::ZERO,
@@ -254,9 +267,9 @@ pub(super) mod tests {
             log(Address::ZERO, 9, &ended(ours, true)),
             log(ENTRY_POINT, 10, &ended(ours, true)),
         ];
-        let shown = read(&logs, &contracts(), &names);
-        assert!(shown.iter().all(|(occurrence, _)| *occurrence == Occurrence { workflow: 3, slot: 7 }));
-        let shown: Vec<Event> = shown.into_iter().map(|(_, event)| event).collect();
+        let events = decode_events(&logs, &contracts(), &hashes);
+        assert!(events.iter().all(|(occurrence, _)| *occurrence == Occurrence { workflow: 3, slot: 7 }));
+        let events: Vec<Event> = events.into_iter().map(|(_, event)| event).collect();
         let transaction = B256::with_last_byte(0xee);
         let expected = [
             format!("certified   batch 07070707/1, by 4 operators; block 8, transaction {transaction}"),
@@ -264,7 +277,7 @@ pub(super) mod tests {
             format!("executed    its calls reverted: too poor; block 9, transaction {transaction}"),
             format!("executed    its calls went through; block 10, transaction {transaction}"),
         ];
-        assert_eq!(shown.iter().map(ToString::to_string).collect::<Vec<_>>(), expected);
-        assert_eq!(shown.iter().map(Event::is_end).collect::<Vec<_>>(), [false, true, true, true]);
+        assert_eq!(events.iter().map(ToString::to_string).collect::<Vec<_>>(), expected);
+        assert_eq!(events.iter().map(Event::is_end).collect::<Vec<_>>(), [false, true, true, true]);
     }
 }

@@ -14,20 +14,20 @@ use ditto_protocol::task::Occurrence;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
-use super::chain::{Names, search};
+use super::chain::{Hashes, search};
 use super::{Event, History, Line};
 use crate::observe::agreement::Agreement;
 
 /// Slots remembered until their operations expire, by default after three slots.
-const SLOTS: usize = 64;
+const MAX_SLOTS: usize = 64;
 /// Hashes remembered per slot: two for each of some thousand occurrences.
-const NAMES: usize = 16_384;
+const MAX_HASHES: usize = 16_384;
 
 /// The hashes to search for, by slot of the attempt.
 #[derive(Debug, Default)]
-pub(super) struct Open(Mutex<BTreeMap<Slot, Names>>);
+pub(super) struct OpenSlots(Mutex<BTreeMap<Slot, Hashes>>);
 
-impl Open {
+impl OpenSlots {
     /// Adds the hashes in a history line.
     pub fn note(&self, line: &Line) {
         let mut slots = self.0.lock();
@@ -35,16 +35,16 @@ impl Open {
             slots.entry(line.attempt).or_default();
         }
         // A slot that was taken out is not searched again.
-        if let Some(names) = slots.get_mut(&line.attempt).filter(|names| names.count() < NAMES) {
-            names.note(line);
+        if let Some(hashes) = slots.get_mut(&line.attempt).filter(|hashes| hashes.count() < MAX_HASHES) {
+            hashes.note(line);
         }
-        while slots.len() > SLOTS {
+        while slots.len() > MAX_SLOTS {
             slots.pop_first();
         }
     }
 
     /// Takes out the earliest slots that are over.
-    pub fn take(&self, is_over: impl Fn(Slot) -> bool) -> BTreeMap<Slot, Names> {
+    pub fn take(&self, is_over: impl Fn(Slot) -> bool) -> BTreeMap<Slot, Hashes> {
         let mut slots = self.0.lock();
         let open = slots.keys().copied().find(|slot| !is_over(*slot));
         let rest = open.map(|slot| slots.split_off(&slot)).unwrap_or_default();
@@ -66,7 +66,7 @@ pub struct Endings {
 impl Endings {
     /// Checks with every block of the target chain whether a slot is over, until `stop`.
     pub async fn follow(self, mut heads: Heads, stop: CancellationToken) {
-        let looks = async {
+        let polling = async {
             while heads.next_second().await {
                 if let Some(head) = heads.latest() {
                     self.poll(head).await;
@@ -75,15 +75,15 @@ impl Endings {
         };
         tokio::select! {
             () = stop.cancelled() => {}
-            () = looks => {}
+            () = polling => {}
         }
     }
 
     async fn poll(&self, head: Head) {
-        for (slot, names) in self.history.open.take(|slot| self.network.valid_until(slot) < head.timestamp) {
+        for (slot, hashes) in self.history.open.take(|slot| self.network.valid_until(slot) < head.timestamp) {
             // The last valid block is before the head, and by now every endpoint has that one.
-            match search(&self.rpc, &self.contracts, &names, head.number.saturating_sub(1)).await {
-                Ok(shown) => self.record(slot, &names, shown),
+            match search(&self.rpc, &self.contracts, &hashes, head.number.saturating_sub(1)).await {
+                Ok(events) => self.record(slot, &hashes, events),
                 Err(error) => {
                     tracing::debug!(slot, %error, "cannot add the outcomes of the slot's tasks to the history")
                 }
@@ -91,14 +91,14 @@ impl Endings {
         }
     }
 
-    fn record(&self, attempt: Slot, names: &Names, shown: Vec<(Occurrence, Event)>) {
-        let mut open: BTreeSet<Occurrence> = names.occurrences();
-        for (occurrence, event) in shown {
+    fn record(&self, attempt: Slot, hashes: &Hashes, events: Vec<(Occurrence, Event)>) {
+        let mut open: BTreeSet<Occurrence> = hashes.occurrences();
+        for (occurrence, event) in events {
             if event.is_end() {
                 open.remove(&occurrence);
             }
             if let Some((operation, approved)) = event.decision()
-                && let Some(own) = names.verdict(operation)
+                && let Some(own) = hashes.verdict(operation)
             {
                 self.agreement.decided(attempt, own, approved);
             }
@@ -139,7 +139,9 @@ mod tests {
                     _ => {
                         noted.lock().push(request["params"][0].clone());
                         let mut logs = json!(logs);
-                        logs.as_array_mut().unwrap().iter_mut().for_each(|log| log["transactionIndex"] = json!("0x0"));
+                        for log in logs.as_array_mut().unwrap() {
+                            log["transactionIndex"] = json!("0x0");
+                        }
                         logs
                     }
                 };
@@ -235,13 +237,13 @@ mod tests {
 
     #[test]
     fn the_number_of_remembered_slots_is_bounded() {
-        let open = Open::default();
-        for slot in 0..SLOTS as u64 + 5 {
+        let open = OpenSlots::default();
+        for slot in 0..MAX_SLOTS as u64 + 5 {
             open.note(&line(1, slot, Event::Due { pin: slot, code: B256::ZERO }));
             open.note(&line(1, slot, Event::Expired));
         }
         assert_eq!(open.take(|slot| slot < 10).into_keys().collect::<Vec<_>>(), [5, 6, 7, 8, 9]);
-        assert_eq!(open.take(|_| true).len(), SLOTS - 5);
+        assert_eq!(open.take(|_| true).len(), MAX_SLOTS - 5);
         assert!(open.take(|_| true).is_empty());
     }
 }

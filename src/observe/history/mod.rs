@@ -21,16 +21,16 @@ use ditto_runtime::owner;
 use serde::{Deserialize, Serialize};
 
 pub use ditto_workflow::history::{Event, Line, recent};
-use ends::Open;
+use ends::OpenSlots;
 pub use recent::Recent;
 pub use trace::{is_ended, trace};
 
 /// Most lines that wait for the disk: some slots of a thousand workflows.
-const QUEUE: usize = 16_384;
+const QUEUE_CAPACITY: usize = 16_384;
 /// Longest time until a line is on disk.
-const FLUSH: Duration = Duration::from_millis(500);
+const FLUSH_INTERVAL: Duration = Duration::from_millis(500);
 /// Time in which the writer lets more lines arrive after the first one. Otherwise almost each would have to wake it.
-const PAUSE: Duration = Duration::from_millis(50);
+const BATCH_DELAY: Duration = Duration::from_millis(50);
 /// A file may have an eighth of the total size, so that deleting the oldest loses little.
 const FILES: u64 = 8;
 /// Counts dropped lines.
@@ -58,7 +58,7 @@ pub struct History {
     /// Dropped after the last sender.
     _writer: Option<Arc<Writer>>,
     /// Recorded occurrences without a final result on the chain.
-    open: Arc<Open>,
+    open: Arc<OpenSlots>,
     /// The reports for authors, if they are on.
     recent: Option<Arc<Recent>>,
 }
@@ -74,13 +74,13 @@ impl History {
         }
         let dir = directory(state_dir);
         owner::create_dir_all(&dir, 0o777)?;
-        let (lines, queue) = bounded(QUEUE);
+        let (lines, queue) = bounded(QUEUE_CAPACITY);
         metrics::counter!(DROPPED).increment(0);
         let mut files = Files { dir, file: None, written: 0, max_bytes: config.max_bytes };
-        let open = Arc::new(Open::default());
-        let noted = open.clone();
+        let open = Arc::new(OpenSlots::default());
+        let writer_open = open.clone();
         let writing = thread::Builder::new().name("history".into());
-        let writer = writing.spawn(move || write(&queue, &mut files, &noted))?.thread().clone();
+        let writer = writing.spawn(move || write(&queue, &mut files, &writer_open))?.thread().clone();
         Ok(Self { lines: Some(lines), _writer: Some(Arc::new(Writer(writer))), open, recent: None })
     }
 
@@ -100,7 +100,9 @@ impl History {
         if let Some(recent) = &self.recent {
             recent.note(&line);
         }
-        if self.lines.as_ref().is_some_and(|lines| lines.try_send(line).is_err()) {
+        if let Some(lines) = &self.lines
+            && lines.try_send(line).is_err()
+        {
             metrics::counter!(DROPPED).increment(1);
         }
     }
@@ -132,12 +134,12 @@ fn files(dir: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-fn write(queue: &Receiver<Line>, files: &mut Files, open: &Open) {
+fn write(queue: &Receiver<Line>, files: &mut Files, open: &OpenSlots) {
     let mut failing = false;
     loop {
-        let done = match queue.recv_timeout(FLUSH) {
+        let result = match queue.recv_timeout(FLUSH_INTERVAL) {
             Ok(first) => {
-                thread::park_timeout(PAUSE);
+                thread::park_timeout(BATCH_DELAY);
                 std::iter::once(first).chain(queue.try_iter()).try_for_each(|line| {
                     open.note(&line);
                     files.append(&line)
@@ -150,7 +152,7 @@ fn write(queue: &Receiver<Line>, files: &mut Files, open: &Open) {
                 return;
             }
         };
-        match done {
+        match result {
             Ok(()) => failing = false,
             Err(error) => {
                 metrics::counter!(DROPPED).increment(1);
@@ -211,13 +213,13 @@ impl Files {
     fn drop_oldest(&self) -> io::Result<()> {
         let files = files(&self.dir)?;
         let sizes: Vec<u64> = files.iter().map(|path| fs::metadata(path).map_or(0, |file| file.len())).collect();
-        let mut all: u64 = sizes.iter().sum::<u64>() + self.max_bytes / FILES;
+        let mut total: u64 = sizes.iter().sum::<u64>() + self.max_bytes / FILES;
         for (path, size) in files.iter().zip(sizes) {
-            if all <= self.max_bytes {
+            if total <= self.max_bytes {
                 break;
             }
             fs::remove_file(path)?;
-            all -= size;
+            total -= size;
         }
         Ok(())
     }

@@ -49,7 +49,7 @@ fn recorded_events_are_found_after_the_last_handle_is_dropped() {
 
 #[test]
 fn recorded_hashes_are_queued_for_the_chain_search() {
-    let (dir, open) = (tempfile::tempdir().unwrap(), Open::default());
+    let (dir, open) = (tempfile::tempdir().unwrap(), OpenSlots::default());
     let (lines, queue) = bounded(1);
     lines.send(line(5, 1, 9)).unwrap();
     drop(lines);

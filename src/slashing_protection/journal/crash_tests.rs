@@ -12,7 +12,7 @@ use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Reason;
 
 use super::*;
-use crate::slashing_protection::first_slot::RESTART;
+use crate::slashing_protection::first_slot::RESTART_SLOTS;
 use crate::test_disk::{Contents, Disk, Power, Rng};
 
 /// Everything signed that ever left the process, across all crashes.
@@ -113,7 +113,7 @@ fn thousands_of_crashes_and_no_conflicting_pair_is_ever_signed() {
                     marks.lock().unwrap().put_back(old_marks);
                     // An earlier restore would look like a restart. The last signature may be for the slot after
                     // the current one.
-                    slot = slot.max(taken + 1 + RESTART + 1);
+                    slot = slot.max(taken + 1 + RESTART_SLOTS + 1);
                     restored += 1;
                 }
                 _ => {}
@@ -148,7 +148,7 @@ fn live(store: Store, rng: &mut Rng, signed_so_far: &mut Signed, slot: &mut Slot
     }
     // After a pause it signs only from a later slot on, which some runs do not reach.
     if rng.below(2) == 0 {
-        *slot = (*slot).max(journal.since.first());
+        *slot = (*slot).max(journal.first_slot.first());
     }
     // Half of the runs end only with a power cut, so that every write is reached.
     let statements = if rng.below(2) == 0 { u64::MAX } else { 1 + rng.below(5) };

@@ -72,13 +72,13 @@ fn expired_batches_are_forgotten_and_memory_is_bounded() {
         batches.insert(over.id);
         intake.hear(Heard::Own(over, Deadline::at(Instant::now())));
     }
-    assert!(batches.len() > 200 && intake.known.len() <= 1);
-    for number in 0..5 * WANTED as u64 {
+    assert!(batches.len() > 200 && intake.batches.len() <= 1);
+    for number in 0..5 * MAX_WANTED as u64 {
         let mut name = [0; 32];
         name[..8].copy_from_slice(&number.to_be_bytes());
         intake.hear(foreign(BatchId { proposal: name.into(), index: 0 }, 1));
     }
-    assert!(intake.wanted.len() <= WANTED);
+    assert!(intake.wanted.len() <= MAX_WANTED);
 }
 
 #[test_fork::test]
@@ -89,13 +89,13 @@ fn votes_are_refused_without_a_standby_and_a_full_queue_answers_busy() {
     let dropped = || measured("ditto_operator_standby_dropped_total", &[("what", "direct_vote")]);
     let before = dropped();
     let (feed, heard) = Feed::new();
-    for _ in 0..WAITING {
+    for _ in 0..QUEUE_CAPACITY {
         feed.gossiped(ballot(1, vec![]).id, vec![1], PeerId::random(), Role::Operator([1; 20]));
     }
     let (reply, mut answer) = VoteReply::detached();
     feed.direct(vec![1], PeerId::random(), Role::Operator([1; 20]), reply);
     assert_eq!(answer.try_recv().unwrap(), Err(VoteRefusal::Busy));
-    assert_eq!(heard.len(), WAITING);
+    assert_eq!(heard.len(), QUEUE_CAPACITY);
     assert!(dropped() > before);
 
     let mut intake = Intake::new(PeerId::random());
@@ -121,7 +121,7 @@ fn only_operators_whose_turn_comes_in_time_collect_votes() {
             step_seconds,
             validity_seconds: 6,
         };
-        (1..=10).filter(|byte| turn(*byte).comes(&ballot(7, vec![]))).count()
+        (1..=10).filter(|byte| turn(*byte).may_act_on(&ballot(7, vec![]))).count()
     };
     assert_eq!(collecting(1), 10, "the set is not known yet");
     sets.replace(vec![Arc::new(OperatorSet::new(1, (1..=10).map(member).collect(), Default::default()))]);
