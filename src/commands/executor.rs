@@ -179,7 +179,7 @@ pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactiv
         }
         let alone = readiness.check("alone");
         let neighbour =
-            neighbour::watch_in(&shared_secret(&signer).await, (target.chain, target.entry_point), stop.clone()).await;
+            neighbour::watch_in(&shared_secret(&signer).await, target.chain, target.entry_point, stop.clone()).await;
         tokio::spawn(report_doppelganger(neighbour, alone.clone(), stop.clone()));
         let directory = settings.state_dir.map(|directory| directory.join("executor"));
         let checks = (readiness.check("executor"), alone);

@@ -53,9 +53,13 @@ impl Joined {
         };
         let differing_rules = no_peers::watch(config.clone(), rule_sources, stop.clone());
         peers::follow(
-            network.clone(),
-            (admitted.clone(), key),
-            (set_changed.clone(), differing_rules),
+            peers::Inputs {
+                network: network.clone(),
+                sets: admitted.clone(),
+                key,
+                set_changed: set_changed.clone(),
+                rule_mismatch: differing_rules,
+            },
             ready.peers.clone(),
             stop.clone(),
         );

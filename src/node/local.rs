@@ -36,7 +36,8 @@ impl Local {
         let journal = stores::journal(config, keys, clock)?;
         let neighbour = neighbour::watch_in(
             &keys.consensus.to_bytes(),
-            (config.network.target_chain, contracts.attestation_center),
+            config.network.target_chain,
+            contracts.attestation_center,
             stop.clone(),
         )
         .await;

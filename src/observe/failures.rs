@@ -75,7 +75,7 @@ pub struct Failures(Mutex<State>);
 
 #[derive(Default)]
 struct State {
-    /// By the kind of work, and whether it was done for sleeping workflows.
+    /// By the kind of work, and whether it only watches workflows that are not due.
     tallies: BTreeMap<(Work, bool), Tally>,
     trigger_cause: Option<(Instant, String)>,
     trial_cause: String,
@@ -91,7 +91,8 @@ impl Failures {
         self.tally(work, false, slot, succeeded, failed);
     }
 
-    /// Counts work for sleeping workflows. It is counted separately, or it would hide the failures of due ones.
+    /// Counts work that only watches workflows. It is counted separately, or sleeping workflows would hide the failures of
+    /// due ones.
     pub(crate) fn count_watched(&self, work: Work, slot: Slot, succeeded: u64, failed: u64) {
         self.tally(work, true, slot, succeeded, failed);
     }

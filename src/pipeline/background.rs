@@ -110,8 +110,8 @@ pub(super) fn start_stake(pipeline: &mut Pipeline, wiring: &Wiring, deps: Option
     let step = Duration::from_secs(config.step_seconds);
     let public_key = consensus.public();
     let own_key = stake::own_key(&public_key);
-    let earnings =
-        stake::Earnings::new(wiring.target.clone(), obls, wiring.domain, schedule).under(NetworkConfig::clone(network));
+    let earnings = stake::Earnings::new(wiring.target.clone(), obls, wiring.domain, schedule)
+        .with_network(NetworkConfig::clone(network));
     let reader = stake::Reader {
         clock: SlotClock::new(config.schedule(), clock),
         config,

@@ -65,7 +65,7 @@ impl Earnings {
     }
 
     /// Applies this network's editions.
-    pub(crate) fn under(self, network: NetworkConfig) -> Self {
+    pub(crate) fn with_network(self, network: NetworkConfig) -> Self {
         Self { network: Some(network), ..self }
     }
 

@@ -47,7 +47,8 @@ pub async fn watch(key: &SecretKey, stop: CancellationToken) -> watch::Receiver<
 /// cannot conflict.
 pub(crate) async fn watch_in(
     key: &[u8],
-    (chain, contract): (u64, Address),
+    chain: u64,
+    contract: Address,
     stop: CancellationToken,
 ) -> watch::Receiver<Neighbour> {
     watch_for(&[key, &chain.to_be_bytes(), contract.as_slice()].concat(), stop).await

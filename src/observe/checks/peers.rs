@@ -20,14 +20,21 @@ const CONNECT_GRACE: Duration = Duration::from_secs(20);
 const ISOLATED: &str = "not connected to any other operator, so nothing executes if the aggregator stops. Open the port of \
     `p2p.listen` for TCP and UDP; if the public port differs, set `p2p.external`";
 
+/// Inputs of the check.
+pub(crate) struct Inputs {
+    pub network: Network,
+    pub sets: AcceptedSets,
+    /// This operator's consensus key.
+    pub key: PublicKey,
+    /// Notified when the operator set changes.
+    pub set_changed: Arc<Notify>,
+    /// Describes the rules that keep this node from connecting, if there are any.
+    pub rule_mismatch: watch::Receiver<Option<String>>,
+}
+
 /// Keeps the readiness check for peers up to date, and checks peers again when the set changes.
-pub(crate) fn follow(
-    network: Network,
-    (sets, key): (AcceptedSets, PublicKey),
-    (set_changed, mut rule_mismatch): (Arc<Notify>, watch::Receiver<Option<String>>),
-    ready: Check,
-    stop: CancellationToken,
-) {
+pub(crate) fn follow(inputs: Inputs, ready: Check, stop: CancellationToken) {
+    let Inputs { network, sets, key, set_changed, mut rule_mismatch } = inputs;
     tokio::spawn(async move {
         let mut peers = network.watch_peers();
         let mut warns_at: Option<Instant> = None;
