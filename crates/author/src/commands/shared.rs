@@ -8,7 +8,7 @@ use crate::commands::check::{self, CheckOptions};
 use crate::commands::scaffold::{self, NewOptions};
 use crate::commands::{package_copy, run};
 use crate::model::project::Project;
-use crate::send::elsewhere;
+use crate::send::network_override;
 use crate::trial::ScriptRunner;
 use crate::trial::log_notes;
 use crate::trial::simulation::RunOptions;
@@ -49,7 +49,7 @@ pub(super) async fn run_with(options: RunOptions, flag: &NetworkFlag) -> anyhow:
     let notes = log_notes::collect();
     let mut project = Project::open(&options.path, &options.overrides)?;
     if let Some(file) = &flag.network {
-        elsewhere::apply(&mut project.manifest, file, &options.rpc).await?;
+        network_override::apply(&mut project.manifest, file, &options.rpc).await?;
     }
     run::run::<ScriptRunner>(project, options, &notes).await
 }

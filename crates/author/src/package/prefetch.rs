@@ -23,7 +23,7 @@ use crate::model::decoder::Decoder;
 use crate::model::limits::encoded::MAX_BUDGETS;
 use crate::model::manifest::Manifest;
 use crate::send::onchain::Wanted;
-use crate::send::{before, twins};
+use crate::send::{earlier_deployment, twins};
 
 pub(super) type Read<'a> = LocalBoxFuture<'a, ()>;
 
@@ -89,7 +89,7 @@ pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, wanted:
         return reads;
     }
     if manifest.count.is_some() || manifest.interval.is_some() {
-        reads.push(read(async move { before::successes(rpc, contracts, block, &wanted).await }));
+        reads.push(read(async move { earlier_deployment::successes(rpc, contracts, block, &wanted).await }));
     }
     reads.push(read(open_grants::or_warning(network, account)));
     reads.push(read(earlier(network, account, session_key)));

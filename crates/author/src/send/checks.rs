@@ -21,7 +21,7 @@ use crate::model::state::State;
 use crate::model::{due, project, publication, schedule};
 use crate::send::onchain::{self, OnChain, Wanted};
 use crate::send::plan::{Inputs, Plan, Target};
-use crate::send::{before, first_run, in_flight, replaced, similar, suspended, twins};
+use crate::send::{earlier_deployment, first_run, in_flight, replaced, similar, suspended, twins};
 use crate::trial::hazards;
 
 /// The chain's state for a publication.
@@ -49,7 +49,7 @@ pub(crate) async fn existing(
     // A limit continues the count of an earlier deployment of the contracts.
     let is_first = !is_new && found.earlier.is_empty() && found.cancelled.is_none() && manifest.earlier.is_none();
     if is_first && (manifest.count.is_some() || manifest.interval.is_some()) {
-        match before::successes(rpc, contracts, block, &sought).await {
+        match earlier_deployment::successes(rpc, contracts, block, &sought).await {
             Ok(before) => found.before = before,
             Err(error) => {
                 unsearched = Some(Code::EndpointIncomplete.warning(format!(

@@ -1,17 +1,18 @@
 //! Plans and signs the transactions of an account's owner.
 
-pub(crate) mod before;
 pub(crate) mod checks;
 pub(crate) mod closing;
 pub(crate) mod direct;
+pub(crate) mod earlier_deployment;
 pub(crate) mod edit;
-pub(crate) mod elsewhere;
 pub(crate) mod exit;
+pub(crate) mod fingerprint;
 pub(crate) mod first_run;
 pub(crate) mod gas;
 pub(crate) mod gas_limit;
 pub(crate) mod in_flight;
 pub(crate) mod modules;
+pub(crate) mod network_override;
 pub(crate) mod onchain;
 pub(crate) mod opening;
 pub(crate) mod operation;
@@ -21,7 +22,6 @@ pub(crate) mod permits;
 pub(crate) mod plan;
 pub(crate) mod preparation;
 mod preview;
-pub(crate) mod purpose;
 pub(crate) mod renewal;
 pub(crate) mod replaced;
 mod retries;

@@ -34,7 +34,7 @@ use crate::send::permits::Permits;
 use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
 use crate::send::preview::Preview;
 use crate::send::steps::Steps;
-use crate::send::{elsewhere, operation, owner, renewal};
+use crate::send::{network_override, operation, owner, renewal};
 use crate::system::PROGRAM;
 use crate::trial::ScriptRunner;
 use crate::trial::attempt;
@@ -71,7 +71,7 @@ impl Prepared {
     pub(crate) async fn read(options: &PublishOptions) -> anyhow::Result<Self> {
         let mut project = Project::open(&options.path, &options.settings())?;
         if let Some(file) = &options.network {
-            elsewhere::apply(&mut project.manifest, file, &options.rpc).await?;
+            network_override::apply(&mut project.manifest, file, &options.rpc).await?;
         }
         nodes::apply(&mut project.manifest, &options.rpc)?;
         let target = project.manifest.target_chain;

@@ -13,9 +13,9 @@ use crate::chain::network::Network;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
+use crate::send::fingerprint::Purpose;
 use crate::send::onchain::Earlier;
 use crate::send::plan::Plan;
-use crate::send::purpose::Purpose;
 use crate::trial::report;
 
 /// Maximum number of differences of a kind that are listed, and of characters of a value.

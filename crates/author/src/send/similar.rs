@@ -10,8 +10,8 @@ use crate::chain::index::Publication;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::{inspect, published};
+use crate::send::fingerprint::Purpose;
 use crate::send::plan::Target;
-use crate::send::purpose::Purpose;
 use crate::system::PROGRAM;
 
 /// Maximum number of candidates that are read, the newest first.

@@ -34,7 +34,7 @@ use crate::chain::{following, published, revision};
 use crate::model::payments::rows::key_of;
 use crate::model::payments::script;
 use crate::model::units::{counted, date};
-use crate::send::purpose::Purpose;
+use crate::send::fingerprint::Purpose;
 
 /// When a plan executes.
 #[derive(Clone, Copy, Default)]
