@@ -83,7 +83,7 @@ impl Installed {
             bail!("it cannot be published: {mistake}");
         }
         let mut network = self.network().await?;
-        if !modules::is_known(&network, *account).await? {
+        if !modules::is_initialized(&network, *account).await? {
             deployment::account(anvil, &network, *account).await?;
             network = self.network().await?;
         }
@@ -119,8 +119,8 @@ impl Installed {
         let manifest = &self.project.manifest;
         let wallet = Wallet::read(&network.rpc, self.account, network.block.hash).await?;
         let wanted = plan::wanted(manifest, build(&self.project)?.code, None, wallet)?;
-        let found = onchain::read(network, &wanted.look_for()).await?;
-        let inputs = Inputs { network, manifest, options: Choices::default(), found: &found, known, script: None };
+        let found = onchain::read(network, &wanted.lookup()).await?;
+        let inputs = Inputs { network, manifest, choices: Choices::default(), found: &found, known, script: None };
         Box::pin(Plan::make(inputs, wanted)).await
     }
 }

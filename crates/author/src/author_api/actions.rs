@@ -1,7 +1,7 @@
 //! Builds the requests with which a browser wallet pauses, resumes, revokes, tops up and closes. The operator signs and
 //! sends nothing.
 //!
-//! The way to an account's calls depends on the connected wallet. The page asks for the next step until none is left.
+//! How the account's calls are sent depends on the connected wallet. The page asks for steps until none is left.
 //!
 //! The account itself, or the owner of a DittoAccount or a Kernel, sends one transaction. The owner of a Nexus signs a
 //! message first. With a Safe, each required signer sends a transaction, and the last one executes. Closing takes a
@@ -34,7 +34,9 @@ use crate::send::operation;
 /// An operation's gas is rounded up to this, so that its hash stays the same while the owner signs.
 const GAS_STEP: u64 = 250_000;
 /// Most signers of a Safe whose approvals are read.
-const SIGNERS: usize = 64;
+const MAX_SIGNERS: usize = 64;
+/// Safe's `operation` for a plain call, as opposed to a delegatecall.
+const SAFE_CALL: u8 = 0;
 
 alloy::sol! {
     function nonce() external view returns (uint256);
@@ -154,11 +156,10 @@ fn preview(exit: &Exit, from: Address) -> Step {
         exit.stuck().map(|funds| format!("{funds} cannot be returned now. Close the account again later.")),
     );
     for grant in &exit.grants {
-        match grant.can_end(from) {
-            true => effects.push(format!("A further transaction ends the permission to take {}.", grant.text)),
-            false => {
-                remains.push(format!("The permission to take {} stays open. Revoke it in that wallet.", grant.text))
-            }
+        if grant.can_end(from) {
+            effects.push(format!("A further transaction ends the permission to take {}.", grant.text));
+        } else {
+            remains.push(format!("The permission to take {} stays open. Revoke it in that wallet.", grant.text));
         }
     }
     // The other messages can quote this operator's endpoint.
@@ -210,7 +211,7 @@ async fn change_session(network: &Network, request: &Request) -> anyhow::Result<
     route(network, request, &[Call { to: module.into(), value: [0; 32], data }]).await
 }
 
-/// Finds the way in which an owner's wallet has the account make these calls.
+/// The step with which the connected wallet, as an owner, has the account make these calls.
 async fn route(network: &Network, request: &Request, calls: &[Call]) -> anyhow::Result<Step> {
     let Request { account, from, .. } = *request;
     let rpc = &network.rpc;
@@ -223,9 +224,9 @@ async fn route(network: &Network, request: &Request, calls: &[Call]) -> anyhow::
         let has_batch = calls.len() > 1
             && wallet.is_modular
             && optional(call_from(rpc, account, account, &execute, block).await)?.is_some();
-        let (to, data) = match calls.first().filter(|_| !has_batch) {
-            Some(first) => (first.to.into(), first.data.clone().into()),
-            None => (account, execute),
+        let (to, data) = match calls.first() {
+            Some(first) if !has_batch => (first.to.into(), first.data.clone().into()),
+            _ => (account, execute),
         };
         return Ok(through_safe(network, account, from, to, data).await?.unwrap_or_else(stranger));
     }
@@ -242,16 +243,26 @@ async fn route(network: &Network, request: &Request, calls: &[Call]) -> anyhow::
     if !wallet.is_modular || (own.is_none() && !owners.is_empty()) {
         return Ok(stranger());
     }
-    let lane = own.filter(|_| wallet.maker == Maker::Nexus).map_or(Address::ZERO, |owner| owner.validator);
+    // A Nexus reads the validator from the nonce key.
+    let lane = match own {
+        Some(owner) if wallet.maker == Maker::Nexus => owner.validator,
+        _ => Address::ZERO,
+    };
     as_operation(network, request, lane, execute).await
 }
 
 /// The owner signs an operation without fees, and submits it.
 async fn as_operation(network: &Network, request: &Request, lane: Address, execute: Bytes) -> anyhow::Result<Step> {
-    let (Network { rpc, contracts, .. }, from) = (network, request.from);
+    let Network { rpc, contracts, .. } = network;
+    let from = request.from;
     let gas = operation::estimate(rpc, contracts, request.account, &execute).await?.next_multiple_of(GAS_STEP);
-    let unsigned =
-        operation::unsigned(network, (request.account, lane), execute, gas, Fees { max: 0, priority: 0 }).await?;
+    let draft = operation::Draft {
+        account: request.account,
+        call_data: execute,
+        call_gas: gas,
+        fees: Fees { max: 0, priority: 0 },
+    };
+    let unsigned = operation::unsigned(network, draft, lane).await?;
     let Some(signature) = request.signature.clone() else {
         return Ok(Step::Sign { hash: unsigned.hash(contracts.entry_point, rpc.chain()) });
     };
@@ -274,31 +285,52 @@ async fn through_safe(
     to: Address,
     data: Bytes,
 ) -> anyhow::Result<Option<Step>> {
-    let (rpc, block) = (&network.rpc, network.block.hash);
+    let rpc = &network.rpc;
+    let block = network.block.hash;
     let mut signers = optional(rpc.call(safe, &getOwnersCall {}, block).await)?.unwrap_or_default();
-    signers.truncate(SIGNERS);
+    signers.truncate(MAX_SIGNERS);
     if !signers.contains(&from) {
         return Ok(None);
     }
     signers.sort_unstable();
     let threshold: usize = rpc.call(safe, &getThresholdCall {}, block).await?.saturating_to();
-    let (nonce, zero, nobody) = (rpc.call(safe, &nonceCall {}, block).await?, U256::ZERO, Address::ZERO);
-    let transaction = getTransactionHashCall::new((to, zero, data.clone(), 0, zero, zero, zero, nobody, nobody, nonce));
+    let transaction = getTransactionHashCall {
+        to,
+        value: U256::ZERO,
+        data: data.clone(),
+        operation: SAFE_CALL,
+        gas: U256::ZERO,
+        baseGas: U256::ZERO,
+        gasPrice: U256::ZERO,
+        gasToken: Address::ZERO,
+        refundReceiver: Address::ZERO,
+        nonce: rpc.call(safe, &nonceCall {}, block).await?,
+    };
     let hash = rpc.call(safe, &transaction, block).await?;
-    let (mut signatures, mut has_approved) = (Vec::new(), false);
+    let mut signatures = Vec::new();
+    let mut has_approved = false;
     for signer in signers {
         let approved = !rpc.call(safe, &approvedHashesCall { signer, hash }, block).await?.is_zero();
         has_approved |= approved && signer == from;
         if approved || signer == from {
-            // The type 1 refers to an approval, or to the transaction's sender.
+            // A signature with v = 1 refers to an approval on the chain, or to the transaction's sender.
             signatures.push([signer.into_word().as_slice(), &[0; 32], &[1]].concat());
         }
     }
     let call = match threshold.saturating_sub(signatures.len()) {
-        0 => {
-            execTransactionCall::new((to, zero, data, 0, zero, zero, zero, nobody, nobody, signatures.concat().into()))
-                .abi_encode()
+        0 => execTransactionCall {
+            to,
+            value: U256::ZERO,
+            data,
+            operation: SAFE_CALL,
+            gas: U256::ZERO,
+            baseGas: U256::ZERO,
+            gasPrice: U256::ZERO,
+            gasToken: Address::ZERO,
+            refundReceiver: Address::ZERO,
+            signatures: signatures.concat().into(),
         }
+        .abi_encode(),
         missing if has_approved => return Ok(Some(Step::Approved { missing })),
         _ => approveHashCall { hash }.abi_encode(),
     };
@@ -315,8 +347,13 @@ fn send(network: &Network, from: Address, to: Address, data: Bytes, gas: Option<
 
 fn send_all(network: &Network, from: Address, intents: impl IntoIterator<Item = Intent>) -> Step {
     let chain = U64::from(network.rpc.chain());
-    let mut all = intents.into_iter().map(|Intent { to, value, data, .. }| json!({ "chainId": chain, "from": from, "to": to, "value": value, "data": data }));
-    all.next().map_or(Step::Done, |transaction| Step::Send { transaction, further: all.collect() })
+    let mut transactions = intents.into_iter().map(|Intent { to, value, data, .. }| {
+        json!({ "chainId": chain, "from": from, "to": to, "value": value, "data": data })
+    });
+    match transactions.next() {
+        Some(transaction) => Step::Send { transaction, further: transactions.collect() },
+        None => Step::Done,
+    }
 }
 
 fn refused(reason: impl Into<String>) -> Step {

@@ -36,10 +36,11 @@ impl Allowed {
 
     /// What a script is for, as far as its limits show: `swap WETH for USDC`.
     pub(crate) fn purpose(&self) -> Option<String> {
-        let is_means = |rule: &CallRule| {
+        // Fees, grants, saved state and approvals only serve the script's other calls.
+        let is_auxiliary = |rule: &CallRule| {
             [Address::ZERO, MANAGER, self.registry].contains(&rule.target) || rule.selector == approveCall::SELECTOR
         };
-        let rules = self.permissions.limits.rules.iter().filter(|rule| !is_means(rule));
+        let rules = self.permissions.limits.rules.iter().filter(|rule| !is_auxiliary(rule));
         let mut actions = Vec::from_iter(rules.map(|rule| self.action(rule)));
         actions.dedup();
         (1..=LISTED).contains(&actions.len()).then(|| sentence::list(actions))
@@ -80,8 +81,9 @@ impl Allowed {
             let is_number = words.get(usize::from(argument.number)).is_some_and(|(_, kind)| kind.starts_with("uint"));
             let (bound, value) =
                 if argument.most == U256::MAX { ("at least", argument.least) } else { ("at most", argument.most) };
-            let amount = self.amount(rule, argument.number, value).filter(|_| is_number);
-            all.extend(amount.map(|amount| format!("{bound} {amount} each time")));
+            if is_number && let Some(amount) = self.amount(rule, argument.number, value) {
+                all.push(format!("{bound} {amount} each time"));
+            }
         }
         let index = usize::from(rule.budget).checked_sub(1);
         let budget =
@@ -93,10 +95,12 @@ impl Allowed {
         let amounts = [budget.maxPerOperation, budget.maxPerDay, *today]
             .map(|value| self.amount(rule, rule.amountArgument, value));
         if let [Some(per_run), Some(per_day), Some(used)] = amounts {
-            all.extend((budget.maxPerOperation != budget.maxPerDay).then(|| format!("at most {per_run} a run")));
-            all.extend(
-                (!budget.maxPerDay.is_zero()).then(|| format!("at most {per_day} a day, with {used} used today")),
-            );
+            if budget.maxPerOperation != budget.maxPerDay {
+                all.push(format!("at most {per_run} a run"));
+            }
+            if !budget.maxPerDay.is_zero() {
+                all.push(format!("at most {per_day} a day, with {used} used today"));
+            }
         } else {
             all.push("within a budget".to_owned());
         }

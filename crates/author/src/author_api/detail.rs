@@ -67,17 +67,17 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
 
     let mut history = Vec::new();
     for execution in status.executions.iter().chain(&status.earlier_executions).take(EXECUTIONS) {
+        // The page says that a run's transfers are unknown. It omits the error, which can name the operator's endpoint.
         history.push((execution, moved::read_run(network, session, execution, &full.continued).await.ok()));
     }
-    let (intro, calls) =
-        match (&declared, history.iter().find_map(|(of, moved)| moved.as_ref().filter(|_| of.workflow == id))) {
-            (Some(declared), _) => ("Each run makes these calls:", &declared.calls[..]),
-            (None, Some(last)) => {
-                ("A script decides each run's calls. Its last execution made these:", &last.calls[..])
-            }
-            (None, None) if script.is_empty() => ("Its code cannot be read now.", &[][..]),
-            (None, None) => ("A script decides each run's calls.", &[][..]),
-        };
+    let mut own_runs = history.iter().filter(|(execution, _)| execution.workflow == id);
+    let last_run = own_runs.find_map(|(_, moved)| moved.as_ref());
+    let (intro, calls) = match (&declared, last_run) {
+        (Some(declared), _) => ("Each run makes these calls:", &declared.calls[..]),
+        (None, Some(last)) => ("A script decides each run's calls. Its last execution made these:", &last.calls[..]),
+        (None, None) if script.is_empty() => ("Its code cannot be read now.", &[][..]),
+        (None, None) => ("A script decides each run's calls.", &[][..]),
+    };
     let mut total = Changes::default();
     for (token, change) in history.iter().flat_map(|(_, moved)| moved).flat_map(|moved| &moved.changes.0) {
         total.add(*token, *change);
@@ -90,14 +90,14 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     // The state has a line of its own.
     let calls = Store { registry: network.contracts.registry, session_key: status.session_key }.split(calls).0;
     let body = html! {
-        (top(&full, &summary, allowed.purpose().as_deref()))
-        section { h2 { "The account's balances" } (balances.render()) (fees(status)) (layout::account_buttons(status.account, false)) }
-        section { h2 { "What it may do" } (may_do(status, &found, &allowed)) }
-        section { h2 { "What it moved" } (of_history(network, id, &history, &total, known)) }
+        (render_header(&full, &summary, allowed.purpose().as_deref()))
+        section { h2 { "The account's balances" } (balances.render()) (render_fees(status)) (layout::account_buttons(status.account, false)) }
+        section { h2 { "What it may do" } (render_permissions(status, &found, &allowed)) }
+        section { h2 { "What it moved" } (render_history(network, id, &history, &total, known)) }
         h2 { "For developers" }
-        details { summary { "Its exact calls" } p { (intro) } (of_calls(calls, known)) @if calls.len() > CALLS { "… and more." } }
-        (exact_limits(&found, &allowed))
-        (source(&script, &found, status))
+        details { summary { "Its exact calls" } p { (intro) } (render_calls(calls, known)) @if calls.len() > CALLS { "… and more." } }
+        (render_exact_limits(&found, &allowed))
+        (render_source(&script, &found, status))
         @if !full.losses.skipped.is_empty() {
             details {
                 summary { "Its latest skipped items" }
@@ -108,14 +108,16 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
             details { summary { "Last runs, as this operator saw them" } (layout::list(status.runs.iter().map(layout::run))) }
         }
     };
-    Ok((layout::whole(&format!("Workflow {id}"), &body), status.next.first().map(|next| next.at)))
+    Ok((layout::document(&format!("Workflow {id}"), &body), status.next.first().map(|next| next.at)))
 }
 
-fn top(full: &FullStatus, summary: &Summary, purpose: Option<&str>) -> Markup {
+fn render_header(full: &FullStatus, summary: &Summary, purpose: Option<&str>) -> Markup {
     let status = &full.status;
     let Status { workflow: id, account, state, .. } = *status;
-    let changes = status.follows.iter().filter(|_| !state.is_over()).flat_map(|follows| follows.changes("revoke it"));
-    let changes = Code::Curator.warnings(changes);
+    let changes = match &status.follows {
+        Some(follows) if !state.is_over() => Code::Curator.warnings(follows.changes("revoke it")),
+        _ => Vec::new(),
+    };
     // The summary has the next date.
     let is_repeated = |code| summary.next.is_some() && matches!(code, Code::IntervalWait | Code::NotBegun);
     let all = full.diagnostics.iter().chain(&changes).filter(|found| !is_repeated(found.code));
@@ -124,7 +126,7 @@ fn top(full: &FullStatus, summary: &Summary, purpose: Option<&str>) -> Markup {
         h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, full.is_failing(), &full.verdict, &full.diagnostics)) }
         p.quiet { "of " (layout::link(account)) }
         p { (layout::summary(Some(summary), purpose, status.executed + status.executed_earlier)) }
-        (layout::problems(Vec::from_iter((!problems.is_empty()).then(|| findings::shown(problems)))))
+        (layout::problems(Vec::from_iter((!problems.is_empty()).then(|| findings::render(problems)))))
         @for note in notes { p { small { (Text(findings::sentence(note))) } } }
         @if let Some(follows) = &status.follows { details { summary { "A curator maintains its code" } (prose(&follows.in_words())) } }
         // An ended version's session may belong to its successor. The account's page knows that.
@@ -132,7 +134,7 @@ fn top(full: &FullStatus, summary: &Summary, purpose: Option<&str>) -> Markup {
     }
 }
 
-fn of_calls(calls: &[Call], known: &Decoder) -> Markup {
+fn render_calls(calls: &[Call], known: &Decoder) -> Markup {
     // The sentence above describes a grant.
     let calls: Vec<Call> =
         calls.iter().filter(|call| Grant::redeemed_by(call).is_none()).take(CALLS).cloned().collect();
@@ -142,19 +144,22 @@ fn of_calls(calls: &[Call], known: &Decoder) -> Markup {
     }))
 }
 
-fn fees(status: &Status) -> Markup {
+fn render_fees(status: &Status) -> Markup {
     let payer = match status.paymaster {
         Some(paymaster) => format!("The sponsor {}, with {},", short(paymaster.address), ether(paymaster.deposit_wei)),
         None => "The account".to_owned(),
     };
-    let runs = status.runs_left.map(|left| match left > U256::from(MANY_RUNS) {
-        true => format!("more than {} runs", grouped(MANY_RUNS)),
-        false => format!("about {}", counted(left.saturating_to(), "run")),
+    let runs = status.runs_left.map(|left| {
+        if left > U256::from(MANY_RUNS) {
+            format!("more than {} runs", grouped(MANY_RUNS))
+        } else {
+            format!("about {}", counted(left.saturating_to(), "run"))
+        }
     });
     html! { @if let Some(runs) = runs { p { small { (payer) " can pay the network fees of " (runs) "." } } } }
 }
 
-fn source(script: &str, found: &Found, status: &Status) -> Markup {
+fn render_source(script: &str, found: &Found, status: &Status) -> Markup {
     let script = libraries::last(script);
     let shown: String = script.chars().take(SCRIPT).collect();
     html! {
@@ -173,7 +178,7 @@ fn source(script: &str, found: &Found, status: &Status) -> Markup {
     }
 }
 
-fn may_do(status: &Status, found: &Found, allowed: &Allowed) -> Markup {
+fn render_permissions(status: &Status, found: &Found, allowed: &Allowed) -> Markup {
     if !status.session_open {
         return html! { p { "Nothing: its permission has ended. Token allowances that it gave stay until you change them." } };
     }
@@ -186,7 +191,7 @@ fn may_do(status: &Status, found: &Found, allowed: &Allowed) -> Markup {
     if !rules.is_empty() {
         return html! { p { (until) ", the chain lets operators do only this:" } (layout::list(rules.iter().map(shown))) };
     }
-    let of_policy = found.policy.iter().flat_map(|policy| &policy.rules).map(|rule| CallRule {
+    let policy_rules = found.policy.iter().flat_map(|policy| &policy.rules).map(|rule| CallRule {
         target: rule.target,
         selector: rule.selector,
         maxValue: rule.maxValue,
@@ -198,12 +203,13 @@ fn may_do(status: &Status, found: &Found, allowed: &Allowed) -> Markup {
     });
     html! {
         p { (until) ", it may do this:" }
-        (layout::list(of_policy.map(|rule| shown(&rule))))
+        (layout::list(policy_rules.map(|rule| shown(&rule))))
         p.warn { "Only the operators check this: the chain has no limits for it." }
     }
 }
 
-fn exact_limits(found: &Found, Allowed { permissions, .. }: &Allowed) -> Markup {
+fn render_exact_limits(found: &Found, allowed: &Allowed) -> Markup {
+    let permissions = &allowed.permissions;
     let mut rules = permissions.in_words();
     if rules.is_empty() {
         let policy = found.policy.as_ref().map(crate::model::restored::policy).unwrap_or_default();
@@ -215,7 +221,7 @@ fn exact_limits(found: &Found, Allowed { permissions, .. }: &Allowed) -> Markup 
     html! { @if !rules.is_empty() { details { summary { "Its exact limits" } (layout::list(shown)) } } }
 }
 
-fn of_history(
+fn render_history(
     network: &Network,
     id: WorkflowId,
     history: &[(&Execution, Option<Moved>)],
@@ -229,7 +235,7 @@ fn of_history(
     let is_partial = history.iter().any(|(execution, moved)| moved.is_none() && execution.ended != Ended::Reverted);
     let executions = history.iter().map(|(execution, moved)| {
         html! {
-            (date(execution.due)) " " (result(execution, moved.as_ref(), known)) br;
+            (date(execution.due)) " " (render_result(execution, moved.as_ref(), known)) br;
             small {
                 @if execution.workflow != id { "An earlier version. " }
                 @if let Some(wei) = execution.cost_wei { "Network fee: " (ether(wei)) ". " }
@@ -254,13 +260,17 @@ fn of_history(
     }
 }
 
-fn result(execution: &Execution, moved: Option<&Moved>, known: &Decoder) -> Markup {
+fn render_result(execution: &Execution, moved: Option<&Moved>, known: &Decoder) -> Markup {
     match (&execution.ended, moved) {
         (Ended::Succeeded, Some(moved)) => {
             let amounts: Vec<_> = moved.changes.in_words(&known.units).into_iter().map(|(amount, _)| amount).collect();
             // Payments from a wallet change none of the account's balances.
-            let paid = sentence::paid(&moved.calls, &known.units).filter(|_| amounts.is_empty());
-            html! { span.good { "succeeded" } " " b { (Text(paid.unwrap_or_else(|| amounts.join(", ")))) } }
+            let changes = if amounts.is_empty() {
+                sentence::paid(&moved.calls, &known.units).unwrap_or_default()
+            } else {
+                amounts.join(", ")
+            };
+            html! { span.good { "succeeded" } " " b { (Text(changes)) } }
         }
         (Ended::Succeeded, None) => html! { span.good { "succeeded" } "; its transfers are not known" },
         (Ended::Reverted, _) => {

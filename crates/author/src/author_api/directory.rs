@@ -1,5 +1,5 @@
 //! Finds an address's accounts and vaults. No contract lists them, so the owners of all that have workflows are kept
-//! here. Visits continue each other's reading, and the size follows the registry, not the visitors.
+//! here. Each visit continues the previous one's scan, and the index grows with the registry, not with the visitors.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -22,10 +22,10 @@ const BUDGET: Duration = Duration::from_secs(6);
 const OWNERS_TTL: Duration = Duration::from_secs(60);
 
 #[derive(Default)]
-pub(crate) struct Directory(Mutex<Known>);
+pub(crate) struct Directory(Mutex<Scanned>);
 
 #[derive(Default)]
-struct Known {
+struct Scanned {
     /// The last workflow that was read.
     last: u64,
     contracts: BTreeMap<Address, Entry>,
@@ -34,21 +34,23 @@ struct Known {
 #[derive(Default)]
 struct Entry {
     owners: Vec<Address>,
+    /// When the owners were read; `None` if they have not been yet.
     read: Option<Instant>,
 }
 
 impl Directory {
     /// The address itself, then the accounts and vaults that name it as an owner; and whether the search is complete.
-    pub(crate) async fn of(
+    pub(crate) async fn find_owned(
         &self,
         network: &Network,
         owner: Address,
         vaults: &BTreeSet<Address>,
     ) -> anyhow::Result<(Vec<Address>, bool)> {
-        let (Network { rpc, contracts, block, .. }, start) = (network, Instant::now());
-        let mut known = self.0.lock().await;
+        let Network { rpc, contracts, block, .. } = network;
+        let start = Instant::now();
+        let mut scanned = self.0.lock().await;
         let mut count = rpc.call(contracts.registry, &countCall {}, block.hash).await?;
-        let mut last = known.last.min(count).saturating_sub(REREAD);
+        let mut last = scanned.last.min(count).saturating_sub(REREAD);
         while last < count && start.elapsed() < BUDGET {
             let ids = Vec::from_iter((last + 1..=count).take(CHUNK));
             let workflows = index::workflows(rpc, contracts.registry, block, &ids).await?;
@@ -56,30 +58,30 @@ impl Directory {
                 count = last + workflows.len() as u64;
             }
             for workflow in workflows {
-                known.contracts.entry(workflow.account).or_default();
+                scanned.contracts.entry(workflow.account).or_default();
                 last += 1;
             }
-            known.last = last;
+            scanned.last = last;
         }
         for vault in vaults {
-            known.contracts.entry(*vault).or_default();
+            scanned.contracts.entry(*vault).or_default();
         }
-        for chunk in known.outdated().chunks(CHUNK) {
+        for chunk in scanned.outdated().chunks(CHUNK) {
             if start.elapsed() >= BUDGET {
                 break;
             }
             for (contract, owners) in chunk.iter().zip(owners::all(rpc, block.hash, chunk).await?) {
-                known.contracts.insert(*contract, Entry { owners, read: Some(start) });
+                scanned.contracts.insert(*contract, Entry { owners, read: Some(start) });
             }
         }
         let owned =
-            known.contracts.iter().filter(|(contract, entry)| **contract != owner && entry.owners.contains(&owner));
-        let is_complete = known.last >= count && known.contracts.values().all(|entry| entry.read.is_some());
+            scanned.contracts.iter().filter(|(contract, entry)| **contract != owner && entry.owners.contains(&owner));
+        let is_complete = scanned.last >= count && scanned.contracts.values().all(|entry| entry.read.is_some());
         Ok(([owner].into_iter().chain(owned.map(|(contract, _)| *contract)).collect(), is_complete))
     }
 }
 
-impl Known {
+impl Scanned {
     /// All contracts with unknown owners, and a chunk of those that were read longest ago.
     fn outdated(&self) -> Vec<Address> {
         let mut all: Vec<_> = self.contracts.iter().map(|(contract, entry)| (entry.read, *contract)).collect();

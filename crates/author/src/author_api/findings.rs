@@ -1,4 +1,5 @@
-//! Words diagnostics for owners. Most messages name manifest keys, selectors or raw amounts, so they appear only on request.
+//! Rewords diagnostics for owners. Most original messages name manifest keys, selectors or raw amounts, so they appear
+//! only on request.
 
 use alloy::primitives::U256;
 use ditto_evaluator::internal::{Code, Diagnostic, Severity};
@@ -25,7 +26,7 @@ pub(crate) fn needs_attention(found: &Diagnostic, state: State) -> bool {
 }
 
 /// Each finding as a sentence, with the original messages folded away.
-pub(crate) fn shown<'a>(all: impl IntoIterator<Item = &'a Diagnostic>) -> Markup {
+pub(crate) fn render<'a>(all: impl IntoIterator<Item = &'a Diagnostic>) -> Markup {
     let all = Vec::from_iter(all);
     let mut sentences = Vec::from_iter(all.iter().map(|found| sentence(found)));
     sentences.dedup();
@@ -42,7 +43,7 @@ pub(crate) fn spent_budget(found: &[Diagnostic], summary: &Summary, permissions:
         return None;
     }
     let calls = summary.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-    let after = |spent: &[U256]| {
+    let refusal_after = |spent: &[U256]| {
         onchain::refused_in_units(
             &permissions.limits,
             spent,
@@ -50,7 +51,12 @@ pub(crate) fn spent_budget(found: &[Diagnostic], summary: &Summary, permissions:
             calls.clone(),
         )
     };
-    after(&permissions.today).filter(|_| after(&[]).is_none()).map(|message| Code::BudgetSpent.warning(message))
+    let message = refusal_after(&permissions.today)?;
+    // Calls that an unspent budget would refuse too have another problem.
+    if refusal_after(&[]).is_some() {
+        return None;
+    }
+    Some(Code::BudgetSpent.warning(message))
 }
 
 fn is_uncertain(found: &Diagnostic) -> bool {
@@ -88,11 +94,11 @@ pub(crate) fn sentence(found: &Diagnostic) -> String {
             "Nothing has run since its last due time. This page cannot tell whether the script had anything to do."
                 .to_owned()
         }
-        code => general(code).to_owned(),
+        code => generic_sentence(code).to_owned(),
     }
 }
 
-fn general(code: Code) -> &'static str {
+fn generic_sentence(code: Code) -> &'static str {
     match code {
         Code::BudgetSpent => "Today's budget does not cover another run. It renews at 00:00 UTC.",
         Code::CallGas | Code::TooLarge => "A run is larger than its limits allow.",

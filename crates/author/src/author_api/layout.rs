@@ -16,7 +16,8 @@ use crate::trial::summary::Summary;
 /// After this many runs in a row that reached no block, the delay is a problem.
 const STALLED: usize = 3;
 
-pub(crate) fn whole(title: &str, body: &Markup) -> String {
+/// A complete HTML document around `body`.
+pub(crate) fn document(title: &str, body: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -72,7 +73,10 @@ pub(crate) fn link(account: Address) -> Markup {
 pub(crate) fn stalled(runs: &[Run]) -> Option<Diagnostic> {
     let ended = runs.iter().filter(|run| !matches!(run.state.as_str(), "running" | "ready"));
     let lost: Vec<&Run> = ended.take_while(|run| matches!(run.state.as_str(), "not_run" | "not_included")).collect();
-    let last = lost.first().filter(|_| lost.len() >= STALLED)?;
+    if lost.len() < STALLED {
+        return None;
+    }
+    let last = lost.first()?;
     let message = format!("this operator saw no result of its last {} runs: {}", lost.len(), last.reason.as_deref()?);
     Some(Code::OperatorReport.error(message))
 }
@@ -82,7 +86,9 @@ pub(crate) fn summary(summary: Option<&Summary>, purpose: Option<&str>, runs: u6
     html! {
         @if let Some(summary) = summary {
             (Text(&summary.sentence))
-            @if let Some(purpose) = purpose.filter(|_| !summary.is_certain) { " It can " (Text(purpose)) "." }
+            @if !summary.is_certain {
+                @if let Some(purpose) = purpose { " It can " (Text(purpose)) "." }
+            }
             br;
         }
         @if let Some(grant) = summary.and_then(|summary| summary.grant.as_ref()) { "It takes " (Text(grant)) "." br; }

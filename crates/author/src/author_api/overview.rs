@@ -32,9 +32,9 @@ use crate::trial::assessment::Verdict;
 use crate::trial::listing::{self, Entry, Line, View};
 use crate::trial::vaults::{Vault, VaultRegistry, owned};
 
-/// Most accounts and vaults that are shown in full, and most further ones that are linked. Anybody can create accounts
-/// for an owner.
+/// Maximum number of accounts and vaults that are shown in full. Anybody can create accounts for an owner.
 const SHOWN: usize = 12;
+/// Maximum number of further ones that are linked.
 const LINKED: usize = 500;
 
 struct Account {
@@ -55,20 +55,23 @@ pub(crate) async fn page(
     entry_point: Option<&(ChainConfig, Address)>,
     recent: &Recent,
 ) -> anyhow::Result<(String, Option<i64>)> {
-    let (mut registry, mut all_vaults) = (None, BTreeSet::new());
+    let mut registry = None;
+    let mut all_vaults = BTreeSet::new();
     if let Some((endpoints, address)) = entry_point {
         let opened = registry.insert(VaultRegistry::open(endpoints, *address).await?);
         all_vaults = owned::active(opened).await?.into_iter().map(|(vault, _)| vault).collect();
     }
-    let (mut found, is_complete) = directory.of(network, owner, &all_vaults).await?;
+    let (mut found, is_complete) = directory.find_owned(network, owner, &all_vaults).await?;
     let further = found.split_off(found.len().min(SHOWN));
     let mut accounts = Vec::new();
     for address in &found {
-        accounts.extend(account(network, *address, recent).await?);
+        accounts.extend(read_account(network, *address, recent).await?);
     }
     found.retain(|address| all_vaults.contains(address));
     let mut vaults = Vec::new();
-    if let Some(registry) = registry.filter(|_| !found.is_empty()) {
+    if !found.is_empty()
+        && let Some(registry) = registry
+    {
         let mut known = Decoder::standard();
         known.units = Units::on(network.rpc.chain());
         vaults = registry.look(&found, &mut known).await?;
@@ -84,11 +87,14 @@ pub(crate) async fn page(
         }
     };
     let next = accounts.iter().flat_map(|account| &account.entries).filter_map(|entry| entry.line.next).min();
-    Ok((layout::whole("Workflows of an account", &body), if is_complete { next } else { Some(0) }))
+    // An incomplete page is outdated at once, so that reloading it continues the search.
+    let outdated_at = if is_complete { next } else { Some(0) };
+    Ok((layout::document("Workflows of an account", &body), outdated_at))
 }
 
-async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow::Result<Option<Account>> {
-    let (Network { rpc, contracts, block, .. }, nearby) = (network, Nearby::nothing());
+async fn read_account(network: &Network, address: Address, recent: &Recent) -> anyhow::Result<Option<Account>> {
+    let Network { rpc, contracts, block, .. } = network;
+    let nearby = Nearby::nothing();
     let mut entries = listing::entries(network, address, &nearby, View::Page).await?;
     let sessions = rpc.call(contracts.validator_module, &sessionKeysOfCall { account: address }, block.hash).await?;
     if entries.is_empty() && sessions.is_empty() {
@@ -107,7 +113,10 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
             verdict.include(&*diagnostics);
             line.failing = published::is_failing(line.state, diagnostics);
         }
-        if let Some(summary) = summary.as_ref().filter(|summary| !summary.is_certain && !line.state.is_over()) {
+        if let Some(summary) = summary.as_ref()
+            && !summary.is_certain
+            && !line.state.is_over()
+        {
             let allowed = Allowed::read(network, session, summary.known.clone()).await?;
             diagnostics.extend(findings::spent_budget(diagnostics, summary, &allowed.permissions));
             purposes.extend(allowed.purpose().map(|purpose| (line.workflow, purpose)));
@@ -123,14 +132,16 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
 }
 
 fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Diagnostic]) -> Markup {
-    let (mut problems, mut running, mut all) = (Vec::new(), 0, 0);
+    let mut problems = Vec::new();
+    let mut running = 0;
+    let mut all = 0;
     for entry in accounts.iter().flat_map(|account| &account.entries) {
         let Entry { line, diagnostics, .. } = entry;
         all += usize::from(!line.state.is_over());
         running += usize::from(line.state.goes_on() && entry.verdict.is_well());
         let found = Vec::from_iter(diagnostics.iter().filter(|found| needs_attention(found, line.state)));
         if !found.is_empty() && (!line.state.is_over() || entry.has_recent_losses(due::now())) {
-            problems.push(html! { (name(line)) ": " (findings::shown(found)) });
+            problems.push(html! { (name(line)) ": " (findings::render(found)) });
         }
         if line.session_left_open {
             problems.push(html! { (name(line)) ": it has ended, but its permission is still open. Revoke it." });
@@ -141,18 +152,20 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
             all += 1;
             match &workflow.hindrance {
                 Some(_) => problems
-                    .push(html! { "Workflow " (workflow.workflow) " of vault " (short(vault.vault)) ": " (findings::shown(&workflow.diagnostics)) }),
+                    .push(html! { "Workflow " (workflow.workflow) " of vault " (short(vault.vault)) ": " (findings::render(&workflow.diagnostics)) }),
                 None => running += 1,
             }
         }
     }
-    problems.extend((!warnings.is_empty()).then(|| findings::shown(warnings)));
+    if !warnings.is_empty() {
+        problems.push(findings::render(warnings));
+    }
     html! {
         h1 { @if all == 0 { "No workflow is running" } @else { (running) " of " (all) " workflows are running" } }
         p.quiet { (owner) }
         (layout::problems(problems))
-        @for account in accounts { (of_account(account)) }
-        @for vault in vaults { (of_vault(vault)) }
+        @for account in accounts { (render_account(account)) }
+        @for vault in vaults { (render_vault(vault)) }
         @if accounts.is_empty() && vaults.is_empty() {
             p {
                 "Nothing was found for this address on this network. Some smart accounts do not reveal their owner: try the "
@@ -168,7 +181,8 @@ fn name(line: &Line) -> Markup {
     html! { a href={ "/workflow/" (line.workflow) } { (title(line.workflow, line.name.as_deref())) } }
 }
 
-fn of_account(Account { address, kind, entries, has_sessions, balances, purposes }: &Account) -> Markup {
+fn render_account(account: &Account) -> Markup {
+    let Account { address, kind, entries, has_sessions, balances, purposes } = account;
     let card = |entry: &Entry| card(entry, purposes.get(&entry.line.workflow).map(String::as_str));
     let (ended, open): (Vec<&Entry>, Vec<&Entry>) =
         entries.iter().rev().partition(|Entry { line, .. }| line.state.is_over() && !line.session_left_open);
@@ -199,7 +213,7 @@ fn card(entry: &Entry, purpose: Option<&str>) -> Markup {
     }
 }
 
-fn of_vault(vault: &Vault) -> Markup {
+fn render_vault(vault: &Vault) -> Markup {
     html! {
         section {
             h2 { "Vault " small { (link(vault.vault)) } }

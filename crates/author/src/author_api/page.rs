@@ -33,7 +33,7 @@ use tokio::sync::Semaphore;
 
 use crate::author_api::directory::Directory;
 use crate::author_api::html::Text;
-use crate::author_api::layout::whole;
+use crate::author_api::layout::document;
 use crate::author_api::page::served::Shown;
 use crate::author_api::{actions, detail, overview};
 use crate::chain::block::Rules;
@@ -64,8 +64,9 @@ pub struct Pages {
     first_block: AtomicU64,
     /// Seconds between the target chain's pin and its slot.
     pin_lag: u64,
-    at_once: Semaphore,
-    made: Mutex<HashMap<String, CachedPage>>,
+    /// Limits the visitors for whom the chain is queried.
+    visitors: Semaphore,
+    cache: Mutex<HashMap<String, CachedPage>>,
     /// The price of storage, and when it was read.
     storage: Mutex<Option<(StoragePrice, Instant)>>,
     directory: Directory,
@@ -90,15 +91,14 @@ impl Pages {
         first_block: u64,
         pin_lag: u64,
     ) -> Self {
-        let (at_once, made) = (Semaphore::new(MAX_CONCURRENT), Mutex::default());
         Self {
             network,
             rpc,
             contracts,
             first_block: first_block.into(),
             pin_lag,
-            at_once,
-            made,
+            visitors: Semaphore::new(MAX_CONCURRENT),
+            cache: Mutex::default(),
             storage: Mutex::default(),
             directory: Directory::default(),
             vaults: None,
@@ -111,8 +111,10 @@ impl Pages {
         Self { vaults, ..self }
     }
 
-    async fn now(&self) -> anyhow::Result<Network> {
-        let (rpc, chain) = (self.rpc.clone(), self.rpc.chain());
+    /// The network at the chain's latest block.
+    async fn latest(&self) -> anyhow::Result<Network> {
+        let rpc = self.rpc.clone();
+        let chain = rpc.chain();
         let mut block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
         let schedule = self.network.schedule();
         let slot = schedule.slot_at_ms(block.timestamp.saturating_mul(1_000)).unwrap_or_default();
@@ -121,8 +123,10 @@ impl Pages {
             Ok(price) => block.rules.storage = price,
             Err(_) => block.rules.lacks_prices = true,
         }
-        let (known, head) = (self.first_block.load(Relaxed), (block.number, block.hash).into());
-        let first_block = ditto_chain::first_block(&rpc, &self.contracts, known, head).await.unwrap_or(known);
+        let stored = self.first_block.load(Relaxed);
+        let head = (block.number, block.hash).into();
+        // If the search fails, logs are read from the stored block, and the next visit searches again.
+        let first_block = ditto_chain::first_block(&rpc, &self.contracts, stored, head).await.unwrap_or(stored);
         self.first_block.store(first_block, Relaxed);
         Ok(Network {
             operator: None,
@@ -137,40 +141,40 @@ impl Pages {
         })
     }
 
-    /// Returns a cached page, or creates one. With the page comes the first due time on it, in Unix seconds: after
-    /// that, the page is outdated.
-    async fn make<F: Future<Output = anyhow::Result<(String, Option<i64>)>>>(
+    /// Returns a cached page, or renders one. `render` also returns the first due time on the page, in Unix seconds:
+    /// after that, the page is outdated.
+    async fn cached_or_render<F: Future<Output = anyhow::Result<(String, Option<i64>)>>>(
         &self,
         key: String,
-        make: impl FnOnce() -> F,
+        render: impl FnOnce() -> F,
     ) -> Response {
-        if let Some(made) = self.made.lock().get(&key).filter(|made| Instant::now() < made.until) {
-            return answer(StatusCode::OK, made.page.clone());
+        if let Some(cached) = self.cache.lock().get(&key).filter(|cached| Instant::now() < cached.until) {
+            return answer(StatusCode::OK, cached.page.clone());
         }
-        let made = tokio::time::timeout(MAX_WAIT, async {
-            let _permit = self.at_once.acquire().await?;
-            make().await
+        let rendering = tokio::time::timeout(MAX_WAIT, async {
+            let _permit = self.visitors.acquire().await?;
+            render().await
         });
-        let (page, next) = match made.await {
-            Ok(Ok(made)) => made,
+        let (page, next) = match rendering.await {
+            Ok(Ok(rendered)) => rendered,
             Ok(Err(error)) => {
                 // An error may contain the URL of the operator's endpoint, which is private.
                 tracing::debug!(error = with_causes(&error), "cannot render a page for authors");
                 let body = html! { h1 { "Nothing to show" } p { "This workflow does not exist, or the chain is not available now." } };
-                return answer(StatusCode::NOT_FOUND, whole("Nothing to show", &body));
+                return answer(StatusCode::NOT_FOUND, document("Nothing to show", &body));
             }
             Err(_elapsed) => {
                 let body = html! { h1 { "Too busy" } p { "Too many visitors at the moment: try again soon." } };
-                return answer(StatusCode::SERVICE_UNAVAILABLE, whole("Too busy", &body));
+                return answer(StatusCode::SERVICE_UNAVAILABLE, document("Too busy", &body));
             }
         };
-        let mut kept = self.made.lock();
-        if kept.len() >= MAX_CACHED {
-            kept.retain(|_, made| Instant::now() < made.until);
+        let mut cache = self.cache.lock();
+        if cache.len() >= MAX_CACHED {
+            cache.retain(|_, cached| Instant::now() < cached.until);
         }
-        if kept.len() < MAX_CACHED {
+        if cache.len() < MAX_CACHED {
             let until = Instant::now() + fresh_for(next, SystemClock.now_ms());
-            kept.insert(key, CachedPage { page: page.clone(), until });
+            cache.insert(key, CachedPage { page: page.clone(), until });
         }
         answer(StatusCode::OK, page)
     }
@@ -192,10 +196,10 @@ fn fresh_for(next: Option<i64>, now_ms: u64) -> Duration {
     left.map_or(CACHE_TTL, |left| left.min(CACHE_TTL))
 }
 
-/// The form's input.
-fn typed(query: Option<&str>) -> String {
-    let whole = format!("http://localhost/?{}", query.unwrap_or_default());
-    let parsed = whole.parse::<reqwest::Url>().ok();
+/// The text that the visitor has typed into the search form.
+fn search_term(query: Option<&str>) -> String {
+    let url = format!("http://localhost/?{}", query.unwrap_or_default());
+    let parsed = url.parse::<reqwest::Url>().ok();
     let value =
         parsed.and_then(|url| url.query_pairs().find(|(key, _)| key == "q").map(|(_, value)| value.into_owned()));
     value.unwrap_or_default().trim().to_owned()
@@ -203,7 +207,7 @@ fn typed(query: Option<&str>) -> String {
 
 /// The start page with the form.
 pub async fn home(RawQuery(query): RawQuery) -> Response {
-    let typed = typed(query.as_deref());
+    let typed = search_term(query.as_deref());
     if let Ok(id) = WorkflowId::from_str(&typed) {
         return Redirect::to(&format!("/workflow/{id}")).into_response();
     }
@@ -218,37 +222,37 @@ pub async fn home(RawQuery(query): RawQuery) -> Response {
         p { "Enter the address of your wallet or smart account to see its balances and workflows, stop them, or get your funds back." }
         p { button data-connect { "Use my browser wallet" } }
     };
-    answer(StatusCode::OK, whole("Workflows", &body))
+    answer(StatusCode::OK, document("Workflows", &body))
 }
 
 /// The page about one workflow.
 pub async fn workflow(State(shown): State<Shown>, Path(id): Path<WorkflowId>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
-    let make = || async { detail::page(&pages.now().await?, id, &shown.recent).await };
-    pages.make(format!("workflow {id}"), make).await
+    let render = || async { detail::page(&pages.latest().await?, id, &shown.recent).await };
+    pages.cached_or_render(format!("workflow {id}"), render).await
 }
 
 /// The page about the workflows of an address, and of the accounts that it owns.
 pub async fn account(State(shown): State<Shown>, Path(account): Path<Address>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
-    let make = || async {
-        overview::page(&pages.now().await?, account, &pages.directory, pages.vaults.as_ref(), &shown.recent).await
+    let render = || async {
+        overview::page(&pages.latest().await?, account, &pages.directory, pages.vaults.as_ref(), &shown.recent).await
     };
-    pages.make(format!("account {account}"), make).await
+    pages.cached_or_render(format!("account {account}"), render).await
 }
 
 /// The next request to a wallet for an action. It is never cached: an outdated pause would reopen a revoked session.
 pub(crate) async fn action(State(shown): State<Shown>, Json(request): Json<actions::Request>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
     let step = tokio::time::timeout(MAX_WAIT, async {
-        let _permit = pages.at_once.acquire().await?;
-        actions::next(&pages.now().await?, &request).await
+        let _permit = pages.visitors.acquire().await?;
+        actions::next(&pages.latest().await?, &request).await
     });
     match step.await.unwrap_or_else(|elapsed| Err(elapsed.into())) {
         Ok(step) => {
             if matches!(step, actions::Step::Done) {
                 let account = request.account.to_string();
-                pages.made.lock().retain(|_, made| !made.page.contains(&account));
+                pages.cache.lock().retain(|_, cached| !cached.page.contains(&account));
             }
             Json(step).into_response()
         }
@@ -306,8 +310,8 @@ mod tests {
 
     #[test]
     fn form_input_is_parsed() {
-        assert_eq!(typed(Some("x=1&q=+%3Cb%3E+5")), "<b> 5");
-        assert_eq!((typed(None), typed(Some("q"))), (String::new(), String::new()));
+        assert_eq!(search_term(Some("x=1&q=+%3Cb%3E+5")), "<b> 5");
+        assert_eq!((search_term(None), search_term(Some("q"))), (String::new(), String::new()));
     }
 
     #[test]

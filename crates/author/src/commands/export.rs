@@ -91,7 +91,7 @@ async fn write_unsigned(
     let transaction = |call: &Intent| json!({ "chainId": U256::from(chain), "from": from, "to": call.to, "value": call.value, "data": call.data });
     let mut transactions: Vec<Value> = calls.iter().map(transaction).collect();
     for (transaction, call) in transactions.iter_mut().zip(calls) {
-        if let Some(gas) = gas_limit::of_large_upload(rpc, call).await? {
+        if let Some(gas) = gas_limit::large_upload_limit(rpc, call).await? {
             transaction["gas"] = json!(U256::from(gas));
         }
     }

@@ -142,11 +142,11 @@ pub(crate) async fn send_and_report(
     let mut wallet = Wallet::read(rpc, account, block.hash).await?;
     let mut owner = match wallet.maker {
         Maker::Safe => None,
-        _ => owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?,
+        _ => owner::load_if_needed(flags.dry_run, flags.key.as_ref(), &flags.signing)?,
     };
     if let Some(key) = owner.as_ref().filter(|key| key.address() == account)
         && wallet::is_detached(rpc, contracts.validator_module, account, block.hash).await?
-        && modules::is_known(network, account).await?
+        && modules::is_initialized(network, account).await?
     {
         return send_plainly(network, flags, key, what, &calls, next, further).await;
     }
@@ -180,8 +180,8 @@ pub(crate) async fn send_and_report(
     let sender =
         Sender::new(rpc.clone(), owner.clone(), block.base_fee_per_gas.unwrap_or_default()).await?.for_command();
     let free = Fees { max: 0, priority: 0 };
-    let signed =
-        operation::sign(network, account, (&owner, sender.address()), what.to_owned(), data, gas, free).await?;
+    let draft = operation::Draft { account, call_data: data, call_gas: gas, fees: free };
+    let signed = operation::sign(network, draft, &owner, sender.address(), what.to_owned()).await?;
     // After signing: an earlier attempt that is mined from now on takes the nonce of this operation.
     if once && is_repetition(network, flags, account, &calls).await? {
         return Ok(());

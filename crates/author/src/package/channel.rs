@@ -26,7 +26,7 @@ impl Channel {
         Self { write, ids: AtomicU64::new(0), waiting: Mutex::default() }
     }
 
-    /// Takes a line of the package.
+    /// Passes a line of responses from the package to the caller that waits for it.
     pub fn receive(&self, line: &str) -> serde_json::Result<()> {
         #[derive(Deserialize)]
         struct Responses<'a> {

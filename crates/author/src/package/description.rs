@@ -54,11 +54,9 @@ pub(crate) struct Description {
 
 impl Description {
     pub(crate) async fn read(network: &Network) -> anyhow::Result<Self> {
-        let announced = announced_for(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default();
-        Self::of(network, announced_factory(network).await.ok(), announced.chains)
-    }
-
-    pub(crate) fn of(network: &Network, account_factory: Option<Address>, chains: Vec<u64>) -> anyhow::Result<Self> {
+        // Both are optional in a description, so a failed read only leaves them out.
+        let chains = announced_for(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default().chains;
+        let account_factory = announced_factory(network).await.ok();
         ensure!(
             network.block.rules.edition.rules().second_sdk,
             "the npm package does not support networks of the first edition"

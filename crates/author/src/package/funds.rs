@@ -35,10 +35,8 @@ pub(super) struct Parameters {
     contexts: Option<Vec<Bytes>>,
 }
 
-pub(super) async fn send(
-    network: &Network,
-    Parameters { account, to, token, amount, .. }: Parameters,
-) -> anyhow::Result<Planned> {
+pub(super) async fn send(network: &Network, parameters: Parameters) -> anyhow::Result<Planned> {
+    let Parameters { account, to, token, amount, .. } = parameters;
     let Network { rpc, contracts, block, .. } = network;
     let to = non_zero("to", to.unwrap_or_default())?;
     transfer::check_recipient(network, account, token, to)?;
@@ -64,13 +62,12 @@ pub(super) async fn send(
         calls = revision::once(network, account, &policy::account::execute(&payment)).await?;
         calls.extend(payment);
     }
-    Planned::of_calls(network, account, &calls, format!("You send {} from the account to {to}.", in_words(value))).await
+    Planned::for_calls(network, account, &calls, format!("You send {} from the account to {to}.", in_words(value)))
+        .await
 }
 
-pub(super) async fn close(
-    network: &Network,
-    Parameters { account, to, tokens, end_grants, .. }: Parameters,
-) -> anyhow::Result<Planned> {
+pub(super) async fn close(network: &Network, parameters: Parameters) -> anyhow::Result<Planned> {
+    let Parameters { account, to, tokens, end_grants, .. } = parameters;
     let exit = Box::pin(Exit::plan(network, account, to, &tokens)).await?;
     let (from, groups) = exit.transactions(network).await?;
     let mut details = exit.to_json();
@@ -84,14 +81,12 @@ pub(super) async fn close(
     Ok(plan.with_warnings([exit.warnings(), open].concat()))
 }
 
-pub(super) async fn end_grants(
-    network: &Network,
-    Parameters { account, from, contexts, .. }: Parameters,
-) -> anyhow::Result<Planned> {
+pub(super) async fn end_grants(network: &Network, parameters: Parameters) -> anyhow::Result<Planned> {
+    let Parameters { account, from, contexts, .. } = parameters;
     let mut grants = if contexts.is_none() { open_grants::read_all(network, account).await? } else { Vec::new() };
     for context in contexts.unwrap_or_default() {
         let grant = Grant::read(&context).map_err(|why| ManifestError::new("contexts", why.to_string()))?;
-        if grants.iter().all(|known| known.grant.hash() != grant.hash()) {
+        if grants.iter().all(|listed| listed.grant.hash() != grant.hash()) {
             grants.extend(OpenGrant::read(network, grant, Vec::new()).await?);
         }
     }

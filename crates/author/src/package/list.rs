@@ -88,11 +88,12 @@ fn next(network: &Network, status: &WorkflowStatus, renewal: Option<u64>) -> Opt
 async fn history(network: &Network, status: &WorkflowStatus, summary: &mut Summary) -> Vec<Value> {
     let session = SessionId::from(&status.found.workflow);
     let runs = Vec::from_iter(status.executions.iter().chain(&status.earlier).take(HISTORY));
-    let steps = summary.is_certain.then_some(&summary.calls);
-    // A curator can change the steps of one version.
-    let steps = steps.filter(|_| !summary.is_curated);
+    // A curator can change the steps of one version, so its runs must be read.
+    let has_fixed_steps = summary.is_certain && !summary.is_curated;
+    let steps = has_fixed_steps.then_some(&summary.calls);
     let reads = runs.iter().map(async |run| match (&run.ended, steps) {
         (Ended::Succeeded, Some(steps)) if run.workflow == status.found.id => steps.clone(),
+        // A run whose calls cannot be read is listed without payments.
         _ => moved::read_run(network, session, run, &status.continued).await.unwrap_or_default().calls,
     });
     let calls = futures::future::join_all(reads).await;
@@ -119,7 +120,8 @@ fn payments(calls: &[Call], units: &Units) -> Vec<Value> {
     described.collect()
 }
 
-fn grant(GrantStatus { state, wallet, token, left, grant, in_words, .. }: &GrantStatus) -> Value {
+fn grant(status: &GrantStatus) -> Value {
+    let GrantStatus { state, wallet, token, left, grant, in_words, .. } = status;
     json!({
         "state": state, "wallet": wallet, "token": token, "left": Amount(*left), "allowance": Amount(grant.allowance),
         "periodSeconds": grant.period_seconds, "text": in_words,

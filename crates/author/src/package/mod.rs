@@ -1,7 +1,7 @@
 //! The engine of the npm package `@ditto/workflow`: it bundles scripts, plans transactions and lists workflows with the
 //! command line's code. The package's JavaScript only converts values, and talks to the wallet.
 //!
-//! A session is one request and its result, as lines of JSON ([`channel`]). It runs in WebAssembly, or else in
+//! Each invocation is one request and its result, as lines of JSON ([`channel`]). It runs in WebAssembly, or else in
 //! `ditto-operator workflow engine`.
 
 pub(crate) mod channel;
@@ -44,17 +44,16 @@ struct Request {
     block: Option<Block>,
 }
 
-/// Answers a request, and returns the last line of the session.
+/// Answers a request, and returns the last line of the exchange: the result or the error.
 pub async fn answer(request: &str, channel: Arc<Channel>) -> String {
-    let error = match act(request, channel).await {
-        Ok(result) => return json!({ "result": result }).to_string(),
-        Err(error) => error,
-    };
-    json!({ "error": described(&error) }).to_string()
+    match act(request, channel).await {
+        Ok(result) => json!({ "result": result }).to_string(),
+        Err(error) => json!({ "error": describe_error(&error) }).to_string(),
+    }
 }
 
 /// An error as the package throws it.
-fn described(error: &anyhow::Error) -> Value {
+fn describe_error(error: &anyhow::Error) -> Value {
     let message = |problem: &Diagnostic| problem.clone().for_dapp().to_string();
     if let Some(error) = error.downcast_ref::<ManifestError>() {
         return json!({ "field": manifest::released_key(error), "message": error.problem });
@@ -112,7 +111,7 @@ pub(crate) async fn publication(
     asked.opened = Some(project);
     let mut plan = publish::plan(network, &Description::read(network).await?, asked).await?;
     for found in tried {
-        if plan.diagnostics.iter().all(|known| known.message != found.message) {
+        if plan.diagnostics.iter().all(|listed| listed.message != found.message) {
             plan.warnings.push(found.to_string());
             plan.diagnostics.push(found);
         }

@@ -32,8 +32,9 @@ pub(super) struct Creation {
 pub(super) async fn account(
     network: &Network,
     description: &Description,
-    Creation { owner, salt }: Creation,
+    creation: Creation,
 ) -> anyhow::Result<Planned> {
+    let Creation { owner, salt } = creation;
     let Some(factory) = description.account_factory else {
         bail!(ManifestError::new("network.accountFactory", "it is missing: write the network's file again"));
     };
@@ -50,7 +51,7 @@ pub(super) async fn account(
 }
 
 #[derive(Deserialize)]
-pub(super) struct OfAccount {
+pub(super) struct AccountParameters {
     account: Address,
     amount: Option<Amount>,
     /// The sender of a deposit, and the recipient of a withdrawal.
@@ -60,23 +61,19 @@ pub(super) struct OfAccount {
     end_grants: bool,
 }
 
-pub(super) async fn deposit(
-    network: &Network,
-    OfAccount { account, amount, from, .. }: OfAccount,
-) -> anyhow::Result<Planned> {
+pub(super) async fn deposit(network: &Network, parameters: AccountParameters) -> anyhow::Result<Planned> {
+    let AccountParameters { account, amount, from, .. } = parameters;
     let value = amount.unwrap_or_default().0;
     ensure!(!value.is_zero(), ManifestError::new("amount", "write more than 0"));
     // Otherwise nobody may be able to withdraw it.
     onchain::check_account(network, account).await?;
-    let mut plan = Planned::of_calls(network, account, &[], String::new()).await?;
+    let mut plan = Planned::for_calls(network, account, &[], String::new()).await?;
     plan.deposit(network, value);
     Ok(Planned { from: from.unwrap_or(plan.from), ..plan })
 }
 
-pub(super) async fn withdraw(
-    network: &Network,
-    OfAccount { account, amount, to, .. }: OfAccount,
-) -> anyhow::Result<Planned> {
+pub(super) async fn withdraw(network: &Network, parameters: AccountParameters) -> anyhow::Result<Planned> {
+    let AccountParameters { account, amount, to, .. } = parameters;
     let deposit = network::deposit(network, account).await?;
     let to = non_zero("to", to.unwrap_or(account))?;
     let value = amount.unwrap_or(Amount(deposit));
@@ -85,25 +82,25 @@ pub(super) async fn withdraw(
         let payment = vec![stopping::withdraw(network, deposit, to, value.0)?];
         calls = [revision::once(network, account, &policy::account::execute(&payment)).await?, payment].concat();
     }
-    Planned::of_calls(network, account, &calls, format!("You withdraw {value} of the gas deposit to {to}.")).await
+    Planned::for_calls(network, account, &calls, format!("You withdraw {value} of the gas deposit to {to}.")).await
 }
 
-pub(super) async fn revoke(
-    network: &Network,
-    OfAccount { account, end_grants, .. }: OfAccount,
-) -> anyhow::Result<Planned> {
+pub(super) async fn revoke(network: &Network, parameters: AccountParameters) -> anyhow::Result<Planned> {
+    let AccountParameters { account, end_grants, .. } = parameters;
     let revocation = stopping::revoke(network, account).await?;
-    if let (Residence::Elsewhere, Some(problem)) = (revocation.residence, revocation.residence.warning()) {
+    if revocation.residence == Residence::Elsewhere
+        && let Some(problem) = revocation.residence.warning()
+    {
         bail!(ManifestError::new("account", problem));
     }
     let permit = "Operators can do nothing more for this account.".to_owned();
     let remains =
         Code::ApprovalRemains.warning("Token allowances that workflows gave stay, and so do vault workflows.");
-    let plan = Planned::of_calls(network, account, &revocation.calls, permit).await?;
+    let plan = Planned::for_calls(network, account, &revocation.calls, permit).await?;
     Ok(with_grants(network, plan, None, end_grants, Some(remains)).await)
 }
 
-/// Completes a plan that ends one workflow, or all of them.
+/// Adds the grants that a plan leaves unused. It ends the workflow `only`, or else all of the account's workflows.
 async fn with_grants(
     network: &Network,
     mut plan: Planned,
@@ -120,45 +117,45 @@ async fn with_grants(
 }
 
 #[derive(Deserialize)]
-pub(super) struct OfWorkflow {
+pub(super) struct WorkflowParameters {
     id: WorkflowId,
     until: Option<u64>,
     #[serde(default, rename = "endGrants")]
     end_grants: bool,
 }
 
-pub(super) async fn pause(network: &Network, OfWorkflow { id, until, .. }: OfWorkflow) -> anyhow::Result<Planned> {
+pub(super) async fn pause(network: &Network, parameters: WorkflowParameters) -> anyhow::Result<Planned> {
+    let WorkflowParameters { id, until, .. } = parameters;
     let found = find(network, id, false).await?;
     let pause = stopping::pause(network, &found, until).await?;
     let permit =
         format!("Operators cannot run workflow {id} until {}.", pause.until.map_or("you resume it".into(), date));
-    let planned = Planned::of_calls(network, found.workflow.account, &pause.calls, permit).await?;
+    let planned = Planned::for_calls(network, found.workflow.account, &pause.calls, permit).await?;
     Ok(Planned { details: serde_json::json!({ "isPaused": pause.is_unchanged }), ..planned })
 }
 
-pub(super) async fn resume(network: &Network, OfWorkflow { id, .. }: OfWorkflow) -> anyhow::Result<Planned> {
+pub(super) async fn resume(network: &Network, parameters: WorkflowParameters) -> anyhow::Result<Planned> {
+    let WorkflowParameters { id, .. } = parameters;
     let found = find(network, id, false).await?;
     let permit = format!("Operators may run workflow {id} again, within its limits.");
-    Planned::of_calls(network, found.workflow.account, &stopping::resume(network, &found).await?, permit).await
+    Planned::for_calls(network, found.workflow.account, &stopping::resume(network, &found).await?, permit).await
 }
 
-pub(super) async fn cancel(
-    network: &Network,
-    OfWorkflow { id, end_grants, .. }: OfWorkflow,
-) -> anyhow::Result<Planned> {
+pub(super) async fn cancel(network: &Network, parameters: WorkflowParameters) -> anyhow::Result<Planned> {
+    let WorkflowParameters { id, end_grants, .. } = parameters;
     let found = find(network, id, true).await?;
     let closing = Closing::of(network, &found).await;
     let calls = stopping::cancel(network, &found, &closing).await?;
     let permit = format!("Workflow {id} ends. A run that has begun may still execute.");
-    let plan = Planned::of_calls(network, found.workflow.account, &calls, permit).await?;
+    let plan = Planned::for_calls(network, found.workflow.account, &calls, permit).await?;
     Ok(with_grants(network, plan, Some(id), end_grants, closing.stays_open("")).await)
 }
 
+/// Reads a workflow for a plan. `ends`: the plan cancels it. Any error but the endpoint's blames the key `id`.
 async fn find(network: &Network, id: WorkflowId, ends: bool) -> anyhow::Result<Found> {
     prefetch::workflow(network, id, ends).await;
-    published::read(network, id).await.map_err(|error| match error.is::<RpcError>() {
-        true => error,
-        false => ManifestError::new("id", error.to_string()).into(),
+    published::read(network, id).await.map_err(|error| {
+        if error.is::<RpcError>() { error } else { ManifestError::new("id", error.to_string()).into() }
     })
 }
 

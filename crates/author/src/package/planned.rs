@@ -42,7 +42,7 @@ pub(super) struct Planned {
     pub transactions: Vec<Transaction>,
     pub permits: Vec<String>,
     pub warnings: Vec<String>,
-    /// The warnings as types.
+    /// The same warnings with their codes and values.
     #[serde(skip_deserializing)]
     pub diagnostics: Vec<Diagnostic>,
     /// The workflow, if it is published already.
@@ -58,7 +58,7 @@ pub(super) struct Planned {
 
 impl Planned {
     /// An account's calls, as its owner sends them. `permit` is left out if there are none.
-    pub(super) async fn of_calls(
+    pub(super) async fn for_calls(
         network: &Network,
         account: Address,
         calls: &[Call],

@@ -1,7 +1,7 @@
 //! Starts the reads that a plan will need, as early as their arguments are known.
 //!
-//! The package keeps the answers of a session. So the planning code, which reads one thing after another, seldom has to
-//! wait. Errors are ignored here, because that code meets them again.
+//! The package caches the endpoint's answers until the plan is made. So the planning code, which reads one thing after
+//! another, seldom has to wait. Errors are ignored here, because that code meets them again.
 
 use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
@@ -22,7 +22,7 @@ use crate::chain::{cost, inspect, numbering, open_grants, owners, published, sav
 use crate::model::decoder::Decoder;
 use crate::model::limits::encoded::MAX_BUDGETS;
 use crate::model::manifest::Manifest;
-use crate::send::onchain::Wanted;
+use crate::send::onchain::Lookup;
 use crate::send::{earlier_deployment, twins};
 
 pub(super) type Read<'a> = LocalBoxFuture<'a, ()>;
@@ -35,7 +35,7 @@ fn calls<'a>(network: &'a Network, to: Address, data: &[Vec<u8>]) -> Read<'a> {
     read(network.rpc.ask_all(data.iter().map(|data| Request::call(to, data, network.block.hash)).collect()))
 }
 
-fn of_session(network: &Network, account: Address, key: Address) -> Vec<Read<'_>> {
+fn session_reads(network: &Network, account: Address, key: Address) -> Vec<Read<'_>> {
     let Network { rpc, contracts, block, .. } = network;
     let session = sessionOfCall { account, sessionKey: key };
     let revision = revisionOfCall { account, sessionKey: key };
@@ -51,7 +51,7 @@ fn of_session(network: &Network, account: Address, key: Address) -> Vec<Read<'_>
     ]
 }
 
-/// For a change of a published workflow. Only one that `ends` it needs the account's other workflows.
+/// Prefetches for a change of a published workflow. Only a change that `ends` it needs the account's other workflows.
 pub(super) async fn workflow(network: &Network, id: WorkflowId, ends: bool) {
     let Network { rpc, contracts, block, .. } = network;
     let request = workflowOfCall { id };
@@ -59,19 +59,21 @@ pub(super) async fn workflow(network: &Network, id: WorkflowId, ends: bool) {
     let (Ok(workflow), ()) = futures::join!(rpc.call(contracts.registry, &request, block.hash), cancelled) else {
         return;
     };
-    let mut reads = of_session(network, workflow.account, workflow.sessionKey);
-    reads.extend(ends.then(|| read(open_grants::or_warning(network, workflow.account))));
+    let mut reads = session_reads(network, workflow.account, workflow.sessionKey);
+    if ends {
+        reads.push(read(open_grants::or_warning(network, workflow.account)));
+    }
     join_all(reads).await;
 }
 
-/// For a publication. `wanted.is_new`: the account may not exist yet.
-pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, wanted: Wanted) -> Vec<Read<'a>> {
+/// The reads of a publication. An account that is still to be created has no history to read.
+pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, lookup: Lookup) -> Vec<Read<'a>> {
     let Network { rpc, contracts, block, .. } = network;
-    let Wanted { account, session_key, .. } = wanted;
+    let Lookup { account, session_key, .. } = lookup;
     let module = contracts.validator_module;
-    let mut reads = of_session(network, account, session_key);
+    let mut reads = session_reads(network, account, session_key);
     let content =
-        [codeOfCall { codeHash: wanted.code }.abi_encode(), policyOfCall { policyHash: wanted.policy }.abi_encode()];
+        [codeOfCall { codeHash: lookup.code }.abi_encode(), policyOfCall { policyHash: lookup.policy }.abi_encode()];
     reads.push(calls(network, contracts.registry, &content));
     let sessions = [
         isInitializedCall { account }.abi_encode(),
@@ -85,19 +87,19 @@ pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, wanted:
     if manifest.policy.max_fees_per_day.is_some() || manifest.policy.allow.iter().any(|allow| allow.budget.is_some()) {
         reads.push(read(numbering::spent_today(rpc, module, block, SessionId { account, session_key }, MAX_BUDGETS)));
     }
-    if wanted.is_new {
+    if lookup.is_new {
         return reads;
     }
     if manifest.count.is_some() || manifest.interval.is_some() {
-        reads.push(read(async move { earlier_deployment::successes(rpc, contracts, block, &wanted).await }));
+        reads.push(read(async move { earlier_deployment::successes(rpc, contracts, block, &lookup).await }));
     }
     reads.push(read(open_grants::or_warning(network, account)));
-    reads.push(read(earlier(network, account, session_key)));
+    reads.push(read(earlier_versions(network, account, session_key)));
     reads
 }
 
 /// The previous version with its history, and the workflows that may do the same.
-async fn earlier(network: &Network, account: Address, key: Address) -> anyhow::Result<()> {
+async fn earlier_versions(network: &Network, account: Address, key: Address) -> anyhow::Result<()> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let all = index::published(rpc, contracts.registry, block, *first_block, account).await?;
     let found = |one: &Publication| published::surrounded(network, one.id, one.workflow.clone(), one.cancelled, None);

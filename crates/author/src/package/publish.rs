@@ -30,7 +30,7 @@ use crate::model::tokens::Units;
 use crate::model::{bundle, publication, sentence, urgency};
 use crate::send::checks::{self, Existing};
 use crate::send::gas_limit;
-use crate::send::onchain::Wanted;
+use crate::send::onchain::Lookup;
 use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
 use crate::trial::call_check::{self, RunContext};
 use crate::trial::evaluation::{self, Case, Subject};
@@ -109,26 +109,26 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     let wallet = Wallet::read(rpc, account, block.hash).await?;
     wallet.check(contracts.entry_point, block.rules.edition)?;
     // A plan may be passed again after it was sent.
-    let creation = after.filter(|_| !wallet.has_code);
+    let creation = if wallet.has_code { None } else { after };
     let wanted = plan::wanted(manifest, project.code_bytes().to_vec(), None, wallet)?;
 
     // A dapp's users could do nothing about an earlier deployment that their wallet's endpoint does not search.
     let Existing { found, mut warnings, .. } =
         checks::existing(network, manifest, &wanted, creation.is_some(), &known).await?;
     warnings.extend(unsupported);
-    let options = Choices { reset_state, keep_state, ..Choices::default() };
-    let inputs = Inputs { network, manifest, options, found: &found, known: &known, script: None };
+    let choices = Choices { reset_state, keep_state, ..Choices::default() };
+    let inputs = Inputs { network, manifest, choices, found: &found, known: &known, script: None };
     let plan = Plan::make(inputs, wanted).await?;
     warnings.extend(plan.warnings.iter().cloned().chain(checks::compare(inputs, &plan, &Nearby::nothing()).await.0));
 
-    let first_run = FirstRun::of(inputs, &plan).await;
+    let first_run = FirstRun::estimate(inputs, &plan).await;
     let (grants, unread) =
         if creation.is_some() { Default::default() } else { open_grants::or_warning(network, account).await };
 
     let mut planned = match creation {
         Some(creation) => after_creation(creation, &plan),
         None => {
-            Planned { permits: Vec::new(), ..Planned::of_calls(network, account, &plan.calls, String::new()).await? }
+            Planned { permits: Vec::new(), ..Planned::for_calls(network, account, &plan.calls, String::new()).await? }
         }
     };
     let missing = deposit.unwrap_or_default().0.saturating_sub(found.deposit);
@@ -136,7 +136,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         planned.deposit(network, missing);
     }
     for upload in &plan.uploads {
-        let gas = gas_limit::of_large_upload(rpc, &upload.intent).await?;
+        let gas = gas_limit::large_upload_limit(rpc, &upload.intent).await?;
         planned.upload(Transaction { gas, ..upload.intent.clone().into() });
     }
     if !plan.is_empty() {
@@ -153,7 +153,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let checked = mistakes?;
         warnings.extend(checked.warnings);
         let funds = GasFunds { deposit: found.deposit.saturating_add(missing), balance: found.balance };
-        if let Some(headroom) = checks::headroom(network, manifest, &plan, funds, checked.gas).await {
+        // The warnings about high fees are advice, so a failed read only leaves them out.
+        if let Ok(headroom) = checks::headroom(network, manifest, &plan, funds, checked.gas).await {
             warnings.extend(checks::at_high_fees(manifest, &headroom));
         }
     }
@@ -191,7 +192,7 @@ async fn read_ahead(
     let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
     let wanted = plan::wanted(manifest, project.code_bytes().to_vec(), None, Wallet::default());
-    let reads = wanted.map(|wanted| prefetch::publication(network, manifest, Wanted { is_new, ..wanted.look_for() }));
+    let reads = wanted.map(|wanted| prefetch::publication(network, manifest, Lookup { is_new, ..wanted.lookup() }));
     let mut reads = reads.unwrap_or_default();
     reads.extend(manifest.granted().map(|grant| prefetch::read(OpenGrant::read(network, grant, Vec::new()))));
     let checks = async {
@@ -221,13 +222,14 @@ fn after_creation(creation: Planned, plan: &Plan) -> Planned {
     Planned { from, uploads, transactions, permits, ..Planned::unsent(account, &plan.calls) }
 }
 
-/// All of them are warnings, because the released package refused none.
+/// Looks for mistakes in the project. All of them are warnings, because the released package refused none.
 async fn mistakes(
     network: &Network,
     description: &Description,
-    Draft { project, written, pending_grant }: Draft<'_>,
+    draft: Draft<'_>,
     mut known: Decoder,
 ) -> anyhow::Result<Findings> {
+    let Draft { project, written, pending_grant } = draft;
     let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
     let broken = bundle::check_built(&project.code_path, &project.code).err();

@@ -19,7 +19,7 @@ pub(super) fn sentence(diagnostic: &Diagnostic) -> String {
     let mut text = diagnostic.to_string().replace('\n', ". ");
     // A finding in a line begins with the file's name, which keeps its case.
     let is_located = diagnostic.values.contains_key("line");
-    if let Some(first) = text.get_mut(..1).filter(|_| !is_located) {
+    if !is_located && let Some(first) = text.get_mut(..1) {
         first.make_ascii_uppercase();
     }
     if !text.ends_with(['.', '?']) {

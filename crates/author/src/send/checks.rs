@@ -19,7 +19,7 @@ use crate::model::manifest::Manifest;
 use crate::model::sentence::Payments;
 use crate::model::state::State;
 use crate::model::{due, project, publication, schedule};
-use crate::send::onchain::{self, OnChain, Wanted};
+use crate::send::onchain::{self, Lookup, OnChain};
 use crate::send::plan::{Inputs, Plan, Target};
 use crate::send::{earlier_deployment, first_run, in_flight, replaced, similar, suspended, twins};
 use crate::trial::hazards;
@@ -33,6 +33,8 @@ pub(crate) struct Existing {
     pub unsearched: Option<Diagnostic>,
 }
 
+/// Reads the chain's state for a publication, and refuses what this network does not support.
+///
 /// `is_new`: an earlier transaction of the same plan creates the account.
 pub(crate) async fn existing(
     network: &Network,
@@ -43,14 +45,14 @@ pub(crate) async fn existing(
 ) -> anyhow::Result<Existing> {
     let Network { rpc, contracts, block, .. } = network;
     hazards::payments::check(manifest, rpc, block.hash).await?;
-    let sought = Wanted { is_new, ..wanted.look_for() };
-    let mut found = onchain::read(network, &sought).await?;
+    let lookup = Lookup { is_new, ..wanted.lookup() };
+    let mut found = onchain::read(network, &lookup).await?;
     let mut unsearched = None;
-    // A limit continues the count of an earlier deployment of the contracts.
+    // `count` and `interval` include the runs in an earlier deployment of the contracts.
     let is_first = !is_new && found.earlier.is_empty() && found.cancelled.is_none() && manifest.earlier.is_none();
     if is_first && (manifest.count.is_some() || manifest.interval.is_some()) {
-        match earlier_deployment::successes(rpc, contracts, block, &sought).await {
-            Ok(before) => found.before = before,
+        match earlier_deployment::successes(rpc, contracts, block, &lookup).await {
+            Ok(successes) => found.earlier_successes = successes,
             Err(error) => {
                 unsearched = Some(Code::EndpointIncomplete.warning(format!(
                     "cannot find out whether it ran in an earlier deployment of Ditto's contracts: {error}. If it did, \
@@ -69,11 +71,11 @@ pub(crate) async fn existing(
         wanted.follows.is_none() || network.block.rules.edition.rules().curators,
         "`follow`: this network follows the first edition of the protocol, in which operators know no curators"
     );
-    let resting = suspended::among(network, &found, wanted, known).await;
-    found.resting = resting.iter().map(|resting| resting.id).collect();
+    let suspended = suspended::find(network, &found, wanted, known).await;
+    found.suspended = suspended.iter().map(|version| version.id).collect();
     Ok(Existing {
         found,
-        warnings: Code::Suspended.warnings(resting.iter().map(suspended::Suspended::in_words)),
+        warnings: Code::Suspended.warnings(suspended.iter().map(suspended::Suspended::in_words)),
         unsearched,
     })
 }
@@ -92,18 +94,18 @@ pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Re
     messages.extend(hazards::chain::of_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
     messages.extend(hazards::old_state::of_manifest(network, manifest).await);
     let cap = manifest.policy.max_fee_per_gas;
-    let request = Amount(U256::from(cost::least_fee(block)));
-    if cap < request {
+    let needed = Amount(U256::from(cost::least_fee(block)));
+    if cap < needed {
         let message = format!(
-            "`policy.max_fee_per_gas` is {cap}, and the chain asks {request} for a unit of gas now: nothing runs until that falls"
+            "`policy.max_fee_per_gas` is {cap}, and the chain asks {needed} for a unit of gas now: nothing runs until that falls"
         );
         let too_low = Code::FeeCap.warning(message).with("cap_wei", cap.0.to_string());
-        messages.push(too_low.with("needed_wei", request.0.to_string()));
+        messages.push(too_low.with("needed_wei", needed.0.to_string()));
     }
     Ok(messages)
 }
 
-/// The warnings that follow from the account's other workflows, and those of them about workflows that do the same.
+/// Compares the plan with the account's other workflows. Returns all warnings, and separately those about duplicates.
 pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> (Vec<Diagnostic>, Vec<Diagnostic>) {
     let Inputs { network, manifest, found, known, .. } = inputs;
     let twins = twins::warnings(network, &plan.wanted, &found.others, nearby).await;
@@ -148,33 +150,37 @@ pub(crate) fn shared_grant(manifest: &Manifest, plan: &Plan, grants: &[OpenGrant
 
 /// Reports that it and its earlier versions have already executed `count` times.
 async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decoder) -> Option<Diagnostic> {
-    let status = first_run::planned_status(network, plan, found, known).await?;
-    (status.state == State::Done).then(|| {
-        let text = status.hindrances.join(", ");
-        let next = status.counted().saturating_add(1);
-        let done = Code::Done.warning(format!("it will not run: with its earlier versions {text}"));
-        done.with("executed", status.counted())
-            .remedy(Join::Sentence, format!("For one more execution, set `count = {next}`"))
-    })
+    // `FirstRun::estimate` reports a failure of the same read.
+    let Ok(status) = first_run::planned_status(network, plan, found, known).await else { return None };
+    if status.state != State::Done {
+        return None;
+    }
+    let text = status.hindrances.join(", ");
+    let next = status.counted().saturating_add(1);
+    let done = Code::Done.warning(format!("it will not run: with its earlier versions {text}"));
+    let remedy = format!("For one more execution, set `count = {next}`");
+    Some(done.with("executed", status.counted()).remedy(Join::Sentence, remedy))
 }
 
-/// How far the base fee can rise after the plan, which leaves the account with `own` funds. `None` if a paymaster's
-/// deposit cannot be read.
+/// How far the base fee can rise after the plan, which leaves the account with `own` funds.
+///
+/// # Errors
+/// When a paymaster's deposit cannot be read, or the policy is invalid.
 pub(crate) async fn headroom(
     network: &Network,
     manifest: &Manifest,
     plan: &Plan,
     own: GasFunds,
     measured: Option<RunGas>,
-) -> Option<Headroom> {
+) -> anyhow::Result<Headroom> {
     let Network { rpc, contracts, block, .. } = network;
     let mut funds = own;
     if let Some(paymaster) = &manifest.paymaster {
-        let sponsor = Sponsor::read(rpc, contracts.entry_point, block.hash, paymaster.address).await.ok()?;
+        let sponsor = Sponsor::read(rpc, contracts.entry_point, block.hash, paymaster.address).await?;
         funds = GasFunds { deposit: sponsor.deposit_wei, balance: U256::ZERO };
     }
     let workflow = Workflow::new(0, plan.wanted.workflow.clone(), block.timestamp);
-    Some(Headroom::new(&workflow, &publication::policy_in_force(manifest).ok()?, measured, funds, block))
+    Ok(Headroom::new(&workflow, &publication::policy_in_force(manifest)?, measured, funds, block))
 }
 
 /// Reports what would stop runs at a fee that the policy allows.
@@ -184,25 +190,31 @@ pub(crate) fn at_high_fees(manifest: &Manifest, headroom: &Headroom) -> Vec<Diag
 }
 
 /// Reports that the account has too little for a run's gas, even with the `deposit` that the plan adds.
-pub(crate) fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, deposit: U256) -> Option<Diagnostic> {
+pub(crate) fn lacks_gas(inputs: Inputs<'_>, deposit: U256) -> Option<Diagnostic> {
+    let Inputs { network, manifest, found, .. } = inputs;
     let needed = cost::offered(&network.block, cost::LEAST_CALL_GAS, &[], None, manifest.policy.max_fee_per_gas.0);
-    let has = found.deposit.saturating_add(found.balance).saturating_add(deposit);
-    // The dry run reports a balance below the payment, and a grant provides its own funds.
-    let steps = project::declared(manifest).ok().flatten().filter(|_| manifest.grant.is_none());
-    let sent = steps.and_then(|steps| Payments::of(&steps.calls)?.sums.get(&None).copied());
-    let sent = sent.filter(|sent| *sent <= found.balance).unwrap_or_default();
-    let has = has - sent;
+    // The dry run reports a balance below the payment.
+    let sent = ether_sent(manifest).filter(|sent| *sent <= found.balance).unwrap_or_default();
+    let has = found.deposit.saturating_add(found.balance).saturating_add(deposit) - sent;
+    if manifest.paymaster.is_some() || has >= needed {
+        return None;
+    }
     let besides = if sent.is_zero() { "" } else { " besides the ether that a run sends" };
-    (manifest.paymaster.is_none() && has < needed).then(|| {
-        let message = format!(
-            "the account cannot pay for gas: it has {}{besides}, and a run needs {} at least",
-            ether(Amount(has)),
-            Amount(needed).rounded()
-        );
-        Code::NoGasFunds
-            .warning(message)
-            .with("has_wei", has.to_string())
-            .with("needed_wei", needed.to_string())
-            .remedy(Join::Sentence, "Deposit for it, or send it ether")
-    })
+    let message = format!(
+        "the account cannot pay for gas: it has {}{besides}, and a run needs {} at least",
+        ether(Amount(has)),
+        Amount(needed).rounded()
+    );
+    let warning =
+        Code::NoGasFunds.warning(message).with("has_wei", has.to_string()).with("needed_wei", needed.to_string());
+    Some(warning.remedy(Join::Sentence, "Deposit for it, or send it ether"))
+}
+
+/// The account's own ether that the declared steps send in a run. A grant provides its own funds.
+fn ether_sent(manifest: &Manifest) -> Option<U256> {
+    if manifest.grant.is_some() {
+        return None;
+    }
+    let steps = project::declared(manifest).ok().flatten()?;
+    Payments::of(&steps.calls)?.sums.get(&None).copied()
 }

@@ -41,7 +41,7 @@ impl Closing {
         let Some(session) = found.session.as_ref().filter(|session| Opening::of(session, now).goes_on()) else {
             return Self::Closed;
         };
-        let others = match users(network, found).await {
+        let others = match other_users(network, found).await {
             Ok(others) => others,
             Err(error) => return Self::Unknown(format!("{error:#}")),
         };
@@ -117,17 +117,17 @@ pub async fn sharing(network: &Network, found: &Found) -> anyhow::Result<Vec<Pub
     Ok(all)
 }
 
-/// Those of them that have not ended.
-async fn users(network: &Network, found: &Found) -> anyhow::Result<Vec<WorkflowId>> {
-    let mut going = Vec::new();
+/// The workflows that share the session and have not ended.
+async fn other_users(network: &Network, found: &Found) -> anyhow::Result<Vec<WorkflowId>> {
+    let mut running = Vec::new();
     for other in sharing(network, found).await? {
         let other =
             Found { id: other.id, workflow: other.workflow, cancelled: false, published_at: 0, ..found.clone() };
         if Box::pin(inspect::may_run(network, &other)).await {
-            going.push(other.id);
+            running.push(other.id);
         }
     }
-    Ok(going)
+    Ok(running)
 }
 
 #[cfg(test)]

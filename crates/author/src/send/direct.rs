@@ -35,9 +35,16 @@ pub(crate) async fn account_calls(
     if Wallet::read(rpc, account, block).await?.obeys_owner()
         && let Some(owner) = owners::direct(rpc, block, &[account]).await?.concat().first()
     {
-        let execute =
-            || Intent { what: what.to_owned(), to: account, value: U256::ZERO, data: account::execute(calls) };
-        return Ok((owner.address, (!calls.is_empty()).then(execute).into_iter().collect()));
+        let mut intents = Vec::new();
+        if !calls.is_empty() {
+            intents.push(Intent {
+                what: what.to_owned(),
+                to: account,
+                value: U256::ZERO,
+                data: account::execute(calls),
+            });
+        }
+        return Ok((owner.address, intents));
     }
     Ok((account, plain_intents(what, calls)))
 }

@@ -19,7 +19,7 @@ use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::logs::logs;
-use crate::send::onchain::Wanted;
+use crate::send::onchain::Lookup;
 
 /// The number of transactions that are read at the same time.
 const CONCURRENCY: usize = 64;
@@ -33,9 +33,9 @@ pub(crate) async fn successes(
     rpc: &Rpc,
     contracts: &ContractsConfig,
     block: &Block,
-    wanted: &Wanted,
+    lookup: &Lookup,
 ) -> Result<Successes, RpcError> {
-    let Wanted { account, session_key, .. } = *wanted;
+    let Lookup { account, session_key, .. } = *lookup;
     let ask = async |filter| logs(rpc, &filter, (0, block.number), 0).await.map(|found| found.logs);
     let published = json!({ "topics": [WorkflowPublished::SIGNATURE_HASH, null, account.into_word()] });
     let elsewhere = ask(published).await?.into_iter().any(|log| {
@@ -55,15 +55,15 @@ pub(crate) async fn successes(
     }
     let mut found = Successes::default();
     let all: Vec<(B256, Vec<Log>)> = by_transaction.into_iter().collect();
-    for some in all.chunks(CONCURRENCY) {
-        let requests = some.iter().map(|(hash, _)| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
-        for ((_, events), answer) in some.iter().zip(rpc.ask_all(requests).await) {
+    for chunk in all.chunks(CONCURRENCY) {
+        let requests = chunk.iter().map(|(hash, _)| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
+        for ((_, events), answer) in chunk.iter().zip(rpc.ask_all(requests).await) {
             let transaction: Transaction =
                 serde_json::from_str(answer?.get()).map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))?;
-            let count = of_session(&transaction.input, account, session_key, events);
+            let count = count_successes(&transaction.input, account, session_key, events);
             found.count += count;
             if count > 0 {
-                found.last = found.last.max(made_at(rpc, &events[0]).await?);
+                found.last = found.last.max(block_time(rpc, &events[0]).await?);
             }
         }
     }
@@ -76,7 +76,7 @@ struct Transaction {
 }
 
 /// The time of a log's block in Unix seconds. Not all endpoints include it in the log.
-async fn made_at(rpc: &Rpc, log: &Log) -> Result<u64, RpcError> {
+async fn block_time(rpc: &Rpc, log: &Log) -> Result<u64, RpcError> {
     if let Some(timestamp) = log.block_timestamp.filter(|timestamp| *timestamp != 0) {
         return Ok(timestamp);
     }
@@ -84,8 +84,9 @@ async fn made_at(rpc: &Rpc, log: &Log) -> Result<u64, RpcError> {
     Ok(block.timestamp)
 }
 
-/// The number of a transaction's operations that succeeded under a session.
-fn of_session(input: &[u8], account: Address, session_key: Address, events: &[Log]) -> u64 {
+/// The number of a transaction's operations that succeeded under a session. An operation's part of the input reaches
+/// from its sender and nonce to those of the next one.
+fn count_successes(input: &[u8], account: Address, session_key: Address, events: &[Log]) -> u64 {
     let mut decoder = OutcomeDecoder::default();
     let decoded = events.iter().filter_map(|log| decoder.decode(log.topics(), &log.data().data));
     let mut positions: Vec<(usize, bool)> = decoded
@@ -136,7 +137,7 @@ mod tests {
         };
         let input = [operation(1, 0xb1), operation(2, 0xb2), operation(3, 0xb1), operation(4, 0xb1)].concat();
         let events = [event(4, false), event(3, true), event(2, true), event(1, true)];
-        let count = |key| of_session(&input, ACCOUNT, Address::repeat_byte(key), &events);
+        let count = |key| count_successes(&input, ACCOUNT, Address::repeat_byte(key), &events);
         assert_eq!([count(0xb1), count(0xb2), count(0xb3)], [2, 1, 0]);
     }
 }

@@ -45,9 +45,12 @@ pub(crate) struct Exit {
     pub grants: Vec<OpenGrant>,
     /// The tokens that were found.
     pub tokens: Vec<Address>,
+    /// Whether ether and tokens stay in the account, so that only the deposit is withdrawn.
     keeps_funds: bool,
+    /// The deposit that is withdrawn.
     deposit: U256,
     returned: Vec<Value>,
+    /// The funds whose transfer would fail now.
     stuck: Vec<Value>,
     allowances: Vec<Value>,
     warnings: Vec<Diagnostic>,
@@ -55,7 +58,7 @@ pub(crate) struct Exit {
 }
 
 impl Exit {
-    /// `tokens` are looked for besides those that the workflows name.
+    /// Plans the closing. `tokens` are looked for besides those that the workflows name.
     pub(crate) async fn plan(
         network: &Network,
         account: Address,
@@ -79,7 +82,8 @@ impl Exit {
         let owner = owners?.concat().first().map(|owner| owner.address);
         let is_plain = wallet.delegate.is_some() || !wallet.has_code;
         // Other makers' accounts are wallets of their own, which are emptied only on request.
-        let recipient = to.or(owner.filter(|_| wallet.maker == Maker::Other && !is_plain));
+        let default_recipient = if wallet.maker == Maker::Other && !is_plain { owner } else { None };
+        let recipient = to.or(default_recipient);
         let keeps_funds = is_plain || wallet.maker == Maker::Safe || recipient.is_none();
         let to = recipient.unwrap_or(account);
         ensure!(
@@ -94,7 +98,7 @@ impl Exit {
             exit.warnings.extend(Code::SessionOpen.warnings(revocation.residence.warning()));
         }
         let (publications, mut named) = named.unwrap_or_else(|error| {
-            exit.incomplete(&format!("its workflows cannot be read ({error})"));
+            exit.warn_incomplete(&format!("its workflows cannot be read ({error})"));
             Default::default()
         });
         for token in tokens {
@@ -103,7 +107,7 @@ impl Exit {
         }
         if named.len() > MAX_READS {
             named.truncate(MAX_READS);
-            exit.incomplete("its workflows name too many addresses");
+            exit.warn_incomplete("its workflows name too many addresses");
         }
         exit.add_funds(network, &named, tokens).await?;
         exit.add_allowances(network, owner, &named).await;
@@ -115,7 +119,9 @@ impl Exit {
             let mut data = policy::account::execute(&exit.returns).to_vec();
             data[EXECUTION_TYPE] = TRY;
             let attempt = Call { to: account.into(), value: [0; 32], data };
-            exit.attempt = transfer::failure(network, account, &attempt).await?.is_none().then_some(attempt);
+            if transfer::failure(network, account, &attempt).await?.is_none() {
+                exit.attempt = Some(attempt);
+            }
         }
         if has_sessions || exit.attempt.is_some() {
             exit.stop = revocation.calls;
@@ -123,7 +129,7 @@ impl Exit {
         Ok(exit)
     }
 
-    fn incomplete(&mut self, why: &str) {
+    fn warn_incomplete(&mut self, why: &str) {
         let unknown = Code::EndpointIncomplete.warning(format!("more tokens or allowances may remain, because {why}"));
         self.warnings.push(unknown.remedy(Join::Colon, "name the tokens, and close it again"));
     }
@@ -189,14 +195,14 @@ impl Exit {
         let mut asked = Vec::new();
         for other in others.filter(|other| **other != account) {
             if asked.len() >= MAX_READS {
-                self.incomplete("its workflows name too many possible spenders");
+                self.warn_incomplete("its workflows name too many possible spenders");
                 break;
             }
             asked.extend(self.tokens.iter().flat_map(|token| [[*token, account, *other], [*token, *other, account]]));
         }
         let amounts = match assets::allowances(network, &asked).await {
             Ok(amounts) => amounts,
-            Err(error) => return self.incomplete(&format!("allowances cannot be read ({error})")),
+            Err(error) => return self.warn_incomplete(&format!("allowances cannot be read ({error})")),
         };
         for ([token, owner, spender], amount) in asked.into_iter().zip(amounts) {
             let Some(amount) = amount.filter(|amount| !amount.is_zero()) else { continue };
@@ -248,11 +254,15 @@ impl Exit {
         let mut sentences = vec!["All workflows end, and operators can do nothing more for this account.".to_owned()];
         let mut funds =
             Vec::from_iter(self.returned.iter().filter_map(|funds| funds["text"].as_str()).map(str::to_owned));
-        funds.extend(
-            (!self.deposit.is_zero()).then(|| format!("the gas deposit of about {}", Amount(self.deposit).rounded())),
-        );
-        sentences.extend((!funds.is_empty()).then(|| format!("{} gets {}.", self.to, funds.join(" and "))));
-        sentences.extend(self.keeps_funds.then(|| "The wallet keeps its ether and tokens.".to_owned()));
+        if !self.deposit.is_zero() {
+            funds.push(format!("the gas deposit of about {}", Amount(self.deposit).rounded()));
+        }
+        if !funds.is_empty() {
+            sentences.push(format!("{} gets {}.", self.to, funds.join(" and ")));
+        }
+        if self.keeps_funds {
+            sentences.push("The wallet keeps its ether and tokens.".to_owned());
+        }
         sentences
     }
 

@@ -1,5 +1,6 @@
 //! When a planned workflow runs first. Earlier versions, a pause and its grant can all delay that.
 
+use anyhow::Context;
 use ditto_workflow::registry::due_slots::Done;
 
 use crate::chain::grant::{self, GrantState, GrantStatus};
@@ -17,21 +18,28 @@ use crate::send::plan::{FirstRun, Inputs, Plan};
 const AFTER_GRANT: &str = "needs a new permission from the wallet, because this one ends before it";
 
 impl FirstRun {
-    pub(crate) async fn of(Inputs { network, found, known, .. }: Inputs<'_>, plan: &Plan) -> Self {
+    pub(crate) async fn estimate(inputs: Inputs<'_>, plan: &Plan) -> Self {
+        let Inputs { network, found, known, .. } = inputs;
         let undated = |text: &str| Self { at: None, text: text.to_owned() };
         let now = network.block.timestamp;
-        let Some(status) = planned_status(network, plan, found, known).await else {
-            return undated("has an unknown date, because the endpoint does not return earlier runs");
-        };
-        let resumes = match found.session.as_ref().map(|session| Opening::of(session, now)) {
-            _ if matches!(status.state, State::Done | State::Expired) => {
-                return undated("never comes: the workflow has ended");
+        let status = match planned_status(network, plan, found, known).await {
+            Ok(status) => status,
+            Err(error) => {
+                return undated(&format!(
+                    "has an unknown date, because the endpoint does not return earlier runs ({error:#})"
+                ));
             }
+        };
+        if matches!(status.state, State::Done | State::Expired) {
+            return undated("never comes: the workflow has ended");
+        }
+        let resumes = match found.session.as_ref().map(|session| Opening::of(session, now)) {
             Some(Opening::Paused(None)) => return undated("waits until you resume the workflow"),
             Some(Opening::Paused(Some(end))) => end,
             _ => 0,
         };
-        let grant = grant_status(network, plan).await;
+        // The date is an estimate, so a grant that cannot be read counts as ready.
+        let grant = grant_status(network, plan).await.unwrap_or_default();
         let ready = now.max(resumes).max(grant.as_ref().and_then(|grant| grant_ready(grant, now)).unwrap_or_default());
         let outlives_grant = |time: u64| grant.as_ref().is_some_and(|grant| has_ended(grant, time));
         if outlives_grant(ready) {
@@ -66,9 +74,11 @@ impl FirstRun {
     }
 }
 
-async fn grant_status(network: &Network, plan: &Plan) -> Option<GrantStatus> {
-    let (grant, amount) = grant::in_arguments(&plan.wanted.workflow).or_else(|| grant::in_steps(&plan.wanted.code))?;
-    GrantStatus::read(&network.rpc, network.block.hash, grant, amount).await.ok()
+/// The state of the grant that the workflow redeems, if it has one.
+async fn grant_status(network: &Network, plan: &Plan) -> anyhow::Result<Option<GrantStatus>> {
+    let redeemed = grant::in_arguments(&plan.wanted.workflow).or_else(|| grant::in_steps(&plan.wanted.code));
+    let Some((grant, amount)) = redeemed else { return Ok(None) };
+    Ok(Some(GrantStatus::read(&network.rpc, network.block.hash, grant, amount).await?))
 }
 
 /// When the grant can pay for a run, if it cannot now.
@@ -90,11 +100,13 @@ pub(super) async fn planned_status(
     plan: &Plan,
     found: &OnChain,
     known: &Decoder,
-) -> Option<WorkflowStatus> {
+) -> anyhow::Result<WorkflowStatus> {
     let unchanged = found.earlier.iter().find(|earlier| Some(earlier.id) == plan.published);
-    // A new workflow has no id yet, and no workflow has id 0.
-    let (id, workflow) =
-        unchanged.map(|same| (same.id, same.workflow.clone())).or(plan.publishes.clone().map(|new| (0, new)))?;
+    let (id, workflow) = match unchanged {
+        Some(same) => (same.id, same.workflow.clone()),
+        // A new workflow has no id yet, and no workflow has id 0.
+        None => (0, plan.publishes.clone().context("the plan has no workflow")?),
+    };
     let OnChain { deposit, balance, .. } = *found;
     let new = Found {
         id,
@@ -107,5 +119,5 @@ pub(super) async fn planned_status(
         balance,
         paymaster: None,
     };
-    Box::pin(inspect::at(network, new, 0, known)).await.ok()
+    Box::pin(inspect::at(network, new, 0, known)).await
 }

@@ -1,4 +1,4 @@
-//! Estimates the gas of publishing where the endpoint cannot yet, at the chain's price of storage.
+//! Estimates the gas of publishing from the chain's price of storage, for steps that the endpoint cannot estimate yet.
 
 use ditto_chain::StoragePrice;
 

@@ -21,7 +21,7 @@ pub(crate) const SMALLER_UPLOAD: &str = "`publish = \"compiled\"` leaves types a
 /// The part of a new slot's price that pays for access. The rest pays for its bytes.
 const SLOT_ACCESS: u64 = 12_100;
 const SLOT_BYTES: u64 = 64;
-/// The registry stores content as the code of contracts, behind a first byte (EIP-170).
+/// The registry stores content as contract code. A chunk has the size limit of EIP-170, less a prefix of one byte.
 const CHUNK_BYTES: u64 = 24_575;
 /// A chunk's account and its entry in the registry cost less than this many slots.
 const CHUNK_SLOTS: u64 = 3;
@@ -61,7 +61,7 @@ impl Head {
 }
 
 /// The highest gas limit with which a transaction fits the next blocks.
-pub(crate) async fn of_block(rpc: &Rpc) -> Result<u64, RpcError> {
+pub(crate) async fn block_room(rpc: &Rpc) -> Result<u64, RpcError> {
     Ok(rpc.ask_for::<Head>(Request::latest_block()).await?.room())
 }
 
@@ -72,7 +72,7 @@ pub(crate) fn state_byte(storage: StoragePrice) -> u64 {
 
 /// The gas limit of a transaction that stores code or a policy, if it exceeds the cap. `None` for all other
 /// transactions, which get the usual estimate.
-pub(crate) async fn of_large_upload(rpc: &Rpc, intent: &Intent) -> Result<Option<u64>, UploadError> {
+pub(crate) async fn large_upload_limit(rpc: &Rpc, intent: &Intent) -> Result<Option<u64>, UploadError> {
     let selectors = [publishCodeCall::SELECTOR, publishPolicyCall::SELECTOR];
     if intent.data.len() <= SMALL_BYTES || !selectors.iter().any(|selector| intent.data.starts_with(selector)) {
         return Ok(None);

@@ -9,14 +9,14 @@ use crate::chain::{inspect, published, recent};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::date;
-use crate::send::onchain::Earlier;
+use crate::send::onchain::EarlierVersion;
 use crate::send::plan::Plan;
 
 /// Reports the earlier versions that may act once more.
 pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
     let waits = network.block.rules.edition.rules().one_in_flight;
     let mut messages = Vec::new();
-    for Earlier { id, workflow } in &plan.replaced {
+    for EarlierVersion { id, workflow } in &plan.replaced {
         let found = published::surrounded(network, *id, workflow.clone(), false, None).await;
         // If its state is unknown, it may be active.
         let state = match found {
@@ -28,20 +28,22 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) ->
                 || "for a few slots after this change".to_owned(),
                 |seconds| format!("for about {seconds} seconds after this change"),
             );
-            messages.push(words(*id, &until, waits));
+            messages.push(describe(*id, &until, waits));
         }
     }
-    if let (Some(Earlier { id, .. }), Some(seconds)) = (&plan.resumed, network.under_way_seconds()) {
+    if let Some(EarlierVersion { id, .. }) = &plan.resumed
+        && let Some(seconds) = network.under_way_seconds()
+    {
         let cancelled = recent::event(network, WorkflowCancelled::SIGNATURE_HASH, *id).await;
         let until = cancelled.map(|cancelled| cancelled.saturating_add(seconds));
         if let Some(until) = until.filter(|until| *until > network.block.timestamp) {
-            messages.push(words(*id, &format!("until {}", date(until)), waits));
+            messages.push(describe(*id, &format!("until {}", date(until)), waits));
         }
     }
     messages
 }
 
-fn words(id: u64, until: &str, waits: bool) -> String {
+fn describe(id: u64, until: &str, waits: bool) -> String {
     let then = if waits {
         "The new version waits until then, and counts it for `count` and `interval`"
     } else {
@@ -59,8 +61,8 @@ mod tests {
 
     #[test]
     fn an_edit_warns_that_the_old_amount_may_still_be_paid() {
-        let second = words(4, "for about 14 seconds after this change", true);
+        let second = describe(4, "for about 14 seconds after this change", true);
         assert!(second.contains("workflow 4") && second.contains("14 seconds") && second.contains("waits"), "{second}");
-        assert!(words(4, "until then", false).contains("both may act"), "the first edition's versions do not wait");
+        assert!(describe(4, "until then", false).contains("both may act"), "the first edition's versions do not wait");
     }
 }

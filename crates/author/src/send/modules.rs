@@ -27,28 +27,29 @@ pub(crate) fn install(module: Address, data: Bytes) -> Vec<u8> {
 
 /// The same for the network's module, with the data that this kind of account expects.
 pub(crate) fn installation(network: &Network, account: Address, wallet: &Wallet) -> Call {
-    let data = if wallet.maker == Maker::Kernel { of_kernel() } else { Bytes::new() };
+    let data = if wallet.maker == Maker::Kernel { kernel_install_data() } else { Bytes::new() };
     Call { to: account.into(), value: [0; 32], data: install(network.contracts.validator_module, data) }
 }
 
 /// Kernel's installation data: no hook, no data for validator and hook, and the function that the validator may use.
-fn of_kernel() -> Bytes {
+fn kernel_install_data() -> Bytes {
     let rest = (Bytes::new(), Bytes::new(), Bytes::from(executeCall::SELECTOR)).abi_encode_params();
     [Address::ZERO.as_slice(), &rest].concat().into()
 }
 
-/// The question whether an account has the network's module.
-pub(crate) fn question(network: &Network) -> isModuleInstalledCall {
+/// The call that asks an account whether it has the network's module.
+pub(crate) fn is_installed_call(network: &Network) -> isModuleInstalledCall {
     isModuleInstalledCall { kind: VALIDATOR, module: network.contracts.validator_module, context: Bytes::new() }
 }
 
 /// Whether the account's present code has the network's module.
 pub(crate) async fn is_installed(network: &Network, account: Address) -> Result<bool, RpcError> {
-    Ok(optional(network.rpc.call(account, &question(network), network.block.hash).await)?.unwrap_or(false))
+    Ok(optional(network.rpc.call(account, &is_installed_call(network), network.block.hash).await)?.unwrap_or(false))
 }
 
-/// Whether the module knows the account. That outlasts a change of the account's code, and so do the sessions.
-pub(crate) async fn is_known(network: &Network, account: Address) -> Result<bool, RpcError> {
+/// Whether the module records the account as installed. That outlasts a change of the account's code, and so do the
+/// sessions.
+pub(crate) async fn is_initialized(network: &Network, account: Address) -> Result<bool, RpcError> {
     network.rpc.call(network.contracts.validator_module, &isInitializedCall { account }, network.block.hash).await
 }
 

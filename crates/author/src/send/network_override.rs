@@ -20,13 +20,14 @@ pub(crate) async fn apply(manifest: &mut Manifest, file: &Path, rpc: &[RpcFlag])
     let node_url = rpc.iter().rev().find_map(|flag| flag.url_of(target, target)).map(str::to_owned);
     let flags = NetworkFlags { node_url, network: Some(file.to_owned()), ..NetworkFlags::default() };
     let network = flags.open().await?;
-    replace(manifest, network.rpc.chain(), (network.schedule, network.first_block), network.chains)
+    replace(manifest, network.rpc.chain(), network.schedule, network.first_block, network.chains)
 }
 
 fn replace(
     manifest: &mut Manifest,
     target: u64,
-    (schedule, first_block): (Option<SlotSchedule>, u64),
+    schedule: Option<SlotSchedule>,
+    first_block: u64,
     chains: BTreeMap<u64, ChainConfig>,
 ) -> anyhow::Result<()> {
     if target != manifest.target_chain {
@@ -49,13 +50,12 @@ mod tests {
 
     #[test]
     fn only_the_network_is_replaced() {
-        let (mut here, there) = (load(GOOD).unwrap(), load(&GOOD.replace("127.0.0.1:1", "127.0.0.1:2")).unwrap());
+        let mut here = load(GOOD).unwrap();
+        let there = load(&GOOD.replace("127.0.0.1:1", "127.0.0.1:2")).unwrap();
         let schedule = Some(SlotSchedule { genesis_seconds: 5, slot_seconds: 12 });
-        assert!(
-            replace(&mut here, 1, (schedule, 7), there.chains.clone()).unwrap_err().to_string().contains("chain 1,")
-        );
+        assert!(replace(&mut here, 1, schedule, 7, there.chains.clone()).unwrap_err().to_string().contains("chain 1,"));
         assert_ne!(here.chains[&31_337].rpc, there.chains[&31_337].rpc, "nothing has changed");
-        replace(&mut here, 31_337, (schedule, 7), there.chains.clone()).unwrap();
+        replace(&mut here, 31_337, schedule, 7, there.chains.clone()).unwrap();
         assert_eq!((here.network, here.registry_first_block), (schedule, 7));
         assert_eq!(here.chains[&31_337].rpc, there.chains[&31_337].rpc);
         assert_eq!((here.name, here.account), (there.name, there.account));

@@ -21,7 +21,7 @@ use crate::system::PROGRAM;
 
 /// A publication of the account that is not cancelled.
 #[derive(Clone, Debug)]
-pub(crate) struct Earlier {
+pub(crate) struct EarlierVersion {
     pub id: u64,
     pub workflow: WorkflowRegistry::Workflow,
 }
@@ -32,9 +32,9 @@ pub(crate) struct OnChain {
     /// The Unix time of the block at which this was read.
     pub now: u64,
     /// Whether the registry has the code.
-    pub code: bool,
+    pub has_code: bool,
     /// Whether the registry has the policy.
-    pub policy: bool,
+    pub has_policy: bool,
     /// The account's session with its policy and validity, if it exists.
     pub session: Option<DittoValidatorModule::Session>,
     /// The session's limits, without rules if it has none; `None` for a module of the first deployment, which does
@@ -45,22 +45,22 @@ pub(crate) struct OnChain {
     /// The account's own balance, in wei.
     pub balance: U256,
     /// The account's publications with this session that are not cancelled, the oldest first.
-    pub earlier: Vec<Earlier>,
+    pub earlier: Vec<EarlierVersion>,
     /// Its active publications under other sessions.
     pub others: Vec<Publication>,
     /// The last cancelled one with this session.
-    pub cancelled: Option<Earlier>,
+    pub cancelled: Option<EarlierVersion>,
     /// Its successes in an earlier deployment of the contracts.
-    pub before: Successes,
+    pub earlier_successes: Successes,
     /// The publications that equal the wanted one and are suspended because their operations reverted.
-    pub resting: Vec<WorkflowId>,
+    pub suspended: Vec<WorkflowId>,
     /// Those that equal the wanted one and are published again to get the current SDK and rules.
     pub outdated: Vec<WorkflowId>,
 }
 
 /// The items to look up.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Wanted {
+pub(crate) struct Lookup {
     /// keccak256 of the code.
     pub code: B256,
     /// keccak256 of the policy.
@@ -77,46 +77,48 @@ pub(crate) struct Wanted {
 ///
 /// # Errors
 /// When the endpoint does not respond, or the contracts or the account are not as expected.
-pub(crate) async fn read(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
+pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<OnChain> {
     let Network { rpc, contracts, block, first_block, .. } = network;
-    let Wanted { account, session_key, .. } = *wanted;
-    let has_code = async |(what, address)| {
+    let Lookup { account, session_key, .. } = *lookup;
+    let check_deployed = async |(what, address)| {
         let code = wallet::code(rpc, address, block.hash).await?;
         ensure!(!code.is_empty(), "`{what}`: there is no contract at {address} on chain {}", rpc.chain());
         Ok(())
     };
     let ContractsConfig { registry, validator_module: module, entry_point, .. } = *contracts;
-    try_join_all([("registry", registry), ("validator_module", module), ("entry_point", entry_point)].map(has_code))
-        .await?;
-    if !wanted.is_new {
+    try_join_all(
+        [("registry", registry), ("validator_module", module), ("entry_point", entry_point)].map(check_deployed),
+    )
+    .await?;
+    if !lookup.is_new {
         check_account(network, account).await?;
     }
-    let code = WorkflowRegistry::codeOfCall { codeHash: wanted.code };
-    let policy = WorkflowRegistry::policyOfCall { policyHash: wanted.policy };
+    let code = WorkflowRegistry::codeOfCall { codeHash: lookup.code };
+    let policy = WorkflowRegistry::policyOfCall { policyHash: lookup.policy };
     let session = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
     let limits = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
-    let (code, policy, session, limits, (deposit, balance), earlier) = futures::try_join!(
-        content(rpc, contracts, block, &code, wanted.code),
-        content(rpc, contracts, block, &policy, wanted.policy),
+    let (has_code, has_policy, session, limits, (deposit, balance), publications) = futures::try_join!(
+        has_content(rpc, contracts, block, &code, lookup.code),
+        has_content(rpc, contracts, block, &policy, lookup.policy),
         rpc.call(module, &session, block.hash).map(unless_reverted),
         rpc.call(module, &limits, block.hash).map(unless_reverted),
         cost::funds(rpc, entry_point, block.hash, account).err_into(),
         async {
-            if wanted.is_new { Ok(Vec::new()) } else { published(rpc, registry, block, *first_block, account).await }
+            if lookup.is_new { Ok(Vec::new()) } else { published(rpc, registry, block, *first_block, account).await }
         }
     )?;
-    let (of_session, mut others): (Vec<_>, Vec<_>) =
-        earlier.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);
+    let (in_session, mut others): (Vec<_>, Vec<_>) =
+        publications.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);
     others.retain(|publication| !publication.cancelled);
-    let (ended, earlier): (Vec<_>, Vec<_>) = of_session.into_iter().partition(|publication| publication.cancelled);
-    let named = |publication: Publication| Earlier { id: publication.id, workflow: publication.workflow };
-    let cancelled = ended.into_iter().next_back().map(named);
-    let earlier = earlier.into_iter().map(named).collect();
+    let (ended, earlier): (Vec<_>, Vec<_>) = in_session.into_iter().partition(|publication| publication.cancelled);
+    let as_version = |publication: Publication| EarlierVersion { id: publication.id, workflow: publication.workflow };
+    let cancelled = ended.into_iter().next_back().map(as_version);
+    let earlier = earlier.into_iter().map(as_version).collect();
     let now = block.timestamp;
     Ok(OnChain {
         now,
-        code,
-        policy,
+        has_code,
+        has_policy,
         session,
         limits,
         deposit,
@@ -124,8 +126,8 @@ pub(crate) async fn read(network: &Network, wanted: &Wanted) -> anyhow::Result<O
         earlier,
         others,
         cancelled,
-        before: Successes::default(),
-        resting: Vec::new(),
+        earlier_successes: Successes::default(),
+        suspended: Vec::new(),
         outdated: Vec::new(),
     })
 }
@@ -162,7 +164,7 @@ pub(crate) async fn check_account(network: &Network, account: Address) -> anyhow
 }
 
 /// Whether the registry has this content. Content that does not match its hash means a broken registry.
-async fn content<C: SolCall<Return = Bytes>>(
+async fn has_content<C: SolCall<Return = Bytes>>(
     rpc: &Rpc,
     contracts: &ContractsConfig,
     block: &Block,

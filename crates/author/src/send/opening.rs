@@ -15,9 +15,15 @@ use crate::send::plan::Target;
 const OUTLASTS: u64 = 3_600;
 
 /// The end of a session for workflows that are valid until these times; zero if one of them has no end.
-pub(crate) fn end(mut valid_until: impl Iterator<Item = u64>) -> u64 {
-    let last = valid_until.try_fold(0, |last: u64, until| (until != 0).then_some(last.max(until)));
-    last.filter(|last| *last != 0).map_or(0, |last| last + OUTLASTS)
+pub(crate) fn end(valid_until: impl Iterator<Item = u64>) -> u64 {
+    let mut last: u64 = 0;
+    for until in valid_until {
+        if until == 0 {
+            return 0;
+        }
+        last = last.max(until);
+    }
+    if last == 0 { 0 } else { last + OUTLASTS }
 }
 
 /// The beginning of a session that keeps its pause, if it has one, and ends at `until`.
@@ -96,7 +102,7 @@ mod tests {
             validAfter: Uint::ZERO,
             validUntil: Uint::ZERO,
         };
-        Target::of_session(Address::repeat_byte(7), POLICY, workflow)
+        Target::for_session(Address::repeat_byte(7), POLICY, workflow)
     }
 
     fn chain(policy: Option<B256>, limits: Option<Limits>) -> OnChain {
@@ -114,8 +120,8 @@ mod tests {
         let cancelled = None;
         OnChain {
             now,
-            code: true,
-            policy: true,
+            has_code: true,
+            has_policy: true,
             session,
             limits,
             deposit,
@@ -123,8 +129,8 @@ mod tests {
             earlier,
             others,
             cancelled,
-            before: Default::default(),
-            resting: Vec::new(),
+            earlier_successes: Default::default(),
+            suspended: Vec::new(),
             outdated: Vec::new(),
         }
     }

@@ -43,6 +43,24 @@ const MOST_MARGIN: u64 = 3_000_000;
 /// The selector of an account's `validateUserOp`.
 const VALIDATE: [u8; 4] = [0x19, 0x82, 0x2f, 0x7c];
 
+/// An operation of the account, before it has a nonce and a signature.
+pub(crate) struct Draft {
+    pub account: Address,
+    pub call_data: Bytes,
+    /// The gas that the calls need, including the reservoir's part.
+    pub call_gas: u64,
+    pub fees: Fees,
+}
+
+/// How an account accepts a key's signature.
+#[derive(Clone, Copy, Default)]
+struct SignatureScheme {
+    /// The nonce key: a validator's address, or zero.
+    lane: Address,
+    /// Whether the hash gets the prefix of EIP-191 before it is signed.
+    is_prefixed: bool,
+}
+
 /// A signed operation.
 pub(crate) struct Signed {
     /// The transaction that submits it.
@@ -112,29 +130,28 @@ pub(crate) async fn estimate(
     Ok(gas.saturating_add(MOST_MARGIN.min(gas / 4)))
 }
 
-/// Signs an operation of these calls. Its fee goes to `submitter`.
+/// Signs an operation. Its fee goes to `submitter`.
 ///
 /// # Errors
 /// When the endpoint does not respond.
 pub(crate) async fn sign(
     network: &Network,
-    account: Address,
-    (owner, submitter): (&PrivateKeySigner, Address),
+    draft: Draft,
+    owner: &PrivateKeySigner,
+    submitter: Address,
     what: String,
-    data: Bytes,
-    call_gas: u64,
-    fees: Fees,
 ) -> anyhow::Result<Signed> {
-    let (rpc, entry_point) = (&network.rpc, network.contracts.entry_point);
-    // If no lane accepts the key, the EntryPoint's refusal explains it.
-    let (lane, is_prefixed) =
-        lane_for(rpc, (account, entry_point), owner, network.block.hash).await?.unwrap_or_default();
-    let operation = unsigned(network, (account, lane), data, call_gas, fees).await?;
-    let signature = signature(owner, operation.hash(entry_point, rpc.chain()), is_prefixed)?;
+    let rpc = &network.rpc;
+    let entry_point = network.contracts.entry_point;
+    let call_gas = draft.call_gas;
+    // If no scheme accepts the key, the EntryPoint's refusal explains it.
+    let scheme = find_scheme(rpc, draft.account, entry_point, owner, network.block.hash).await?.unwrap_or_default();
+    let operation = unsigned(network, draft, scheme.lane).await?;
+    let signature = signature(owner, operation.hash(entry_point, rpc.chain()), scheme.is_prefixed)?;
     let mut signed = with_signature(network, &operation, call_gas, signature, submitter, what);
     if signed.gas > TRANSACTION_GAS {
         // The rehearsal shows whether this takes more than the margin.
-        signed.gas = signed.gas.min(gas_limit::of_block(rpc).await?);
+        signed.gas = signed.gas.min(gas_limit::block_room(rpc).await?);
     }
     Ok(signed)
 }
@@ -144,54 +161,52 @@ fn signature(key: &PrivateKeySigner, hash: B256, is_prefixed: bool) -> anyhow::R
     Ok(key.sign_hash_sync(&hash).context("the owner's key does not sign")?.as_bytes().into())
 }
 
-/// The nonce key under which the account accepts this key's signature, as a validator's address or zero, and whether
-/// the signature needs the prefix.
-pub(crate) async fn lane_for(
+/// Tries each scheme against the account's `validateUserOp`. `None` if it accepts this key in none.
+async fn find_scheme(
     rpc: &Rpc,
-    (account, entry_point): (Address, Address),
+    account: Address,
+    entry_point: Address,
     key: &PrivateKeySigner,
     block: B256,
-) -> anyhow::Result<Option<(Address, bool)>> {
+) -> anyhow::Result<Option<SignatureScheme>> {
     // This is the hash of no operation, so the endpoint can do nothing with the signature.
     let hash = keccak256("Ditto: does this key own the account?");
     let lanes = [Address::ZERO].into_iter().chain(owners::validators(rpc, block, account).await?);
-    for (lane, is_prefixed) in lanes.flat_map(|lane| [(lane, false), (lane, true)]).collect::<Vec<_>>() {
-        let (nonce, free) = (U256::from_be_slice(lane.as_slice()) << 64, Fees { max: 0, priority: 0 });
-        let data = account::executeCall::SELECTOR.to_vec().into();
-        let trial = build(account, nonce, data, (0, 0), free).signed(signature(key, hash, is_prefixed)?);
-        let data = Bytes::from([&VALIDATE[..], &(trial, hash, U256::ZERO).abi_encode_params()].concat());
-        // The first 12 bytes of the answer are a period of validity.
-        if optional(call_from(rpc, entry_point, account, &data, block).await)?
-            .is_some_and(|answer| answer.get(12..) == Some(&[0_u8; 20][..]))
-        {
-            return Ok(Some((lane, is_prefixed)));
+    for lane in lanes {
+        for is_prefixed in [false, true] {
+            let nonce = U256::from_be_slice(lane.as_slice()) << 64;
+            let free = Fees { max: 0, priority: 0 };
+            let data = account::executeCall::SELECTOR.to_vec().into();
+            let trial = build(account, nonce, data, 0, 0, free).signed(signature(key, hash, is_prefixed)?);
+            let data = Bytes::from([&VALIDATE[..], &(trial, hash, U256::ZERO).abi_encode_params()].concat());
+            let answer = optional(call_from(rpc, entry_point, account, &data, block).await)?;
+            // The first 12 bytes of the answer are a period of validity.
+            if answer.is_some_and(|answer| answer.get(12..) == Some(&[0_u8; 20][..])) {
+                return Ok(Some(SignatureScheme { lane, is_prefixed }));
+            }
         }
     }
     Ok(None)
 }
 
 /// The account's next operation under a nonce key of its owner.
-pub(crate) async fn unsigned(
-    network: &Network,
-    (account, lane): (Address, Address),
-    data: Bytes,
-    call_gas: u64,
-    fees: Fees,
-) -> anyhow::Result<UserOperation> {
+pub(crate) async fn unsigned(network: &Network, draft: Draft, lane: Address) -> anyhow::Result<UserOperation> {
+    let Draft { account, call_data, call_gas, fees } = draft;
     let next =
         EntryPointReads::getNonceCall { sender: account, key: alloy::primitives::Uint::from_be_slice(lane.as_slice()) };
     let request = json!([{ "to": network.contracts.entry_point, "data": Bytes::from(next.abi_encode()) }, "latest"]);
     let nonce = network.rpc.ask_for(Request::new("eth_call", &request)).await;
     let nonce = nonce.context("cannot fetch the nonce from the EntryPoint")?;
     let storage = network.block.rules.storage;
-    Ok(build(account, nonce, data, (verification_gas(storage), storage.most_call_gas(call_gas)), fees))
+    Ok(build(account, nonce, call_data, verification_gas(storage), storage.most_call_gas(call_gas), fees))
 }
 
 fn build(
     sender: Address,
     nonce: U256,
     call_data: Bytes,
-    (verification_gas, call_gas): (u64, u64),
+    verification_gas: u64,
+    call_gas: u64,
     fees: Fees,
 ) -> UserOperation {
     UserOperation {
@@ -231,8 +246,11 @@ pub(crate) async fn try_key(
     key: Option<&PrivateKeySigner>,
     block: B256,
 ) -> anyhow::Result<()> {
-    if let (Maker::Kernel | Maker::Nexus, Some(key), Some(entry_point)) = (wallet.maker, key, wallet.entry_point) {
-        wallet.accepts_key = lane_for(rpc, (wallet.address, entry_point), key, block).await?.is_some();
+    if matches!(wallet.maker, Maker::Kernel | Maker::Nexus)
+        && let Some(key) = key
+        && let Some(entry_point) = wallet.entry_point
+    {
+        wallet.accepts_key = find_scheme(rpc, wallet.address, entry_point, key, block).await?.is_some();
     }
     Ok(())
 }

@@ -20,7 +20,7 @@ pub(crate) const VARIABLE: &str = "OWNER_PRIVATE_KEY";
 ///
 /// # Errors
 /// As [`load`].
-pub(crate) fn load_unless(
+pub(crate) fn load_if_needed(
     dry_run: bool,
     file: Option<&PathBuf>,
     signing: &SigningFlags,
@@ -41,6 +41,7 @@ pub(crate) async fn confirm(rpc: &Rpc, account: Address, block: B256, key: Addre
         Ok(Some(owner)) if owner != key => {
             bail!("this is not the key of the account's owner: it belongs to {key}, and {owner} owns account {account}")
         }
+        // If the owner is unknown or cannot be read, the rehearsal of the operation still refuses a wrong key.
         _ => Ok(()),
     }
 }

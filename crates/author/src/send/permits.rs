@@ -21,6 +21,24 @@ use crate::send::preview::Preview;
 use crate::send::retries::Retries;
 use crate::trial::expected::Expected;
 
+/// The inputs of a summary.
+#[derive(Clone, Copy)]
+pub(crate) struct PermitInputs<'a> {
+    pub manifest: &'a Manifest,
+    pub account: Address,
+    /// The session's end, or zero.
+    pub until: u64,
+    pub found: &'a OnChain,
+    /// The result of a dry run.
+    pub expected: &'a Expected,
+    /// The block at whose fees runs are priced.
+    pub block: &'a Block,
+    /// Whether operators retry a run that reverts.
+    pub repeats: bool,
+    pub enforced: &'a Enforced,
+    pub known: &'a Decoder,
+}
+
 /// The permissions and costs of a session.
 pub(crate) struct Permits {
     account: Address,
@@ -34,9 +52,11 @@ pub(crate) struct Permits {
     limits: Option<Vec<String>>,
     /// When the session ends; `None` if it does not end by itself.
     until: Option<u64>,
+    /// The cost of a run at the present fee.
     run_wei: U256,
     /// The same in a full batch.
     busy_wei: U256,
+    /// The maximum cost of a run under the policy.
     most_wei: U256,
     retries: Retries,
     tip: Option<Amount>,
@@ -63,19 +83,11 @@ pub(crate) struct Permits {
 }
 
 impl Permits {
-    /// Collects them. `until` is the session's end, or zero.
     #[must_use]
-    pub(crate) fn of(
-        manifest: &Manifest,
-        (account, until): (Address, u64),
-        found: &OnChain,
-        expected: &Expected,
-        (block, repeats): (&Block, bool),
-        enforced: &Enforced,
-        known: &Decoder,
-    ) -> Self {
-        let held = limits::of(manifest).ok().flatten().map(|limits| limits.in_units(&expected.units));
-        let in_words = held.as_ref().map(|limits| limits.in_words());
+    pub(crate) fn new(inputs: PermitInputs<'_>) -> Self {
+        let PermitInputs { manifest, account, until, found, expected, block, repeats, enforced, known } = inputs;
+        let session_limits = limits::of(manifest).ok().flatten().map(|limits| limits.in_units(&expected.units));
+        let in_words = session_limits.as_ref().map(|limits| limits.in_words());
         let on_chain = enforced.limits().map(|limits| {
             let fee = limits.rules.iter().find(|rule| rule.target.is_zero() && rule.budget == 0);
             let fee = fee.map(|rule| format!("gas: {} an operation", Amount(rule.maxValue).rounded()));
@@ -110,9 +122,11 @@ impl Permits {
         units
             .asked
             .extend(expected.units.iter().map(|(token, unit)| ((manifest.target_chain, *token), Some(unit.clone()))));
-        let permitted = |allow: &AllowTable| match grant.as_ref().filter(|_| allow.target == MANAGER) {
-            Some(grant) => format!("taking {}, into the account", sentence::grant(grant, &units)),
-            None => allowed(allow, known),
+        let permitted = |allow: &AllowTable| match &grant {
+            Some(grant) if allow.target == MANAGER => {
+                format!("taking {}, into the account", sentence::grant(grant, &units))
+            }
+            _ => allowed(allow, known),
         };
         Self {
             account,
@@ -124,7 +138,7 @@ impl Permits {
             run_wei: expected.run_wei,
             busy_wei: cost::in_full_batch(&tipped, expected.run_wei),
             most_wei: expected.most_wei,
-            retries: Retries::of(manifest, held.as_ref(), repeats, expected.most_wei),
+            retries: Retries::new(manifest, session_limits.as_ref(), repeats, expected.most_wei),
             tip: manifest.tip,
             tip_wei: tip.0.saturating_mul(U256::from(expected.charged_gas(&tipped))),
             when_tipped: urgency::when_tipped(block.rules.edition, manifest.target_chain),
@@ -157,7 +171,8 @@ impl Permits {
             |until| format!("{}, when the session ends by itself", date(until)),
         );
         lines.push(("until", until));
-        let (usual, most) = (Amount(self.run_wei).rounded(), Amount(self.most_wei).rounded());
+        let usual = Amount(self.run_wei).rounded();
+        let most = Amount(self.most_wei).rounded();
         lines.push((
             "a run",
             format!("costs {usual} of gas at the present fee, and {most} at most, by the policy's limits and with honest operators"),
@@ -190,7 +205,8 @@ impl Permits {
             Ok(runs) if runs < 1_000_000 => grouped(runs),
             _ => "more than a million".into(),
         };
-        let (deposit, balance) = (ether(Amount(self.deposit).rounded()), ether(Amount(self.balance).rounded()));
+        let deposit = ether(Amount(self.deposit).rounded());
+        let balance = ether(Amount(self.balance).rounded());
         let has = format!("its deposit of {deposit} at the EntryPoint, and then from its own {balance}");
         lines.push((
             "paid by",
@@ -215,7 +231,8 @@ impl Permits {
         let runs = self.in_a_day?;
         let cost = |run: U256| Amount(run.saturating_mul(U256::from(runs))).rounded();
         let often = counted(runs as usize, "run");
-        let (usual, most) = (cost(self.run_wei), cost(self.most_wei));
+        let usual = cost(self.run_wei);
+        let most = cost(self.most_wei);
         Some(match self.fees_in_a_day {
             Some(limit) => format!("{often} at most, for {usual} of gas at the present fee; the chain allows {limit}"),
             None => format!(
@@ -253,15 +270,15 @@ impl Permits {
     }
 }
 
-/// An entry of the policy.
+/// Describes an entry of the policy.
 #[must_use]
 pub(crate) fn allowed(allow: &AllowTable, known: &Decoder) -> String {
     let value = ether(allow.max_value);
     let Some(call) = &allow.call else {
         return format!("transfers of ether to {}, {value} each at most", allow.target);
     };
-    let of_selector = || known.signature(crate::model::manifest::selector(allow).ok()?.0);
-    let name = crate::model::manifest::function(call).map(|function| function.signature()).or_else(of_selector);
+    let by_selector = || known.signature(crate::model::manifest::selector(allow).ok()?.0);
+    let name = crate::model::manifest::function(call).map(|function| function.signature()).or_else(by_selector);
     let name = name.unwrap_or_else(|| call.clone());
     let with = if allow.max_value.0.is_zero() { String::new() } else { format!(", with {value} each at most") };
     format!("{name} of {}{with}", allow.target)
@@ -285,8 +302,8 @@ mod tests {
         let manifest = load(text).unwrap();
         let found = OnChain {
             now: 1_000,
-            code: true,
-            policy: true,
+            has_code: true,
+            has_policy: true,
             session: None,
             limits: Some(Limits { rules: Vec::new(), budgets: Vec::new() }),
             deposit: U256::from(10_u64.pow(17)),
@@ -294,8 +311,8 @@ mod tests {
             earlier: Vec::new(),
             others: Vec::new(),
             cancelled: None,
-            before: Successes::default(),
-            resting: Vec::new(),
+            earlier_successes: Successes::default(),
+            suspended: Vec::new(),
             outdated: Vec::new(),
         };
         let expected = Expected {
@@ -319,7 +336,17 @@ mod tests {
         let block = Block { number: 1, hash: B256::ZERO, timestamp: 1_700_000_000, base_fee_per_gas: Some(5), rules };
         let account = Address::repeat_byte(0xaa);
         let enforced = Enforced::of(&manifest, found.limits.as_ref(), 200_000).unwrap();
-        Permits::of(&manifest, (account, until), &found, &expected, (&block, true), &enforced, &Decoder::standard())
+        Permits::new(PermitInputs {
+            manifest: &manifest,
+            account,
+            until,
+            found: &found,
+            expected: &expected,
+            block: &block,
+            repeats: true,
+            enforced: &enforced,
+            known: &Decoder::standard(),
+        })
     }
 
     fn summary_of(permits: &Permits) -> String {

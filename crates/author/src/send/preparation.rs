@@ -12,7 +12,7 @@ use ditto_evaluator::internal::{Code, Diagnostic, rendered};
 use ditto_tx::sender::{Payer, Sender};
 use serde_json::json;
 
-use crate::chain::block::Block;
+use crate::chain::block::{Block, Rules};
 use crate::chain::cache::Cache;
 use crate::chain::headroom::GasFunds;
 use crate::chain::nearby::Nearby;
@@ -22,7 +22,7 @@ use crate::chain::pruning;
 use crate::chain::wallet::{self, Wallet};
 use crate::chain::{following, open_grants, rehearsal, sdk};
 use crate::model::decoder::Decoder;
-use crate::model::manifest::Form;
+use crate::model::manifest::{Form, Manifest};
 use crate::model::project::Project;
 use crate::model::tokens::Units;
 use crate::model::{limits, publication, urgency};
@@ -30,7 +30,7 @@ use crate::send::checks::{self, Existing};
 use crate::send::edit::Sending;
 use crate::send::onchain::OnChain;
 use crate::send::options::PublishOptions;
-use crate::send::permits::Permits;
+use crate::send::permits::{PermitInputs, Permits};
 use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
 use crate::send::preview::Preview;
 use crate::send::steps::Steps;
@@ -69,36 +69,26 @@ pub(crate) struct Prepared {
 
 impl Prepared {
     pub(crate) async fn read(options: &PublishOptions) -> anyhow::Result<Self> {
-        let mut project = Project::open(&options.path, &options.settings())?;
-        if let Some(file) = &options.network {
-            network_override::apply(&mut project.manifest, file, &options.rpc).await?;
-        }
-        nodes::apply(&mut project.manifest, &options.rpc)?;
-        let target = project.manifest.target_chain;
+        let mut project = open_project(options).await?;
         let contracts = nodes::contracts(&project.manifest)?;
-        let mut everywhere = project.clone();
-        // Only a run needs the other chains' endpoints.
-        let mut here = project.manifest.clone();
-        here.chains.retain(|id, _| *id == target);
-        let owner = owner::load_unless(options.dry_run, options.key.as_ref(), &options.signing)?;
+        let mut with_all_chains = project.clone();
+        let owner = owner::load_if_needed(options.dry_run, options.key.as_ref(), &options.signing)?;
         let payer_key = options
             .payer_key
             .as_ref()
             .map(|file| owner::load("--payer-key", Some(file), &options.signing))
             .transpose()?;
-        let rpc = nodes::connect(&here).await?.remove(&target).context("the target chain is not connected")?;
-        let mut block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
-        let (chain, slots) = (&project.manifest.chains[&target], json!(project.manifest.network));
-        block.rules = crate::chain::block::Rules::read(&rpc, chain, &slots, &block).await?;
+        let (rpc, block) = connect_target(&project.manifest).await?;
         publication::check_edition(&project.manifest, block.rules.edition)?;
         let unsupported = urgency::remove_unsupported(&mut project.manifest, block.rules.edition);
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
         if followed.is_some() {
-            everywhere = project.clone();
+            with_all_chains = project.clone();
         }
         let mut network = network(&project, &rpc, contracts, block);
         let first_block =
             ditto_chain::first_block(&rpc, &contracts, network.first_block, (block.number, block.hash).into());
+        // If the search fails, logs are read from the manifest's first block.
         network.first_block = first_block.await.unwrap_or(network.first_block);
         if let Some(file) = &options.network {
             network.flags = format!(" --network {}", file.display());
@@ -106,13 +96,16 @@ impl Prepared {
         let _cache = Cache::open(&network);
         let mut warnings = mistakes(&mut project, &network).await?;
         warnings.extend(unsupported);
-        let (manifest, wallet) = (&project.manifest, wallet(&project, &network, owner.as_ref(), options).await?);
+        let manifest = &project.manifest;
+        let wallet = read_wallet(&project, &network, owner.as_ref(), options).await?;
         let code = build(&project)?.code;
         anyhow::ensure!(followed.is_some() || !code.is_empty(), "{} has no code", project.code_path.display());
         let wanted = plan::wanted(manifest, code, followed, wallet)?;
         let keys = Keys::confirm(&network, wanted.account, owner, payer_key).await?;
         let mut known = Decoder::gather(manifest, &project.code);
-        if let Some(declared) = project.declared.as_ref().filter(|_| !options.json) {
+        if !options.json
+            && let Some(declared) = &project.declared
+        {
             known.units = Units::on(rpc.chain());
             known.units.learn(&rpc, block.hash, declared.calls.iter().map(|call| call.to.into())).await;
         }
@@ -125,13 +118,13 @@ impl Prepared {
         let inputs = Inputs {
             network: &network,
             manifest,
-            options: choices,
+            choices,
             found: &found,
             known: &known,
             script: Some(attempt::for_assessment),
         };
         let mut plan = Plan::make(inputs, wanted).await?;
-        let steps = Steps::of(&mut plan, inputs, options, &keys.payer).await?;
+        let steps = Steps::estimate(&mut plan, inputs, options, &keys.payer).await?;
         warnings.extend(
             unsearched.into_iter().chain(suspended).chain(Code::Outdated.warnings(notes)).chain(plan.warnings.clone()),
         );
@@ -143,8 +136,10 @@ impl Prepared {
         warnings.extend(checks::shared_grant(manifest, &plan, &grants));
         let others = checks::other_grants(manifest, &plan, grants);
         warnings.extend(others.iter().map(|other| other.warning(&network.flags)).chain(unread));
-        plan.first_run = Some(FirstRun::of(inputs, &plan).await);
-        warnings.extend(checks::lacks_gas(inputs, options.added_deposit(found.deposit)).filter(|_| !plan.is_empty()));
+        plan.first_run = Some(FirstRun::estimate(inputs, &plan).await);
+        if !plan.is_empty() {
+            warnings.extend(checks::lacks_gas(inputs, options.added_deposit(found.deposit)));
+        }
         if let Some(follows) = &plan.wanted.follows {
             let changes = follows.changes(&format!("do not publish this, or run `{PROGRAM} cancel`"));
             warnings.extend(Code::Curator.warnings(changes.into_iter().chain(follows.doubts())));
@@ -153,17 +148,28 @@ impl Prepared {
             let message = "without the owner's key, it cannot be checked whether the account accepts its operation";
             warnings.push(Code::NotTried.warning(message));
         }
-        let (permits, watching) = Default::default();
-        let mut prepared =
-            Self { project, network, keys, found, plan, steps, known, permits, watching, warnings, twins };
+        let mut prepared = Self {
+            project,
+            network,
+            keys,
+            found,
+            plan,
+            steps,
+            known,
+            permits: None,
+            watching: Vec::new(),
+            warnings,
+            twins,
+        };
         if !prepared.steps.all.is_empty() {
-            prepared.try_run(&everywhere, options).await?;
+            prepared.try_run(&with_all_chains, options).await?;
         }
         prepared.check_kept_gas(options).await;
         Ok(prepared)
     }
 
-    /// An unchanged workflow keeps the rules of its publication, which the dry run of a new one does not show.
+    /// Warns about the gas of an unchanged workflow. It keeps the rules of its publication, whereas the plan's dry run
+    /// uses those of a new one.
     async fn check_kept_gas(&mut self, options: &PublishOptions) {
         let Self { network, plan, steps, warnings, .. } = self;
         let Some(id) = plan.published else { return };
@@ -177,11 +183,11 @@ impl Prepared {
     }
 
     /// Makes a dry run on all of its chains, and compares the session's permissions with the result.
-    async fn try_run(&mut self, everywhere: &Project, options: &PublishOptions) -> anyhow::Result<()> {
+    async fn try_run(&mut self, with_all_chains: &Project, options: &PublishOptions) -> anyhow::Result<()> {
         let Self { project, network, found, plan, steps, known, warnings, .. } = self;
         let Network { rpc, block, .. } = &*network;
         let mut expected =
-            expected::of::<ScriptRunner>(everywhere, block, options.feeds.clone(), plan.resets_state).await;
+            expected::of::<ScriptRunner>(with_all_chains, block, options.feeds.clone(), plan.resets_state).await;
         if !options.added_deposit(found.deposit).is_zero() && project.manifest.paymaster.is_none() {
             // The dry run does not see the deposit that this publication adds.
             expected.warnings.retain(|warning| warning.code != Code::NoGasFunds);
@@ -200,13 +206,22 @@ impl Prepared {
         // With one operation in flight, a missed run is retried, and a reverted run counts as missed.
         let repeats =
             network.block.rules.edition.rules().one_in_flight && !manifest.overlap && manifest.late_hours != Some(0);
-        let session = (plan.wanted.account, plan.session_until);
         let mut priced = *block;
         let published = plan.edition(network).await;
         if block.rules.has_replaced_offers(published) {
             priced.rules.edition = published;
         }
-        let mut permits = Permits::of(manifest, session, found, &expected, (&priced, repeats), &plan.enforced, known);
+        let mut permits = Permits::new(PermitInputs {
+            manifest,
+            account: plan.wanted.account,
+            until: plan.session_until,
+            found,
+            expected: &expected,
+            block: &priced,
+            repeats,
+            enforced: &plan.enforced,
+            known,
+        });
         let deposit = found.deposit.saturating_add(options.added_deposit(found.deposit));
         // The account pays for publishing from its deposit first.
         let from_balance = steps.account_pays().saturating_sub(deposit);
@@ -214,17 +229,21 @@ impl Prepared {
             deposit: deposit.saturating_sub(steps.account_pays()),
             balance: found.balance.saturating_sub(from_balance),
         };
-        permits.headroom = checks::headroom(network, manifest, plan, funds, expected.gas).await;
-        warnings.extend(permits.headroom.iter().flat_map(|headroom| checks::at_high_fees(manifest, headroom)));
-        if plan.wanted.follows.is_some() {
-            permits.preview = Some(Preview::of(network, plan.wanted.account, expected.effects).await);
+        // The headroom is advice, so a failed read only leaves it out.
+        if let Ok(headroom) = checks::headroom(network, manifest, plan, funds, expected.gas).await {
+            warnings.extend(checks::at_high_fees(manifest, &headroom));
+            permits.headroom = Some(headroom);
         }
-        // The two checks overlap.
+        if plan.wanted.follows.is_some() {
+            permits.preview = Some(Preview::read(network, plan.wanted.account, expected.effects).await);
+        }
+        // The dry run repeats some of the earlier checks.
         let more: Vec<Diagnostic> =
             expected.warnings.into_iter().filter(|warning| !warnings.contains(warning)).collect();
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
         warnings.extend(more);
-        (self.watching, self.permits) = (expected.watching, Some(permits));
+        self.watching = expected.watching;
+        self.permits = Some(permits);
         Ok(())
     }
 }
@@ -257,6 +276,28 @@ impl Keys {
     }
 }
 
+/// The project, with the network and the endpoints that the flags name.
+async fn open_project(options: &PublishOptions) -> anyhow::Result<Project> {
+    let mut project = Project::open(&options.path, &options.settings())?;
+    if let Some(file) = &options.network {
+        network_override::apply(&mut project.manifest, file, &options.rpc).await?;
+    }
+    nodes::apply(&mut project.manifest, &options.rpc)?;
+    Ok(project)
+}
+
+/// Connects to the target chain, and reads its latest block with its rules. Only a run needs the other chains.
+async fn connect_target(manifest: &Manifest) -> anyhow::Result<(Arc<Rpc>, Block)> {
+    let target = manifest.target_chain;
+    let mut target_only = manifest.clone();
+    target_only.chains.retain(|id, _| *id == target);
+    let rpc = nodes::connect(&target_only).await?.remove(&target).context("the target chain is not connected")?;
+    let mut block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
+    block.rules = Rules::read(&rpc, &manifest.chains[&target], &json!(manifest.network), &block).await?;
+    Ok((rpc, block))
+}
+
+/// When the plan will execute, and whether the owner reads its warnings first.
 fn sending(options: &PublishOptions, wallet: &Wallet) -> Sending {
     if options.dry_run || options.signing.file().is_some() || !wallet.signs_here() {
         Sending::Later
@@ -268,7 +309,7 @@ fn sending(options: &PublishOptions, wallet: &Wallet) -> Sending {
 }
 
 /// The account's type. Refuses one that operators or this key cannot act for.
-async fn wallet(
+async fn read_wallet(
     project: &Project,
     network: &Network,
     owner: Option<&PrivateKeySigner>,
@@ -293,7 +334,7 @@ async fn wallet(
 /// The network, for commands that read published workflows.
 pub(crate) fn network(project: &Project, rpc: &Arc<Rpc>, contracts: ContractsConfig, block: Block) -> Network {
     let manifest = &project.manifest;
-    let here = project.dir == Path::new(".");
+    let is_current_dir = project.dir == Path::new(".");
     Network {
         operator: None,
         rpc: rpc.clone(),
@@ -303,7 +344,7 @@ pub(crate) fn network(project: &Project, rpc: &Arc<Rpc>, contracts: ContractsCon
         block,
         chains: manifest.chains.clone(),
         account: manifest.account,
-        flags: if here { String::new() } else { format!(" --network {}", project.dir.display()) },
+        flags: if is_current_dir { String::new() } else { format!(" --network {}", project.dir.display()) },
     }
 }
 

@@ -22,7 +22,7 @@ pub(crate) struct Preview {
 }
 
 impl Preview {
-    pub(crate) async fn of(network: &Network, account: Address, effects: Effects) -> Self {
+    pub(crate) async fn read(network: &Network, account: Address, effects: Effects) -> Self {
         let tokens = BTreeSet::from_iter(effects.received.iter().filter_map(|received| received.token));
         let units = rehearsal::units(&network.rpc, network.block.hash, &Vec::from_iter(tokens)).await;
         Self { account, effects, units }
@@ -45,16 +45,19 @@ impl Preview {
         } else if received.iter().all(|received| received.recipient != self.account) {
             gains.push("this account receives NO token or ether".to_owned());
         }
-        gains.extend(is_partial.then(|| "that is only the run's first operation".to_owned()));
+        if *is_partial {
+            gains.push("that is only the run's first operation".to_owned());
+        }
         lines.extend(gains.into_iter().map(|text| ("receives", text)));
         lines
     }
 
     fn gain(&self, received: &Received) -> String {
         let amount = received.amount_in_words(&self.units);
-        match received.recipient == self.account {
-            true => format!("this account: {amount}"),
-            false => format!("{}, which is not this account: {amount}", received.recipient),
+        if received.recipient == self.account {
+            format!("this account: {amount}")
+        } else {
+            format!("{}, which is not this account: {amount}", received.recipient)
         }
     }
 

@@ -13,30 +13,32 @@ use crate::chain::network::Network;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
-use crate::send::fingerprint::Purpose;
-use crate::send::onchain::Earlier;
+use crate::send::fingerprint::Fingerprint;
+use crate::send::onchain::EarlierVersion;
 use crate::send::plan::Plan;
 use crate::trial::report;
 
-/// Maximum number of differences of a kind that are listed, and of characters of a value.
+/// Maximum number of differences of a kind that are listed.
 const LISTED: usize = 4;
+/// Maximum number of characters of a value.
 const SHOWN: usize = 60;
 
 /// Describes each replaced workflow that had another recipient, target or arguments.
 pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
     let own = policy::read(&plan.wanted.policy).ok();
-    let wanted = Purpose::of(&plan.wanted.workflow, &plan.wanted.code, own.as_ref());
+    let wanted = Fingerprint::new(&plan.wanted.workflow, &plan.wanted.code, own.as_ref());
     let mut messages = Vec::new();
-    for Earlier { id, workflow } in &plan.replaced {
+    for EarlierVersion { id, workflow } in &plan.replaced {
+        // This is only a hint, so what cannot be read is not compared.
         let Ok(found) = published::surrounded(network, *id, workflow.clone(), false, None).await else { continue };
         let code = published::code(network, &found).await.unwrap_or_default();
-        let mut before = Purpose::of(workflow, &code, found.policy.as_ref());
+        let mut before = Fingerprint::new(workflow, &code, found.policy.as_ref());
         if plan.changes.is_some() {
             // The plan shows the rows.
             before.parties.clear();
         }
-        let mut arguments = arguments(&workflow.args, &plan.wanted.workflow.args);
-        arguments.extend(steps(&code, &plan.wanted.code, known));
+        let mut arguments = changed_arguments(&workflow.args, &plan.wanted.workflow.args);
+        arguments.extend(changed_steps(&code, &plan.wanted.code, known));
         let differences = differences(&before, &wanted, arguments);
         if !differences.is_empty() {
             messages.push(format!(
@@ -49,7 +51,7 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) ->
     messages
 }
 
-fn differences(before: &Purpose, now: &Purpose, arguments: Vec<String>) -> Vec<String> {
+fn differences(before: &Fingerprint, now: &Fingerprint, arguments: Vec<String>) -> Vec<String> {
     // The arguments show which address replaces which.
     let is_listed = |address: &Address| {
         let text = address.to_string().to_lowercase();
@@ -80,7 +82,7 @@ fn differences(before: &Purpose, now: &Purpose, arguments: Vec<String>) -> Vec<S
 }
 
 /// The arguments that differ, with the earlier and the new value.
-fn arguments(before: &[u8], now: &[u8]) -> Vec<String> {
+fn changed_arguments(before: &[u8], now: &[u8]) -> Vec<String> {
     let read = |args: &[u8]| {
         let value: Value = serde_json::from_str(&for_script(&String::from_utf8_lossy(args))).unwrap_or_default();
         let mut all = BTreeMap::new();
@@ -98,7 +100,7 @@ fn arguments(before: &[u8], now: &[u8]) -> Vec<String> {
 }
 
 /// The declared calls that differ. They contain the arguments of a workflow without a script.
-fn steps(before: &[u8], now: &[u8], known: &Decoder) -> Vec<String> {
+fn changed_steps(before: &[u8], now: &[u8], known: &Decoder) -> Vec<String> {
     let read = |code: &[u8]| -> Vec<String> {
         let mut calls = declared_calls(code).and_then(Result::ok).unwrap_or_default();
         // The author did not write this step.
@@ -112,13 +114,18 @@ fn steps(before: &[u8], now: &[u8], known: &Decoder) -> Vec<String> {
     changed.map(|(at, call)| format!("`steps[{at}]` was {call}")).take(LISTED).collect()
 }
 
+/// Collects the leaves of a JSON value by their paths, such as `args.to[0]`.
 fn flatten(key: &str, value: &Value, all: &mut BTreeMap<String, String>) {
     match value {
         Value::Object(fields) => {
-            fields.iter().for_each(|(name, value)| flatten(&format!("{key}.{name}"), value, all));
+            for (name, value) in fields {
+                flatten(&format!("{key}.{name}"), value, all);
+            }
         }
         Value::Array(items) => {
-            items.iter().enumerate().for_each(|(at, item)| flatten(&format!("{key}[{at}]"), item, all));
+            for (at, item) in items.iter().enumerate() {
+                flatten(&format!("{key}[{at}]"), item, all);
+            }
         }
         value => {
             let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
@@ -140,16 +147,16 @@ mod tests {
     #[test]
     fn another_recipient_is_named_with_its_argument() {
         let [old, new] = [1, 2].map(Address::repeat_byte);
-        let of = |party: Address| Purpose { parties: [party].into(), ..Purpose::default() };
+        let of = |party: Address| Fingerprint { parties: [party].into(), ..Fingerprint::default() };
         let args = |to: Address| format!(r#"{{"to":"{to}","amount":"5","$ditto":{{"late_hours":2}}}}"#).into_bytes();
-        let changed = arguments(&args(old), &args(new));
+        let changed = changed_arguments(&args(old), &args(new));
         assert_eq!(changed, [format!("`args.to` was {old} and is {new}")]);
         let text = differences(&of(old), &of(new), changed);
         assert_eq!(text.len(), 1, "the changed argument already shows it: {text:?}");
         // In the code, or in declared calls.
         let text = differences(&of(old), &of(new), Vec::new());
         assert_eq!(text, [format!("another recipient or contract: {old}")]);
-        assert!(differences(&of(old), &of(old), arguments(&args(old), &args(old))).is_empty());
+        assert!(differences(&of(old), &of(old), changed_arguments(&args(old), &args(old))).is_empty());
     }
 
     #[test]
@@ -161,24 +168,24 @@ mod tests {
                 json!([{ "target": token, "abi": "transfer(address,uint256)", "value": "0", "args": [to, amount] }]);
             declared_steps(&steps, "steps").unwrap().1
         };
-        let text = steps(&pays("5"), &pays("6"), &Decoder::standard());
+        let text = changed_steps(&pays("5"), &pays("6"), &Decoder::standard());
         assert!(
             text.len() == 1 && text[0].starts_with("`steps[0]` was ") && text[0].ends_with("amount: 5)"),
             "{text:?}"
         );
-        assert!(steps(&pays("5"), &pays("5"), &Decoder::standard()).is_empty());
-        assert!(steps(&pays("5"), b"export default {}", &Decoder::standard()).is_empty());
+        assert!(changed_steps(&pays("5"), &pays("5"), &Decoder::standard()).is_empty());
+        assert!(changed_steps(&pays("5"), b"export default {}", &Decoder::standard()).is_empty());
     }
 
     #[test]
     fn a_changed_target_is_reported() {
-        let of = |target: u8| Purpose {
+        let of = |target: u8| Fingerprint {
             calls: [(Address::repeat_byte(target), FixedBytes::ZERO)].into(),
-            ..Purpose::default()
+            ..Fingerprint::default()
         };
         assert!(differences(&of(1), &of(2), Vec::new())[0].contains(&Address::repeat_byte(1).to_string()));
         assert!(differences(&of(1), &of(1), Vec::new()).is_empty());
-        let read = Purpose { parties: [Address::repeat_byte(1)].into(), ..Purpose::default() };
+        let read = Fingerprint { parties: [Address::repeat_byte(1)].into(), ..Fingerprint::default() };
         assert!(differences(&read, &of(1), Vec::new()).is_empty(), "the earlier version knew it, too");
     }
 }

@@ -24,12 +24,15 @@ pub(super) struct Retries {
 
 impl Retries {
     /// `repeats`: whether operators retry a run. `most_wei`: the maximum cost of one attempt.
-    pub(super) fn of(manifest: &Manifest, limits: Option<&SessionLimits>, repeats: bool, most_wei: U256) -> Self {
-        let pausing_within = manifest.policy.max_fees_per_day.filter(|_| manifest.after_reverts == AfterReverts::Pause);
-        let attempts = match pausing_within {
-            _ if !repeats => 1,
-            Some(_) => MOST_REVERTS,
-            None => REVERTS,
+    pub(super) fn new(manifest: &Manifest, limits: Option<&SessionLimits>, repeats: bool, most_wei: U256) -> Self {
+        let pausing_within =
+            if manifest.after_reverts == AfterReverts::Pause { manifest.policy.max_fees_per_day } else { None };
+        let attempts = if !repeats {
+            1
+        } else if pausing_within.is_some() {
+            MOST_REVERTS
+        } else {
+            REVERTS
         };
         let in_budget = limits.and_then(SessionLimits::attempts);
         let mut budgets = limits.map(SessionLimits::attempts_in_words).unwrap_or_default();

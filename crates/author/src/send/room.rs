@@ -41,13 +41,14 @@ pub(crate) async fn session_to_remove(
     let is_used = |key: &Address| {
         statuses.iter().any(|status| status.found.workflow.sessionKey == *key && !status.state.is_over())
     };
-    candidates.into_iter().find(|key| !is_used(key)).map(Some).ok_or_else(|| {
-        let remedy = "Cancel a workflow, or use another account";
-        let commands = format!("`{PROGRAM} list{flags}` shows them, and `workflow account new --salt 1` creates one");
-        let full = Code::SessionOpen
-            .error(format!("{account} uses all of its {capacity} sessions"))
-            .command(Join::Sentence, format!("{remedy}; {commands}"))
-            .without_commands(Join::Sentence, remedy);
-        KeyError { key: "account", problem: full }.into()
-    })
+    if let Some(unused) = candidates.into_iter().find(|key| !is_used(key)) {
+        return Ok(Some(unused));
+    }
+    let remedy = "Cancel a workflow, or use another account";
+    let commands = format!("`{PROGRAM} list{flags}` shows them, and `workflow account new --salt 1` creates one");
+    let full = Code::SessionOpen
+        .error(format!("{account} uses all of its {capacity} sessions"))
+        .command(Join::Sentence, format!("{remedy}; {commands}"))
+        .without_commands(Join::Sentence, remedy);
+    Err(KeyError { key: "account", problem: full }.into())
 }

@@ -33,14 +33,17 @@ alloy::sol! {
     function SUPPORTED_ENTRYPOINT() external view returns (address);
 }
 
-/// The Safe's missing calls, and their consequences.
+/// The calls that the Safe still has to make, and warnings about their consequences. `replace` allows replacing a
+/// custom fallback handler.
 pub(crate) async fn plan(
     network: &Network,
     safe: Address,
     adapter: Address,
     replace: bool,
 ) -> anyhow::Result<(Vec<Intent>, Vec<String>)> {
-    let (rpc, block, module) = (&network.rpc, network.block.hash, network.contracts.validator_module);
+    let rpc = &network.rpc;
+    let block = network.block.hash;
+    let module = network.contracts.validator_module;
     let version = optional(rpc.call(safe, &VERSIONCall {}, block).await)?.unwrap_or_default();
     ensure!(
         reports_senders(&version),
@@ -53,7 +56,8 @@ pub(crate) async fn plan(
         "--adapter: there is no Safe7579 at {adapter} on chain {}. Name the address of its deployment on this chain",
         rpc.chain()
     );
-    let (mut steps, mut warnings) = (Vec::new(), Vec::new());
+    let mut steps = Vec::new();
+    let mut warnings = Vec::new();
     let mut add = |what: &str, to, data: Vec<u8>| {
         steps.push(Intent { what: what.to_owned(), to, value: U256::ZERO, data: data.into() });
     };
@@ -63,10 +67,10 @@ pub(crate) async fn plan(
     };
     let is_enabled = rpc.call(safe, &isModuleEnabledCall { module: adapter }, block).await?;
     let is_installed =
-        ask(&modules::question(network).abi_encode()).await?.is_some_and(|answer| answer.last() == Some(&1));
+        ask(&modules::is_installed_call(network).abi_encode()).await?.is_some_and(|answer| answer.last() == Some(&1));
     if is_installed && (!is_enabled || handler != adapter) {
         add("end the sessions of an earlier installation", module, revokeAllSessionsCall {}.abi_encode());
-    } else if !is_installed && modules::is_known(network, safe).await? {
+    } else if !is_installed && modules::is_initialized(network, safe).await? {
         add("end an installation in another adapter", module, onUninstallCall::new((Bytes::new(),)).abi_encode());
     }
     if !is_enabled {
@@ -125,7 +129,8 @@ async fn is_adapter(network: &Network, contract: Address) -> anyhow::Result<bool
 }
 
 async fn has_usual_handler(network: &Network, safe: Address) -> anyhow::Result<bool> {
-    let (rpc, block) = (&network.rpc, network.block.hash);
+    let rpc = &network.rpc;
+    let block = network.block.hash;
     Ok(optional(rpc.call(safe, &getMessageHashCall { message: Bytes::new() }, block).await)?.is_some()
         && optional(rpc.call(safe, &SUPPORTED_ENTRYPOINTCall {}, block).await)?.is_none())
 }

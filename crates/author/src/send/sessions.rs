@@ -25,24 +25,29 @@ pub(crate) struct Move {
 impl Move {
     /// `None` unless the account uses the predecessor's module.
     pub(crate) async fn plan(network: &Network, account: Address) -> anyhow::Result<Option<Self>> {
-        let (rpc, block, module) = (&network.rpc, network.block.hash, network.contracts.validator_module);
+        let rpc = &network.rpc;
+        let block = network.block.hash;
+        let module = network.contracts.validator_module;
         let Residence::Predecessor(old) = Residence::read(network, account).await? else { return Ok(None) };
         let keys = rpc.call(old, &sessionKeysOfCall { account }, block).await?;
-        let (mut reads, mut calls) = (vec![call(old, &sessionKeysOfCall { account })], Vec::new());
+        let mut reads = vec![call(old, &sessionKeysOfCall { account })];
+        let mut calls = Vec::new();
         for key in keys.iter().copied() {
-            let (session, limits) =
-                (sessionOfCall { account, sessionKey: key }, limitsOfCall { account, sessionKey: key });
+            let session = sessionOfCall { account, sessionKey: key };
+            let limits = limitsOfCall { account, sessionKey: key };
             reads.extend([call(old, &session), call(old, &limits)]);
             let session = rpc.call(old, &session, block).await?;
             let limits = rpc.call(old, &limits, block).await.context("cannot read a session's limits")?;
-            // A decision on this network voids the batch too.
+            // A change of the session on this network voids the batch too.
             calls.extend(guard(network, account, key).await?);
-            calls.push(match limits.rules.is_empty() {
-                true => call(module, &enableSessionCall { session }),
-                false => call(module, &enableSessionWithLimitsCall { session, limits }),
+            calls.push(if limits.rules.is_empty() {
+                call(module, &enableSessionCall { session })
+            } else {
+                call(module, &enableSessionWithLimitsCall { session, limits })
             });
         }
-        // Every maker has its own `uninstallModule`. After this call the old module validates nothing, and opens no session.
+        // `uninstallModule` differs between makers, so the account calls the module directly. After this call the old
+        // module validates nothing, and opens no session.
         calls.push(call(old, &onUninstallCall(Bytes::new())));
         Ok(Some(Self { guard: unchanged(network, &reads).await?, calls, sessions: keys.len() }))
     }

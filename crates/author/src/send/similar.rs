@@ -1,7 +1,8 @@
 //! Finds other workflows of the account that may be an earlier version of the published one: a script that was changed
 //! and given a new name. Without a hint, its author would pay twice.
 //!
-//! [`super::twins`] finds those that certainly do the same; a script has to confirm them. This is only a hint.
+//! [`super::twins`] finds those that certainly do the same, which `--yes` does not accept without `--beside`. This is
+//! only a hint.
 
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_workflow::policy;
@@ -10,7 +11,7 @@ use crate::chain::index::Publication;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::{inspect, published};
-use crate::send::fingerprint::Purpose;
+use crate::send::fingerprint::Fingerprint;
 use crate::send::plan::Target;
 use crate::system::PROGRAM;
 
@@ -23,31 +24,33 @@ pub(crate) async fn warnings(
     wanted: &Target,
     others: &[Publication],
     nearby: &Nearby,
-    already: &[u64],
+    reported: &[u64],
 ) -> Vec<Diagnostic> {
     let own = policy::read(&wanted.policy).ok();
-    let purpose = Purpose::of(&wanted.workflow, &wanted.code, own.as_ref());
+    let fingerprint = Fingerprint::new(&wanted.workflow, &wanted.code, own.as_ref());
     // The same code for another recipient was published on purpose.
-    let candidates =
-        others.iter().rev().filter(|other| other.workflow.codeHash != wanted.code_hash && !already.contains(&other.id));
+    let candidates = others
+        .iter()
+        .rev()
+        .filter(|other| other.workflow.codeHash != wanted.code_hash && !reported.contains(&other.id));
     let mut messages = Vec::new();
     for other in candidates.take(MAX_CANDIDATES) {
         let found = published::surrounded(network, other.id, other.workflow.clone(), false, None).await;
         // `list` reports workflows that cannot be read.
         let Ok(found) = found else { continue };
         let Ok(code) = published::code(network, &found).await else { continue };
-        let Some(shared) = purpose.shared(&Purpose::of(&found.workflow, &code, found.policy.as_ref())) else {
+        let Some(shared) = fingerprint.shared(&Fingerprint::new(&found.workflow, &code, found.policy.as_ref())) else {
             continue;
         };
         let name = nearby.name(&found);
         if inspect::may_run(network, &found).await {
-            messages.push(words(other.id, name.as_deref(), &shared, &network.flags));
+            messages.push(describe(other.id, name.as_deref(), &shared, &network.flags));
         }
     }
     messages
 }
 
-fn words(id: u64, name: Option<&str>, shared: &[&str], flags: &str) -> Diagnostic {
+fn describe(id: u64, name: Option<&str>, shared: &[&str], flags: &str) -> Diagnostic {
     let (last, others) = shared.split_last().map_or(("", &[][..]), |(last, others)| (*last, others));
     let shared = if others.is_empty() { last.to_owned() } else { format!("{} and {last}", others.join(", ")) };
     let (named, position) = match name {
@@ -71,7 +74,7 @@ mod tests {
 
     #[test]
     fn the_hint_names_the_similarities_and_the_fix() {
-        let text = words(5, Some("salary"), &["allows the same calls", "names the same addresses"], "").to_string();
+        let text = describe(5, Some("salary"), &["allows the same calls", "names the same addresses"], "").to_string();
         assert!(text.contains("workflow 5 (salary)") && text.contains("under the name `salary`"), "{text}");
         assert!(text.contains("it allows the same calls and names the same addresses"), "{text}");
     }

@@ -17,6 +17,7 @@ use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::units::grouped;
 use crate::send::gas_limit::{self, SMALLER_UPLOAD};
+use crate::send::onchain::OnChain;
 use crate::send::options::PublishOptions;
 use crate::send::plan::{Inputs, Plan, Upload};
 use crate::send::{gas, operation};
@@ -60,7 +61,8 @@ impl Step {
         calls
             .iter()
             .map(|call| {
-                let (to, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
+                let to = Address::from(call.to);
+                let value = U256::from_be_bytes(call.value);
                 json!({ "to": to, "value": value.to_string(), "data": Bytes::from(call.data.clone()) })
             })
             .collect()
@@ -78,19 +80,21 @@ pub(crate) struct Steps {
     pub operation_fees: Fees,
     storage: StoragePrice,
     fees: Fees,
+    /// The wei that the steps deposit.
     value: U256,
 }
 
 impl Steps {
     /// Estimates a plan's gas, and adds the requested deposit.
-    pub(crate) async fn of(
+    pub(crate) async fn estimate(
         plan: &mut Plan,
         inputs: Inputs<'_>,
         options: &PublishOptions,
         payer: &Payer,
     ) -> anyhow::Result<Self> {
         let Inputs { network, found, known, .. } = inputs;
-        let (account, storage) = (plan.wanted.account, network.block.rules.storage);
+        let account = plan.wanted.account;
+        let storage = network.block.rules.storage;
         let mut all = Vec::new();
         for upload in &plan.uploads {
             all.push(Step::Transaction {
@@ -101,10 +105,11 @@ impl Steps {
         let mut operation_fees = payer.fees();
         if !plan.calls.is_empty() {
             let data = operation::call_data(&plan.calls);
-            // The registry accepts a workflow only if it has the code. Until then the gas can only be estimated.
-            let gas = match found.code {
-                true => operation_gas(network, account, &plan.what, &data, known).await?,
-                false => gas::operation(storage, data.len()),
+            // The registry accepts a workflow only if it has the code. Until then the endpoint cannot estimate the gas.
+            let gas = if found.has_code {
+                operation_gas(network, account, &plan.what, &data, known).await?
+            } else {
+                gas::operation(storage, data.len())
             };
             if operation::reservoir_gas(storage, gas) > 0 || options.min_deposit.is_some() {
                 operation_fees = Fees { max: 0, priority: 0 };
@@ -114,17 +119,17 @@ impl Steps {
         let sends_operation = plan.wanted.wallet.signs_here() && options.signing.file().is_none();
         let mut steps = Self { all, sends_operation, operation_fees, storage, fees: payer.fees(), value: U256::ZERO };
         let deposit = deposit(plan, inputs, options).await?;
-        steps.pay(account, deposit, inputs, payer)?;
+        steps.fund_operation(account, deposit, found, payer)?;
         if options.signing.safe_file.is_some() && options.payer_key.is_none() && !plan.uploads.is_empty() {
-            steps.fit_one_batch(&network.rpc).await?;
+            steps.check_batch_fits(&network.rpc).await?;
         }
         Ok(steps)
     }
 
-    /// A Safe sends all steps in one transaction.
-    async fn fit_one_batch(&self, rpc: &Rpc) -> anyhow::Result<()> {
+    /// Checks that all steps fit a block together, because a Safe sends them in one transaction.
+    async fn check_batch_fits(&self, rpc: &Rpc) -> anyhow::Result<()> {
         let gas = self.all.iter().map(Step::gas).fold(0, u64::saturating_add);
-        if self.storage.is_dear() && gas > gas_limit::of_block(rpc).await? {
+        if self.storage.is_dear() && gas > gas_limit::block_room(rpc).await? {
             bail!(
                 "--safe-file: the batch takes about {} gas, which is more than a block has. With `--payer-key FILE`, any \
                  funded key stores code and policy first",
@@ -134,12 +139,12 @@ impl Steps {
         Ok(())
     }
 
-    /// Checks that the account can pay for its operation.
-    fn pay(
+    /// Checks that the account can pay for its operation, and makes the deposit the first step.
+    fn fund_operation(
         &mut self,
         account: Address,
         deposit: Option<Intent>,
-        Inputs { found, .. }: Inputs<'_>,
+        found: &OnChain,
         payer: &Payer,
     ) -> anyhow::Result<()> {
         let needed = self.all.iter().find_map(|step| match step {
@@ -236,7 +241,7 @@ impl Steps {
     ///
     /// # Errors
     /// When it is not.
-    pub(crate) fn affordable(&self, balance: U256) -> anyhow::Result<()> {
+    pub(crate) fn check_balance(&self, balance: U256) -> anyhow::Result<()> {
         let cost = self.cost();
         if cost > balance {
             bail!(
@@ -266,7 +271,7 @@ async fn upload_gas(upload: &Upload, network: &Network, payer: &Payer, known: &D
 
 /// The gas limit of a transaction that may store content.
 pub(crate) async fn transaction_gas(rpc: &Rpc, intent: &Intent, payer: &Payer, known: &Decoder) -> anyhow::Result<u64> {
-    match gas_limit::of_large_upload(rpc, intent).await? {
+    match gas_limit::large_upload_limit(rpc, intent).await? {
         Some(gas) => Ok(gas),
         None => payer.estimate(intent).await.map_err(|error| would_fail(&intent.what, error, known)),
     }
@@ -292,11 +297,8 @@ pub(crate) async fn operation_gas(
 }
 
 /// The requested deposit, unless an earlier run of this command has made it.
-async fn deposit(
-    plan: &mut Plan,
-    Inputs { network, found, .. }: Inputs<'_>,
-    options: &PublishOptions,
-) -> anyhow::Result<Option<Intent>> {
+async fn deposit(plan: &mut Plan, inputs: Inputs<'_>, options: &PublishOptions) -> anyhow::Result<Option<Intent>> {
+    let Inputs { network, found, .. } = inputs;
     let amount = Amount(options.added_deposit(found.deposit));
     if amount.0.is_zero() {
         return Ok(None);

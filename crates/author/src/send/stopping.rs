@@ -1,4 +1,5 @@
-//! The calls with which an owner pauses, resumes, cancels, revokes and withdraws. An error that a value causes names it.
+//! The calls with which an owner pauses, resumes, cancels, revokes and withdraws. An invalid value gives a
+//! [`ManifestError`] with its key.
 
 use alloy::primitives::{Address, U256};
 use alloy::sol;
@@ -30,6 +31,7 @@ pub(crate) struct Pause {
     pub calls: Vec<Call>,
     /// When the workflow resumes by itself.
     pub until: Option<u64>,
+    /// Whether the session is already paused until that time.
     pub is_unchanged: bool,
 }
 
@@ -45,13 +47,14 @@ pub(crate) async fn pause(network: &Network, found: &Found, until: Option<u64>) 
         }
         until => until.unwrap_or(NEVER),
     };
-    // A pause up to the session's end has no time of its own.
+    // A pause that lasts until the session's end is the same as one without an end.
     let end = session.validUntil.to::<u64>();
     let [current, begin] =
         [session.validAfter.to(), begin].map(|time| if (1..=time).contains(&end) { NEVER } else { time });
-    let calls = match begin < current {
-        true => revision::start_at(network, account, session, begin).await?,
-        false => revision::restrict(network, account, session, revision::Restriction::PauseUntil(begin)).await?,
+    let calls = if begin < current {
+        revision::start_at(network, account, session, begin).await?
+    } else {
+        revision::restrict(network, account, session, revision::Restriction::PauseUntil(begin)).await?
     };
     Ok(Pause { calls, until: (begin != NEVER).then_some(begin), is_unchanged: begin == current })
 }
@@ -65,6 +68,7 @@ pub(crate) async fn resume(network: &Network, found: &Found) -> anyhow::Result<V
     Ok(revision::start_at(network, found.workflow.account, session, 0).await?)
 }
 
+/// The workflow's session, or an error that says why there is none to pause or resume.
 async fn session<'a>(network: &Network, found: &'a Found) -> anyhow::Result<&'a Session> {
     let problem = match &found.session {
         _ if found.cancelled => format!("workflow {} is cancelled", found.id),
@@ -97,7 +101,7 @@ pub(crate) async fn cancel(network: &Network, found: &Found, closing: &Closing) 
 pub(crate) struct Revocation {
     pub calls: Vec<Call>,
     pub sessions: usize,
-    /// Whether the calls also end the sessions of a later time. The first release's module cannot.
+    /// Whether the calls also end sessions that are opened before they execute. The first release's module cannot.
     pub ends_all: bool,
     pub residence: Residence,
 }

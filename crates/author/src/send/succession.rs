@@ -20,13 +20,13 @@ use crate::chain::{inspect, publication_time, published};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::date;
-use crate::send::onchain::Earlier;
+use crate::send::onchain::EarlierVersion;
 use crate::trial::assessment::{RunScript, Scope, open_run};
 
 /// The new version's option `takes_over`, and a warning about the run that the old version still owes.
 pub(crate) async fn takeover(
     network: &Network,
-    old: &Earlier,
+    old: &EarlierVersion,
     new: &WorkflowRegistry::Workflow,
     known: &Decoder,
     script: Option<RunScript>,
@@ -53,15 +53,18 @@ pub(crate) async fn takeover(
         _ => {}
     }
     // Operators reach back no further than the oldest version, which may have been cancelled.
-    let unknown = if old.replaces().is_empty() { 0 } else { now };
-    let published = publication_time::exact(network, id).await.ok();
-    old.published_at = published.unwrap_or(unknown);
+    let assumed_time = if old.replaces().is_empty() { 0 } else { now };
+    let published = publication_time::exact(network, id).await;
+    old.published_at = published.as_ref().map_or(assumed_time, |time| *time);
     let new = Workflow::new(0, new.clone(), now);
-    let takeover = match rules.parts {
-        true => takeover_with_parts(&new, &old, &pace, now),
-        false => new.takeover_from(&old, &pace, now).filter(|_| rules.takeovers),
+    let takeover = if rules.parts {
+        takeover_with_parts(&new, &old, &pace, now)
+    } else if rules.takeovers {
+        new.takeover_from(&old, &pace, now)
+    } else {
+        None
     };
-    if let Some(unfinished) = status.unfinished.filter(|_| !has_events) {
+    if !has_events && let Some(unfinished) = status.unfinished {
         return continuing(id, pace.schedule.start_seconds(unfinished.due), takeover);
     }
     if status.may_be_unfinished && !has_events {
@@ -74,7 +77,7 @@ pub(crate) async fn takeover(
         }
     }
     let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
-    if published.is_none() && unknown == now && old.takeover().is_none() && takeover.is_some() {
+    if published.is_err() && assumed_time == now && old.takeover().is_none() && takeover.is_some() {
         let message = format!(
             "the endpoint has no log of workflow {id}'s publication, so this edit drops any run or event that it still owes"
         );
@@ -99,7 +102,7 @@ pub(crate) async fn takeover(
             "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
              the last handled one, within `late_hours`"
         );
-        if has_other_events && !(rules.cursors && logs_cursors(network).await) {
+        if has_other_events && !(rules.cursors && records_cursors(network).await) {
             warning.push_str(
                 ". This network records no cursors, so during a backlog, other triggers repeat or skip events: wait until it has ended",
             );
@@ -112,21 +115,26 @@ pub(crate) async fn takeover(
         }
         open => open.unwrap_or_default(),
     };
-    let warning = open.map(|due| of_open_run(network, &old, due, takeover));
     let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
-    Ok((takeover, warning.or_else(|| dropped("the new version cannot take them over").filter(|_| !takes_events))))
+    let warning = match open {
+        Some(due) => Some(open_run_warning(network, &old, due, takeover)),
+        None if takes_events => None,
+        None => dropped("the new version cannot take them over"),
+    };
+    Ok((takeover, warning))
 }
 
 /// Says what becomes of the run that was due at this Unix time.
-fn of_open_run(network: &Network, old: &Workflow, due: u64, takeover: Option<Takeover>) -> Diagnostic {
+fn open_run_warning(network: &Network, old: &Workflow, due: u64, takeover: Option<Takeover>) -> Diagnostic {
     let id = old.id;
     let owed = match old.events().next() {
         Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
         None => format!("the open run of workflow {id} (due at {})", date(due)),
     };
-    let reason = match network.block.rules.edition.rules().takeovers {
-        true => "its triggers differ, or it has `overlap`",
-        false => "the network is not in its third edition",
+    let reason = if network.block.rules.edition.rules().takeovers {
+        "its triggers differ, or it has `overlap`"
+    } else {
+        "the network is not in its third edition"
     };
     match takeover {
         Some(_) => takes_over(id, format!("the new version takes over {owed}, and acts within a few slots")),
@@ -175,8 +183,9 @@ fn continuing(
     Ok((takeover, Some(Code::EditTakesOver.warning(message).with("workflow", id))))
 }
 
-/// The time up to which the old version's events have expired, if they wait for more than the network.
-pub(crate) async fn unexpired_since(network: &Network, old: &Earlier) -> anyhow::Result<Option<u64>> {
+/// The time up to which the old version's events have expired, if they can wait for something besides the network,
+/// such as a schedule.
+pub(crate) async fn unexpired_since(network: &Network, old: &EarlierVersion) -> anyhow::Result<Option<u64>> {
     if !network.block.rules.edition.rules().long_waits || !waits_long(&Workflow::new(old.id, old.workflow.clone(), 0)) {
         return Ok(None);
     }
@@ -198,7 +207,9 @@ pub(crate) async fn unexpired_since(network: &Network, old: &Earlier) -> anyhow:
     Ok(Some(expired(past.success)))
 }
 
-pub(crate) async fn logs_cursors(network: &Network) -> bool {
+/// Whether the network's module records event cursors. An earlier release's module lacks this function, and a failed
+/// request counts as that too.
+pub(crate) async fn records_cursors(network: &Network) -> bool {
     network.rpc.call(network.contracts.validator_module, &recordsCursorsCall {}, network.block.hash).await.is_ok()
 }
 

@@ -22,8 +22,8 @@ pub(crate) struct Suspended {
 
 /// The suspended versions among those that equal the wanted one. A version whose results cannot be read from the chain
 /// counts as running.
-pub(crate) async fn among(network: &Network, found: &OnChain, wanted: &Target, known: &Decoder) -> Vec<Suspended> {
-    let mut resting = Vec::new();
+pub(crate) async fn find(network: &Network, found: &OnChain, wanted: &Target, known: &Decoder) -> Vec<Suspended> {
+    let mut suspended = Vec::new();
     for earlier in found.earlier.iter().filter(|earlier| plan::is_same(&earlier.workflow, &wanted.workflow)) {
         let Ok(found) = published::surrounded(network, earlier.id, earlier.workflow.clone(), false, None).await else {
             continue;
@@ -31,10 +31,14 @@ pub(crate) async fn among(network: &Network, found: &OnChain, wanted: &Target, k
         let Ok(status) = inspect::at(network, found, 1, known).await else { continue };
         if status.state == State::Resting {
             let why = status.executions.first().and_then(|execution| execution.reason.clone());
-            resting.push(Suspended { id: earlier.id, why, reverts: suspending_reverts(&status.found.for_operators()) });
+            suspended.push(Suspended {
+                id: earlier.id,
+                why,
+                reverts: suspending_reverts(&status.found.for_operators()),
+            });
         }
     }
-    resting
+    suspended
 }
 
 impl Suspended {

@@ -12,7 +12,7 @@ use crate::model::decoder::Decoder;
 use crate::model::erc20::transferCall;
 use crate::model::manifest::ManifestError;
 
-/// `None` is ether.
+/// The call that sends an amount of `token`, or of ether if that is `None`.
 pub(crate) fn call(token: Option<Address>, to: Address, amount: U256) -> Call {
     match token {
         None => Call { to: to.into(), value: amount.to_be_bytes(), data: Vec::new() },

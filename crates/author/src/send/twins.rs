@@ -39,8 +39,14 @@ pub(crate) async fn warnings(
     let candidates = others.iter().rev().filter_map(|other| {
         let same_code = other.workflow.codeHash == wanted.code_hash;
         // Whether different scripts do the same cannot be decided. For declared calls it can.
-        let how = if same_code { alike(&other.workflow.args, &wanted.workflow.args) } else { Some(Alike::InParties) };
-        how.filter(|_| same_code || parties.is_some()).map(|how| (other, same_code, how))
+        let how = if same_code {
+            alike(&other.workflow.args, &wanted.workflow.args)?
+        } else if parties.is_some() {
+            Alike::InParties
+        } else {
+            return None;
+        };
+        Some((other, same_code, how))
     });
     for (other, same_code, how) in candidates.take(MAX_CANDIDATES) {
         // `list` reports workflows that cannot be read.
@@ -50,7 +56,7 @@ pub(crate) async fn warnings(
         let is_alike =
             same_code || parties_of_calls(&published::code(network, &found).await.unwrap_or_default()) == parties;
         if is_alike && inspect::may_run(network, &found).await {
-            messages.push((other.id, words(network, nearby, &found, how)));
+            messages.push((other.id, describe(network, nearby, &found, how)));
         }
     }
     messages
@@ -64,9 +70,12 @@ fn alike(one: &[u8], other: &[u8]) -> Option<Alike> {
     };
     let one = read(one);
     let other = read(other);
-    match one == other {
-        true => Some(Alike::Wholly),
-        false => (parties(&one) == parties(&other)).then_some(Alike::InParties),
+    if one == other {
+        Some(Alike::Wholly)
+    } else if parties(&one) == parties(&other) {
+        Some(Alike::InParties)
+    } else {
+        None
     }
 }
 
@@ -80,7 +89,7 @@ fn parties(args: &Value) -> Vec<Address> {
     }
 }
 
-/// The targets of declared calls, and the addresses in their arguments; empty for a script.
+/// The targets of declared calls, and the addresses in their arguments; `None` for a script.
 fn parties_of_calls(code: &[u8]) -> Option<Vec<(Address, Vec<u8>)>> {
     // Amounts are smaller than this, and addresses are larger, except for deliberately chosen ones.
     let is_amount = |word: &&[u8]| U256::from_be_slice(word) < U256::ONE << 128;
@@ -93,7 +102,7 @@ fn parties_of_calls(code: &[u8]) -> Option<Vec<(Address, Vec<u8>)>> {
     Some(reduced.collect())
 }
 
-fn words(network: &Network, nearby: &Nearby, found: &Found, how: Alike) -> Diagnostic {
+fn describe(network: &Network, nearby: &Nearby, found: &Found, how: Alike) -> Diagnostic {
     let id = found.id;
     let flags = &network.flags;
     let name = nearby.name(found).map_or_else(String::new, |name| format!(" ({name})"));

@@ -44,7 +44,7 @@ pub struct NewOptions {
 
 pub(crate) async fn run(options: &NewOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
-    let key = owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?;
+    let key = owner::load_if_needed(flags.dry_run, flags.key.as_ref(), &flags.signing)?;
     let owner = options
         .owner
         .or(key.as_ref().map(|key| key.address()))

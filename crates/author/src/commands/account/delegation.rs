@@ -58,7 +58,7 @@ impl Delegation {
         }
         let slots = (0..SLOTS).map(|slot| modules::storage(network, account, U256::from(slot)));
         let slots = futures::future::try_join_all(slots).await?;
-        let is_known = modules::is_known(network, account).await?;
+        let is_known = modules::is_initialized(network, account).await?;
         let was_ours = slots.last() == Some(&account.into_word().into());
         ensure!(
             was_ours || (!is_known && slots.iter().all(U256::is_zero)),

@@ -122,7 +122,7 @@ async fn for_plain_wallet(
 ) -> anyhow::Result<()> {
     let chain = network.rpc.chain();
     ensure!(flags.signing.safe_file.is_none(), "--safe-file: there is no Safe at {account} on chain {chain}");
-    let key = owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?;
+    let key = owner::load_if_needed(flags.dry_run, flags.key.as_ref(), &flags.signing)?;
     if let Some(other) = key.as_ref().map(|key| key.address()).filter(|other| *other != account) {
         bail!(
             "--key: it belongs to {other}, and only its own key can prepare the plain wallet {account}. If that is a \

@@ -44,7 +44,7 @@ pub(crate) struct Transactions<'a> {
 impl<'a> Transactions<'a> {
     pub(crate) async fn new(network: &'a Network, flags: &'a OwnerFlags) -> anyhow::Result<Self> {
         let base_fee = network.block.base_fee_per_gas.unwrap_or_default();
-        let sender = match owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)? {
+        let sender = match owner::load_if_needed(flags.dry_run, flags.key.as_ref(), &flags.signing)? {
             Some(key) => Some(Sender::new(network.rpc.clone(), key, base_fee).await?.for_command()),
             None => None,
         };

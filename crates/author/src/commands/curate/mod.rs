@@ -87,7 +87,7 @@ pub(crate) async fn run_with(options: CurateOptions, trials: &TrialFlags) -> any
     // Only dry runs need the other chains' endpoints.
     let mut here = project.manifest.clone();
     here.chains.retain(|id, _| *id == target);
-    let key = owner::load_unless(options.dry_run, options.key.as_ref(), &options.signing)?;
+    let key = owner::load_if_needed(options.dry_run, options.key.as_ref(), &options.signing)?;
     let rpc = nodes::connect(&here).await?.remove(&target).context("the target chain is not connected")?;
     let block = nodes::block(&rpc, At::Latest).await?;
     let sender = match key {

@@ -57,19 +57,19 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     }
     risks::accept(&options, &plan, &warnings)?;
     if let Some(balance) = balance.filter(|_| sender.is_some() || options.dry_run) {
-        steps.affordable(balance)?;
+        steps.check_balance(balance)?;
     }
     // Before anything is sent, checks whether the account would accept it. Without code and deposit this cannot be
     // tried yet.
-    let can_try = found.code && options.deposit.is_none() && steps.sends_operation;
+    let can_try = found.has_code && options.deposit.is_none() && steps.sends_operation;
     if let Some((sender, owner)) = sender.as_ref().zip(owner.as_ref()).filter(|_| can_try) {
         for step in &steps.all {
             let Step::Operation { what, calls, gas } = step else { continue };
             let account = plan.wanted.account;
             let data = operation::call_data(calls);
             let fees = steps.operation_fees;
-            let signed =
-                operation::sign(&network, account, (owner, sender.address()), what.clone(), data, *gas, fees).await?;
+            let draft = operation::Draft { account, call_data: data, call_gas: *gas, fees };
+            let signed = operation::sign(&network, draft, owner, sender.address(), what.clone()).await?;
             signed.rehearse(&rpc, sender.address()).await?;
         }
     }
@@ -210,8 +210,8 @@ async fn carry_out(
                 let data = operation::call_data(calls);
                 let gas = operation_gas(network, account, what, &data, known).await?;
                 let fees = steps.operation_fees;
-                let signed =
-                    operation::sign(network, account, (owner, sender.address()), what.clone(), data, gas, fees).await?;
+                let draft = operation::Draft { account, call_data: data, call_gas: gas, fees };
+                let signed = operation::sign(network, draft, owner, sender.address(), what.clone()).await?;
                 signed.rehearse(rpc, sender.address()).await?;
                 let receipt = sender.send(&signed.intent, signed.gas).await?;
                 signed.succeeded(&receipt, known)?;

@@ -78,7 +78,7 @@ pub(crate) fn show(
     for line in payments(steps, payer, balance) {
         println!("  {DIM}{}{DIM:#}", hanging(&line, 2));
     }
-    if let Some(balance) = balance.filter(|balance| steps.affordable(*balance).is_err()) {
+    if let Some(balance) = balance.filter(|balance| steps.check_balance(*balance).is_err()) {
         println!("  {BAD}{} has only {}{BAD:#}", payer.address(), Amount(balance).rounded());
     }
 }

@@ -11,9 +11,9 @@ use crate::model::tokens::decimal;
 use crate::model::units::counted;
 use crate::send::edit::previous::Run;
 
-/// The rows of each kind that the text shows. JSON has all.
+/// Maximum number of rows of each kind that the text shows. JSON has all.
 const SHOWN: usize = 50;
-/// The keys that a warning names.
+/// Maximum number of keys that a warning names.
 const NAMED: usize = 3;
 const LATER: &str = "Publish this when the run has ended";
 
@@ -42,7 +42,7 @@ struct Change {
 }
 
 impl Changes {
-    pub(super) fn of(old: &Rows, new: &Rows, run: &Run) -> Self {
+    pub(super) fn between(old: &Rows, new: &Rows, run: &Run) -> Self {
         let switches_keys = old.has_ids() != new.has_ids();
         let old_token = Some(old.token).filter(|token| *token != new.token);
         let mut changes = Self { switches_keys, old_token, ..Self::default() };
@@ -121,20 +121,25 @@ impl Changes {
     /// A count, and then a line for each row. `decimals` are those of the new token.
     pub(crate) fn lines(&self, decimals: u8) -> Vec<String> {
         let Self { added, removed, changed, unchanged, paid, .. } = self;
-        let shown = |row: &Row, amount: String| match row.has_id() {
-            true => format!("{} {} {amount}", quoted(&row.key), row.recipient),
-            false => format!("{} {amount}", row.recipient),
+        let shown = |row: &Row, amount: String| {
+            if row.has_id() {
+                format!("{} {} {amount}", quoted(&row.key), row.recipient)
+            } else {
+                format!("{} {amount}", row.recipient)
+            }
         };
         let new = |row: &Row| shown(row, decimal(row.amount, decimals));
         let old = |row: &Row| match self.old_token {
             Some(token) => shown(row, format!("{} units of {token}", row.amount)),
             None => new(row),
         };
-        let change =
-            |change: &Change| match change.old.recipient == change.new.recipient && change.old.key == change.new.key {
-                true => format!("{} -> {}", old(&change.old), decimal(change.new.amount, decimals)),
-                false => format!("{} -> {}", old(&change.old), new(&change.new)),
-            };
+        let change = |change: &Change| {
+            if change.old.recipient == change.new.recipient && change.old.key == change.new.key {
+                format!("{} -> {}", old(&change.old), decimal(change.new.amount, decimals))
+            } else {
+                format!("{} -> {}", old(&change.old), new(&change.new))
+            }
+        };
         let mut count = format!(
             "{} added, {} removed, {} changed, {unchanged} unchanged",
             added.len(),
@@ -174,12 +179,15 @@ impl Changes {
 
 /// Warns that keys which a `run` has handled are no longer in its list.
 pub(super) fn pays_again(gone: &[&Key], run: &str) -> Option<Diagnostic> {
+    if gone.is_empty() {
+        return None;
+    }
     let message = format!(
         "the list lacks {} that {run} has paid or skipped. Whoever has a new row instead is PAID AGAIN, and the budget \
          may not cover the last rows",
         named(gone)
     );
-    (!gone.is_empty()).then(|| Code::EditPaysAgain.warning(message).remedy(Join::Sentence, LATER))
+    Some(Code::EditPaysAgain.warning(message).remedy(Join::Sentence, LATER))
 }
 
 fn named(keys: &[&Key]) -> String {

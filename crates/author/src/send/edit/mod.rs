@@ -34,7 +34,7 @@ use crate::chain::{following, published, revision};
 use crate::model::payments::rows::key_of;
 use crate::model::payments::script;
 use crate::model::units::{counted, date};
-use crate::send::fingerprint::Purpose;
+use crate::send::fingerprint::Fingerprint;
 
 /// When a plan executes.
 #[derive(Clone, Copy, Default)]
@@ -60,9 +60,9 @@ pub(crate) struct Edit<'a> {
 
 #[derive(Default)]
 pub(crate) struct Review {
-    /// Without what the replaced version has given up.
+    /// What the new version takes over, without what the replaced version has given up.
     pub takeover: Option<Takeover>,
-    /// If both versions pay a CSV file.
+    /// How the rows differ, if both versions pay a CSV file.
     pub changes: Option<Changes>,
     pub warnings: Vec<Diagnostic>,
     /// Calls that revert once this review is outdated.
@@ -85,12 +85,12 @@ impl Edit<'_> {
         let old_rows = script::read(&code);
         let new_rows = script::read(self.code);
         let has_sheet = old_rows.is_some() || new_rows.is_some();
-        let recipients = Purpose::of(&found.workflow, &code, found.policy.as_ref()).parties;
-        let removed = &recipients - &Purpose::of(self.workflow, self.code, None).parties;
+        let recipients = Fingerprint::new(&found.workflow, &code, found.policy.as_ref()).parties;
+        let removed = &recipients - &Fingerprint::new(self.workflow, self.code, None).parties;
         if has_sheet && !old.has_ended {
             review.warnings.extend(drops_most(found.id, &recipients, &removed));
         }
-        review.changes = old_rows.zip(new_rows).map(|(before, after)| Changes::of(&before, &after, &old.run));
+        review.changes = old_rows.zip(new_rows).map(|(before, after)| Changes::between(&before, &after, &old.run));
         if let Some(changes) = &review.changes {
             review.warnings.extend(changes.check(&old.run)?);
         } else if let Run::Begun(begun) = &old.run {
@@ -147,8 +147,12 @@ fn schedules(version: &WorkflowRegistry::Workflow) -> Vec<&WorkflowRegistry::Tri
         .collect()
 }
 
-/// It counts addresses, because two lists may both number their people from 1.
+/// Warns if the edit removes more than half of the recipients. It counts addresses instead of keys, because two lists
+/// may both number their people from 1.
 fn drops_most(id: WorkflowId, recipients: &BTreeSet<Address>, removed: &BTreeSet<Address>) -> Option<Diagnostic> {
+    if 2 * removed.len() <= recipients.len() {
+        return None;
+    }
     let message = format!(
         "this replaces workflow {id}, which has the same name, and STOPS PAYING {} of its {}",
         removed.len(),
@@ -157,7 +161,7 @@ fn drops_most(id: WorkflowId, recipients: &BTreeSet<Address>, removed: &BTreeSet
     let warning = Code::EditDropsRecipients.warning(message).with("workflow", id).with("count", removed.len());
     let remedy =
         "If this is a second list, give it another `name`. If the same people have new addresses, keep the name";
-    (2 * removed.len() > recipients.len()).then(|| warning.remedy(Join::Sentence, remedy))
+    Some(warning.remedy(Join::Sentence, remedy))
 }
 
 fn expires(id: WorkflowId, until: Option<u64>) -> Diagnostic {

@@ -17,7 +17,7 @@ pub(super) struct Previous {
     pub workflow: Arc<Workflow>,
     pub rules: NetworkConfig,
     pub pace: Pace,
-    /// The first slot whose pin shows the present block.
+    /// The first slot whose reference block includes the present state.
     pub slot: Slot,
     /// `None` if the endpoint does not serve its logs.
     pub past: Option<Past>,
@@ -81,7 +81,7 @@ impl Previous {
 
     async fn owed(&self, chains: &Chains<'_>, last: Option<Slot>) -> Run {
         let workflow = &self.workflow;
-        let due = self.last_due_time(self.slot).filter(|_| workflow.is_scheduled());
+        let due = if workflow.is_scheduled() { self.last_due_time(self.slot) } else { None };
         let is_open = |due: &Slot| self.slot <= due + self.open_slots(workflow);
         let Some(past) = &self.past else {
             let is_recent = last.is_some_and(|last| self.slot <= last_chance(&self.rules, workflow, last));
@@ -92,7 +92,9 @@ impl Previous {
             };
         };
         let last = past.handled.map(|(last, _)| last);
-        if let Some(last) = last.filter(|_| chains.unfinished(past).is_some()) {
+        if let Some(last) = last
+            && chains.unfinished(past).is_some()
+        {
             return Begun::read(chains, last).await.map_or(Run::Unknown, Run::Begun);
         }
         // A due time that has waited for the last run follows it, however late that is.

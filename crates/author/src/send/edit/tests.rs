@@ -33,13 +33,13 @@ fn begun(paid: &str) -> Run {
 
 /// `None` if the edit is refused.
 fn warnings(old: &str, new: &str, run: &Run) -> Option<Vec<Code>> {
-    let warnings = Changes::of(&rows(old), &rows(new), run).check(run).ok()?;
+    let warnings = Changes::between(&rows(old), &rows(new), run).check(run).ok()?;
     Some(warnings.iter().map(|warning| warning.code).collect())
 }
 
 #[test]
 fn rows_are_compared_by_key() {
-    let json = Changes::of(&rows("a15 b25 c35"), &rows("a45 b25 d55"), &begun("a15")).to_json();
+    let json = Changes::between(&rows("a15 b25 c35"), &rows("a45 b25 d55"), &begun("a15")).to_json();
     assert_eq!([&json["added"][0]["key"], &json["removed"][0]["key"], &json["paid"][0]], ["d", "c", "a"]);
     assert_eq!(json["changed"][0]["new"]["address"], json!(Address::repeat_byte(4)));
     assert_eq!(json["unchanged"], 1);
@@ -68,7 +68,7 @@ fn keys_switch_only_between_runs() {
 
 #[test]
 fn only_edits_that_take_nothing_away_suit_any_run() {
-    let suits = |new| Changes::of(&rows("a15 b25"), &rows(new), &Run::None).suit_any_run();
+    let suits = |new| Changes::between(&rows("a15 b25"), &rows(new), &Run::None).suit_any_run();
     assert_eq!(["a16 b25", "a15 b25 c35", "a35 b25"].map(suits), [true; 3]);
     assert_eq!(["a14 b26", "a15", "b15 a25"].map(suits), [false; 3]);
 }

@@ -13,7 +13,7 @@ use crate::send::succession::unknown_history;
 
 /// Due times are searched for this long.
 const YEAR: u64 = 366 * DAY;
-/// The day on which clocks go forward.
+/// The length of the day on which clocks go forward.
 const SHORTEST_DAY: u64 = 23 * 3_600;
 
 impl Previous {
@@ -25,7 +25,10 @@ impl Previous {
         if waits_longer || finality(new) > finality(old) || (new.is_scheduled() && !old.is_scheduled()) {
             takeover.events_since = takeover.events_since.map(|since| since.max(self.expired.unwrap_or_default()));
         }
-        let Some(since) = takeover.due_since.filter(|_| waits_longer) else { return Ok(takeover) };
+        if !waits_longer {
+            return Ok(takeover);
+        }
+        let Some(since) = takeover.due_since else { return Ok(takeover) };
         let open_from = match self.run {
             Run::Begun(_) => return Ok(takeover),
             Run::Unknown => return Err(unknown_history(old.id, "whether its last run has finished").into()),
@@ -45,29 +48,36 @@ impl Previous {
         let is_too_late = self.deadline(new)? < first_turn;
         let is_invalid =
             new.valid_after > self.seconds(self.run.due()?) || (1..self.seconds(first_turn)).contains(&new.valid_until);
+        if !is_too_late && !is_invalid {
+            return None;
+        }
         let cause = if is_invalid { "validity" } else { "`late_hours`" };
         let id = self.workflow.id;
         let message = format!("the new version's {cause} gives up the run that workflow {id} still owes");
         let warning = Code::EditDropsWork.warning(message).with("workflow", id);
-        (is_too_late || is_invalid).then(|| warning.remedy(Join::Sentence, "Publish this when the run has ended"))
+        Some(warning.remedy(Join::Sentence, "Publish this when the run has ended"))
     }
 
     /// Warns if the new schedule's first run is nearer to the last run than to the one that would have followed.
     pub(super) fn repeated_run(&self, new: &Workflow) -> Option<Diagnostic> {
         let old = &self.workflow;
         let success = self.past.as_ref().and_then(|past| past.success);
-        // The owner may have paid a missed run by hand.
-        let last = self.last_due_time(self.slot).filter(|_| !self.has_ended || self.past.is_none()).max(success)?;
+        // A missed run counts too, because the owner may have paid it by hand. If the version has ended and its logs
+        // are known, only its last success counts.
+        let last_due = if self.has_ended && self.past.is_some() { None } else { self.last_due_time(self.slot) };
+        let last = last_due.max(success)?;
         let usual = self.next_due_time(old, last + 1)?;
         let rest = new.limit().map_or(0, |limit| limit.interval_seconds) / self.pace.schedule.slot_seconds;
         let next = self.next_due_time(new, self.slot.max(last + rest.max(1)))?;
+        if next >= last.midpoint(usual) {
+            return None;
+        }
         let [last_date, next_date, usual_date] = [last, next, usual].map(|slot| date(self.seconds(slot)));
         let message = format!(
             "the last run was due at {last_date}, and the new schedule pays again at {next_date}, instead of {usual_date}"
         );
         let warning = Code::EditPaysAgain.warning(message).with("workflow", old.id);
-        (next < last.midpoint(usual))
-            .then(|| warning.remedy(Join::Sentence, "To leave that run out, set `valid_after`"))
+        Some(warning.remedy(Join::Sentence, "To leave that run out, set `valid_after`"))
     }
 
     /// Whether it is due at most daily, which leaves a Safe's owners the time to sign between two runs.
@@ -95,9 +105,12 @@ impl Previous {
     }
 
     fn next_due_time(&self, version: &Workflow, from: Slot) -> Option<Slot> {
+        if !version.is_scheduled() {
+            return None;
+        }
         let schedule = &self.pace.schedule;
         let first = from.max(self.pace.slot_from(version.valid_after));
-        version.next_due_time(first, first + YEAR / schedule.slot_seconds, schedule).filter(|_| version.is_scheduled())
+        version.next_due_time(first, first + YEAR / schedule.slot_seconds, schedule)
     }
 
     fn seconds(&self, slot: Slot) -> u64 {

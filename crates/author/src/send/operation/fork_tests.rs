@@ -37,7 +37,7 @@ fn publishing_fits_its_gas_limits() {
         let mut transaction = Transaction::read("publish");
         let (entry_point, account, data) = (transaction.from, transaction.to, transaction.data.clone());
         let (call_gas, fees) = (gas::operation(storage, data.len()), Fees { max: GAS_PRICE, priority: GAS_PRICE });
-        let operation = build(account, U256::ZERO, data, (verification_gas(storage), call_gas), fees);
+        let operation = build(account, U256::ZERO, data, verification_gas(storage), call_gas, fees);
         let signature = owner.sign_hash_sync(&operation.hash(entry_point, recorded.chain)).unwrap();
         let ops = vec![operation.signed(signature.as_bytes().to_vec().into())];
         (transaction.from, transaction.to) = (owner.address(), entry_point);

@@ -25,7 +25,7 @@ impl Signed {
         let what = &self.intent.what;
         let call = json!({ "from": from, "to": self.intent.to, "data": self.intent.data, "gas": U64::from(self.gas) });
         if self.gas <= TRANSACTION_GAS {
-            return self.accepted(rpc, Request::new("eth_call", &json!([call, "latest"]))).await;
+            return self.check_accepted(rpc, Request::new("eth_call", &json!([call, "latest"]))).await;
         }
         ensure!(
             self.storage.is_dear(),
@@ -36,7 +36,7 @@ impl Signed {
         // geth's `eth_call` lets contracts use the reservoir, which a transaction does not.
         let result = match simulate_strictly(rpc, &call).await {
             Err(RpcError::Node { .. }) => {
-                return self.accepted(rpc, Request::new("eth_estimateGas", &json!([call]))).await;
+                return self.check_accepted(rpc, Request::new("eth_estimateGas", &json!([call]))).await;
             }
             result => result.with_context(|| what.clone())?,
         };
@@ -46,7 +46,7 @@ impl Signed {
         bail!("{what}: the account's calls would fail within the limit of {} gas: {why}. {LIMITS}", grouped(self.gas))
     }
 
-    async fn accepted(&self, rpc: &Rpc, request: Request) -> anyhow::Result<()> {
+    async fn check_accepted(&self, rpc: &Rpc, request: Request) -> anyhow::Result<()> {
         match rpc.ask(request).await {
             Ok(_) => Ok(()),
             Err(RpcError::Reverted(data)) => bail!("{}: {}", self.intent.what, refusal(&data)),

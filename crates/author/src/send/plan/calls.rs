@@ -12,56 +12,56 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::internal::RunOptions;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
-use crate::chain::network::Network;
 use crate::chain::session_id::SessionId;
 use crate::chain::{numbering, revision, saved_state};
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::ManifestError;
 use crate::model::publication::{self, Beside};
 use crate::send::edit::Edit;
-use crate::send::onchain::Earlier;
+use crate::send::onchain::EarlierVersion;
 use crate::send::plan::{Inputs, Plan};
 use crate::send::{opening, room, succession};
 
 impl Plan {
     /// Whether it follows a cancellation, and so begins without state and with an armed crossing.
-    fn starts_fresh(&self, Inputs { network, options, .. }: Inputs<'_>) -> bool {
-        self.resumed.is_some() && network.block.rules.edition.rules().fresh_starts && !options.keep_state
+    fn starts_fresh(&self, inputs: Inputs<'_>) -> bool {
+        self.resumed.is_some() && inputs.network.block.rules.edition.rules().fresh_starts && !inputs.choices.keep_state
     }
 
     /// The call that clears the saved state. Otherwise warns about the state that a new version inherits.
-    async fn state(&mut self, inputs: Inputs<'_>) -> anyhow::Result<Option<Call>> {
-        let Inputs { network, manifest, options, found, .. } = inputs;
+    async fn state_call(&mut self, inputs: Inputs<'_>) -> anyhow::Result<Option<Call>> {
+        let Inputs { network, manifest, choices, found, .. } = inputs;
         let Some(store) = manifest.store() else {
-            anyhow::ensure!(!options.reset_state, "--reset-state: workflow.toml has no `state = true`");
+            anyhow::ensure!(!choices.reset_state, "--reset-state: workflow.toml has no `state = true`");
             return Ok(None);
         };
         anyhow::ensure!(
-            !options.keep_earlier || found.earlier.is_empty(),
+            !choices.keep_earlier || found.earlier.is_empty(),
             "--keep-earlier: the versions would overwrite each other's state; give the new one another `name`"
         );
         let saved = saved_state::read(&network.rpc, network.block.hash, self.wanted.account, store).await?;
         let Some(saved) = saved_state::text(&saved) else { return Ok(None) };
-        self.resets_state = options.reset_state || self.starts_fresh(inputs);
-        if !options.reset_state && self.publishes.is_some() {
-            self.warnings.push(match self.resets_state {
-                true => Code::SavedState
+        self.resets_state = choices.reset_state || self.starts_fresh(inputs);
+        if !choices.reset_state && self.publishes.is_some() {
+            self.warnings.push(if self.resets_state {
+                Code::SavedState
                     .warning(format!("the cancelled version's state {saved} is cleared"))
-                    .command(Join::Semicolon, "`--keep-state` keeps it"),
-                false => Code::SavedState
+                    .command(Join::Semicolon, "`--keep-state` keeps it")
+            } else {
+                Code::SavedState
                     .warning(format!("it continues with the saved state {saved}"))
-                    .command(Join::Semicolon, "`--reset-state` clears it"),
+                    .command(Join::Semicolon, "`--reset-state` clears it")
             });
         }
         Ok(self.resets_state.then(|| store.save(Default::default())))
     }
 
     /// The calls that open or change the session, and their purposes.
-    async fn session(&mut self, inputs: Inputs<'_>) -> anyhow::Result<(Vec<Call>, Vec<String>)> {
+    async fn session_calls(&mut self, inputs: Inputs<'_>) -> anyhow::Result<(Vec<Call>, Vec<String>)> {
         let Inputs { network, found, known, .. } = inputs;
         let wanted = &self.wanted;
         let module = network.contracts.validator_module;
-        let keep_earlier = inputs.options.keep_earlier;
+        let keep_earlier = inputs.choices.keep_earlier;
         let mut calls = Vec::new();
         let mut parts = Vec::new();
         if let (Enforced::Limited(limits), Some(current)) = (&mut self.enforced, &found.limits) {
@@ -83,8 +83,12 @@ impl Plan {
             calls.push(if has_revisions { remove } else { revoke(wanted.session_key) });
         }
         // Earlier versions that stay need the session, too.
-        let stay = found.earlier.iter().filter(|_| keep_earlier).map(|earlier| &earlier.workflow);
-        let all = stay.chain([&wanted.workflow]).map(|workflow| workflow.validUntil.to::<u64>());
+        let kept = if keep_earlier { &found.earlier[..] } else { &[] };
+        let all = kept
+            .iter()
+            .map(|earlier| &earlier.workflow)
+            .chain([&wanted.workflow])
+            .map(|workflow| workflow.validUntil.to::<u64>());
         self.session_until = opening::end(all);
         match opening::opening(self.enforced.limits(), found, wanted, self.session_until) {
             None => self.already.push("the session".into()),
@@ -96,19 +100,21 @@ impl Plan {
         Ok((calls, parts))
     }
 
-    pub(crate) async fn operation(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
-        let Inputs { network: Network { contracts, .. }, found, .. } = inputs;
+    /// Plans the account's batch, behind a guard that reverts if the session changes before it executes.
+    pub(crate) async fn add_account_calls(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
+        let found = inputs.found;
+        let contracts = &inputs.network.contracts;
         if let Some(key) = inputs.manifest.waiting_key()
-            && !succession::logs_cursors(inputs.network).await
+            && !succession::records_cursors(inputs.network).await
         {
             let problem = "this network's module is from an earlier release, and cannot record which events still wait";
             anyhow::bail!(ManifestError::new(key, problem));
         }
-        let (mut calls, mut parts) = self.session(inputs).await?;
+        let (mut calls, mut parts) = self.session_calls(inputs).await?;
         let wanted = &self.wanted;
-        let keep_earlier = inputs.options.keep_earlier;
+        let keep_earlier = inputs.choices.keep_earlier;
         // Only a new version ends a suspension, or changes the SDK and the rules.
-        let is_stale = |old: &Earlier| found.resting.contains(&old.id) || found.outdated.contains(&old.id);
+        let is_stale = |old: &EarlierVersion| found.suspended.contains(&old.id) || found.outdated.contains(&old.id);
         let mut running = found.earlier.iter().rev().filter(|earlier| !is_stale(earlier));
         let same = running.find(|earlier| is_same(&earlier.workflow, &wanted.workflow));
         self.published = same.map(|same| same.id);
@@ -117,7 +123,7 @@ impl Plan {
         for old in replaced.clone() {
             calls.push(call_to(contracts.registry, WorkflowRegistry::cancelCall { id: old.id }.abi_encode()));
             let state = match old.id {
-                id if found.resting.contains(&id) => "which is suspended, and which",
+                id if found.suspended.contains(&id) => "which is suspended, and which",
                 id if found.outdated.contains(&id) => "which has an earlier edition's SDK or rules, and which",
                 _ => "which",
             };
@@ -129,7 +135,7 @@ impl Plan {
             None => {
                 // People also edit a workflow by cancelling it and publishing a new one. The old one may still have
                 // an operation in flight.
-                let cancelled = found.cancelled.as_ref().filter(|_| !keep_earlier && found.earlier.is_empty());
+                let cancelled = if !keep_earlier && found.earlier.is_empty() { found.cancelled.as_ref() } else { None };
                 if let Some(cancelled) = cancelled {
                     parts.push(format!(
                         "continue counting where workflow {}, which was cancelled, stopped",
@@ -137,10 +143,11 @@ impl Plan {
                     ));
                 }
                 self.resumed = cancelled.cloned();
-                let replaced: Vec<&Earlier> = replaced.chain(cancelled).collect();
+                let replaced: Vec<&EarlierVersion> = replaced.chain(cancelled).collect();
                 // Successes in an earlier deployment of the contracts are unknown to this registry, so they are
                 // passed on.
-                let counted = replaced.last().map_or(found.before, |old| options(&old.workflow.args).earlier);
+                let counted =
+                    replaced.last().map_or(found.earlier_successes, |old| read_options(&old.workflow.args).earlier);
                 if counted != Successes::default() && replaced.is_empty() {
                     parts
                         .push(format!("continue the count after {} successes in an earlier deployment", counted.count));
@@ -152,7 +159,7 @@ impl Plan {
                 parts.push("publish the workflow".into());
             }
         }
-        if let Some(clear) = self.state(inputs).await? {
+        if let Some(clear) = self.state_call(inputs).await? {
             calls.push(clear);
             parts.push("clear the saved state".into());
         }
@@ -176,8 +183,8 @@ impl Plan {
         let unlisted = replaces.get(MAX_REPLACES).copied();
         let named = network.block.rules.edition.rules().second_sdk;
         let args = publication::published_args(manifest, Beside { replaces, counted, named })?;
-        let mut options = options(args.as_bytes());
-        let mut of_runs = RunOptions::read(&args);
+        let mut options = read_options(args.as_bytes());
+        let mut run_options = RunOptions::read(&args);
         if let Some(id) = unlisted {
             let Successes { count, last } = succession::successes_until(network, id, known).await?;
             options.earlier = Successes {
@@ -185,13 +192,16 @@ impl Plan {
                 last: last.max(options.earlier.last).max(counted.last),
             };
         }
-        if let Some(old) = self.replaced.last().or(self.resumed.as_ref()).filter(|_| options.crossing.is_some()) {
+        if options.crossing.is_some()
+            && let Some(old) = self.replaced.last().or(self.resumed.as_ref())
+        {
             let slot =
                 network.schedule.and_then(|slots| slots.slot_at_ms(network.block.timestamp.saturating_mul(1_000)));
-            let fresh = slot.filter(|_| self.starts_fresh(inputs)).and_then(|slot| NonZero::new(slot + 1));
-            let old = self::options(&old.workflow.args);
-            // A success that is only counted from now on may be later than that slot.
-            options.armed_from = fresh.or(old.armed_from.filter(|_| old.earlier == options.earlier));
+            let fresh = if self.starts_fresh(inputs) { slot.and_then(|slot| NonZero::new(slot + 1)) } else { None };
+            let old = read_options(&old.workflow.args);
+            // If further successes are now carried in `earlier`, one of them may be later than the old `armed_from`.
+            let inherited = if old.earlier == options.earlier { old.armed_from } else { None };
+            options.armed_from = fresh.or(inherited);
             let waits = Code::SavedState
                 .warning("if an earlier version has fired, this one acts only after the value has returned");
             let to_arm = |remedy: &str| format!("to start armed, {remedy}");
@@ -210,7 +220,7 @@ impl Plan {
             options.takes_over = takeover.map(Box::new);
             self.warnings.extend(warning);
             if takeover.is_some_and(|takeover| takeover.events_since.is_some()) {
-                of_runs.unexpired_since = succession::unexpired_since(network, old).await?;
+                run_options.unexpired_since = succession::unexpired_since(network, old).await?;
             }
         }
         if let Some(old) = self.replaced.last().or(self.resumed.as_ref()) {
@@ -219,7 +229,7 @@ impl Plan {
                 workflow: &self.wanted.workflow,
                 code: &self.wanted.code,
                 takeover: options.takes_over.as_deref().copied(),
-                sending: inputs.options.sending,
+                sending: inputs.choices.sending,
             };
             let review = Box::pin(edit.review(network)).await?;
             options.takes_over = review.takeover.map(Box::new);
@@ -227,7 +237,7 @@ impl Plan {
             self.warnings.extend(review.warnings);
             self.calls.extend(review.guards);
         }
-        let args = options.write(&for_script(&args)).and_then(|args| of_runs.write(&args));
+        let args = options.write(&for_script(&args)).and_then(|args| run_options.write(&args));
         let args = args.filter(|args| args.len() <= publication::MAX_ARGS);
         let args = args.ok_or_else(|| {
             ManifestError::new("args", "they leave no room for the references to earlier versions: shorten them")
@@ -238,8 +248,8 @@ impl Plan {
 
 /// The earlier versions that a publication continues: those that it replaces, and those that they replaced, the
 /// newest first. So `count` and `interval` continue.
-fn continued<'a>(replaced: impl DoubleEndedIterator<Item = &'a Earlier> + Clone) -> Vec<WorkflowId> {
-    let before = replaced.clone().rev().flat_map(|old| options(&old.workflow.args).replaces);
+fn continued<'a>(replaced: impl DoubleEndedIterator<Item = &'a EarlierVersion> + Clone) -> Vec<WorkflowId> {
+    let before = replaced.clone().rev().flat_map(|old| read_options(&old.workflow.args).replaces);
     let mut ids: Vec<WorkflowId> = replaced.rev().map(|old| old.id).collect();
     for id in before {
         if !ids.contains(&id) {
@@ -250,7 +260,7 @@ fn continued<'a>(replaced: impl DoubleEndedIterator<Item = &'a Earlier> + Clone)
 }
 
 /// The operators' options in published arguments. Invalid ones have nothing that could be continued.
-fn options(args: &[u8]) -> Options {
+fn read_options(args: &[u8]) -> Options {
     std::str::from_utf8(args).ok().and_then(|args| Options::read(args).ok()).unwrap_or_default()
 }
 
@@ -258,16 +268,25 @@ fn options(args: &[u8]) -> Options {
 /// passed on, unless the manifest contains them.
 pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowRegistry::Workflow) -> bool {
     let args = std::str::from_utf8(&published.args).unwrap_or_default();
-    let there = options(&published.args);
-    let stated = options(&wanted.args).earlier;
+    let published_options = read_options(&published.args);
+    let stated = read_options(&wanted.args).earlier;
     // With a full list of versions, `earlier` also has the successes of those that no longer fit.
-    let is_inherited =
-        stated == Successes::default() || (there.replaces.len() == MAX_REPLACES && there.earlier.count >= stated.count);
-    let earlier = if is_inherited { stated } else { there.earlier };
-    let alone =
-        Options { replaces: Vec::new(), earlier, name: String::new(), takes_over: None, armed_from: None, ..there };
-    let of_runs = RunOptions { unexpired_since: None, ..RunOptions::read(args) };
-    let args = alone.write(&for_script(args)).and_then(|args| of_runs.write(&args)).unwrap_or_else(|| args.to_owned());
+    let is_inherited = stated == Successes::default()
+        || (published_options.replaces.len() == MAX_REPLACES && published_options.earlier.count >= stated.count);
+    let earlier = if is_inherited { stated } else { published_options.earlier };
+    let without_history = Options {
+        replaces: Vec::new(),
+        earlier,
+        name: String::new(),
+        takes_over: None,
+        armed_from: None,
+        ..published_options
+    };
+    let run_options = RunOptions { unexpired_since: None, ..RunOptions::read(args) };
+    let args = without_history
+        .write(&for_script(args))
+        .and_then(|args| run_options.write(&args))
+        .unwrap_or_else(|| args.to_owned());
     let published = WorkflowRegistry::Workflow { args: wanted.args.clone(), ..published.clone() };
     published == *wanted && crate::model::same_json::same(&args, &String::from_utf8_lossy(&wanted.args))
 }
@@ -282,7 +301,7 @@ mod tests {
 
     use super::*;
 
-    fn earlier(id: u64, args: &str) -> Earlier {
+    fn earlier(id: u64, args: &str) -> EarlierVersion {
         let workflow = WorkflowRegistry::Workflow {
             account: Address::ZERO,
             codeHash: B256::ZERO,
@@ -292,7 +311,7 @@ mod tests {
             validAfter: Uint::ZERO,
             validUntil: Uint::ZERO,
         };
-        Earlier { id, workflow }
+        EarlierVersion { id, workflow }
     }
 
     #[test]

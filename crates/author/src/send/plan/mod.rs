@@ -21,7 +21,7 @@ use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::Manifest;
 use crate::model::units::bytes;
 use crate::send::edit::{Changes, Sending};
-use crate::send::onchain::{Earlier, OnChain};
+use crate::send::onchain::{EarlierVersion, OnChain};
 use crate::trial::assessment::RunScript;
 
 /// Validation gas that the default limits leave for an account that pays from its balance.
@@ -42,11 +42,12 @@ pub(crate) struct Choices {
     pub sending: Sending,
 }
 
+/// When a planned workflow runs first.
 #[derive(Debug)]
 pub(crate) struct FirstRun {
     /// In Unix seconds, if the clock alone decides it.
     pub at: Option<u64>,
-    /// It follows the words "the first run".
+    /// The rest of a sentence that begins with "the first run".
     pub text: String,
 }
 
@@ -55,7 +56,7 @@ pub(crate) struct FirstRun {
 pub(crate) struct Inputs<'a> {
     pub network: &'a Network,
     pub manifest: &'a Manifest,
-    pub options: Choices,
+    pub choices: Choices,
     pub found: &'a OnChain,
     pub known: &'a Decoder,
     /// `None` where scripts cannot run.
@@ -88,9 +89,9 @@ pub(crate) struct Plan {
     /// Otherwise, the publication, with the ones that it continues.
     pub publishes: Option<WorkflowRegistry::Workflow>,
     /// The earlier versions that it cancels.
-    pub replaced: Vec<Earlier>,
+    pub replaced: Vec<EarlierVersion>,
     /// The version that was cancelled before, and that it continues.
-    pub resumed: Option<Earlier>,
+    pub resumed: Option<EarlierVersion>,
     /// How its rows differ from the last version's, if both pay a CSV file.
     pub changes: Option<Changes>,
     /// Whether it clears the saved state.
@@ -109,9 +110,9 @@ impl Plan {
     /// Compares the wanted state with the chain.
     ///
     /// # Errors
-    /// When something is impossible.
+    /// When the manifest cannot be published on this network, the edit could repeat a payment, or a read fails.
     pub(crate) async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
-        let Inputs { network, manifest, options, found, .. } = inputs;
+        let Inputs { network, manifest, choices, found, .. } = inputs;
         let reserve = match wanted.wallet.maker {
             Maker::Other => PREFUND_GAS,
             Maker::Safe | Maker::Nexus => WALLET_VALIDATION_GAS,
@@ -122,7 +123,7 @@ impl Plan {
         let enforced = Enforced::of(manifest, found.limits.as_ref(), verification_gas)?;
         let mut plan = Self {
             // Versions that stay share the session, and have other steps.
-            enforced: if options.keep_earlier { enforced } else { enforced.with_steps(manifest, verification_gas) },
+            enforced: if choices.keep_earlier { enforced } else { enforced.with_steps(manifest, verification_gas) },
             warnings: Vec::new(),
             already: Vec::new(),
             uploads: Vec::new(),
@@ -138,8 +139,8 @@ impl Plan {
             first_run: None,
             wanted,
         };
-        plan.content(inputs);
-        plan.operation(inputs).await?;
+        plan.add_uploads(inputs);
+        plan.add_account_calls(inputs).await?;
         Ok(plan)
     }
 
@@ -148,30 +149,32 @@ impl Plan {
         self.uploads.is_empty() && self.calls.is_empty()
     }
 
-    fn content(&mut self, Inputs { network, found, .. }: Inputs<'_>) {
+    /// Plans the upload of the code and the policy, unless the registry has them.
+    fn add_uploads(&mut self, inputs: Inputs<'_>) {
+        let Inputs { network, found, .. } = inputs;
         let code = WorkflowRegistry::publishCodeCall { code: self.wanted.code.clone() }.abi_encode();
         let policy = WorkflowRegistry::publishPolicyCall { policy: self.wanted.policy.clone() }.abi_encode();
-        let sizes = (bytes(self.wanted.code.len() as u64), bytes(self.wanted.policy.len() as u64));
+        let code_size = bytes(self.wanted.code.len() as u64);
+        let policy_size = bytes(self.wanted.policy.len() as u64);
         let contents = match &self.wanted.follows {
-            Some(_) => vec![(found.code, "the terms for following the curator".to_owned(), code)],
+            Some(_) => vec![(found.has_code, "the terms for following the curator".to_owned(), code)],
             None => vec![
-                (found.code, format!("the code, {}", sizes.0), code),
-                (found.policy, format!("the policy, {}", sizes.1), policy),
+                (found.has_code, format!("the code, {code_size}"), code),
+                (found.has_policy, format!("the policy, {policy_size}"), policy),
             ],
         };
-        for (there, what, data) in contents {
-            match there {
-                true => self.already.push(what),
-                false => {
-                    let intent = Intent {
-                        what: format!("publish {what}"),
-                        to: network.contracts.registry,
-                        value: U256::ZERO,
-                        data: data.into(),
-                    };
-                    self.uploads.push(Upload { content: what, intent });
-                }
+        for (is_stored, what, data) in contents {
+            if is_stored {
+                self.already.push(what);
+                continue;
             }
+            let intent = Intent {
+                what: format!("publish {what}"),
+                to: network.contracts.registry,
+                value: U256::ZERO,
+                data: data.into(),
+            };
+            self.uploads.push(Upload { content: what, intent });
         }
     }
 

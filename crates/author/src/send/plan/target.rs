@@ -11,7 +11,7 @@ use crate::chain::wallet::Wallet;
 use crate::model::limits;
 use crate::model::manifest::{Manifest, periods};
 use crate::model::publication::{self, Beside};
-use crate::send::onchain::Wanted;
+use crate::send::onchain::Lookup;
 
 /// The wanted state on the chain.
 #[derive(Debug)]
@@ -38,21 +38,25 @@ pub(crate) struct Target {
 
 impl Target {
     #[cfg(test)]
-    pub(crate) fn of_session(session_key: Address, policy_hash: B256, workflow: WorkflowRegistry::Workflow) -> Self {
-        let code = Bytes::new();
-        let policy = Bytes::new();
-        let account = Address::ZERO;
-        let code_hash = B256::ZERO;
-        let limits = Vec::new();
-        let follows = None;
-        let wallet = Wallet::default();
-        Self { account, code, code_hash, policy, policy_hash, session_key, limits, workflow, follows, wallet }
+    pub(crate) fn for_session(session_key: Address, policy_hash: B256, workflow: WorkflowRegistry::Workflow) -> Self {
+        Self {
+            account: Address::ZERO,
+            code: Bytes::new(),
+            code_hash: B256::ZERO,
+            policy: Bytes::new(),
+            policy_hash,
+            session_key,
+            limits: Vec::new(),
+            workflow,
+            follows: None,
+            wallet: Wallet::default(),
+        }
     }
 
     /// The items to look up on the chain.
     #[must_use]
-    pub(crate) fn look_for(&self) -> Wanted {
-        Wanted {
+    pub(crate) fn lookup(&self) -> Lookup {
+        Lookup {
             code: self.code_hash,
             policy: self.policy_hash,
             account: self.account,
