@@ -10,9 +10,10 @@ use crate::chain::network::Network;
 use crate::chain::permissions::{self, Permissions};
 use crate::chain::session_id::SessionId;
 use crate::model::decoder::Decoder;
-use crate::model::erc20::{approveCall, transferCall, transferFromCall};
+use crate::model::erc20::approveCall;
 use crate::model::grant::MANAGER;
 use crate::model::limits::ETHER;
+use crate::model::limits::phrase::{fixed_values, token_action};
 use crate::model::sentence::{self, short};
 
 /// Longer lists are only counted.
@@ -48,28 +49,29 @@ impl Allowed {
 
     /// `send USDC to 0x3333…3333`.
     pub(crate) fn action(&self, rule: &CallRule) -> String {
-        let token = self.token(rule.target);
-        let party = |word| self.parties(fixed(rule, word));
         if let Some([sold, bought]) = self.swapped(rule) {
             let recipients = self.position(rule, "recipient").map(|word| fixed(rule, word));
             let others = recipients.filter(|recipients| *recipients != [self.account]);
             let proceeds = others.map(|others| format!(" that goes to {}", self.parties(others))).unwrap_or_default();
             return format!("swap {} for {}{proceeds}", self.token(sold), self.token(bought));
         }
-        match rule.selector.0 {
-            _ if rule.target.is_zero() => "pay network fees".to_owned(),
-            _ if rule.target == MANAGER => {
-                "take funds from your wallet, within the spending limits that it gave this account".to_owned()
-            }
-            [0, 0, 0, 0] => format!("send ether to {}", short(rule.target)),
-            transferCall::SELECTOR => format!("send {token} to {}", party(0)),
-            approveCall::SELECTOR => format!("let {} spend {token}", party(0)),
-            transferFromCall::SELECTOR => format!("send {token} from {} to {}", party(0), party(1)),
-            selector => match self.permissions.known.name(selector) {
-                Some("saveState") if rule.target == self.registry => "remember values between runs".to_owned(),
-                Some(name) => format!("use “{name}” of the contract {}", short(rule.target)),
-                None => format!("use a function of the contract {}", short(rule.target)),
-            },
+        if rule.target.is_zero() {
+            return "pay network fees".to_owned();
+        }
+        if rule.target == MANAGER {
+            return "take funds from your wallet, within the spending limits that it gave this account".to_owned();
+        }
+        if rule.selector.is_zero() {
+            return format!("send ether to {}", short(rule.target));
+        }
+        let parties = |word| self.parties(fixed(rule, word));
+        if let Some(action) = token_action(rule.selector.0, &self.token(rule.target), parties) {
+            return action;
+        }
+        match self.permissions.known.name(rule.selector.0) {
+            Some("saveState") if rule.target == self.registry => "remember values between runs".to_owned(),
+            Some(name) => format!("use “{name}” of the contract {}", short(rule.target)),
+            None => format!("use a function of the contract {}", short(rule.target)),
         }
     }
 
@@ -143,9 +145,6 @@ impl Allowed {
 
 /// The addresses to which a rule limits an argument; empty if it does not.
 fn fixed(rule: &CallRule, word: u16) -> Vec<Address> {
-    if rule.recipientArgument == word && !rule.recipients.is_empty() {
-        return rule.recipients.clone();
-    }
-    let only = rule.arguments.iter().find(|argument| argument.number == word && argument.least == argument.most);
-    Vec::from_iter(only.map(|argument| Address::from_word(argument.most.into())))
+    let values = fixed_values(rule, word).unwrap_or_default();
+    values.into_iter().map(|value| Address::from_word(value.into())).collect()
 }

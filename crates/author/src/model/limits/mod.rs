@@ -11,6 +11,7 @@ pub(crate) mod enforced;
 pub(crate) mod inner_call;
 pub(crate) mod onchain;
 pub(crate) mod permitted;
+pub(crate) mod phrase;
 pub(crate) mod steps;
 
 use std::collections::BTreeMap;

@@ -10,6 +10,7 @@ use ditto_protocol::network::Edition;
 use crate::model::amount::Amount;
 use crate::model::erc20::{approveCall, transferCall, transferFromCall};
 use crate::model::grant::MANAGER;
+use crate::model::limits::phrase::{fixed_values, token_action};
 use crate::model::limits::{Allowed, Entry, entries};
 use crate::model::manifest::{Manifest, ManifestError};
 use crate::model::tokens::Units;
@@ -60,21 +61,15 @@ fn name(token: Address, units: &Units) -> String {
 
 /// The values of an argument, if every rule on the chain for this entry fixes it. Declared steps have such rules.
 fn fixed(entry: &Entry, limits: &Limits, word: u16) -> Option<Allowed> {
-    let values = |rule: &CallRule, word: u16| match &rule.recipients[..] {
-        [_, ..] if rule.recipientArgument == word => {
-            Some(Vec::from_iter(rule.recipients.iter().map(|to| to.into_word().into())))
-        }
-        _ => Some(vec![rule.arguments.iter().find(|of| of.number == word && of.least == of.most)?.most]),
-    };
     // Another entry for the same function has other recipients.
     let is_own = |rule: &&CallRule| {
-        entry.bounds.iter().all(|bound| match (&bound.allowed, values(rule, bound.argument.word)) {
+        entry.bounds.iter().all(|bound| match (&bound.allowed, fixed_values(rule, bound.argument.word)) {
             (Allowed::OneOf(own), Some(values)) => values.iter().any(|value| own.contains(value)),
             _ => true,
         })
     };
     let rules = limits.rules.iter().filter(|rule| rule.target == entry.target && rule.selector == entry.selector);
-    let all: Vec<Vec<U256>> = rules.filter(is_own).map(|rule| values(rule, word)).collect::<Option<_>>()?;
+    let all: Vec<Vec<U256>> = rules.filter(is_own).map(|rule| fixed_values(rule, word)).collect::<Option<_>>()?;
     let distinct = BTreeSet::from_iter(all.concat());
     (!distinct.is_empty()).then(|| Allowed::OneOf(distinct.into_iter().collect()))
 }
@@ -104,35 +99,29 @@ fn allowed(entry: &Entry, units: &Units, enforced: Option<&Limits>) -> String {
     let mut limits: Vec<String> = at_a_time.chain(most.map(tokens)).map(|most| format!("{most} at a time")).collect();
     if let Some(budget) = &entry.budget {
         let spent = |amount| if budget.amount.is_some() { tokens(amount) } else { Amount(amount).to_string() };
-        limits.extend((budget.per_day != Some(budget.per_run)).then(|| format!("{} a run", spent(budget.per_run))));
+        if budget.per_day != Some(budget.per_run) {
+            limits.push(format!("{} a run", spent(budget.per_run)));
+        }
         limits.extend(budget.per_day.map(|day| format!("{} a day", spent(day))));
     }
-    let addresses = |word| match bound(word) {
+    let parties = |word: u16| match bound(Some(word)) {
         Some(Allowed::OneOf(words)) if is_enforced => {
             Vec::from_iter(words.iter().map(|word| Address::from_word((*word).into()).to_string())).join(" or ")
         }
         _ => "anybody".to_owned(),
     };
-    let recipients = addresses(beneficiary);
     let target = entry.target;
-    let token = name(entry.target, units);
-    let action = match (&entry.name, beneficiary) {
-        (None, _) => format!("send ether to {target}"),
-        (Some(function), None) => {
-            let bounds = entry.bounds.iter().filter(|_| is_enforced);
-            let bounds =
-                Vec::from_iter(bounds.map(|bound| format!("`{}` {}", bound.argument.name, entry.allowed(bound))));
-            format!(
-                "call {function} of {target}{}{}",
-                if bounds.is_empty() { "" } else { " if " },
-                bounds.join(" and ")
-            )
-        }
-        _ if entry.selector == approveCall::SELECTOR => format!("let {recipients} spend {token}"),
-        _ if entry.selector == transferFromCall::SELECTOR => {
-            format!("send {token} from {} to {recipients}", addresses(Some(0)))
-        }
-        _ => format!("send {token} to {recipients}"),
+    let action = match &entry.name {
+        None => format!("send ether to {target}"),
+        Some(function) => match token_action(entry.selector.0, &name(target, units), parties) {
+            Some(action) => action,
+            None if is_enforced && !entry.bounds.is_empty() => {
+                let bounds =
+                    entry.bounds.iter().map(|bound| format!("`{}` {}", bound.argument.name, entry.allowed(bound)));
+                format!("call {function} of {target} if {}", Vec::from_iter(bounds).join(" and "))
+            }
+            None => format!("call {function} of {target}"),
+        },
     };
     let lead = match (limits.is_empty(), beneficiary) {
         (false, _) => ": at most ",
