@@ -9,9 +9,7 @@
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{
-    revokeAllSessionsCall, revokeSessionCall, sessionKeysOfCall,
-};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
 use ditto_chain::internal::Intent;
 use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
@@ -23,13 +21,16 @@ use serde_json::{Value, json};
 use crate::author_api::layout::capitalised;
 use crate::chain::network::Network;
 use crate::chain::owners::{self, getOwnersCall, optional};
+use crate::chain::published::{self, Found};
+use crate::chain::repeated;
+use crate::chain::residence::Residence;
 use crate::chain::wallet::{Maker, Wallet, getThresholdCall};
-use crate::chain::{published, repeated, revision};
 use crate::model::amount::Amount;
-use crate::model::session::{NEVER, Opening};
-use crate::send::direct::call_from;
+use crate::model::session::Opening;
+use crate::send::direct::{self, call_from};
 use crate::send::exit::Exit;
 use crate::send::operation;
+use crate::send::stopping::{self, Revocation};
 
 /// An operation's gas is rounded up to this, so that its hash stays the same while the owner signs.
 const GAS_STEP: u64 = 250_000;
@@ -173,42 +174,83 @@ fn preview(exit: &Exit, from: Address) -> Step {
 }
 
 async fn change_session(network: &Network, request: &Request) -> anyhow::Result<Step> {
-    let (account, module) = (request.account, network.contracts.validator_module);
-    // The wallet sends it now, under its nonce, so an earlier module's guard is left out.
-    let last = |mut calls: Vec<Call>| calls.pop().map(|call| call.data);
-    let data = match request.workflow {
-        None if request.action != Action::Revoke => return Ok(refused("`workflow` is missing: name its number.")),
-        None => {
-            let keys = network.rpc.call(module, &sessionKeysOfCall { account }, network.block.hash).await?;
-            (!keys.is_empty()).then(|| revokeAllSessionsCall {}.abi_encode())
-        }
+    let account = request.account;
+    let calls = match request.workflow {
+        None if request.action == Action::Revoke => remaining_revocations(network, account).await?,
+        None => return Ok(refused("`workflow` is missing: name its number.")),
         Some(id) => {
             let found = published::read(network, id).await?;
-            if found.workflow.account != account {
-                return Ok(refused(format!("Workflow {id} belongs to another account.")));
+            if let Some(reason) = refusal(request, &found) {
+                return Ok(refused(reason));
             }
-            match (request.action, &found.session, found.opening(network.block.timestamp)) {
-                (Action::Revoke, Some(session), _) => {
-                    Some(revokeSessionCall { sessionKey: session.sessionKey }.abi_encode())
-                }
-                (Action::Resume, Some(session), Some(Opening::Paused(_))) => {
-                    last(revision::start_at(network, account, session, 0).await?)
-                }
-                (Action::Pause, Some(session), Some(Opening::Open(_))) => {
-                    last(revision::restrict(network, account, session, revision::Restriction::PauseUntil(NEVER)).await?)
-                }
-                _ => None,
-            }
+            Vec::from_iter(remaining_change(network, &found, request.action).await?)
         }
     };
-    let Some(data) = data else { return Ok(Step::Done) };
-    if optional(call_from(&network.rpc, account, module, &data.clone().into(), network.block.hash).await)?.is_none() {
-        return Ok(refused("This network's module refuses the call. Use `ditto-operator workflow revoke`."));
+    if calls.is_empty() {
+        return Ok(Step::Done);
+    }
+    for call in &calls {
+        let trial =
+            call_from(&network.rpc, account, call.to.into(), &call.data.clone().into(), network.block.hash).await;
+        if optional(trial)?.is_none() {
+            return Ok(refused("This network's module refuses the call. Use `ditto-operator workflow revoke`."));
+        }
     }
     if request.from == account {
-        return Ok(send(network, account, module, data.into(), None));
+        return Ok(send_all(network, account, direct::plain_intents("", &calls)));
     }
-    route(network, request, &[Call { to: module.into(), value: [0; 32], data }]).await
+    route(network, request, &calls).await
+}
+
+/// Why the request does not apply to this workflow.
+fn refusal(request: &Request, found: &Found) -> Option<String> {
+    let id = found.id;
+    if found.workflow.account != request.account {
+        return Some(format!("Workflow {id} belongs to another account."));
+    }
+    // The page is outdated, and the session may belong to a later version by now.
+    if found.cancelled && request.action != Action::Revoke {
+        return Some(format!("Workflow {id} is cancelled or replaced. Reload this page."));
+    }
+    None
+}
+
+/// The call that pauses, resumes or revokes a workflow's session; `None` once nothing is left to change.
+///
+/// On an earlier module, [`stopping`] puts guards before that call, for files that execute late. They are left out: the
+/// wallet sends the call now, and a Safe that makes one call in each step would never get past the first guard.
+async fn remaining_change(network: &Network, found: &Found, action: Action) -> anyhow::Result<Option<Call>> {
+    let Some(session) = &found.session else { return Ok(None) };
+    if action == Action::Revoke {
+        return Ok(Some(stopping::revoke_session(network, session.sessionKey)));
+    }
+    if !Opening::of(session, network.block.timestamp).goes_on() {
+        return Ok(None);
+    }
+    if action == Action::Resume {
+        return Ok(stopping::resume(network, found).await?.pop());
+    }
+    let mut pause = stopping::pause(network, found, None).await?;
+    Ok(if pause.is_unchanged { None } else { pause.calls.pop() })
+}
+
+/// The calls that revoke all of an account's sessions; empty once it has none.
+///
+/// [`stopping::revoke`] also calls modules without sessions, to void prepared files. Those calls are left out, because
+/// the page asks again until no step is left, and so each step must remove a session.
+async fn remaining_revocations(network: &Network, account: Address) -> anyhow::Result<Vec<Call>> {
+    let Revocation { mut calls, mut sessions, residence, .. } = stopping::revoke(network, account).await?;
+    if sessions == 0 {
+        calls.retain(|call| Address::from(call.to) != network.contracts.validator_module);
+    }
+    if let Residence::Predecessor(old) = residence {
+        let keys = network.rpc.call(old, &sessionKeysOfCall { account }, network.block.hash).await?;
+        if keys.is_empty() {
+            calls.retain(|call| Address::from(call.to) != old);
+        }
+        sessions += keys.len();
+    }
+    Ok(if sessions == 0 { Vec::new() } else { calls })
 }
 
 /// The step with which the connected wallet, as an owner, has the account make these calls.
@@ -359,3 +401,6 @@ fn send_all(network: &Network, from: Address, intents: impl IntoIterator<Item = 
 fn refused(reason: impl Into<String>) -> Step {
     Step::Refused { reason: reason.into() }
 }
+
+#[cfg(test)]
+mod tests;

@@ -97,6 +97,11 @@ pub(crate) async fn cancel(network: &Network, found: &Found, closing: &Closing) 
     Ok(guard.into_iter().chain(cancels).chain(closes).collect())
 }
 
+/// The call that ends one session at once.
+pub(crate) fn revoke_session(network: &Network, key: Address) -> Call {
+    revision::call(network.contracts.validator_module, &revokeSessionCall { sessionKey: key })
+}
+
 /// The end of all of an account's sessions.
 pub(crate) struct Revocation {
     pub calls: Vec<Call>,
@@ -114,8 +119,7 @@ pub(crate) async fn revoke(network: &Network, account: Address) -> anyhow::Resul
     let keys = keys.context("cannot read the account's sessions from the validator module")?;
     let all = revision::call(module, &revokeAllSessionsCall {});
     let ends_all = optional(call_from(rpc, account, module, &all.data.clone().into(), block).await)?.is_some();
-    let revoked = |key: &Address| revision::call(module, &revokeSessionCall { sessionKey: *key });
-    let mut calls = if ends_all { vec![all] } else { keys.iter().map(revoked).collect() };
+    let mut calls = if ends_all { vec![all] } else { keys.iter().map(|key| revoke_session(network, *key)).collect() };
     let residence = Residence::read(network, account).await?;
     if let Residence::Predecessor(old) = residence {
         calls.push(revision::call(old, &revokeAllSessionsCall {}));
