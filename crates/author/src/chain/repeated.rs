@@ -105,11 +105,7 @@ async fn window(network: &Network) -> anyhow::Result<RangeInclusive<u64>> {
     let last = head.number.max(network.block.number);
     let since = head.timestamp.saturating_sub(WINDOW_SECONDS);
     let first = block_at(&network.rpc, head.number, since).await?.map_or(0, |last| last + 1);
-    // Only a test that shows pruning stops the payment.
-    ensure!(
-        omits_logs(&network.rpc, first, last).await != Ok(true),
-        "the endpoint has pruned the logs of the last hours"
-    );
+    ensure!(!omits_logs(&network.rpc, first, last).await?, "the endpoint has pruned the logs of the last hours");
     Ok(first..=last)
 }
 
