@@ -119,7 +119,7 @@ impl Former {
                 let replaced = view.replaced(&member.key, set.id).await?;
                 (member.controller, member.power, replaced.unwrap_or(Leaving::Counted))
             }
-            None => match view.left(is_own, set.id).await {
+            None => match view.exit_progress(is_own, set.id).await? {
                 Some((controller, leaving)) => (controller, 0, leaving),
                 None => return Ok(None),
             },
@@ -150,17 +150,26 @@ impl OblsView<'_> {
     }
 
     /// The controller and exit progress of an operator that was in the previous set.
-    pub async fn left(&self, is_own: impl Fn(&Member) -> bool, current: u32) -> Option<(Address, Leaving)> {
-        let previous = current.checked_sub(1).filter(|id| *id > 0)?;
-        // A set that cannot be read counts as one without this operator.
-        let Ok(set) = self.sets.set(previous, self.head.hash).await else { return None };
-        let controller = set.members.iter().find(|member| is_own(member))?.controller;
-        let accepted = self.rpc.call(self.obls, &OBLS::isAcceptedCall { setId: previous }, self.head.hash).await;
-        let leaving = match (accepted, self.accepted_until(previous).await) {
-            (Ok(true), Ok(until)) => Leaving::Accepted { set: previous, current, until },
-            _ => Leaving::Over { current },
+    pub(crate) async fn exit_progress(
+        &self,
+        is_own: impl Fn(&Member) -> bool,
+        current: u32,
+    ) -> Result<Option<(Address, Leaving)>, RpcError> {
+        let Some(previous) = current.checked_sub(1).filter(|id| *id > 0) else { return Ok(None) };
+        let set = match self.sets.set(previous, self.head.hash).await {
+            Ok(set) => set,
+            Err(SetError::Rpc(error)) => return Err(error),
+            // An invalid set counts nobody.
+            Err(_) => return Ok(None),
         };
-        Some((controller, leaving))
+        let Some(member) = set.members.iter().find(|member| is_own(member)) else { return Ok(None) };
+        let is_accepted = self.rpc.call(self.obls, &OBLS::isAcceptedCall { setId: previous }, self.head.hash).await?;
+        let leaving = if is_accepted {
+            Leaving::Accepted { set: previous, current, until: self.accepted_until(previous).await? }
+        } else {
+            Leaving::Over { current }
+        };
+        Ok(Some((member.controller, leaving)))
     }
 
     /// The time until which the contract accepts signatures of a superseded set.

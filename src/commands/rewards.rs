@@ -214,10 +214,12 @@ impl Account {
 /// The `Rewards` contract that the network's `InternalTaskHandler` names.
 async fn find_rewards(obls: &ContractView, rpc: &Arc<Rpc>) -> anyhow::Result<Address> {
     let handler = ContractView::latest(rpc.clone(), obls.ask(&powerSourceCall {}).await?, "the power source").await?;
+    let unknown =
+        "this network does not say where it pays operators; if you know the contract, pass `--rewards ADDRESS`";
     // The power source may be governance's key, which has no such function.
-    let rewards = handler.ask(&rewardsCall {}).await.unwrap_or_default();
+    let rewards = handler.ask(&rewardsCall {}).await.context(unknown)?;
     if rewards.is_zero() {
-        bail!("this network does not say where it pays operators; if you know the contract, pass `--rewards ADDRESS`");
+        bail!(unknown);
     }
     Ok(rewards)
 }

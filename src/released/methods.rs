@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
+use alloy::primitives::Address;
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::operators::Member;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_runtime::stage::Deadline;
 use ditto_runtime::store::StoreError;
@@ -14,6 +16,7 @@ use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::Workflow;
 
 use super::ingest::due::Checked;
+use crate::commands::leaving::{Leaving, OblsView};
 use crate::due::{Candidate, Occurrences, Origin, TriggerCheck};
 use crate::index::IndexOptions;
 use crate::load::control::{LoadControl, Permit};
@@ -155,5 +158,12 @@ impl Journal {
     #[doc(hidden)]
     pub fn told(&self, clock: Slot, block: Slot) -> Result<(), JournalError> {
         self.update_time(clock, block)
+    }
+}
+
+impl OblsView<'_> {
+    /// The controller and exit progress of an operator that was in the previous set. A failed read also gives `None`.
+    pub async fn left(&self, is_own: impl Fn(&Member) -> bool, current: u32) -> Option<(Address, Leaving)> {
+        self.exit_progress(is_own, current).await.unwrap_or_default()
     }
 }

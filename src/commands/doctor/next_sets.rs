@@ -95,7 +95,14 @@ pub async fn report_exit(
     current: u32,
     rejoin: &str,
 ) -> bool {
-    let Some((_, leaving)) = view.left(|member| member.key == *own, current).await else { return false };
+    let leaving = match view.exit_progress(|member| member.key == *own, current).await {
+        Ok(Some((_, leaving))) => leaving,
+        Ok(None) => return false,
+        Err(error) => {
+            findings.skip(SECTION, "leaving", error.to_string());
+            return false;
+        }
+    };
     let rejoin = match leaving {
         Leaving::Over { .. } => format!(" To come back, `ditto-operator {rejoin}`."),
         _ => String::new(),

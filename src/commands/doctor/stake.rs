@@ -301,12 +301,13 @@ async fn check_power_source(
             findings.ok(SECTION, what, format!("the InternalTaskHandler at {handler}, which operators certify"));
             return Some((rpc, handler, head.hash));
         }
-        Ok((source, _)) => {
+        // A key or another contract reverts, or answers something else.
+        Ok((source, Ok(_) | Err(RpcError::Reverted(_) | RpcError::Shape { .. }))) => {
             let fix = "Keep `[stake]`, and join on L1. Governance switches to stake once more than two thirds of the power \
                        have done both.";
             findings.warn(SECTION, what, format!("{source} is no InternalTaskHandler: stake gives no power yet"), fix);
         }
-        Err(error) => findings.skip(SECTION, what, error.to_string()),
+        Ok((_, Err(error))) | Err(error) => findings.skip(SECTION, what, error.to_string()),
     }
     None
 }
