@@ -143,7 +143,7 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
     let minimum_tip = preset.submission.iter().find(|(key, _)| *key == "min_priority_fee_wei");
     let tip = 2 * minimum_tip.map_or(GWEI, |(_, wei)| *wei);
     let fixed_fee = 5_000 * tip;
-    let chain_info = Chain::of(preset.chain);
+    let chain_info = Chain::by_id(preset.chain);
     let (slot_seconds, pin_lag) =
         chain_info.map_or((preset.slot_seconds, preset.pin_lag_seconds), |chain| chain.founding);
     let genesis = match (pin_lag, pin_lag % slot_seconds) {

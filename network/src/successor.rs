@@ -23,7 +23,7 @@ const KEY: &str = "predecessor";
 /// The preset of the node's chain, also of a local one.
 #[must_use]
 pub fn preset_of(planner: &Planner) -> Option<Preset> {
-    Preset::named(ditto_protocol::internal::Chain::of(planner.target_chain())?.name)
+    Preset::named(ditto_protocol::internal::Chain::by_id(planner.target_chain())?.name)
 }
 
 /// The text of a new file that continues the network with this AttestationCenter.

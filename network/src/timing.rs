@@ -67,7 +67,7 @@ pub(crate) fn check_short_lag(planner: &mut Planner, center: Contract, announced
     let chain = center.chain;
     let founding = announced.pin_lags.get(&center.chain).copied().unwrap_or_default();
     let lag = announced.network.pin_times(chain, founding).announced_lag(u64::MAX);
-    let least = Chain::of(chain).map_or(0, |chain| chain.block_ms.div_ceil(1_000));
+    let least = Chain::by_id(chain).map_or(0, |chain| chain.block_ms.div_ceil(1_000));
     if lag >= least {
         return Ok(());
     }
@@ -95,7 +95,7 @@ struct PinLag {
 
 impl PinLag {
     fn check(self, network: &NetworkConfig) -> Result<()> {
-        let least = match Chain::of(self.chain).filter(|chain| !chain.is_local()) {
+        let least = match Chain::by_id(self.chain).filter(|chain| !chain.is_local()) {
             Some(chain) if self.chain != network.target_chain => chain.block_ms / 1_000 + 1,
             Some(chain) if !chain.has_unique_times() || !network.edition(self.from).rules().checked_pins => {
                 chain.block_ms.div_ceil(1_000)

@@ -164,5 +164,5 @@ impl Budget {
 /// Whether a workflow's runs wait while the chain is full. Runs with a tip compete for separate room, which the
 /// performer allocates.
 pub(crate) fn needs_room(workflow: &Workflow) -> bool {
-    RunOptions::of(workflow).tip_wei.is_none()
+    RunOptions::from_workflow(workflow).tip_wei.is_none()
 }

@@ -37,7 +37,7 @@ const MAX_RECORDS: usize = 4_096;
 
 /// Whether a chain has a sequencer. A local chain counts too, because it stands in for any.
 pub(crate) fn has_sequencer(network: &NetworkConfig) -> bool {
-    Chain::of(network.target_chain).is_some_and(|chain| chain.data_price.is_some() || chain.is_local())
+    Chain::by_id(network.target_chain).is_some_and(|chain| chain.data_price.is_some() || chain.is_local())
 }
 
 /// What a slot's batches may contain.
@@ -132,7 +132,7 @@ impl ByteLimit {
     pub(crate) fn at(&self, network: &NetworkConfig, time: u64, validity: u64) -> SlotBytes {
         let state = self.0.lock();
         let chain_limit =
-            Chain::of(network.target_chain).and_then(|chain| chain.compressed_bytes).unwrap_or(usize::MAX);
+            Chain::by_id(network.target_chain).and_then(|chain| chain.compressed_bytes).unwrap_or(usize::MAX);
         let waiting = state.waiting.iter().filter(|(_, wait)| time < wait.until).map(|(workflow, _)| *workflow);
         SlotBytes { waiting: waiting.collect(), ..SlotBytes::new(chain_limit.min(state.limit(time, validity))) }
     }

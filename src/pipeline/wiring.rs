@@ -192,7 +192,7 @@ impl Wiring {
         let stage = Plan {
             unplanned,
             begun,
-            codes: Codes::of(&registry),
+            codes: Codes::from_registry(&registry),
             workers: self.workers.clone().map(|fleet| Delegation { fleet, in_flight: in_flight.clone() }),
             contracts,
             domain: self.domain,

@@ -173,7 +173,7 @@ impl Heads {
     fn has_unique_times(&self, blocks: &BTreeMap<u64, Head>) -> bool {
         let mut times = blocks.values().rev().map(|head| head.timestamp);
         let span = times.next().zip(times.nth(PACE_BLOCKS as usize - 1)).map(|(last, first)| last.abs_diff(first));
-        Chain::of(self.rpc.chain()).is_some_and(Chain::has_unique_times)
+        Chain::by_id(self.rpc.chain()).is_some_and(Chain::has_unique_times)
             && span.is_none_or(|span| span + 2 >= PACE_BLOCKS)
     }
 

@@ -27,7 +27,7 @@ const NEW_SLOT: [u8; 2] = 22_108_u16.to_be_bytes();
 /// Precompiles are looked for up to this address, and at 0x100. Base's node may run other accounts between them itself, and calls of
 /// those go to the node anyway.
 fn last_precompile(chain: u64) -> u8 {
-    if Chain::of(chain).is_some_and(|chain| chain.mainnet == BASE_ID) { 0x11 } else { 0xff }
+    if Chain::by_id(chain).is_some_and(|chain| chain.mainnet == BASE_ID) { 0x11 } else { 0xff }
 }
 
 /// The probe's code for a chain, to be placed at an unused address without a balance. A call of it needs some 7 million gas.

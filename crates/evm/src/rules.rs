@@ -37,7 +37,7 @@ impl Rules {
     /// # Errors
     /// For other chains, and for blocks with older or later rules.
     pub fn of(chain: u64, block: &Block) -> Result<Self, Elsewhere> {
-        let facts = Chain::of(chain).ok_or(Elsewhere::Chain)?;
+        let facts = Chain::by_id(chain).ok_or(Elsewhere::Chain)?;
         let since = facts.osaka_from.ok_or(Elsewhere::Chain)?;
         let nodes = if facts.mainnet == BASE_ID { NodeKind::Base } else { NodeKind::Ethereum };
         // Base may adopt Amsterdam's header without all of its rules.

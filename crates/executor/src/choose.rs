@@ -188,7 +188,7 @@ impl Choose {
     }
 
     fn pool(&self) -> Pool {
-        Pool::of(self.node.chain.rpc())
+        Pool::new(self.node.chain.rpc())
     }
 
     /// Whether a transaction that is sent now would arrive after this executor's duty, and revert.

@@ -184,7 +184,7 @@ impl Transactions {
     /// Updates the turn's state from the node's reply to a run.
     fn note(&self, now: &Situation, reply: NodeReply, gas: u64, fees: Fees) {
         let signer = self.node.signer;
-        let most = Pool::of(self.node.chain.rpc()).cap.most_fee(gas);
+        let most = Pool::new(self.node.chain.rpc()).cap.most_fee(gas);
         match reply {
             // It counts once it has landed.
             NodeReply::Yes | NodeReply::Underpriced => {}
@@ -272,7 +272,7 @@ impl Transactions {
         let current = fees(now, &self.config).unwrap_or(Fees { max: 0, priority: 0 });
         // A run in its turn is replaced with a new list, by the stage that finds it.
         let replaced = payload.purpose != Purpose::Run;
-        match Pool::of(self.node.chain.rpc())
+        match Pool::new(self.node.chain.rpc())
             .replacement(rule(&self.config), current, last, payload.gas)
             .filter(|_| replaced)
         {

@@ -11,12 +11,12 @@ pub(super) fn dialable(address: &Multiaddr, loopback: bool) -> bool {
     let mut parts = address.iter();
     let host = match parts.next() {
         Some(Protocol::Ip4(ip)) => {
-            let nowhere = ip.is_unspecified() || ip.is_multicast() || ip.is_broadcast() || ip.is_link_local();
-            !nowhere && (loopback || !ip.is_loopback())
+            let is_reserved = ip.is_unspecified() || ip.is_multicast() || ip.is_broadcast() || ip.is_link_local();
+            !is_reserved && (loopback || !ip.is_loopback())
         }
         Some(Protocol::Ip6(ip)) => {
-            let nowhere = ip.is_unspecified() || ip.is_multicast() || ip.is_unicast_link_local();
-            !nowhere && (loopback || !ip.is_loopback())
+            let is_reserved = ip.is_unspecified() || ip.is_multicast() || ip.is_unicast_link_local();
+            !is_reserved && (loopback || !ip.is_loopback())
         }
         Some(Protocol::Dns(_) | Protocol::Dns4(_) | Protocol::Dns6(_)) => true,
         _ => false,

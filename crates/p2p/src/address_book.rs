@@ -94,40 +94,40 @@ struct Bootstrap {
     peer: Option<PeerId>,
     /// The address is this node's own.
     is_self: bool,
-    pause: Backoff,
+    backoff: Backoff,
 }
 
 #[derive(Debug)]
 struct KnownPeer {
     addresses: Vec<Multiaddr>,
     role: Option<Role>,
-    pause: Backoff,
+    backoff: Backoff,
 }
 
 #[derive(Debug)]
-pub(super) struct Book {
+pub(super) struct AddressBook {
     local: PeerId,
     bootstrap: Vec<Bootstrap>,
     known: HashMap<PeerId, KnownPeer>,
     dials: HashMap<ConnectionId, Entry>,
-    min: Duration,
-    max: Duration,
+    min_delay: Duration,
+    max_delay: Duration,
     capacity: usize,
 }
 
-impl Book {
+impl AddressBook {
     pub(crate) fn new(config: &P2pConfig, local: PeerId, now: Instant) -> Self {
         let bootstrap = config.bootstrap.iter().cloned().map(|address| {
             let (address, pinned) = split_peer(address);
-            Bootstrap { address, pinned, peer: pinned, is_self: pinned == Some(local), pause: Backoff::new(now) }
+            Bootstrap { address, pinned, peer: pinned, is_self: pinned == Some(local), backoff: Backoff::new(now) }
         });
         Self {
             local,
             bootstrap: bootstrap.collect(),
             known: HashMap::new(),
             dials: HashMap::new(),
-            min: Duration::from_millis(config.redial_min_ms),
-            max: Duration::from_millis(config.redial_max_ms),
+            min_delay: Duration::from_millis(config.redial_min_ms),
+            max_delay: Duration::from_millis(config.redial_max_ms),
             capacity: config.max_peers.saturating_mul(4),
         }
     }
@@ -146,19 +146,20 @@ impl Book {
             return;
         }
         if !self.known.contains_key(&peer) && self.known.len() >= self.capacity {
-            // Evict the peer that answered least, so that a flood of invented peers displaces only invented peers.
+            // Evict the never-admitted peer with the most failures, so that a flood of invented peers displaces only
+            // invented peers.
             let worst = self
                 .known
                 .iter()
                 .filter(|(_, known)| known.role.is_none())
-                .max_by_key(|(_, known)| known.pause.failures);
+                .max_by_key(|(_, known)| known.backoff.failures);
             let Some(worst) = worst.map(|(peer, _)| *peer) else { return };
             self.known.remove(&worst);
         }
-        let known = self.known.entry(peer).or_insert_with(|| {
-            let mut pause = Backoff::new(now);
-            pause.next = now + delay;
-            KnownPeer { addresses: Vec::new(), role: None, pause }
+        let known = self.known.entry(peer).or_insert_with(|| KnownPeer {
+            addresses: Vec::new(),
+            role: None,
+            backoff: Backoff::new(now + delay),
         });
         let old = std::mem::take(&mut known.addresses);
         let merged =
@@ -177,12 +178,12 @@ impl Book {
             Some(Entry::Bootstrap(index)) => {
                 if let Some(target) = self.bootstrap.get_mut(index) {
                     target.peer = Some(peer);
-                    target.pause.dialing = false;
+                    target.backoff.dialing = false;
                 }
             }
             Some(Entry::Known(dialled)) => {
                 if let Some(known) = self.known.get_mut(&dialled) {
-                    known.pause.dialing = false;
+                    known.backoff.dialing = false;
                 }
             }
             None => {}
@@ -194,16 +195,16 @@ impl Book {
         self.learn(*peer, addresses, false, Duration::ZERO, now);
         if let Some(known) = self.known.get_mut(peer) {
             known.role = Some(role);
-            known.pause.failures = 0;
+            known.backoff.failures = 0;
         }
         for target in self.bootstrap.iter_mut().filter(|target| target.peer == Some(*peer)) {
-            target.pause.failures = 0;
+            target.backoff.failures = 0;
         }
     }
 
     /// Forgets earlier peer ids of a role that has a new one: operators have another id after each start. Connected peers
     /// stay.
-    pub(crate) fn succeed(&mut self, peer: &PeerId, role: Role, connected: impl Fn(&PeerId) -> bool) {
+    pub(crate) fn forget_earlier_ids(&mut self, peer: &PeerId, role: Role, connected: impl Fn(&PeerId) -> bool) {
         self.known.retain(|other, known| other == peer || known.role != Some(role) || connected(other));
     }
 
@@ -212,7 +213,8 @@ impl Book {
         self.known.values().any(|known| known.role == Some(role))
     }
 
-    /// Another peer id answered this dial. If it was meant for an operator, that has probably restarted.
+    /// Another peer id answered this dial. If it was meant for an operator, forgets the old id: the operator has
+    /// probably restarted.
     pub(crate) fn forget_restarted(&mut self, connection: ConnectionId) {
         if let Some(Entry::Known(peer)) = self.dials.get(&connection)
             && matches!(self.role(peer), Some(Role::Operator(_)))
@@ -223,11 +225,10 @@ impl Book {
 
     /// The last connection to the peer closed.
     pub(crate) fn disconnected(&mut self, peer: &PeerId, now: Instant) {
-        let (min, max) = (self.min, self.max);
         let targets =
-            self.bootstrap.iter_mut().filter(|target| target.peer == Some(*peer)).map(|target| &mut target.pause);
-        for pause in targets.chain(self.known.get_mut(peer).map(|known| &mut known.pause)) {
-            pause.fail(min, max, now);
+            self.bootstrap.iter_mut().filter(|target| target.peer == Some(*peer)).map(|target| &mut target.backoff);
+        for backoff in targets.chain(self.known.get_mut(peer).map(|known| &mut known.backoff)) {
+            backoff.fail(self.min_delay, self.max_delay, now);
         }
     }
 
@@ -237,13 +238,16 @@ impl Book {
             Entry::Bootstrap(index) => {
                 let target = self.bootstrap.get_mut(index)?;
                 target.is_self |= own_address;
-                let retry_in = target.pause.fail(self.min, self.max, now);
-                (!target.is_self).then(|| Failed { bootstrap: Some(target.address.clone()), retry_in })
+                let retry_in = target.backoff.fail(self.min_delay, self.max_delay, now);
+                if target.is_self {
+                    return None;
+                }
+                Some(Failed { bootstrap: Some(target.address.clone()), retry_in })
             }
             Entry::Known(peer) => {
                 let known = self.known.get_mut(&peer)?;
-                let retry_in = known.pause.fail(self.min, self.max, now);
-                if known.pause.failures >= MAX_FAILURES {
+                let retry_in = known.backoff.fail(self.min_delay, self.max_delay, now);
+                if known.backoff.failures >= MAX_FAILURES {
                     self.known.remove(&peer);
                 }
                 Some(Failed { bootstrap: None, retry_in })
@@ -255,14 +259,14 @@ impl Book {
     /// peers.
     pub(crate) fn due(&self, now: Instant, connected: impl Fn(&PeerId) -> bool, room: usize) -> Vec<DueDial> {
         let bootstrap = self.bootstrap.iter().enumerate().filter(|(_, target)| {
-            !target.is_self && target.pause.is_due(now) && !target.peer.as_ref().is_some_and(&connected)
+            !target.is_self && target.backoff.is_due(now) && !target.peer.as_ref().is_some_and(&connected)
         });
         let bootstrap = bootstrap.map(|(index, target)| DueDial {
             entry: Entry::Bootstrap(index),
             peer: target.pinned,
             addresses: vec![target.address.clone()],
         });
-        let known = self.known.iter().filter(|(peer, known)| known.pause.is_due(now) && !connected(peer));
+        let known = self.known.iter().filter(|(peer, known)| known.backoff.is_due(now) && !connected(peer));
         let known = known.take(room).map(|(peer, known)| DueDial {
             entry: Entry::Known(*peer),
             peer: Some(*peer),
@@ -272,12 +276,12 @@ impl Book {
     }
 
     pub(crate) fn dialing(&mut self, entry: Entry, connection: ConnectionId) {
-        let pause = match entry {
-            Entry::Bootstrap(index) => self.bootstrap.get_mut(index).map(|target| &mut target.pause),
-            Entry::Known(peer) => self.known.get_mut(&peer).map(|known| &mut known.pause),
+        let backoff = match entry {
+            Entry::Bootstrap(index) => self.bootstrap.get_mut(index).map(|target| &mut target.backoff),
+            Entry::Known(peer) => self.known.get_mut(&peer).map(|known| &mut known.backoff),
         };
-        if let Some(pause) = pause {
-            pause.dialing = true;
+        if let Some(backoff) = backoff {
+            backoff.dialing = true;
             self.dials.insert(connection, entry);
         }
     }
@@ -296,13 +300,13 @@ mod tests {
         text.parse().unwrap()
     }
 
-    fn book(bootstrap: &[&str]) -> Book {
+    fn book(bootstrap: &[&str]) -> AddressBook {
         let config = P2pConfig {
             bootstrap: bootstrap.iter().map(|text| address(text)).collect(),
             max_peers: 2,
             ..P2pConfig::default()
         };
-        Book::new(&config, PeerId::random(), Instant::now())
+        AddressBook::new(&config, PeerId::random(), Instant::now())
     }
 
     #[test]
@@ -317,7 +321,7 @@ mod tests {
             assert!(book.due(now, |_| false, 0).is_empty());
             let failed = book.failed(connection, false, now).unwrap();
             assert_eq!(failed.bootstrap, Some(address("/ip4/1.2.3.4/tcp/1")));
-            assert!(failed.retry_in <= book.max && (round < 10 || failed.retry_in >= book.max / 2));
+            assert!(failed.retry_in <= book.max_delay && (round < 10 || failed.retry_in >= book.max_delay / 2));
             assert!(book.due(now, |_| false, 0).is_empty());
             now += failed.retry_in;
         }
@@ -350,7 +354,7 @@ mod tests {
         for (peer, role) in [(old, role), (twin, role), (new, role), (other, Role::Operator([2; 20]))] {
             book.admitted(&peer, role, vec![address("/ip4/1.2.3.4/tcp/1")], now);
         }
-        book.succeed(&new, role, |peer| *peer == twin);
+        book.forget_earlier_ids(&new, role, |peer| *peer == twin);
         assert_eq!([old, twin, new, other].map(|peer| book.known.contains_key(&peer)), [false, true, true, true]);
     }
 

@@ -46,12 +46,13 @@ impl AcceptedSets {
 
     /// Replaces the sets, the current one first. Returns whether members, powers or ids changed.
     pub fn replace(&self, sets: Vec<Arc<OperatorSet>>) -> bool {
-        let now = self.get();
-        let same = now.sets.len() == sets.len() && now.sets.iter().zip(&sets).all(|(a, b)| same_set(a, b));
-        if same && now.sets.iter().zip(&sets).all(|(a, b)| a.resting() == b.resting()) {
+        let old = self.get();
+        let same = old.sets.len() == sets.len() && old.sets.iter().zip(&sets).all(|(a, b)| same_set(a, b));
+        if same && old.sets.iter().zip(&sets).all(|(a, b)| a.resting() == b.resting()) {
             return false;
         }
-        let (mut keys, mut signers) = (HashMap::new(), HashMap::new());
+        let mut keys = HashMap::new();
+        let mut signers = HashMap::new();
         // The current set comes last and wins where a member is in both.
         for member in sets.iter().rev().flat_map(|set| &set.members).filter(|member| member.power > 0) {
             keys.insert(member.key.to_bytes(), (member.controller, member.key));
@@ -100,14 +101,14 @@ fn same_set(a: &Arc<OperatorSet>, b: &Arc<OperatorSet>) -> bool {
 struct Aggregators(Arc<dyn Fn() -> Vec<Address> + Send + Sync>);
 
 impl Aggregators {
-    fn now(&self) -> Vec<Address> {
+    fn current(&self) -> Vec<Address> {
         self.0()
     }
 }
 
 impl std::fmt::Debug for Aggregators {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        self.now().fmt(f)
+        self.current().fmt(f)
     }
 }
 
@@ -136,11 +137,13 @@ impl SetAdmission {
 
     /// Disconnects each aggregator whose term has ended, until `stop`. Its key may have been stolen.
     pub fn enforce_handovers(self, network: Network, stop: CancellationToken) {
-        let mut admitted = self.aggregators.now();
+        let mut admitted = self.aggregators.current();
         tokio::spawn(stop.run_until_cancelled_owned(async move {
             loop {
                 tokio::time::sleep(Duration::from_secs(1)).await;
-                if std::mem::replace(&mut admitted, self.aggregators.now()) != admitted {
+                let current = self.aggregators.current();
+                if current != admitted {
+                    admitted = current;
                     network.recheck();
                 }
             }
@@ -154,7 +157,7 @@ impl SetAdmission {
         self
     }
 
-    fn on_the_list(&self, controller: Address) -> Result<(), Refusal> {
+    fn check_whitelist(&self, controller: Address) -> Result<(), Refusal> {
         let listed = self.whitelist.as_ref().is_none_or(|listed| listed.contains(&controller));
         if listed { Ok(()) } else { Err(Refusal::NotWhitelisted) }
     }
@@ -162,7 +165,7 @@ impl SetAdmission {
     fn admit_operator(&self, claim: &Claim) -> Result<Role, Refusal> {
         let bytes: [u8; 96] = claim.key.as_slice().try_into().map_err(|_| Refusal::Malformed)?;
         let (controller, key) = *self.sets.get().keys.get(&bytes).ok_or(Refusal::UnknownKey)?;
-        self.on_the_list(controller)?;
+        self.check_whitelist(controller)?;
         let signature: &[u8; 96] = claim.signature.as_slice().try_into().map_err(|_| Refusal::BadSignature)?;
         let signed = Signature::from_bytes(signature).is_some_and(|s| s.verify(&key, &claim.binding, Purpose::Peer));
         if signed { Ok(Role::Operator(controller.into_array())) } else { Err(Refusal::BadSignature) }
@@ -170,12 +173,12 @@ impl SetAdmission {
 
     fn admit_submitter(&self, claim: &Claim) -> Result<Role, Refusal> {
         let address = Address::try_from(claim.key.as_slice()).map_err(|_| Refusal::Malformed)?;
-        let role = if self.aggregators.now().contains(&address) {
+        let role = if self.aggregators.current().contains(&address) {
             Role::Aggregator(address.into_array())
         } else {
             // An operator's delegated signer may submit when the aggregator fails to.
             let controller = *self.sets.get().signers.get(&address).ok_or(Refusal::UnknownKey)?;
-            self.on_the_list(controller)?;
+            self.check_whitelist(controller)?;
             Role::Standby(address.into_array())
         };
         let signature: &[u8; 65] = claim.signature.as_slice().try_into().map_err(|_| Refusal::BadSignature)?;

@@ -257,7 +257,8 @@ impl Realm {
     /// Makes and encodes this identity's claim. `None` without a key and a signature of valid sizes.
     pub(crate) fn own_claim(&self, ends: Ends<'_>, identity: &dyn Identity) -> Option<Vec<u8>> {
         let kind = identity.kind();
-        let (key, binding) = (identity.consensus_key(), binding_message(&self.network, self.chain_id, ends, kind));
+        let key = identity.consensus_key();
+        let binding = binding_message(&self.network, self.chain_id, ends, kind);
         let message = ClaimMessage {
             kind: kind.code(),
             chain_id: self.chain_id,
@@ -268,8 +269,8 @@ impl Realm {
         Some(versioned(&message))
     }
 
-    /// The realm that a claim names, of the same chain.
-    pub(crate) fn claimed(&self, bytes: &[u8]) -> Option<String> {
+    /// The realm that a claim names. `None` if the claim is malformed, or for another chain.
+    pub(crate) fn claimed_realm(&self, bytes: &[u8]) -> Option<String> {
         let message = ClaimMessage::from_ssz_bytes(unversioned(bytes).ok()?).ok()?;
         let realm = String::from_utf8(message.realm.to_vec()).ok()?;
         (message.chain_id == self.chain_id && !realm.contains(char::is_control)).then_some(realm)
@@ -279,7 +280,7 @@ impl Realm {
     /// gives a clear error; the signature covers them anyway.
     pub(crate) fn read_claim(&self, ends: Ends<'_>, bytes: &[u8]) -> Result<Claim, Refusal> {
         let read = |bytes| -> Result<_, WireError> { Ok(ClaimMessage::from_ssz_bytes(unversioned(bytes)?)?) };
-        let message = read(bytes).map_err(|_cause| Refusal::Malformed)?;
+        let message = read(bytes).map_err(|_| Refusal::Malformed)?;
         let kind = ClaimKind::from_code(message.kind).ok_or(Refusal::Malformed)?;
         if message.key.is_empty() {
             return Err(Refusal::Malformed);
@@ -326,11 +327,11 @@ mod tests {
         assert_eq!(realm("test", 2).read_claim(ends, &bytes), Err(Refusal::WrongNetwork));
         assert_eq!(realm("best", 1).read_claim(ends, &bytes), Err(Refusal::WrongNetwork));
         assert_eq!(
-            realm("best", 1).claimed(&bytes).as_deref(),
+            realm("best", 1).claimed_realm(&bytes).as_deref(),
             Some("test"),
             "so that the difference can be explained"
         );
-        assert_eq!(realm("test", 2).claimed(&bytes), None);
+        assert_eq!(realm("test", 2).claimed_realm(&bytes), None);
     }
 
     #[test]

@@ -22,7 +22,8 @@ pub(super) type Requests = request_response::Behaviour<FrameCodec>;
 
 /// Most vote streams per connection, both directions together.
 pub(super) const MAX_STREAMS: usize = 64;
-/// The same for claims, liveness requests and proofs of copies: one of each is in flight, plus one whose answer was late.
+/// Most streams per connection for claims, liveness requests and proofs of copies: one of each is in flight, plus one
+/// whose answer was late.
 const FEW_STREAMS: usize = 8;
 /// Most streams of all protocols per TCP connection; yamux ends a connection that exceeds it. yamux accepts 256 KiB
 /// per stream before the first read, so this bounds the memory that an unknown peer can use. Honest peers need the
@@ -69,17 +70,17 @@ pub(super) fn build(
         .with_tokio()
         .with_tcp(tcp::Config::default().nodelay(true), noise::Config::new, multiplexer)
         .map_err(|error| transport(&error))?
-        .with_quic_config(bounded);
+        .with_quic_config(quic_limits);
     if has_name_server {
         let Ok(builder) = builder.with_dns().map_err(|error| transport(&error))?.with_behaviour(|_| behaviour);
-        return Ok(builder.with_swarm_config(connections).build());
+        return Ok(builder.with_swarm_config(swarm_config).build());
     }
     let no_servers = ResolverConfig::from_parts(None, Vec::new(), Vec::new());
     let Ok(builder) = builder.with_dns_config(no_servers, ResolverOpts::default()).with_behaviour(|_| behaviour);
-    Ok(builder.with_swarm_config(connections).build())
+    Ok(builder.with_swarm_config(swarm_config).build())
 }
 
-fn connections(config: swarm::Config) -> swarm::Config {
+fn swarm_config(config: swarm::Config) -> swarm::Config {
     config
         // Keep connections open while idle: admission and liveness close them.
         .with_idle_connection_timeout(Duration::from_secs(365 * 24 * 3600))
@@ -94,7 +95,7 @@ fn multiplexer() -> yamux::Config {
     config
 }
 
-fn bounded(mut config: quic::Config) -> quic::Config {
+fn quic_limits(mut config: quic::Config) -> quic::Config {
     config.max_concurrent_stream_limit = MAX_CONNECTION_STREAMS as u32;
     config.max_stream_data = MAX_UNREAD_STREAM_BYTES;
     config.max_connection_data = MAX_UNREAD_BYTES;

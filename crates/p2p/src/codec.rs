@@ -37,9 +37,9 @@ pub(super) async fn read_frame<T: AsyncRead + Unpin + Send>(io: &mut T, max: usi
 
 /// Writes one frame of at most `max` bytes.
 pub(super) async fn write_frame<T: AsyncWrite + Unpin + Send>(io: &mut T, max: usize, bytes: &[u8]) -> io::Result<()> {
-    let length = u32::try_from(bytes.len()).ok().filter(|_| bytes.len() <= max);
-    let Some(length) = length else {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "a frame larger than its protocol allows"));
+    let length = match u32::try_from(bytes.len()) {
+        Ok(length) if bytes.len() <= max => length,
+        _ => return Err(io::Error::new(io::ErrorKind::InvalidInput, "a frame larger than its protocol allows")),
     };
     io.write_all(&length.to_be_bytes()).await?;
     io.write_all(bytes).await?;

@@ -35,7 +35,7 @@ pub(super) enum Request {
     Challenge,
     /// Asks the copy to sign that challenge.
     Sign { verifier: PeerId, challenge: Challenge },
-    /// Gives the verifier that signature. The address is only the common peer's word, for the operator's log.
+    /// Gives the verifier that signature. The address is unverified, and is only used in the operator's log.
     Proof { copy: PeerId, address: Multiaddr, signature: Vec<u8> },
 }
 

@@ -55,12 +55,12 @@ pub fn describe() {
         Unit::Count,
         "Peers in the gossip mesh, by topic: they get every message immediately."
     );
-    zero();
+    initialize_counters();
 }
 
-/// Starts a counter at zero: a counter that first appears with an event shows no increase for it, and alerts would
+/// Starts counters at zero: a counter that first appears with an event shows no increase for it, and alerts would
 /// miss it.
-fn zero() {
+fn initialize_counters() {
     for reason in ["flood", "bad_vote"] {
         counter!("ditto_p2p_bans_total", "reason" => reason).increment(0);
     }

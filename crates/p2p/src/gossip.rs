@@ -154,7 +154,7 @@ impl MessageToken {
         Self(Some((permit, message)))
     }
 
-    /// A token without a message: for tests, and for messages that take the same way without gossip.
+    /// A token without a message: for tests, and for messages that reach the same handler without gossip.
     #[must_use]
     pub fn detached() -> Self {
         Self(None)
@@ -186,17 +186,22 @@ const LONG_BYTES: usize = 2_048;
 /// The ids of the last long messages. Each peer in the mesh sends the same ones, and to find one of them again costs much
 /// less than to hash it again.
 #[derive(Default)]
-struct Ids(Mutex<VecDeque<(TopicHash, Vec<u8>, MessageId)>>);
+struct MessageIdCache(Mutex<VecDeque<CachedId>>);
 
-impl Ids {
+struct CachedId {
+    topic: TopicHash,
+    data: Vec<u8>,
+    id: MessageId,
+}
+
+impl MessageIdCache {
     /// keccak256 over the topic, a zero byte and the content.
-    fn of(&self, message: &Message) -> MessageId {
+    fn id(&self, message: &Message) -> MessageId {
         let Message { topic, data, .. } = message;
         let long = data.len() >= LONG_BYTES;
         let mut last = self.0.lock();
-        let known = last.iter().find(|(of, content, _)| long && content == data && of == topic);
-        if let Some((_, _, id)) = known {
-            return id.clone();
+        if long && let Some(cached) = last.iter().find(|cached| cached.data == *data && cached.topic == *topic) {
+            return cached.id.clone();
         }
         let mut hash = Keccak256::new();
         hash.update(topic.as_str());
@@ -205,7 +210,7 @@ impl Ids {
         let id = MessageId::from(hash.finalize().to_vec());
         if long {
             last.truncate(COMPARED - 1);
-            last.push_front((topic.clone(), data.clone(), id.clone()));
+            last.push_front(CachedId { topic: topic.clone(), data: data.clone(), id: id.clone() });
         }
         id
     }
@@ -214,11 +219,11 @@ impl Ids {
 /// Builds the behaviour, subscribed to the basic topics of the realm.
 pub(super) fn build(config: &P2pConfig, realm: &Realm) -> Result<Gossip, String> {
     let topics = Topic::ALL.map(|topic| topic.name(realm));
-    let ids = Ids::default();
+    let ids = MessageIdCache::default();
     let gossip_config = ConfigBuilder::default()
         .validation_mode(ValidationMode::Anonymous)
         .validate_messages()
-        .message_id_fn(move |message| ids.of(message))
+        .message_id_fn(move |message| ids.id(message))
         .max_transmit_size(config.max_message_bytes.saturating_add(ENVELOPE_BYTES))
         .duplicate_cache_time(Duration::from_secs(config.seen_seconds))
         .heartbeat_interval(HEARTBEAT)
@@ -321,11 +326,11 @@ mod tests {
 
     #[test]
     fn a_message_has_the_id_of_its_topic_and_content_however_often_it_comes() {
-        let ids = Ids::default();
+        let ids = MessageIdCache::default();
         let id = |topic: &str, byte: u8, length: usize| {
             let (topic, data) = (IdentTopic::new(topic).hash(), vec![byte; length]);
             let expected = alloy::primitives::keccak256([topic.as_str().as_bytes(), &[0], &data].concat()).to_vec();
-            let id = ids.of(&Message { source: None, data, sequence_number: None, topic });
+            let id = ids.id(&Message { source: None, data, sequence_number: None, topic });
             assert_eq!(id, MessageId::from(expected));
         };
         for _ in 0..2 {

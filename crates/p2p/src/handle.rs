@@ -160,7 +160,8 @@ impl fmt::Debug for Network {
 impl Network {
     /// Gossips bytes to all other nodes. Waits while the service is busy.
     pub async fn publish(&self, topic: Topic, bytes: Vec<u8>) -> Result<(), PublishError> {
-        let (size, max) = (bytes.len(), topic.max_bytes(self.max_message_bytes));
+        let size = bytes.len();
+        let max = topic.max_bytes(self.max_message_bytes);
         if size > max {
             return Err(PublishError::TooLarge { size, max });
         }
@@ -227,13 +228,14 @@ impl Network {
         Arc::clone(&self.peers.borrow())
     }
 
-    /// The same, as a channel that reports changes.
+    /// [`Self::peers`], as a channel that reports changes.
     #[must_use]
     pub fn watch_peers(&self) -> watch::Receiver<Arc<[PeerInfo]>> {
         self.peers.clone()
     }
 
-    /// The same, with a copy of this operator that is not connected, but has just proven its key through a common peer.
+    /// Like [`Self::watch_peers`], plus a copy of this operator that is not connected, but has just proven its key
+    /// through a common peer.
     #[doc(hidden)]
     #[must_use]
     pub fn watch_peers_and_copy(&self) -> watch::Receiver<Arc<[PeerInfo]>> {
@@ -246,7 +248,7 @@ impl Network {
         Arc::clone(&self.listening.borrow())
     }
 
-    /// The same, as a channel that reports changes.
+    /// [`Self::listen_addresses`], as a channel that reports changes.
     #[must_use]
     pub fn watch_listen_addresses(&self) -> watch::Receiver<Arc<[Multiaddr]>> {
         self.listening.clone()

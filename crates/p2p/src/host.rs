@@ -1,11 +1,12 @@
 //! What a node needs from its machine: ports of its own, and a name server if it dials names.
 
 use std::io;
-use std::net::{IpAddr, TcpListener};
+use std::net::TcpListener;
 
 use libp2p::Multiaddr;
 use libp2p::multiaddr::Protocol;
 
+use crate::address::ip_address;
 use crate::config::P2pConfig;
 
 /// A bootstrap node has a DNS name, and the machine has no name server.
@@ -23,7 +24,7 @@ pub struct NoNameServer {
 pub fn has_name_server(config: &P2pConfig) -> Result<bool, NoNameServer> {
     match libp2p::dns::tokio::Transport::system(()) {
         Ok(_) => Ok(true),
-        Err(cause) => match config.bootstrap.iter().find(|address| ip(address).is_none()) {
+        Err(cause) => match config.bootstrap.iter().find(|address| ip_address(address).is_none()) {
             Some(address) => Err(NoNameServer { address: address.clone(), cause }),
             None => Ok(false),
         },
@@ -33,17 +34,9 @@ pub fn has_name_server(config: &P2pConfig) -> Result<bool, NoNameServer> {
 /// Whether another socket listens on this TCP address. libp2p sets `SO_REUSEPORT`, so its own bind succeeds beside
 /// another node of the same user, and the kernel then divides the connections between the two.
 pub(super) fn is_in_use(address: &Multiaddr) -> bool {
-    let Some(ip) = ip(address) else { return false };
+    let Some(ip) = ip_address(address) else { return false };
     let Some(Protocol::Tcp(port)) = address.iter().nth(1) else { return false };
     TcpListener::bind((ip, port)).is_err_and(|error| error.kind() == io::ErrorKind::AddrInUse)
-}
-
-fn ip(address: &Multiaddr) -> Option<IpAddr> {
-    match address.iter().next()? {
-        Protocol::Ip4(ip) => Some(ip.into()),
-        Protocol::Ip6(ip) => Some(ip.into()),
-        _ => None,
-    }
 }
 
 #[cfg(test)]

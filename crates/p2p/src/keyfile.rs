@@ -1,7 +1,8 @@
 //! The aggregator's libp2p key (ed25519), stored in its state directory. It identifies the node to its peers, whose
 //! configuration may name it. Another key proves who it is, so a lost file only causes a new peer id.
 //!
-//! Operators have a new key at each start: a copy of a whole state directory could not meet the original with the same one.
+//! Operators have a new key at each start: with a stored one, a copy of a whole state directory would have the
+//! original's peer id, and could not connect to it.
 
 use std::fs;
 use std::io;
@@ -80,8 +81,8 @@ fn create(directory: &Path, path: &Path) -> Result<Keypair, KeyFileError> {
     let io = |source| KeyFileError::Io { path: path.into(), source };
     let key = Keypair::generate_ed25519();
     let bytes = Zeroizing::new(key.to_protobuf_encoding().map_err(|_| KeyFileError::Malformed { path: path.into() })?);
-    let aside = directory.join(format!("{NAME}.{}.new", std::process::id()));
-    match write_atomically(&aside, 0o600, &bytes, |aside| fs::hard_link(aside, path)) {
+    let temporary = directory.join(format!("{NAME}.{}.new", std::process::id()));
+    match write_atomically(&temporary, 0o600, &bytes, |temporary| fs::hard_link(temporary, path)) {
         Ok(()) => Ok(key),
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => load(path),
         Err(error) => Err(io(error)),

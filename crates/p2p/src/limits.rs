@@ -47,9 +47,9 @@ pub(super) struct Bans {
 impl Bans {
     /// Bans a peer; returns the peer whose ban ended early to make room.
     pub(crate) fn ban_peer(&mut self, peer: PeerId, length: Duration, now: Instant) -> Option<PeerId> {
-        let evict = evict(&mut self.peers, &peer);
+        let evicted = evict(&mut self.peers, &peer);
         extend(&mut self.peers, peer, now + length.min(MAX_BAN));
-        evict
+        evicted
     }
 
     /// Bans an operator under every peer id.
@@ -82,6 +82,7 @@ fn extend<K: std::hash::Hash + Eq>(bans: &mut HashMap<K, Instant>, key: K, until
     bans.entry(key).and_modify(|old| *old = (*old).max(until)).or_insert(until);
 }
 
+/// Makes room for a new key by removing the ban that ends first, and returns that ban's key.
 fn evict<K: std::hash::Hash + Eq + Copy>(bans: &mut HashMap<K, Instant>, key: &K) -> Option<K> {
     if bans.len() < MAX_BANS || bans.contains_key(key) {
         return None;

@@ -20,9 +20,9 @@ impl Network {
         transport: Arc<dyn Transport>,
         peers: watch::Receiver<Arc<[PeerInfo]>>,
     ) -> Self {
-        let (commands, mut asked) = mpsc::channel(WAITING);
+        let (commands, mut receiver) = mpsc::channel(WAITING);
         tokio::spawn(async move {
-            while let Some(command) = asked.recv().await {
+            while let Some(command) = receiver.recv().await {
                 tokio::spawn(execute(transport.clone(), command));
             }
         });
@@ -35,7 +35,7 @@ impl Network {
     }
 }
 
-/// The sender of the command may have stopped waiting.
+/// Executes a command. The reply is dropped if its sender has stopped waiting.
 async fn execute(transport: Arc<dyn Transport>, command: Command) {
     match command {
         Command::Publish { topic, bytes, reply } => drop(reply.send(transport.publish(topic, bytes).await)),

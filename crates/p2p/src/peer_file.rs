@@ -48,7 +48,9 @@ pub(super) fn load(directory: &Path) -> Addresses {
     if skipped > 0 {
         tracing::warn!(path = %path.display(), skipped, "skipped damaged lines of the saved peers");
     }
-    saved.values_mut().for_each(|addresses| addresses.truncate(MAX_ADDRESSES));
+    for addresses in saved.values_mut() {
+        addresses.truncate(MAX_ADDRESSES);
+    }
     saved
 }
 

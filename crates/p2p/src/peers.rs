@@ -34,21 +34,21 @@ pub(super) enum Question {
     /// Checks that the peer is alive.
     Alive,
     /// Asks for the peers that it knows.
-    Who,
+    PeerList,
 }
 
 impl Question {
     pub(crate) fn encode(self) -> Vec<u8> {
         match self {
             Self::Alive => vec![VERSION, 0],
-            Self::Who => vec![VERSION, 1],
+            Self::PeerList => vec![VERSION, 1],
         }
     }
 
     pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
         match bytes {
             [VERSION, 0] => Some(Self::Alive),
-            [VERSION, 1] => Some(Self::Who),
+            [VERSION, 1] => Some(Self::PeerList),
             _ => None,
         }
     }
@@ -65,13 +65,16 @@ pub(super) fn encode<'a>(peers: impl Iterator<Item = (&'a PeerId, &'a [Multiaddr
         let addresses = VariableList::new(addresses.take(MAX_ADDRESSES).collect()).ok()?;
         Some(PeerMessage { id: VariableList::new(peer.to_bytes()).ok()?, addresses })
     });
-    let fits = messages.take(MaxPeers::USIZE).take_while(|message| {
+    let mut fitting = Vec::new();
+    for message in messages.take(MaxPeers::USIZE) {
         let length = ssz::BYTES_PER_LENGTH_OFFSET + message.ssz_bytes_len();
-        let left = room.checked_sub(length);
-        room = left.unwrap_or(room);
-        left.is_some()
-    });
-    versioned(&fits.collect::<Vec<_>>())
+        if length > room {
+            break;
+        }
+        room -= length;
+        fitting.push(message);
+    }
+    versioned(&fitting)
 }
 
 /// Decodes an answer; `None` when it is malformed. Drops addresses that must not be dialled.
@@ -100,7 +103,7 @@ mod tests {
         assert_eq!(decode(&bytes, true).unwrap(), peers);
         assert_eq!(decode(&bytes, false).unwrap()[0].1, vec![good]);
         assert_eq!(decode(&[], true), None);
-        assert_eq!(Question::decode(&Question::Who.encode()), Some(Question::Who));
+        assert_eq!(Question::decode(&Question::PeerList.encode()), Some(Question::PeerList));
         assert_eq!(Question::decode(&Question::Alive.encode()), Some(Question::Alive));
     }
 

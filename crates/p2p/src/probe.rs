@@ -25,9 +25,10 @@ pub async fn rules_of_bootstrap(config: &P2pConfig, realm: &str, chain_id: u64) 
     }
     let config = P2pConfig { listen: Vec::new(), external: Vec::new(), ..config.clone() };
     let stop = CancellationToken::new();
-    let _stops = stop.clone().drop_guard();
-    let (events, _unheard) = mpsc::channel(1);
-    let (identity, admission) = (Arc::new(Anonymous), Arc::new(Anonymous));
+    let _stop_on_drop = stop.clone().drop_guard();
+    let (events, _receiver) = mpsc::channel(1);
+    let identity = Arc::new(Anonymous);
+    let admission = Arc::new(Anonymous);
     let started = spawn(config, realm, chain_id, Keypair::generate_ed25519(), identity, admission, events, stop);
     // The service itself reports what is wrong with the configuration.
     let Ok((network, _service)) = started else { return OthersRules::Unknown };

@@ -24,12 +24,12 @@ struct Redial {
     seen: Instant,
     /// The index of the next address. They are tried one by one, with a pause after the last.
     next: usize,
-    pause: Backoff,
+    backoff: Backoff,
 }
 
 impl Redial {
     fn new(now: Instant) -> Self {
-        Self { seen: now, next: 0, pause: Backoff::new(now) }
+        Self { seen: now, next: 0, backoff: Backoff::new(now) }
     }
 }
 
@@ -39,8 +39,8 @@ pub(super) struct Remembered {
     addresses: watch::Sender<Addresses>,
     redials: HashMap<Role, Redial>,
     dials: HashMap<ConnectionId, Role>,
-    min: Duration,
-    max: Duration,
+    min_delay: Duration,
+    max_delay: Duration,
     capacity: usize,
 }
 
@@ -51,8 +51,8 @@ impl Remembered {
             redials: addresses.keys().map(|role| (*role, Redial::new(now))).collect(),
             addresses: watch::Sender::new(addresses),
             dials: HashMap::new(),
-            min: Duration::from_millis(config.redial_min_ms),
-            max: Duration::from_millis(config.redial_max_ms),
+            min_delay: Duration::from_millis(config.redial_min_ms),
+            max_delay: Duration::from_millis(config.redial_max_ms),
             capacity: config.max_peers,
         }
     }
@@ -80,7 +80,9 @@ impl Remembered {
     /// Notes which peers are connected. A node without any forgets none, because the outage may be its own.
     pub(super) fn refresh(&mut self, connected: &HashSet<Role>, now: Instant) {
         for role in connected {
-            self.redials.entry(*role).and_modify(|redial| redial.seen = now);
+            if let Some(redial) = self.redials.get_mut(role) {
+                redial.seen = now;
+            }
         }
         if !connected.is_empty() {
             self.forget_oldest(now, FORGET_AFTER);
@@ -98,7 +100,7 @@ impl Remembered {
     /// The next address of each peer whose dial is due.
     pub(super) fn due(&self, now: Instant, wanted: impl Fn(&Role) -> bool) -> Vec<(Role, Multiaddr)> {
         let addresses = self.addresses.borrow();
-        let due = self.redials.iter().filter(|(role, redial)| redial.pause.is_due(now) && wanted(role));
+        let due = self.redials.iter().filter(|(role, redial)| redial.backoff.is_due(now) && wanted(role));
         let due = due.filter(|(role, _)| !self.dials.values().any(|dialled| dialled == *role));
         due.filter_map(|(role, redial)| Some((*role, addresses.get(role)?.get(redial.next)?.clone()))).collect()
     }
@@ -115,9 +117,9 @@ impl Remembered {
         redial.next += 1;
         if redial.next >= self.addresses.borrow().get(&role).map_or(0, Vec::len) {
             redial.next = 0;
-            redial.pause.fail(self.min, self.max, now);
+            redial.backoff.fail(self.min_delay, self.max_delay, now);
         }
-        redial.pause.not_before(now + delay);
+        redial.backoff.not_before(now + delay);
     }
 }
 
@@ -147,7 +149,7 @@ mod tests {
                 remembered.dialled(connection, Duration::ZERO, now);
             }
             assert_eq!(remembered.due(now, |_| true), [], "a pause follows the last address");
-            now += remembered.max;
+            now += remembered.max_delay;
         }
     }
 

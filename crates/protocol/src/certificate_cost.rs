@@ -10,8 +10,8 @@ use crate::terms::Terms;
 
 /// The part of an operation's cost in the transaction that the EntryPoint does not measure: 10,000 to 14,000 gas.
 const UNMEASURED_GAS: u64 = 15_000;
-/// What a discount leaves beyond that, for the submitter and the service fee. `make forks` checks that a transfer then
-/// pays at most 1.2 times its gas.
+/// The gas that a discounted operation still pays beyond its cost, for the submitter and the service fee. `make forks`
+/// checks that a transfer then pays at most 1.2 times its gas.
 const MARGIN_GAS: u64 = 6_000;
 /// A certificate's gas for each member of the set, if a third of them does not sign.
 const MEMBER_GAS: u64 = 850;
@@ -34,7 +34,7 @@ pub struct BatchSize {
 impl BatchSize {
     /// The size of a proposed batch.
     #[must_use]
-    pub fn of(batch: &ProposedBatch) -> Self {
+    pub fn new(batch: &ProposedBatch) -> Self {
         Self { tasks: batch.tasks.len(), is_only_batch: batch.batch_hashes.len() == 1 }
     }
 }
@@ -44,9 +44,9 @@ impl BatchSize {
 pub struct CertificateCost {
     /// The gas of a batch besides its operations.
     gas: u64,
-    /// The same by the fourth edition's estimate, which counts two new storage slots instead of one.
+    /// `gas` by the fourth edition's estimate, which counts two new storage slots instead of one.
     earlier_gas: u64,
-    /// The part of it that the usual amount covers.
+    /// The part of the batch's gas that one operation's usual amount covers.
     usual_share: u64,
     has_surcharge: bool,
     has_surcharge_when_split: bool,
@@ -101,9 +101,9 @@ impl CertificateCost {
         if !self.has_surcharge || (tasks > Self::MOST_SURCHARGED && !self.is_binding) {
             return 0;
         }
-        // An edition needs no notice, so it raises no price.
-        let most = self.earlier_gas.div_ceil(tasks.max(1) as u64);
-        let share = if self.has_discount { self.share(tasks).min(most) } else { most };
+        // A new edition has no timelock, so it must not raise a price: the fourth edition's share is the cap.
+        let cap = self.earlier_gas.div_ceil(tasks.max(1) as u64);
+        let share = if self.has_discount { self.share(tasks).min(cap) } else { cap };
         share.saturating_sub(self.usual_share)
     }
 

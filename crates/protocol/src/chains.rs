@@ -27,9 +27,9 @@ pub struct Chain {
     pub set_settles_blocks: u64,
     pub confirmations: u64,
     pub submission: &'static [(&'static str, u64)],
-    /// The default of operations, from the second edition on.
+    /// The default `preVerificationGas` of operations, from the second edition on.
     pub pre_verification_gas: u64,
-    /// The same.
+    /// The default tip of operations, from the second edition on.
     pub priority_fee_wei: u64,
     pub data_price: Option<DataPrice>,
     /// The first edition whose operations have these three terms. Earlier ones have an unknown chain's.
@@ -66,8 +66,8 @@ pub const BASE_ID: u64 = 8_453;
 /// 500 ms away.
 const REMOTE_VALIDITY_SECONDS: u64 = 14;
 
-// Its owner chooses the block time. Other chains get its terms, with which five operations pay for a certificate of up to
-// 128 operators.
+// Its block time is configurable. Unknown chains get its terms, with which five operations pay for a certificate of up
+// to 128 operators.
 const ANVIL: Chain = Chain {
     name: "anvil",
     id: 31_337,
@@ -139,7 +139,7 @@ const BASE: Chain = Chain {
     ..ANVIL
 };
 
-// Final as Base is.
+// Finality as on Base.
 const ARBITRUM: Chain = Chain {
     name: "arbitrum",
     id: 42_161,
@@ -157,7 +157,7 @@ const ARBITRUM: Chain = Chain {
     ..ANVIL
 };
 
-// Final as Base is. Its rules since Karst have not been compared with the local EVM's, so its node runs all calls.
+// Finality as on Base. Its rules since Karst have not been compared with the local EVM's, so its node runs all calls.
 const OPTIMISM: Chain = Chain {
     name: "optimism",
     id: 10,
@@ -195,7 +195,7 @@ const POLYGON: Chain = Chain {
     pre_verification_gas: 140_000,
     certificate_gas: 540_000,
     pyth: Some(address!("ff1a0f4744e8582DF1aE09D5611b887B6a12925C")),
-    // They omit system logs.
+    // Its blooms omit system logs.
     has_full_blooms: false,
     ..ANVIL
 };
@@ -236,22 +236,24 @@ impl Chain {
         self.block_ms >= 1_000
     }
 
+    /// Another chain with the same properties, such as a test network.
     const fn like(self, name: &'static str, id: u64) -> Self {
         Self { name, id, terms_from: Edition::Four, ..self }
     }
 
+    /// The known chain with this EIP-155 id.
     #[must_use]
-    pub fn of(id: u64) -> Option<&'static Self> {
+    pub fn by_id(id: u64) -> Option<&'static Self> {
         CHAINS.iter().find(|chain| chain.id == id)
     }
 
     /// The chain whose terms a target chain's operations have in an edition.
     #[must_use]
     pub fn for_terms(id: u64, edition: Edition) -> &'static Self {
-        Self::of(id).filter(|chain| edition >= chain.terms_from).unwrap_or(&ANVIL)
+        Self::by_id(id).filter(|chain| edition >= chain.terms_from).unwrap_or(&ANVIL)
     }
 
-    /// Whether its owner chooses its pace.
+    /// Whether it is a local development chain, whose block time is configurable.
     #[must_use]
     pub fn is_local(&self) -> bool {
         self.id == ANVIL.id

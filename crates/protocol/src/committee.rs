@@ -59,17 +59,24 @@ impl Electorate {
         let drawn = seats(set, rule, slot);
         let mut weights = vec![0; set.members.len()];
         match &drawn {
-            Some(owners) => owners.iter().for_each(|owner| weights[*owner] += 1),
+            Some(owners) => {
+                for owner in owners {
+                    weights[*owner] += 1;
+                }
+            }
             None => weights.clone_from_slice(set.frozen_powers()),
         }
         let mut jailed = 0u128;
         let mut eligibilities = Vec::with_capacity(weights.len());
         for ((weight, member), frozen) in weights.iter_mut().zip(&set.members).zip(set.frozen_powers()) {
-            let eligibility = match () {
-                () if member.power == 0 => Eligibility::Powerless,
-                () if *frozen < rule.minimum_attester_power => Eligibility::BelowMinimum,
-                () if *weight == 0 => Eligibility::Unseated,
-                () => Eligibility::Attests,
+            let eligibility = if member.power == 0 {
+                Eligibility::Powerless
+            } else if *frozen < rule.minimum_attester_power {
+                Eligibility::BelowMinimum
+            } else if *weight == 0 {
+                Eligibility::Unseated
+            } else {
+                Eligibility::Attests
             };
             if eligibility == Eligibility::Powerless && *frozen >= rule.minimum_attester_power {
                 jailed = jailed.saturating_add(*weight);
@@ -139,7 +146,7 @@ impl Electorate {
         self.suffices(verdicts.approves_any(), signed)
     }
 
-    /// The same, given whether the verdicts approve any task.
+    /// Like [`Self::decides`], given whether the verdicts approve any task.
     #[must_use]
     pub fn suffices(&self, approves: bool, signed: u128) -> bool {
         let quorum = &self.rule.quorum;
@@ -169,7 +176,7 @@ pub fn seats(set: &OperatorSet, rule: &TaskRule, slot: Slot) -> Option<Vec<usize
     let mut up_to = power * count;
     let mut owners = Vec::with_capacity(usize::from(rule.max_attesters));
     for seat in 0..count {
-        let point = seat * total + point(seed, seat, total);
+        let point = seat * total + random_offset(seed, seat, total);
         while point >= up_to {
             let (next, power) = line.next()?;
             owner = next;
@@ -193,7 +200,7 @@ fn seed(set: &OperatorSet, rule: &TaskRule, slot: Slot) -> B256 {
 }
 
 /// A number below `width`, uniform except for a bias below 2^-160: 256 bits are reduced by at most 96.
-fn point(seed: B256, seat: u128, width: u128) -> u128 {
+fn random_offset(seed: B256, seat: u128, width: u128) -> u128 {
     let words = [seed.0, U256::from(seat).to_be_bytes::<32>()].concat();
     let number = U256::from_be_bytes(keccak256(words).0) % U256::from(width.max(1));
     let [low, high, ..] = *number.as_limbs();

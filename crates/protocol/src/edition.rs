@@ -40,7 +40,7 @@ pub(crate) mod list {
     }
 }
 
-/// The rules that differ between editions.
+/// The rules that differ between editions. On a new network, all of them are true.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Rules {

@@ -26,10 +26,11 @@ pub fn performers(set: &OperatorSet, slot: Slot, ranks: usize) -> Vec<usize> {
 pub fn candidates(set: &OperatorSet, slot: Slot, ranks: usize) -> Vec<usize> {
     let mut left: Vec<(usize, u128)> =
         set.members.iter().enumerate().map(|(i, m)| (i, m.power)).filter(|(_, power)| *power > 0).collect();
-    let (mut drawn, mut resting) = (Vec::with_capacity(ranks.min(left.len())), Vec::new());
+    let mut drawn = Vec::with_capacity(ranks.min(left.len()));
+    let mut suspended = Vec::new();
     while drawn.len() < ranks && !left.is_empty() {
         let total: u128 = left.iter().map(|(_, power)| power).sum();
-        let ticket = ticket(set, slot, (drawn.len() + resting.len()) as u64, total);
+        let ticket = ticket(set, slot, (drawn.len() + suspended.len()) as u64, total);
         let mut below = 0;
         let at = left
             .iter()
@@ -40,10 +41,13 @@ pub fn candidates(set: &OperatorSet, slot: Slot, ranks: usize) -> Vec<usize> {
             // The ticket is below the total, so a holder exists while any member is left.
             .unwrap_or(0);
         let (member, _) = left.remove(at);
-        let list = if set.resting().contains_key(&member) { &mut resting } else { &mut drawn };
-        list.push(member);
+        if set.resting().contains_key(&member) {
+            suspended.push(member);
+        } else {
+            drawn.push(member);
+        }
     }
-    drawn.append(&mut resting);
+    drawn.append(&mut suspended);
     drawn
 }
 

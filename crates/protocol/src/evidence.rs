@@ -47,14 +47,15 @@ pub fn hash_evidence(evidence: &[Observation]) -> B256 {
         return KECCAK256_EMPTY;
     }
     let mut bytes = Vec::with_capacity(evidence.len() * 7 * 32);
-    for seen in evidence {
-        let (kind, index) = seen.observed.parts();
-        for number in [u64::from(seen.trigger), u64::from(kind), seen.chain_id, seen.block_number] {
+    for observation in evidence {
+        let (kind, index) = observation.observed.parts();
+        for number in [u64::from(observation.trigger), u64::from(kind), observation.chain_id, observation.block_number]
+        {
             bytes.extend_from_slice(&U256::from(number).to_be_bytes::<32>());
         }
-        bytes.extend_from_slice(seen.block_hash.as_slice());
+        bytes.extend_from_slice(observation.block_hash.as_slice());
         bytes.extend_from_slice(&U256::from(index).to_be_bytes::<32>());
-        bytes.extend_from_slice(seen.digest.as_slice());
+        bytes.extend_from_slice(observation.digest.as_slice());
     }
     keccak256(bytes)
 }

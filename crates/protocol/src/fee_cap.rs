@@ -16,7 +16,7 @@ impl FeeCap {
 
     /// A cap in whole coins. As in geth's `--rpc.txfeecap`, 0 means none.
     #[must_use]
-    pub fn of_coins(coins: u32) -> Self {
+    pub fn from_coins(coins: u32) -> Self {
         Self { wei: if coins == 0 { u128::MAX } else { u128::from(coins) * COIN } }
     }
 
@@ -59,7 +59,7 @@ mod tests {
 
     #[test]
     fn a_configured_cap_scales_and_zero_removes_it() {
-        let most = |coins| FeeCap::of_coins(coins).most_gas(100_000_000_000);
+        let most = |coins| FeeCap::from_coins(coins).most_gas(100_000_000_000);
         assert_eq!([1, 5, 0].map(most), [10_000_000, 50_000_000, u64::MAX]);
     }
 }

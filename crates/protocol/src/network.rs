@@ -1,7 +1,7 @@
 //! The `[network]` table: rules that all nodes of a network must share.
 //!
 //! Two nodes with different rules would compute different operations and always disagree. So all rules are hashed
-//! into [`NetworkConfig::id`], whose beginning is part of the name under which peers meet
+//! into [`NetworkConfig::id`], whose first bytes are part of the name of the p2p network
 //! ([`NetworkConfig::realm`]).
 
 pub(crate) mod batch_bytes;
@@ -162,18 +162,22 @@ impl Later {
 /// The announced rules from the last check. Clones share them, so that an announcement reaches every part of a
 /// running node.
 #[derive(Clone, Debug, Default)]
-pub struct Adopted(
-    Arc<RwLock<Later>>,
-    Arc<RwLock<Changes>>,
-    Arc<RwLock<route::Known>>,
-    Arc<RwLock<Option<BTreeSet<u64>>>>,
-    Arc<RwLock<Option<Slot>>>,
-);
+pub struct Adopted {
+    /// The announced values of the rules that are newer than the first release.
+    later: Arc<RwLock<Later>>,
+    /// The announced changes of rules.
+    changes: Arc<RwLock<Changes>>,
+    route: Arc<RwLock<route::RouteState>>,
+    /// The chains that the announcement has a table for; `None` without an announcement.
+    founding_chains: Arc<RwLock<Option<BTreeSet<u64>>>>,
+    /// The first slot whose rules depend on an announcement that the node could not verify.
+    rules_unknown_from: Arc<RwLock<Option<Slot>>>,
+}
 
 impl Adopted {
     /// Stores the current announcement. Returns whether it is new.
     pub fn replace(&self, later: Later) -> bool {
-        let mut adopted = self.0.write();
+        let mut adopted = self.later.write();
         std::mem::replace(&mut *adopted, later) != later
     }
 }
@@ -247,7 +251,7 @@ impl NetworkConfig {
     /// The rules that are newer than the first release: the configured values, or else the announced ones.
     #[must_use]
     pub fn later(&self) -> Later {
-        let adopted = *self.adopted.0.read();
+        let adopted = *self.adopted.later.read();
         let starts = EditionStarts::configured(self).or(adopted.into());
         starts.replace_in(Later {
             set_settles_seconds: self.set_settles_seconds.or(adopted.set_settles_seconds),
@@ -269,12 +273,12 @@ impl NetworkConfig {
     /// Whether the configured edition for a slot differs from the announced one, so that this node's votes do not count.
     #[must_use]
     pub fn contradicts(&self, slot: Slot) -> bool {
-        let announced = EditionStarts::from(*self.adopted.0.read());
+        let announced = EditionStarts::from(*self.adopted.later.read());
         let own = EditionStarts::new(self);
         announced.or(own).edition(slot) != own.edition(slot)
     }
 
-    /// The time for which operator sets settle.
+    /// The delay before a new operator set takes over.
     #[must_use]
     #[cfg(not(target_family = "wasm"))]
     pub fn settling(&self) -> Settling {
@@ -303,8 +307,8 @@ impl NetworkConfig {
         keccak256(serde_json::to_vec(&(first_release, target.contracts, target.pin_lag_seconds)).unwrap_or_default())
     }
 
-    /// The name under which peers meet. It contains the start of [`Self::id`], so nodes with other rules notice
-    /// this when they connect, instead of disagreeing in every slot.
+    /// The name of the p2p network, like a fork digest. It contains the start of [`Self::id`], so nodes with other
+    /// rules notice this when they connect, instead of disagreeing in every slot.
     #[must_use]
     pub fn realm(&self, target: impl Into<TargetChain>) -> String {
         format!("{}.{}", self.name, alloy_core::hex::encode(&self.id(target)[..4]))

@@ -50,8 +50,16 @@ impl OperatorSet {
     pub fn new(id: u32, members: Vec<Member>, seed: B256) -> Self {
         let total_power = members.iter().map(|member| member.power).fold(0, u128::saturating_add);
         let frozen = members.iter().map(|member| member.power).collect();
-        let (randomness, keys, resting) = Default::default();
-        Self { id, members, total_power, seed, randomness, frozen, keys, resting }
+        Self {
+            id,
+            members,
+            total_power,
+            seed,
+            randomness: B256::ZERO,
+            frozen,
+            keys: OnceLock::new(),
+            resting: BTreeMap::new(),
+        }
     }
 
     /// Sums these members' keys (ascending indices) with the fewest additions: adds the members, or subtracts the
@@ -61,10 +69,10 @@ impl OperatorSet {
         if signers.len() * 2 <= self.members.len() {
             return KeySum::of(signers.iter().filter_map(|signer| self.members.get(*signer)).map(|member| &member.key));
         }
-        let everybody = self.keys.get_or_init(|| KeySum::of(self.members.iter().map(|member| &member.key)));
+        let all_keys = self.keys.get_or_init(|| KeySum::of(self.members.iter().map(|member| &member.key)));
         let mut signers = signers.iter().peekable();
         let missing = self.members.iter().enumerate().filter(|(index, _)| signers.next_if_eq(&index).is_none());
-        everybody.without(&KeySum::of(missing.map(|(_, member)| &member.key)))
+        all_keys.without(&KeySum::of(missing.map(|(_, member)| &member.key)))
     }
 
     /// Sets the randomness, which drawing committees needs.
@@ -125,13 +133,13 @@ impl OperatorSet {
     }
 }
 
-/// The time for which a new set settles before it takes over.
+/// The delay before a new operator set takes over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Settling {
-    /// Blocks.
+    /// The delay in blocks.
     pub blocks: u64,
-    /// A number of seconds, and the block time from which it applies to new sets. A chain may change the time between
-    /// its blocks, and with it the meaning of a number of blocks.
+    /// The delay in seconds, and the block timestamp from which it applies to new sets. A chain may change the time
+    /// between its blocks, and with it the meaning of a number of blocks.
     pub seconds: Option<(u64, u64)>,
 }
 

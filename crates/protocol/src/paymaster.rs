@@ -62,7 +62,9 @@ impl Paymaster {
         let (post_op, data) = rest.split_first_chunk::<16>()?;
         let gas = |bytes: &[u8; 16]| u64::try_from(u128::from_be_bytes(*bytes)).ok();
         let address = Address::from(*address);
-        (address != Address::ZERO && data.len() <= MAX_PAYMASTER_DATA).then_some(())?;
+        if address == Address::ZERO || data.len() > MAX_PAYMASTER_DATA {
+            return None;
+        }
         Some(Self {
             address,
             verification_gas: gas(verification)?,

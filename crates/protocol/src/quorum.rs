@@ -38,9 +38,17 @@ impl QuorumRule {
     /// Whether approval and rejection exclude each other, as a valid rule must guarantee.
     #[must_use]
     pub fn is_exclusive(&self) -> bool {
-        let (an, ad) = (u64::from(self.approve_numerator), u64::from(self.approve_denominator));
-        let (rn, rd) = (u64::from(self.reject_numerator), u64::from(self.reject_denominator));
-        ad > 0 && rd > 0 && an < ad && rn <= rd && rn > 0 && an * rd + rn * ad >= ad * rd
+        let approve_num = u64::from(self.approve_numerator);
+        let approve_den = u64::from(self.approve_denominator);
+        let reject_num = u64::from(self.reject_numerator);
+        let reject_den = u64::from(self.reject_denominator);
+        let are_fractions = approve_den > 0
+            && reject_den > 0
+            && approve_num < approve_den
+            && reject_num <= reject_den
+            && reject_num > 0;
+        // The two fractions add up to at least one.
+        are_fractions && approve_num * reject_den + reject_num * approve_den >= approve_den * reject_den
     }
 }
 

@@ -9,7 +9,7 @@ use alloy_core::primitives::{Address, B256, Signature};
 use parking_lot::Mutex;
 
 /// More proposals than are valid at the same time.
-const REMEMBERED: usize = 64;
+const CACHE_SIZE: usize = 64;
 
 /// The address that signed `digest`. `None` for signatures that the contract refuses: high s (EIP-2), or a recovery
 /// id other than 27 and 28.
@@ -27,22 +27,23 @@ pub fn recover(signature: &[u8; 65], digest: B256) -> Option<Address> {
 
 type Signed = (B256, [u8; 65], Address);
 
-static LAST: Mutex<VecDeque<Signed>> = Mutex::new(VecDeque::new());
+/// The most recently verified signatures, oldest first.
+static VERIFIED: Mutex<VecDeque<Signed>> = Mutex::new(VecDeque::new());
 
 /// Whether `signer` signed `digest`, as [`recover`] decides.
 pub(crate) fn has_signed(signer: Address, digest: B256, signature: &[u8; 65]) -> bool {
     let signed = (digest, *signature, signer);
-    if LAST.lock().contains(&signed) {
+    if VERIFIED.lock().contains(&signed) {
         return true;
     }
     if recover(signature, digest) != Some(signer) {
         return false;
     }
-    let mut last = LAST.lock();
-    if last.len() == REMEMBERED {
-        last.pop_front();
+    let mut verified = VERIFIED.lock();
+    if verified.len() == CACHE_SIZE {
+        verified.pop_front();
     }
-    last.push_back(signed);
+    verified.push_back(signed);
     true
 }
 

@@ -6,8 +6,8 @@ const MARKER: &[u8; 4] = b"pin1";
 
 /// The marker, the low 5 bytes of the target chain's block number, 15 bytes of its hash, and 8 of the hash of all pins.
 ///
-/// Two blocks with the same 15 bytes take 2^60 attempts. The last 8 only keep a forwarder from changing the other pins
-/// within a slot.
+/// Finding two blocks with the same 15 bytes takes 2^60 attempts. The last 8 only keep a forwarder from changing the
+/// other pins within a slot.
 pub(crate) fn pack(number: u64, block: B256, all: B256) -> B256 {
     B256::from_slice(&[MARKER, &number.to_be_bytes()[3..], &block[..15], &all[..8]].concat())
 }

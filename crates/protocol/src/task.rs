@@ -43,7 +43,7 @@ impl Task {
         self.op.packed(&self.terms, self.occurrence)
     }
 
-    /// The same for the dry-run contract, whose bindings have their own type.
+    /// [`Self::packed`] for the dry-run contract, whose bindings have their own type.
     #[must_use]
     pub fn packed_for_trial<T: From<PackedUserOperation>>(&self) -> T {
         self.packed().into()
@@ -53,13 +53,15 @@ impl Task {
     /// mark.
     #[must_use]
     pub fn is_of_its_occurrence(&self) -> bool {
-        // The sequence, and then the key. The lane is the key's last 32 bits, the first 24 before a zero byte, or the last
-        // 16 of a key that begins with 0x0001 (`nonce_keys`).
-        let [_, last, _, first] = *self.op.nonce.as_limbs();
-        let ([last, _], [_, first]) = (halves(last), halves(first));
+        // The lowest limb is the sequence, and the other three are the key.
+        let [_, key_low, _, key_high] = *self.op.nonce.as_limbs();
+        let [last, _] = halves(key_low);
+        let [_, first] = halves(key_high);
+        // The lane is the key's last 32 bits, the first 24 before a zero byte, or the last 16 of a key that begins with
+        // 0x0001 (`nonce_keys`).
         let is_in = |lane: u32| last == lane || first == lane << 8 || (first >> 16 == 1 && last << 16 == lane << 16);
         let marked = self.op.verification_gas % MARK == self.occurrence.slot % MARK;
-        // The occurrence's own lane is a hash, so it comes last.
+        // The occurrence's own lane is a hash, so it is checked last.
         (marked && is_in(self.occurrence.workflow_lane())) || is_in(self.occurrence.lane())
     }
 

@@ -80,16 +80,17 @@ impl NetworkConfig {
         if !edition.rules().chain_terms {
             return first;
         }
-        let (usual, later) = (Chain::for_terms(self.target_chain, edition), self.later());
-        let raised = |announced: Option<u64>, usual: u64, first: u64| announced.unwrap_or(usual.max(first));
+        let chain = Chain::for_terms(self.target_chain, edition);
+        let later = self.later();
+        let choose = |announced: Option<u64>, default: u64, first: u64| announced.unwrap_or(default.max(first));
         Terms {
-            verification_gas: raised(later.edition_2_verification_gas, VERIFICATION_GAS, first.verification_gas),
-            pre_verification_gas: raised(
+            verification_gas: choose(later.edition_2_verification_gas, VERIFICATION_GAS, first.verification_gas),
+            pre_verification_gas: choose(
                 later.edition_2_pre_verification_gas,
-                usual.pre_verification_gas,
+                chain.pre_verification_gas,
                 first.pre_verification_gas,
             ),
-            priority_fee_wei: raised(later.edition_2_priority_fee_wei, usual.priority_fee_wei, first.priority_fee_wei),
+            priority_fee_wei: choose(later.edition_2_priority_fee_wei, chain.priority_fee_wei, first.priority_fee_wei),
             data_wei: 0,
         }
     }
@@ -98,12 +99,12 @@ impl NetworkConfig {
 impl DataPrice {
     /// The number of bytes in the request to the OP stack, so large that its fixed addition for each transaction does
     /// not matter.
-    const ASKED: u64 = 100_000;
+    const QUOTED_BYTES: u64 = 100_000;
 
     /// The contract on this chain; `None` if data has no separate fee.
     #[must_use]
     pub fn of(chain: u64) -> Option<Self> {
-        Chain::of(chain)?.data_price
+        Chain::by_id(chain)?.data_price
     }
 
     /// The call that reads the fee.
@@ -112,7 +113,7 @@ impl DataPrice {
         match self {
             Self::OpStack => (
                 address!("420000000000000000000000000000000000000F"),
-                getL1FeeUpperBoundCall { unsignedTxSize: U256::from(Self::ASKED) }.abi_encode().into(),
+                getL1FeeUpperBoundCall { unsignedTxSize: U256::from(Self::QUOTED_BYTES) }.abi_encode().into(),
             ),
             Self::Arbitrum => {
                 (address!("000000000000000000000000000000000000006C"), getPricesInWeiCall {}.abi_encode().into())
@@ -134,7 +135,7 @@ impl DataPrice {
         match self {
             Self::OpStack => {
                 let fee = getL1FeeUpperBoundCall::abi_decode_returns(answer).ok()?;
-                Some((fee / U256::from(Self::ASKED)).saturating_to())
+                Some((fee / U256::from(Self::QUOTED_BYTES)).saturating_to())
             }
             Self::Arbitrum => {
                 let prices = getPricesInWeiCall::abi_decode_returns(answer).ok()?;

@@ -151,11 +151,11 @@ impl UserOperation {
     }
 
     fn account_gas_limits(&self) -> B256 {
-        pair(u128::from(self.verification_gas), u128::from(self.call_gas))
+        pack_pair(u128::from(self.verification_gas), u128::from(self.call_gas))
     }
 
     fn gas_fees(&self) -> B256 {
-        pair(self.max_priority_fee, self.max_fee)
+        pack_pair(self.max_priority_fee, self.max_fee)
     }
 }
 
@@ -178,8 +178,8 @@ pub fn lane_key(module: Address, lane: u32) -> U256 {
 /// of the lane.
 #[must_use]
 pub fn nonce_keys(module: Address, lane: u32) -> [U256; 3] {
-    let of_nexus = (U256::from(lane & 0xff_ffff) << 168) | U256::from_be_slice(module.as_slice());
-    [lane_key(module, lane), of_nexus, kernel_key(module, lane)]
+    let nexus_key = (U256::from(lane & 0xff_ffff) << 168) | U256::from_be_slice(module.as_slice());
+    [lane_key(module, lane), nexus_key, kernel_key(module, lane)]
 }
 
 /// The storage slot in which EntryPoint v0.7 counts the operations of a nonce key. Its table of nonces is in slot 1.
@@ -199,8 +199,8 @@ pub fn kernel_key(module: Address, lane: u32) -> U256 {
 #[doc(hidden)]
 #[must_use]
 pub fn lane_keys(module: Address, lane: u32) -> [U256; 2] {
-    let [common, of_nexus, _] = nonce_keys(module, lane);
-    [common, of_nexus]
+    let [common, nexus_key, _] = nonce_keys(module, lane);
+    [common, nexus_key]
 }
 
 /// The lane in a nonce key, as far as its [layout](nonce_keys) holds it; `None` if the key does not name the module.
@@ -210,7 +210,7 @@ pub fn lane_of(module: Address, key: U256) -> Option<u32> {
     (0..lanes.len()).find(|layout| nonce_keys(module, lanes[*layout])[*layout] == key).map(|layout| lanes[layout])
 }
 
-fn pair(high: u128, low: u128) -> B256 {
+fn pack_pair(high: u128, low: u128) -> B256 {
     let mut bytes = [0; 32];
     bytes[..16].copy_from_slice(&high.to_be_bytes());
     bytes[16..].copy_from_slice(&low.to_be_bytes());

@@ -112,7 +112,9 @@ impl std::hash::Hash for VerdictVector {
         state.write_usize(self.0.len());
         for piece in self.0.chunks(64) {
             let mut bytes = [0; 64];
-            bytes.iter_mut().zip(piece).for_each(|(byte, verdict)| *byte = verdict.byte());
+            for (byte, verdict) in bytes.iter_mut().zip(piece) {
+                *byte = verdict.byte();
+            }
             state.write(&bytes[..piece.len()]);
         }
     }
@@ -141,7 +143,7 @@ impl VerdictVector {
     #[doc(hidden)]
     #[must_use]
     pub fn opposes(&self, other: &Self) -> bool {
-        self.0.iter().zip(&other.0).any(|(own, its)| own.opposes(*its))
+        self.0.iter().zip(&other.0).any(|(ours, theirs)| ours.opposes(*theirs))
     }
 
     /// Whether all verdicts are abstentions: such a vector is never signed.

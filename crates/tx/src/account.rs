@@ -30,8 +30,8 @@ pub struct Account {
     /// Held by the caller that assigns the next nonce.
     turns: Mutex<()>,
     nonces: StdMutex<Nonces>,
-    /// All senders of the account share it, because a bundle needs every earlier nonce.
-    pub(crate) bundled: parking_lot::Mutex<Vec<Unmined>>,
+    /// Its transactions in bundles. All senders of the account share them, because a bundle needs every earlier nonce.
+    pub(crate) bundled: StdMutex<Vec<Unmined>>,
 }
 
 impl std::fmt::Debug for Account {
@@ -93,7 +93,7 @@ impl NonceGuard<'_> {
     }
 }
 
-/// Gives a nonce to the account's next transaction, because its own can no longer be mined.
+/// Frees a nonce for the account's next transaction, because the one that had it can no longer be mined.
 pub fn release_nonce(account: &Account, nonce: u64) {
     account.nonces().release(nonce);
 }
@@ -135,8 +135,8 @@ impl Account {
     /// When the node must be asked and does not answer.
     pub async fn turn(&self, rpc: &Rpc) -> Result<NonceGuard<'_>, RpcError> {
         let turn = self.turns.lock().await;
-        let known = self.nonces().next();
-        let nonce = match known {
+        let next = self.nonces().next();
+        let nonce = match next {
             Some(nonce) => nonce,
             None => {
                 let mined = self.mined(rpc).await?;
@@ -184,7 +184,8 @@ impl Account {
                 gaps.retain(|nonce| *nonce >= mined && !self.nonces().is_open(*nonce));
                 gaps
             }
-            _ => Vec::new(),
+            // The endpoint is behind or does not answer. The caller's next call tries again.
+            Ok(_) | Err(_) => Vec::new(),
         }
     }
 

@@ -1,7 +1,7 @@
 //! Sends transactions to the chain's endpoints, or privately to a relay or to [block builders](crate::bundles).
 //!
-//! Those only receive transactions; receipts, nonces and state come from the chain's endpoints. So do cancellations,
-//! which hold no secret, and which Flashbots Protect does not forward.
+//! Relays and builders only receive transactions; receipts, nonces and state come from the chain's endpoints.
+//! Cancellations go to those endpoints too: they hold no secret, and Flashbots Protect does not forward them.
 
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ pub struct Broadcast {
     pub(crate) rpc: Arc<Rpc>,
     relays: Arc<[Relay]>,
     bundles: Option<Arc<Bundles>>,
-    /// Known to the caller, which saves a round trip before a bundle.
+    /// The next block, if the caller has read it. That saves a round trip before a bundle.
     next_block: Option<NextBlock>,
 }
 
@@ -46,8 +46,9 @@ impl Broadcast {
         let private = join_all(transactions.iter().map(|signed| self.send_privately(signed))).await;
         let public = transactions.iter().zip(&private).filter(|(_, answer)| answer.is_none());
         let public: Vec<_> = public.map(|(signed, _)| signed.request()).collect();
-        let mut public = if public.is_empty() { Vec::new() } else { self.rpc.ask_all(public).await }.into_iter();
-        private.into_iter().filter_map(|answer| answer.or_else(|| public.next())).collect()
+        let public_answers = if public.is_empty() { Vec::new() } else { self.rpc.ask_all(public).await };
+        let mut public_answers = public_answers.into_iter();
+        private.into_iter().filter_map(|answer| answer.or_else(|| public_answers.next())).collect()
     }
 
     /// `None` if the transaction belongs in the public pool.
@@ -57,8 +58,11 @@ impl Broadcast {
         {
             return Some(answer);
         }
+        if signed.cancels {
+            return None;
+        }
         let mut last = None;
-        for relay in self.relays.iter().filter(|_| !signed.cancels) {
+        for relay in self.relays.iter() {
             let body = Relay::body("eth_sendRawTransaction", &json!([signed.raw]));
             last = Some(relay.ask(self.rpc.chain(), body, None).await);
             if !matches!(last, Some(Err(RpcError::Transport { .. }))) {
@@ -75,7 +79,7 @@ pub trait Private {
     #[must_use]
     fn bundling(self, account: Arc<Account>, route: impl Fn() -> Option<Route> + Send + Sync + 'static) -> Self;
 
-    /// The same without relays and builders.
+    /// A copy without relays and builders.
     #[must_use]
     fn to_public(&self) -> Self;
 
@@ -85,7 +89,7 @@ pub trait Private {
     /// Whether the route has builders at present.
     fn has_builders(&self) -> bool;
 
-    /// The same for a caller that has just read the next block. Use it for one transaction.
+    /// A copy for a caller that has just read the next block. Use it for one transaction.
     #[must_use]
     fn for_block(&self, next_block: Option<NextBlock>) -> Self;
 

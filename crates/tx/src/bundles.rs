@@ -65,7 +65,14 @@ pub(crate) struct Bundles {
     routing: Routing,
     /// Signs requests. Builders accept any key, and only collect its reputation.
     identity: PrivateKeySigner,
-    relays: Mutex<(Vec<String>, Vec<Arc<Relay>>)>,
+    relays: Mutex<RelayCache>,
+}
+
+/// The clients of the builders that the route last named.
+#[derive(Default)]
+struct RelayCache {
+    urls: Vec<String>,
+    relays: Vec<Arc<Relay>>,
 }
 
 impl std::fmt::Debug for Bundles {
@@ -83,7 +90,7 @@ impl Bundles {
     /// The only block that can include a transaction; `None` if it is not in a bundle, or is public.
     pub(crate) fn block_of(&self, signed: &Signed) -> Option<u64> {
         let unmined = self.account.bundled.lock();
-        unmined.iter().find(|one| one.signed.hash == signed.hash && !one.is_public).map(|one| one.block)
+        unmined.iter().find(|tx| tx.signed.hash == signed.hash && !tx.is_public).map(|tx| tx.block)
     }
 
     pub(crate) fn has_builders(&self) -> bool {
@@ -99,14 +106,18 @@ impl Bundles {
     /// Sends a transaction for the next block. `None` if it belongs in the public pool.
     pub(crate) async fn send(&self, rpc: &Rpc, signed: &Signed, next: Option<NextBlock>) -> Option<Answer> {
         let Some(Route { builders, public_after_blocks }) = (self.routing)() else {
-            return Some(Err(refused(rpc.chain(), "the network's announcement has not been read yet".into())));
+            return Some(Err(builders_error(rpc.chain(), "the network's announcement has not been read yet".into())));
         };
-        let transaction = TxEnvelope::decode_2718_exact(&signed.raw).ok().filter(|_| !builders.is_empty())?;
+        if builders.is_empty() {
+            return None;
+        }
+        let transaction = TxEnvelope::decode_2718_exact(&signed.raw).ok()?;
         let NextBlock { number: block, mined, is_last_chance } = match self.next_block(rpc, next).await {
             Ok(next) => next,
             Err(error) => return Some(Err(error)),
         };
-        let (chain, nonce) = (rpc.chain(), transaction.nonce());
+        let chain = rpc.chain();
+        let nonce = transaction.nonce();
         if nonce < mined {
             return Some(Err(RpcError::Node { chain, code: -32_000, message: "nonce too low".into() }));
         }
@@ -116,15 +127,15 @@ impl Bundles {
         let transactions = add(&mut self.account.bundled.lock(), own, mined, public_after_blocks)?;
         if transactions.len() > MAX_TRANSACTIONS || transactions.iter().map(|raw| raw.len()).sum::<usize>() > MAX_BYTES
         {
-            return Some(Err(refused(chain, "the next block's bundle is full".into())));
+            return Some(Err(builders_error(chain, "the next block's bundle is full".into())));
         }
         let params = json!([{ "txs": transactions, "blockNumber": U64::from(block) }]);
         let answer = self.post(chain, builders, Relay::body("eth_sendBundle", &params)).await;
         if answer.is_err() && self.reveal(signed) { None } else { Some(answer) }
     }
 
-    async fn next_block(&self, rpc: &Rpc, known: Option<NextBlock>) -> Result<NextBlock, RpcError> {
-        match known {
+    async fn next_block(&self, rpc: &Rpc, next: Option<NextBlock>) -> Result<NextBlock, RpcError> {
+        match next {
             Some(next) => Ok(next),
             None => NextBlock::decode(rpc, rpc.ask_all(NextBlock::requests(&self.account)).await.into_iter()),
         }
@@ -132,9 +143,10 @@ impl Bundles {
 
     /// Posts to all builders, and returns as soon as one accepts.
     async fn post(&self, chain: u64, builders: Vec<String>, body: String) -> Answer {
-        let header = signature(&self.identity, &body).map_err(|error| refused(chain, error.to_string()))?;
+        let header = signature(&self.identity, &body).map_err(|error| builders_error(chain, error.to_string()))?;
         let post = |relay: Arc<Relay>| {
-            let (body, header) = (body.clone(), header.clone());
+            let body = body.clone();
+            let header = header.clone();
             // A task of its own, so that it continues after another builder has answered.
             let posting = tokio::spawn(async move {
                 let answer = relay.ask(chain, body, Some(header)).await;
@@ -144,28 +156,28 @@ impl Bundles {
                 });
                 let outcome = if answer.is_ok() { "accepted" } else { "failed" };
                 metrics::counter!("ditto_tx_bundles_total", "outcome" => outcome).increment(1);
-                answer
-                    .inspect_err(|error| tracing::warn!(builder = relay.name, %error, "a builder took no bundle"))
-                    .ok()
+                // The cause is only logged, because the caller needs just one builder to accept.
+                answer.map_err(|error| tracing::warn!(builder = relay.name, %error, "a builder took no bundle"))
             });
-            Box::pin(async move { posting.await.ok().flatten().ok_or(()) })
+            Box::pin(async move { posting.await.unwrap_or(Err(())) })
         };
         let posts: Vec<_> = self.relays(builders).into_iter().map(post).collect();
         let accepted = if posts.is_empty() { Err(()) } else { select_ok(posts).await };
         // A builder's error may concern any transaction of the bundle, so it says nothing about this one.
-        accepted.map(|(answer, _)| answer).map_err(|()| refused(chain, "no builder accepts the bundle".into()))
+        accepted.map(|(answer, _)| answer).map_err(|()| builders_error(chain, "no builder accepts the bundle".into()))
     }
 
     fn relays(&self, builders: Vec<String>) -> Vec<Arc<Relay>> {
-        let mut known = self.relays.lock();
-        if known.0 != builders {
+        let mut cache = self.relays.lock();
+        if cache.urls != builders {
             let relays = builders.iter().enumerate().filter_map(|(index, url)| {
                 let relay = Relay::new(index, &RpcUrl::from(url.as_str()));
                 relay.inspect_err(|error| tracing::error!(%error, "cannot use a builder")).ok().map(Arc::new)
             });
-            *known = (builders.clone(), relays.collect());
+            cache.relays = relays.collect();
+            cache.urls = builders;
         }
-        known.1.clone()
+        cache.relays.clone()
     }
 }
 
@@ -195,6 +207,6 @@ fn signature(identity: &PrivateKeySigner, body: &str) -> alloy::signers::Result<
     Ok(format!("{}:{}", identity.address(), alloy::hex::encode_prefixed(signature.as_bytes())))
 }
 
-fn refused(chain: u64, cause: String) -> RpcError {
+fn builders_error(chain: u64, cause: String) -> RpcError {
     RpcError::Transport { chain, urls: "the builders".into(), cause }
 }

@@ -15,14 +15,14 @@ const LEAST_BASE_FEE: u128 = 10_000_000;
 /// The gas that a transaction or call with this much data needs on a chain, beyond that of its execution.
 #[must_use]
 pub fn data_gas(chain: u64, bytes: usize, base_fee: u128) -> u64 {
-    if Chain::of(chain).and_then(|chain| chain.data_price) != Some(DataPrice::Arbitrum) {
+    if Chain::by_id(chain).and_then(|chain| chain.data_price) != Some(DataPrice::Arbitrum) {
         return 0;
     }
     let wei = (bytes as u128 + ENVELOPE_BYTES) * MOST_WEI_PER_BYTE;
     u64::try_from(wei / base_fee.max(LEAST_BASE_FEE)).unwrap_or(u64::MAX)
 }
 
-/// The same for a transaction with these fees, which offer twice the base fee.
+/// [`data_gas`] for a transaction with these fees, which offer twice the base fee.
 #[must_use]
 pub fn offered_data_gas(chain: u64, bytes: usize, fees: Fees) -> u64 {
     data_gas(chain, bytes, u128::from(fees.max.saturating_sub(fees.priority) / 2))

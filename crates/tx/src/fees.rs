@@ -60,7 +60,7 @@ impl Fees {
         self.trimmed_to(FeeCap::DEFAULT.most_fee(gas), base)
     }
 
-    /// `accepted` is the highest fee per gas that the endpoint's cap allows.
+    /// Like [`Self::for_gas`]. `accepted` is the highest fee per gas that the endpoint's cap allows.
     pub(crate) fn trimmed_to(self, accepted: u64, base: u128) -> Self {
         // A fee below the base fee would not be mined, while some endpoints accept a higher total.
         let least = u64::try_from(base).unwrap_or(u64::MAX).saturating_add(self.priority);
@@ -80,14 +80,15 @@ impl Fees {
         self.outbidding(before, FeeCap::DEFAULT.most_fee(gas), percent, ceiling)
     }
 
+    /// Like [`Self::replacing`]. `accepted` is the highest fee per gas that the endpoint's cap allows.
     pub(crate) fn outbidding(self, before: &Signed, accepted: u64, percent: u64, ceiling: u64) -> Option<Self> {
         // A replacement that no endpoint accepts would be sent from then on instead of `before`. So the limit is
         // exceeded only if `before` cannot be mined.
         let ceiling = if self.max > accepted.max(before.max_fee) { ceiling } else { ceiling.min(accepted) };
         // Rounded up, and by at least one wei, because endpoints compare exactly.
-        let more = |fee: u64| fee.saturating_add((fee.saturating_mul(percent)).div_ceil(100).max(1));
-        let max = self.max.max(more(before.max_fee)).min(ceiling);
-        let priority = self.priority.max(more(before.priority_fee)).min(max);
+        let bump = |fee: u64| fee.saturating_add((fee.saturating_mul(percent)).div_ceil(100).max(1));
+        let max = self.max.max(bump(before.max_fee)).min(ceiling);
+        let priority = self.priority.max(bump(before.priority_fee)).min(max);
         let enough = |now: u64, then: u64| u128::from(now) * 100 >= u128::from(then) * u128::from(LEAST_BUMP);
         (enough(max, before.max_fee) && enough(priority, before.priority_fee)).then_some(Self { max, priority })
     }

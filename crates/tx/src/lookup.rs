@@ -82,7 +82,8 @@ async fn search<T: DeserializeOwned>(
         return Ok(Search::Unknown);
     }
     // The nonce is used after block `used`, and unused after block `unused`.
-    let (mut used, mut unused) = (head.number, None);
+    let mut used = head.number;
+    let mut unused = None;
     for step in 0..STEPS {
         let block = used.saturating_sub(1 << step);
         if count_at(rpc, address, U64::from(block)).await? <= nonce {

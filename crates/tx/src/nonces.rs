@@ -56,7 +56,7 @@ impl Nonces {
         self.open.is_empty() && self.next.is_none_or(|next| next <= self.mined)
     }
 
-    /// A transaction with this nonce is on the disk.
+    /// Records that a transaction with this nonce is stored or sent.
     pub fn used(&mut self, nonce: u64) {
         self.open.insert(nonce);
         self.released.remove(&nonce);
@@ -65,6 +65,7 @@ impl Nonces {
         self.next = Some(self.next.unwrap_or_default().max(nonce.saturating_add(1)));
     }
 
+    /// Records the most that this nonce's transaction can cost, in wei.
     pub fn reserve(&mut self, nonce: u64, cost: U256) {
         self.costs.insert(nonce, cost);
     }
@@ -90,6 +91,7 @@ impl Nonces {
         if self.open.remove(&nonce) && nonce >= self.mined {
             self.released.insert(nonce);
         }
+        // Released nonces directly below `next` lower it instead.
         while let Some(last) = self.next.and_then(|next| self.released.take(&next.checked_sub(1)?)) {
             self.next = Some(last);
         }
@@ -136,7 +138,9 @@ mod tests {
         assert_eq!((nonces.gaps(5), nonces.next()), (vec![], Some(6)));
         assert_eq!((nonces.gaps(5), nonces.next()), (vec![6], Some(8)), "a filler takes it");
         nonces.used(6);
-        [6, 7, 5].into_iter().for_each(|nonce| nonces.release(nonce));
+        for nonce in [6, 7, 5] {
+            nonces.release(nonce);
+        }
         assert!(nonces.are_mined() && nonces.next() == Some(5));
         nonces.used(6);
         assert_eq!(nonces.next(), Some(5), "it was assigned before the release");
@@ -156,7 +160,9 @@ mod tests {
         assert_eq!(nonces.gaps(5), [5, 7]);
         nonces.used(5);
         assert_eq!(nonces.gaps(5), [7]);
-        (5..9).for_each(|nonce| nonces.settled(nonce));
+        for nonce in 5..9 {
+            nonces.settled(nonce);
+        }
         assert!(!nonces.are_mined(), "nothing is in flight, and a later transaction would wait");
         assert!(nonces.gaps(9).is_empty() && nonces.are_mined());
     }

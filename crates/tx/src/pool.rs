@@ -25,9 +25,10 @@ pub struct Pool {
 }
 
 impl Pool {
+    /// The pool with the fee cap that is configured for these endpoints.
     #[must_use]
-    pub fn of(rpc: &Rpc) -> Self {
-        Self { cap: FeeCap::of_coins(rpc.limits().tx_fee_cap) }
+    pub fn new(rpc: &Rpc) -> Self {
+        Self { cap: FeeCap::from_coins(rpc.limits().tx_fee_cap) }
     }
 
     /// [`Fees::for_gas`] under this pool's cap.
@@ -134,7 +135,7 @@ mod tests {
     #[test]
     fn a_raised_cap_leaves_room_for_a_rising_base_fee() {
         let fees = Fees { max: 200_000_000_000, priority: 0 };
-        let offered = |coins| Pool { cap: FeeCap::of_coins(coins) }.trim(fees, 8_000_000, 100_000_000_000).max;
+        let offered = |coins| Pool { cap: FeeCap::from_coins(coins) }.trim(fees, 8_000_000, 100_000_000_000).max;
         assert_eq!([1, 2, 0].map(offered), [125_000_000_000, fees.max, fees.max]);
     }
 }

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 /// Timeout of a request.
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// Longest response that is read, in bytes: it is a hash or an error.
-const LONGEST: usize = 64 * 1024;
+const MAX_RESPONSE_BYTES: usize = 64 * 1024;
 /// Most characters that are kept of an error's text.
 const MESSAGE_CHARS: usize = 200;
 
@@ -42,7 +42,8 @@ impl Relay {
     /// `index` is its position in the configuration.
     pub(crate) fn new(index: usize, url: &RpcUrl) -> Result<Self, RelayError> {
         let parsed = url.expose().parse::<Url>().ok().filter(|url| matches!(url.scheme(), "http" | "https"));
-        let (name, url) = (url.redacted(), parsed.ok_or(RelayError::Url { index })?);
+        let name = url.redacted();
+        let url = parsed.ok_or(RelayError::Url { index })?;
         let client = http::client(&url, TIMEOUT).map_err(|error| RelayError::Client(error.to_string()))?;
         Ok(Self { name, url, client })
     }
@@ -64,14 +65,13 @@ impl Relay {
             request = request.header("x-flashbots-signature", signature);
         }
         // `timeout_ms` does not apply to relays.
-        let explain = |error: reqwest::Error| match error.is_timeout() {
-            true => format!("it did not answer in time ({TIMEOUT:?})"),
-            false => http::explain(error),
+        let explain = |error: reqwest::Error| {
+            if error.is_timeout() { format!("it did not answer in time ({TIMEOUT:?})") } else { http::explain(error) }
         };
         let answer = request.send().await.map_err(explain)?;
         let status = answer.status();
-        let responses = http::body(answer, LONGEST).await.map_err(explain)?.ok_or("the response is too long")?;
-        Ok((status, serde_json::from_slice(&responses).unwrap_or_default()))
+        let bytes = http::body(answer, MAX_RESPONSE_BYTES).await.map_err(explain)?.ok_or("the response is too long")?;
+        Ok((status, serde_json::from_slice(&bytes).unwrap_or_default()))
     }
 }
 
@@ -80,12 +80,16 @@ impl Relay {
 fn read(chain: u64, status: StatusCode, response: &Value, failed: impl Fn(String) -> RpcError) -> Answer {
     let error = &response["error"];
     if error.is_null() {
-        let result = response.get("result").filter(|_| status.is_success());
-        let result = result.and_then(|result| to_raw_value(result).ok());
-        return result.ok_or_else(|| failed(format!("it responds with {status} and no JSON-RPC")));
+        if status.is_success()
+            && let Some(result) = response.get("result")
+            && let Ok(result) = to_raw_value(result)
+        {
+            return Ok(result);
+        }
+        return Err(failed(format!("it responds with {status} and no JSON-RPC")));
     }
     let text = error.as_str().or(error["message"].as_str()).unwrap_or("an error without a message");
-    let message = text.chars().filter(|one| !one.is_control()).take(MESSAGE_CHARS).collect();
+    let message = text.chars().filter(|c| !c.is_control()).take(MESSAGE_CHARS).collect();
     Err(match error["code"].as_i64() {
         Some(code) => RpcError::Node { chain, code, message },
         None => failed(format!("it responds with {status}: {message}")),

@@ -1,11 +1,10 @@
 //! Released names and signatures of items that have changed (docs/promises.md).
 
-use crate::account::Account;
-use crate::account::Call;
+use alloy::primitives::{Address, Bytes};
+
+use crate::account::{Account, Call};
 use crate::fees::Fees;
 use crate::submission::Signed;
-use alloy::primitives::Address;
-use alloy::primitives::Bytes;
 
 /// The released form of [`Call`].
 #[doc(hidden)]

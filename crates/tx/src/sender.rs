@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, U256};
-use alloy::rpc::types::TransactionReceipt;
+use alloy::rpc::types::{Header, TransactionReceipt};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, anyhow, bail};
 pub use ditto_chain::internal::Intent;
@@ -153,7 +153,8 @@ impl Sender {
         // endpoint that does not answer is reported when sending.
         let mut earlier = Earlier::default();
         earlier.note_pending(earlier::pending(&rpc, key.address()).await.unwrap_or_default());
-        let (account, broadcast) = (Account::with_signer(key, rpc.chain(), []), Broadcast::public(rpc.clone()));
+        let account = Account::with_signer(key, rpc.chain(), []);
+        let broadcast = Broadcast::public(rpc.clone());
         Ok(Self {
             rpc,
             broadcast,
@@ -171,7 +172,7 @@ impl Sender {
     #[must_use]
     pub fn for_command(self) -> Self {
         let name = format!("{}-{}.json", self.rpc.chain(), self.address());
-        Self { attempts: Attempts::of_command(&name), ..self }
+        Self { attempts: Attempts::for_command(&name), ..self }
     }
 
     /// Makes its estimates see a transaction that was mined in this block.
@@ -283,24 +284,40 @@ impl Sender {
     }
 
     /// Whether gas for new state is exempt from the cap on a transaction (EIP-8037).
-    async fn has_state_gas(&self) -> bool {
+    async fn has_state_gas(&self) -> Result<bool, RpcError> {
         let latest = Request::new("eth_getBlockByNumber", &json!(["latest", false]));
-        let Ok(head) = self.rpc.ask_for::<alloy::rpc::types::Header>(latest).await else { return false };
-        self.rpc.storage_price(head.hash).await.is_ok_and(|price| price.is_dear())
+        let head = self.rpc.ask_for::<Header>(latest).await?;
+        Ok(self.rpc.storage_price(head.hash).await?.is_dear())
+    }
+
+    /// Refuses a gas limit above the cap on one transaction, unless the chain is known to exempt some gas from it.
+    async fn check_gas_limit(&self, what: &str, gas: u64) -> anyhow::Result<()> {
+        if gas <= TRANSACTION_GAS {
+            return Ok(());
+        }
+        match self.has_state_gas().await {
+            Ok(true) => Ok(()),
+            Ok(false) => {
+                bail!("{what}: it takes {gas} gas, and a transaction may use at most {TRANSACTION_GAS} (EIP-7825)")
+            }
+            Err(error) => bail!(
+                "{what}: it takes {gas} gas, and a transaction may use at most {TRANSACTION_GAS} (EIP-7825). Whether \
+                 this chain exempts gas for new state is unknown: {error}"
+            ),
+        }
     }
 
     /// Sends the first transaction for an intent, with another nonce if the first is taken.
     async fn send_first(&self, intent: &Intent, gas: u64) -> anyhow::Result<Submission> {
-        let (what, address) = (&intent.what, self.address());
-        if gas > TRANSACTION_GAS && !self.has_state_gas().await {
-            bail!("{what}: it takes {gas} gas, and a transaction may use at most {TRANSACTION_GAS} (EIP-7825)");
-        }
+        let what = &intent.what;
+        let address = self.address();
+        self.check_gas_limit(what, gas).await?;
         let mut fees = self.first_fees(gas);
         let mut tries = 1;
         loop {
             // Until an endpoint has the transaction, no other sender in this process gets a nonce.
             let guard = match &self.shared {
-                Some(account) => Some(self.turn_in_pool(account, intent, gas, fees).await?),
+                Some(account) => Some(self.await_pool_room(account, intent, gas, fees).await?),
                 None => None,
             };
             let nonce = match &guard {
@@ -316,7 +333,7 @@ impl Sender {
                 _ if matches!(error, Some(RpcError::Transport { .. })) => NonceUser::Unknown,
                 _ => NonceUser::Other,
             };
-            let again = matches!(reply, NodeReply::NonceTaken | NodeReply::Underpriced) && tries < TRIES;
+            let may_retry = matches!(reply, NodeReply::NonceTaken | NodeReply::Underpriced) && tries < TRIES;
             let problem = match user {
                 NonceUser::Own => {
                     if let Some(guard) = guard {
@@ -329,8 +346,9 @@ impl Sender {
                     "no endpoint confirmed that it accepted transaction {}; look it up before you send it again",
                     submission.last_hash()
                 )),
-                NonceUser::Other if reply == NodeReply::TooDear => Some(self.above_fee_cap(gas)),
-                NonceUser::Other => (!again).then(|| "the endpoint does not accept the transaction".to_owned()),
+                NonceUser::Other if reply == NodeReply::TooDear => Some(self.fee_cap_message(gas)),
+                NonceUser::Other if may_retry => None,
+                NonceUser::Other => Some("the endpoint does not accept the transaction".to_owned()),
             };
             if let Some(problem) = problem {
                 let problem = format!("{what}: {problem}");
@@ -342,8 +360,11 @@ impl Sender {
                 }
             } else if lookup::count_at(&self.rpc, address, "pending").await? <= nonce {
                 // No other transaction has the nonce, so the fee is below the endpoint's minimum.
-                let more = submission.signed.last().and_then(|last| self.replacement(fees, last, gas));
-                fees = more.unwrap_or(fees);
+                if let Some(last) = submission.signed.last()
+                    && let Some(higher) = self.replacement(fees, last, gas)
+                {
+                    fees = higher;
+                }
             }
             tries += 1;
             sleep(self.timing.poll).await;
@@ -352,14 +373,14 @@ impl Sender {
 
     /// The fees that the user was shown, with less room for a rising base fee if the cap on fees requires that.
     fn first_fees(&self, gas: u64) -> Fees {
-        Pool::of(&self.rpc).trim(self.fees(), gas, self.payer.base_fee)
+        Pool::new(&self.rpc).trim(self.fees(), gas, self.payer.base_fee)
     }
 
     fn replacement(&self, current: Fees, before: &Signed, gas: u64) -> Option<Fees> {
-        Pool::of(&self.rpc).replacement(self.rule(), current, before, gas)
+        Pool::new(&self.rpc).replacement(self.rule(), current, before, gas)
     }
 
-    fn above_fee_cap(&self, gas: u64) -> String {
+    fn fee_cap_message(&self, gas: u64) -> String {
         let gwei = FeeCap::DEFAULT.most_fee(gas).saturating_sub(self.fees().priority) / 1_000_000_000;
         format!(
             "its {gas} gas exceed the endpoint's cap on one transaction's fee. With the default cap, it fits up to a base \
@@ -368,14 +389,14 @@ impl Sender {
     }
 
     /// Waits without a nonce until the pool has room behind the transactions of this process's other senders.
-    async fn turn_in_pool<'a>(
+    async fn await_pool_room<'a>(
         &self,
         account: &'a Account,
         intent: &Intent,
         gas: u64,
         fees: Fees,
     ) -> anyhow::Result<NonceGuard<'a>> {
-        let cost = upfront_cost(account, &call_of(intent, gas), fees);
+        let cost = upfront_cost(account, &intent_call(intent, gas), fees);
         let deadline = Instant::now() + self.timing.timeout;
         loop {
             let state = SenderState::read(&self.rpc, self.address()).await?;
@@ -394,6 +415,7 @@ impl Sender {
     async fn nonce_user(&self, submission: &Submission) -> NonceUser {
         for _ in 0..TRIES {
             match NonceUser::of(&self.rpc, self.address(), submission).await {
+                // A failed request is tried again. After the last try, the caller reports the send's own error.
                 Ok(NonceUser::Unknown) | Err(_) => sleep(self.timing.poll).await,
                 Ok(user) => return user,
             }
@@ -402,7 +424,7 @@ impl Sender {
     }
 
     async fn transmit(&self, intent: &Intent, submission: &mut Submission, fees: Fees) -> anyhow::Result<Response> {
-        let call = call_of(intent, submission.gas);
+        let call = intent_call(intent, submission.gas);
         if let Some(shared) = &self.shared {
             shared.nonces().reserve(submission.nonce, upfront_cost(shared, &call, fees));
         }
@@ -419,7 +441,7 @@ impl Sender {
     }
 }
 
-fn call_of(intent: &Intent, gas: u64) -> Call {
+fn intent_call(intent: &Intent, gas: u64) -> Call {
     Call { value: intent.value, ..Call::new(intent.to, intent.data.clone(), gas) }
 }
 

@@ -156,7 +156,9 @@ async fn answer(anvil: &Rpc, faults: &Mutex<Faults>, request: Value) -> Result<V
             return Ok(json!(U64::from(block)));
         }
         let named = params.as_array_mut().into_iter().flatten().filter(|param| **param == "latest");
-        named.for_each(|param| *param = json!(U64::from(block)));
+        for param in named {
+            *param = json!(U64::from(block));
+        }
     }
     let result = anvil.ask_for(Request::new(method, &params)).await.map_err(|error| error.to_string());
     if sends && now.loses_answer {

@@ -36,7 +36,9 @@ impl SentAt {
     /// that always counts, so a wrong clock delays a replacement by one block at most.
     #[must_use]
     pub fn is_left_out(self, number: u64, timestamp: u64) -> bool {
-        number.saturating_sub(self.block) > u64::from(timestamp.saturating_mul(1000) < self.ms)
+        let new_blocks = number.saturating_sub(self.block);
+        let head_predates_send = timestamp.saturating_mul(1000) < self.ms;
+        if head_predates_send { new_blocks > 1 } else { new_blocks > 0 }
     }
 }
 
@@ -57,12 +59,13 @@ impl<R: DeserializeOwned> Poll<R> {
     /// # Errors
     /// When no endpoint answers.
     pub async fn ask(rpc: &Rpc, address: Address, hashes: Vec<B256>) -> Result<Self, RpcError> {
-        // In this order the nonce has the state of the receipts or a later one. So a nonce that was used a moment
-        // after its receipt was requested is without a receipt in one poll only.
+        // The nonce comes last, so it is read at the same state as the receipts or a later one. A transaction that is
+        // mined between the two then lacks its receipt in one poll only.
         let requests = hashes.iter().map(receipt).chain([lookup::count(address, "latest")]).collect();
         let mut answers = rpc.ask_all(requests).await;
         let mined = decode::<U64>(rpc, answers.pop())?.to();
-        let (mut receipts, mut unknown) = (BTreeMap::new(), HashSet::new());
+        let mut receipts = BTreeMap::new();
+        let mut unknown = HashSet::new();
         for (hash, answer) in hashes.into_iter().zip(answers) {
             // Geth returns an error for transactions that it does not find while it indexes its blocks.
             if matches!(answer, Err(RpcError::Node { .. })) {

@@ -96,8 +96,11 @@ impl<S: Store> Transmitter<'_, S> {
             let answer = self.broadcast.send(&[&signed]).await.pop();
             let error = answer.as_ref().and_then(|answer| answer.as_ref().err().cloned());
             let reply = answer.map_or(NodeReply::No, |answer| NodeReply::said(&signed, answer));
-            match Pool::of(&self.broadcast.rpc).replacement(self.rule, fees, &signed, call.gas) {
-                Some(more) if reply == NodeReply::Underpriced && retries > 0 => (fees, retries) = (more, retries - 1),
+            match Pool::new(&self.broadcast.rpc).replacement(self.rule, fees, &signed, call.gas) {
+                Some(higher) if reply == NodeReply::Underpriced && retries > 0 => {
+                    fees = higher;
+                    retries -= 1;
+                }
                 _ => break Response { reply, error },
             }
             underpriced = Some(Response { reply, error });

@@ -23,32 +23,37 @@ pub(crate) fn add(
     mined: u64,
     public_after: Option<u64>,
 ) -> Option<Vec<Bytes>> {
-    let (nonce, block) = (own.nonce, own.block);
-    // A call that was not sent for the last blocks starts again. Two, because the next may come while it is simulated.
-    unmined.retain(|one| one.nonce >= mined && (one.is_public || one.block.saturating_add(2) >= block));
-    let earlier = unmined.iter().find(|one| one.call == own.call);
-    own.first = earlier.map_or(block, |one| one.first);
-    own.is_public |= earlier.is_some_and(|one| one.is_public)
+    let nonce = own.nonce;
+    let block = own.block;
+    // A private call that was not sent for the last two blocks is forgotten, so its count of blocks starts again. One
+    // block would be too few, because the next may arrive while the call is simulated.
+    unmined.retain(|tx| tx.nonce >= mined && (tx.is_public || tx.block.saturating_add(2) >= block));
+    let earlier = unmined.iter().find(|tx| tx.call == own.call);
+    own.first = earlier.map_or(block, |tx| tx.first);
+    own.is_public |= earlier.is_some_and(|tx| tx.is_public)
         || (public_after.is_some_and(|blocks| block.saturating_sub(own.first) >= blocks) && is_next(unmined, &own));
-    let is_replaced = |one: &Unmined| one.nonce == nonce && (one.is_public || one.block == block);
-    unmined.retain(|one| !is_replaced(one) && (one.is_public || one.call != own.call));
+    let is_replaced = |tx: &Unmined| tx.nonce == nonce && (tx.is_public || tx.block == block);
+    unmined.retain(|tx| !is_replaced(tx) && (tx.is_public || tx.call != own.call));
     let is_public = own.is_public;
     unmined.push(own);
-    unmined.sort_by_key(|one| one.nonce);
-    let bundle = unmined.iter().filter(|one| one.block == block || (one.is_public && one.nonce < nonce));
-    (!is_public).then(|| bundle.map(|one| one.signed.raw.clone()).collect())
+    unmined.sort_by_key(|tx| tx.nonce);
+    if is_public {
+        return None;
+    }
+    let bundle = unmined.iter().filter(|tx| tx.block == block || (tx.is_public && tx.nonce < nonce));
+    Some(bundle.map(|tx| tx.signed.raw.clone()).collect())
 }
 
 /// Makes a recorded transaction public, if it could then be mined. Returns whether it is public.
 pub(crate) fn reveal(unmined: &mut [Unmined], hash: B256) -> bool {
-    let Some(index) = unmined.iter().position(|one| one.signed.hash == hash) else { return false };
+    let Some(index) = unmined.iter().position(|tx| tx.signed.hash == hash) else { return false };
     unmined[index].is_public |= is_next(unmined, &unmined[index]);
     unmined[index].is_public
 }
 
-/// Whether no private transaction precedes it. Behind one, a public transaction would only be revealed.
+/// Whether no private transaction precedes it. Behind one, a public transaction would be revealed, but not mined.
 fn is_next(unmined: &[Unmined], own: &Unmined) -> bool {
-    !unmined.iter().any(|one| !one.is_public && one.block == own.block && one.nonce < own.nonce)
+    !unmined.iter().any(|tx| !tx.is_public && tx.block == own.block && tx.nonce < own.nonce)
 }
 
 #[cfg(test)]
@@ -76,7 +81,9 @@ mod tests {
         assert_eq!(send(unmined, (1, 5, 10), None), Some(vec![1, 2]));
         assert_eq!(send(unmined, (3, 6, 10), None), Some(vec![1, 3]), "a replacement");
         assert_eq!(send(unmined, (3, 5, 11), None), Some(vec![3]), "the first call has expired");
-        (12..1_000).for_each(|block| drop(send(unmined, (block as u8, 5, block), None)));
+        for block in 12..1_000 {
+            send(unmined, (block as u8, 5, block), None);
+        }
         assert_eq!(unmined.len(), 3);
     }
 

@@ -16,10 +16,10 @@ use serde_json::json;
 use tokio::sync::Notify;
 
 /// Longest response, in bytes: a list of some 30,000 keys.
-const LONGEST: usize = 4 << 20;
+const MAX_RESPONSE_BYTES: usize = 4 << 20;
 /// Pause between two test signatures. A key management service charges for each.
 const PROBE_INTERVAL: Duration = Duration::from_secs(30);
-/// The same after a failure.
+/// Pause before the next test signature after a failure.
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 /// Neither a transaction nor an EIP-191 message, so its signature authorises nothing.
 const PROBE: &[u8] = b"DITTO-SIGNER-PROBE";
@@ -153,6 +153,7 @@ impl Web3Signer {
             loop {
                 check.set(self.sign(PROBE).await.err().map(|error| error.to_string()));
                 tokio::time::sleep(RETRY_INTERVAL).await;
+                // Waits for the rest of the interval, or until a signature fails.
                 tokio::time::timeout(PROBE_INTERVAL - RETRY_INTERVAL, self.failed.notified()).await.ok();
             }
         }
@@ -236,7 +237,7 @@ async fn send(request: RequestBuilder) -> Result<Vec<u8>, Error> {
     if !response.status().is_success() {
         return Err(Error::Status(response.status()));
     }
-    http::body(response, LONGEST).await.map_err(failed)?.ok_or(Error::Malformed("of a plausible length"))
+    http::body(response, MAX_RESPONSE_BYTES).await.map_err(failed)?.ok_or(Error::Malformed("of a plausible length"))
 }
 
 #[cfg(test)]

@@ -64,7 +64,7 @@ impl Follow {
         let followed = Followed::abi_decode(encoded).ok()?;
         let Followed { curator, name, notice, version, since, within } = followed;
         let follow = Self { curator, name, notice, version, since, within: policy::read(&within).ok()? };
-        // One form for one meaning, so that equal sessions have equal hashes.
+        // Only the canonical encoding is accepted, so that equal sessions have equal hashes.
         (follow.encode() == content).then_some(follow)
     }
 

@@ -7,7 +7,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::nextHookCall;
 use ditto_chain::{ContractsConfig, Rpc, RpcError};
 
 /// Seconds for which a proposed quorum rule stays applicable. Earlier contracts do not show that it was applied.
-const LAPSE: u64 = 7 * 86_400;
+const PROPOSAL_LIFETIME: u64 = 7 * 86_400;
 
 /// Governance's state at a block.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -39,13 +39,13 @@ impl Pending {
     /// When the endpoint does not answer.
     pub async fn read(rpc: &Rpc, contracts: &ContractsConfig, block: B256, now: u64) -> Result<Self, RpcError> {
         let obls = contracts.obls;
-        let hook = optional(rpc.call(contracts.validator_module, &nextHookCall {}, block).await)?;
+        let hook = unless_reverted(rpc.call(contracts.validator_module, &nextHookCall {}, block).await)?;
         let hook = hook
             .map(<(Address, alloy::primitives::U256)>::from)
             .filter(|(hook, _)| !hook.is_zero())
             .map(|(hook, from)| (hook, from.saturating_to()));
         let id = rpc.call(obls, &OBLS::currentSetIdCall {}, block).await?;
-        let from = optional(rpc.call(obls, &OBLS::countsFromCall { setId: id }, block).await)?;
+        let from = unless_reverted(rpc.call(obls, &OBLS::countsFromCall { setId: id }, block).await)?;
         // A withdrawn set never comes into force.
         let set = match from.filter(|from| *from > now && *from != u64::MAX) {
             Some(from) => Some(PendingSet {
@@ -55,22 +55,23 @@ impl Pending {
             }),
             None => None,
         };
-        let quorum = optional(rpc.call(contracts.attestation_center, &definitionNoticeEndsCall {}, block).await)?;
-        let notice = optional(rpc.call(obls, &OBLS::nextSettleSecondsCall {}, block).await)?;
+        let quorum =
+            unless_reverted(rpc.call(contracts.attestation_center, &definitionNoticeEndsCall {}, block).await)?;
+        let notice = unless_reverted(rpc.call(obls, &OBLS::nextSettleSecondsCall {}, block).await)?;
         Ok(Self {
             hook,
             set,
             quorum: quorum
                 .map(|from| from.saturating_to())
-                .filter(|from: &u64| *from != 0 && from.saturating_add(LAPSE) > now),
+                .filter(|from: &u64| *from != 0 && from.saturating_add(PROPOSAL_LIFETIME) > now),
             notice: notice.filter(|notice| notice.from > now).map(Into::into),
             power_source: rpc.call(obls, &OBLS::powerSourceCall {}, block).await?,
         })
     }
 }
 
-/// Earlier releases' contracts lack some functions for notice periods.
-fn optional<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
+/// Turns a revert into `None`, because earlier releases' contracts lack some functions for notice periods.
+fn unless_reverted<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
     match answer {
         Err(RpcError::Reverted(_)) => Ok(None),
         answer => answer.map(Some),

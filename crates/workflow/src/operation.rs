@@ -45,7 +45,7 @@ impl Prices {
     pub fn operation(&self, draft: Draft<'_>) -> UserOperation {
         let Draft { sender, nonce, call_data, call_gas, fee_cap, paymaster } = draft;
         let priority = u128::from(self.terms.priority_fee_wei);
-        // The transaction contains both.
+        // The transaction contains the call data and the paymaster's data, so the operation pays for both.
         let published = [&call_data[..], &paymaster.map(Paymaster::encode).unwrap_or_default()].concat();
         // The EntryPoint counts a lane's operations in the nonce's last 64 bits.
         let is_first_of_lane = nonce.as_limbs()[0] == 0;

@@ -1,20 +1,19 @@
 //! Released names and signatures of items that have changed (docs/promises.md).
 
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256};
+use ditto_chain::bindings::dry_run::DryRun;
+use ditto_chain::{Heads, RpcError};
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::network::Edition;
+use tokio_util::sync::CancellationToken;
+
 use crate::dry_run::DryRuns;
 use crate::reads::ReadCache;
 use crate::reads::prefetch::follow_pins;
 use crate::registry::Workflow;
 use crate::registry::due_slots::Pace;
-use alloy::primitives::Address;
-use alloy::primitives::B256;
-use ditto_chain::Heads;
-use ditto_chain::RpcError;
-use ditto_chain::bindings::dry_run::DryRun;
-use ditto_protocol::clock::Slot;
-use ditto_protocol::clock::SlotClock;
-use ditto_protocol::network::Edition;
-use std::sync::Arc;
-use tokio_util::sync::CancellationToken;
 
 impl DryRuns {
     #[doc(hidden)]
@@ -51,9 +50,7 @@ impl Workflow {
     pub fn first_moment(&self, pace: &Pace) -> Slot {
         self.first_due_time(pace)
     }
-}
 
-impl Workflow {
     #[doc(hidden)]
     #[must_use]
     pub fn takes_turns(&self, edition: Edition) -> bool {

@@ -12,10 +12,13 @@ use ditto_sandbox_api::Edition as Sdk;
 /// The SDK of workflows that are published in this edition.
 #[must_use]
 pub fn sdk(edition: Edition) -> Sdk {
-    match edition.rules() {
-        rules if rules.third_sdk => Sdk::Three,
-        rules if rules.second_sdk => Sdk::Two,
-        _ => Sdk::One,
+    let rules = edition.rules();
+    if rules.third_sdk {
+        Sdk::Three
+    } else if rules.second_sdk {
+        Sdk::Two
+    } else {
+        Sdk::One
     }
 }
 
@@ -23,7 +26,7 @@ pub fn sdk(edition: Edition) -> Sdk {
 const MAX_SLEEP: Duration = Duration::from_secs(1);
 /// How many slots a clock may go back without ending the wait. A synchronised clock is set back by less than a
 /// second.
-const BACK: Slot = 2;
+const MAX_SLOTS_BACK: Slot = 2;
 
 /// Waits until a slot begins, and returns the present slot: that one, a later one if it was missed, or an earlier
 /// one if the clock was set back, in which case the caller should not wait for the slot.
@@ -31,7 +34,7 @@ const BACK: Slot = 2;
 pub async fn begins(clock: &SlotClock, slot: Slot) -> Slot {
     loop {
         match clock.current() {
-            Some(current) if current >= slot || current.saturating_add(BACK) < slot => return current,
+            Some(current) if current >= slot || current.saturating_add(MAX_SLOTS_BACK) < slot => return current,
             _ => tokio::time::sleep(clock.until(slot, 0).min(MAX_SLEEP)).await,
         }
     }

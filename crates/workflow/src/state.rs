@@ -47,15 +47,19 @@ impl Store {
         saved.unwrap_or((calls, None))
     }
 
-    /// Checks that the run's own calls save no state. A policy has no arguments, so its rule would also cover the
-    /// account's other workflows.
+    /// Checks that the run's own calls save no state. A policy does not restrict arguments, so its rule would also
+    /// cover the account's other workflows.
     ///
     /// # Errors
     /// Names the first call that does.
     pub fn check(self, calls: &[Call]) -> Result<(), DirectSave> {
         let saves =
             |call: &Call| Address::from(call.to) == self.registry && call.data.starts_with(&saveStateCall::SELECTOR);
-        self.split(calls).0.iter().position(saves).map_or(Ok(()), |index| Err(DirectSave(index)))
+        let (own_calls, _) = self.split(calls);
+        match own_calls.iter().position(saves) {
+            Some(index) => Err(DirectSave(index)),
+            None => Ok(()),
+        }
     }
 }
 

@@ -11,7 +11,7 @@ pub const LIGHT_GAS: u64 = 300_000;
 pub const WATCH_SLOTS: u64 = 64;
 /// A script with more reads does not sleep. Watching them would cost about as much as running it.
 pub const MAX_READS: usize = 32;
-/// The same for the length of a read's parameters, in hexadecimal digits.
+/// Nor does one with a read whose parameters have more hexadecimal digits than this.
 const MAX_PARAMS: usize = 8_192;
 
 /// Whether a run's reads are few and short enough to be watched.
@@ -26,7 +26,8 @@ pub fn call(to: Address, data: Bytes) -> Query {
     Query::Call { from: Address::ZERO, to, data }
 }
 
-/// `None` for reads of blocks, logs and past state, which count as changing in every slot.
+/// The query that watches a read. `None` for reads of blocks, logs and past state, which count as changing in every
+/// slot.
 #[must_use]
 pub fn query_of(read: Read) -> Option<Query> {
     Some(match read {

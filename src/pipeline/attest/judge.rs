@@ -290,7 +290,7 @@ impl Judge {
                 let hashes: Arc<[B256]> = hashes.iter().map(|task| task.operation).collect();
                 let mut verdicts = Vec::with_capacity(batch.tasks.len());
                 for (task, hash) in batch.tasks.iter().zip(hashes.iter()) {
-                    let verdict = open.decide(&context, BatchSize::of(&batch), task, *hash);
+                    let verdict = open.decide(&context, BatchSize::new(&batch), task, *hash);
                     if verdict == Verdict::Approve {
                         self.in_flight.approve(task, &view);
                         open.unfinished.remove(&task.occurrence);

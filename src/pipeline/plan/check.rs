@@ -274,7 +274,7 @@ impl<'a> Part<'a> {
         // A check that used up its time has reported that. Its code is not late.
         let needs_code = |candidate: &&Candidate| candidate.evidence.is_ok() || !self.until.expired();
         let hashes: HashSet<_> = due.iter().filter(needs_code).map(|candidate| candidate.workflow.code_hash).collect();
-        let codes = plan.codes.running(&plan.target, hashes, (&context.head, context.edition), self.until).await;
+        let codes = plan.codes.running(&plan.target, hashes, &context.head, context.edition, self.until).await;
         let mut failed = codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?)));
         if let Some((hash, error)) = failed.next() {
             let others = failed.count();

@@ -47,7 +47,7 @@ pub struct Headroom {
 impl Headroom {
     #[must_use]
     pub fn new(workflow: &Workflow, policy: &Policy, measured: Option<RunGas>, funds: GasFunds, block: &Block) -> Self {
-        let options = RunOptions::of(workflow);
+        let options = RunOptions::from_workflow(workflow);
         let is_urgent = options.tip_wei.is_some() || workflow.conditions().next().is_some();
         let call_gas = with_margin(if is_urgent { URGENT_CALL_GAS } else { cost::LEAST_CALL_GAS })
             .saturating_add(options.spare_call_gas.unwrap_or_default())

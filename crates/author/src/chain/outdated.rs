@@ -36,7 +36,7 @@ pub(crate) async fn warnings(
     let triggers = triggers.iter().filter_map(|trigger| Trigger::parse(trigger.kind, &trigger.data).ok());
     let mut warnings: Vec<String> = triggers.filter_map(|trigger| zone(&trigger, &database, now)).collect();
     warnings.dedup();
-    let Some(contract) = Chain::of(rpc.chain()).and_then(|chain| chain.pyth) else { return warnings };
+    let Some(contract) = Chain::by_id(rpc.chain()).and_then(|chain| chain.pyth) else { return warnings };
     for (name, source) in &options.feeds {
         let Source::Pyth(declared) = source else { continue };
         match pyth_signers(rpc, contract, block).await {

@@ -266,13 +266,13 @@ impl Found {
     /// The start of binding prices, if it keeps the earlier ones: it is not known to have been published since.
     fn predates_binding_prices(&self, block: &Block) -> Option<u64> {
         let start = block.rules.binding_prices_since()?;
-        let is_earlier = self.published_at < start && !RunOptions::of(&self.for_operators()).has_urgency();
+        let is_earlier = self.published_at < start && !RunOptions::from_workflow(&self.for_operators()).has_urgency();
         is_earlier.then_some(start)
     }
 
     /// The block with its priority fee set to the tip that each of this workflow's runs pays.
     pub(crate) fn tipped(&self, block: &Block) -> Block {
-        match (RunOptions::of(&self.for_operators()).tip_wei, &self.policy) {
+        match (RunOptions::from_workflow(&self.for_operators()).tip_wei, &self.policy) {
             (Some(tip), Some(policy)) if block.rules.edition_at(self.published_at).rules().constant_tips => {
                 cost::with_tip(block, tip, policy.maxFeePerGas)
             }

@@ -196,7 +196,7 @@ impl Steps {
     /// Warns before the first step if the endpoint may refuse a later one.
     pub(crate) fn above_fee_cap(&self, network: &Network) -> Option<String> {
         let gas = self.all.iter().map(|step| self.limit(step)).max()?;
-        let most = Pool::of(&network.rpc).cap.most_fee(gas).saturating_sub(self.fees.priority);
+        let most = Pool::new(&network.rpc).cap.most_fee(gas).saturating_sub(self.fees.priority);
         (network.block.base_fee_per_gas? > u128::from(most)).then(|| {
             format!(
                 "the largest transaction takes up to {} gas, which fits a node's cap on one transaction's fee only up to \

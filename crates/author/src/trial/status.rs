@@ -366,7 +366,7 @@ async fn outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<FeedSt
 
 fn skipping_list(network: &Network, status: &WorkflowStatus, code: &[u8]) -> Option<Diagnostic> {
     let workflow = status.found.for_operators();
-    let skips_events = RunOptions::of(&workflow).skip_failures && workflow.events().next().is_some();
+    let skips_events = RunOptions::from_workflow(&workflow).skip_failures && workflow.events().next().is_some();
     if status.state.is_over() || !skips_events {
         return None;
     }
@@ -378,7 +378,7 @@ fn tip(network: &Network, status: &WorkflowStatus) -> Option<String> {
         return None;
     }
     let found = &status.found;
-    let tip = Amount(U256::from(RunOptions::of(&found.for_operators()).tip_wei?));
+    let tip = Amount(U256::from(RunOptions::from_workflow(&found.for_operators()).tip_wei?));
     let rules = network.block.rules;
     let published = rules.edition_at(found.published_at);
     let offer = format!("{tip} per gas {}", urgency::when_tipped(published, network.rpc.chain()));

@@ -69,7 +69,7 @@ impl Preset {
     /// The preset of a public chain.
     #[must_use]
     pub fn of(chain: u64) -> Option<Self> {
-        Chain::of(chain).filter(|chain| !chain.is_local()).map(preset)
+        Chain::by_id(chain).filter(|chain| !chain.is_local()).map(preset)
     }
 
     /// This preset's value of a rule that all nodes share.

@@ -145,7 +145,7 @@ pub(super) fn estimated_limit(gas: u64, calls: usize) -> u64 {
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     pub(super) fn skips_failures(&self) -> bool {
-        RunOptions::of(self.run.workflow).skip_failures
+        RunOptions::from_workflow(self.run.workflow).skip_failures
     }
 
     /// Whether the run must get past any number of failing items or events.

@@ -83,7 +83,8 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
         let storage = self.chain.storage_price().await?;
         let allowed = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX);
         let gas = storage.most_call_gas(allowed.min(self.network.at(pricing.slot).batch_gas));
-        let options = if pricing.edition.rules().urgency { RunOptions::of(workflow) } else { RunOptions::default() };
+        let options =
+            if pricing.edition.rules().urgency { RunOptions::from_workflow(workflow) } else { RunOptions::default() };
         let tip = self.tip(options.tip_wei.unwrap_or_default(), policy.maxFeePerGas).await?;
         let spare_call_gas = options.spare_call_gas.unwrap_or_default();
         Ok(Session {

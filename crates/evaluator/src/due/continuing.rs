@@ -79,8 +79,9 @@ impl<H: History> AtSlot<'_, H> {
         if !part.end.is_empty() {
             let query = EventQuery { age: finality(workflow), runs: SEARCHED_RUNS, is_continuing: true };
             let mut waiting = self.waiting(workflow, past, query).await?;
-            is_triggered_again =
-                waiting.cut_at(&part.end) || workflow.is_scheduled() || RunOptions::of(workflow).drain_events;
+            is_triggered_again = waiting.cut_at(&part.end)
+                || workflow.is_scheduled()
+                || RunOptions::from_workflow(workflow).drain_events;
             if waiting.logs.is_empty() {
                 // They have expired, or an edit no longer matches them.
                 return self.new_run(workflow, past, due_time).await;

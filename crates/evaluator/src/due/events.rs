@@ -110,7 +110,7 @@ impl<H: History> AtSlot<'_, H> {
 
     /// Whether a workflow's lists need evidence against the very item that they skip.
     pub(super) fn skips_on_evidence(&self, workflow: &Workflow) -> bool {
-        self.edition.rules().waiting_lists && RunOptions::of(workflow).skip_failures
+        self.edition.rules().waiting_lists && RunOptions::from_workflow(workflow).skip_failures
     }
 
     /// The waiting events. There are none unless the event triggers fire.

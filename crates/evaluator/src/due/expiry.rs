@@ -92,7 +92,7 @@ impl<H: History> AtSlot<'_, H> {
         let fifth = starts.into_iter().flatten().max().unwrap_or_default();
         let before_edition = if fifth == 0 { 0 } else { self.expired_by_lateness(workflow, chain, fifth) };
         let before_version = workflow.published_at.saturating_sub(lateness(workflow));
-        let stated = RunOptions::of(workflow).unexpired_since.unwrap_or(u64::MAX);
+        let stated = RunOptions::from_workflow(workflow).unexpired_since.unwrap_or(u64::MAX);
         before_edition.max(before_version.min(stated))
     }
 }

@@ -14,7 +14,7 @@ const LONGEST_PAUSE_SECONDS: u64 = 86_400;
 /// The number of consecutive reverts that suspend a workflow.
 #[must_use]
 pub fn suspending_reverts(workflow: &Workflow) -> usize {
-    if RunOptions::of(workflow).pause_after_reverts { MOST_REVERTS } else { REVERTS }
+    if RunOptions::from_workflow(workflow).pause_after_reverts { MOST_REVERTS } else { REVERTS }
 }
 
 /// The first slot in which a workflow may run after this many reverts, of which the last has slot `last`. `None` if they

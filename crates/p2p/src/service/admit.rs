@@ -40,7 +40,9 @@ impl Service {
             self.swarm.behaviour_mut().auth.send_request(&peer, claim.clone());
             return;
         }
-        let (realm, local, identity) = (self.realm.clone(), self.local, Arc::clone(&self.identity));
+        let realm = self.realm.clone();
+        let local = self.local;
+        let identity = Arc::clone(&self.identity);
         self.claims.spawn_blocking(move || {
             let ends = Ends { from: &local, to: &peer };
             (peer, realm.own_claim(ends, identity.as_ref()))
@@ -78,13 +80,13 @@ impl Service {
         }
         // Any peer may connect to this node, and a saved address may belong to another network by now.
         if entry.dialled
-            && let Some(realm) = self.realm.claimed(bytes)
+            && let Some(realm) = self.realm.claimed_realm(bytes)
             && (realm == self.realm.network || self.book.is_bootstrap(&peer))
         {
             let rules = if realm == self.realm.network { OthersRules::Same } else { OthersRules::Other(realm) };
-            self.others_rules.send_if_modified(|known| {
-                let changed = *known != rules;
-                *known = rules;
+            self.others_rules.send_if_modified(|current| {
+                let changed = *current != rules;
+                *current = rules;
                 changed
             });
         }
@@ -176,8 +178,9 @@ impl Service {
     fn answer_claim(&mut self, peer: PeerId, channel: Option<ResponseChannel<Vec<u8>>>, answer: Result<(), Refusal>) {
         let outcome = answer.map_or_else(Refusal::label, |()| "admitted");
         metrics::counter!("ditto_p2p_claims_total", "outcome" => outcome).increment(1);
-        if let (Err(refusal), Some(entry)) = (answer, self.peers.get_mut(&peer))
+        if let Err(refusal) = answer
             && refusal != Refusal::Busy
+            && let Some(entry) = self.peers.get_mut(&peer)
         {
             // An operator that waits for voting power tries again and again.
             if refusal == Refusal::UnknownKey {
@@ -226,29 +229,34 @@ impl Service {
     /// Announces the peer to the application once both sides have admitted each other.
     fn announce(&mut self, peer: PeerId) {
         let Some(entry) = self.peers.get_mut(&peer) else { return };
-        let Some(role) = entry.role.filter(|_| entry.accepted && !entry.announced) else { return };
+        let Some(role) = entry.role else { return };
+        if !entry.accepted || entry.announced {
+            return;
+        }
         entry.announced = true;
         tracing::info!(%peer, %role, address = %entry.address, "peer admitted");
         self.record_addresses(peer);
         let peers = &self.peers;
-        self.book.succeed(&peer, role, |other| peers.contains_key(other));
-        self.publish_snapshot();
+        self.book.forget_earlier_ids(&peer, role, |other| peers.contains_key(other));
+        self.on_peers_changed();
         self.emit(Event::PeerAdmitted { peer, role });
-        self.ask(peer);
+        self.check_liveness(peer);
         self.start_rounds(Instant::now());
     }
 
     /// Revokes a peer's admission immediately; the caller handles its connection.
     pub(super) fn demote(&mut self, peer: PeerId) {
         let Some(entry) = self.peers.get_mut(&peer) else { return };
-        let former_partner = entry.partner();
-        (entry.role, entry.claim, entry.announced) = (None, None, false);
+        let former_role = entry.announced_role();
+        entry.role = None;
+        entry.claim = None;
+        entry.announced = false;
         gossip::mute(&mut self.swarm.behaviour_mut().gossip, &peer);
-        if let Some(role) = former_partner {
-            // A former partner does not get the time that a new peer gets.
+        if let Some(role) = former_role {
+            // It gets only the grace period, not the time that a new peer has to authenticate.
             entry.deadline = Instant::now() + GRACE;
             tracing::info!(%peer, %role, "peer no longer admitted");
-            self.publish_snapshot();
+            self.on_peers_changed();
             self.emit(Event::PeerLost { peer, role });
         }
     }
@@ -259,7 +267,7 @@ impl Service {
         self.continue_recheck();
     }
 
-    /// Uses half of the slots, so that new peers are still judged.
+    /// Judges queued peers again. It uses half of [`MAX_JUDGEMENTS`], so that new peers are still judged.
     fn continue_recheck(&mut self) {
         while self.judgements.len() < MAX_JUDGEMENTS / 2 {
             let Some(peer) = self.recheck.pop_front() else { return };
@@ -269,16 +277,18 @@ impl Service {
         }
     }
 
-    pub(super) fn publish_snapshot(&self) {
+    /// Updates everything that is derived from the admitted peers. Must be called whenever they change.
+    pub(super) fn on_peers_changed(&mut self) {
+        self.find_duplicated_operators();
         let peers = snapshot(self.peers.iter());
         // An operator that starts again has a new peer id, and its old connection may last for some seconds.
-        let of = |wanted: fn(&Role) -> bool| {
+        let count = |wanted: fn(&Role) -> bool| {
             let wanted = peers.iter().filter(|peer| wanted(&peer.role));
             wanted.map(|peer| peer.role.address()).collect::<HashSet<_>>().len() as f64
         };
-        metrics::gauge!("ditto_p2p_peers", "role" => "aggregator").set(of(Role::is_aggregator));
-        metrics::gauge!("ditto_p2p_peers", "role" => "standby").set(of(|role| matches!(role, Role::Standby(_))));
-        metrics::gauge!("ditto_p2p_peers", "role" => "operator").set(of(|role| matches!(role, Role::Operator(_))));
+        metrics::gauge!("ditto_p2p_peers", "role" => "aggregator").set(count(Role::is_aggregator));
+        metrics::gauge!("ditto_p2p_peers", "role" => "standby").set(count(|role| matches!(role, Role::Standby(_))));
+        metrics::gauge!("ditto_p2p_peers", "role" => "operator").set(count(|role| matches!(role, Role::Operator(_))));
         self.snapshot.send_replace(peers);
         self.publish_peers_and_copy();
     }

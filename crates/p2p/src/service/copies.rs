@@ -4,7 +4,7 @@
 //! from one, has the other sign it, and returns the [proof](crate::copy_proof). A crashed process signs nothing, so its
 //! lingering connection does not affect its successor.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -28,6 +28,8 @@ const MAX_TASKS: usize = 16;
 
 #[derive(Default)]
 pub(super) struct Copies {
+    /// The operators that are admitted under several peer ids.
+    duplicated: HashSet<Role>,
     /// This node's unanswered requests in its rounds for other operators.
     requests: HashMap<OutboundRequestId, Awaited>,
     pub tasks: JoinSet<Finished>,
@@ -47,16 +49,23 @@ pub(super) enum Finished {
     Checked { copy: PeerId, address: Multiaddr, expires: Instant, verdict: Result<Role, Refusal> },
 }
 
-// The part of the common peer.
+// The side of the common peer, which relays the proofs.
 impl Service {
+    /// Records which operators have several processes among the admitted peers.
+    pub(super) fn find_duplicated_operators(&mut self) {
+        let mut seen = HashSet::new();
+        self.copies.duplicated.clear();
+        for role in self.peers.values().filter_map(Peer::operator) {
+            if !seen.insert(role) {
+                self.copies.duplicated.insert(role);
+            }
+        }
+    }
+
     /// Starts the rounds that are due.
     pub(super) fn start_rounds(&mut self, now: Instant) {
-        let mut processes: HashMap<Role, usize> = HashMap::new();
-        for role in self.peers.values().filter_map(Peer::operator) {
-            *processes.entry(role).or_default() += 1;
-        }
         for (peer, entry) in &mut self.peers {
-            let has_copy = entry.operator().is_some_and(|role| processes[&role] > 1);
+            let has_copy = entry.operator().is_some_and(|role| self.copies.duplicated.contains(&role));
             if has_copy && entry.next_round <= now {
                 entry.next_round = now + ROUND_INTERVAL;
                 let request = self.swarm.behaviour_mut().copies.send_request(peer, Request::Challenge.encode());
@@ -108,7 +117,7 @@ impl Service {
     }
 }
 
-// The part of the operator's processes.
+// The side of the operator's processes, which sign and check the proofs.
 impl Service {
     fn on_request(&mut self, peer: PeerId, bytes: &[u8], channel: ResponseChannel<Vec<u8>>) {
         let now = Instant::now();

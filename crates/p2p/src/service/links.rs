@@ -81,9 +81,9 @@ impl Service {
         gossip::mute(&mut self.swarm.behaviour_mut().gossip, &peer);
         self.send_claim(peer);
 
-        let strangers = self.peers.iter().filter(|(_, peer)| peer.role.is_none());
-        if strangers.clone().count() > self.config.max_unauthenticated
-            && let Some((oldest, _)) = strangers.min_by_key(|(_, peer)| peer.since)
+        let unadmitted = self.peers.iter().filter(|(_, peer)| peer.role.is_none());
+        if unadmitted.clone().count() > self.config.max_unauthenticated
+            && let Some((oldest, _)) = unadmitted.min_by_key(|(_, peer)| peer.since)
         {
             let oldest = *oldest;
             self.disconnect(oldest, "crowded_out");
@@ -93,9 +93,9 @@ impl Service {
     fn on_disconnected(&mut self, peer: PeerId) {
         gossip::forget(&mut self.swarm.behaviour_mut().gossip, &peer);
         self.book.disconnected(&peer, Instant::now());
-        if let Some(role) = self.peers.remove(&peer).and_then(|peer| peer.partner()) {
+        if let Some(role) = self.peers.remove(&peer).and_then(|peer| peer.announced_role()) {
             tracing::info!(%peer, %role, "peer lost");
-            self.publish_snapshot();
+            self.on_peers_changed();
             self.emit(Event::PeerLost { peer, role });
         }
     }
@@ -122,7 +122,7 @@ impl Service {
         let quiet = self.peers.iter().filter(|(_, peer)| peer.announced && peer.asked_at + interval <= now);
         let quiet: Vec<_> = quiet.map(|(peer, _)| *peer).collect();
         for peer in quiet {
-            self.ask(peer);
+            self.check_liveness(peer);
         }
         self.start_rounds(now);
         self.expire_copy(now);
@@ -185,7 +185,8 @@ impl Service {
                 self.book.forget_restarted(connection);
             }
         }
-        // libp2p drops the addresses that this node listens on. An announcement names the aggregator to itself, too.
+        // libp2p drops the addresses that this node listens on. The aggregator has its own address among the
+        // bootstrap nodes, if they come from the on-chain configuration.
         let own = matches!(error, DialError::LocalPeerId { .. } | DialError::NoAddresses);
         let Some(failed) = self.book.failed(connection, own, Instant::now()) else { return };
         if matches!(error, DialError::DialPeerConditionFalse(_)) {
@@ -218,7 +219,7 @@ impl Service {
     /// Records where to redial a peer, if both sides have admitted each other.
     pub(super) fn record_addresses(&mut self, peer: PeerId) {
         let Some(entry) = self.peers.get(&peer) else { return };
-        let Some(role) = entry.partner() else { return };
+        let Some(role) = entry.announced_role() else { return };
         self.book.admitted(&peer, role, entry.dialable(), Instant::now());
         if let Some(remembered) = &mut self.remembered {
             remembered.admitted(role, entry.dialable(), Instant::now());
@@ -226,9 +227,10 @@ impl Service {
     }
 
     /// Checks that a peer is alive and, now and then, asks for its peer list.
-    pub(super) fn ask(&mut self, peer: PeerId) {
+    pub(super) fn check_liveness(&mut self, peer: PeerId) {
         let Some(entry) = self.peers.get_mut(&peer) else { return };
-        let question = if entry.questions.is_multiple_of(PEER_LIST_EVERY) { Question::Who } else { Question::Alive };
+        let question =
+            if entry.questions.is_multiple_of(PEER_LIST_EVERY) { Question::PeerList } else { Question::Alive };
         entry.questions = entry.questions.wrapping_add(1);
         entry.asked_at = Instant::now();
         self.swarm.behaviour_mut().peers.send_request(&peer, question.encode());
@@ -241,9 +243,9 @@ impl Service {
             return;
         }
         let Some(question) = Question::decode(bytes) else { return };
-        let known: Vec<_> = match question {
+        let listed: Vec<_> = match question {
             Question::Alive => Vec::new(),
-            Question::Who => {
+            Question::PeerList => {
                 let others = self.peers.iter().filter(|(id, other)| **id != peer && other.announced);
                 others
                     .map(|(id, other)| (id, other.dialable()))
@@ -251,12 +253,12 @@ impl Service {
                     .collect()
             }
         };
-        let bytes = peers::encode(known.iter().map(|(id, addresses)| (*id, &addresses[..])));
+        let bytes = peers::encode(listed.iter().map(|(id, addresses)| (*id, &addresses[..])));
         // Fails when the peer is gone.
         self.swarm.behaviour_mut().peers.send_response(channel, bytes).ok();
     }
 
-    pub(super) fn on_list(&mut self, peer: PeerId, bytes: &[u8]) {
+    pub(super) fn on_peer_list(&mut self, peer: PeerId, bytes: &[u8]) {
         let Some(entry) = self.peers.get_mut(&peer) else { return };
         entry.unanswered = 0;
         if entry.role.is_none() {
@@ -276,7 +278,7 @@ impl Service {
         }
     }
 
-    pub(super) fn on_silence(&mut self, peer: PeerId, error: &OutboundFailure) {
+    pub(super) fn on_liveness_failure(&mut self, peer: PeerId, error: &OutboundFailure) {
         let Some(entry) = self.peers.get_mut(&peer) else { return };
         entry.unanswered += 1;
         if entry.unanswered >= MAX_UNANSWERED {

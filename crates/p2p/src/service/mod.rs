@@ -31,7 +31,7 @@ use self::copies::Copies;
 use self::table::Peer;
 use self::traffic::VotesOut;
 use super::address::split_peer;
-use super::address_book::Book;
+use super::address_book::AddressBook;
 use super::auth::{Admission, Ends, Identity, MAX_NETWORK_NAME, Realm, Refusal};
 use super::behaviour::{self, Behaviour, BehaviourEvent};
 use super::config::{ConfigError, P2pConfig};
@@ -84,7 +84,7 @@ pub(super) struct Service {
 
     swarm: Swarm<Behaviour>,
     peers: HashMap<PeerId, Peer>,
-    book: Book,
+    book: AddressBook,
     /// `None` for a node that saves no addresses.
     remembered: Option<Remembered>,
     bans: Bans,
@@ -101,8 +101,12 @@ pub(super) struct Service {
     events: mpsc::Sender<Event>,
     commands: mpsc::Receiver<Command>,
     controls: mpsc::Receiver<Control>,
-    verdicts: (mpsc::Sender<Judged>, mpsc::Receiver<Judged>),
-    answers: (mpsc::Sender<Answered>, mpsc::Receiver<Answered>),
+    /// The application's verdicts on gossip. Each token holds a permit of the sender.
+    verdicts: mpsc::Receiver<Judged>,
+    verdict_sender: mpsc::Sender<Judged>,
+    /// The application's answers to direct votes. Each reply holds a permit of the sender.
+    answers: mpsc::Receiver<Answered>,
+    answer_sender: mpsc::Sender<Answered>,
     snapshot: watch::Sender<Arc<[PeerInfo]>>,
     peers_and_copy: watch::Sender<Arc<[PeerInfo]>>,
     listening: watch::Sender<Arc<[Multiaddr]>>,
@@ -159,6 +163,8 @@ pub fn spawn_with_state(
 
     let (command_sender, commands) = mpsc::channel(COMMANDS);
     let (control_sender, controls) = mpsc::channel(CONTROLS);
+    let (verdict_sender, verdicts) = mpsc::channel(config.max_pending_validations);
+    let (answer_sender, answers) = mpsc::channel(config.max_pending_votes);
     let (snapshot, peers) = watch::channel(Arc::from([]));
     let (peers_and_copy, peers_and_copy_receiver) = watch::channel(Arc::from([]));
     let (listening, listening_receiver) = watch::channel(Arc::from([]));
@@ -175,7 +181,7 @@ pub fn spawn_with_state(
     };
     let service = Service {
         topics: Topic::ALL.into_iter().map(|topic| (topic.name(&realm).hash(), topic)).collect(),
-        book: Book::new(&config, local, Instant::now()),
+        book: AddressBook::new(&config, local, Instant::now()),
         remembered,
         bans: Bans::default(),
         claims: JoinSet::new(),
@@ -185,8 +191,10 @@ pub fn spawn_with_state(
         copies: Copies::default(),
         votes_out: VotesOut::default(),
         votes_passed_on: Bucket::new(config.gossip_rate_per_second.div_ceil(2), Instant::now()),
-        verdicts: mpsc::channel(config.max_pending_validations),
-        answers: mpsc::channel(config.max_pending_votes),
+        verdicts,
+        verdict_sender,
+        answers,
+        answer_sender,
         peers: HashMap::new(),
         config,
         realm,
@@ -259,8 +267,8 @@ impl Service {
                 event = self.swarm.select_next_some() => self.on_swarm(event),
                 Some(command) = self.commands.recv() => self.on_command(command),
                 Some(control) = self.controls.recv() => self.on_control(control),
-                Some(judged) = self.verdicts.1.recv() => self.on_verdict(judged),
-                Some(answered) = self.answers.1.recv() => self.on_answered(answered),
+                Some(judged) = self.verdicts.recv() => self.on_verdict(judged),
+                Some(answered) = self.answers.recv() => self.on_answered(answered),
                 Some(claim) = self.claims.join_next() => self.on_own_claim(claim.ok()),
                 Some(judgement) = self.judgements.join_next() => self.on_judgement(judgement.ok()),
                 Some(finished) = self.copies.tasks.join_next() => self.on_copy_task(finished),
@@ -301,9 +309,9 @@ impl Service {
                     self.on_question(peer, &request, channel);
                 }
                 Exchange::Message { peer, message: Message::Response { response, .. }, .. } => {
-                    self.on_list(peer, &response);
+                    self.on_peer_list(peer, &response);
                 }
-                Exchange::OutboundFailure { peer, error, .. } => self.on_silence(peer, &error),
+                Exchange::OutboundFailure { peer, error, .. } => self.on_liveness_failure(peer, &error),
                 Exchange::InboundFailure { .. } | Exchange::ResponseSent { .. } => {}
             },
             SwarmEvent::Behaviour(BehaviourEvent::Copies(event)) => self.on_copy_event(event),

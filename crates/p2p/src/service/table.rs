@@ -28,23 +28,28 @@ pub(super) struct Peer {
     /// The addresses at which it probably listens, the likeliest first.
     pub listens: Vec<Multiaddr>,
 
-    /// Its role, once admitted here, and the claim that proved it.
+    /// Its role, once admitted here.
     pub role: Option<Role>,
+    /// The claim that proved its role.
     pub claim: Option<Claim>,
     /// A claim of the peer is being judged.
     pub judging: bool,
     /// The peer has admitted us.
     pub accepted: bool,
-    /// Our signed claim for it; when it was last sent; whether an answer is pending.
+    /// Our signed claim for it.
     pub own_claim: Option<Vec<u8>>,
+    /// When our claim was last sent.
     pub claimed_at: Instant,
+    /// Our claim has not been answered yet.
     pub claim_pending: bool,
     /// Both sides have admitted each other, and the application was notified.
     pub announced: bool,
 
-    /// Time of the last liveness request; consecutive requests without an answer; requests in total.
+    /// The time of the last liveness request.
     pub asked_at: Instant,
+    /// Consecutive liveness requests without an answer.
     pub unanswered: u32,
+    /// Liveness requests in total.
     pub questions: u32,
 
     /// When this node may next relay a proof to it, if its operator has another process.
@@ -99,17 +104,17 @@ impl Peer {
     }
 
     /// Its role, if both sides have admitted each other.
-    pub(crate) fn partner(&self) -> Option<Role> {
-        self.role.filter(|_| self.announced)
+    pub(crate) fn announced_role(&self) -> Option<Role> {
+        if self.announced { self.role } else { None }
     }
 
-    /// The same, if it is an operator.
+    /// [`Self::announced_role`], if it is an operator.
     pub(crate) fn operator(&self) -> Option<Role> {
-        self.partner().filter(|role| matches!(role, Role::Operator(_)))
+        self.announced_role().filter(|role| matches!(role, Role::Operator(_)))
     }
 
     /// Its role and state, if it is admitted here.
-    pub(crate) fn speaking(&mut self) -> Option<(Role, &mut Self)> {
+    pub(crate) fn admitted_mut(&mut self) -> Option<(Role, &mut Self)> {
         self.role.map(|role| (role, self))
     }
 
@@ -127,7 +132,7 @@ impl Peer {
 /// The snapshot that other threads read.
 pub(super) fn snapshot<'a>(peers: impl Iterator<Item = (&'a PeerId, &'a Peer)>) -> Arc<[PeerInfo]> {
     let infos = peers.filter_map(|(peer_id, peer)| {
-        Some(PeerInfo { peer_id: *peer_id, role: peer.partner()?, address: peer.address.clone() })
+        Some(PeerInfo { peer_id: *peer_id, role: peer.announced_role()?, address: peer.address.clone() })
     });
     let mut infos: Vec<_> = infos.collect();
     infos.sort_by_key(|info| info.peer_id);

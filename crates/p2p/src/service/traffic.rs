@@ -40,7 +40,7 @@ struct Call {
     /// Requests without an answer.
     open: usize,
     /// The vote goes to all collectors, but only the aggregator's answer counts: a standby might withhold it.
-    everybody: bool,
+    to_all_collectors: bool,
     /// The error so far.
     failed: Option<SendError>,
 }
@@ -50,11 +50,11 @@ struct Request {
     call: u64,
     peer: PeerId,
     /// The receiver is the network's aggregator.
-    named: bool,
+    to_aggregator: bool,
     since: Instant,
 }
 
-fn dropped(what: &'static str, reason: &'static str) {
+fn count_dropped(what: &'static str, reason: &'static str) {
     metrics::counter!("ditto_p2p_dropped_total", "what" => what, "reason" => reason).increment(1);
 }
 
@@ -105,46 +105,46 @@ impl Service {
                 let pending = Pending { topic, id: message_id, source: propagation_source, bytes };
                 self.on_message(pending, message.data);
             }
-            gossipsub::Event::SlowPeer { peer_id, .. } => slow(peer_id),
+            gossipsub::Event::SlowPeer { peer_id, .. } => count_slow_peer(peer_id),
             _ => {}
         }
     }
 
     fn on_message(&mut self, message: Pending, bytes: Vec<u8>) {
-        let Some((role, peer)) = self.peers.get_mut(&message.source).and_then(Peer::speaking) else {
+        let Some((role, peer)) = self.peers.get_mut(&message.source).and_then(Peer::admitted_mut) else {
             // Unreachable, because gossipsub's blacklist comes first; an unadmitted peer would still be ignored.
-            dropped("gossip", "not_authenticated");
-            return self.settle(Judged { message, verdict: Acceptance::Ignore });
+            count_dropped("gossip", "not_authenticated");
+            return self.report_verdict(Judged { message, verdict: Acceptance::Ignore });
         };
         let now = Instant::now();
         if !peer.gossip.take(now) {
-            dropped("gossip", "rate_limited");
+            count_dropped("gossip", "rate_limited");
             if !peer.excess_gossip.take(now) {
                 self.ban(message.source, FLOOD_BAN, "flood");
             }
-            return self.settle(Judged { message, verdict: Acceptance::Ignore });
+            return self.report_verdict(Judged { message, verdict: Acceptance::Ignore });
         }
         if bytes.len() > message.topic.max_bytes(self.config.max_message_bytes) {
-            return self.settle(Judged { message, verdict: Acceptance::Reject });
+            return self.report_verdict(Judged { message, verdict: Acceptance::Reject });
         }
         // The size of the largest proposal, so that one peer cannot fill the memory that all share.
         if peer.held_bytes.saturating_add(bytes.len()) > MAX_BATCHES.saturating_mul(self.config.max_message_bytes) {
-            dropped("gossip", "too_many_pending");
-            return self.settle(Judged { message, verdict: Acceptance::Ignore });
+            count_dropped("gossip", "too_many_pending");
+            return self.report_verdict(Judged { message, verdict: Acceptance::Ignore });
         }
-        let Ok(acquired) = self.events.clone().try_reserve_owned() else {
-            dropped("gossip", "queue_full");
-            return self.settle(Judged { message, verdict: Acceptance::Ignore });
+        let Ok(event_permit) = self.events.clone().try_reserve_owned() else {
+            count_dropped("gossip", "queue_full");
+            return self.report_verdict(Judged { message, verdict: Acceptance::Ignore });
         };
-        let Ok(permit) = self.verdicts.0.clone().try_reserve_owned() else {
-            dropped("gossip", "too_many_pending");
-            return self.settle(Judged { message, verdict: Acceptance::Ignore });
+        let Ok(permit) = self.verdict_sender.clone().try_reserve_owned() else {
+            count_dropped("gossip", "too_many_pending");
+            return self.report_verdict(Judged { message, verdict: Acceptance::Ignore });
         };
         peer.held_bytes += bytes.len();
         let topic = message.topic;
         metrics::counter!("ditto_p2p_messages_total", "topic" => topic.label(), "verdict" => "delivered").increment(1);
         let from = message.source;
-        acquired.send(Event::Gossip { topic, bytes, from, role, token: MessageToken::new(permit, message) });
+        event_permit.send(Event::Gossip { topic, bytes, from, role, token: MessageToken::new(permit, message) });
     }
 
     pub(super) fn on_verdict(&mut self, mut judged: Judged) {
@@ -156,26 +156,26 @@ impl Service {
         // forward, so that a flood cannot get this node banned.
         let unproven = judged.verdict == Acceptance::Accept && judged.message.topic == Topic::Votes;
         if unproven && !self.votes_passed_on.take(Instant::now()) {
-            dropped("vote_passed_on", "rate_limited");
+            count_dropped("vote_passed_on", "rate_limited");
             judged.verdict = Acceptance::Ignore;
         }
-        self.settle(judged);
+        self.report_verdict(judged);
     }
 
     /// Records a message that no honest peer sends. Repeated violations get a peer banned long before its rate
     /// limit would: invalid messages cost as much to process as valid ones.
-    fn at_fault(&mut self, from: PeerId) {
+    fn record_fault(&mut self, from: PeerId) {
         // A banned peer has no role any more, but messages that it sent before still arrive.
-        let speaking = self.peers.get_mut(&from).and_then(Peer::speaking);
-        if speaking.is_some_and(|(_, peer)| !peer.faults.take(Instant::now())) {
+        let Some((_, peer)) = self.peers.get_mut(&from).and_then(Peer::admitted_mut) else { return };
+        if !peer.faults.take(Instant::now()) {
             self.ban(from, FLOOD_BAN, "flood");
         }
     }
 
     /// Passes the verdict to gossipsub.
-    fn settle(&mut self, Judged { message, verdict }: Judged) {
+    fn report_verdict(&mut self, Judged { message, verdict }: Judged) {
         if verdict == Acceptance::Reject {
-            self.at_fault(message.source);
+            self.record_fault(message.source);
         }
         let gossip = &mut self.swarm.behaviour_mut().gossip;
         let in_time = gossip.report_message_validation_result(&message.id, &message.source, verdict.into());
@@ -186,7 +186,7 @@ impl Service {
 
     /// Handles a direct vote.
     pub(super) fn on_vote(&mut self, from: PeerId, bytes: Vec<u8>, channel: ResponseChannel<Vec<u8>>) {
-        let Some((role, peer)) = self.peers.get_mut(&from).and_then(Peer::speaking) else {
+        let Some((role, peer)) = self.peers.get_mut(&from).and_then(Peer::admitted_mut) else {
             return self.on_answered(Answered { from, channel, answer: Err(VoteRefusal::NotAuthenticated) });
         };
         let now = Instant::now();
@@ -196,20 +196,20 @@ impl Service {
             }
             return self.on_answered(Answered { from, channel, answer: Err(VoteRefusal::RateLimited) });
         }
-        let Ok(acquired) = self.events.clone().try_reserve_owned() else {
-            dropped("vote", "queue_full");
+        let Ok(event_permit) = self.events.clone().try_reserve_owned() else {
+            count_dropped("vote", "queue_full");
             return self.on_answered(Answered { from, channel, answer: Err(VoteRefusal::Busy) });
         };
-        let Ok(permit) = self.answers.0.clone().try_reserve_owned() else {
-            dropped("vote", "too_many_pending");
+        let Ok(permit) = self.answer_sender.clone().try_reserve_owned() else {
+            count_dropped("vote", "too_many_pending");
             return self.on_answered(Answered { from, channel, answer: Err(VoteRefusal::Busy) });
         };
-        acquired.send(Event::Vote { bytes, from, role, reply: VoteReply::new(permit, from, channel) });
+        event_permit.send(Event::Vote { bytes, from, role, reply: VoteReply::new(permit, from, channel) });
     }
 
     pub(super) fn on_answered(&mut self, Answered { from, channel, answer }: Answered) {
         if answer == Err(VoteRefusal::Malformed) {
-            self.at_fault(from);
+            self.record_fault(from);
         }
         let outcome = vote::label(&answer);
         metrics::counter!("ditto_p2p_votes_total", "direction" => "in", "outcome" => outcome).increment(1);
@@ -224,9 +224,9 @@ impl Service {
         reply: oneshot::Sender<Result<VoteReceipt, SendError>>,
     ) {
         if reply.is_closed() {
-            return dropped("vote_out", "abandoned");
+            return count_dropped("vote_out", "abandoned");
         }
-        let wanted = |peer: &Peer| match (peer.partner(), to) {
+        let wanted = |peer: &Peer| match (peer.announced_role(), to) {
             (Some(role), Some(address)) => role.address() == address,
             (Some(role), None) => role.collects(),
             (None, _) => false,
@@ -234,26 +234,26 @@ impl Service {
         let targets: Vec<_> =
             self.peers.iter().filter(|(_, peer)| wanted(peer)).map(|(id, peer)| (*id, peer.votes_out)).collect();
         if targets.is_empty() {
-            return finish(reply, Err(SendError::NotConnected));
+            return finish_vote(reply, Err(SendError::NotConnected));
         }
         let room = self.config.max_votes_in_flight.saturating_sub(self.votes_out.requests.len());
         let targets: Vec<_> =
             targets.into_iter().filter(|(_, out)| *out < MAX_VOTES_TO_ONE).map(|(id, _)| id).take(room).collect();
         if targets.is_empty() {
-            return finish(reply, Err(SendError::Busy));
+            return finish_vote(reply, Err(SendError::Busy));
         }
         let call = self.votes_out.next;
         self.votes_out.next = call.wrapping_add(1);
         let open = targets.len();
-        self.votes_out.calls.insert(call, Call { reply, open, everybody: to.is_none(), failed: None });
+        self.votes_out.calls.insert(call, Call { reply, open, to_all_collectors: to.is_none(), failed: None });
         for peer in targets {
             let id = self.swarm.behaviour_mut().votes.send_request(&peer, bytes.clone());
-            let mut named = false;
+            let mut to_aggregator = false;
             if let Some(entry) = self.peers.get_mut(&peer) {
                 entry.votes_out += 1;
-                named = entry.role.is_some_and(|role| role.is_aggregator());
+                to_aggregator = entry.role.is_some_and(|role| role.is_aggregator());
             }
-            self.votes_out.requests.insert(id, Request { call, peer, named, since: Instant::now() });
+            self.votes_out.requests.insert(id, Request { call, peer, to_aggregator, since: Instant::now() });
         }
     }
 
@@ -274,14 +274,16 @@ impl Service {
     /// Handles the result of one request. The call ends when a receiver that counts has the vote, or no request is
     /// left.
     fn vote_done(&mut self, id: OutboundRequestId, outcome: Result<VoteReceipt, SendError>) {
-        let Some(Request { call: number, peer, named, since }) = self.votes_out.requests.remove(&id) else { return };
+        let Some(Request { call: number, peer, to_aggregator, since }) = self.votes_out.requests.remove(&id) else {
+            return;
+        };
         if let Some(entry) = self.peers.get_mut(&peer) {
             entry.votes_out = entry.votes_out.saturating_sub(1);
         }
         metrics::histogram!("ditto_p2p_vote_round_trip_seconds").record(since.elapsed().as_secs_f64());
         let Some(call) = self.votes_out.calls.get_mut(&number) else { return };
         call.open -= 1;
-        let counts = named || !call.everybody;
+        let counts = to_aggregator || !call.to_all_collectors;
         let outcome = match outcome {
             Ok(receipt) if counts => Ok(receipt),
             // A standby has it; the aggregator may not.
@@ -296,12 +298,12 @@ impl Service {
         if (outcome.is_ok() || call.open == 0)
             && let Some(call) = self.votes_out.calls.remove(&number)
         {
-            finish(call.reply, outcome);
+            finish_vote(call.reply, outcome);
         }
     }
 }
 
-fn finish(reply: oneshot::Sender<Result<VoteReceipt, SendError>>, outcome: Result<VoteReceipt, SendError>) {
+fn finish_vote(reply: oneshot::Sender<Result<VoteReceipt, SendError>>, outcome: Result<VoteReceipt, SendError>) {
     let label = match &outcome {
         Ok(receipt) => vote::label(&Ok(*receipt)),
         Err(SendError::Refused(why)) => vote::label(&Err(*why)),
@@ -316,7 +318,7 @@ fn finish(reply: oneshot::Sender<Result<VoteReceipt, SendError>>, outcome: Resul
 }
 
 /// gossipsub drops messages to a peer that does not read them, and reports this once per heartbeat.
-fn slow(peer: PeerId) {
+fn count_slow_peer(peer: PeerId) {
     metrics::counter!("ditto_p2p_slow_peers_total").increment(1);
     tracing::debug!(%peer, "peer does not keep up with gossip");
 }
@@ -330,7 +332,7 @@ mod tests {
     fn a_slow_gossip_peer_is_counted() {
         let counted = || measured("ditto_p2p_slow_peers_total", &[]);
         let before = counted();
-        slow(PeerId::random());
+        count_slow_peer(PeerId::random());
         assert!(counted() > before);
     }
 }

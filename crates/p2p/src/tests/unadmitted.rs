@@ -36,7 +36,7 @@ async fn an_unadmitted_peer_receives_no_gossip_and_no_peer_list() {
         _ => None,
     };
     until(&mut swarm, subscribed).await;
-    swarm.behaviour_mut().peers.send_request(&id, Question::Who.encode());
+    swarm.behaviour_mut().peers.send_request(&id, Question::PeerList.encode());
     let publishing = async {
         for number in 0..20 {
             publish(&target, number).await;
@@ -59,7 +59,7 @@ async fn an_unadmitted_peer_receives_no_gossip_and_no_peer_list() {
     // The same peer, once admitted, receives both.
     let local = *swarm.local_peer_id();
     assert_eq!(claim(&mut swarm, id, claimed(3, &local, &id)).await, Ok(()));
-    swarm.behaviour_mut().peers.send_request(&id, Question::Who.encode());
+    swarm.behaviour_mut().peers.send_request(&id, Question::PeerList.encode());
     until(&mut swarm, |event| is_list(&event).then_some(())).await;
     let saying = async {
         for number in 20.. {

@@ -22,13 +22,14 @@ impl KeySum {
     /// Subtracts another sum.
     #[must_use]
     pub fn without(&self, other: &Self) -> Self {
-        let (mut negated, mut left) = (other.0, blst_p2::default());
+        let mut negated = other.0;
+        let mut difference = blst_p2::default();
         // SAFETY: every pointer refers to a value that outlives the call.
         unsafe {
             blst::blst_p2_cneg(&mut negated, true);
-            blst::blst_p2_add_or_double(&mut left, &self.0, &negated);
+            blst::blst_p2_add_or_double(&mut difference, &self.0, &negated);
         }
-        Self(left)
+        Self(difference)
     }
 
     pub(super) fn point(&self) -> blst_p2 {

@@ -12,7 +12,8 @@ impl Message {
     #[must_use]
     pub fn new(digest: &[u8; 32], purpose: Purpose) -> Self {
         let tag = purpose.tag();
-        let (mut point, mut affine) = (blst_p1::default(), blst_p1_affine::default());
+        let mut point = blst_p1::default();
+        let mut affine = blst_p1_affine::default();
         // SAFETY: blst reads `digest` and `tag` within the given lengths, reads no augmentation (its length is
         // zero), and writes one point to each destination.
         unsafe {

@@ -14,6 +14,9 @@ mod message;
 mod scheme;
 mod signature;
 
+use alloy_core::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy_core::sol_types::SolValue;
+
 pub use key_sum::KeySum;
 pub use keys::{KeyError, PublicKey, SecretKey};
 pub use message::Message;
@@ -50,17 +53,9 @@ impl Purpose {
 /// The digest that a proof of possession signs. It binds the key to controller, chain and contract, so that the
 /// proof cannot be replayed for another registration.
 #[must_use]
-pub fn possession_digest(
-    controller: alloy_core::primitives::Address,
-    chain_id: u64,
-    obls: alloy_core::primitives::Address,
-    key: &PublicKey,
-) -> alloy_core::primitives::B256 {
-    use alloy_core::sol_types::SolValue;
-    let bytes = alloy_core::primitives::Bytes::from(key.to_eip2537().to_vec());
-    alloy_core::primitives::keccak256(
-        (controller, alloy_core::primitives::U256::from(chain_id), obls, bytes).abi_encode_params(),
-    )
+pub fn possession_digest(controller: Address, chain_id: u64, obls: Address, key: &PublicKey) -> B256 {
+    let bytes = Bytes::from(key.to_eip2537().to_vec());
+    keccak256((controller, U256::from(chain_id), obls, bytes).abi_encode_params())
 }
 
 #[cfg(test)]

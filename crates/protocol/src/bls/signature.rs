@@ -79,16 +79,22 @@ impl SignatureSum {
     pub fn of<'a>(signatures: impl Iterator<Item = &'a Signature>, keys: &KeySum) -> Self {
         // Adding many points at once shares one inversion, which saves a third of the time.
         let points: Vec<blst_p1_affine> = signatures.map(|signature| signature.0.into()).collect();
-        let sum = (!points.is_empty()).then(|| points.as_slice().add());
-        Self { points: sum.map(|sum| (sum.into(), keys.point().into())) }
+        if points.is_empty() {
+            return Self { points: None };
+        }
+        let sum = points.as_slice().add();
+        Self { points: Some((sum.into(), keys.point().into())) }
     }
 
     /// One signature and its key, both multiplied by `weight`, which must not be zero.
     #[must_use]
     pub fn weighted(signature: &Signature, key: &PublicKey, weight: u16) -> Self {
-        let (signature, key): (blst_p1_affine, blst_p2_affine) = (signature.0.into(), key.0.into());
-        let (mut point, mut key_point) = (blst_p1::default(), blst_p2::default());
-        let (mut product, mut key_product) = (blst_p1::default(), blst_p2::default());
+        let signature: blst_p1_affine = signature.0.into();
+        let key: blst_p2_affine = key.0.into();
+        let mut point = blst_p1::default();
+        let mut key_point = blst_p2::default();
+        let mut product = blst_p1::default();
+        let mut key_product = blst_p2::default();
         let scalar = weight.to_le_bytes();
         // SAFETY: every pointer refers to a value that outlives the call; the scalar has the 16 bits that are read.
         unsafe {
@@ -122,10 +128,12 @@ impl SignatureSum {
     #[must_use]
     pub fn verified_as(&self, message: &Message) -> Option<Signature> {
         let (signatures, keys) = self.points.as_ref()?;
-        let (signature, key) = (signatures.to_signature(), keys.to_public_key());
+        let signature = signatures.to_signature();
+        let key = keys.to_public_key();
         // Rejects infinity and points outside the subgroup. The keys' subgroup was checked when they were read.
         signature.validate(true).ok()?;
-        let (point, key): (blst_p1_affine, blst_p2_affine) = (signature.into(), key.into());
+        let point: blst_p1_affine = signature.into();
+        let key: blst_p2_affine = key.into();
         // SAFETY: blst reads a point on the stack.
         if unsafe { blst::blst_p2_affine_is_inf(&key) } {
             return None;
@@ -134,8 +142,8 @@ impl SignatureSum {
         // pool.
         let mut signed = blst_fp12::default();
         Pairing::aggregated(&mut signed, &point);
-        let sound = blst_fp12::finalverify(&blst_fp12::miller_loop(&key, &message.0), &signed);
-        sound.then_some(Signature(signature))
+        let is_valid = blst_fp12::finalverify(&blst_fp12::miller_loop(&key, &message.0), &signed);
+        is_valid.then_some(Signature(signature))
     }
 }
 

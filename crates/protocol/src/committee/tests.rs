@@ -125,7 +125,9 @@ fn seats_held(powers: &[u128], rule: &TaskRule, slots: u64) -> Vec<u128> {
     let set = set(powers);
     let mut held = vec![0; powers.len()];
     for slot in 0..slots {
-        seats(&set, rule, slot).unwrap().into_iter().for_each(|owner| held[owner] += 1);
+        for owner in seats(&set, rule, slot).unwrap() {
+            held[owner] += 1;
+        }
     }
     held
 }

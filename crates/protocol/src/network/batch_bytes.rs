@@ -6,7 +6,7 @@ use crate::task::Task;
 
 /// The compressed size of a batch's transaction without its operations.
 pub const COMPRESSED_BATCH_BYTES: usize = 480;
-/// That of an operation without its call data.
+/// The compressed size of an operation without its call data.
 const COMPRESSED_OPERATION_BYTES: usize = 65;
 /// The OP stack estimates a compressed size as this part of the size after FastLZ.
 const FAST_LZ_PER_MILLE: usize = 837;
@@ -27,13 +27,13 @@ pub fn compressed_bytes_alone(call_data: &[u8]) -> usize {
 /// The largest transaction that the target chain accepts. Performers keep to it in every edition.
 #[must_use]
 pub fn largest_transaction(network: &NetworkConfig) -> usize {
-    let of_chain = Chain::of(network.target_chain).and_then(|chain| chain.transaction_bytes);
-    of_chain.unwrap_or(NetworkConfig::TRANSACTION_BYTES)
+    let chain_limit = Chain::by_id(network.target_chain).and_then(|chain| chain.transaction_bytes);
+    chain_limit.unwrap_or(NetworkConfig::TRANSACTION_BYTES)
 }
 
 /// Whether attesters accept a batch of this size.
 pub(super) fn fits(network: &NetworkConfig, tasks: &[Task]) -> bool {
     let has_chain_limit = tasks.iter().any(|task| network.edition(task.occurrence.slot).rules().chain_size_limits);
-    let most = if has_chain_limit { largest_transaction(network) } else { NetworkConfig::TRANSACTION_BYTES };
-    NetworkConfig::transaction_bytes(tasks) <= most
+    let limit = if has_chain_limit { largest_transaction(network) } else { NetworkConfig::TRANSACTION_BYTES };
+    NetworkConfig::transaction_bytes(tasks) <= limit
 }

@@ -60,7 +60,8 @@ impl Change {
             (self.priority_fee_wei, &mut rules.priority_fee_wei, &mut rules.edition_2_priority_fee_wei),
         ] {
             if let Some(new) = new {
-                (*first, *later) = (new, Some(new));
+                *first = new;
+                *later = Some(new);
             }
         }
     }
@@ -69,8 +70,9 @@ impl Change {
 impl NetworkConfig {
     /// Stores the announced changes for all clones of these rules. Returns whether they are new.
     pub fn adopt_changes(&self, changes: Changes) -> bool {
-        let mut adopted = self.adopted.1.write();
-        std::mem::replace(&mut *adopted, changes) != *adopted
+        let mut adopted = self.adopted.changes.write();
+        let previous = std::mem::replace(&mut *adopted, changes);
+        previous != *adopted
     }
 
     /// The rules in force in a slot. Take the network id and the times of slots from the founding rules, not from
@@ -78,7 +80,7 @@ impl NetworkConfig {
     #[must_use]
     pub fn at(&self, slot: Slot) -> Cow<'_, Self> {
         let mut rules = Cow::Borrowed(self);
-        for (_, change) in self.adopted.1.read().range(..=slot) {
+        for (_, change) in self.adopted.changes.read().range(..=slot) {
             change.apply(rules.to_mut());
         }
         rules
@@ -90,7 +92,7 @@ impl NetworkConfig {
     pub fn aggregators(&self, slot: Slot) -> Vec<Address> {
         let oldest = self.first_expiring_from(slot);
         let mut all = vec![self.at(oldest).aggregator];
-        all.extend(self.adopted.1.read().range(oldest..).filter_map(|(_, change)| change.aggregator));
+        all.extend(self.adopted.changes.read().range(oldest..).filter_map(|(_, change)| change.aggregator));
         all.dedup();
         all
     }
@@ -98,55 +100,59 @@ impl NetworkConfig {
 
 /// Stores the chains that the announcement has a table for. Call it before adopting its changes.
 pub fn adopt_founding_chains(network: &NetworkConfig, chains: BTreeSet<u64>) {
-    *network.adopted.3.write() = Some(chains);
+    *network.adopted.founding_chains.write() = Some(chains);
 }
 
 /// Stores the first slot whose rules depend on an announcement that the node could not verify.
 pub fn set_rules_unknown_from(network: &NetworkConfig, slot: Option<Slot>) {
-    *network.adopted.4.write() = slot;
+    *network.adopted.rules_unknown_from.write() = slot;
 }
 
-/// Whether the node knows a slot's rules. An operator signs nothing in another slot.
+/// Whether the node knows a slot's rules. An operator signs nothing in a slot whose rules it does not know.
 #[must_use]
 pub fn knows_rules(network: &NetworkConfig, slot: Slot) -> bool {
-    network.adopted.4.read().is_none_or(|unknown| slot < unknown)
+    network.adopted.rules_unknown_from.read().is_none_or(|unknown| slot < unknown)
 }
 
 /// The chains that changes add, each with the slot from which it is read.
 #[must_use]
 pub fn added_chains(network: &NetworkConfig) -> BTreeMap<u64, Slot> {
-    let named: Vec<u64> = network.adopted.1.read().values().flat_map(|change| change.chains.keys().copied()).collect();
-    named.into_iter().filter_map(|chain| Some((chain, network.addition(chain)?.0))).collect()
+    let named: Vec<u64> =
+        network.adopted.changes.read().values().flat_map(|change| change.chains.keys().copied()).collect();
+    named.into_iter().filter_map(|chain| Some((chain, network.chain_addition(chain)?.0))).collect()
 }
 
 /// The founding and the added chains, each with the slot from which it is read.
 #[must_use]
 pub fn announced_chains(network: &NetworkConfig) -> BTreeMap<u64, Slot> {
     let mut chains = added_chains(network);
-    chains.extend(network.adopted.3.read().iter().flatten().map(|chain| (*chain, 0)));
+    chains.extend(network.adopted.founding_chains.read().iter().flatten().map(|chain| (*chain, 0)));
     chains
 }
 
-/// Whether a configured chain has a pin in this slot. So configuring one early, or in vain, splits no operators.
+/// Whether a configured chain has a pin in this slot. From the fourth edition on only announced chains do, so operators
+/// still agree if some configure a chain before it is added, or one that never is.
 #[must_use]
 pub fn reads_chain(network: &NetworkConfig, chain: u64, slot: Slot) -> bool {
     network.is_founded_with(chain)
         || !network.edition(slot).rules().added_chains
-        || network.addition(chain).is_some_and(|(from, _)| from <= slot)
+        || network.chain_addition(chain).is_some_and(|(from, _)| from <= slot)
 }
 
 impl NetworkConfig {
-    /// Without an announcement, every configured chain counts.
+    /// Whether the network has read this chain since its founding. Without an announcement, every configured chain
+    /// counts.
     fn is_founded_with(&self, chain: u64) -> bool {
-        chain == self.target_chain || self.adopted.3.read().as_ref().is_none_or(|chains| chains.contains(&chain))
+        chain == self.target_chain
+            || self.adopted.founding_chains.read().as_ref().is_none_or(|chains| chains.contains(&chain))
     }
 
     /// The first slot and the first pin lag of a chain that a change adds.
-    pub(super) fn addition(&self, chain: u64) -> Option<(Slot, u64)> {
+    pub(super) fn chain_addition(&self, chain: u64) -> Option<(Slot, u64)> {
         if self.is_founded_with(chain) {
             return None;
         }
-        let changes = self.adopted.1.read();
+        let changes = self.adopted.changes.read();
         changes.iter().find_map(|(slot, change)| Some((*slot, change.chains.get(&chain)?.pin_lag_seconds)))
     }
 }

@@ -23,10 +23,11 @@ impl Route {
 
 /// What a node knows of the announced route.
 #[derive(Debug, Default)]
-pub(super) enum Known {
+pub(super) enum RouteState {
     /// It does not follow an announcement.
     #[default]
-    Nothing,
+    NotFollowed,
+    /// It follows an announcement, and has not read it yet.
     Awaited,
     Read(Route),
 }
@@ -34,22 +35,22 @@ pub(super) enum Known {
 /// The announced route; `None` until the announcement has been read.
 #[must_use]
 pub fn announced_route(adopted: &Adopted) -> Option<Route> {
-    match &*adopted.2.read() {
-        Known::Nothing => Some(Route::default()),
-        Known::Awaited => None,
-        Known::Read(route) => Some(route.clone()),
+    match &*adopted.route.read() {
+        RouteState::NotFollowed => Some(Route::default()),
+        RouteState::Awaited => None,
+        RouteState::Read(route) => Some(route.clone()),
     }
 }
 
 /// Marks the route as unknown, unless it has been read.
 pub fn await_route(adopted: &Adopted) {
-    let mut known = adopted.2.write();
-    if matches!(*known, Known::Nothing) {
-        *known = Known::Awaited;
+    let mut state = adopted.route.write();
+    if matches!(*state, RouteState::NotFollowed) {
+        *state = RouteState::Awaited;
     }
 }
 
 /// Stores the announced route.
 pub fn adopt_route(adopted: &Adopted, route: Route) {
-    *adopted.2.write() = Known::Read(route);
+    *adopted.route.write() = RouteState::Read(route);
 }

@@ -24,7 +24,8 @@ pub struct PinTimes<'a> {
 }
 
 impl PinTimes<'_> {
-    fn changed(&self, change: &Change) -> Option<u64> {
+    /// The pin lag that a change sets for this chain.
+    fn changed_lag(&self, change: &Change) -> Option<u64> {
         change.chains.get(&self.chain).map(|chain| chain.pin_lag_seconds)
     }
 
@@ -32,7 +33,7 @@ impl PinTimes<'_> {
     #[must_use]
     pub fn at(&self, slot: Slot) -> u64 {
         let time = |slot, lag| self.network.schedule().start_seconds(slot).saturating_sub(lag);
-        self.network.running_max(slot, self.founding_lag, |change| self.changed(change), time)
+        self.network.running_max(slot, self.founding_lag, |change| self.changed_lag(change), time)
     }
 
     /// Seconds from a slot's pin time to its start.
@@ -44,18 +45,18 @@ impl PinTimes<'_> {
     /// The lag that is announced for a slot, even if it is still being phased in.
     #[must_use]
     pub fn announced_lag(&self, slot: Slot) -> u64 {
-        self.network.latest(slot, |change| self.changed(change)).unwrap_or(self.founding_lag)
+        self.network.latest_value(slot, |change| self.changed_lag(change)).unwrap_or(self.founding_lag)
     }
 
-    /// The first slot whose pin shows a block of this time.
+    /// The first slot whose pin is at or after a block with this timestamp.
     #[must_use]
     pub fn first_showing(&self, time: u64) -> Slot {
         let NetworkConfig { genesis_seconds, slot_seconds, .. } = *self.network;
         let first = |lag| time.saturating_add(lag).saturating_sub(genesis_seconds).div_ceil(slot_seconds.max(1));
-        self.network.first_reaching(self.founding_lag, |change| self.changed(change), first)
+        self.network.first_reaching(self.founding_lag, |change| self.changed_lag(change), first)
     }
 
-    /// A constant lag with which the same slots show a block of this time. Later changes do not affect it.
+    /// A constant lag that gives the same [`Self::first_showing`] for this timestamp. Later changes do not affect it.
     #[must_use]
     pub fn lag_of(&self, time: u64) -> u64 {
         let slot = self.first_showing(time);
@@ -70,7 +71,7 @@ impl NetworkConfig {
     #[must_use]
     pub fn pin_times(&self, chain: u64, founding_lag: u64) -> PinTimes<'_> {
         // Operators need not agree on what they configure for an added chain.
-        let founding_lag = self.addition(chain).map_or(founding_lag, |(_, lag)| lag);
+        let founding_lag = self.chain_addition(chain).map_or(founding_lag, |(_, lag)| lag);
         PinTimes { network: self, chain, founding_lag }
     }
 
@@ -82,9 +83,12 @@ impl NetworkConfig {
         announced.max(slot.saturating_add(self.least_validity_in(slot)))
     }
 
-    /// The fifth edition's first slot, and the slots for which operations are at least valid from then on.
+    /// The fifth edition's first slot, and the minimum validity of operations from then on, in slots.
     fn least_validity(&self) -> Option<(Slot, u64)> {
-        let seconds = Some(Chain::of(self.target_chain)?.least_validity_seconds).filter(|seconds| *seconds > 0)?;
+        let seconds = Chain::by_id(self.target_chain)?.least_validity_seconds;
+        if seconds == 0 {
+            return None;
+        }
         // No edition begins before the previous one.
         let mut starts = EditionStarts::new(self).iter().take_while(|(edition, _)| *edition <= Edition::Five);
         let from = starts.try_fold(0, |latest, (_, from)| Some(from?.max(latest)))?;
@@ -92,7 +96,10 @@ impl NetworkConfig {
     }
 
     fn least_validity_in(&self, slot: Slot) -> u64 {
-        self.least_validity().filter(|(from, _)| *from <= slot).map_or(0, |(_, slots)| slots)
+        match self.least_validity() {
+            Some((from, slots)) if from <= slot => slots,
+            _ => 0,
+        }
     }
 
     /// The first slot whose operations expire in `slot` or later.
@@ -155,19 +162,20 @@ impl NetworkConfig {
     /// Most attempts, including the first one, of the occurrences that are attempted in a slot.
     #[must_use]
     pub fn attempts_in(&self, slot: Slot, has_events: bool) -> u64 {
-        let attempts = self.latest(slot, |change| change.attempts).unwrap_or(self.attempts);
+        let attempts = self.latest_value(slot, |change| change.attempts).unwrap_or(self.attempts);
         if !has_events {
             return attempts;
         }
-        let catch_up = self.latest(slot, |change| change.event_catch_up_slots).unwrap_or(self.event_catch_up_slots);
-        let validity = self.latest(slot, |change| change.validity_slots).unwrap_or(self.validity_slots);
+        let catch_up =
+            self.latest_value(slot, |change| change.event_catch_up_slots).unwrap_or(self.event_catch_up_slots);
+        let validity = self.latest_value(slot, |change| change.validity_slots).unwrap_or(self.validity_slots);
         attempts.max(1 + catch_up / validity.max(self.least_validity_in(slot)).saturating_add(PAUSE_SLOTS))
     }
 
     /// No attempt at an occurrence of `slot` is later than this.
     #[must_use]
     pub fn last_attempt(&self, slot: Slot) -> Slot {
-        let later: Vec<Slot> = self.adopted.1.read().range(slot..).map(|(from, _)| *from).collect();
+        let later: Vec<Slot> = self.adopted.changes.read().range(slot..).map(|(from, _)| *from).collect();
         let most = once(slot).chain(later).map(|slot| self.attempts_in(slot, true)).max().unwrap_or_default();
         (1..most).fold(slot, |slot, _| self.next_attempt(slot))
     }
@@ -175,7 +183,8 @@ impl NetworkConfig {
     /// The slots before `slot` whose unexecuted occurrences are tried again in it, for this number of attempts.
     pub fn earlier_slots(&self, slot: Slot, attempts: u64) -> impl Iterator<Item = Slot> + use<> {
         // After a change of the validity, a slot may retry several slots of an attempt, or none.
-        let (mut earlier, mut range) = (Vec::new(), slot..slot.saturating_add(1));
+        let mut earlier = Vec::new();
+        let mut range = slot..slot.saturating_add(1);
         for _ in 1..attempts {
             range = self.first_retried_from(range.start)..self.first_retried_from(range.end);
             if range.is_empty() {
@@ -198,7 +207,7 @@ impl NetworkConfig {
     #[must_use]
     pub fn ends_period(&self, workflow: WorkflowId, slot: Slot) -> bool {
         let changed = |(from, change): (&Slot, &Change)| change.validity_slots.map(|_| *from);
-        let from = self.adopted.1.read().range(..=slot).rev().find_map(changed);
+        let from = self.adopted.changes.read().range(..=slot).rev().find_map(changed);
         let from = from.max(self.least_validity().map(|(from, _)| from).filter(|from| *from <= slot));
         let is_settled = from.and_then(|from| from.checked_sub(1)).is_none_or(|last| slot >= self.next_attempt(last));
         is_settled && slot.wrapping_add(workflow).is_multiple_of(self.attempt_every_in(slot))
@@ -206,16 +215,16 @@ impl NetworkConfig {
 
     /// A workflow's period that ends in `slot`, and then the complete ones before it.
     pub fn periods(&self, workflow: WorkflowId, slot: Slot) -> impl Iterator<Item = RangeInclusive<Slot>> {
-        let until = move |last: Slot| match (0..last).rev().find(|slot| self.ends_period(workflow, *slot)) {
+        let period_ending_in = move |last: Slot| match (0..last).rev().find(|slot| self.ends_period(workflow, *slot)) {
             Some(before) => Some(before + 1..=last),
             None => (last.saturating_add(1) >= self.attempt_every()).then_some(0..=last),
         };
-        successors(until(slot), move |period| until(period.start().checked_sub(1)?))
+        successors(period_ending_in(slot), move |period| period_ending_in(period.start().checked_sub(1)?))
     }
 
-    /// A rule's last change up to a slot.
-    fn latest(&self, slot: Slot, rule: impl Fn(&Change) -> Option<u64>) -> Option<u64> {
-        self.adopted.1.read().range(..=slot).rev().find_map(|(_, change)| rule(change))
+    /// The value of a rule's last change up to a slot.
+    fn latest_value(&self, slot: Slot, rule: impl Fn(&Change) -> Option<u64>) -> Option<u64> {
+        self.adopted.changes.read().range(..=slot).rev().find_map(|(_, change)| rule(change))
     }
 
     /// The maximum of `time(s, the rule's value in s)` for all slots `s` up to `slot`. `time` must grow with `s`.
@@ -227,7 +236,7 @@ impl NetworkConfig {
         time: impl Fn(Slot, u64) -> u64,
     ) -> u64 {
         let mut most = 0;
-        for (from, change) in self.adopted.1.read().range(..=slot) {
+        for (from, change) in self.adopted.changes.read().range(..=slot) {
             most = from.checked_sub(1).map_or(0, |last| time(last, value)).max(most);
             value = rule(change).unwrap_or(value);
         }
@@ -237,8 +246,10 @@ impl NetworkConfig {
     /// The inverse of [`Self::running_max`]. `first` gives the result for a value that never changes.
     fn first_reaching(&self, value: u64, rule: impl Fn(&Change) -> Option<u64>, first: impl Fn(u64) -> Slot) -> Slot {
         let mut slot = first(value);
-        for (from, change) in self.adopted.1.read().iter() {
-            if let Some(value) = rule(change).filter(|_| slot >= *from) {
+        for (from, change) in self.adopted.changes.read().iter() {
+            if let Some(value) = rule(change)
+                && slot >= *from
+            {
                 slot = first(value).max(*from);
             }
         }

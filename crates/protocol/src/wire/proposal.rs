@@ -143,7 +143,7 @@ pub fn decode_batch(bytes: &[u8]) -> Result<ProposedBatch, WireError> {
         pins: message.pins.iter().map(|p| Pin { chain_id: p.chain_id, number: p.number, hash: p.hash }).collect(),
         batch_hashes: message.batch_hashes.to_vec(),
         index: message.index,
-        tasks: Vec::from(message.tasks).into_iter().map(AnyTask::task).collect::<Result<_, _>>()?,
+        tasks: Vec::from(message.tasks).into_iter().map(AnyTask::into_task).collect::<Result<_, _>>()?,
     })
 }
 
@@ -163,9 +163,9 @@ impl AnyTask {
         })
     }
 
-    fn task(self) -> Result<Task, WireError> {
+    fn into_task(self) -> Result<Task, WireError> {
         let (task, paymaster, inputs) = match self {
-            Self::Plain(plain) => return plain.task(),
+            Self::Plain(plain) => return plain.into_task(),
             Self::Sponsored(sponsored) => (sponsored.task, Some(sponsored.paymaster_and_data), Vec::new()),
             // Every task has one encoding.
             Self::WithInputs(wrapped) if wrapped.inputs.is_empty() => return Err(WireError::Range { field: "inputs" }),
@@ -174,9 +174,9 @@ impl AnyTask {
                 (task, Some(paymaster_and_data).filter(|bytes| !bytes.is_empty()), inputs)
             }
         };
-        let wrong = WireError::Range { field: "paymaster_and_data" };
-        let paymaster = paymaster.map(|bytes| Paymaster::decode(&bytes).ok_or(wrong)).transpose()?;
-        let task = task.task()?;
+        let invalid = WireError::Range { field: "paymaster_and_data" };
+        let paymaster = paymaster.map(|bytes| Paymaster::decode(&bytes).ok_or(invalid)).transpose()?;
+        let task = task.into_task()?;
         Ok(Task { op: UserOperation { paymaster, ..task.op }, inputs, ..task })
     }
 }
@@ -202,7 +202,7 @@ impl TaskMessage {
         })
     }
 
-    fn task(self) -> Result<Task, WireError> {
+    fn into_task(self) -> Result<Task, WireError> {
         // The contract's times have 48 bits. A larger value would be signed as another one.
         const TIME_BITS: u32 = 48;
         if self.valid_after >> TIME_BITS != 0 || self.valid_until >> TIME_BITS != 0 {
@@ -230,7 +230,7 @@ impl TaskMessage {
             },
             evidence: Vec::from(self.evidence)
                 .into_iter()
-                .map(ObservationMessage::observation)
+                .map(ObservationMessage::into_observation)
                 .collect::<Result<_, _>>()?,
             inputs: Vec::new(),
             run: self.run,
@@ -239,20 +239,20 @@ impl TaskMessage {
 }
 
 impl ObservationMessage {
-    fn new(seen: &Observation) -> Self {
-        let (kind, log_index) = seen.observed.parts();
+    fn new(observation: &Observation) -> Self {
+        let (kind, log_index) = observation.observed.parts();
         Self {
-            trigger: seen.trigger,
+            trigger: observation.trigger,
             kind,
-            chain_id: seen.chain_id,
-            block_number: seen.block_number,
-            block_hash: seen.block_hash,
+            chain_id: observation.chain_id,
+            block_number: observation.block_number,
+            block_hash: observation.block_hash,
             log_index,
-            digest: seen.digest,
+            digest: observation.digest,
         }
     }
 
-    fn observation(self) -> Result<Observation, WireError> {
+    fn into_observation(self) -> Result<Observation, WireError> {
         let observed = Observed::from_parts(self.kind, self.log_index).ok_or(WireError::Range { field: "evidence" })?;
         Ok(Observation {
             trigger: self.trigger,

@@ -112,9 +112,10 @@ impl Split {
                 return Err(range);
             }
             for (at, _) in vector.0.iter().enumerate().filter(|(_, verdict)| **verdict != Verdict::Abstain) {
-                if std::mem::replace(&mut decided[at], true) {
+                if decided[at] {
                     return Err(range);
                 }
+                decided[at] = true;
             }
         }
         if tasks == 0 {

@@ -203,7 +203,7 @@ impl Submit {
             self.ensure_in_time(certified)?;
             // Takes over a stranded transaction's nonce, if the fees can outbid it.
             let takeover = self.backlog.unmined.stranded().and_then(|(nonce, last)| {
-                let fees = Pool::of(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, gas)?;
+                let fees = Pool::new(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, gas)?;
                 Some((nonce, fees))
             });
             let (nonce, fees) = takeover.unwrap_or((guard.nonce(), fees));

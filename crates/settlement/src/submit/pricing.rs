@@ -134,7 +134,7 @@ impl Submit {
         if base > u128::from(ceiling) {
             return Err(SubmitError::Fees { table: self.right_of_way.table(), base, ceiling: self.config.max_fee_wei });
         }
-        let pool = Pool::of(&self.rpc);
+        let pool = Pool::new(&self.rpc);
         let fees = pool.trim(Fees::now(base, tip, self.config.min_priority_fee_wei, ceiling), gas, base);
         // A certificate cannot be split, so it is offered until an endpoint has shown that it enforces a cap.
         if self.capped.load(Ordering::Relaxed) && fees.max > pool.cap.most_fee(gas) {
@@ -160,7 +160,7 @@ impl Submit {
     /// The gas limit that the cap on fees allows at present.
     pub(super) fn gas_within_fee_cap(&self, certified: &Certified) -> u64 {
         let tip = certified.approved_operations().map(|op| op.max_priority_fee).max().unwrap_or_default();
-        Pool::of(&self.rpc).cap.planned_gas(self.base_fee(), tip)
+        Pool::new(&self.rpc).cap.planned_gas(self.base_fee(), tip)
     }
 
     pub(super) fn fee_rule(&self, ceiling: u64) -> FeeRule {

@@ -46,7 +46,7 @@ impl Submit {
         let mut fees = match self.fees(call.gas, min_tip, ceiling).await {
             Ok(fees) => {
                 let fees = fees.within(max_tip, self.config.min_priority_fee_wei);
-                Pool::of(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, call.gas)
+                Pool::new(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, call.gas)
             }
             // The fees exceed the ceiling or the endpoint's cap, so raising them does not help. The warning below
             // names both limits.

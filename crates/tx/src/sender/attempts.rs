@@ -20,9 +20,10 @@ const NEUTRAL_FLAGS: [&str; 6] = ["--yes", "-y", "--json", "--format", "json", "
 /// Room for 100 hashes. A command signs far fewer transactions for one nonce.
 const MOST_BYTES: u64 = 8_192;
 
-/// The command line's part of a sender.
+/// What a command's sender has beyond a service's: a record of its pending transaction, and a terminal.
 pub(super) struct Attempts {
-    /// One for each chain and key, because a command waits for each transaction before it sends the next.
+    /// The record's file. There is one for each chain and key, because a command waits for each transaction before it
+    /// sends the next.
     pub file: Option<PathBuf>,
     /// The hash of the command's arguments, directory and variables.
     pub command: B256,
@@ -44,7 +45,7 @@ impl Attempts {
         Self { file: None, command: B256::ZERO, ask: |_| false, tell: |text| tracing::info!("{text}") };
 
     /// For this process's command. `name` identifies the chain and the key.
-    pub fn of_command(name: &str) -> Self {
+    pub fn for_command(name: &str) -> Self {
         let file = system::state_home("ditto-pending").map(|directory| directory.join(name));
         // `--yes` does not answer this question: it confirmed the command, and not the loss of another transaction.
         let ask = |question: &str| system::shows_errors() && matches!(system::confirm(question), Ok(Some(true)));
@@ -63,7 +64,9 @@ impl Attempts {
 
     /// Removes the record once its nonce is used. One that stays names no pending transaction, and is ignored.
     pub fn forget(&self) {
-        if let Some(Err(error)) = self.file.as_deref().map(system::remove_file) {
+        if let Some(file) = &self.file
+            && let Err(error) = system::remove_file(file)
+        {
             tracing::debug!(%error, "cannot remove the record of a mined transaction");
         }
     }

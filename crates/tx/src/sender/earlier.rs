@@ -61,7 +61,8 @@ impl Transaction {
     /// A submission that continues it. Its signed bytes are unknown, so it can be replaced but not sent again.
     pub fn adopt(&self, nonce: u64, gas: u64) -> Submission {
         let fee = |fee: Option<U256>| fee.or(self.gas_price).unwrap_or_default().saturating_to();
-        let (max_fee, priority_fee) = (fee(self.max_fee_per_gas), fee(self.max_priority_fee_per_gas));
+        let max_fee = fee(self.max_fee_per_gas);
+        let priority_fee = fee(self.max_priority_fee_per_gas);
         let signed = Signed { hash: self.hash, raw: Bytes::new(), max_fee, priority_fee, at_ms: 0, cancels: false };
         Submission { signed: vec![signed], ..Submission::prepared(nonce, gas, 1) }
     }
@@ -102,7 +103,8 @@ impl Sender {
     /// Without one in the pool, waits until all earlier transactions are mined: many endpoints do not show their
     /// pool, and a transaction with other bytes may have the same purpose.
     pub(super) async fn earlier_attempt(&self, intent: &Intent, gas: u64) -> anyhow::Result<Option<Continued>> {
-        let (what, address) = (&intent.what, self.address());
+        let what = &intent.what;
+        let address = self.address();
         let pending = pending(&self.rpc, address).await.with_context(|| format!("{what}: cannot fetch the nonce"))?;
         let earlier = {
             let mut earlier = self.earlier.lock();
@@ -117,7 +119,7 @@ impl Sender {
         {
             return Ok(Some(own.continued(intent, nonce, gas)));
         }
-        let pool = self.pool(earlier.keys().copied().collect()).await;
+        let pool = self.pooled_transactions(earlier.keys().copied().collect()).await;
         if let Some((nonce, same)) = pool.iter().find(|(_, transaction)| transaction.fulfils(intent)) {
             return Ok(Some(same.continued(intent, *nonce, gas)));
         }
@@ -125,14 +127,15 @@ impl Sender {
             (self.attempts.tell)(&format!("not sent yet: waiting for an earlier transaction of {address}"));
         }
         let deadline = Instant::now() + self.timing.timeout;
-        // Among several, another one may make the same call.
-        if let Some((&nonce, None)) = earlier.first_key_value().filter(|_| earlier.len() == 1)
+        // Only a single transaction is displaced: among several, another one may make the same call.
+        if earlier.len() == 1
+            && let Some((&nonce, None)) = earlier.first_key_value()
             && self.may_displace(nonce).await
         {
             return Ok(Some(Continued { submission: self.displace(intent, nonce, gas).await?, rival: None }));
         }
-        for (nonce, known) in earlier {
-            let transaction = match known {
+        for (nonce, mined) in earlier {
+            let transaction = match mined {
                 Some(transaction) => transaction,
                 None => self.await_earlier(what, nonce, deadline).await?,
             };
@@ -162,6 +165,7 @@ impl Sender {
     pub(super) async fn by_hash(&self, hashes: &[B256]) -> Option<Transaction> {
         let request = |hash| Request::new("eth_getTransactionByHash", &json!([hash]));
         let answers = self.rpc.ask_all(hashes.iter().rev().map(request).collect()).await;
+        // An error counts like `null`: the endpoint does not show that transaction.
         let mut found = answers.into_iter().filter_map(|answer| decode::<Transaction>(&self.rpc, Some(answer)).ok());
         found.find(|transaction| transaction.from == self.address())
     }
@@ -173,8 +177,8 @@ impl Sender {
              from a wallet or another command. Replace it, so that it never executes?",
             self.address()
         );
-        let patience = Instant::now() + self.timing.stuck * CHECKS_BEFORE_ASKING;
-        if self.is_mined_by(nonce, patience).await || !(self.attempts.ask)(&question) {
+        let deadline = Instant::now() + self.timing.stuck * CHECKS_BEFORE_ASKING;
+        if self.is_mined_by(nonce, deadline).await || !(self.attempts.ask)(&question) {
             return false;
         }
         let is_too_late = self.is_mined_by(nonce, Instant::now()).await;
@@ -187,7 +191,7 @@ impl Sender {
     /// Outbids a transaction whose fees are unknown: doubles the tip until the pool accepts the replacement.
     async fn displace(&self, intent: &Intent, nonce: u64, gas: u64) -> anyhow::Result<Submission> {
         let mut fees = self.first_fees(gas);
-        let ceiling = self.rule().ceiling.min(Pool::of(&self.rpc).cap.most_fee(gas)).max(fees.max);
+        let ceiling = self.rule().ceiling.min(Pool::new(&self.rpc).cap.most_fee(gas)).max(fees.max);
         loop {
             let mut submission = Submission::prepared(nonce, gas, 1);
             let Response { reply, error } = self.transmit(intent, &mut submission, fees).await?;
@@ -205,6 +209,7 @@ impl Sender {
         }
     }
 
+    /// Waits until a nonce is used, or until the deadline. A failed request is repeated, like one that shows it unused.
     async fn is_mined_by(&self, nonce: u64, deadline: Instant) -> bool {
         while !lookup::count_at(&self.rpc, self.address(), "latest").await.is_ok_and(|mined| mined > nonce) {
             if Instant::now() >= deadline {
@@ -217,20 +222,31 @@ impl Sender {
 
     /// The account's transactions with these nonces, as far as the endpoint shows its pool. Clients differ: geth has
     /// the first of these methods, and anvil the second.
-    async fn pool(&self, nonces: Vec<u64>) -> BTreeMap<u64, Transaction> {
+    async fn pooled_transactions(&self, nonces: Vec<u64>) -> BTreeMap<u64, Transaction> {
         #[derive(Default, Deserialize)]
         struct Content {
             pending: BTreeMap<u64, Transaction>,
         }
-        let (rpc, address) = (&self.rpc, self.address());
+        let rpc = &self.rpc;
+        let address = self.address();
         let mut requests = vec![Request::new("txpool_contentFrom", &json!([address]))];
         for nonce in &nonces {
             requests.push(Request::new("eth_getTransactionBySenderAndNonce", &json!([address, U64::from(*nonce)])));
         }
         let mut answers = rpc.ask_all(requests).await.into_iter();
+        // Errors are expected, because an endpoint may have either method or neither.
         let mut content: Content = decode(rpc, answers.next()).unwrap_or_default();
-        let find = |nonce| Some((nonce, decode(rpc, answers.next()).ok().or_else(|| content.pending.remove(&nonce))?));
-        nonces.into_iter().filter_map(find).collect()
+        let mut found = BTreeMap::new();
+        for nonce in nonces {
+            let transaction = match decode::<Transaction>(rpc, answers.next()) {
+                Ok(transaction) => Some(transaction),
+                Err(_) => content.pending.remove(&nonce),
+            };
+            if let Some(transaction) = transaction {
+                found.insert(nonce, transaction);
+            }
+        }
+        found
     }
 
     async fn await_earlier(&self, what: &str, nonce: u64, deadline: Instant) -> anyhow::Result<Transaction> {

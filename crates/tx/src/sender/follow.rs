@@ -39,6 +39,7 @@ impl Sender {
             let poll = match Poll::<TransactionReceipt>::ask(&self.rpc, self.address(), submission.hashes()).await {
                 Ok(poll) => poll,
                 Err(error) if late => return Err(error).with_context(|| format!("{what}: no receipt of {hash}")),
+                // Polled again until the deadline, when the error is reported.
                 Err(_) => {
                     sleep(self.timing.poll).await;
                     continue;
@@ -85,6 +86,7 @@ impl Sender {
         if self.may_be_displaced(submission, watch).await {
             return;
         }
+        // If the request fails, the next check repeats it.
         let Ok((head, mined)) = lookup::latest(&self.rpc, self.address()).await else { return };
         let now = SentAt { block: head.number, ms: now_ms() };
         if mined != submission.nonce || !watch.sent_at.get_or_insert(now).is_left_out(head.number, head.timestamp) {
@@ -94,7 +96,7 @@ impl Sender {
         let Some(last) = submission.signed.last().cloned() else { return };
         let base = head.base_fee_per_gas.unwrap_or_default();
         let tip = Payer::new(self.rpc.clone(), self.address(), base).await.fees.priority;
-        let current = Pool::of(&self.rpc).trim(Fees::now(base, tip, 0, self.rule().ceiling), submission.gas, base);
+        let current = Pool::new(&self.rpc).trim(Fees::now(base, tip, 0, self.rule().ceiling), submission.gas, base);
         match self.replacement(current, &last, submission.gas) {
             Some(fees) => {
                 // While a remote signer is down, the previous transaction may still be mined.
@@ -106,7 +108,7 @@ impl Sender {
                     (self.attempts.tell)(&format!("replaced the stuck transaction by {}", submission.last_hash()));
                 }
             }
-            // Nodes forget transactions.
+            // The fee cannot rise further. Nodes drop transactions from their pools, so send the last one again.
             None if !last.raw.is_empty() => drop(self.broadcast.send(&[&last]).await),
             None => {}
         }
@@ -118,7 +120,13 @@ impl Sender {
             watch.was_shown = true;
             return false;
         }
-        let is_free = |pending| pending <= submission.nonce;
-        watch.was_shown && !lookup::count_at(&self.rpc, self.address(), "pending").await.is_ok_and(is_free)
+        if !watch.was_shown {
+            return false;
+        }
+        match lookup::count_at(&self.rpc, self.address(), "pending").await {
+            Ok(pending) => pending > submission.nonce,
+            // Without an answer, a replacement might outbid somebody else's transaction.
+            Err(_) => true,
+        }
     }
 }

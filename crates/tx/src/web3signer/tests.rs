@@ -40,7 +40,7 @@ async fn failures_name_the_fix_and_no_credentials() {
     fails(404, "", "`eth1` mode").await;
     fails(200, "<html>", "not a list of keys").await;
     fails(200, "[]", "has no key for").await;
-    fails(200, &" ".repeat(LONGEST + 1), "length").await;
+    fails(200, &" ".repeat(MAX_RESPONSE_BYTES + 1), "length").await;
     mock.force(None);
     remote.probe().await.unwrap();
     fails(404, "", "has no key for").await;

@@ -12,23 +12,23 @@ use tokio::time::Instant;
 
 /// Most bytes of all queries in one request, by [`Weigh`]: a request's size costs gas, too, and one long call
 /// must not use up the others' gas.
-const MOST_BYTES: usize = 128 << 10;
+const MAX_BYTES: usize = 128 << 10;
 /// Most queued queries. Callers wait for their answer, so there are no more than the stage has workers.
-const WAITING: usize = 1_024;
+const MAX_QUEUED: usize = 1_024;
 /// While this many requests of one kind are in progress, queries accumulate, and one request serves them all: every
 /// request costs its bytes and another read of the state.
-const AT_ONCE: usize = 2;
+const MAX_IN_FLIGHT: usize = 2;
 
-/// How questions become one request.
+/// How queries are combined into one request.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Together {
-    /// Most questions in one request.
-    pub most: usize,
-    /// How they are collected,
+pub(super) struct BatchConfig {
+    /// Most queries in one request.
+    pub max_queries: usize,
+    /// How long queries are collected.
     pub gathering: Gathering,
-    /// and how long beyond that while [`AT_ONCE`] requests are in progress. A node that does not answer must not stop the
-    /// questions that another endpoint can answer.
-    pub patience: Duration,
+    /// How much longer they may wait while [`MAX_IN_FLIGHT`] requests are in progress. A node that does not answer must
+    /// not block the queries that another endpoint can answer.
+    pub max_wait: Duration,
 }
 
 /// Answers the questions, or as many of the first ones as possible.
@@ -43,13 +43,13 @@ pub(super) trait Weigh {
 struct PendingQuery<Q, A> {
     block: B256,
     question: Q,
-    asker: oneshot::Sender<Result<A, RpcError>>,
+    reply: oneshot::Sender<Result<A, RpcError>>,
 }
 
 impl<Q, A> PendingQuery<Q, A> {
     fn respond(self, answer: Result<A, RpcError>) {
         // The caller may have given up and then needs no answer.
-        drop(self.asker.send(answer));
+        drop(self.reply.send(answer));
     }
 }
 
@@ -64,11 +64,11 @@ impl<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static> Coalescer<Q, A
     /// Begins to combine questions. Needs a tokio runtime.
     pub(super) fn start(
         chain: u64,
-        together: Together,
+        config: BatchConfig,
         answer: impl Fn(B256, Vec<Q>) -> BoxFuture<'static, Result<Vec<A>, RpcError>> + Send + Sync + 'static,
     ) -> Self {
-        let (queue, waiting) = mpsc::channel(WAITING);
-        tokio::spawn(gather(chain, together, Arc::new(answer), waiting));
+        let (queue, waiting) = mpsc::channel(MAX_QUEUED);
+        tokio::spawn(gather(chain, config, Arc::new(answer), waiting));
         Self { chain, queue }
     }
 
@@ -77,50 +77,51 @@ impl<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static> Coalescer<Q, A
     /// # Errors
     /// The error of the request that contained it.
     pub(super) async fn ask(&self, block: B256, question: Q) -> Result<A, RpcError> {
-        let (asker, answer) = oneshot::channel();
+        let (reply, answer) = oneshot::channel();
         let ended = || RpcError::shape(self.chain, "the task that combines questions has ended");
-        self.queue.send(PendingQuery { block, question, asker }).await.map_err(|_| ended())?;
+        self.queue.send(PendingQuery { block, question, reply }).await.map_err(|_| ended())?;
         answer.await.map_err(|_| ended())?
     }
 }
 
 async fn gather<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static>(
     chain: u64,
-    together: Together,
+    config: BatchConfig,
     answer: Arc<Answer<Q, A>>,
     mut queue: mpsc::Receiver<PendingQuery<Q, A>>,
 ) {
-    let most = together.most;
-    let mut gathered = Vec::with_capacity(most);
-    let permits = Arc::new(Semaphore::new(AT_ONCE));
-    while queue.recv_many(&mut gathered, most).await > 0 {
-        together.gathering.fill(&mut gathered, most, &mut queue).await;
-        let permit = Arc::new(acquire_permit(&permits, together, &mut gathered, &mut queue).await);
+    let max_queries = config.max_queries;
+    let mut gathered = Vec::with_capacity(max_queries);
+    let permits = Arc::new(Semaphore::new(MAX_IN_FLIGHT));
+    while queue.recv_many(&mut gathered, max_queries).await > 0 {
+        config.gathering.fill(&mut gathered, max_queries, &mut queue).await;
+        let permit = Arc::new(acquire_permit(&permits, config, &mut gathered, &mut queue).await);
         let mut by_block: BTreeMap<B256, Vec<PendingQuery<Q, A>>> = BTreeMap::new();
-        for asked in gathered.drain(..).filter(|asked| !asked.asker.is_closed()) {
-            by_block.entry(asked.block).or_default().push(asked);
+        for query in gathered.drain(..).filter(|query| !query.reply.is_closed()) {
+            by_block.entry(query.block).or_default().push(query);
         }
-        for (block, asked) in by_block {
-            let (answer, permit) = (answer.clone(), permit.clone());
+        for (block, queries) in by_block {
+            let answer = answer.clone();
+            let permit = permit.clone();
             tokio::spawn(async move {
-                settle(chain, block, asked, answer).await;
+                answer_all(chain, block, queries, answer).await;
                 drop(permit);
             });
         }
     }
 }
 
-/// Waits until fewer than [`AT_ONCE`] requests are in progress, and takes more questions meanwhile. `None` when the next
-/// request begins beside them: it is full, or has waited for long.
+/// Waits until fewer than [`MAX_IN_FLIGHT`] requests are in progress, and takes more questions meanwhile. `None` if the
+/// next request is sent without a permit, because it is full or has waited too long.
 async fn acquire_permit<T>(
     permits: &Arc<Semaphore>,
-    together: Together,
+    config: BatchConfig,
     gathered: &mut Vec<T>,
     queue: &mut mpsc::Receiver<T>,
 ) -> Option<OwnedSemaphorePermit> {
-    let until = Instant::now() + together.patience;
-    while gathered.len() < together.most {
-        let room = together.most - gathered.len();
+    let until = Instant::now() + config.max_wait;
+    while gathered.len() < config.max_queries {
+        let room = config.max_queries - gathered.len();
         tokio::select! {
             biased;
             more = queue.recv_many(gathered, room) => if more == 0 { break },
@@ -133,47 +134,53 @@ async fn acquire_permit<T>(
 
 /// Answers all questions, as many at once as their size allows. Unanswered ones are asked again. If the node
 /// refuses a request, its queries are retried one by one, so that one cannot fail the others.
-async fn settle<Q: Weigh + Clone + Send + Sync, A: Send>(
+async fn answer_all<Q: Weigh + Clone + Send + Sync, A: Send>(
     chain: u64,
     block: B256,
-    mut asked: Vec<PendingQuery<Q, A>>,
+    mut queries: Vec<PendingQuery<Q, A>>,
     answer: Arc<Answer<Q, A>>,
 ) {
-    while !asked.is_empty() {
+    while !queries.is_empty() {
         let mut bytes = 0;
-        let fits = |asked: &&PendingQuery<Q, A>| {
-            bytes += asked.question.bytes();
-            bytes <= MOST_BYTES
+        let fits = |query: &&PendingQuery<Q, A>| {
+            bytes += query.question.bytes();
+            bytes <= MAX_BYTES
         };
-        let now = asked.iter().take_while(fits).count().max(1);
-        let questions = asked.iter().take(now).map(|asked| asked.question.clone()).collect();
+        let count = queries.iter().take_while(fits).count().max(1);
+        let questions = queries.iter().take(count).map(|query| query.question.clone()).collect();
         let answered = tokio::select! {
             answered = answer(block, questions) => answered,
             // Their slot is over, and the node must answer the next one's questions.
-            _ = join_all(asked.iter_mut().map(|asked| asked.asker.closed())) => return,
+            _ = join_all(queries.iter_mut().map(|query| query.reply.closed())) => return,
         };
         match answered {
             Ok(answers) if answers.is_empty() => {
                 let cause = "it gives a call too little gas to try the operation with what its policy allows";
-                asked.remove(0).respond(Err(RpcError::shape(chain, cause)));
+                queries.remove(0).respond(Err(RpcError::shape(chain, cause)));
             }
             Ok(answers) => {
-                let answered = answers.len().min(now);
-                asked.drain(..answered).zip(answers).for_each(|(asked, answer)| asked.respond(Ok(answer)));
+                let answered = answers.len().min(count);
+                for (query, answer) in queries.drain(..answered).zip(answers) {
+                    query.respond(Ok(answer));
+                }
             }
-            Err(RpcError::Reverted(_) | RpcError::Node { .. } | RpcError::TooLarge { .. }) if now > 1 => {
-                let alone = asked.drain(..now).map(|asked| {
-                    let answer = answer(block, vec![asked.question.clone()]);
+            Err(RpcError::Reverted(_) | RpcError::Node { .. } | RpcError::TooLarge { .. }) if count > 1 => {
+                let retries = queries.drain(..count).map(|query| {
+                    let answer = answer(block, vec![query.question.clone()]);
                     async move {
                         let one = answer.await.and_then(|answers| {
                             answers.into_iter().next().ok_or_else(|| RpcError::shape(chain, "no answer"))
                         });
-                        asked.respond(one);
+                        query.respond(one);
                     }
                 });
-                join_all(alone).await;
+                join_all(retries).await;
             }
-            Err(error) => asked.drain(..now).for_each(|asked| asked.respond(Err(error.clone()))),
+            Err(error) => {
+                for query in queries.drain(..count) {
+                    query.respond(Err(error.clone()));
+                }
+            }
         }
     }
 }
@@ -190,14 +197,14 @@ mod tests {
 
     impl Weigh for u64 {
         fn bytes(&self) -> usize {
-            if *self == 999 { MOST_BYTES } else { 1 }
+            if *self == 999 { MAX_BYTES } else { 1 }
         }
     }
 
-    const SOON: Together = Together {
-        most: 100,
+    const SOON: BatchConfig = BatchConfig {
+        max_queries: 100,
         gathering: Gathering { quiet: Duration::from_millis(5), longest: Duration::from_millis(50) },
-        patience: Duration::from_millis(50),
+        max_wait: Duration::from_millis(50),
     };
 
     /// Doubles at most three numbers per request. 13 makes the whole request fail, and 0 needs more gas than there
@@ -228,7 +235,7 @@ mod tests {
     async fn a_busy_node_gets_one_request_for_all_waiting_queries() {
         let (begin, mut begun) = mpsc::unbounded_channel();
         let (free, busy) = tokio::sync::watch::channel(false);
-        let patient = Together { patience: Duration::from_secs(600), ..SOON };
+        let patient = BatchConfig { max_wait: Duration::from_secs(600), ..SOON };
         let together = Coalescer::start(1, patient, move |_, numbers: Vec<u64>| {
             begin.send(numbers.len()).unwrap();
             let mut busy = busy.clone();
@@ -238,7 +245,7 @@ mod tests {
             })
         });
         let mut asked = Vec::new();
-        for number in 0..AT_ONCE as u64 {
+        for number in 0..MAX_IN_FLIGHT as u64 {
             asked.push(Box::pin(together.ask(B256::ZERO, number)));
             assert!(futures::poll!(asked.last_mut().unwrap()).is_pending());
             assert_eq!(begun.recv().await, Some(1));
@@ -262,7 +269,7 @@ mod tests {
             Box::pin(async move { if numbers.contains(&0) { std::future::pending().await } else { Ok(numbers) } })
         });
         let together = Arc::new(together);
-        for _ in 0..AT_ONCE {
+        for _ in 0..MAX_IN_FLIGHT {
             let together = together.clone();
             tokio::spawn(async move { together.ask(B256::ZERO, 0).await });
             begun.recv().await.unwrap();

@@ -23,7 +23,7 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::lane_key;
 
-use self::coalesce::{Coalescer, Together, Weigh};
+use self::coalesce::{BatchConfig, Coalescer, Weigh};
 use self::prices::Prices;
 use self::sessions::Sessions;
 pub use crate::margin::with_margin;
@@ -33,12 +33,12 @@ pub use crate::trial::{Metered, Trial, decode_revert};
 /// request depends on a call's answer. So a short pause ends the collection, and a steady stream fills it.
 const GATHERING: Gathering = Gathering { quiet: Duration::from_millis(3), longest: Duration::from_millis(20) };
 /// At most 64 operations are tried in one call. Those for which the call's gas is not enough are tried again.
-const TOGETHER: Together = Together { most: 64, gathering: GATHERING, patience: Duration::from_millis(50) };
+const BATCH: BatchConfig = BatchConfig { max_queries: 64, gathering: GATHERING, max_wait: Duration::from_millis(50) };
 /// In a slot that was planned ahead, an operation has time to wait for others at its first query. Operations that are
 /// batched then stay together, and share all further requests and state loads.
-const EARLY: Together = Together {
+const EARLY_BATCH: BatchConfig = BatchConfig {
     gathering: Gathering { quiet: Duration::from_millis(60), longest: Duration::from_millis(200) },
-    ..TOGETHER
+    ..BATCH
 };
 /// Receives the fees in dry runs. Nobody has its key, so it never has code. With a real submitter's address, that one
 /// key could make every dry run fail, by delegating to code that refuses ether (EIP-7702).
@@ -69,6 +69,13 @@ impl Weigh for DryRun::Certified {
 /// An answer, and the gas profile of its call if it ran locally.
 type Answered<A> = (A, Option<GasProfile>);
 
+/// A state override: the code to run in place of a contract's own.
+#[derive(Clone, Copy)]
+struct CodeOverride {
+    address: Address,
+    code: &'static Bytes,
+}
+
 /// Dry-runs operations on one chain.
 #[derive(Clone, Debug)]
 pub struct DryRuns {
@@ -89,32 +96,29 @@ impl DryRuns {
         let ContractsConfig { entry_point, validator_module: module, hook, .. } = contracts;
         let chain = node.rpc().chain();
         let prices = Arc::new(Prices::new(node.clone()));
-        let [metering, trying] = [prices.clone(), prices.clone()];
-        let standings = |together| {
+        let meter_prices = prices.clone();
+        let dry_run_prices = prices.clone();
+        let dry_run_code = CodeOverride { address: hook, code: &DryRun::DEPLOYED_BYTECODE };
+        let meter_code = CodeOverride { address: entry_point, code: &CallMeter::DEPLOYED_BYTECODE };
+        let standings = |config| {
             let node = node.clone();
-            Coalescer::start(chain, together, move |block, questions| {
+            Coalescer::start(chain, config, move |block, questions| {
                 let call = move |questions| DryRun::standingCall { entryPoint: entry_point, module, questions };
-                Box::pin(answer(node.clone(), STANDING_GAS, (hook, &DryRun::DEPLOYED_BYTECODE), block, questions, call))
+                Box::pin(call_with_code(node.clone(), STANDING_GAS, dry_run_code, block, questions, call))
             })
         };
         Self {
             module,
-            standings: standings(TOGETHER),
-            early_standings: standings(EARLY),
-            executions: Coalescer::start(chain, TOGETHER, move |block, executions| {
+            standings: standings(BATCH),
+            early_standings: standings(EARLY_BATCH),
+            executions: Coalescer::start(chain, BATCH, move |block, executions| {
                 let call = |executions| CallMeter::meterCall { executions };
-                Box::pin(try_all(
-                    metering.clone(),
-                    (entry_point, &CallMeter::DEPLOYED_BYTECODE),
-                    block,
-                    executions,
-                    call,
-                ))
+                Box::pin(try_all(meter_prices.clone(), meter_code, block, executions, call))
             }),
-            operations: Coalescer::start(chain, TOGETHER, move |block, operations| {
+            operations: Coalescer::start(chain, BATCH, move |block, operations| {
                 let call =
                     move |operations| DryRun::dryRunCall { entryPoint: entry_point, module, operations, beneficiary };
-                Box::pin(try_all(trying.clone(), (hook, &DryRun::DEPLOYED_BYTECODE), block, operations, call))
+                Box::pin(try_all(dry_run_prices.clone(), dry_run_code, block, operations, call))
             }),
             prices,
             sessions: Sessions::default(),
@@ -153,7 +157,8 @@ impl DryRuns {
             let standings = if is_early { &self.early_standings } else { &self.standings };
             return Ok(standings.ask(block, question).await?.0);
         }
-        // A node that runs the calls would wait for the sandbox, and then the sandbox for it. So no question waits longer.
+        // The endpoint executes the calls. With a longer wait, it would idle until the sandbox is done, and then the
+        // sandbox would wait for it. So an early operation waits no longer than others.
         let asking = async { Ok(self.standings.ask(block, question).await?.0) };
         self.sessions.standing((block, account, session_key), lane, asking).await
     }
@@ -220,46 +225,56 @@ impl DryRuns {
     }
 }
 
-/// Like [`answer`], with the gas that dry runs get at this block.
+/// Like [`call_with_code`], with the gas that dry runs get at this block.
 async fn try_all<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
     prices: Arc<Prices>,
-    contract: (Address, &'static Bytes),
+    contract: CodeOverride,
     block: B256,
     questions: Vec<Q>,
     call: impl Fn(Vec<Q>) -> C,
 ) -> Result<Vec<Answered<A>>, RpcError> {
     let gas = prices.at(block).await?.trial_gas();
-    answer(prices.node.clone(), gas, contract, block, questions, call).await
+    call_with_code(prices.node.clone(), gas, contract, block, questions, call).await
 }
 
 /// Answers queries about a block with a code override: one call each if calls run locally, otherwise one combined
 /// call at the node. Returns the answers to the first queries, as many as the gas allows.
-async fn answer<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
+async fn call_with_code<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
     node: Batcher,
     gas: u64,
-    contract: (Address, &'static Bytes),
+    contract: CodeOverride,
     block: B256,
     questions: Vec<Q>,
     call: impl Fn(Vec<Q>) -> C,
 ) -> Result<Vec<Answered<A>>, RpcError> {
-    let ((to, code), gas_limit) = (contract, format!("{gas:#x}"));
+    let CodeOverride { address: to, code } = contract;
+    let gas_limit = format!("{gas:#x}");
     if !node.runs_calls() {
         let output = node.call_with(to, &call(questions), block, Some(code), &gas_limit).await?;
         return Ok(output.into_iter().map(|output| (output, None)).collect());
     }
     let calls: Vec<C> = questions.iter().map(|question| call(vec![question.clone()])).collect();
-    let answers = node.call_each(contract, &calls, block, gas).await;
-    let only = |(mut answers, gas_profile): (Vec<A>, GasProfile)| Some((answers.pop()?, Some(gas_profile)));
-    let mut answers: Vec<Option<Answered<A>>> = answers.into_iter().map(|answers| only(answers?)).collect();
-    let open: Vec<Q> =
-        questions.iter().zip(&answers).filter(|(_, known)| known.is_none()).map(|(open, _)| open.clone()).collect();
-    if !open.is_empty() {
-        let output = node.call_with(to, &call(open), block, Some(code), &gas_limit).await?;
-        answers
-            .iter_mut()
-            .filter(|known| known.is_none())
-            .zip(output)
-            .for_each(|(open, output)| *open = Some((output, None)));
+    let answers = node.call_each((to, code), &calls, block, gas).await;
+    let mut answers: Vec<Option<Answered<A>>> = answers
+        .into_iter()
+        .map(|answer| {
+            // Each call has one query, and so one output.
+            let (mut outputs, gas_profile): (Vec<A>, GasProfile) = answer?;
+            Some((outputs.pop()?, Some(gas_profile)))
+        })
+        .collect();
+    // The node answers the queries that did not run locally.
+    let unanswered: Vec<Q> = questions
+        .iter()
+        .zip(&answers)
+        .filter(|(_, answer)| answer.is_none())
+        .map(|(question, _)| question.clone())
+        .collect();
+    if !unanswered.is_empty() {
+        let outputs = node.call_with(to, &call(unanswered), block, Some(code), &gas_limit).await?;
+        for (answer, output) in answers.iter_mut().filter(|answer| answer.is_none()).zip(outputs) {
+            *answer = Some((output, None));
+        }
     }
     Ok(answers.into_iter().map_while(|answer| answer).collect())
 }

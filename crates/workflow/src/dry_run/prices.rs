@@ -8,17 +8,17 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
 
-/// Behind a remote endpoint, work at several pins is in progress.
+/// The number of blocks whose prices are cached. Behind a remote endpoint, work at several pins is in progress.
 const BLOCKS: usize = 16;
 
-type Asked = Shared<BoxFuture<'static, Result<StoragePrice, RpcError>>>;
+type PriceRequest = Shared<BoxFuture<'static, Result<StoragePrice, RpcError>>>;
 
 /// The prices of one chain.
 #[derive(Debug)]
 pub(super) struct Prices {
     pub node: Batcher,
     /// The last blocks and their prices, the newest first.
-    last: Mutex<VecDeque<(B256, Asked)>>,
+    last: Mutex<VecDeque<(B256, PriceRequest)>>,
 }
 
 impl Prices {
@@ -28,20 +28,20 @@ impl Prices {
 
     /// The price at a block. After a failure, the next caller asks again.
     pub(super) async fn at(&self, block: B256) -> Result<StoragePrice, RpcError> {
-        let asked = {
+        let request = {
             let mut last = self.last.lock();
-            let known = last.iter().find(|(of, asked)| *of == block && !matches!(asked.peek(), Some(Err(_))));
-            match known {
-                Some((_, asked)) => asked.clone(),
+            let cached = last.iter().find(|(hash, request)| *hash == block && !matches!(request.peek(), Some(Err(_))));
+            match cached {
+                Some((_, request)) => request.clone(),
                 None => {
                     let node = self.node.clone();
-                    let asked = async move { node.storage_price(block).await }.boxed().shared();
+                    let request = async move { node.storage_price(block).await }.boxed().shared();
                     last.truncate(BLOCKS - 1);
-                    last.push_front((block, asked.clone()));
-                    asked
+                    last.push_front((block, request.clone()));
+                    request
                 }
             }
         };
-        asked.await
+        request.await
     }
 }

@@ -1,7 +1,7 @@
 //! Feeds: signed values from outside the chain (`docs/feeds.md`).
 //!
 //! Every value has a period, and the periods of an honest source do not overlap. A run uses the value whose period contains
-//! its slot's pin time, so nobody has a choice.
+//! its slot's pin time, so no operator can choose among values.
 
 pub mod pyth;
 pub mod signed;
@@ -95,8 +95,10 @@ impl Feed<'_> {
     pub fn id(self) -> B256 {
         keccak256(match self.source {
             Source::Signer(signer) => [signer.as_slice(), self.name.as_bytes()].concat(),
-            Source::Pyth(of) => (of.id, of.signers.clone(), u32::from(of.threshold), of.signer_set, of.every_seconds)
-                .abi_encode_params(),
+            Source::Pyth(pyth) => {
+                (pyth.id, pyth.signers.clone(), u32::from(pyth.threshold), pyth.signer_set, pyth.every_seconds)
+                    .abi_encode_params()
+            }
         })
     }
 
@@ -109,10 +111,11 @@ impl Feed<'_> {
             Source::Signer(signer) => signed::verify(self.name, *signer, chain_id, bytes)?,
             Source::Pyth(pyth) => pyth.verify(bytes)?,
         };
-        match value.bytes.len() {
-            size if size > MAX_INPUT_BYTES => Err(Invalid::TooLarge { size, most: MAX_INPUT_BYTES }),
-            _ => Ok(value),
+        let size = value.bytes.len();
+        if size > MAX_INPUT_BYTES {
+            return Err(Invalid::TooLarge { size, most: MAX_INPUT_BYTES });
         }
+        Ok(value)
     }
 }
 
@@ -136,10 +139,10 @@ impl Value {
             Content::Text(text) => json!({
                 "value": text, "validFrom": self.from, "validUntil": self.until, "signature": signed::signature(&self.bytes),
             }),
-            Content::Price(of) => json!({
-                "id": of.id, "price": of.price.to_string(), "conf": of.conf.to_string(), "expo": of.expo,
-                "publishTime": of.publish_time, "emaPrice": of.ema_price.to_string(), "emaConf": of.ema_conf.to_string(),
-                "update": self.bytes,
+            Content::Price(price) => json!({
+                "id": price.id, "price": price.price.to_string(), "conf": price.conf.to_string(),
+                "expo": price.expo, "publishTime": price.publish_time, "emaPrice": price.ema_price.to_string(),
+                "emaConf": price.ema_conf.to_string(), "update": self.bytes,
             }),
         }
     }
@@ -152,7 +155,7 @@ impl Value {
 pub fn only<T>(values: impl IntoIterator<Item = T>) -> Result<T, Missing> {
     let mut values = values.into_iter();
     let first = values.next().ok_or(Missing::None)?;
-    values.next().map_or(Ok(first), |_| Err(Missing::Conflict))
+    if values.next().is_some() { Err(Missing::Conflict) } else { Ok(first) }
 }
 
 /// Reads big-endian fields from the front of untrusted bytes.
@@ -177,13 +180,13 @@ impl<'a> Reader<'a> {
         self.array().map(u64::from_be_bytes)
     }
 
-    /// Bytes after their 16-bit length.
+    /// Reads a 16-bit length, and then that many bytes.
     fn sized(&mut self) -> Result<&'a [u8], Invalid> {
         let size = u16::from_be_bytes(self.array()?);
         self.bytes(size.into())
     }
 
-    /// The bytes that were read since `start` remained.
+    /// The bytes that were consumed since the remaining input was `start`.
     fn since(&self, start: &'a [u8]) -> &'a [u8] {
         &start[..start.len() - self.0.len()]
     }

@@ -20,6 +20,7 @@ const EMITTERS: [B256; 2] = [
 ];
 /// Pyth's Merkle trees use the first 20 bytes of keccak256.
 const NODE_BYTES: usize = 20;
+const NOT_AN_UPDATE: Invalid = Invalid::Malformed("it is not a Pyth update of version 1");
 
 /// A Pyth price, and who must sign it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,25 +52,34 @@ impl Pyth {
     /// Verifies an update, and removes its other prices and unsigned additions.
     pub(super) fn verify(&self, update: &[u8]) -> Result<Value, Invalid> {
         let mut reader = Reader(update);
-        let (magic, _minor, extra) = (reader.bytes(5)?, reader.u8()?, reader.u8()?);
-        if !HEADER.starts_with(magic) || reader.bytes(extra.into()).and_then(|_| reader.u8())? != 0 {
-            return Err(Invalid::Malformed("it is not a Pyth update of version 1"));
+        let magic_and_major = reader.bytes(5)?;
+        let _minor = reader.u8()?;
+        let extra_header_bytes = reader.u8()?;
+        if !HEADER.starts_with(magic_and_major) {
+            return Err(NOT_AN_UPDATE);
+        }
+        let _extra_header = reader.bytes(extra_header_bytes.into())?;
+        let update_type = reader.u8()?;
+        if update_type != 0 {
+            return Err(NOT_AN_UPDATE);
         }
         let start = reader.0;
         let root = self.signed_root(reader.sized()?)?;
         let signed = reader.since(start);
         for _ in 0..reader.u8()? {
             let start = reader.0;
-            let (message, depth) = (reader.sized()?, reader.u8()?);
+            let message = reader.sized()?;
+            let depth = reader.u8()?;
             let proof = reader.bytes(usize::from(depth) * NODE_BYTES)?;
-            let Some(price) = price(message)?.filter(|price| price.id == self.id) else { continue };
+            let Some(price) = decode_price(message)?.filter(|price| price.id == self.id) else { continue };
             if !is_proven(message, proof, root) {
                 return Err(Invalid::Proof);
             }
             // Only one update has `prev_publish_time < t <= publish_time`. The period is empty if no such t is a multiple.
             let after =
                 |time: u64| (time - time % self.every_seconds).saturating_add(self.every_seconds + DELAY_SECONDS);
-            let (from, until) = (after(price.prev_publish_time), after(price.publish_time));
+            let from = after(price.prev_publish_time);
+            let until = after(price.publish_time);
             let bytes = [&HEADER[..], signed, &[1], reader.since(start)].concat().into();
             return Ok(Value { from, until, content: Content::Price(price), bytes });
         }
@@ -79,7 +89,9 @@ impl Pyth {
     /// The Merkle root in a Wormhole message.
     fn signed_root<'a>(&self, message: &'a [u8]) -> Result<&'a [u8], Invalid> {
         let mut reader = Reader(message);
-        let (version, set, count) = (reader.u8()?, u32::from_be_bytes(reader.array()?), reader.u8()?);
+        let version = reader.u8()?;
+        let set = u32::from_be_bytes(reader.array()?);
+        let count = reader.u8()?;
         if version != 1 {
             return Err(Invalid::Malformed("its signed message is not of version 1"));
         }
@@ -92,19 +104,24 @@ impl Pyth {
         let signatures = (0..count).map(|_| Ok((reader.u8()?, reader.array::<65>()?)));
         let signatures = signatures.collect::<Result<Vec<_>, Invalid>>()?;
         let digest = keccak256(keccak256(reader.0));
-        let (_time_and_nonce, chain, emitter) = (reader.bytes(8)?, reader.array()?, reader.array()?);
+        let _time_and_nonce = reader.bytes(8)?;
+        let chain = reader.array()?;
+        let emitter = reader.array()?;
         if u16::from_be_bytes(chain) != EMITTER_CHAIN || !EMITTERS.contains(&B256::new(emitter)) {
             return Err(Invalid::Emitter);
         }
-        let (_sequence_and_level, magic, _slot_and_ring) = (reader.bytes(9)?, reader.bytes(5)?, reader.bytes(12)?);
+        let _sequence_and_level = reader.bytes(9)?;
+        let magic = reader.bytes(5)?;
+        let _slot_and_ring = reader.bytes(12)?;
         if magic != b"AUWV\0" {
             return Err(Invalid::Malformed("its signed message has no Merkle root"));
         }
         let mut previous = None;
         for (index, mut signature) in signatures {
             signature[64] = signature[64].saturating_add(27);
-            let signer = self.signers.get(usize::from(index)).filter(|_| previous < Some(index));
-            if signer.is_none_or(|signer| recover(&signature, digest) != Some(*signer)) {
+            let is_ascending = previous < Some(index);
+            let signer = self.signers.get(usize::from(index));
+            if !is_ascending || signer.is_none_or(|signer| recover(&signature, digest) != Some(*signer)) {
                 return Err(Invalid::Signature(index));
             }
             previous = Some(index);
@@ -113,8 +130,8 @@ impl Pyth {
     }
 }
 
-/// `None` for another type of message.
-fn price(message: &[u8]) -> Result<Option<Price>, Invalid> {
+/// Decodes a price message. `None` for another type of message.
+fn decode_price(message: &[u8]) -> Result<Option<Price>, Invalid> {
     let mut reader = Reader(message);
     if reader.u8()? != 0 {
         return Ok(None);

@@ -51,7 +51,9 @@ pub fn check_size(size: usize) -> Result<(), Invalid> {
 
 pub(super) fn verify(name: &str, signer: Address, chain_id: u64, bytes: &[u8]) -> Result<Value, Invalid> {
     let mut reader = Reader(bytes);
-    let (from, until, signature) = (reader.u64()?, reader.u64()?, reader.array()?);
+    let from = reader.u64()?;
+    let until = reader.u64()?;
+    let signature = reader.array()?;
     check_size(reader.0.len())?;
     let text = str::from_utf8(reader.0).map_err(|_| Invalid::Malformed("its text is not UTF-8"))?;
     if !(1..=MAX_PERIOD_SECONDS).contains(&until.saturating_sub(from)) {
@@ -64,7 +66,7 @@ pub(super) fn verify(name: &str, signer: Address, chain_id: u64, bytes: &[u8]) -
     Ok(Value { from, until, content: Content::Text(signed.value), bytes: Bytes::copy_from_slice(bytes) })
 }
 
-/// Empty for a value that an author invented.
+/// The signature in a value's bytes. Empty for a value that an author made up for a trial, which has none.
 pub(super) fn signature(bytes: &[u8]) -> Bytes {
     Bytes::copy_from_slice(bytes.get(SIGNATURE).unwrap_or_default())
 }

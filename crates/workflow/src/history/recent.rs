@@ -53,13 +53,17 @@ impl Recent {
             }
         }
         let runs = workflows.entry(line.workflow).or_default();
-        let reason = reason.map(|reason| reason.chars().map(plain).take(REASON).collect());
-        let (slot, attempt, at) = (line.slot, line.attempt, line.at_ms / 1_000);
+        let reason = reason.map(|reason| reason.chars().map(replace_control).take(REASON).collect());
+        let slot = line.slot;
+        let attempt = line.attempt;
+        let at = line.at_ms / 1_000;
         match runs.iter_mut().rev().find(|run| (run.slot, run.attempt) == (slot, attempt)) {
             Some(run) => {
                 run.at = at;
-                // The history contains the reason before the finding.
-                run.reason = reason.or_else(|| run.reason.take().filter(|_| state == "refused"));
+                // The history has a refusal's reason in the line before the finding, so the finding keeps it.
+                if reason.is_some() || state != "refused" {
+                    run.reason = reason;
+                }
                 run.state = state.to_owned();
             }
             None => {
@@ -78,7 +82,7 @@ impl Recent {
     }
 }
 
-fn plain(c: char) -> char {
+fn replace_control(c: char) -> char {
     if c.is_control() { ' ' } else { c }
 }
 

@@ -118,19 +118,19 @@ impl Policy {
         self.rules.iter().any(|rule| !rule.names_paymaster())
     }
 
-    /// This policy as far as another one allows it: a curator's within what the owner signed. Without rules for calls, the
-    /// other one only limits value, gas and fee. The owner alone names paymasters, because they belong to the workflow.
+    /// The intersection of a curator's policy with the `outer` one, which the owner signed. If `outer` has no rules for
+    /// calls, it only limits value, gas and fee. The owner alone names paymasters, because they belong to the workflow.
     #[must_use]
     pub fn within(&self, outer: &Self) -> Self {
         let (paymasters, calls): (Vec<&Rule>, Vec<&Rule>) = outer.rules.iter().partition(|rule| rule.names_paymaster());
         let narrowed = |rule: &Rule| {
             let same = |other: &&&Rule| other.target == rule.target && other.selector == rule.selector;
-            let most = match calls.iter().find(same) {
+            let max_value = match calls.iter().find(same) {
                 Some(outer) => outer.maxValue,
                 None if calls.is_empty() => U256::MAX,
                 None => return None,
             };
-            Some(Rule { maxValue: rule.maxValue.min(most), ..rule.clone() })
+            Some(Rule { maxValue: rule.maxValue.min(max_value), ..rule.clone() })
         };
         let rules = self.rules.iter().filter(|rule| !rule.names_paymaster()).filter_map(narrowed);
         Self {
@@ -148,7 +148,8 @@ impl Policy {
     pub fn check(&self, calls: &[Call], privileged: &[Address]) -> Result<(), Breach> {
         let mut total = U256::ZERO;
         for (index, call) in calls.iter().enumerate() {
-            let (target, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
+            let target = Address::from(call.to);
+            let value = U256::from_be_bytes(call.value);
             if target == Address::ZERO || privileged.contains(&target) {
                 return Err(Breach::Privileged { index, target });
             }

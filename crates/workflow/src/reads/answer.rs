@@ -27,7 +27,7 @@ const CALL: &str = "eth_call";
 const NOTHING: &str = "null";
 
 /// The result of reads that need no request.
-pub(super) fn known(read: &Read, pin: &Pin) -> Option<ReadAnswer> {
+pub(super) fn without_request(read: &Read, pin: &Pin) -> Option<ReadAnswer> {
     let answer = match read {
         Read::BlockNumber => format!("\"{:#x}\"", pin.number),
         Read::Block { number: Some(number) } if *number > pin.number => NOTHING.into(),
@@ -43,7 +43,7 @@ pub(super) fn known(read: &Read, pin: &Pin) -> Option<ReadAnswer> {
 /// # Errors
 /// When this operator cannot read it.
 pub(super) async fn ask(node: &Batcher, read: &Read, pin: &Pin) -> Result<ReadAnswer, RpcError> {
-    if let Some(answer) = known(read, pin) {
+    if let Some(answer) = without_request(read, pin) {
         return Ok(answer);
     }
     let anchor = BlockNumHash { number: pin.number, hash: pin.hash };
@@ -135,8 +135,11 @@ pub(super) fn canonical(read: &Read, pin: &Pin, result: &str) -> Option<String> 
         Read::Block { number } => {
             let block: Block = serde_json::from_str(result).ok()?;
             let wanted = number.unwrap_or(pin.number);
-            let right = block.number == wanted && (wanted != pin.number || block.hash == pin.hash);
-            right.then(|| serde_json::to_string(&block).ok()).flatten()
+            let is_wanted = block.number == wanted && (wanted != pin.number || block.hash == pin.hash);
+            if !is_wanted {
+                return None;
+            }
+            serde_json::to_string(&block).ok()
         }
         Read::BlockNumber | Read::Logs { .. } => None,
     }
@@ -146,7 +149,10 @@ pub(super) fn canonical(read: &Read, pin: &Pin, result: &str) -> Option<String> 
 fn hexadecimal(json: &str) -> Option<String> {
     let text: String = serde_json::from_str(json).ok()?;
     let digits = text.strip_prefix("0x")?;
-    (!digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_hexdigit())).then(|| format!("\"{text}\""))
+    if digits.is_empty() || !digits.bytes().all(|digit| digit.is_ascii_hexdigit()) {
+        return None;
+    }
+    Some(format!("\"{text}\""))
 }
 
 #[cfg(test)]

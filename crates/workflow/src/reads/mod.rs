@@ -36,7 +36,7 @@ const ENTRY_BYTES: u64 = 512;
 /// Time after which an unused answer is removed: its slot is over.
 const IDLE: Duration = Duration::from_secs(120);
 /// Longest call data that is remembered for prefetching, in bytes.
-const LONGEST_AHEAD: usize = 4_096;
+const MAX_PREFETCH_BYTES: usize = 4_096;
 /// Slots whose reads are remembered: the last one, and those in progress.
 const SLOTS: usize = 4;
 
@@ -62,7 +62,7 @@ struct Key {
 struct CacheEntry {
     answer: ReadAnswer,
     /// Prefetched, and not used by a run yet.
-    ahead: AtomicBool,
+    is_unused_prefetch: AtomicBool,
 }
 
 /// The reads of a slot's runs, by chain.
@@ -108,8 +108,8 @@ impl ReadCache {
     pub fn new(chains: Arc<Chains>, config: &ReadsConfig) -> Arc<Self> {
         // The minimum weight of an entry, so that no more than `cache_entries` fit.
         let least = config.cache_bytes.div_ceil(config.cache_entries.max(1)).max(ENTRY_BYTES);
-        let weigh = move |key: &Key, kept: &Arc<CacheEntry>| {
-            let bytes = (size(key) + weight(&kept.answer)) as u64 + ENTRY_BYTES;
+        let weigh = move |key: &Key, entry: &Arc<CacheEntry>| {
+            let bytes = (read_size(&key.read) + answer_size(&entry.answer)) as u64 + ENTRY_BYTES;
             u32::try_from(bytes.max(least)).unwrap_or(u32::MAX)
         };
         let answers = Cache::builder()
@@ -119,8 +119,7 @@ impl ReadCache {
             .eviction_policy(EvictionPolicy::lru())
             .time_to_idle(IDLE)
             .build();
-        let (prefetch, used) = (config.prefetch, Mutex::default());
-        Arc::new(Self { chains, answers, prefetch, used, meters: Meters::new() })
+        Arc::new(Self { chains, answers, prefetch: config.prefetch, used: Mutex::default(), meters: Meters::new() })
     }
 
     /// The chains that it reads.
@@ -150,16 +149,17 @@ impl ReadCache {
     /// only those of both are repeated: an overloaded operator runs other workflows in every slot. Dropping the future cancels
     /// requests that no run waits for.
     pub async fn prefetch(self: &Arc<Self>, slot: Slot, pin: Pin) -> usize {
-        let [last, before] = [1, 2].map(|back| self.used_in(slot.checked_sub(back), pin.chain_id));
+        let last = self.used_in(slot.checked_sub(1), pin.chain_id);
+        let before = self.used_in(slot.checked_sub(2), pin.chain_id);
         let recurs = |read: &Read| before.is_empty() || before.contains(read);
         let reads: Vec<Read> = last.into_iter().filter(recurs).take(self.prefetch).collect();
         let count = reads.len();
-        let ahead = reads.into_iter().map(|read| {
+        let fetches = reads.into_iter().map(|read| {
             let cache = self.clone();
             // An error is reported when a run asks.
             async move { drop(cache.fetch(read, pin, true).await) }
         });
-        futures::future::join_all(ahead).await;
+        futures::future::join_all(fetches).await;
         count
     }
 
@@ -180,61 +180,59 @@ impl ReadCache {
     /// As [`Self::at`], with the endpoint's error.
     #[doc(hidden)]
     pub async fn try_at(&self, pin: Pin, read: Read) -> Result<ReadAnswer, Arc<RpcError>> {
-        if let Some(answer) = answer::known(&read, &pin) {
+        if let Some(answer) = answer::without_request(&read, &pin) {
             return Ok(answer);
         }
         self.fetch(read, pin, false).await.inspect_err(|_| self.meters.failed.increment(1))
     }
 
     /// The answer from the cache, a pending request, or a new one.
-    async fn fetch(&self, read: Read, pin: Pin, ahead: bool) -> Result<ReadAnswer, Arc<RpcError>> {
+    async fn fetch(&self, read: Read, pin: Pin, is_prefetch: bool) -> Result<ReadAnswer, Arc<RpcError>> {
         let Some(node) = self.chains.get(&pin.chain_id) else {
             return Err(Arc::new(RpcError::shape(pin.chain_id, "the chain is not configured")));
         };
         let key = Key { chain_id: pin.chain_id, block: pin.hash, read };
         let mut asked = false;
-        let known = self.answers.get(&key).await;
-        let hit = known.is_some();
-        let kept = match known {
-            Some(kept) => Ok(kept),
+        let cached = self.answers.get(&key).await;
+        let hit = cached.is_some();
+        let entry = match cached {
+            Some(entry) => Ok(entry),
             None => {
                 let ask = async {
                     asked = true;
                     let answer = answer::ask(node, &key.read, &pin).await?;
-                    Ok(Arc::new(CacheEntry { answer, ahead: AtomicBool::new(ahead) }))
+                    Ok(Arc::new(CacheEntry { answer, is_unused_prefetch: AtomicBool::new(is_prefetch) }))
                 };
                 self.answers.try_get_with_by_ref(&key, ask).await
             }
         };
         let meters = &self.meters;
-        if ahead {
+        if is_prefetch {
             meters.prefetched.increment(u64::from(asked));
         } else {
-            let counter = match (hit, asked) {
-                (true, _) => &meters.hits,
-                (false, true) => &meters.misses,
-                (false, false) => &meters.joined,
+            let counter = if hit {
+                &meters.hits
+            } else if asked {
+                &meters.misses
+            } else {
+                &meters.joined
             };
             counter.increment(1);
-            if let Ok(kept) = &kept
-                && kept.ahead.swap(false, Ordering::Relaxed)
+            if let Ok(entry) = &entry
+                && entry.is_unused_prefetch.swap(false, Ordering::Relaxed)
             {
                 meters.prefetch_used.increment(1);
             }
         }
-        kept.map(|kept| kept.answer.clone())
+        entry.map(|entry| entry.answer.clone())
     }
 }
 
-/// Estimated heap size of a key.
-fn size(key: &Key) -> usize {
-    held(&key.read)
-}
-
-fn held(read: &Read) -> usize {
+/// Estimated heap size of a read.
+fn read_size(read: &Read) -> usize {
     match read {
         Read::Call { data, .. } | Read::CallFrom { data, .. } => data.len(),
-        Read::Past { read, .. } => size_of::<Read>() + held(read),
+        Read::Past { read, .. } => size_of::<Read>() + read_size(read),
         Read::Logs { address, topics, .. } => {
             20 * address.len() + topics.iter().map(|topic| 24 + 32 * topic.len()).sum::<usize>()
         }
@@ -242,7 +240,8 @@ fn held(read: &Read) -> usize {
     }
 }
 
-fn weight(answer: &ReadAnswer) -> usize {
+/// Heap size of an answer.
+fn answer_size(answer: &ReadAnswer) -> usize {
     match answer {
         ReadAnswer::Ok(json) => json.len(),
         ReadAnswer::Reverted(data) => data.len(),
@@ -254,7 +253,7 @@ fn weight(answer: &ReadAnswer) -> usize {
 /// numbers change with every slot, and long untrusted call data should not use memory for four slots.
 fn recurs(read: &Read) -> bool {
     match read {
-        Read::Call { data, .. } | Read::CallFrom { data, .. } => data.len() <= LONGEST_AHEAD,
+        Read::Call { data, .. } | Read::CallFrom { data, .. } => data.len() <= MAX_PREFETCH_BYTES,
         Read::Balance { .. } | Read::Code { .. } | Read::StorageAt { .. } => true,
         Read::Past { .. } | Read::BlockNumber | Read::Block { .. } | Read::Logs { .. } => false,
     }

@@ -148,15 +148,15 @@ async fn a_large_answer_is_weighed_by_its_size() {
         block: B256::ZERO,
         read: Read::Call { to: Address::ZERO, data: Bytes::from(vec![0; 70_000]) },
     };
-    assert!(size(&key) >= 70_000 && weight(&ReadAnswer::Ok("x".repeat(100))) == 100);
-    assert_eq!(weight(&ReadAnswer::Reverted(vec![0; 9])), 9);
+    assert!(read_size(&key.read) >= 70_000 && answer_size(&ReadAnswer::Ok("x".repeat(100))) == 100);
+    assert_eq!(answer_size(&ReadAnswer::Reverted(vec![0; 9])), 9);
     let logs = Read::Logs {
         address: vec![Address::ZERO; 3],
         topics: vec![vec![B256::ZERO; 2]],
         from_block: None,
         to_block: None,
     };
-    assert!(size(&Key { read: logs, ..key }) >= 3 * 20 + 2 * 32);
+    assert!(read_size(&logs) >= 3 * 20 + 2 * 32);
 }
 
 #[tokio::test]
@@ -168,7 +168,7 @@ async fn only_the_last_slots_reads_are_prefetched() {
         first.read(1, balance(account)).await;
     }
     first.read(1, Read::BlockNumber).await;
-    first.read(1, Read::Call { to: Address::ZERO, data: Bytes::from(vec![0; LONGEST_AHEAD + 1]) }).await;
+    first.read(1, Read::Call { to: Address::ZERO, data: Bytes::from(vec![0; MAX_PREFETCH_BYTES + 1]) }).await;
     assert_eq!(stack.cache.prefetch(2, pin(2)).await, 2);
     assert_eq!(asked(), 4);
     let second = stack.cache.slot(2, &[pin(2)]);

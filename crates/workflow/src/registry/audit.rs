@@ -17,7 +17,7 @@ use futures::future::{join, try_join_all};
 use super::Registry;
 use super::published::Change;
 
-/// Workflows that one sync checks for cancellation. With `count`, they are routine reads.
+/// The number of workflows that one sync checks for cancellation. These calls and `count` are sent as routine reads.
 pub(super) const SAMPLE: usize = 32;
 /// The newest blocks, in which a missing publication is searched first. Most endpoints serve them in one page.
 const RECENT_BLOCKS: u64 = 2_000;
@@ -111,8 +111,8 @@ pub(super) async fn cancelled(
     pin: BlockNumHash,
 ) -> Result<Vec<WorkflowId>, RpcError> {
     let mut answers = Vec::with_capacity(ids.len());
-    for some in ids.chunks(node.rpc().batch().max(SAMPLE)) {
-        let calls: Vec<isCancelledCall> = some.iter().map(|id| isCancelledCall { id: *id }).collect();
+    for chunk in ids.chunks(node.rpc().batch().max(SAMPLE)) {
+        let calls: Vec<isCancelledCall> = chunk.iter().map(|id| isCancelledCall { id: *id }).collect();
         answers.extend(try_join_all(calls.iter().map(|call| node.call(registry, call, pin.hash, None))).await?);
     }
     Ok(ids.iter().zip(answers).filter_map(|(id, is_cancelled)| is_cancelled.then_some(*id)).collect())
@@ -151,7 +151,9 @@ impl Registry {
             let all: Vec<WorkflowId> = self.published.ids_after(0).collect();
             let missed = cancelled(node, self.address, &all, pin).await?;
             tracing::warn!(workflows = missed.len(), "the endpoint's logs left out cancellations; applying them");
-            missed.into_iter().for_each(|id| self.apply(pin.number, Change::Cancelled(id), &Bytes::new()));
+            for id in missed {
+                self.apply(pin.number, Change::Cancelled(id), &Bytes::new());
+            }
         }
         self.audit.is_due = false;
         self.audit.unchecked = self.audit.unchecked.saturating_sub(SAMPLE);
@@ -177,19 +179,19 @@ impl Registry {
             self.audit.search = Some(Search { from: oldest, turn: self.audit.history_searches });
             self.search(rpc, pin).await?;
         }
-        let known = self.published.count();
-        let cause = match known.cmp(&count) {
+        let logged = self.published.count();
+        let cause = match logged.cmp(&count) {
             std::cmp::Ordering::Equal => return Ok(()),
             std::cmp::Ordering::Less => format!(
                 "the registry is incomplete: it has {count} workflows at block {}, but the logs are missing the \
                  publication of workflow {}. They may be late. If this persists: {}",
                 pin.number,
-                known + 1,
+                logged + 1,
                 self.remedy()
             ),
             std::cmp::Ordering::Greater => {
                 self.rewind(pin.number);
-                format!("its logs show {known} workflows, but the registry has {count} at block {}", pin.number)
+                format!("its logs show {logged} workflows, but the registry has {count} at block {}", pin.number)
             }
         };
         Err(RpcError::Shape { chain: rpc.chain(), cause })

@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 use super::Registry;
 
 /// Codes fetched per request. They are large: a full batch would time out.
-const CODES: usize = 8;
+const CONCURRENT_FETCHES: usize = 8;
 
 /// Why code cannot be fetched.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -33,28 +33,30 @@ pub enum CodeError {
     Late,
 }
 
-/// A registry's code. It is apart from the registry, so that fetching code and reading events do not wait for each other.
+/// The cache of a registry's code. It is separate from [`Registry`], so that fetching code and reading events do not
+/// wait for each other.
 pub struct Codes {
     pub(super) registry: Address,
-    known: Mutex<HashMap<B256, Arc<[u8]>>>,
+    by_hash: Mutex<HashMap<B256, Arc<[u8]>>>,
     /// The code last in force for workflows that follow a curator, by their own code hash.
     pub(super) followed: Mutex<HashMap<B256, B256>>,
 }
 
 impl Codes {
     pub(super) fn new(registry: Address) -> Self {
-        Self { registry, known: Mutex::default(), followed: Mutex::default() }
+        Self { registry, by_hash: Mutex::default(), followed: Mutex::default() }
     }
 
+    /// A handle to this registry's cache.
     #[must_use]
-    pub fn of(registry: &Registry) -> Arc<Self> {
+    pub fn from_registry(registry: &Registry) -> Arc<Self> {
         registry.codes.clone()
     }
 
     /// Whether this code needs no request.
     #[must_use]
     pub fn has(&self, hash: B256) -> bool {
-        self.known.lock().contains_key(&hash)
+        self.by_hash.lock().contains_key(&hash)
     }
 
     pub(super) async fn fetch(
@@ -64,7 +66,7 @@ impl Codes {
         block: B256,
         until: Deadline,
     ) -> HashMap<B256, Result<Arc<[u8]>, CodeError>> {
-        let (known, missing): (Vec<_>, Vec<_>) = hashes.into_iter().partition(|hash| self.has(*hash));
+        let (cached, missing): (Vec<_>, Vec<_>) = hashes.into_iter().partition(|hash| self.has(*hash));
         let address = self.registry;
         let fetched: Vec<_> = futures::stream::iter(missing)
             .map(|hash| async move {
@@ -75,13 +77,13 @@ impl Codes {
                 let code = until.within(fetch(node, address, hash, block)).await;
                 (hash, code.unwrap_or(Err(CodeError::Late)))
             })
-            .buffer_unordered(CODES)
+            .buffer_unordered(CONCURRENT_FETCHES)
             .collect()
             .await;
-        let mut codes = self.known.lock();
+        let mut codes = self.by_hash.lock();
         codes.extend(fetched.iter().filter_map(|(hash, code)| Some((*hash, code.as_ref().ok()?.clone()))));
-        let known = known.into_iter().filter_map(|hash| Some((hash, Ok(codes.get(&hash)?.clone()))));
-        known.chain(fetched).collect()
+        let cached = cached.into_iter().filter_map(|hash| Some((hash, Ok(codes.get(&hash)?.clone()))));
+        cached.chain(fetched).collect()
     }
 }
 
@@ -110,7 +112,7 @@ impl Registry {
         let mut followed = self.codes.followed.lock();
         followed.retain(|hash, _| used.contains(hash));
         used.extend(followed.values());
-        self.codes.known.lock().retain(|hash, _| used.contains(hash));
+        self.codes.by_hash.lock().retain(|hash, _| used.contains(hash));
     }
 }
 

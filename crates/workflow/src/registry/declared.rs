@@ -104,8 +104,12 @@ mod tests {
         for (calls, data) in [(250, 1 << 20), (100_000, 0)] {
             let word = |number: usize| U256::from(number).to_be_bytes::<32>();
             let mut code = [MAGIC, &word(32), &word(calls)].concat();
-            (0..calls).for_each(|_| code.extend_from_slice(&word(calls * 32)));
-            [0, 0, 96, data].into_iter().for_each(|number| code.extend_from_slice(&word(number)));
+            for _ in 0..calls {
+                code.extend_from_slice(&word(calls * 32));
+            }
+            for number in [0, 0, 96, data] {
+                code.extend_from_slice(&word(number));
+            }
             code.resize(code.len() + data, 1);
             assert!(declared_calls(&code).unwrap().is_err());
         }

@@ -50,7 +50,7 @@ impl Workflow {
 
     /// The Unix time of its oldest predecessor. A takeover reaches back no further, because the executions of versions
     /// that are no longer listed are unknown.
-    fn known_since(&self) -> u64 {
+    fn oldest_predecessor_time(&self) -> u64 {
         self.predecessors.iter().map(|publication| publication.published_at).min().unwrap_or_default()
     }
 
@@ -58,10 +58,10 @@ impl Workflow {
     #[must_use]
     pub fn events_since(&self) -> u64 {
         let since = self.takeover().and_then(|takeover| takeover.events_since);
-        since.map_or(self.published_at, |since| since.max(self.known_since()))
+        since.map_or(self.published_at, |since| since.max(self.oldest_predecessor_time()))
     }
 
-    /// The first slot whose pin shows the publication, and in which the validity has begun.
+    /// The first slot whose pin includes the publication, and in which the validity has begun.
     fn first_slot(&self, pace: &Pace) -> Slot {
         pace.slot_from(self.published_at.saturating_add(pace.pin_lag).max(self.valid_after))
     }
@@ -70,8 +70,8 @@ impl Workflow {
     #[must_use]
     pub fn first_due_time(&self, pace: &Pace) -> Slot {
         let Some(since) = self.takeover().and_then(|takeover| takeover.due_since) else { return self.first_slot(pace) };
-        let known = self.known_since().saturating_add(pace.pin_lag);
-        pace.slot_from(since.max(known).max(self.valid_after)).min(self.first_slot(pace))
+        let oldest = self.oldest_predecessor_time().saturating_add(pace.pin_lag);
+        pace.slot_from(since.max(oldest).max(self.valid_after)).min(self.first_slot(pace))
     }
 
     /// The slot from which the attempts at a due time back off. A corrected version does not inherit the back-off.
@@ -104,7 +104,10 @@ impl Workflow {
             match self.last_due_time(first, end, schedule) {
                 Some(found) => break found,
                 None if end == last => return None,
-                None => (first, width) = (end + 1, 2 * width + 1),
+                None => {
+                    first = end + 1;
+                    width = 2 * width + 1;
+                }
             }
         };
         while first < found {
@@ -159,7 +162,8 @@ impl Workflow {
             let first = self.first_due_time(pace).max(success.saturating_sub(self.late_slots(schedule)));
             self.last_due_time(first, success, schedule).map_or(schedule.start_seconds(success), time)
         };
-        let (now, last) = (time(due_time), success.map(served));
+        let now = time(due_time);
+        let last = success.map(served);
         // A day of 23 hours must not cost a daily schedule its run.
         let skipped = self.calendar().zip(last).map_or(0, |(calendar, last)| calendar.skipped_between(last, now));
         whole < Some(due_time) && self.keeps_interval(now.saturating_add(skipped), last)
@@ -192,21 +196,24 @@ impl Workflow {
         if self.chains().next().is_some() || !self.is_scheduled() || self.feed_triggers().next().is_some() {
             return None;
         }
-        let (schedule, period) = (&pace.schedule, pace.attempt_every);
+        let schedule = &pace.schedule;
+        let period = pace.attempt_every;
         let is_serial = self.is_serial(edition);
         let by_periods = !is_serial && self.limit().is_some();
         let first = self.first_due_time(pace);
         let from = from.max(first);
-        let (open, earliest) = match is_serial {
-            true if self.takeover().is_some() && from <= self.first_turn(pace) => {
-                let open = self.first_turn(pace);
-                let oldest = first.max(open.saturating_sub(self.late_slots(schedule)));
-                (open, self.last_due_time(oldest, open, schedule).unwrap_or(open))
-            }
-            true => (self.first_turn(pace), first.max(from.saturating_sub(period))),
+        // The first slot in which it may act, and the earliest due time that can lead to a run from `from` on.
+        let open = if is_serial { self.first_turn(pace) } else { 0 };
+        let earliest = if is_serial && self.takeover().is_some() && from <= open {
+            let oldest = first.max(open.saturating_sub(self.late_slots(schedule)));
+            self.last_due_time(oldest, open, schedule).unwrap_or(open)
+        } else if is_serial {
+            first.max(from.saturating_sub(period))
+        } else if by_periods {
             // A period may begin before the publication.
-            false if by_periods => (0, from.saturating_sub(period - 1)),
-            false => (0, from),
+            from.saturating_sub(period - 1)
+        } else {
+            from
         };
         let limit = self.limit().unwrap_or_default();
         let left = usize::try_from(limit.count.saturating_sub(done.successes)).unwrap_or(usize::MAX);

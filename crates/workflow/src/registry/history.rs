@@ -28,7 +28,7 @@ const CHECKPOINT_BATCHES: usize = 16;
 pub(super) struct History {
     /// Its last block, which no reorganisation replaces.
     pub end: BlockNumHash,
-    /// In order.
+    /// The block ranges that have publications, in order.
     spans: VecDeque<Span>,
     /// The workflows that are cancelled at `end`, in order.
     cancelled: VecDeque<WorkflowId>,
@@ -105,14 +105,15 @@ impl Registry {
                 None if batches.is_multiple_of(CHECKPOINT_BATCHES) => rpc.ancestor(end, page.to).await?,
                 None => continue,
             };
-            self.reach_in(history, checkpoint).await;
+            self.checkpoint(history, checkpoint).await;
         }
-        self.reach_in(history, end).await;
+        self.checkpoint(history, end).await;
         Ok(())
     }
 
-    /// A stored checkpoint must include all earlier cancellations, so it includes the history's later ones too.
-    async fn reach_in(&mut self, history: &mut History, block: BlockNumHash) {
+    /// Records and stores a checkpoint within a history. It must include all earlier cancellations, whose blocks are
+    /// unknown, so the history's later ones are applied too.
+    async fn checkpoint(&mut self, history: &mut History, block: BlockNumHash) {
         while let Some(id) = history.cancelled.pop_front_if(|id| *id <= self.published.count()) {
             self.apply(block.number, Change::Cancelled(id), &Bytes::new());
         }

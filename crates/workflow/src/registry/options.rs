@@ -68,7 +68,7 @@ pub struct Options {
     /// Its events and conditions count only in finalized blocks of at least this age. Needs the fourth edition.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
     pub finality_seconds: Option<NonZero<u16>>,
-    /// The same, but the blocks need not be finalized.
+    /// Like `finality_seconds`, but the blocks need not be finalized.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
     pub confirmation_seconds: Option<NonZero<u16>>,
     /// Successes before this slot, and those in `earlier`, do not disarm its crossing. Needs the fourth edition.
@@ -128,18 +128,17 @@ pub enum OptionsError {
 
 impl Default for Options {
     fn default() -> Self {
-        let (replaces, earlier, name) = (Vec::new(), Successes::default(), String::new());
         Self {
-            replaces,
+            replaces: Vec::new(),
             takes_over: None,
             state: false,
             crossing: None,
-            earlier,
+            earlier: Successes::default(),
             overlap: false,
             any_event: false,
             late_hours: 24,
             paymaster: None,
-            name,
+            name: String::new(),
             feeds: BTreeMap::new(),
             feed_triggers: BTreeSet::new(),
             finality_seconds: None,
@@ -158,9 +157,9 @@ impl Options {
     pub fn read(args: &str) -> Result<Self, OptionsError> {
         let Some(mut value) = arguments(args).and_then(|mut args| args.remove(KEY)) else { return Ok(Self::default()) };
         let shape = |error: serde_json::Error| OptionsError::Shape(error.to_string());
-        let of_runs = RunOptions::take(&mut value).map_err(shape)?;
+        let run_options = RunOptions::take(&mut value).map_err(shape)?;
         let options: Self = serde_json::from_value(value).map_err(shape)?;
-        if options.overlap && of_runs != RunOptions::default() {
+        if options.overlap && run_options != RunOptions::default() {
             let problem = "skipping, `unexpired_since`, a tip, spare gas and pauses cannot be combined with `overlap`";
             return Err(OptionsError::Shape(problem.to_owned()));
         }
@@ -181,7 +180,7 @@ impl Options {
             return Err(OptionsError::Shape(problem.to_owned()));
         }
         // A paymaster that cannot be encoded would not be the same for all operators.
-        if options.paymaster.as_ref().is_some_and(|one| Paymaster::decode(&one.encode()).is_none()) {
+        if options.paymaster.as_ref().is_some_and(|paymaster| Paymaster::decode(&paymaster.encode()).is_none()) {
             return Err(OptionsError::Paymaster);
         }
         feeds::check(&options.feeds, &options.feed_triggers, options.overlap)

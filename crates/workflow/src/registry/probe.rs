@@ -43,10 +43,12 @@ impl Registry {
                 None => filter.from = page.to + 1,
             }
         }
-        Ok(match filter.from > head.number {
-            _ if is_empty => FirstEvents::Present,
-            true => FirstEvents::Missing,
-            false => FirstEvents::NotReached { searched_to: filter.from - 1 },
+        Ok(if is_empty {
+            FirstEvents::Present
+        } else if filter.from > head.number {
+            FirstEvents::Missing
+        } else {
+            FirstEvents::NotReached { searched_to: filter.from - 1 }
         })
     }
 }

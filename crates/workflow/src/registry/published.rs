@@ -72,7 +72,7 @@ pub struct Publication {
 impl RunOptions {
     /// A workflow's options.
     #[must_use]
-    pub fn of(workflow: &Workflow) -> Self {
+    pub fn from_workflow(workflow: &Workflow) -> Self {
         Self::read(&workflow.args)
     }
 }
@@ -146,11 +146,11 @@ impl Workflow {
         let knows_options = (rules.third_sdk || !self.keeps_state())
             && (rules.crossings || !self.has_crossing())
             && (rules.feeds || !self.uses_feeds())
-            && (rules.urgency || !RunOptions::of(self).has_urgency())
-            && (rules.draining || !RunOptions::of(self).drain_events)
-            && (rules.parts || RunOptions::of(self) == RunOptions::default());
+            && (rules.urgency || !RunOptions::from_workflow(self).has_urgency())
+            && (rules.draining || !RunOptions::from_workflow(self).drain_events)
+            && (rules.parts || RunOptions::from_workflow(self) == RunOptions::default());
         let declares_zone =
-            |trigger: &Trigger| matches!(trigger, Trigger::Calendar(of) if declared_rules(of).is_some());
+            |trigger: &Trigger| matches!(trigger, Trigger::Calendar(calendar) if declared_rules(calendar).is_some());
         if (!rules.finality && finality(self) != 0)
             || (!rules.fresh_starts && self.options.as_ref().is_ok_and(|options| options.armed_from.is_some()))
             || (!rules.zone_rules && self.triggers().iter().any(declares_zone))
@@ -170,7 +170,7 @@ impl Workflow {
     }
 
     pub(super) fn set_predecessors(&mut self, predecessors: Vec<Publication>) {
-        // Without their executions, everything would seem to be owed.
+        // Without a predecessor's executions, every run that is taken over would seem to be still owed.
         if predecessors.is_empty()
             && let Ok(Options { takes_over: Some(takeover), .. }) = &mut self.options
         {
@@ -247,7 +247,10 @@ impl Workflow {
     /// The contract that pays for its operations instead of the account. The first edition has none.
     #[must_use]
     pub fn paymaster(&self, edition: Edition) -> Option<&Paymaster> {
-        self.options.as_ref().ok().filter(|_| edition.rules().paymasters)?.paymaster.as_ref()
+        if !edition.rules().paymasters {
+            return None;
+        }
+        self.options.as_ref().ok()?.paymaster.as_ref()
     }
 
     /// The payer of its operations.
@@ -336,7 +339,7 @@ impl Workflow {
     }
 }
 
-/// A change in an event of the registry.
+/// The change that an event of the registry makes.
 #[derive(Clone, Debug)]
 pub(super) enum Change {
     /// A workflow was published.
@@ -378,7 +381,7 @@ pub(super) struct Published {
     last_published_in: u64,
     /// The cancelled entries, with the blocks of their cancellations.
     cancelled: BTreeSet<(u64, WorkflowId)>,
-    /// The workflows that were published or cancelled since this was last taken; `None` stands for all.
+    /// The workflows that were published or cancelled since this was last taken; `None` if any may have been.
     pub changed: Option<Vec<WorkflowId>>,
 }
 
@@ -396,7 +399,9 @@ impl Published {
 
     /// Removes a workflow that was cancelled before the oldest checkpoint.
     pub(super) fn remove(&mut self, id: WorkflowId) {
-        self.removed.extend(self.entries.remove(&id).map(|entry| (id, entry.workflow.publication())));
+        if let Some(entry) = self.entries.remove(&id) {
+            self.removed.insert(id, entry.workflow.publication());
+        }
     }
 
     /// The workflows that are published and not cancelled.
@@ -435,36 +440,48 @@ impl Published {
     /// Applies an event. Repeating an event changes nothing.
     pub(super) fn apply(&mut self, block: u64, change: Change) {
         match change {
-            Change::Published(mut workflow) => {
-                if workflow
-                    .options
-                    .as_ref()
-                    .is_ok_and(|options| !options.replaces.is_empty() || options.takes_over.is_some())
-                {
-                    let earlier = workflow.replaces().iter().filter(|id| **id < workflow.id);
-                    let known = earlier.filter_map(|id| {
-                        self.entries
-                            .get(id)
-                            .map(|entry| entry.workflow.publication())
-                            .or_else(|| self.removed.get(id).copied())
-                    });
-                    let own = known.filter(|publication| publication.account == workflow.account).collect();
-                    Arc::make_mut(&mut workflow).set_predecessors(own);
-                }
-                self.changed.iter_mut().for_each(|changed| changed.push(workflow.id));
-                if workflow.id > self.count {
-                    (self.count, self.last_published_in) = (workflow.id, block);
-                }
-                let cancelled_in = self.entries.get(&workflow.id).and_then(|entry| entry.cancelled_in);
-                self.entries.insert(workflow.id, Entry { workflow, published_in: block, cancelled_in });
-            }
-            Change::Cancelled(id) => {
-                if let Some(entry) = self.entries.get_mut(&id) {
-                    self.cancelled.insert((*entry.cancelled_in.get_or_insert(block), id));
-                    self.changed.iter_mut().for_each(|changed| changed.push(id));
-                }
-            }
+            Change::Published(workflow) => self.publish(block, workflow),
+            Change::Cancelled(id) => self.cancel(block, id),
         }
+    }
+
+    fn publish(&mut self, block: u64, mut workflow: Arc<Workflow>) {
+        let is_successor =
+            workflow.options.as_ref().is_ok_and(|options| !options.replaces.is_empty() || options.takes_over.is_some());
+        if is_successor {
+            let predecessors = self.predecessors(&workflow);
+            Arc::make_mut(&mut workflow).set_predecessors(predecessors);
+        }
+        self.mark_changed(workflow.id);
+        if workflow.id > self.count {
+            self.count = workflow.id;
+            self.last_published_in = block;
+        }
+        let cancelled_in = self.entries.get(&workflow.id).and_then(|entry| entry.cancelled_in);
+        self.entries.insert(workflow.id, Entry { workflow, published_in: block, cancelled_in });
+    }
+
+    fn cancel(&mut self, block: u64, id: WorkflowId) {
+        let Some(entry) = self.entries.get_mut(&id) else { return };
+        let cancelled_in = *entry.cancelled_in.get_or_insert(block);
+        self.cancelled.insert((cancelled_in, id));
+        self.mark_changed(id);
+    }
+
+    fn mark_changed(&mut self, id: WorkflowId) {
+        if let Some(changed) = &mut self.changed {
+            changed.push(id);
+        }
+    }
+
+    /// The earlier publications of the same account among those that a workflow replaces.
+    fn predecessors(&self, workflow: &Workflow) -> Vec<Publication> {
+        let earlier = workflow.replaces().iter().filter(|id| **id < workflow.id);
+        let publications = earlier.filter_map(|id| match self.entries.get(id) {
+            Some(entry) => Some(entry.workflow.publication()),
+            None => self.removed.get(id).copied(),
+        });
+        publications.filter(|publication| publication.account == workflow.account).collect()
     }
 
     /// Records that all events up to this block are applied.
@@ -474,7 +491,9 @@ impl Published {
         if let Some(oldest) = deep {
             self.checkpoints = self.checkpoints.split_off(&oldest);
             let recent = self.cancelled.split_off(&(oldest + 1, 0));
-            std::mem::replace(&mut self.cancelled, recent).into_iter().for_each(|(_, id)| self.remove(id));
+            for (_, id) in std::mem::replace(&mut self.cancelled, recent) {
+                self.remove(id);
+            }
         }
     }
 

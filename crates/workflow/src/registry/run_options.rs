@@ -97,7 +97,7 @@ mod tests {
         assert_eq!(Options::read(&args).unwrap(), options);
         assert_eq!(for_script(&args), r#"{"amount":"5"}"#);
         let workflow = Workflow { args, ..Workflow::bare(1) };
-        assert_eq!(RunOptions::of(&workflow), own);
+        assert_eq!(RunOptions::from_workflow(&workflow), own);
         assert!(workflow.is_known_in(Edition::Five) && !workflow.is_known_in(Edition::Four));
     }
 
@@ -115,7 +115,7 @@ mod tests {
     #[test]
     fn a_scripts_own_argument_is_no_option() {
         let workflow = Workflow { args: r#"{"skip_failures":true}"#.into(), ..Workflow::bare(1) };
-        assert_eq!(RunOptions::of(&workflow), RunOptions::default());
+        assert_eq!(RunOptions::from_workflow(&workflow), RunOptions::default());
     }
 
     #[test]

@@ -31,7 +31,7 @@ impl Registry {
         (pin, edition): (&Head, Edition),
         until: Deadline,
     ) -> HashMap<B256, Result<Code, CodeError>> {
-        self.codes.running(node, hashes, (pin, edition), until).await
+        self.codes.running(node, hashes, pin, edition, until).await
     }
 }
 
@@ -41,19 +41,24 @@ impl Codes {
         &self,
         node: &Batcher,
         hashes: HashSet<B256>,
-        (pin, edition): (&Head, Edition),
+        pin: &Head,
+        edition: Edition,
         until: Deadline,
     ) -> HashMap<B256, Result<Code, CodeError>> {
         let own = self.fetch(node, hashes, pin.hash, until).await;
         let registry = self.registry;
-        let follows = own.iter().filter(|_| edition.rules().curators).filter_map(|(hash, code)| {
-            let follow = Follow::read(code.as_ref().ok()?)?;
-            Some(async move {
-                let version = until.within(curated::at_pin(node, registry, &follow, pin)).await;
-                (*hash, version.map_or(Err(CodeError::Late), |version| version.map_err(CodeError::from)))
-            })
-        });
-        let versions: HashMap<B256, Result<Option<InForce>, CodeError>> = join_all(follows).await.into_iter().collect();
+        let mut lookups = Vec::new();
+        if edition.rules().curators {
+            for (hash, code) in &own {
+                let Ok(code) = code else { continue };
+                let Some(follow) = Follow::read(code) else { continue };
+                lookups.push(async move {
+                    let version = until.within(curated::at_pin(node, registry, &follow, pin)).await;
+                    (*hash, version.map_or(Err(CodeError::Late), |version| version.map_err(CodeError::from)))
+                });
+            }
+        }
+        let versions: HashMap<B256, Result<Option<InForce>, CodeError>> = join_all(lookups).await.into_iter().collect();
         let in_force =
             versions.iter().filter_map(|(hash, version)| Some((*hash, version.as_ref().ok()?.as_ref()?.code)));
         let in_force: HashMap<B256, B256> = in_force.collect();

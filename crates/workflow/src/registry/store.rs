@@ -86,7 +86,8 @@ impl Registry {
 
     /// Writes the events up to the oldest checkpoint, if a write is due. After a failure, the next one repeats them.
     pub(super) async fn save(&mut self) {
-        let (Some(store), Some((number, hash))) = (&mut self.store, self.published.oldest_checkpoint()) else { return };
+        let Some(store) = &mut self.store else { return };
+        let Some((number, hash)) = self.published.oldest_checkpoint() else { return };
         let are_many = || store.unsaved.get(SAVE_EVENTS).is_some_and(|event| event.block <= number);
         if number < store.next_save && (store.has_failed || !are_many()) {
             return;
@@ -99,7 +100,8 @@ impl Registry {
                 tx.delete_table(PUBLISHED)?;
                 tx.delete_table(CANCELLED)?;
             }
-            let (mut publications, mut cancellations) = (tx.open_table(PUBLISHED)?, tx.open_table(CANCELLED)?);
+            let mut publications = tx.open_table(PUBLISHED)?;
+            let mut cancellations = tx.open_table(CANCELLED)?;
             for Unsaved { block, id, published } in &events {
                 match published {
                     Some((time, data)) => drop(publications.insert(id, (*block, *time, &data[..]))?),
@@ -129,10 +131,12 @@ fn load(tx: &ReadTransaction) -> Result<Option<Published>, redb::Error> {
         table => table?.get(())?.map(|block| block.value()),
     };
     let Some((number, hash)) = block else { return Ok(None) };
-    let (mut published, cancelled) = (Published::default(), tx.open_table(CANCELLED)?);
+    let mut published = Published::default();
+    let cancelled = tx.open_table(CANCELLED)?;
     for entry in tx.open_table(PUBLISHED)?.iter()? {
         let (id, value) = entry?;
-        let (id, (block, time, data)) = (id.value(), value.value());
+        let id = id.value();
+        let (block, time, data) = value.value();
         let Ok((workflow,)) = WorkflowPublished::abi_decode_data(data) else { return Ok(None) };
         published.apply(block, Change::Published(Arc::new(Workflow::new(id, workflow, time))));
         if cancelled.get(id)?.is_some() {

@@ -54,6 +54,7 @@ impl Registry {
                 if self.is_near(pin) {
                     let sample = Sample::read(node, self.address, self.next_sample(), pin);
                     let (last, sample) = join(self.apply_recent(node, from, pin), sample).await;
+                    // If this read failed, `verify` repeats it and reports its error.
                     early = sample.ok();
                     last?
                 } else {
@@ -66,11 +67,12 @@ impl Registry {
             if pin.number - last.number > page_blocks(rpc) {
                 on_progress(last.number);
             }
-            // That page has shown the endpoint's limit.
-            if std::mem::take(&mut is_first_page) && last != pin {
+            // The first page has revealed the endpoint's page size, which decides whether bisection is cheaper.
+            if is_first_page && last != pin {
                 self.history = Box::pin(self.locate(node, last.number + 1, pin)).await?;
                 self.continue_history(rpc, pin, &on_progress).await?;
             }
+            is_first_page = false;
             from = self.next_block();
         }
         self.verify(node, pin, early).await
@@ -85,6 +87,7 @@ impl Registry {
         self.published.synced().map_or(self.first_block, |(number, _)| number + 1)
     }
 
+    /// Applies the rest of a located history, unless it has left the pin's chain.
     async fn continue_history(
         &mut self,
         rpc: &Rpc,
@@ -92,14 +95,17 @@ impl Registry {
         on_progress: &impl Fn(u64),
     ) -> Result<(), RpcError> {
         let Some(end) = self.history.as_ref().map(|history| history.end) else { return Ok(()) };
-        let is_on_chain = rpc.is_ancestor(end, pin).await?;
-        let Some(mut history) = self.history.take().filter(|_| is_on_chain) else {
+        if !rpc.is_ancestor(end, pin).await? {
+            self.history = None;
             // The state may have cancellations that this pin's chain lacks.
             self.rewind(0);
             return Ok(());
-        };
+        }
+        let Some(mut history) = self.history.take() else { return Ok(()) };
         let applied = Box::pin(self.apply_history(rpc, &mut history, on_progress)).await;
-        self.history = applied.is_err().then_some(history);
+        if applied.is_err() {
+            self.history = Some(history);
+        }
         applied
     }
 

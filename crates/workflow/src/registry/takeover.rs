@@ -42,7 +42,8 @@ impl Workflow {
         if self.account != old.account || self.publication().overlap || old.publication().overlap {
             return None;
         }
-        let (schedule, first) = (&pace.schedule, old.first_due_time(pace));
+        let schedule = &pace.schedule;
+        let first = old.first_due_time(pace);
         let slot = schedule.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default();
         let earliest = first.max(slot.saturating_sub(self.late_slots(schedule)));
         let due_since = if !self.is_scheduled() || !old.is_scheduled() {
@@ -63,6 +64,7 @@ impl Workflow {
         (is_running && takeover != Takeover::default()).then_some(takeover)
     }
 
+    /// Whether it has every schedule that `other` has.
     fn has_schedules_of(&self, other: &Self) -> bool {
         let has = |wanted: &Trigger| {
             self.triggers().iter().any(|own| match (wanted, own) {

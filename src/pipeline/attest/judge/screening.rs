@@ -253,7 +253,7 @@ impl Judge {
                 }
             }
         }
-        let batch = BatchSize::of(&checked.batch);
+        let batch = BatchSize::new(&checked.batch);
         let seen = |(task, hashes): (&Task, &TaskHashes)| {
             (task.occurrence, SeenTask { id: hashes.id(), pre_verification_gas: task.op.pre_verification_gas, batch })
         };

@@ -190,7 +190,7 @@ impl Permits {
 async fn most_gas(network: &Network, account: Address) -> u64 {
     let base_fee = network.block.base_fee_per_gas.unwrap_or_default();
     let tip = Payer::new(network.rpc.clone(), account, base_fee).await.fees().priority;
-    Pool::of(&network.rpc).cap.planned_gas(base_fee, tip.into())
+    Pool::new(&network.rpc).cap.planned_gas(base_fee, tip.into())
 }
 
 /// How many of the first items fit a transaction with this gas limit, with the estimate's margin. At least one.

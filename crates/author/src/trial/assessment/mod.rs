@@ -342,8 +342,9 @@ impl<'a> Assessor<'a> {
     fn explained(&self, problem: Diagnostic) -> Diagnostic {
         let block = &self.scope.network.block;
         let workflow = self.status.found.for_operators();
-        let needs_event =
-            !workflow.is_scheduled() && workflow.events().next().is_some() && !RunOptions::of(&workflow).drain_events;
+        let needs_event = !workflow.is_scheduled()
+            && workflow.events().next().is_some()
+            && !RunOptions::from_workflow(&workflow).drain_events;
         if problem.code == Code::RunLimit && needs_event && block.rules.edition.rules().draining {
             let remedy = "The other events wait until a later one begins the next run. With `drain_events = true`, they begin it themselves";
             return problem.remedy(Join::Sentence, remedy);

@@ -31,7 +31,7 @@ impl Outlook {
             is_expected: is_scheduled || due.is_some(),
             renews: is_ahead && status.waits_for_another_day(network),
             is_routine: is_ahead && status.latest().is_some_and(|last| last.ended == Ended::Succeeded),
-            skips_failures: RunOptions::of(&status.found.for_operators()).skip_failures,
+            skips_failures: RunOptions::from_workflow(&status.found.for_operators()).skip_failures,
         }
     }
 

@@ -226,7 +226,7 @@ async fn evaluate(case: &Case<'_>, script: &impl Script, outcome: Outcome, is_de
         estimate,
         is_validated: chain.session.is_some(),
         later,
-        skips_failures: RunOptions::of(workflow).skip_failures,
+        skips_failures: RunOptions::from_workflow(workflow).skip_failures,
         has_begun: subject.has_begun(),
         limits: limits.clone(),
         spent: owed.progress.as_ref().map(|progress| progress.spent.clone()).unwrap_or_default(),

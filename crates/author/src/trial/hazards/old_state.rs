@@ -77,7 +77,7 @@ fn pin_lag(network: &Network, chain: u64) -> u64 {
         return network.block.rules.pin_lag;
     }
     let configured = network.chains.get(&chain).map(|config| config.pin_lag_seconds);
-    configured.max(Chain::of(chain).map(|known| known.pin_lag_seconds)).unwrap_or_default()
+    configured.max(Chain::by_id(chain).map(|known| known.pin_lag_seconds)).unwrap_or_default()
 }
 
 /// The average time between a chain's recent blocks, if it has an endpoint.
@@ -93,7 +93,7 @@ async fn block_ms(network: &Network, chain: u64) -> Option<u64> {
 
 /// In seconds; `None` if the chain's pace is unknown.
 fn longest_wait(chain: u64, measured_ms: Option<u64>, pin_lag: u64) -> Option<u64> {
-    let known = Chain::of(chain);
+    let known = Chain::by_id(chain);
     // Missed blocks must not promise a longer wait, so only a clearly slower pace replaces the usual one.
     let still_holds = |usual: &u64| measured_ms.is_none_or(|ms| (*usual..usual * 3 / 2).contains(&ms));
     let block_ms = known.map(|known| known.block_ms).filter(still_holds).or(measured_ms)?;
@@ -105,7 +105,7 @@ fn longest_wait(chain: u64, measured_ms: Option<u64>, pin_lag: u64) -> Option<u6
 fn warning(wait: Wait, chain: u64, target: Address, longest: u64) -> Option<Diagnostic> {
     let written = u64::from(wait.finality.max(wait.confirmation)?.get());
     // A rollup's block is never final before its batch is, whatever the manifest says.
-    let rollup = Chain::of(chain).filter(|known| wait.finality.is_some() && known.data_price.is_some());
+    let rollup = Chain::by_id(chain).filter(|known| wait.finality.is_some() && known.data_price.is_some());
     let until_final = rollup.map_or(0, |known| known.final_seconds);
     let seconds = written.max(until_final);
     if seconds <= longest {

@@ -8,7 +8,7 @@ use crate::model::units::grouped;
 /// Warns if an operation with this call data exceeds the chain's known limit, even in a batch of its own.
 #[must_use]
 pub(crate) fn above_limit(chain: u64, call_data: &[u8]) -> Option<Diagnostic> {
-    let chain = Chain::of(chain)?;
+    let chain = Chain::by_id(chain)?;
     let limit = chain.compressed_bytes?;
     let bytes = compressed_bytes_alone(call_data);
     if bytes <= limit {

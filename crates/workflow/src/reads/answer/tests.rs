@@ -70,12 +70,12 @@ fn a_block_has_the_documented_fields_and_is_the_one_asked_for() {
 fn reads_beyond_the_pin_are_answered_without_a_node() {
     let null = Some(ReadAnswer::Ok("null".into()));
     let logs = |from_block, to_block| {
-        known(&Read::Logs { address: vec![Address::ZERO], topics: vec![], from_block, to_block }, &PIN)
+        without_request(&Read::Logs { address: vec![Address::ZERO], topics: vec![], from_block, to_block }, &PIN)
     };
-    assert_eq!(known(&Read::BlockNumber, &PIN), Some(ReadAnswer::Ok("\"0x1388\"".into())));
-    assert_eq!(known(&Read::Block { number: Some(5_001) }, &PIN), null);
-    assert_eq!(known(&Read::Block { number: Some(5_000) }, &PIN), None);
-    assert_eq!(known(&Read::Block { number: None }, &PIN), None);
+    assert_eq!(without_request(&Read::BlockNumber, &PIN), Some(ReadAnswer::Ok("\"0x1388\"".into())));
+    assert_eq!(without_request(&Read::Block { number: Some(5_001) }, &PIN), null);
+    assert_eq!(without_request(&Read::Block { number: Some(5_000) }, &PIN), None);
+    assert_eq!(without_request(&Read::Block { number: None }, &PIN), None);
     assert_eq!(logs(Some(5_001), None), null);
     assert_eq!(logs(Some(5_000 - LOG_RANGE_BLOCKS), None), null);
     assert_eq!(logs(None, None), None);
@@ -84,8 +84,8 @@ fn reads_beyond_the_pin_are_answered_without_a_node() {
 #[test]
 fn state_is_asked_for_a_little_before_the_pin() {
     let at = |number| Read::Past { number, read: Box::new(Read::Balance { address: Address::ZERO }) };
-    assert_eq!(known(&at(PIN.number + 1), &PIN), Some(ReadAnswer::Ok("null".into())));
-    assert_eq!(known(&at(PIN.number - STATE_BLOCKS - 1), &PIN), Some(ReadAnswer::Ok("null".into())));
+    assert_eq!(without_request(&at(PIN.number + 1), &PIN), Some(ReadAnswer::Ok("null".into())));
+    assert_eq!(without_request(&at(PIN.number - STATE_BLOCKS - 1), &PIN), Some(ReadAnswer::Ok("null".into())));
     // With the pin's number, the request is identical to the one without a number.
     assert_eq!(request(&at(PIN.number), anchor()), request(&Read::Balance { address: Address::ZERO }, anchor()));
     let older = request(&at(PIN.number - STATE_BLOCKS), anchor());

@@ -58,14 +58,17 @@ impl Calendar {
         self.zone.name
     }
 
-    /// By how many seconds two scheduled Unix times are closer together than the schedule names them.
+    /// The seconds by which a change of the clocks shortens the interval between two scheduled Unix times.
     #[must_use]
     pub fn skipped_between(&self, earlier: u64, later: u64) -> u64 {
+        if self.is_hourly {
+            return 0;
+        }
         let shift = |time: u64| {
             let time = i64::try_from(time).ok()?;
             Some(self.fires_for(time)? - time)
         };
-        let shifts = shift(earlier).zip(shift(later)).filter(|_| !self.is_hourly);
+        let shifts = shift(earlier).zip(shift(later));
         shifts.and_then(|(earlier, later)| u64::try_from(later - earlier).ok()).unwrap_or(0)
     }
 

@@ -158,7 +158,8 @@ impl Condition {
 
     /// Orders two words by value. Both are words, because bytes cannot be ordered.
     fn order(&self, found: &[u8], operand: &[u8]) -> std::cmp::Ordering {
-        let (found, operand) = (U256::from_be_slice(found), U256::from_be_slice(operand));
+        let found = U256::from_be_slice(found);
+        let operand = U256::from_be_slice(operand);
         match self.reading {
             Reading::Signed => I256::from_raw(found).cmp(&I256::from_raw(operand)),
             _ => found.cmp(&operand),

@@ -29,7 +29,10 @@ pub(super) fn last_in(cron: &Cron, span: Span, schedule: &SlotSchedule) -> Optio
     let start = schedule.start_seconds(span.first);
     let mut end = schedule.start_seconds(span.last).saturating_add(schedule.slot_seconds);
     loop {
-        let second = Some(end.checked_sub(1)? / 60 * 60).filter(|second| *second >= start)?;
+        let second = end.checked_sub(1)? / 60 * 60;
+        if second < start {
+            return None;
+        }
         let instant = DateTime::<Utc>::from_timestamp(i64::try_from(second).ok()?, 0)?;
         if cron.is_time_matching(&instant).unwrap_or(false) {
             return Some(span.first + (second - start) / schedule.slot_seconds.max(1));
@@ -59,12 +62,12 @@ fn parse_fields(schedule: &str, last_day: bool) -> Result<Cron, String> {
         return Err(format!("it has {} (no seconds, years or time zones: schedules are in UTC)", fields.len()));
     }
     for (field, (meaning, names)) in fields.iter().zip(FIELDS) {
-        let known = |word: &str| {
+        let is_allowed = |word: &str| {
             word.bytes().all(|byte| byte.is_ascii_digit()) || names.iter().any(|name| name.eq_ignore_ascii_case(word))
         };
         let is_last_day = |item: &&str| last_day && meaning == DAY_OF_MONTH && item.eq_ignore_ascii_case("L");
         let items = field.split(',').filter(|item| !is_last_day(item));
-        if let Some(word) = items.flat_map(|item| item.split(['*', '-', '/'])).find(|word| !known(word)) {
+        if let Some(word) = items.flat_map(|item| item.split(['*', '-', '/'])).find(|word| !is_allowed(word)) {
             return Err(format!("{word:?} is not known as a {meaning}"));
         }
     }
@@ -87,15 +90,15 @@ pub(super) fn have_a_common_minute(schedules: &[&str]) -> bool {
     let fields: Vec<Vec<&str>> =
         schedules.iter().map(|schedule| schedule.split(' ').filter(|field| !field.is_empty()).collect()).collect();
     // Minutes, hours and days are independent of each other.
-    let together = |part: &dyn Fn(&[&str]) -> String, step: i64, times: i64| {
+    let all_match = |part: &dyn Fn(&[&str]) -> String, step: i64, times: i64| {
         let parts: Vec<Cron> = fields.iter().filter_map(|fields| parse_with_last_day(&part(fields)).ok()).collect();
         let mut instants = (0..times).filter_map(|time| DateTime::<Utc>::from_timestamp(time * step, 0));
         instants.any(|instant| parts.iter().all(|part| part.is_time_matching(&instant).unwrap_or(false)))
     };
     let field = |fields: &[&str], at: usize| fields.get(at).copied().unwrap_or("*").to_owned();
-    together(&|fields: &[&str]| format!("{} * * * *", field(fields, 0)), MINUTE, 60)
-        && together(&|fields: &[&str]| format!("* {} * * *", field(fields, 1)), HOUR, 24)
-        && together(&|fields: &[&str]| format!("* * {}", fields.get(2..).unwrap_or_default().join(" ")), DAY, 28 * 366)
+    all_match(&|fields: &[&str]| format!("{} * * * *", field(fields, 0)), MINUTE, 60)
+        && all_match(&|fields: &[&str]| format!("* {} * * *", field(fields, 1)), HOUR, 24)
+        && all_match(&|fields: &[&str]| format!("* * {}", fields.get(2..).unwrap_or_default().join(" ")), DAY, 28 * 366)
 }
 
 /// Whether a valid schedule matches any day at all. Four years contain every possible date.

@@ -58,7 +58,7 @@ pub enum Trigger {
     },
     /// Due in the slot that contains a minute of the schedule (five fields, UTC).
     Cron(Box<Cron>),
-    /// The same in a named time zone, from the third edition on.
+    /// Like `Cron`, in a named time zone, from the third edition on.
     Calendar(Box<Calendar>),
     /// Due in the slot whose window contains a matching log.
     Event(Box<EventFilter>),
@@ -155,7 +155,7 @@ impl Trigger {
                 .map(|condition| Self::Condition(Box::new(condition)))
                 .map_err(TriggerError::Condition),
             KIND_LIMIT => match WorkflowRegistry::LimitTrigger::abi_decode_validate(data) {
-                Ok(limit) if limit.count | limit.interval != 0 => {
+                Ok(limit) if limit.count != 0 || limit.interval != 0 => {
                     Ok(Self::Limit(Limit { count: limit.count, interval_seconds: limit.interval }))
                 }
                 _ => Err(TriggerError::Limit),

@@ -15,7 +15,7 @@ pub const TIME_ZONE_DATA: &str = "2026e";
 pub(super) const MAX_SHIFT: u64 = 2 * 3_600;
 /// The period over which two sets of rules are compared, in seconds.
 const YEAR: i64 = 366 * 86_400;
-/// Two for each of the 28 years after which the calendar repeats, and some more.
+/// The number of clock changes to check: two for each of the 28 years after which the calendar repeats, and some more.
 const CYCLE_CHANGES: usize = 60;
 /// The search for a schedule's times skips whole days, and must not skip two changes of the clocks.
 const SHORTEST_SEASON: i64 = 7 * 86_400;
@@ -46,7 +46,10 @@ fn compiled_in(name: &str) -> Option<Zone> {
 impl Zone {
     /// Reads `NAME` or `NAME=RULES`.
     pub(super) fn parse(text: &str) -> Result<Self, String> {
-        let (name, declared) = text.split_once('=').map_or((text, None), |(name, rules)| (name, Some(rules)));
+        let (name, declared) = match text.split_once('=') {
+            Some((name, rules)) => (name, Some(rules)),
+            None => (text, None),
+        };
         let zone = compiled_in(name).ok_or_else(|| format!("{name:?} is not a time zone"))?;
         let Some(declared) = declared else { return Ok(zone) };
         let rules = TimeZone::posix(declared).ok().filter(is_plausible).ok_or_else(|| {
@@ -58,12 +61,14 @@ impl Zone {
     /// Compares its rules with a newer database's file for this zone. Returns the Unix time within a year of `now` at which
     /// they first differ, and the text for [`Self::parse`] that agrees with the file for longest.
     pub(super) fn correction(&self, tzif: &[u8], now: u64) -> Option<(u64, String)> {
-        let (newer, now) = (TimeZone::tzif(self.name, tzif).ok()?, Timestamp::from_second(now.try_into().ok()?).ok()?);
+        let newer = TimeZone::tzif(self.name, tzif).ok()?;
+        let now = Timestamp::from_second(now.try_into().ok()?).ok()?;
         let from = first_difference(&self.rules, &newer, now)?;
         // The file's last line has the rules after its last listed change (RFC 9636).
         let footer = tzif.trim_ascii_end().rsplit(|byte| *byte == b'\n').next().map(String::from_utf8_lossy)?;
         let minutes = newer.to_offset(from).seconds() / 60;
-        let (hours, rest) = (minutes.abs() / 60, minutes.abs() % 60);
+        let hours = minutes.abs() / 60;
+        let rest = minutes.abs() % 60;
         // POSIX counts westwards.
         let fixed = format!("STD{}{hours}:{rest:02}", if minutes > 0 { "-" } else { "" });
         let texts = [format!("{}={fixed}", self.name), format!("{}={footer}", self.name), self.name.to_owned()];
@@ -74,7 +79,7 @@ impl Zone {
     }
 }
 
-/// Whether the rules keep what schedules assume of every real zone.
+/// Whether the rules have the properties that schedules assume of every real zone.
 fn is_plausible(rules: &TimeZone) -> bool {
     let changes: Vec<_> = rules.following(Timestamp::UNIX_EPOCH).take(CYCLE_CHANGES).collect();
     let first = rules.to_offset(Timestamp::UNIX_EPOCH).seconds();
