@@ -33,29 +33,20 @@
 #![doc = include_str!("../tests/all/certificate.rs")]
 //! ```
 
-#[cfg(not(target_family = "wasm"))]
-pub mod bls;
 mod certificate_cost;
 mod chains;
 pub mod clock;
-#[cfg(not(target_family = "wasm"))]
-pub mod committee;
 pub mod consent;
 pub mod contracts;
 pub mod edition;
-#[cfg(not(target_family = "wasm"))]
-pub mod election;
 pub mod evidence;
 mod fee_cap;
 pub mod network;
 pub mod occurrence;
-#[cfg(not(target_family = "wasm"))]
-pub mod operators;
 pub mod paymaster;
 pub mod proposal;
 mod proposed_pins;
 pub mod quorum;
-#[cfg(not(target_family = "wasm"))]
 mod released;
 mod signers;
 mod target_pin;
@@ -63,8 +54,16 @@ pub mod task;
 pub mod terms;
 pub mod userop;
 pub mod verdict;
-#[cfg(not(target_family = "wasm"))]
-pub mod wire;
+
+cfg_if::cfg_if! {
+    if #[cfg(not(target_family = "wasm"))] {
+        pub mod bls;
+        pub mod committee;
+        pub mod election;
+        pub mod operators;
+        pub mod wire;
+    }
+}
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]

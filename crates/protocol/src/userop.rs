@@ -11,6 +11,9 @@ use serde::{Deserialize, Serialize};
 use crate::occurrence::{Occurrence, Share};
 use crate::paymaster::{Payer, Paymaster};
 
+#[doc(hidden)]
+pub use crate::released::lane_keys;
+
 sol! {
     /// A user operation as EntryPoint v0.7 takes it.
     #[derive(Debug, PartialEq, Eq)]
@@ -193,14 +196,6 @@ pub fn nonce_slot(account: Address, key: U256) -> U256 {
 #[must_use]
 pub fn kernel_key(module: Address, lane: u32) -> U256 {
     (U256::ONE << 176) | (U256::from_be_slice(module.as_slice()) << 16) | U256::from(lane & 0xffff)
-}
-
-// Released, before Kernel's layout.
-#[doc(hidden)]
-#[must_use]
-pub fn lane_keys(module: Address, lane: u32) -> [U256; 2] {
-    let [common, nexus_key, _] = nonce_keys(module, lane);
-    [common, nexus_key]
 }
 
 /// The lane in a nonce key, as far as its [layout](nonce_keys) holds it; `None` if the key does not name the module.

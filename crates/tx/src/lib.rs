@@ -18,13 +18,6 @@
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
 mod account;
-#[cfg(not(target_family = "wasm"))]
-mod broadcast;
-#[cfg(target_family = "wasm")]
-#[path = "wasm_broadcast.rs"]
-mod broadcast;
-#[cfg(not(target_family = "wasm"))]
-mod bundles;
 mod data_gas;
 mod fees;
 mod lookup;
@@ -32,8 +25,6 @@ mod node_reply;
 mod nonces;
 mod pool;
 mod receipt;
-#[cfg(not(target_family = "wasm"))]
-mod relay;
 mod released;
 pub mod safe;
 pub mod sender;
@@ -45,31 +36,42 @@ mod testing;
 mod tracker;
 mod transmitter;
 mod unmined;
-#[cfg(not(target_family = "wasm"))]
-pub mod web3signer;
 
 pub use account::{Account, Call, NonceGuard, Payload};
 pub use broadcast::Broadcast;
 pub use fees::{FeeRule, Fees};
 pub use node_reply::NodeReply;
 pub use receipt::{Log, Receipt};
-#[cfg(not(target_family = "wasm"))]
-pub use relay::RelayError;
 pub use signer::{SignError, Signer};
 pub use state::{Seen, Stage, TxResult};
 pub use submission::{Signed, Submission};
 pub use tracker::{NonceUser, Poll, SentAt, Status, Tracker, receipts};
 pub use transmitter::{InMemory, Response, Store, TransmitError, Transmitter};
 
+cfg_if::cfg_if! {
+    if #[cfg(target_family = "wasm")] {
+        #[path = "wasm_broadcast.rs"]
+        mod broadcast;
+    } else {
+        mod broadcast;
+        mod bundles;
+        mod relay;
+        pub mod web3signer;
+
+        pub use relay::RelayError;
+    }
+}
+
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
     pub use crate::account::{release_nonce, upfront_cost};
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::broadcast::Private;
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::bundles::{NextBlock, probe_builder};
     pub use crate::data_gas::{data_gas, offered_data_gas};
     pub use crate::lookup::decode;
     pub use crate::pool::{Pool, PoolFull, SenderState};
+    #[cfg(not(target_family = "wasm"))]
+    pub use crate::{
+        broadcast::Private,
+        bundles::{NextBlock, probe_builder},
+    };
 }

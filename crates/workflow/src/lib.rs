@@ -15,28 +15,29 @@
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
-#[cfg(target_family = "wasm")]
-#[path = "reads/answer.rs"]
-mod answer;
 pub mod curated;
-#[cfg(not(target_family = "wasm"))]
-pub mod dry_run;
 pub mod feeds;
 pub mod governance;
 pub mod history;
 mod margin;
 pub mod operation;
 pub mod policy;
-#[cfg(not(target_family = "wasm"))]
-pub mod reads;
 pub mod registry;
-#[cfg(not(target_family = "wasm"))]
-mod released;
 pub mod slot;
 pub mod state;
 mod trial;
-#[cfg(not(target_family = "wasm"))]
-pub mod watching;
+
+cfg_if::cfg_if! {
+    if #[cfg(target_family = "wasm")] {
+        #[path = "reads/answer.rs"]
+        mod answer;
+    } else {
+        pub mod dry_run;
+        pub mod reads;
+        mod released;
+        pub mod watching;
+    }
+}
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]

@@ -5,42 +5,45 @@
 //!
 //! The events are not trusted to be complete: `audit` compares the result with the contract's state.
 
-#[cfg(not(target_family = "wasm"))]
-mod audit;
-#[cfg(not(target_family = "wasm"))]
-pub(crate) mod codes;
 pub mod crossing;
 mod crossing_option;
 pub mod declared;
 pub mod due_slots;
 mod feeds;
-#[cfg(not(target_family = "wasm"))]
-mod history;
 pub mod options;
-#[cfg(not(target_family = "wasm"))]
-mod probe;
 pub(crate) mod published;
 pub(crate) mod run_options;
-#[cfg(not(target_family = "wasm"))]
-mod running;
-#[cfg(not(target_family = "wasm"))]
-mod store;
-#[cfg(not(target_family = "wasm"))]
-mod sync;
 pub(crate) mod takeover;
 pub mod triggers;
-
-#[cfg(not(target_family = "wasm"))]
-use {
-    alloy::primitives::Address, audit::Audit, ditto_chain::internal::Pager, ditto_protocol::task::WorkflowId,
-    published::Published, std::sync::Arc,
-};
 
 pub use declared::{DeclaredError, declared_calls};
 pub use published::{Publication, Workflow};
 pub use triggers::{PublishedTrigger, Trigger, TriggerError};
-#[cfg(not(target_family = "wasm"))]
-pub use {codes::CodeError, probe::FirstEvents, running::Code};
+
+cfg_if::cfg_if! {
+    if #[cfg(not(target_family = "wasm"))] {
+        mod audit;
+        pub(crate) mod codes;
+        mod history;
+        mod probe;
+        mod running;
+        mod store;
+        mod sync;
+
+        use std::sync::Arc;
+
+        use alloy::primitives::Address;
+        use ditto_chain::internal::Pager;
+        use ditto_protocol::task::WorkflowId;
+
+        use audit::Audit;
+        use published::Published;
+
+        pub use codes::CodeError;
+        pub use probe::FirstEvents;
+        pub use running::Code;
+    }
+}
 
 /// Number of consecutive reverted operations after which a workflow is suspended until it is published again. Each
 /// costs its account gas. One is not enough, because for example a swap that came too late may succeed the next
