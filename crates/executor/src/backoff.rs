@@ -20,13 +20,14 @@ use crate::contracts::Workflow;
 /// Maximum number of vaults in each record. At the limit, some are forgotten: each vault had to pay a deposit.
 const MAX_ENTRIES: usize = 4_096;
 /// The shortest and the longest wait, in blocks.
-const LEAST_BLOCKS: u64 = 8;
-const MOST_BLOCKS: u64 = 65_536;
-/// A failure waits one block for this much gas: a swap that missed its price some 20, and a whole limit 1,000.
+const MIN_WAIT_BLOCKS: u64 = 8;
+const MAX_WAIT_BLOCKS: u64 = 65_536;
+/// Wasted gas per block of back-off. A swap that missed its price waits about 20 blocks, and a run that burned the
+/// highest gas limit waits 1,000.
 const GAS_PER_BLOCK: u64 = 10_000;
 /// Incidents are forgotten after this many times the last wait, so that a rare one never adds up to a long wait.
 const FORGOTTEN_AFTER_WAITS: u64 = 16;
-/// Lists stay short for this many blocks after a revert, in which the vault that caused it comes up again.
+/// Blocks for which transactions list fewer workflows after a revert: long enough to retry the vault that caused it.
 const SHORTENED_BLOCKS: u64 = 64;
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -41,10 +42,19 @@ struct Records {
     waiting: HashMap<Address, Entry>,
     /// The block since which a vault's workflows have been crowded out by those before them in a transaction.
     left_out: HashMap<Address, u64>,
-    /// The vaults that ran in a transaction whose gas did not last. One of them used more than in the simulation.
+    /// The vaults that ran in a transaction that had no gas left for its later workflows. One of them used more than in
+    /// the simulation.
     overrunning: HashMap<Address, Entry>,
-    /// After a whole transaction reverted: the most workflows of the next ones, and the block at which that ends.
-    shortened: Option<(usize, u64)>,
+    /// Set after a whole transaction reverted.
+    list_limit: Option<ListLimit>,
+}
+
+/// A temporary limit on the number of workflows per transaction.
+#[derive(Clone, Copy, Debug)]
+struct ListLimit {
+    max_workflows: usize,
+    /// The first block at which it no longer applies.
+    until: u64,
 }
 
 /// The records by vault, shared by the `send` and `choose` stages. Cheap to clone.
@@ -72,12 +82,12 @@ impl RefusalBackoff {
     pub(crate) fn incident(&self, vault: Address, gas: u64, block: u64) {
         let mut records = self.0.lock();
         records.left_out.remove(&vault);
-        extend(&mut records.waiting, vault, gas, block);
+        add_incident(&mut records.waiting, vault, gas, block);
     }
 
     /// Records that this vault may have used up the gas of later workflows, whose attempts wasted this much.
     pub(crate) fn overran(&self, vault: Address, gas: u64, block: u64) {
-        extend(&mut self.0.lock().overrunning, vault, gas, block);
+        add_incident(&mut self.0.lock().overrunning, vault, gas, block);
     }
 
     /// Records that one of these vaults made a whole transaction revert. Lists are halved until that vault is alone.
@@ -87,12 +97,16 @@ impl RefusalBackoff {
         if is_alone {
             self.incident(*first, gas, block);
         }
-        self.0.lock().shortened = (!is_alone).then_some((vaults.len() / 2, block + SHORTENED_BLOCKS));
+        let halved = ListLimit { max_workflows: vaults.len() / 2, until: block + SHORTENED_BLOCKS };
+        self.0.lock().list_limit = if is_alone { None } else { Some(halved) };
     }
 
-    /// The most workflows of a transaction at this block.
+    /// Maximum number of workflows per transaction at this block.
     pub(crate) fn longest_list(&self, block: u64) -> usize {
-        self.0.lock().shortened.filter(|(_, until)| block < *until).map_or(usize::MAX, |(length, _)| length)
+        match self.0.lock().list_limit {
+            Some(limit) if block < limit.until => limit.max_workflows,
+            _ => usize::MAX,
+        }
     }
 
     /// Whether a transaction must expect this vault to use its whole limit.
@@ -118,13 +132,13 @@ impl RefusalBackoff {
 }
 
 /// Adds an incident that wasted this much gas to a vault's entry.
-fn extend(entries: &mut HashMap<Address, Entry>, vault: Address, gas: u64, block: u64) {
+fn add_incident(entries: &mut HashMap<Address, Entry>, vault: Address, gas: u64, block: u64) {
     if entries.len() >= MAX_ENTRIES {
         entries.retain(|_, entry| entry.forgotten_at > block);
     }
     make_room(entries);
     let earlier = entries.get(&vault).filter(|entry| entry.forgotten_at > block).copied().unwrap_or_default();
-    let delay = Exponential { first: (gas / GAS_PER_BLOCK).max(LEAST_BLOCKS), longest: MOST_BLOCKS };
+    let delay = Exponential { first: (gas / GAS_PER_BLOCK).max(MIN_WAIT_BLOCKS), longest: MAX_WAIT_BLOCKS };
     let wait = delay.delay(earlier.incidents);
     let entry = Entry {
         incidents: earlier.incidents.saturating_add(1),

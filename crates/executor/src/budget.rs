@@ -12,7 +12,7 @@ use crate::contracts::Workflow;
 /// A failure up to this gas is retried at every block. It covers `payPrefund`, where a vault refuses a run that is not
 /// due.
 const CHEAP_GAS: u64 = 200_000;
-/// A more expensive failure waits one block for this much gas. So a swap that misses its price is retried within a few
+/// Gas per block of back-off after a more expensive failure. A swap that misses its price is retried within a few
 /// blocks, and an endless loop after 200.
 const GAS_PER_BLOCK: u64 = 50_000;
 
@@ -43,7 +43,8 @@ impl SimulationBudget {
 
     pub(crate) fn begin(&self, block: u64) {
         let mut state = self.state.lock();
-        (state.block, state.expensive) = (block, 0);
+        state.block = block;
+        state.expensive = 0;
         state.wasted.clear();
         state.retry_at.retain(|_, at| *at > block);
     }
@@ -95,7 +96,9 @@ mod tests {
     #[test]
     fn a_vault_exhausts_only_its_own_budget_for_one_block() {
         let budget = SimulationBudget::new(1_000_000);
-        (0..10).for_each(|id| budget.failed(&workflow(1, id), 100_000));
+        for id in 0..10 {
+            budget.failed(&workflow(1, id), 100_000);
+        }
         assert!(!budget.allows(&workflow(1, 10)) && budget.allows(&workflow(2, 10)));
         budget.begin(1);
         assert!(budget.allows(&workflow(1, 10)));

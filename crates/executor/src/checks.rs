@@ -73,7 +73,7 @@ pub struct Checks {
     writer: Writer,
     /// Bytes of all records, without the file's own overhead.
     bytes: u64,
-    most: u64,
+    max_bytes: u64,
 }
 
 impl Checks {
@@ -86,7 +86,7 @@ impl Checks {
         chain: u64,
         entry_point: Address,
         signer: Address,
-        most: u64,
+        max_bytes: u64,
     ) -> Result<Self, StoreError> {
         let path = directory.join(signer.to_string()).join(FILE);
         let identity = StoreIdentity {
@@ -102,7 +102,7 @@ impl Checks {
             Err(redb::TableError::TableDoesNotExist(_)) => Ok(0),
             Err(error) => Err(error.into()),
         })?;
-        Ok(Self { writer, bytes, most })
+        Ok(Self { writer, bytes, max_bytes })
     }
 
     /// Writes to the same file.
@@ -116,8 +116,11 @@ impl Checks {
     /// # Errors
     /// If the write fails.
     pub async fn keep(&mut self, check: &Check) -> Result<(), StoreError> {
-        let (block, record, before, most) = (check.block, check.encode(), self.bytes, self.most);
-        self.bytes = self.writer.write(move |tx| put(tx, block, &record, before, most)).await?;
+        let block = check.block;
+        let record = check.encode();
+        let before = self.bytes;
+        let max_bytes = self.max_bytes;
+        self.bytes = self.writer.write(move |tx| put(tx, block, &record, before, max_bytes)).await?;
         Ok(())
     }
 
@@ -181,13 +184,13 @@ impl Records {
 }
 
 /// Stores a record, and returns the new total size in bytes.
-fn put(tx: &WriteTransaction, block: u64, record: &[u8], before: u64, most: u64) -> Result<u64, redb::Error> {
+fn put(tx: &WriteTransaction, block: u64, record: &[u8], before: u64, max_bytes: u64) -> Result<u64, redb::Error> {
     let mut table = tx.open_table(CHECKS)?;
-    // A new file, in place of one that was damaged.
+    // The table is also empty if a damaged file was replaced, and then the earlier total is stale.
     let before = if table.is_empty()? { 0 } else { before };
     let replaced = table.insert(block, record)?.map_or(0, |old| old.value().len() as u64);
     let mut bytes = before + record.len() as u64 - replaced;
-    while bytes > most {
+    while bytes > max_bytes {
         let Some((_, oldest)) = table.pop_first()? else { break };
         bytes -= oldest.value().len() as u64;
     }

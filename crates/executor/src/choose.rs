@@ -17,7 +17,7 @@ use crate::flight::{InFlight, Outlook, Payload, Purpose};
 use crate::node::Node;
 use crate::observe::ObservedBlock;
 use crate::order::Order;
-use crate::packing::{LEAST_GAS, MOST_GAS, Success, affordable, needed, smallest};
+use crate::packing::{LEAST_GAS, MOST_GAS, Success, affordable, required_gas, smallest};
 use crate::prices::{asked, earns, rule};
 use crate::selection::Selection;
 use crate::situation::{Role, Situation};
@@ -29,11 +29,11 @@ use crate::workflows::Workflows;
 
 /// The search stops once the workflows found use this much gas. It is twice a transaction's limit, because some
 /// workflows fail the final simulation.
-const ENOUGH: u64 = 2 * MOST_GAS;
-/// Sending takes about a third of the round trips that reading and simulating a block have taken.
-const SENDING_PART: u64 = 3;
+const SEARCH_GAS: u64 = 2 * MOST_GAS;
+/// Sending is estimated to take a third as long as reading and simulating the block did.
+const SEND_TIME_DIVISOR: u64 = 3;
 
-/// The newest situation that this stage has not begun. On a fast chain, several pass while it handles one.
+/// The newest state that this stage has not handled yet. On a fast chain, several blocks arrive while it handles one.
 pub(crate) type Newest = Arc<Mutex<Option<Arc<Situation>>>>;
 
 pub struct Choose {
@@ -74,16 +74,19 @@ impl Actor for Choose {
             self.turn.hindered(SkipReason::Silent(error.to_string()));
             return "unanswered";
         }
-        if let (Role::Waiting, Some(observe)) = (now.role, &self.observe) {
+        if now.role == Role::Waiting
+            && let Some(observe) = &self.observe
+        {
             let workflows = self.workflows.from_place(now.head.number);
             observe.offer_now(ObservedBlock { now: now.clone(), workflows }, Deadline::NONE);
         }
-        if now.role != Role::OnDuty && !(now.may_take_over() && now.head.number + 1 < now.next_slot().last) {
+        let can_take_over = now.may_take_over() && now.head.number + 1 < now.next_slot().last;
+        if now.role != Role::OnDuty && !can_take_over {
             return "not_on_duty";
         }
         let Some(fees) = asked(&now, &self.config).filter(|fees| earns(&now, fees)) else {
             // No executor runs anything at this fee, so the turn does not count as missed. The first stage warns.
-            self.turn.searched();
+            self.turn.record_search();
             tracing::info!(base_fee = now.head.base_fee, "base fee too high: no run is profitable");
             return "no_pay";
         };
@@ -101,7 +104,7 @@ impl Actor for Choose {
         if found.is_ok() && self.is_too_late(&now) {
             return "overtaken";
         }
-        self.turn.searched();
+        self.turn.record_search();
         match found {
             Ok(Some(_)) if fees.max > most => {
                 tracing::warn!(
@@ -132,13 +135,13 @@ impl Actor for Choose {
                 "found"
             }
             Ok(None) => "nothing_due",
-            Err(NotFound::Funds { needed }) => {
+            Err(SearchError::Funds { needed }) => {
                 let signer = self.node.signer;
                 tracing::error!(%signer, balance = %now.balance, %needed, "too little ether for a transaction; send it some");
                 self.turn.hindered(SkipReason::NoFunds { signer, balance: now.balance, needed });
                 "no_funds"
             }
-            Err(NotFound::Rpc(error)) => {
+            Err(SearchError::Rpc(error)) => {
                 tracing::warn!(block = now.head.number, %error, "cannot simulate the next block");
                 self.turn.hindered(SkipReason::NotSimulated(error.to_string()));
                 "unanswered"
@@ -147,7 +150,7 @@ impl Actor for Choose {
     }
 }
 
-enum NotFound {
+enum SearchError {
     Rpc(RpcError),
     /// The signer cannot pay for the smallest transaction, which requires this balance.
     Funds {
@@ -156,12 +159,12 @@ enum NotFound {
 }
 
 impl Choose {
-    async fn find(&mut self, now: &Situation, fees: Fees) -> Result<Option<Batch>, NotFound> {
+    async fn find(&mut self, now: &Situation, fees: Fees) -> Result<Option<Batch>, SearchError> {
         let block = now.head.number;
         let mut all = self.workflows.from_place(block);
         all.retain(|workflow| !self.doubts.waits(workflow, block));
         all.sort_by_cached_key(|workflow| self.doubts.left_out_since(workflow.vaultAddress).unwrap_or(u64::MAX));
-        let found = search(&self.node, now, fees, all, ENOUGH, &self.budget).await.map_err(NotFound::Rpc)?;
+        let found = search(&self.node, now, fees, all, SEARCH_GAS, &self.budget).await.map_err(SearchError::Rpc)?;
         if now.may_take_over() && !self.overdue.has_waited(now.next_slot(), block, &found) {
             return Ok(None);
         }
@@ -171,11 +174,11 @@ impl Choose {
         let gas = affordable(now.balance.saturating_sub(reserved), fees.max);
         let balance_for = |gas: u64| U256::from(gas).saturating_mul(U256::from(fees.max)).saturating_add(reserved);
         if !found.is_empty() && smallest(&found) > gas {
-            return Err(NotFound::Funds { needed: balance_for(smallest(&found)) });
+            return Err(SearchError::Funds { needed: balance_for(smallest(&found)) });
         }
-        let largest = found.iter().map(|run: &Success| needed(&[run])).max().filter(|needed| *needed > gas);
+        let unaffordable = found.iter().map(|run: &Success| required_gas(&[run])).max().filter(|needed| *needed > gas);
         let signer = self.node.signer;
-        self.turn.leaves_out(largest.map(|gas| SkipReason::NoFunds {
+        self.turn.set_left_out(unaffordable.map(|gas| SkipReason::NoFunds {
             signer,
             balance: now.balance,
             needed: balance_for(gas),
@@ -183,8 +186,8 @@ impl Choose {
         // A run above the cap is offered alone once no other is due. The node may allow more, and a refusal is free.
         let capped = self.pool().cap.most_gas(fees.max).saturating_sub(data_gas);
         let gas = gas.min(capped.max(smallest(&found)));
-        let selection = Selection { records: &self.doubts, block, method: now.method, gas };
-        selection.select(found, |batch| check_batch(&self.node, now, fees, batch)).await.map_err(NotFound::Rpc)
+        let selection = Selection { backoff: &self.doubts, block, method: now.method, gas };
+        selection.select(found, |batch| check_batch(&self.node, now, fees, batch)).await.map_err(SearchError::Rpc)
     }
 
     fn pool(&self) -> Pool {
@@ -194,10 +197,11 @@ impl Choose {
     /// Whether a transaction that is sent now would arrive after this executor's duty, and revert.
     fn is_too_late(&self, now: &Situation) -> bool {
         let latest = self.heads.latest().map_or(0, |head| head.number).max(now.head.number);
-        let arrives = latest + 1 + (latest - now.head.number) / SENDING_PART;
-        let is_known_own = now.role == Role::OnDuty && arrives <= now.head.number + 2;
+        let arrives = latest + 1 + (latest - now.head.number) / SEND_TIME_DIVISOR;
+        // `OnDuty` covers the next two blocks.
+        let is_covered_by_role = now.role == Role::OnDuty && arrives <= now.head.number + 2;
         // A takeover reverts in any later turn.
-        let is_own = is_known_own || (!now.may_take_over() && self.turn.is_coming(arrives));
-        arrives > now.next_slot().last && !is_own
+        let is_in_own_turn = is_covered_by_role || (!now.may_take_over() && self.turn.is_coming(arrives));
+        arrives > now.next_slot().last && !is_in_own_turn
     }
 }

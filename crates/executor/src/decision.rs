@@ -13,11 +13,11 @@ use crate::trial::{measure, success};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// Its vault would pay so many wei.
+    /// It would run, and its vault would pay this many wei.
     Runs { paid: U256 },
     /// It would succeed, but its limit and the fixed fee do not cover its executor's gas at this price.
     Unprofitable { paid: U256 },
-    /// It would not begin, or fail, with this reason.
+    /// It would be skipped or would fail, with this revert data.
     Fails(Bytes),
 }
 
@@ -32,16 +32,17 @@ pub async fn decide(
     workflow: Workflow,
     overrides: Value,
 ) -> Result<Decision, RpcError> {
-    let tried = measure(node, now, fees, std::slice::from_ref(&workflow), overrides).await?;
-    let one = tried.into_iter().next().ok_or_else(|| RpcError::shape(node.chain.rpc().chain(), "nothing was tried"))?;
-    Ok(match success(&workflow, &one) {
+    let results = measure(node, now, fees, std::slice::from_ref(&workflow), overrides).await?;
+    let tried =
+        results.into_iter().next().ok_or_else(|| RpcError::shape(node.chain.rpc().chain(), "nothing was tried"))?;
+    Ok(match success(&workflow, &tried) {
         Some((run, paid)) if covers_its_gas(now, &fees, &run, paid, true) => Decision::Runs { paid },
         Some((_, paid)) => Decision::Unprofitable { paid },
-        None => Decision::Fails(one.result),
+        None => Decision::Fails(tried.result),
     })
 }
 
-/// Simulates an empty list, which needs everything of an endpoint that a search needs.
+/// Simulates an empty list, to check that the endpoint supports everything that a search needs.
 ///
 /// # Errors
 /// When the endpoint cannot simulate the next block.
@@ -55,12 +56,13 @@ pub fn unprofitable_terms(now: &Situation, fees: &Fees) -> Option<String> {
     if earns(now, fees) {
         return None;
     }
-    let most = U256::from(now.terms.fixedFee).checked_div(U256::from(now.terms.uncompensatedGas)).unwrap_or_default();
+    let max_fee =
+        U256::from(now.terms.fixedFee).checked_div(U256::from(now.terms.uncompensatedGas)).unwrap_or_default();
     let gwei = |wei: f64| wei / 1e9;
     Some(format!(
         "no executor runs vaults while a transaction must offer {} gwei per gas: the network's terms pay only below {} gwei. \
          Governance removes that limit with `uncompensated_gas = 0`",
         gwei(f64::from(U256::from(fees.max))),
-        gwei(f64::from(most)),
+        gwei(f64::from(max_fee)),
     ))
 }

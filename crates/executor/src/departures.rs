@@ -24,10 +24,11 @@ use crate::trial::accepted_absentee;
 
 /// `Epochs.SEED_DELAY`: an epoch's executors are those that were active this many blocks before its seed block.
 const SEED_DELAY: u64 = 4;
-/// Pages of one search. The role is not read meanwhile, so a longer search continues in later turns.
-const PAGES: usize = 8;
-/// Most operators that are tried: twice the executors that an epoch can have.
-const MOST_OPERATORS: usize = 256;
+/// Maximum number of `eth_getLogs` ranges per search. A search delays the `duty` stage, so a longer one continues in
+/// later turns.
+const MAX_PAGES: usize = 8;
+/// Maximum number of operators to try: twice as many as an epoch can have executors.
+const MAX_OPERATORS: usize = 256;
 
 /// The blocks whose logs have been read.
 #[derive(Clone, Copy, Debug)]
@@ -39,7 +40,7 @@ struct Searched {
 /// The operators that have deactivated since the present epoch was arranged.
 #[derive(Debug, Default)]
 pub(crate) struct Departures {
-    /// With the block of the last deactivation.
+    /// The block of each operator's last deactivation.
     operators: BTreeMap<Address, u64>,
     searched: Option<Searched>,
     /// The turn and the number of active executors at the last search.
@@ -52,12 +53,12 @@ pub(crate) struct Departures {
 
 impl Departures {
     /// Makes the situation a takeover if this executor is drawn for a departed operator's turn.
-    pub(crate) async fn complete(&mut self, node: &Node, mut now: Situation) -> Situation {
+    pub(crate) async fn detect_takeover(&mut self, node: &Node, mut now: Situation) -> Situation {
         if now.role != Role::Waiting || !matches!(now.method, Method::Capped) {
             return now;
         }
         let turn = now.next_slot();
-        // Searching at once finds an operator that has deregistered, while the endpoint has the state before that.
+        // Search without delay: finding a deregistered operator needs the earlier state, which the endpoint soon prunes.
         if self.searched_for.replace((turn, now.executors)) != Some((turn, now.executors)) {
             if let Err(error) = self.search(node, &now).await {
                 tracing::warn!(%error, "cannot read which executors have left; some of their turns may stay empty");
@@ -77,7 +78,9 @@ impl Departures {
             // The last answer stays, or a takeover in flight would be cancelled.
             Err(error) => tracing::warn!(%error, "cannot simulate the takeover of a departed executor's turn"),
         }
-        now.method = self.accepted.map_or(now.method, Method::Takeover);
+        if let Some(absent) = self.accepted {
+            now.method = Method::Takeover(absent);
+        }
         now
     }
 
@@ -86,36 +89,47 @@ impl Departures {
         let head = BlockNumHash { number: now.head.number, hash: now.head.hash };
         let arranged = now.epoch.seedBlock.to::<u64>().saturating_sub(SEED_DELAY);
         self.operators.retain(|_, block| *block >= arranged);
-        let known = self.searched.filter(|known| {
-            (arranged..=head.number).contains(&known.last.number)
-                && node.chain.rpc().descends(head, known.last) != Some(false)
+        // An earlier search is continued only if its last block belongs to this epoch and was not reorganised away.
+        let earlier = self.searched.filter(|earlier| {
+            (arranged..=head.number).contains(&earlier.last.number)
+                && node.chain.rpc().descends(head, earlier.last) != Some(false)
         });
-        let from = known.map_or(arranged, |known| known.last.number + 1);
-        let reached = self.read(node, head, from, head.number).await?;
-        let first = known.filter(|_| reached == from).map_or(reached, |known| known.first);
+        let from = earlier.map_or(arranged, |earlier| earlier.last.number + 1);
+        let reached = self.read_deactivations(node, head, from, head.number).await?;
+        let first = match earlier {
+            // The new range joins the earlier one without a gap.
+            Some(earlier) if reached == from => earlier.first,
+            _ => reached,
+        };
         self.searched = Some(Searched { first, last: head });
         if first > arranged {
-            let first = self.read(node, head, arranged, first - 1).await?;
+            let first = self.read_deactivations(node, head, arranged, first - 1).await?;
             self.searched = Some(Searched { first, last: head });
         }
         Ok(())
     }
 
     /// Records the deactivations in the last blocks of a range. Returns the first block that was searched.
-    async fn read(&mut self, node: &Node, head: BlockNumHash, from: u64, to: u64) -> Result<u64, RpcError> {
+    async fn read_deactivations(
+        &mut self,
+        node: &Node,
+        head: BlockNumHash,
+        from: u64,
+        to: u64,
+    ) -> Result<u64, RpcError> {
         if from > to {
             return Ok(from);
         }
         let rpc = node.chain.rpc();
         let filter =
             LogFilter { address: vec![node.entry_point], topics: vec![vec![Deactivated::SIGNATURE_HASH]], from, to };
-        let (first, logs) = rpc.newest_logs(head, &filter, PAGES).await?;
+        let (first, logs) = rpc.newest_logs(head, &filter, MAX_PAGES).await?;
         let events = logs.iter().filter_map(|log| {
             let event = Deactivated::decode_log_data(log.data()).ok()?;
             Some((event.executor, log.block_number?))
         });
         let signers: BTreeMap<Address, u64> = events.collect();
-        let signers: Vec<_> = signers.into_iter().take(MOST_OPERATORS).collect();
+        let signers: Vec<_> = signers.into_iter().take(MAX_OPERATORS).collect();
         let ask = |signer| node.call(node.entry_point, &getAssignedOperatorCall { delegatedSigner: signer }, head.hash);
         let answers = rpc.ask_all(signers.iter().map(|(signer, _)| ask(*signer)).collect()).await;
         for ((signer, block), answer) in signers.into_iter().zip(answers) {
@@ -123,7 +137,7 @@ impl Departures {
             if operator.is_zero() {
                 operator = former_operator(node, signer, block).await?;
             }
-            if !operator.is_zero() && self.operators.len() < MOST_OPERATORS {
+            if !operator.is_zero() && self.operators.len() < MAX_OPERATORS {
                 let last = self.operators.entry(operator).or_default();
                 *last = block.max(*last);
             }

@@ -13,7 +13,7 @@ pub async fn entry_point_at<E: From<RpcConfigError> + From<RpcError>>(
     address: Address,
 ) -> Result<Option<u64>, E> {
     let endpoints = ChainConfig::new(vec![node.clone()]);
-    // Only the node knows its chain, so it is asked by a client for any chain.
+    // The chain id is not known yet, so the first client uses 0 as a placeholder.
     let asked = Request::new("eth_chainId", &json!([]));
     let chain: u64 = Rpc::new(0, &endpoints)?.ask_for::<U64>(asked).await?.to();
     let rpc = Rpc::new(chain, &endpoints)?;

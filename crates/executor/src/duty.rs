@@ -26,7 +26,7 @@ use crate::tally::Tally;
 use crate::turn::{Ended, Turn};
 
 /// Number of slots to look ahead: half an hour with the shortest slots and two-second blocks.
-const AHEAD: u64 = 128;
+const LOOKAHEAD_SLOTS: u64 = 128;
 
 pub struct Duty {
     pub node: Node,
@@ -39,7 +39,7 @@ pub struct Duty {
     pub blind: bool,
     /// The state at the last block that was read successfully.
     pub last: Option<Arc<Situation>>,
-    /// Up to which block the next turns are known, and in which epoch.
+    /// The epoch whose upcoming turns were fetched, and the block up to which they were.
     pub ahead: Option<(u32, u64)>,
     pub turn: Turn,
     pub tally: Tally,
@@ -59,7 +59,7 @@ impl Actor for Duty {
             return "overtaken";
         }
         let now = match Situation::read(&self.node, head).await {
-            Ok(now) => Arc::new(self.departures.complete(&self.node, now).await),
+            Ok(now) => Arc::new(self.departures.detect_takeover(&self.node, now).await),
             Err(error) => {
                 tracing::warn!(block = head.number, %error, "cannot read this executor's role");
                 let why = SkipReason::Silent(error.to_string());
@@ -81,13 +81,13 @@ impl Actor for Duty {
         self.log_role(&now);
         if before.is_none() {
             // The turn in which the executor starts may be nearly over.
-            self.turn.searched();
+            self.turn.record_search();
         }
-        self.turn.warn(asked(&now, &self.config).and_then(|fees| unprofitable_terms(&now, &fees)));
+        self.turn.set_warning(asked(&now, &self.config).and_then(|fees| unprofitable_terms(&now, &fees)));
         drop(self.send.send(Order::Look(now.clone()), Deadline::NONE).await);
-        let activation = self.activation(&now).await;
+        let activation = self.activation_call(&now).await;
         match &activation {
-            Err(Refusal::NoSigner(signer)) if self.tally.read().took_part() => self.turn.left(format!(
+            Err(ActivationError::NoSigner(signer)) if self.tally.read().took_part() => self.turn.left(format!(
                 "the operator of {signer} has left the DittoEntryPoint, or has another signer there, so this one runs no vaults' workflows: \
                  take `executor.entry_point` out of the configuration, or configure that signer's key"
             )),
@@ -102,7 +102,7 @@ impl Actor for Duty {
                 drop(self.send.send(Order::Call(now, payload), Deadline::NONE).await);
                 return "activated";
             }
-            if let Some(payload) = self.epoch(&now).await {
+            if let Some(payload) = self.epoch_call(&now).await {
                 drop(self.send.send(Order::Call(now, payload), Deadline::NONE).await);
                 return "epoch";
             }
@@ -112,8 +112,9 @@ impl Actor for Duty {
             self.turn.expect(Vec::new());
             self.ahead = None;
         } else {
-            let is_announced = self.newest.lock().replace(now.clone()).is_some();
-            if !is_announced {
+            // If an earlier state is still waiting, `choose` has a queued item, and will take this state instead.
+            let is_queued = self.newest.lock().replace(now.clone()).is_some();
+            if !is_queued {
                 drop(self.choose.send(now.clone(), Deadline::NONE).await);
             }
             self.look_ahead(&now).await;
@@ -133,11 +134,17 @@ impl Duty {
         let is_on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
         let is_ending = !is_on_duty || before.turn() != now.turn();
         let flight = self.flying.get().filter(|flight| flight.payload.purpose == Purpose::Run);
-        let Some(flight) = flight.filter(|_| is_ending && self.turn.lacks_run()) else { return };
+        let Some(flight) = flight else { return };
+        if !is_ending || !self.turn.lacks_run() {
+            return;
+        }
         let has_run = if now.nonce > flight.nonce() {
             let hashes = flight.submission.hashes();
-            let receipts = ditto_tx::receipts(self.node.chain.rpc(), &hashes).await.unwrap_or_default();
-            receipts.iter().flatten().all(|receipt| receipt.status != 0)
+            match ditto_tx::receipts(self.node.chain.rpc(), &hashes).await {
+                Ok(receipts) => receipts.iter().flatten().all(|receipt| receipt.status != 0),
+                // The nonce is used, so the run counts unless a receipt shows that it reverted.
+                Err(_) => true,
+            }
         } else {
             // It has just been sent, and can land in this executor's next turn.
             let is_first = flight.submission.signed.len() == 1 && !self.turn.is_hindered();
@@ -157,24 +164,30 @@ impl Duty {
         if unseen.is_empty() {
             return;
         }
-        let (old, new) = (before.head, now.head);
+        let old = before.head;
+        let new = now.head;
         let silence = Duration::from_secs(new.timestamp.saturating_sub(old.timestamp));
         let still = Still { newest: old.number, since: old.timestamp, silence, expected: new.number };
         let why = SkipReason::Silent(format!("there was {still}, until number {}", new.number));
-        self.end(self.turn.at(None));
+        self.record_ended_turn(self.turn.at(None));
         for turn in unseen {
-            self.end(Some(self.turn.unseen(turn.slot, why.clone())));
+            self.record_ended_turn(Some(self.turn.unseen(turn.slot, why.clone())));
         }
     }
 
     /// Fetches the upcoming turns, so that they are counted even if blocks stop arriving.
     async fn look_ahead(&mut self, now: &Situation) {
-        let (next, epoch) = (now.next_slot(), now.epoch.number);
+        let next = now.next_slot();
+        let epoch = now.epoch.number;
         let size = next.last - next.first + 1;
-        if self.ahead.is_some_and(|(known, until)| known == epoch && next.first + AHEAD / 2 * size <= until) {
+        // Refresh the schedule in a new epoch, or when less than half of the look-ahead remains.
+        if let Some((fetched_epoch, until)) = self.ahead
+            && fetched_epoch == epoch
+            && next.first + LOOKAHEAD_SLOTS / 2 * size <= until
+        {
             return;
         }
-        let until = next.first + AHEAD * size;
+        let until = next.first + LOOKAHEAD_SLOTS * size;
         match schedule::own(&self.node, &now.epoch, now.head.hash, next.first..until).await {
             Ok(coming) => {
                 self.turn.expect(coming);
@@ -184,7 +197,7 @@ impl Duty {
         }
     }
 
-    fn end(&self, ended: Option<Ended>) {
+    fn record_ended_turn(&self, ended: Option<Ended>) {
         if let Some(ended) = ended {
             if let Some(why) = &ended.missed {
                 tracing::error!(epoch = ended.epoch, slot = ended.slot, "missed a turn: {why}");
@@ -197,7 +210,7 @@ impl Duty {
     fn log_role(&mut self, now: &Situation) {
         let (epoch, slot) = now.turn();
         let on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
-        self.end(self.turn.begin(on_duty.then_some((epoch, slot))));
+        self.record_ended_turn(self.turn.begin(on_duty.then_some((epoch, slot))));
         if self.said != Some((now.role, slot)) {
             self.said = Some((now.role, slot));
             tracing::info!(block = now.head.number, epoch, slot, "{}", now.role.said());
@@ -213,14 +226,14 @@ impl Duty {
     }
 
     /// The call that activates this executor, unless it is active. The error is the contract's reason for refusing.
-    async fn activation(&self, now: &Situation) -> Result<Option<Payload>, Refusal> {
+    async fn activation_call(&self, now: &Situation) -> Result<Option<Payload>, ActivationError> {
         if !self.config.activates || now.active {
             return Ok(None);
         }
         let data = activateExecutorCall {}.abi_encode().into();
         match epochs::gas(&self.node, &data).await {
             Ok(gas) => Ok(Some(Payload { purpose: Purpose::Presence, to: self.node.entry_point, data, gas })),
-            Err(RpcError::Reverted(data)) => Err(Refusal::read(&data, self.node.signer)),
+            Err(RpcError::Reverted(data)) => Err(ActivationError::decode(&data, self.node.signer)),
             Err(error) => {
                 tracing::warn!(%error, "cannot activate this executor yet");
                 Ok(None)
@@ -229,7 +242,7 @@ impl Duty {
     }
 
     /// The call that the epoch needs, if this executor has to make it.
-    async fn epoch(&self, now: &Situation) -> Option<Payload> {
+    async fn epoch_call(&self, now: &Situation) -> Option<Payload> {
         let Progress::Due(step, since) = Progress::of(now) else { return None };
         if !epochs::is_ours(now, since, self.node.signer) {
             return None;
@@ -256,7 +269,7 @@ impl Duty {
 
 /// Why the contract refuses to activate a signer, and the remedy.
 #[derive(Debug, thiserror::Error)]
-enum Refusal {
+enum ActivationError {
     #[error("{0} is no operator's delegated signer at the DittoEntryPoint; `ditto-operator set-signer` makes it one")]
     NoSigner(Address),
     #[error(
@@ -267,8 +280,8 @@ enum Refusal {
     Other { signer: Address, data: Bytes },
 }
 
-impl Refusal {
-    fn read(data: &[u8], signer: Address) -> Self {
+impl ActivationError {
+    fn decode(data: &[u8], signer: Address) -> Self {
         match Errors::abi_decode(data) {
             Ok(Errors::DittoEntryPoint_NoSigner(_)) => Self::NoSigner(signer),
             Ok(Errors::DittoEntryPoint_StakeTooLow(low)) => {

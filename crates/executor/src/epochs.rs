@@ -19,11 +19,11 @@ use crate::node::{Node, read};
 use crate::situation::{Role, Situation};
 
 /// Number of recent blocks whose hashes the contract can read.
-const HASHES: u64 = 256;
+const BLOCKHASH_WINDOW: u64 = 256;
 /// The start of an epoch that did not begin: the largest number of 40 bits.
 const NOT_BEGUN: u64 = (1 << 40) - 1;
-/// Blocks that the executor on duty has before others step in.
-const FIRST: u64 = 4;
+/// Blocks during which only the executor on duty sends the call.
+const EXCLUSIVE_BLOCKS: u64 = 4;
 
 /// The next call that an epoch needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub enum Step {
 pub enum Progress {
     /// It can be arranged from this block on.
     NotOver(u64),
-    /// A call is due, since a block.
+    /// This call has been due since this block.
     Due(Step, u64),
     /// The block whose RANDAO value draws its order does not exist yet.
     Drawing(u64),
@@ -47,7 +47,7 @@ pub enum Progress {
 }
 
 impl Progress {
-    /// As of the next block.
+    /// Determines the progress as of the next block.
     #[must_use]
     pub fn of(now: &Situation) -> Self {
         let block = now.head.number + 1;
@@ -60,8 +60,8 @@ impl Progress {
             return Self::Begun(start);
         }
         let seed = now.next.seedBlock.to::<u64>();
-        if block > seed + HASHES {
-            Self::Due(Step::Arrange, seed + HASHES + 1)
+        if block > seed + BLOCKHASH_WINDOW {
+            Self::Due(Step::Arrange, seed + BLOCKHASH_WINDOW + 1)
         } else if block > seed {
             Self::Due(Step::Begin(seed), seed + 1)
         } else {
@@ -76,8 +76,8 @@ pub fn overdue_slots(now: &Situation) -> u64 {
     if now.epoch.number == 0 {
         return 0;
     }
-    let of_epoch = u64::from(now.epoch.epochSize.to::<u32>()) / u64::from(now.epoch.blockSlotSize).max(1);
-    now.slot().saturating_sub(of_epoch)
+    let slots_per_epoch = u64::from(now.epoch.epochSize.to::<u32>()) / u64::from(now.epoch.blockSlotSize).max(1);
+    now.slot().saturating_sub(slots_per_epoch)
 }
 
 /// Whether this executor should send the call in the next block.
@@ -88,7 +88,7 @@ pub fn is_ours(now: &Situation, since: u64, signer: Address) -> bool {
         return true;
     }
     // Nobody is on duty before the first epoch.
-    let late = now.epoch.number == 0 || block >= since + FIRST;
+    let late = now.epoch.number == 0 || block >= since + EXCLUSIVE_BLOCKS;
     let position = U256::from_be_bytes(keccak256(signer).0) % U256::from(now.executors.max(1));
     late && U256::from(block % now.executors.max(1)) == position
 }

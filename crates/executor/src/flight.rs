@@ -70,7 +70,7 @@ impl Flight {
         if self.payload.purpose == Purpose::Run { broadcast.clone() } else { broadcast.to_public() }
     }
 
-    /// Signs and sends its payload. `None` when a remote signer fails.
+    /// Signs and sends its payload. If a remote signer fails, logs the cause and returns `None`.
     pub(crate) async fn send(
         &mut self,
         account: &Account,
@@ -80,7 +80,13 @@ impl Flight {
     ) -> Option<NodeReply> {
         let transmitter = Transmitter { account, broadcast: &self.route(broadcast), store: InMemory, rule };
         let sent = transmitter.send(None, &mut self.submission, &self.payload.call(), fees, SystemClock.now_ms()).await;
-        sent.inspect_err(|error| tracing::error!(%error, "nothing was sent")).ok().map(|response| response.reply)
+        match sent {
+            Ok(response) => Some(response.reply),
+            Err(error) => {
+                tracing::error!(%error, "nothing was sent");
+                None
+            }
+        }
     }
 }
 
@@ -91,7 +97,7 @@ pub enum Outlook {
     Clear,
     /// A transaction was sent a moment ago: wait for it.
     Wait,
-    /// It is not mined: replace it, and offer more than this.
+    /// This transaction is still not mined: replace it with higher fees.
     Replace(Signed),
 }
 

@@ -21,65 +21,50 @@
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
-#[cfg(not(target_family = "wasm"))]
-pub mod backoff;
 mod batch;
 pub mod budget;
-#[cfg(not(target_family = "wasm"))]
-pub mod checks;
-#[cfg(not(target_family = "wasm"))]
-pub mod choose;
 pub mod config;
 pub mod contracts;
 mod decision;
-#[cfg(not(target_family = "wasm"))]
-mod departures;
 mod discovery;
-#[cfg(not(target_family = "wasm"))]
-pub mod duty;
-#[cfg(not(target_family = "wasm"))]
-pub mod epochs;
-#[cfg(not(target_family = "wasm"))]
-pub mod flight;
-#[cfg(not(target_family = "wasm"))]
-pub mod metrics;
 pub mod node;
-#[cfg(not(target_family = "wasm"))]
-pub mod observe;
-#[cfg(not(target_family = "wasm"))]
-pub mod order;
 pub mod packing;
-#[cfg(not(target_family = "wasm"))]
-pub mod pipeline;
 pub mod prices;
-#[cfg(not(target_family = "wasm"))]
-pub mod receipt;
-#[cfg(not(target_family = "wasm"))]
-mod released;
-#[cfg(not(target_family = "wasm"))]
-pub mod schedule;
-#[cfg(not(target_family = "wasm"))]
-mod selection;
-#[cfg(not(target_family = "wasm"))]
-pub mod send;
-#[cfg(not(target_family = "wasm"))]
-pub mod service;
 pub mod situation;
-#[cfg(not(target_family = "wasm"))]
-pub mod skip_reason;
-#[cfg(not(target_family = "wasm"))]
-pub mod status;
-#[cfg(not(target_family = "wasm"))]
-mod takeover;
-#[cfg(not(target_family = "wasm"))]
-pub mod tally;
 pub mod trial;
-#[cfg(not(target_family = "wasm"))]
-pub mod turn;
-#[cfg(not(target_family = "wasm"))]
-pub mod verdict;
-#[cfg(not(target_family = "wasm"))]
-pub mod workflows;
+
+cfg_if::cfg_if! {
+    if #[cfg(not(target_family = "wasm"))] {
+        pub mod backoff;
+        pub mod checks;
+        pub mod choose;
+        mod departures;
+        pub mod duty;
+        pub mod epochs;
+        pub mod flight;
+        pub mod metrics;
+        pub mod observe;
+        pub mod order;
+        pub mod pipeline;
+        pub mod receipt;
+        mod released;
+        pub mod schedule;
+        mod selection;
+        pub mod send;
+        pub mod service;
+        pub mod skip_reason;
+        pub mod status;
+        mod takeover;
+        pub mod tally;
+        pub mod turn;
+        pub mod verdict;
+        pub mod workflows;
+
+        // Released names.
+        #[doc(hidden)]
+        pub use {backoff as doubts, skip_reason as hindrance, status as standing};
+    }
+}
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
@@ -87,8 +72,3 @@ pub mod internal {
     pub use crate::decision::{Decision, decide, probe, unprofitable_terms};
     pub use crate::discovery::entry_point_at;
 }
-
-// Released names.
-#[doc(hidden)]
-#[cfg(not(target_family = "wasm"))]
-pub use {backoff as doubts, skip_reason as hindrance, status as standing};

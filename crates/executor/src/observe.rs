@@ -14,7 +14,7 @@ use crate::checks::{Check, Checks};
 use crate::contracts::DittoEntryPoint::{executorAtCall, getAssignedOperatorCall};
 use crate::contracts::Workflow;
 use crate::node::{Node, decoded};
-use crate::packing::needed;
+use crate::packing::required_gas;
 use crate::prices::expected;
 use crate::situation::Situation;
 use crate::trial::search;
@@ -55,9 +55,11 @@ impl Actor for Observe {
 
 impl Observe {
     /// Simulates as the executor on duty, because vaults may treat senders differently.
-    async fn check(&self, ObservedBlock { now, workflows }: ObservedBlock) -> Result<Check, RpcError> {
+    async fn check(&self, observed: ObservedBlock) -> Result<Check, RpcError> {
+        let ObservedBlock { now, workflows } = observed;
         let block = now.head.number + 1;
-        let (parent, slot) = (now.head.hash, now.next_slot());
+        let parent = now.head.hash;
+        let slot = now.next_slot();
         let executor = self.ask(&executorAtCall { blockNumber: U256::from(block) }, &now).await?;
         if executor.is_zero() {
             return Ok(Check { block, parent, slot, executor, operator: Address::ZERO, due: Vec::new() });
@@ -69,8 +71,12 @@ impl Observe {
                 let now = Situation { method: Method::Uncapped, ..(*now).clone() };
                 let found = search(&node, &now, fees, workflows, u64::MAX, &self.budget).await?;
                 // No executor is expected to send what a default node refuses.
-                let most = FeeCap::DEFAULT.most_gas(fees.max);
-                found.into_iter().filter(|success| needed(&[success]) <= most).map(|success| success.workflow).collect()
+                let max_gas = FeeCap::DEFAULT.most_gas(fees.max);
+                found
+                    .into_iter()
+                    .filter(|success| required_gas(&[success]) <= max_gas)
+                    .map(|success| success.workflow)
+                    .collect()
             }
             None => Vec::new(),
         };

@@ -16,16 +16,16 @@ use crate::contracts::Workflow;
 pub const MOST_GAS: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GAS;
 
 /// Gas of a transaction without workflows, and of paying the executor.
-const BASE: u64 = 60_000;
+const BASE_GAS: u64 = 60_000;
 /// Gas that the entry point reserves for the work after a run, and gas that it requires before calling a vault.
-const RESERVE: u64 = 300_000;
-const TO_BEGIN: u64 = 410_000;
-/// The most gas of a run besides its limit: the prefund, the refund and the entry point's own work.
-pub(crate) const AROUND_RUN: u64 = 150_000;
-/// The least gas with which a transaction runs anything.
-pub const LEAST_GAS: u64 = BASE + TO_BEGIN;
+const RESERVE_GAS: u64 = 300_000;
+const MIN_GAS_TO_START: u64 = 410_000;
+/// Maximum gas of a run on top of its limit: the prefund, the refund and the entry point's own work.
+pub(crate) const RUN_OVERHEAD_GAS: u64 = 150_000;
+/// The lowest gas limit at which a transaction can run a workflow.
+pub const LEAST_GAS: u64 = BASE_GAS + MIN_GAS_TO_START;
 /// Margin over the simulated gas usage, in percent.
-const MARGIN: u64 = 10;
+const MARGIN_PERCENT: u64 = 10;
 
 /// A workflow that succeeded in the simulation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,14 +53,14 @@ pub fn affordable(balance: U256, max_fee: u64) -> u64 {
 /// The gas of the smallest transaction that runs one of these.
 #[must_use]
 pub fn smallest(found: &[Success]) -> u64 {
-    found.iter().map(|success| needed(&[success])).min().unwrap_or(LEAST_GAS)
+    found.iter().map(|success| required_gas(&[success])).min().unwrap_or(LEAST_GAS)
 }
 
 /// Takes as many workflows, in their order, as fit into this much gas.
 #[must_use]
 pub fn pack(found: &[Success], most: u64) -> Packed {
     let taken = take(&[], found, most);
-    Packed { gas: needed(&taken), workflows: taken.iter().map(|success| success.workflow.clone()).collect() }
+    Packed { gas: required_gas(&taken), workflows: taken.iter().map(|success| success.workflow.clone()).collect() }
 }
 
 /// Adds as many of the `others`, in their order, as fit behind the `first`. They run in the order of their limits.
@@ -73,7 +73,7 @@ pub(crate) fn take<'a>(
     for success in others {
         let place = first.len() + taken[first.len()..].partition_point(|other| other.gas_limit <= success.gas_limit);
         taken.insert(place, success);
-        if needed(&taken) > most {
+        if required_gas(&taken) > most {
             taken.remove(place);
         }
     }
@@ -81,24 +81,24 @@ pub(crate) fn take<'a>(
 }
 
 /// The gas limit at which every workflow can start, even if all use their whole limits.
-pub(crate) fn at_most(taken: &[&Success]) -> u64 {
-    let runs: u64 = taken.iter().map(|success| success.gas_limit + AROUND_RUN).sum();
-    let all = BASE + runs + RESERVE;
+pub(crate) fn worst_case_gas(taken: &[&Success]) -> u64 {
+    let runs: u64 = taken.iter().map(|success| success.gas_limit + RUN_OVERHEAD_GAS).sum();
+    let all = BASE_GAS + runs + RESERVE_GAS;
     all + all / 63
 }
 
 /// The gas limit at which every workflow can start, even if the last one uses its whole limit.
-pub(crate) fn needed(taken: &[&Success]) -> u64 {
-    let mut used = BASE;
-    let mut most = 0;
+pub(crate) fn required_gas(taken: &[&Success]) -> u64 {
+    let mut used = BASE_GAS;
+    let mut required = 0;
     for success in taken {
         // EIP-150 withholds 1/64 of the remaining gas.
-        let run = success.gas_limit.saturating_add(RESERVE);
-        let run = success.gas_used.min(AROUND_RUN).saturating_add(run + run / 63);
-        most = most.max(used.saturating_add(run.max(TO_BEGIN)));
-        used = used.saturating_add(success.gas_used + success.gas_used * MARGIN / 100);
+        let run = success.gas_limit.saturating_add(RESERVE_GAS);
+        let run = success.gas_used.min(RUN_OVERHEAD_GAS).saturating_add(run + run / 63);
+        required = required.max(used.saturating_add(run.max(MIN_GAS_TO_START)));
+        used = used.saturating_add(success.gas_used + success.gas_used * MARGIN_PERCENT / 100);
     }
-    most
+    required
 }
 
 #[cfg(test)]

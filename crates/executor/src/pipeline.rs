@@ -45,9 +45,9 @@ use crate::turn::Turn;
 use crate::workflows::Workflows;
 
 /// Shutdown timeout. A transaction still in flight is found by its nonce after the next start.
-const DRAIN: Duration = Duration::from_secs(5);
-/// A block waits only while the one before it is handled.
-const ONE: StageConfig = StageConfig::waiting(1, 1);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
+/// One worker and room for one item, so a block waits only while the previous one is handled.
+const WAITING: StageConfig = StageConfig::waiting(1, 1);
 
 /// Checks of other executors' turns may be dropped: the next block triggers another one.
 const DROPPING: StageConfig = StageConfig::dropping(1, 1);
@@ -79,11 +79,11 @@ pub fn start(parts: Parts) -> Pipeline {
     let Parts { config, node, heads, account, fills_gaps, broadcast, turn, tally, flying, checks } = parts;
     let backoff = RefusalBackoff::default();
     let newest = Newest::default();
-    let mut pipeline = Pipeline::new("executor", DRAIN);
+    let mut pipeline = Pipeline::new("executor", DRAIN_TIMEOUT);
 
-    let (duty, to_duty) = pipeline.queue("executor_duty", &ONE);
-    let (choose, to_choose) = pipeline.queue("executor_choose", &ONE);
-    let (send, to_send) = pipeline.queue("executor_send", &ONE);
+    let (duty, to_duty) = pipeline.queue("executor_duty", &WAITING);
+    let (choose, to_choose) = pipeline.queue("executor_choose", &WAITING);
+    let (send, to_send) = pipeline.queue("executor_send", &WAITING);
 
     let observe = checks.map(|checks| {
         let (observe, to_observe) = pipeline.queue("executor_observe", &DROPPING);
@@ -94,8 +94,9 @@ pub fn start(parts: Parts) -> Pipeline {
         observe
     });
 
-    let (following, shared_turn) = (heads.clone(), turn.clone());
-    pipeline.source("executor_heads", |stopping| follow(following, duty, shared_turn, stopping));
+    let source_heads = heads.clone();
+    let source_turn = turn.clone();
+    pipeline.source("executor_heads", |stopping| forward_heads(source_heads, duty, source_turn, stopping));
     pipeline.actor(
         to_duty,
         Duty {
@@ -154,7 +155,7 @@ pub fn start(parts: Parts) -> Pipeline {
 }
 
 /// Forwards each new head, and reports a stall.
-async fn follow(mut heads: Heads, duty: Outbox<Head>, turn: Turn, stopping: CancellationToken) {
+async fn forward_heads(mut heads: Heads, duty: Outbox<Head>, turn: Turn, stopping: CancellationToken) {
     let mut last = None;
     loop {
         if let Some(head) = heads.latest().filter(|head| last != Some(head.hash)) {

@@ -14,7 +14,7 @@ pub const MORE: u64 = 12;
 const TRANSACTION_GAS: u64 = 21_000;
 /// Gas for the entry point's cold state, which only the first run of a simulation includes.
 const COLD_GAS: u64 = 19_000;
-/// Most gas of a simulated run that the real one does not use. The contracts' tests check it.
+/// Upper bound of the gas that only the simulation of a run uses. The contracts' tests check it.
 const METER_GAS: u64 = 20_000;
 
 /// The rule for replacements. An underpriced run is replaced at a later block, with a new list of workflows.

@@ -56,8 +56,8 @@ pub(crate) fn takeovers(receipt: &Receipt, entry_point: Address) -> u64 {
     own.filter(|log| log.topics.first() == Some(&TakenOver::SIGNATURE_HASH)).count() as u64
 }
 
-/// What a transaction shows about its vaults.
-pub(crate) fn of_vaults(receipt: &Receipt, entry_point: Address) -> Mined {
+/// Reads which workflows succeeded, and which vaults wasted the executor's gas.
+pub(crate) fn vault_results(receipt: &Receipt, entry_point: Address) -> Mined {
     let outcome = TxOutcome::read(receipt, entry_point);
     // A vault may refuse its refund, or use more gas than it pays for, as long as the fees cover that.
     let is_loss = outcome.earned < U256::from(receipt.gas_used) * U256::from(receipt.effective_gas_price);
@@ -68,9 +68,9 @@ pub(crate) fn of_vaults(receipt: &Receipt, entry_point: Address) -> Mined {
             (event.vault, event.gasUsed)
         } else if let Ok(event) = Refused::decode_log_data(&data) {
             (event.vault, U256::ZERO)
-        } else if let Some(event) = Unpaid::decode_log_data(&data).ok().filter(|_| is_loss) {
+        } else if is_loss && let Ok(event) = Unpaid::decode_log_data(&data) {
             (event.vault, event.gas)
-        } else if let Some(event) = Credited::decode_log_data(&data).ok().filter(|_| is_loss) {
+        } else if is_loss && let Ok(event) = Credited::decode_log_data(&data) {
             (event.account, U256::ZERO)
         } else {
             continue;

@@ -28,7 +28,9 @@ pub struct OwnTurn {
 
 /// The epoch's slots that begin in this block range. The range must start at a slot boundary.
 fn slots(epoch: &Epoch, blocks: Range<u64>) -> impl Iterator<Item = OwnTurn> {
-    let (number, start, size) = (epoch.number, epoch.startBlock.to::<u64>(), u64::from(epoch.blockSlotSize));
+    let number = epoch.number;
+    let start = epoch.startBlock.to::<u64>();
+    let size = u64::from(epoch.blockSlotSize);
     // Before the first epoch there are none.
     let count = if size == 0 { 0 } else { blocks.end.saturating_sub(blocks.start).div_ceil(size) };
     (count.saturating_sub(MOST)..count).map(move |index| {
@@ -43,10 +45,11 @@ fn slots(epoch: &Epoch, blocks: Range<u64>) -> impl Iterator<Item = OwnTurn> {
 /// When the node does not answer.
 pub async fn own(node: &Node, epoch: &Epoch, at: B256, blocks: Range<u64>) -> Result<Vec<OwnTurn>, RpcError> {
     let slots: Vec<OwnTurn> = slots(epoch, blocks).collect();
-    let asked = |slot: &OwnTurn| isValidExecutorCall { blockNumber: U256::from(slot.first), executor: node.signer };
-    let questions = slots.iter().map(|slot| node.call(node.entry_point, &asked(slot), at)).collect();
+    let is_on_duty =
+        |slot: &OwnTurn| isValidExecutorCall { blockNumber: U256::from(slot.first), executor: node.signer };
+    let requests = slots.iter().map(|slot| node.call(node.entry_point, &is_on_duty(slot), at)).collect();
     let mut own = Vec::new();
-    for (slot, answer) in slots.into_iter().zip(node.chain.rpc().ask_all(questions).await) {
+    for (slot, answer) in slots.into_iter().zip(node.chain.rpc().ask_all(requests).await) {
         if decoded::<isValidExecutorCall>(node.chain.rpc().chain(), Some(answer))? {
             own.push(slot);
         }
@@ -54,12 +57,14 @@ pub async fn own(node: &Node, epoch: &Epoch, at: B256, blocks: Range<u64>) -> Re
     Ok(own)
 }
 
-/// The signer's turns of which no block was seen, between these two situations. The contract remembers this epoch and the one before.
+/// The signer's turns that passed between these two states without any block being seen. The contract keeps the
+/// schedules of the current and the previous epoch.
 ///
 /// # Errors
 /// When the node does not answer.
 pub async fn unseen(node: &Node, before: &Situation, now: &Situation) -> Result<Vec<OwnTurn>, RpcError> {
-    let (from, to) = (before.next_slot().last + 1, now.next_slot().first);
+    let from = before.next_slot().last + 1;
+    let to = now.next_slot().first;
     if from >= to {
         return Ok(Vec::new());
     }

@@ -29,8 +29,9 @@ use crate::turn::Turn;
 /// A node whose head is older than this many seconds is behind, and may report mined nonces as gaps.
 const MAX_HEAD_AGE: u64 = 60;
 /// Maximum number of transactions awaiting confirmation. A slot has only a few.
-const UNCONFIRMED: usize = 64;
-/// The most gas of a transaction that reverts before any run, because its turn is over: once, and for each listed workflow.
+const MAX_UNCONFIRMED: usize = 64;
+/// Upper bound of the gas of a transaction that reverts before any run because its turn is over: a fixed part, and a
+/// part for each listed workflow.
 const MISSED_TURN_GAS: u64 = 80_000;
 const LISTED_GAS: u64 = 6_200;
 
@@ -71,9 +72,9 @@ impl Actor for Transactions {
                 self.poll(&now).await;
                 "looked"
             }
-            Order::Run(now, payload, fees) => self.order(&now, payload, fees).await,
+            Order::Run(now, payload, fees) => self.submit(&now, payload, fees).await,
             Order::Call(now, payload) => match fees(&now, &self.config) {
-                Some(fees) => self.order(&now, payload, fees).await,
+                Some(fees) => self.submit(&now, payload, fees).await,
                 None => "too_dear",
             },
         }
@@ -82,7 +83,7 @@ impl Actor for Transactions {
 
 impl Transactions {
     /// Sends a payload that was simulated at a block, unless an earlier transaction was mined since.
-    async fn order(&mut self, now: &Situation, payload: Payload, fees: Fees) -> Outcome {
+    async fn submit(&mut self, now: &Situation, payload: Payload, fees: Fees) -> Outcome {
         if now.head.number < self.landed_at {
             return "overtaken";
         }
@@ -101,34 +102,34 @@ impl Transactions {
             return "not_alone";
         }
         match self.flying.outlook(now.nonce, now.head.number, self.config.patience_blocks) {
-            Outlook::Clear => self.begin(now, payload, fees).await,
+            Outlook::Clear => self.send_new(now, payload, fees).await,
             Outlook::Wait => "in_flight",
             Outlook::Replace(_) => match self.flying.get() {
-                Some(earlier) => self.push(now, earlier, payload, fees).await.0,
+                Some(earlier) => self.sign_and_send(now, earlier, payload, fees).await.0,
                 None => "overtaken",
             },
         }
     }
 
     /// Sends with the account's next nonce.
-    async fn begin(&mut self, now: &Situation, payload: Payload, fees: Fees) -> Outcome {
+    async fn send_new(&mut self, now: &Situation, payload: Payload, fees: Fees) -> Outcome {
         let account = self.account.clone();
-        let turn = match account.turn(self.node.chain.rpc()).await {
-            Ok(turn) => turn,
+        let reservation = match account.turn(self.node.chain.rpc()).await {
+            Ok(reservation) => reservation,
             Err(error) => {
                 tracing::warn!(%error, "cannot fetch the signer's nonce");
                 self.turn.hindered(SkipReason::Silent(error.to_string()));
                 return "unanswered";
             }
         };
-        if turn.nonce() > now.nonce && !self.fits_behind_others(turn.nonce(), &payload, fees).await {
+        if reservation.nonce() > now.nonce && !self.fits_behind_others(reservation.nonce(), &payload, fees).await {
             return "in_flight";
         }
-        let flight = Flight::new(turn.nonce(), payload.clone(), now.head.number);
-        let (outcome, reply) = self.push(now, flight, payload, fees).await;
+        let flight = Flight::new(reservation.nonce(), payload.clone(), now.head.number);
+        let (outcome, reply) = self.sign_and_send(now, flight, payload, fees).await;
         match reply {
-            Some(NodeReply::Yes | NodeReply::No | NodeReply::Underpriced) => turn.used(),
-            Some(NodeReply::NonceTaken) => turn.taken(now.nonce),
+            Some(NodeReply::Yes | NodeReply::No | NodeReply::Underpriced) => reservation.used(),
+            Some(NodeReply::NonceTaken) => reservation.taken(now.nonce),
             // No node has it, so the nonce is still free.
             Some(NodeReply::NoFunds | NodeReply::TooDear) | None => {}
         }
@@ -148,14 +149,16 @@ impl Transactions {
     }
 
     /// Signs for the nonce of this flight, which may have transactions already, and sends.
-    async fn push(
+    async fn sign_and_send(
         &mut self,
         now: &Situation,
         flight: Flight,
         payload: Payload,
         fees: Fees,
     ) -> (Outcome, Option<NodeReply>) {
-        let (purpose, gas, replaces) = (payload.purpose, payload.gas, !flight.submission.signed.is_empty());
+        let purpose = payload.purpose;
+        let gas = payload.gas;
+        let replaces = !flight.submission.signed.is_empty();
         let mut flight = Flight { payload, since: now.head.number, ..flight };
         let Some(reply) = flight.send(&self.account, &self.broadcast, rule(&self.config), fees).await else {
             return ("refused", None);
@@ -166,7 +169,7 @@ impl Transactions {
             max_fee_wei = fees.max, ?reply, replaces, "sent"
         );
         if purpose == Purpose::Run {
-            self.note(now, reply, gas, fees);
+            self.record_reply(now, reply, gas, fees);
         }
         let outcome = match reply {
             // After a timeout the node may have the transaction. An underpriced one sets the next one's minimum.
@@ -182,9 +185,9 @@ impl Transactions {
     }
 
     /// Updates the turn's state from the node's reply to a run.
-    fn note(&self, now: &Situation, reply: NodeReply, gas: u64, fees: Fees) {
+    fn record_reply(&self, now: &Situation, reply: NodeReply, gas: u64, fees: Fees) {
         let signer = self.node.signer;
-        let most = Pool::new(self.node.chain.rpc()).cap.most_fee(gas);
+        let max_fee = Pool::new(self.node.chain.rpc()).cap.most_fee(gas);
         match reply {
             // It counts once it has landed.
             NodeReply::Yes | NodeReply::Underpriced => {}
@@ -192,7 +195,7 @@ impl Transactions {
                 let needed = U256::from(gas).saturating_mul(U256::from(fees.max));
                 self.turn.hindered(SkipReason::NoFunds { signer, balance: now.balance, needed });
             }
-            NodeReply::TooDear if fees.max > most => self.turn.exceeds_fee_cap(gas, most),
+            NodeReply::TooDear if fees.max > max_fee => self.turn.record_fee_cap_exceeded(gas, max_fee),
             // It may be mined all the same, and then the turn is not missed.
             NodeReply::No | NodeReply::NonceTaken | NodeReply::TooDear => {
                 self.turn.hindered(SkipReason::NotTaken { signer });
@@ -202,12 +205,12 @@ impl Transactions {
 
     async fn poll(&mut self, now: &Situation) {
         while let Some(flight) = self.flying.get().filter(|flight| now.nonce > flight.nonce()) {
-            self.land(now, flight);
+            self.mark_landed(now, flight);
         }
-        match self.flying.get() {
-            _ if self.turn.has_twin() => {}
-            Some(flight) => self.wait_on(now, flight).await,
-            None => {}
+        if let Some(flight) = self.flying.get()
+            && !self.turn.has_twin()
+        {
+            self.handle_pending(now, flight).await;
         }
         if !self.turn.has_twin() {
             self.fill_gap(now).await;
@@ -227,10 +230,10 @@ impl Transactions {
         let Some(nonce) = gaps.first().copied().filter(is_first) else { return };
         let Some(fees) = fees(now, &self.config) else { return };
         tracing::warn!(nonce, "a transaction of this account is gone; using up its nonce");
-        let payload = self.nothing();
+        let payload = self.cancellation();
         let flight = Flight::new(nonce, payload.clone(), now.head.number);
         let waiting = self.flying.get();
-        if self.push(now, flight, payload, fees).await.0 != "sent" {
+        if self.sign_and_send(now, flight, payload, fees).await.0 != "sent" {
             return;
         }
         self.account.used(nonce);
@@ -238,16 +241,16 @@ impl Transactions {
         self.behind.extend(waiting);
     }
 
-    /// An empty transfer to itself.
-    fn nothing(&self) -> Payload {
+    /// An empty transfer from the signer to itself, which only uses a nonce.
+    fn cancellation(&self) -> Payload {
         Payload { purpose: Purpose::Cancel, to: self.node.signer, data: Bytes::new(), gas: Call::CANCEL_GAS }
     }
 
-    /// A transaction that is not mined yet. A run that would be mined after the turn is cancelled, because it would revert,
-    /// and until then keep the nonce.
-    async fn wait_on(&mut self, now: &Situation, flight: Flight) {
+    /// Rebroadcasts, replaces or cancels a transaction that is not mined yet. A run whose turn is over is cancelled,
+    /// because it would revert, and would block its nonce until then.
+    async fn handle_pending(&mut self, now: &Situation, flight: Flight) {
         let is_on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
-        let over = !now.may_take_over() && (!is_on_duty || is_takeover(&flight.payload.data));
+        let is_turn_over = !now.may_take_over() && (!is_on_duty || is_takeover(&flight.payload.data));
         let Some(last) = flight.submission.signed.last() else { return };
         // A bundle is valid for one block, so it needs no cancellation. Runs that are still due are found again.
         if let Some(block) = self.broadcast.block_of(last) {
@@ -261,38 +264,34 @@ impl Transactions {
             return;
         }
         // Behind another sender's transaction, a higher fee would not help.
-        let first = now.nonce == flight.nonce();
-        let stuck = first && now.head.number >= flight.since + self.config.patience_blocks;
+        let is_next_nonce = now.nonce == flight.nonce();
+        let is_stuck = is_next_nonce && now.head.number >= flight.since + self.config.patience_blocks;
         let payload = match flight.payload.purpose {
-            Purpose::Run if over => self.nothing(),
-            _ if stuck => flight.payload.clone(),
+            Purpose::Run if is_turn_over => self.cancellation(),
+            _ if is_stuck => flight.payload.clone(),
             _ => return,
         };
         // While fees are too high for runs, offer only the minimum that a replacement needs.
         let current = fees(now, &self.config).unwrap_or(Fees { max: 0, priority: 0 });
         // A run in its turn is replaced with a new list, by the stage that finds it.
-        let replaced = payload.purpose != Purpose::Run;
-        match Pool::new(self.node.chain.rpc())
-            .replacement(rule(&self.config), current, last, payload.gas)
-            .filter(|_| replaced)
+        if payload.purpose != Purpose::Run
+            && let Some(fees) =
+                Pool::new(self.node.chain.rpc()).replacement(rule(&self.config), current, last, payload.gas)
         {
-            Some(fees) => {
-                self.push(now, flight, payload, fees).await;
-            }
-            // Nodes forget transactions.
-            None => {
-                flight.route(&self.broadcast).send_one(last).await;
-            }
+            self.sign_and_send(now, flight, payload, fees).await;
+        } else {
+            // Rebroadcast it, because nodes drop transactions from their pools.
+            flight.route(&self.broadcast).send_one(last).await;
         }
     }
 
-    /// The flight's nonce is used. The next transaction need not wait for the receipt.
-    fn land(&mut self, now: &Situation, flight: Flight) {
+    /// Records that the flight's nonce is used. The next transaction need not wait for the receipt.
+    fn mark_landed(&mut self, now: &Situation, flight: Flight) {
         self.flying.set(self.behind.pop());
         self.account.settled(flight.nonce());
         self.landed_nonce = Some(flight.nonce());
         self.landed_at = now.head.number;
-        if self.landed.len() == UNCONFIRMED {
+        if self.landed.len() == MAX_UNCONFIRMED {
             self.landed.remove(0);
         }
         self.landed.push((flight, Tracker::default()));
@@ -305,15 +304,16 @@ impl Transactions {
         }
         let rpc = self.node.chain.rpc();
         let hashes = self.landed.iter().flat_map(|(flight, _)| flight.submission.hashes()).collect();
+        // If the request fails, the flights stay in `landed`, and are polled again at the next block.
         let Ok(poll) = Poll::<Receipt>::ask(rpc, self.node.signer, hashes).await else { return };
         for (flight, mut tracker) in std::mem::take(&mut self.landed) {
             let nonce = flight.nonce();
             match tracker.status(rpc, &poll, &flight.submission).await {
                 Status::Mined(receipt) => {
                     if flight.payload.purpose == Purpose::Run {
-                        self.note_runs(now, &flight, receipt);
+                        self.record_runs(now, &flight, receipt);
                     }
-                    if self.mined.len() == UNCONFIRMED {
+                    if self.mined.len() == MAX_UNCONFIRMED {
                         self.mined.remove(0);
                     }
                     self.mined.push((receipt.transaction_hash, receipt.block_number));
@@ -329,8 +329,8 @@ impl Transactions {
         }
     }
 
-    fn note_runs(&self, now: &Situation, flight: &Flight, receipt: &Receipt) {
-        // If a transaction was mined that had been replaced, its list is not known.
+    fn record_runs(&self, now: &Situation, flight: &Flight, receipt: &Receipt) {
+        // Only the latest payload is kept, so the list is unknown if a replaced transaction was mined.
         let is_last = receipt.transaction_hash == flight.submission.last_hash();
         let sent = if is_last { workflows_in(&flight.payload.data) } else { Vec::new() };
         if receipt.status == 0 {
@@ -344,27 +344,28 @@ impl Transactions {
         if receipt.block_number >= now.next_slot().first {
             self.turn.sent();
         }
-        receipt::of_vaults(receipt, self.node.entry_point).note(&self.doubts, &sent, now.head.number);
+        receipt::vault_results(receipt, self.node.entry_point).record(&self.doubts, &sent, now.head.number);
     }
 
     /// Counts the transactions with enough confirmations. A transaction that a reorganisation removed is not counted.
     async fn confirm(&mut self, now: &Situation) {
-        let deep = |block: u64| block + self.config.confirmations <= now.head.number;
-        let due: Vec<_> = self.mined.iter().filter(|(_, block)| deep(*block)).map(|(hash, _)| *hash).collect();
+        let is_confirmed = |block: u64| block + self.config.confirmations <= now.head.number;
+        let due: Vec<_> = self.mined.iter().filter(|(_, block)| is_confirmed(*block)).map(|(hash, _)| *hash).collect();
         if due.is_empty() {
             return;
         }
+        // If the request fails, the transactions stay in `mined`, and are checked again at the next block.
         let Ok(receipts) = ditto_tx::receipts(self.node.chain.rpc(), &due).await else { return };
         self.mined.retain(|(hash, _)| !due.contains(hash));
         for (hash, receipt) in due.iter().zip(receipts) {
             match receipt {
-                Some(receipt) => self.count(&receipt),
+                Some(receipt) => self.record_confirmed(&receipt),
                 None => tracing::warn!(tx = %hash, "a reorganisation removed a transaction"),
             }
         }
     }
 
-    fn count(&self, receipt: &Receipt) {
+    fn record_confirmed(&self, receipt: &Receipt) {
         let outcome = TxOutcome::read(receipt, self.node.entry_point);
         self.tally.add(&outcome, receipt.block_number);
         for (result, workflows) in

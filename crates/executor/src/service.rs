@@ -30,8 +30,10 @@ use crate::turn::Turn;
 
 /// How long a stopping executor tries to deactivate. A container gets ten seconds before it is killed.
 const DEACTIVATION_TIMEOUT: Duration = Duration::from_secs(8);
-/// Pause between two of these attempts.
-const PAUSE: Duration = Duration::from_millis(500);
+/// Pause between two attempts to deactivate.
+const RETRY_PAUSE: Duration = Duration::from_millis(500);
+/// How long a stopping executor waits for its totals to be saved.
+const SAVE_TIMEOUT: Duration = Duration::from_millis(500);
 /// Gas of a deactivation, with a reserve.
 const DEACTIVATION_GAS: u64 = 150_000;
 
@@ -88,12 +90,14 @@ pub struct Executor {
     flying: InFlight,
     /// The executor at `executor.earlier_entry_point`.
     earlier: Option<Box<Executor>>,
-    /// Stops the resources that it does not share.
+    /// Stops the head subscription of a stand-alone executor when dropped.
     _stop: DropGuard,
 }
 
 impl Executor {
-    /// Starts a stand-alone executor. It waits for an endpoint that fails later.
+    /// Starts a stand-alone executor. If an endpoint fails after the start, the executor waits for it to recover.
+    ///
+    /// `checks` are the two readiness checks of [`Turn::new`].
     ///
     /// # Errors
     /// When the configuration is invalid, or the node does not answer at the start.
@@ -104,8 +108,9 @@ impl Executor {
         signer: Signer,
         config: ExecutorConfig,
         directory: Option<PathBuf>,
-        (check, alone): (Check, Check),
+        checks: (Check, Check),
     ) -> Result<Self, StartError> {
+        let (check, alone) = checks;
         let rpc = Arc::new(Rpc::new(chain, endpoints)?);
         let stop = CancellationToken::new();
         let shared = Shared {
@@ -126,11 +131,11 @@ impl Executor {
     /// # Errors
     /// When the node does not answer, or another contract has this address.
     pub async fn start(shared: Shared, entry_point: Address, config: ExecutorConfig) -> Result<Self, StartError> {
-        let second = Shared { directory: None, turn: shared.turn.second(), ..shared.clone() };
-        let mut executor = Self::at(shared, entry_point, config.clone(), None).await?;
+        let second = Shared { directory: None, turn: shared.turn.for_second_entry_point(), ..shared.clone() };
+        let mut executor = Self::start_pipeline(shared, entry_point, config.clone(), None).await?;
         if let Some(earlier) = config.earlier_entry_point.filter(|earlier| *earlier != entry_point) {
             let turn = second.turn.clone();
-            match Self::at(second, earlier, config, Some(executor.tally.clone())).await {
+            match Self::start_pipeline(second, earlier, config, Some(executor.tally.clone())).await {
                 Ok(earlier) => executor.earlier = Some(Box::new(earlier)),
                 Err(StartError::Node(RpcError::Reverted(_) | RpcError::Shape { .. })) => {
                     turn.blind(SkipReason::NoEntryPoint(earlier));
@@ -145,7 +150,7 @@ impl Executor {
     }
 
     /// Starts the pipeline for one entry point. It counts in `shared_tally`, if that is given.
-    async fn at(
+    async fn start_pipeline(
         shared: Shared,
         entry_point: Address,
         config: ExecutorConfig,
@@ -158,10 +163,11 @@ impl Executor {
             Broadcast::new(chain.rpc().clone(), &[])?.bundling(account.clone(), move || Some(route.clone()));
         let node = Node::connect(chain, entry_point, account.address()).await?;
         let checks = directory.and_then(|directory| {
-            let (chain, signer) = (node.chain.rpc().chain(), node.signer);
+            let chain = node.chain.rpc().chain();
+            let signer = node.signer;
             let open = |directory: &Path| Checks::open(directory, chain, entry_point, signer, config.checks_bytes);
             let opened = match open(&directory) {
-                // The file is of the entry point that this executor served before.
+                // The file belongs to the entry point that this executor served before.
                 Err(StoreError::Foreign { .. }) => open(&directory.join(entry_point.to_string())),
                 opened => opened,
             };
@@ -170,13 +176,17 @@ impl Executor {
                 .inspect_err(|error| tracing::error!(%error, "checks of other executors' turns are not persisted"))
                 .ok()
         });
-        let tally = checks.as_ref().map(|checks| Tally::kept_in(checks.writer())).transpose().unwrap_or_else(|error| {
-            tracing::warn!(%error, "cannot load the saved totals; earnings are counted from now on");
-            None
-        });
-        let tally = tally.or(shared_tally).unwrap_or_default();
+        let tally = match checks.as_ref().map(|checks| Tally::kept_in(checks.writer())) {
+            Some(Ok(saved)) => saved,
+            Some(Err(error)) => {
+                tracing::warn!(%error, "cannot load the saved totals; earnings are counted from now on");
+                shared_tally.unwrap_or_default()
+            }
+            None => shared_tally.unwrap_or_default(),
+        };
         let flying = InFlight::default();
-        let checks = checks.filter(|_| config.checks_bytes > 0);
+        // The file still holds the totals when checks are disabled.
+        let checks = if config.checks_bytes > 0 { checks } else { None };
         if let Some(checks) = &checks {
             records.show(checks);
         }
@@ -201,8 +211,9 @@ impl Executor {
     /// The source of its status report.
     #[must_use]
     pub fn report(&self) -> Report {
-        let (tally, turn, Node { signer, entry_point, .. }) =
-            (self.tally.clone(), self.turn.clone(), self.node.clone());
+        let tally = self.tally.clone();
+        let turn = self.turn.clone();
+        let Node { signer, entry_point, .. } = self.node;
         Arc::new(move || {
             let totals = tally.read().while_silent(turn.by_clock());
             ExecutorStatus {
@@ -243,7 +254,7 @@ impl Executor {
     /// Pass `false` if another process continues with the same keys.
     pub async fn shutdown(mut self, deactivates: bool) {
         let earlier = self.earlier.take().map(|earlier| earlier.stop(deactivates));
-        // The main one's connections serve both.
+        // Both executors use the main one's connections, so keep those open until both have stopped.
         let _connections = std::mem::replace(&mut self._stop, CancellationToken::new().drop_guard());
         tokio::join!(self.stop(deactivates), OptionFuture::from(earlier));
     }
@@ -252,7 +263,7 @@ impl Executor {
         let Self { pipeline, node, account, broadcast, config, heads, flying, tally, turn, .. } = self;
         pipeline.shutdown().await;
         // A hanging disk must not block the shutdown.
-        tokio::time::timeout(PAUSE, tally.keep()).await.ok();
+        tokio::time::timeout(SAVE_TIMEOUT, tally.keep()).await.ok();
         if deactivates && !turn.has_twin() {
             let deactivation = Deactivation { node, account, broadcast, config, heads, flying };
             let leaving = async {
@@ -261,7 +272,7 @@ impl Executor {
                         return tracing::error!("this executor stays active: {why}");
                     }
                     tracing::warn!(%error, "cannot deactivate this executor yet; retrying");
-                    tokio::time::sleep(PAUSE).await;
+                    tokio::time::sleep(RETRY_PAUSE).await;
                 }
             };
             if tokio::time::timeout(DEACTIVATION_TIMEOUT, leaving).await.is_err() {
@@ -314,26 +325,26 @@ impl Deactivation {
         if let Some(why) = SkipReason::unpaid(&now, self.node.signer, payload.gas, fees.max) {
             return Err(DeactivationError::NoFunds(why));
         }
-        let flight = self.flying.get().filter(|flight| flight.nonce() >= now.nonce);
-        let Some((nonce, last)) =
-            flight.and_then(|flight| Some((flight.nonce(), flight.submission.signed.last()?.clone())))
-        else {
-            let turn = self.account.turn(self.node.chain.rpc()).await?;
-            return match self.send(&payload, turn.nonce(), fees).await {
-                Some(NodeReply::Yes) => {
-                    turn.used();
-                    Ok(())
-                }
-                Some(NodeReply::NonceTaken) => {
-                    turn.taken(now.nonce);
-                    Err(DeactivationError::Refused)
-                }
+        if let Some(pending) = self.flying.get()
+            && pending.nonce() >= now.nonce
+            && let Some(last) = pending.submission.signed.last()
+        {
+            let fees = rule(&self.config).replacement(fees, last, payload.gas).ok_or(DeactivationError::TooDear)?;
+            return match self.send(&payload, pending.nonce(), fees).await {
+                Some(NodeReply::Yes) => Ok(()),
                 _ => Err(DeactivationError::Refused),
             };
-        };
-        let fees = rule(&self.config).replacement(fees, &last, payload.gas).ok_or(DeactivationError::TooDear)?;
-        match self.send(&payload, nonce, fees).await {
-            Some(NodeReply::Yes) => Ok(()),
+        }
+        let reservation = self.account.turn(self.node.chain.rpc()).await?;
+        match self.send(&payload, reservation.nonce(), fees).await {
+            Some(NodeReply::Yes) => {
+                reservation.used();
+                Ok(())
+            }
+            Some(NodeReply::NonceTaken) => {
+                reservation.taken(now.nonce);
+                Err(DeactivationError::Refused)
+            }
             _ => Err(DeactivationError::Refused),
         }
     }

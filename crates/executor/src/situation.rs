@@ -95,7 +95,8 @@ impl Situation {
         let block = self.head.number + 1;
         let begins = self.next.number != 0 && self.next.startBlock.to::<u64>() <= block;
         let epoch = if begins { &self.next } else { &self.epoch };
-        let (start, size) = (epoch.startBlock.to::<u64>(), u64::from(epoch.blockSlotSize).max(1));
+        let start = epoch.startBlock.to::<u64>();
+        let size = u64::from(epoch.blockSlotSize).max(1);
         let first = block - block.saturating_sub(start) % size;
         Slot { epoch: epoch.number, first, last: first + size - 1 }
     }
@@ -105,20 +106,21 @@ impl Situation {
     /// # Errors
     /// When the node does not answer.
     pub async fn read(node: &Node, head: Head) -> Result<Self, RpcError> {
-        let (block, dep) = (head.hash, node.entry_point);
+        let block = head.hash;
+        let entry_point = node.entry_point;
         let on_duty =
             |ahead| isValidExecutorCall { blockNumber: U256::from(head.number + ahead), executor: node.signer };
         let requests = vec![
-            node.call(dep, &isExecutorCall {}, block),
-            node.call(dep, &isActiveExecutorCall { delegatedSigner: node.signer }, block),
-            node.call(dep, &on_duty(1), block),
-            node.call(dep, &on_duty(2), block),
-            node.call(dep, &currentEpochCall {}, block),
-            node.call(dep, &nextEpochCall {}, block),
-            node.call(dep, &getAmountActiveWorkflowsCall {}, block),
-            node.call(dep, &getAmountExecutorsCall {}, block),
+            node.call(entry_point, &isExecutorCall {}, block),
+            node.call(entry_point, &isActiveExecutorCall { delegatedSigner: node.signer }, block),
+            node.call(entry_point, &on_duty(1), block),
+            node.call(entry_point, &on_duty(2), block),
+            node.call(entry_point, &currentEpochCall {}, block),
+            node.call(entry_point, &nextEpochCall {}, block),
+            node.call(entry_point, &getAmountActiveWorkflowsCall {}, block),
+            node.call(entry_point, &getAmountExecutorsCall {}, block),
             node.call(node.fees, &executionTermsCall {}, block),
-            node.call(dep, &takeoverAtCall { blockNumber: U256::from(head.number + 1) }, block),
+            node.call(entry_point, &takeoverAtCall { blockNumber: U256::from(head.number + 1) }, block),
             node.account("eth_getTransactionCount", block),
             node.account("eth_getBalance", block),
             Request::new("eth_maxPriorityFeePerGas", &json!([])),

@@ -86,7 +86,8 @@ impl SkipReason {
         let gwei = |wei: &u64| trimmed(format_units(*wei, "gwei").unwrap_or_default());
         match self {
             Self::NoFunds { signer, balance, needed } => {
-                let (has, needs) = (trimmed(format_ether(*balance)), trimmed(format_ether(*needed)));
+                let has = trimmed(format_ether(*balance));
+                let needs = trimmed(format_ether(*needed));
                 format!("the signer {signer} has {has} ether, and must own {needs} to send a transaction")
             }
             Self::TooDear { asked, most } => format!(

@@ -20,7 +20,7 @@ use crate::schedule;
 use crate::situation::Situation;
 
 /// Maximum number of recent transactions whose gas is summed.
-const TRANSACTIONS: usize = 1_024;
+const MAX_TRANSACTIONS: usize = 1_024;
 
 /// An executor's status at a block.
 #[derive(Clone, Debug)]
@@ -66,7 +66,8 @@ impl ExecutorStatus {
     pub async fn read(node: &Node, head: Head, present: u64) -> Result<Self, RpcError> {
         let now = Situation::read(node, head).await?;
         let (operator, stake) = operator_of(node, &head).await?.unzip();
-        let (mut turns, mut money) = (Turns::default(), Money::default());
+        let mut turns = Turns::default();
+        let mut money = Money::default();
         if now.epoch.number != 0 && operator.is_some() {
             turns = Turns::read(node, &now, present).await?;
             money = Money::read(node, &now).await?;
@@ -97,7 +98,8 @@ impl ExecutorStatus {
 impl Turns {
     async fn read(node: &Node, now: &Situation, present: u64) -> Result<Self, RpcError> {
         let size = u64::from(now.epoch.blockSlotSize).max(1);
-        let (start, blocks) = (now.epoch.startBlock.to::<u64>(), u64::from(now.epoch.epochSize.to::<u32>()));
+        let start = now.epoch.startBlock.to::<u64>();
+        let blocks = u64::from(now.epoch.epochSize.to::<u32>());
         // For a longer epoch, report only the slots around the current one.
         let before = ((present + 1).saturating_sub(start) / size).saturating_sub(schedule::MOST / 2);
         let first = start + before * size;
@@ -113,14 +115,15 @@ impl Turns {
 /// # Errors
 /// When the node does not answer.
 pub async fn operator_of(node: &Node, head: &Head) -> Result<Option<(Address, U256)>, RpcError> {
-    let (rpc, dep) = (node.chain.rpc(), node.entry_point);
-    let asked = node.call(dep, &getAssignedOperatorCall { delegatedSigner: node.signer }, head.hash);
-    let operator = decoded::<getAssignedOperatorCall>(rpc.chain(), Some(rpc.ask(asked).await))?;
+    let rpc = node.chain.rpc();
+    let entry_point = node.entry_point;
+    let request = node.call(entry_point, &getAssignedOperatorCall { delegatedSigner: node.signer }, head.hash);
+    let operator = decoded::<getAssignedOperatorCall>(rpc.chain(), Some(rpc.ask(request).await))?;
     if operator.is_zero() {
         return Ok(None);
     }
-    let asked = node.call(dep, &stakeOfCall { operator }, head.hash);
-    Ok(Some((operator, decoded::<stakeOfCall>(rpc.chain(), Some(rpc.ask(asked).await))?)))
+    let request = node.call(entry_point, &stakeOfCall { operator }, head.hash);
+    Ok(Some((operator, decoded::<stakeOfCall>(rpc.chain(), Some(rpc.ask(request).await))?)))
 }
 
 /// A transaction's cost and payer.
@@ -167,10 +170,10 @@ impl Money {
 /// The total cost of the signer's transactions among these logs.
 async fn spent(node: &Node, logs: impl Iterator<Item = &LogEntry>) -> Result<U256, RpcError> {
     let transactions: BTreeSet<_> = logs.map(|log| (log.block_number, log.transaction_hash)).collect();
-    let latest = transactions.iter().rev().take(TRANSACTIONS);
-    let questions = latest.map(|(_, hash)| Request::new("eth_getTransactionReceipt", &json!([hash]))).collect();
+    let latest = transactions.iter().rev().take(MAX_TRANSACTIONS);
+    let requests = latest.map(|(_, hash)| Request::new("eth_getTransactionReceipt", &json!([hash]))).collect();
     let mut spent = U256::ZERO;
-    for answer in node.chain.rpc().ask_all(questions).await {
+    for answer in node.chain.rpc().ask_all(requests).await {
         let cost: Cost = read(node.chain.rpc().chain(), Some(answer))?;
         if cost.from == node.signer {
             let gas = U256::from(cost.gas_used) * U256::from(cost.effective_gas_price);

@@ -7,26 +7,37 @@ use crate::contracts::Workflow;
 use crate::packing::Success;
 use crate::situation::Slot;
 
-/// The wait is this part of a turn, and at least this many blocks: one to see the work, and one for a late transaction.
-const PART_OF_TURN: u64 = 8;
-const LEAST_BLOCKS: u64 = 2;
+/// A workflow must have been due for an eighth of the turn.
+const TURN_DIVISOR: u64 = 8;
+/// The shortest wait: one block to see the work, and one for a late transaction.
+const MIN_WAIT_BLOCKS: u64 = 2;
 
-/// The workflows that were due at a block of a turn.
+/// Tracks for how long workflows have been due in another executor's turn.
 #[derive(Debug, Default)]
 pub(crate) struct Overdue {
-    first_seen: Option<(Slot, u64, Vec<Workflow>)>,
+    first_seen: Option<DueAt>,
+}
+
+/// The workflows that were due at a block of a turn.
+#[derive(Debug)]
+struct DueAt {
+    turn: Slot,
+    block: u64,
+    workflows: Vec<Workflow>,
 }
 
 impl Overdue {
     /// Whether one of the workflows that are due at this block has waited long enough.
     pub(crate) fn has_waited(&mut self, turn: Slot, block: u64, due: &[Success]) -> bool {
-        let is_same = |(seen_in, _, earlier): &(Slot, u64, Vec<Workflow>)| {
-            *seen_in == turn && due.iter().any(|run| earlier.contains(&run.workflow))
+        let is_still_due =
+            |seen: &DueAt| seen.turn == turn && due.iter().any(|run| seen.workflows.contains(&run.workflow));
+        let seen = match self.first_seen.take() {
+            Some(seen) if is_still_due(&seen) => seen,
+            _ => DueAt { turn, block, workflows: due.iter().map(|run| run.workflow.clone()).collect() },
         };
-        let seen = self.first_seen.take().filter(is_same);
-        let seen = seen.unwrap_or_else(|| (turn, block, due.iter().map(|run| run.workflow.clone()).collect()));
-        let (_, since, _) = self.first_seen.insert(seen);
-        block >= *since + ((turn.last + 1 - turn.first) / PART_OF_TURN).max(LEAST_BLOCKS)
+        let since = self.first_seen.insert(seen).block;
+        let wait = ((turn.last + 1 - turn.first) / TURN_DIVISOR).max(MIN_WAIT_BLOCKS);
+        block >= since + wait
     }
 }
 

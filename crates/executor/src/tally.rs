@@ -46,7 +46,8 @@ impl Totals {
         self.transactions > 0 || self.turns > 0
     }
 
-    fn end(&mut self, Ended { epoch, slot, missed }: Ended) {
+    fn end(&mut self, ended: Ended) {
+        let Ended { epoch, slot, missed } = ended;
         self.turns += 1;
         if let Some(why) = missed {
             self.missed_turns += 1;
@@ -71,7 +72,7 @@ impl Totals {
 pub struct Tally {
     totals: Arc<Mutex<Totals>>,
     writer: Option<Writer>,
-    /// Held while they are written.
+    /// Held during a background save.
     writing: Arc<AsyncMutex<()>>,
 }
 

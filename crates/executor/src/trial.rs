@@ -25,13 +25,13 @@ use crate::prices::covers_its_gas;
 use crate::situation::Situation;
 
 /// Workflows simulated per call. Most are not due, and use about 20,000 gas.
-const TOGETHER: usize = 100;
+const GROUP_SIZE: usize = 100;
 /// Number of concurrent calls.
-const AT_ONCE: usize = 4;
+const CONCURRENT_CALLS: usize = 4;
 /// The sender of the measuring call. The signer's address has code in that call, and so cannot be the sender.
 const CALLER: Address = address!("d177000000000000000000000000000000000002");
 /// Balance of a simulated sender, in wei: nodes require it to cover the whole gas limit.
-const PLENTY: U256 = U256::from_limbs([0, 0, 1, 0]);
+const SIMULATED_BALANCE: U256 = U256::from_limbs([0, 0, 1, 0]);
 
 /// Simulates workflows, each on the state left by the earlier ones in its group, until the successful ones use more
 /// than `enough` gas. A workflow that makes a whole call fail is found by bisection.
@@ -60,9 +60,9 @@ pub(crate) async fn search(
     budget.begin(now.head.number);
     all.retain(|workflow| budget.allows(workflow));
     let search = &Search { budget, enough, found_gas: AtomicU64::new(0) };
-    let groups: Vec<Vec<Workflow>> = all.chunks(TOGETHER).map(<[_]>::to_vec).collect();
+    let groups: Vec<Vec<Workflow>> = all.chunks(GROUP_SIZE).map(<[_]>::to_vec).collect();
     let groups = groups.into_iter().map(|group| async move { try_group(node, now, fees, group, search).await });
-    futures::stream::iter(groups).buffered(AT_ONCE).try_concat().await
+    futures::stream::iter(groups).buffered(CONCURRENT_CALLS).try_concat().await
 }
 
 /// The progress that concurrent groups share.
@@ -87,15 +87,15 @@ async fn try_group(
     search: &Search<'_>,
 ) -> Result<Vec<Success>, RpcError> {
     let mut found = Vec::new();
-    let mut left = vec![group];
+    let mut pending = vec![group];
     let mut can_simulate = false;
-    while let Some(mut group) = left.pop() {
+    while let Some(mut group) = pending.pop() {
         group.retain(|workflow| search.budget.allows(workflow));
         if group.is_empty() || search.is_over() {
             continue;
         }
-        let tried = match measure(node, now, fees, &group, Value::Null).await {
-            Ok(tried) => tried,
+        let results = match measure(node, now, fees, &group, Value::Null).await {
+            Ok(results) => results,
             Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error),
             // If an empty list fails too, no workflow is to blame.
             Err(error) if !can_simulate && measure(node, now, fees, &[], Value::Null).await.is_err() => {
@@ -105,7 +105,7 @@ async fn try_group(
                 can_simulate = true;
                 tracing::debug!(workflows = group.len(), %error, "a simulation failed; trying its halves");
                 let (first, second) = group.split_at(group.len() / 2);
-                left.extend([second.to_vec(), first.to_vec()]);
+                pending.extend([second.to_vec(), first.to_vec()]);
                 continue;
             }
             Err(error) => {
@@ -114,41 +114,41 @@ async fn try_group(
             }
         };
         // The first workflow had all the available gas. Later ones that ran short are simulated again.
-        let short = |one: &RunMeter::Tried| !one.ok && one.result.starts_with(&NotEnoughGas::SELECTOR);
-        let enough = tried.iter().skip(1).position(short).map_or(tried.len(), |idx| idx + 1).max(1);
-        for (index, (workflow, one)) in group.iter().zip(&tried).take(enough).enumerate() {
-            match success(workflow, one).filter(|(run, paid)| covers_its_gas(now, &fees, run, *paid, index == 0)) {
+        let lacked_gas = |tried: &RunMeter::Tried| !tried.ok && tried.result.starts_with(&NotEnoughGas::SELECTOR);
+        let conclusive = results.iter().skip(1).position(lacked_gas).map_or(results.len(), |idx| idx + 1).max(1);
+        for (index, (workflow, tried)) in group.iter().zip(&results).take(conclusive).enumerate() {
+            match success(workflow, tried).filter(|(run, paid)| covers_its_gas(now, &fees, run, *paid, index == 0)) {
                 Some((run, _)) => {
                     search.found_gas.fetch_add(run.gas_used, Ordering::Relaxed);
                     found.push(run);
                 }
-                None => search.budget.failed(workflow, one.gasUsed.saturating_to::<u64>().min(MOST_GAS)),
+                None => search.budget.failed(workflow, tried.gasUsed.saturating_to::<u64>().min(MOST_GAS)),
             }
         }
-        if enough < group.len() {
-            left.push(group[enough..].to_vec());
+        if conclusive < group.len() {
+            pending.push(group[conclusive..].to_vec());
         }
     }
     Ok(found)
 }
 
 /// A successful run, and the wei that it pays.
-pub(crate) fn success(workflow: &Workflow, one: &RunMeter::Tried) -> Option<(Success, U256)> {
-    if !one.ok {
-        tracing::trace!(?workflow, reason = %one.result, "would not run");
+pub(crate) fn success(workflow: &Workflow, tried: &RunMeter::Tried) -> Option<(Success, U256)> {
+    if !tried.ok {
+        tracing::trace!(?workflow, reason = %tried.result, "would not run");
         return None;
     }
-    let (gas_limit, paid) = <(U256, U256)>::abi_decode(&one.result).ok()?;
-    let gas_used = one.gasUsed.saturating_to();
+    let (gas_limit, paid) = <(U256, U256)>::abi_decode(&tried.result).ok()?;
+    let gas_used = tried.gasUsed.saturating_to();
     Some((Success { workflow: workflow.clone(), gas_used, gas_limit: gas_limit.saturating_to() }, paid))
 }
 
 /// The predicted result of a workflow's run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Forecast {
-    /// It would succeed, and its vault would pay so many wei.
+    /// It would succeed, and its vault would pay this many wei.
     Succeeds(U256),
-    /// It would not begin, or fail, with this reason.
+    /// It would be skipped or would fail, with this revert data.
     Fails(Bytes),
 }
 
@@ -157,11 +157,12 @@ pub enum Forecast {
 /// # Errors
 /// When the node does not answer, or cannot try it.
 pub async fn forecast(node: &Node, now: &Situation, fees: Fees, workflow: Workflow) -> Result<Forecast, RpcError> {
-    let tried = measure(node, now, fees, &[workflow], Value::Null).await?;
-    let one = tried.into_iter().next().ok_or_else(|| RpcError::shape(node.chain.rpc().chain(), "nothing was tried"))?;
-    Ok(match <(U256, U256)>::abi_decode(&one.result) {
-        Ok((_gas_limit, paid)) if one.ok => Forecast::Succeeds(paid),
-        _ => Forecast::Fails(one.result),
+    let results = measure(node, now, fees, &[workflow], Value::Null).await?;
+    let tried =
+        results.into_iter().next().ok_or_else(|| RpcError::shape(node.chain.rpc().chain(), "nothing was tried"))?;
+    Ok(match <(U256, U256)>::abi_decode(&tried.result) {
+        Ok((_gas_limit, paid)) if tried.ok => Forecast::Succeeds(paid),
+        _ => Forecast::Fails(tried.result),
     })
 }
 
@@ -173,8 +174,9 @@ pub(crate) async fn measure(
     group: &[Workflow],
     mut state: Value,
 ) -> Result<Vec<RunMeter::Tried>, RpcError> {
-    let workflows =
-        group.iter().map(|one| RunMeter::Workflow { vaultAddress: one.vaultAddress, workflowId: one.workflowId });
+    let workflows = group
+        .iter()
+        .map(|workflow| RunMeter::Workflow { vaultAddress: workflow.vaultAddress, workflowId: workflow.workflowId });
     let workflows = workflows.collect();
     let data = match now.method {
         Method::Takeover(absent) => {
@@ -183,8 +185,9 @@ pub(crate) async fn measure(
         _ => RunMeter::tryRunsCall { entryPoint: node.entry_point, workflows }.abi_encode(),
     };
     state[node.signer.to_string()] = json!({ "code": RunMeter::DEPLOYED_BYTECODE });
-    state[CALLER.to_string()] = json!({ "balance": PLENTY });
-    let request = next_block(now, fees, (CALLER, node.signer), data, MOST_GAS, &state);
+    state[CALLER.to_string()] = json!({ "balance": SIMULATED_BALANCE });
+    let call = SimulatedCall { from: CALLER, to: node.signer, data, gas: MOST_GAS };
+    let request = next_block_request(now, fees, call, &state);
     decoded::<RunMeter::tryRunsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
 
@@ -215,8 +218,9 @@ pub(crate) async fn accepted_absentee(
 ) -> Result<Option<Address>, RpcError> {
     let request = |absent: &Address| {
         let data = takeOverCall { absent: *absent, workflows: Vec::new() }.abi_encode();
+        let call = SimulatedCall { from: node.signer, to: node.entry_point, data, gas: MOST_GAS };
         // No vault runs, so the price does not matter.
-        next_block(now, Fees { max: 0, priority: 0 }, (node.signer, node.entry_point), data, MOST_GAS, &json!({}))
+        next_block_request(now, Fees { max: 0, priority: 0 }, call, &json!({}))
     };
     let answers = node.chain.rpc().ask_all(operators.iter().map(request).collect()).await;
     for (operator, answer) in operators.iter().zip(answers) {
@@ -229,24 +233,26 @@ pub(crate) async fn accepted_absentee(
     Ok(None)
 }
 
-/// All functions that run a list return the same.
+/// Simulates a call that runs a list. All such functions of the entry point have the same return type.
 async fn check_call(node: &Node, now: &Situation, fees: Fees, data: Vec<u8>, gas: u64) -> Result<Vec<bool>, RpcError> {
-    let state = json!({ node.signer.to_string(): { "balance": PLENTY } });
+    let state = json!({ node.signer.to_string(): { "balance": SIMULATED_BALANCE } });
     let gas = gas.saturating_add(ditto_tx::internal::offered_data_gas(node.chain.rpc().chain(), data.len(), fees));
-    let request = next_block(now, fees, (node.signer, node.entry_point), data, gas, &state);
+    let call = SimulatedCall { from: node.signer, to: node.entry_point, data, gas };
+    let request = next_block_request(now, fees, call, &state);
     decoded::<runMultipleWorkflowsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
 
-/// A call on this state, as part of the next block, at the highest price that the transaction may be mined with: a vault
-/// that accepts this one accepts every lower one.
-fn next_block(
-    now: &Situation,
-    fees: Fees,
-    (from, to): (Address, Address),
+struct SimulatedCall {
+    from: Address,
+    to: Address,
     data: Vec<u8>,
     gas: u64,
-    state: &Value,
-) -> Request {
+}
+
+/// Builds an `eth_call` that runs as part of the next block, with these state overrides. It uses the highest gas price
+/// that the transaction may be mined with: a vault that accepts this price accepts every lower one.
+fn next_block_request(now: &Situation, fees: Fees, call: SimulatedCall, state: &Value) -> Request {
+    let SimulatedCall { from, to, data, gas } = call;
     let call = json!({
         "from": from, "to": to, "data": Bytes::from(data), "gas": U256::from(gas), "gasPrice": U256::from(fees.max),
     });

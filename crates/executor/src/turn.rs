@@ -34,29 +34,30 @@ struct Inner {
 
 #[derive(Debug, Default)]
 struct State {
-    seen: Option<CurrentTurn>,
+    /// The turn in progress, while this executor is on duty.
+    current: Option<CurrentTurn>,
     /// Why the node is currently unusable.
-    node: Option<SkipReason>,
+    node_problem: Option<SkipReason>,
     /// This executor's known upcoming turns.
     coming: Vec<OwnTurn>,
     /// Their progress, estimated from the clock while no block arrives.
     by_clock: Option<ByClock>,
     /// The problem predicted for the next turn at the last block.
     foreseen: Option<SkipReason>,
-    /// Why there are no more turns, though nothing is wrong.
+    /// Set once the operator has left the entry point, which ends its turns but is no fault.
     left: Option<String>,
     /// How many turns in a row were missed, and why the last one was.
     missed: Option<(u32, SkipReason)>,
     /// The cause that the metric shows.
-    shown: Option<&'static str>,
-    /// Why no executor runs anything.
+    exported_reason: Option<&'static str>,
+    /// Explains that the entry point's terms make every run unprofitable.
     warning: Option<String>,
     /// Why due workflows were left out at the last search, although others could run.
     left_out: Option<SkipReason>,
-    /// The run that the node has refused since then, because of its cap on fees.
+    /// Describes a run that the node has refused since the last search, because of its fee cap.
     above_cap: Option<String>,
     /// The problem at the second entry point.
-    second: Option<Problem>,
+    second_problem: Option<Problem>,
 }
 
 #[derive(Clone, Debug)]
@@ -69,6 +70,7 @@ enum Problem {
 struct CurrentTurn {
     /// Its epoch, and the slot in it.
     slot: (u32, u64),
+    /// Whether a workflow was due, or may have been.
     wanted: bool,
     /// Whether a search has finished in time.
     is_searched: bool,
@@ -106,7 +108,7 @@ impl Turn {
     }
 
     /// The turns of the same signer at a second entry point.
-    pub(crate) fn second(&self) -> Self {
+    pub(crate) fn for_second_entry_point(&self) -> Self {
         let Inner { check, alone, signer, .. } = &*self.0;
         let main = Some(self.clone());
         Self(Arc::new(Inner {
@@ -125,19 +127,19 @@ impl Turn {
     /// Handles a block. `own` is its epoch and slot if this executor is on duty. Returns the turn that ended, if any.
     pub fn at(&self, own: Option<(u32, u64)>) -> Option<Ended> {
         let ended = self.begin(own);
-        self.searched();
+        self.record_search();
         ended
     }
 
     /// As [`Self::at`], but a turn counts as missed unless a search finishes in it.
     pub(crate) fn begin(&self, own: Option<(u32, u64)>) -> Option<Ended> {
         let mut state = self.0.state.lock();
-        if state.seen.as_ref().map(|seen| seen.slot) == own {
+        if state.current.as_ref().map(|current| current.slot) == own {
             return None;
         }
         let next =
             own.map(|slot| CurrentTurn { slot, wanted: false, is_searched: false, sent: false, skip_reason: None });
-        let ended = std::mem::replace(&mut state.seen, next)?;
+        let ended = std::mem::replace(&mut state.current, next)?;
         let (result, missed) = match ended {
             CurrentTurn { sent: true, .. } => ("ran", None),
             CurrentTurn { wanted: true, skip_reason, .. } | CurrentTurn { is_searched: false, skip_reason, .. } => {
@@ -154,7 +156,8 @@ impl Turn {
     }
 
     /// Records a turn that passed without a block arriving. The node has recovered, so the next turn may succeed.
-    pub fn unseen(&self, (epoch, slot): (u32, u64), why: SkipReason) -> Ended {
+    pub fn unseen(&self, turn: (u32, u64), why: SkipReason) -> Ended {
+        let (epoch, slot) = turn;
         counter!("ditto_executor_turns_total", "result" => "missed").increment(1);
         let mut state = self.0.state.lock();
         state.missed = Some((1, why.clone()));
@@ -173,7 +176,10 @@ impl Turn {
     #[must_use]
     pub fn is_under_way(&self) -> bool {
         let state = self.0.state.lock();
-        state.by_clock.as_ref().map_or(state.seen.is_some() && state.node.is_none(), |estimate| estimate.on_duty)
+        state
+            .by_clock
+            .as_ref()
+            .map_or(state.current.is_some() && state.node_problem.is_none(), |estimate| estimate.on_duty)
     }
 
     /// Stores the upcoming turns, for use while no block arrives.
@@ -185,7 +191,7 @@ impl Turn {
     #[must_use]
     pub fn by_clock(&self) -> Option<(ByClock, SkipReason)> {
         let state = self.0.state.lock();
-        state.by_clock.clone().zip(state.node.clone())
+        state.by_clock.clone().zip(state.node_problem.clone())
     }
 
     /// Whether a block is in one of the known upcoming turns.
@@ -194,79 +200,88 @@ impl Turn {
     }
 
     /// Records that a search has finished in time.
-    pub(crate) fn searched(&self) {
-        if let Some(seen) = self.0.state.lock().seen.as_mut() {
-            seen.is_searched = true;
+    pub(crate) fn record_search(&self) {
+        if let Some(current) = self.0.state.lock().current.as_mut() {
+            current.is_searched = true;
         }
     }
 
     /// Whether a turn is in progress, in which no run has landed.
     pub(crate) fn lacks_run(&self) -> bool {
-        self.0.state.lock().seen.as_ref().is_some_and(|seen| !seen.sent)
+        self.0.state.lock().current.as_ref().is_some_and(|current| !current.sent)
     }
 
     /// Whether an attempt in the current turn has failed.
     pub(crate) fn is_hindered(&self) -> bool {
-        self.0.state.lock().seen.as_ref().is_some_and(|seen| seen.skip_reason.is_some())
+        self.0.state.lock().current.as_ref().is_some_and(|current| current.skip_reason.is_some())
     }
 
-    /// Records why no executor runs anything, if that is so. It is reported with the next block.
-    pub(crate) fn warn(&self, why: Option<String>) {
+    /// Sets or clears the warning that every run is unprofitable. It appears in the next report.
+    pub(crate) fn set_warning(&self, why: Option<String>) {
         self.0.state.lock().warning = why;
     }
 
     /// Records why the last search left out a due workflow, if it did.
-    pub(crate) fn leaves_out(&self, why: Option<SkipReason>) {
+    pub(crate) fn set_left_out(&self, why: Option<SkipReason>) {
         let mut state = self.0.state.lock();
         state.left_out = why;
         state.above_cap = None;
     }
 
     /// Records that even the smallest due run exceeds the cap on fees. Its vault chose that size, so no turn is missed.
-    pub(crate) fn exceeds_fee_cap(&self, gas: u64, most_fee: u64) {
+    pub(crate) fn record_fee_cap_exceeded(&self, gas: u64, most_fee: u64) {
         let mut state = self.0.state.lock();
         let gwei = most_fee / 1_000_000_000;
         state.above_cap = Some(format!(
             "a due workflow needs {gas} gas, which exceeds the node's cap on one transaction's fee above {gwei} gwei: \
              raise its --rpc.txfeecap and `limits.tx_fee_cap`, or wait"
         ));
-        if let Some(seen) = state.seen.as_mut() {
-            seen.wanted = seen.sent || seen.skip_reason.is_some();
+        if let Some(current) = state.current.as_mut() {
+            current.wanted = current.sent || current.skip_reason.is_some();
         }
     }
 
     /// Records that a workflow is due.
     pub fn wanted(&self) {
-        if let Some(seen) = self.0.state.lock().seen.as_mut() {
-            seen.wanted = true;
+        if let Some(current) = self.0.state.lock().current.as_mut() {
+            current.wanted = true;
         }
     }
 
     /// Records why no transaction was sent, although a workflow is or may be due.
     pub fn hindered(&self, why: SkipReason) {
-        if let Some(seen) = self.0.state.lock().seen.as_mut() {
-            (seen.wanted, seen.skip_reason) = (true, Some(why));
+        if let Some(current) = self.0.state.lock().current.as_mut() {
+            current.wanted = true;
+            current.skip_reason = Some(why);
         }
     }
 
     /// Records that a transaction with runs has landed.
     pub fn sent(&self) {
-        if let Some(seen) = self.0.state.lock().seen.as_mut() {
-            seen.sent = true;
+        if let Some(current) = self.0.state.lock().current.as_mut() {
+            current.sent = true;
         }
     }
 
     /// Records the problem predicted for the next turn, if any.
     pub fn foresee(&self, why: Option<SkipReason>) {
         let mut state = self.0.state.lock();
-        (state.foreseen, state.node, state.left, state.by_clock) = (why, None, None, None);
+        state.foreseen = why;
+        state.node_problem = None;
+        state.left = None;
+        state.by_clock = None;
         self.report(&mut state);
     }
 
     /// Records that the operator has left: there are no more turns, and nothing to fix.
     pub fn left(&self, why: String) {
         let mut state = self.0.state.lock();
-        *state = State { left: Some(why), shown: state.shown, second: state.second.take(), ..State::default() };
+        *state = State {
+            left: Some(why),
+            exported_reason: state.exported_reason,
+            second_problem: state.second_problem.take(),
+            ..State::default()
+        };
         self.report(&mut state);
     }
 
@@ -274,7 +289,8 @@ impl Turn {
     pub fn blind(&self, why: SkipReason) {
         self.hindered(why.clone());
         let mut state = self.0.state.lock();
-        (state.node, state.by_clock) = (Some(why), None);
+        state.node_problem = Some(why);
+        state.by_clock = None;
         self.report(&mut state);
     }
 
@@ -282,9 +298,9 @@ impl Turn {
     pub fn still(&self, why: String, still: Option<Still>) {
         let Some(Still { newest, expected, .. }) = still else { return self.blind(SkipReason::Silent(why)) };
         let state = self.0.state.lock();
-        let used = state.seen.as_ref().filter(|seen| seen.sent).map(|seen| seen.slot);
-        let over = |own: &&OwnTurn| own.last > newest && own.last <= expected && Some(own.slot) != used;
-        let missed: Vec<_> = state.coming.iter().filter(over).map(|own| own.slot).collect();
+        let used = state.current.as_ref().filter(|current| current.sent).map(|current| current.slot);
+        let has_passed = |own: &&OwnTurn| own.last > newest && own.last <= expected && Some(own.slot) != used;
+        let missed: Vec<_> = state.coming.iter().filter(has_passed).map(|own| own.slot).collect();
         let on_duty = state.coming.iter().any(|own| (own.first..=own.last).contains(&(expected + 1)));
         let why = match missed.len() {
             0 => why,
@@ -298,8 +314,8 @@ impl Turn {
 
     fn report(&self, state: &mut State) {
         let Inner { check, main, signer, .. } = &*self.0;
-        let now = state.node.as_ref().or(state.foreseen.as_ref());
-        let problem = match (now, &state.missed) {
+        let present_reason = state.node_problem.as_ref().or(state.foreseen.as_ref());
+        let problem = match (present_reason, &state.missed) {
             // The fee limit is deliberate, and vaults may not pay such prices anyway.
             (Some(why @ SkipReason::TooDear { .. }), None) => Some(Problem::Warning(why.to_string())),
             (Some(why), _) => Some(Problem::Failure(why.to_string())),
@@ -318,11 +334,11 @@ impl Turn {
         };
         if let Some(main) = main {
             let mut state = main.0.state.lock();
-            state.second = problem;
+            state.second_problem = problem;
             return main.report(&mut state);
         }
         let at_second = |why: &str| format!("at `executor.earlier_entry_point`, {why}");
-        match (problem, &state.second) {
+        match (problem, &state.second_problem) {
             (Some(Problem::Failure(why)), _) => check.not_ready(why),
             (_, Some(Problem::Failure(why))) => check.not_ready(at_second(why)),
             (Some(Problem::Warning(why)), _) => check.warn(why),
@@ -330,10 +346,10 @@ impl Turn {
             (None, None) => check.ready(),
         }
         let missed = state.missed.as_ref().map(|(_, why)| why);
-        let name = now.or(missed).or(state.left_out.as_ref()).map(SkipReason::name);
-        if name != state.shown {
+        let name = present_reason.or(missed).or(state.left_out.as_ref()).map(SkipReason::name);
+        if name != state.exported_reason {
             let show = |name, value| gauge!(HINDERED, "reason" => name, "signer" => signer.to_string()).set(value);
-            if let Some(before) = std::mem::replace(&mut state.shown, name) {
+            if let Some(before) = std::mem::replace(&mut state.exported_reason, name) {
                 show(before, 0.0);
             }
             if let Some(name) = name {

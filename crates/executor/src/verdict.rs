@@ -28,11 +28,11 @@ use crate::contracts::DittoEntryPoint::{
 use crate::situation::Slot;
 
 /// Blocks for which a turn can be judged: several operator rounds, plus time for others to run the skipped workflows.
-const WINDOW: u64 = 2_048;
+const WINDOW_BLOCKS: u64 = 2_048;
 /// Maximum number of verdicts at a time. Each costs a transaction.
-const MOST: usize = 8;
+const MAX_VERDICTS: usize = 8;
 /// Maximum number of skipped workflows to search for in later blocks. One is enough for a verdict.
-const LOOKED_FOR: usize = 64;
+const MAX_SEARCHED_WORKFLOWS: usize = 64;
 
 /// An operator whose executor left a turn idle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -41,7 +41,7 @@ pub struct Idle {
     pub operator: Address,
 }
 
-/// Why there are no verdicts now.
+/// Why turns cannot be judged at the moment.
 #[derive(Debug, thiserror::Error)]
 pub enum JudgeError {
     #[error(transparent)]
@@ -50,7 +50,7 @@ pub enum JudgeError {
     Rpc(#[from] RpcError),
 }
 
-/// The operators that left idle a turn that ended some time before this final block.
+/// Finds the operators whose executors left a turn idle, among the turns that ended before the final block `until`.
 ///
 /// # Errors
 /// When the records cannot be read, or the node does not answer.
@@ -60,12 +60,13 @@ pub async fn idle(
     entry_point: Address,
     until: BlockNumHash,
 ) -> Result<BTreeSet<Idle>, JudgeError> {
-    let checks = records.between(until.number.saturating_sub(WINDOW), until.number).await?;
-    let halves: Vec<Half> = checks.chunk_by(|one, next| one.slot == next.slot).filter_map(Half::of).collect();
+    let checks = records.between(until.number.saturating_sub(WINDOW_BLOCKS), until.number).await?;
+    let halves: Vec<SecondHalf> =
+        checks.chunk_by(|one, next| one.slot == next.slot).filter_map(SecondHalf::from_checks).collect();
     let mut idle = BTreeSet::new();
     for half in halves {
         let found = Idle { epoch: half.slot.epoch, operator: half.operator };
-        if idle.len() < MOST && !idle.contains(&found) && half.was_idle(chain, entry_point, until).await? {
+        if idle.len() < MAX_VERDICTS && !idle.contains(&found) && half.was_idle(chain, entry_point, until).await? {
             idle.insert(found);
         }
     }
@@ -74,7 +75,7 @@ pub async fn idle(
 
 /// The second half of a turn, throughout which a workflow was due.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Half {
+struct SecondHalf {
     slot: Slot,
     /// Its first block.
     from: u64,
@@ -82,16 +83,16 @@ struct Half {
     due: BTreeSet<(Address, U256)>,
 }
 
-impl Half {
+impl SecondHalf {
     /// Builds it from a turn's checks. `None` if no workflow was due throughout, if the executor changed or none was on
     /// duty, or if fewer than half of the blocks were checked.
-    fn of(turn: &[Check]) -> Option<Self> {
+    fn from_checks(turn: &[Check]) -> Option<Self> {
         let slot = turn.first()?.slot;
         let from = slot.first + (slot.last + 1 - slot.first) / 2;
         let checks = &turn[turn.partition_point(|check| check.block < from)..];
         let operator = checks.first()?.operator;
-        let one = !operator.is_zero() && checks.iter().all(|check| check.operator == operator);
-        if !one || checks.len() as u64 * 2 < slot.last + 1 - from {
+        let has_one_operator = !operator.is_zero() && checks.iter().all(|check| check.operator == operator);
+        if !has_one_operator || checks.len() as u64 * 2 < slot.last + 1 - from {
             return None;
         }
         let due =
@@ -115,15 +116,15 @@ impl Half {
         if ditto_chain::internal::has_pruned_logs(chain.rpc(), self.from, until.number).await? {
             return Ok(false);
         }
-        let vaults = self.due.iter().take(LOOKED_FOR).map(|(vault, _)| vault.into_word()).collect();
+        let vaults = self.due.iter().take(MAX_SEARCHED_WORKFLOWS).map(|(vault, _)| vault.into_word()).collect();
         let topics = vec![vec![Succeeded::SIGNATURE_HASH], vaults];
         let later = LogFilter { address, topics, from: self.slot.last + 1, to: until.number };
         let later = chain.logs(until, &later).await?;
-        Ok(later.iter().filter_map(workflow).any(|workflow| self.due.contains(&workflow)))
+        Ok(later.iter().filter_map(succeeded_workflow).any(|workflow| self.due.contains(&workflow)))
     }
 }
 
-fn workflow(log: &LogEntry) -> Option<(Address, U256)> {
+fn succeeded_workflow(log: &LogEntry) -> Option<(Address, U256)> {
     let data = LogData::new_unchecked(log.topics.clone(), log.data.clone());
     Succeeded::decode_log_data(&data).ok().map(|event| (event.vault, event.workflowId))
 }
@@ -146,25 +147,27 @@ mod tests {
         Check { block, parent: B256::ZERO, slot: SLOT, executor, operator: OPERATOR, due }
     }
 
-    fn due(half: Option<Half>) -> Option<Vec<u64>> {
+    fn due(half: Option<SecondHalf>) -> Option<Vec<u64>> {
         Some(half?.due.into_iter().map(|(_, id)| id.to()).collect())
     }
 
     #[test]
     fn workflows_due_throughout_the_second_half_count() {
         let whole: Vec<Check> = (100..110).map(|block| check(block, if block < 105 { &[] } else { &[1, 2] })).collect();
-        assert_eq!(due(Half::of(&whole)), Some(vec![1, 2]));
+        assert_eq!(due(SecondHalf::from_checks(&whole)), Some(vec![1, 2]));
         let mut late = whole.clone();
         late[5] = check(105, &[2]);
-        assert_eq!(due(Half::of(&late)), Some(vec![2]), "the first one was not due yet");
+        assert_eq!(due(SecondHalf::from_checks(&late)), Some(vec![2]), "the first one was not due yet");
         late[9] = check(109, &[]);
-        assert_eq!(due(Half::of(&late)), None, "it has run, or waits for something");
+        assert_eq!(due(SecondHalf::from_checks(&late)), None, "it has run, or waits for something");
     }
 
     /// Operators with slightly different checks must reach the same verdict.
     #[test]
     fn some_missing_checks_change_nothing() {
-        let of = |blocks: &[u64]| Half::of(&blocks.iter().map(|block| check(*block, &[7])).collect::<Vec<_>>());
+        let of = |blocks: &[u64]| {
+            SecondHalf::from_checks(&blocks.iter().map(|block| check(*block, &[7])).collect::<Vec<_>>())
+        };
         let whole = of(&[100, 101, 102, 103, 104, 105, 106, 107, 108, 109]);
         assert!(whole.is_some());
         assert_eq!(of(&[105, 107, 109]), whole);
@@ -177,6 +180,6 @@ mod tests {
     fn an_executor_not_on_duty_to_the_end_is_not_judged() {
         let mut turn: Vec<Check> = (100..110).map(|block| check(block, &[7])).collect();
         turn[8] = Check { operator: Address::ZERO, executor: Address::ZERO, ..check(108, &[]) };
-        assert_eq!(Half::of(&turn), None);
+        assert_eq!(SecondHalf::from_checks(&turn), None);
     }
 }

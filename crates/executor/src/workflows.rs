@@ -15,9 +15,9 @@ use crate::node::{Node, decoded};
 use crate::situation::Situation;
 
 /// Workflows per page: 32 KB of an answer.
-const PAGE: u64 = 500;
+const PAGE_SIZE: u64 = 500;
 /// Maximum number of blocks to catch up from events. After a longer gap, reloading the pages is faster.
-const FOLLOWED: u64 = 200;
+const MAX_CATCH_UP_BLOCKS: u64 = 200;
 
 /// The list as of a block.
 #[derive(Debug, Default)]
@@ -36,10 +36,15 @@ impl Workflows {
         let most = most as u64;
         match self.at {
             Some(at) if at == head => return Ok(()),
-            Some(at) if now.workflows <= most && at.number < head.number && head.number - at.number <= FOLLOWED => {
-                // On another branch, other workflows were registered.
-                let known = heads.latest().and_then(|latest| heads.followed_by(latest.number.checked_sub(at.number)?));
-                if known.is_some_and(|block| block.hash == at.hash) {
+            Some(at)
+                if now.workflows <= most
+                    && at.number < head.number
+                    && head.number - at.number <= MAX_CATCH_UP_BLOCKS =>
+            {
+                // Events can update the list only if its block was not reorganised away.
+                let ancestor =
+                    heads.latest().and_then(|latest| heads.followed_by(latest.number.checked_sub(at.number)?));
+                if ancestor.is_some_and(|block| block.hash == at.hash) {
                     let filter = LogFilter {
                         address: vec![node.entry_point],
                         topics: vec![vec![Registered::SIGNATURE_HASH, Cancelled::SIGNATURE_HASH]],
@@ -71,16 +76,19 @@ impl Workflows {
 
     /// Reads all pages at the same block: cancelling moves workflows from one page to another.
     async fn read(&mut self, node: &Node, head: BlockNumHash, count: u64) -> Result<(), RpcError> {
-        let page =
-            |from: u64| getActiveWorkflowsCall { from: U256::from(from), to: U256::from((from + PAGE).min(count)) };
-        let step = usize::try_from(PAGE).unwrap_or(usize::MAX);
+        let page = |from: u64| getActiveWorkflowsCall {
+            from: U256::from(from),
+            to: U256::from((from + PAGE_SIZE).min(count)),
+        };
+        let step = usize::try_from(PAGE_SIZE).unwrap_or(usize::MAX);
         let pages = (0..count).step_by(step).map(|from| node.call(node.entry_point, &page(from), head.hash)).collect();
         let mut active = BTreeSet::new();
         for answer in node.chain.rpc().ask_all(pages).await {
             let page = decoded::<getActiveWorkflowsCall>(node.chain.rpc().chain(), Some(answer))?;
             active.extend(page.into_iter().map(|workflow| (workflow.vaultAddress, workflow.workflowId)));
         }
-        (self.at, self.active) = (Some(head), active);
+        self.at = Some(head);
+        self.active = active;
         Ok(())
     }
 

@@ -2,7 +2,8 @@
 //!
 //! - Low gas limits run first, so a vault that uses more than in the simulation takes gas only from those with higher limits.
 //! - Where the entry point caps each limit, the transaction has gas for all limits, as far as that is possible.
-//! - After a transaction whose gas did not last, the vaults that ran in it count with their whole limits for a while.
+//! - If a transaction had no gas left for its later workflows, the vaults that ran in it are assumed to use their whole
+//!   limits for a while.
 //! - A vault that was crowded out goes first in the next transaction. If the first one does not run, that is its own fault,
 //!   and it has to [wait](crate::backoff).
 
@@ -14,19 +15,20 @@ use ditto_chain::RpcError;
 use crate::backoff::RefusalBackoff;
 use crate::batch::{Batch, Method};
 use crate::contracts::Workflow;
-use crate::packing::{AROUND_RUN, Success, at_most, needed, take};
+use crate::packing::{RUN_OVERHEAD_GAS, Success, required_gas, take, worst_case_gas};
 
 /// Maximum number of simulations of the exact transaction at one block.
-const ROUNDS: usize = 4;
-/// The limits of the workflows that go first add up to at most the highest limit, which leaves a third for the others.
-const FIRST_GAS: u64 = 10_000_000;
+const MAX_SIMULATIONS: usize = 4;
+/// Maximum sum of the gas limits of the workflows that are moved to the front. It equals the highest limit of one
+/// workflow, and leaves a third of the transaction for the others.
+const PRIORITY_GAS: u64 = 10_000_000;
 
-/// The choice at one block.
+/// Inputs of the selection at one block.
 pub(crate) struct Selection<'a> {
-    pub records: &'a RefusalBackoff,
+    pub backoff: &'a RefusalBackoff,
     pub block: u64,
     pub method: Method,
-    /// The most gas of the transaction.
+    /// Maximum gas of the transaction.
     pub gas: u64,
 }
 
@@ -37,11 +39,11 @@ impl Selection<'_> {
         mut found: Vec<Success>,
         check: impl Fn(Batch) -> F,
     ) -> Result<Option<Batch>, RpcError> {
-        for run in found.iter_mut().filter(|run| self.records.may_overrun(run.workflow.vaultAddress, self.block)) {
+        for run in found.iter_mut().filter(|run| self.backoff.may_overrun(run.workflow.vaultAddress, self.block)) {
             run.gas_used = run.gas_used.max(run.gas_limit);
         }
         let mut batch = self.pack(&found);
-        for rounds_left in (0..ROUNDS).rev() {
+        for rounds_left in (0..MAX_SIMULATIONS).rev() {
             let count = batch.runs.len();
             if count == 0 {
                 break;
@@ -52,7 +54,7 @@ impl Selection<'_> {
                 failed if count == 1 => {
                     // With no other workflow, the endpoint is the likelier cause.
                     if found.len() > 1 {
-                        self.records.incident(batch.runs[0].workflow.vaultAddress, 0, self.block);
+                        self.backoff.incident(batch.runs[0].workflow.vaultAddress, 0, self.block);
                     }
                     return failed.map(|_| None);
                 }
@@ -64,11 +66,11 @@ impl Selection<'_> {
             };
             // Exactly the simulated list is sent, in the same order.
             if !done.contains(&false) {
-                self.note_unpacked(&found, &batch);
+                self.record_unpacked(&found, &batch);
                 return Ok(Some(batch));
             }
             let vaults: Vec<Address> = batch.runs.iter().map(|run| run.workflow.vaultAddress).collect();
-            note_left_out(self.records, &vaults, &done, self.block);
+            record_left_out(self.backoff, &vaults, &done, self.block);
             if done[0] {
                 batch.runs = batch.runs.into_iter().zip(done).filter_map(|(run, done)| done.then_some(run)).collect();
             } else {
@@ -77,7 +79,7 @@ impl Selection<'_> {
                 batch = self.pack(&found);
             }
             if rounds_left == 1 {
-                // The first one is now either sent or has to wait, so it cannot keep its place.
+                // Try the first one alone: it is then either sent or backed off, so it cannot keep blocking the others.
                 batch.runs.truncate(1);
             }
         }
@@ -85,16 +87,16 @@ impl Selection<'_> {
     }
 
     /// Records the vaults that the transaction has no room for.
-    fn note_unpacked(&self, found: &[Success], batch: &Batch) {
+    fn record_unpacked(&self, found: &[Success], batch: &Batch) {
         let vault = |run: &Success| run.workflow.vaultAddress;
         let packed: BTreeSet<Address> = batch.runs.iter().map(vault).collect();
         for unpacked in found.iter().map(vault).filter(|vault| !packed.contains(vault)) {
-            self.records.leave_out(unpacked, self.block);
+            self.backoff.leave_out(unpacked, self.block);
         }
     }
 
     fn pack(&self, found: &[Success]) -> Batch {
-        let since = |run: &Success| self.records.left_out_since(run.workflow.vaultAddress);
+        let since = |run: &Success| self.backoff.left_out_since(run.workflow.vaultAddress);
         let mut waited: Vec<&Success> = found.iter().filter(|run| since(run).is_some()).collect();
         waited.sort_by_cached_key(|run| since(run));
         let mut first = Vec::new();
@@ -102,18 +104,20 @@ impl Selection<'_> {
         for run in waited {
             limits += run.gas_limit;
             first.push(run);
-            if limits > FIRST_GAS || needed(&first) > self.gas {
+            if limits > PRIORITY_GAS || required_gas(&first) > self.gas {
                 limits -= run.gas_limit;
                 first.pop();
             }
         }
         let others = found.iter().filter(|run| !first.contains(run));
         let mut runs = take(&first, others, self.gas);
-        runs.truncate(self.records.longest_list(self.block));
+        runs.truncate(self.backoff.longest_list(self.block));
         let gas = match self.method {
             // More gas would let a vault burn more.
-            Method::Uncapped => needed(&runs),
-            Method::Capped | Method::Takeover(_) => at_most(&runs).clamp(needed(&runs), self.gas.max(needed(&runs))),
+            Method::Uncapped => required_gas(&runs),
+            Method::Capped | Method::Takeover(_) => {
+                worst_case_gas(&runs).clamp(required_gas(&runs), self.gas.max(required_gas(&runs)))
+            }
         };
         Batch { runs: runs.into_iter().cloned().collect(), gas, method: self.method }
     }
@@ -128,31 +132,40 @@ pub(crate) struct Mined {
 }
 
 impl Mined {
-    /// Updates the records. `sent` is the transaction's list.
-    pub(crate) fn note(&self, records: &RefusalBackoff, sent: &[Workflow], block: u64) {
+    /// Updates the back-off records. `sent` is the transaction's list.
+    pub(crate) fn record(&self, backoff: &RefusalBackoff, sent: &[Workflow], block: u64) {
         let vaults: Vec<Address> = sent.iter().map(|workflow| workflow.vaultAddress).collect();
         let is_explained = |workflow: &Workflow| {
             self.succeeded.contains(workflow) || self.incidents.contains_key(&workflow.vaultAddress)
         };
         let explained = Vec::from_iter(sent.iter().map(is_explained));
-        note_left_out(records, &vaults, &explained, block);
+        record_left_out(backoff, &vaults, &explained, block);
         let starved = explained.iter().filter(|is_explained| !**is_explained).count() as u64;
         if starved > 0 {
             let ran: BTreeSet<Address> = self.succeeded.iter().map(|workflow| workflow.vaultAddress).collect();
-            ran.into_iter().for_each(|vault| records.overran(vault, starved * AROUND_RUN, block));
+            for vault in ran {
+                backoff.overran(vault, starved * RUN_OVERHEAD_GAS, block);
+            }
         }
-        self.succeeded.iter().for_each(|workflow| records.served(workflow.vaultAddress));
-        self.incidents.iter().for_each(|(vault, gas)| records.incident(*vault, *gas, block));
+        for workflow in &self.succeeded {
+            backoff.served(workflow.vaultAddress);
+        }
+        for (vault, gas) in &self.incidents {
+            backoff.incident(*vault, *gas, block);
+        }
     }
 }
 
 /// Records the vaults of the workflows that did not run.
-fn note_left_out(records: &RefusalBackoff, vaults: &[Address], done: &[bool], block: u64) {
+fn record_left_out(backoff: &RefusalBackoff, vaults: &[Address], done: &[bool], block: u64) {
     for (vault, _) in vaults.iter().zip(done).skip(1).filter(|(_, done)| !**done) {
-        records.leave_out(*vault, block);
+        backoff.leave_out(*vault, block);
     }
-    if let (Some(first), Some(false)) = (vaults.first(), done.first()) {
-        records.incident(*first, 0, block);
+    // No other vault can have used up the gas of the first one.
+    if let Some(first) = vaults.first()
+        && done.first() == Some(&false)
+    {
+        backoff.incident(*first, 0, block);
     }
 }
 

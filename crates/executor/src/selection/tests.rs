@@ -139,13 +139,13 @@ proptest! {
                 let (mined, ..) = execute(&vaults, &batch, |vault| vault.in_check);
                 std::future::ready(Ok(batch.runs.iter().map(|run| mined.succeeded.contains(&run.workflow)).collect()))
             };
-            let selection = Selection { records: &records, block, method, gas: MOST_GAS };
+            let selection = Selection { backoff: &records, block, method, gas: MOST_GAS };
             let Some(batch) = selection.select(found, check).now_or_never().unwrap().unwrap() else { continue };
             let (mined, gained, paid_above_limits) = execute(&vaults, &batch, |vault| vault.on_chain);
             gain += gained;
             raised += paid_above_limits;
             let sent: Vec<Workflow> = batch.runs.into_iter().map(|run| run.workflow).collect();
-            mined.note(&records, &sent, block);
+            mined.record(&records, &sent, block);
             for served in mined.succeeded.iter().map(index).filter(|served| vaults[*served].is_honest()) {
                 due_at[served] = block + TURN;
             }
