@@ -75,7 +75,10 @@ impl PublicKey {
         if !point.is_on_curve() {
             return Err(PointError::Curve);
         }
-        point.is_in_correct_subgroup_assuming_on_curve().then_some(Self(point)).ok_or(PointError::Subgroup)
+        if !point.is_in_correct_subgroup_assuming_on_curve() {
+            return Err(PointError::Subgroup);
+        }
+        Ok(Self(point))
     }
 
     /// Othentic's `blsKey`: x and y, each with the real part first. The pairing precompile and EigenLayer put the
@@ -125,7 +128,10 @@ impl Signature {
         let [x, y] = coordinates(words)?;
         // G1 is the whole curve, so there is no subgroup to check.
         let point = G1Affine::new_unchecked(x, y);
-        point.is_on_curve().then_some(Self(point)).ok_or(PointError::Curve)
+        if !point.is_on_curve() {
+            return Err(PointError::Curve);
+        }
+        Ok(Self(point))
     }
 
     /// Adds signatures of one message. OBLS verifies the sum against the sum of the signers' keys.

@@ -73,7 +73,7 @@ pub(crate) enum CenterError {
 
 impl CenterError {
     /// Converts the error of a dry run or a gas estimate.
-    pub(crate) fn of_submission(error: RpcError) -> Self {
+    pub(crate) fn from_submission(error: RpcError) -> Self {
         match error {
             RpcError::Reverted(data) => Self::Refused(data),
             other => Self::Rpc(other),
@@ -134,9 +134,10 @@ impl Center {
         };
         let mut total_power = self.read(self.obls, abi::totalVotingPowerCall {}).await?;
         if !restricted.is_empty() || !minimum_power.is_zero() {
-            let own = self.read(self.obls, abi::totalVotingPowerPerTaskDefinitionCall { id: U256::from(id) }).await?;
-            if !own.is_zero() {
-                total_power = own;
+            let definition_power =
+                self.read(self.obls, abi::totalVotingPowerPerTaskDefinitionCall { id: U256::from(id) }).await?;
+            if !definition_power.is_zero() {
+                total_power = definition_power;
             }
         }
         Ok(Rules { total_power, minimum_power, restricted, max_attesters: max_attesters.saturating_to() })
@@ -166,7 +167,7 @@ impl Center {
     pub(crate) async fn dry_run(&self, from: Address, data: &Bytes) -> Result<(), CenterError> {
         let params = json!([{ "from": from, "to": self.address, "data": data }, at(self.block.hash)]);
         let request = Request::new("eth_call", &params).anchored(Anchor::Hash(self.block.hash));
-        self.rpc.ask(request).await.map(drop).map_err(CenterError::of_submission)
+        self.rpc.ask(request).await.map(drop).map_err(CenterError::from_submission)
     }
 
     async fn read<C: SolCall>(&self, contract: Address, call: C) -> Result<C::Return, CenterError> {

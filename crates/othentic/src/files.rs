@@ -132,7 +132,9 @@ fn parse_task(text: &str) -> Result<TaskFile, FormatError> {
         definition: fields.required(&["taskDefinitionId", "definitionId"])?.number()?,
     };
     let signature = fields.optional(&["signature"])?.map(|field| performer_signature(&field)).transpose()?;
-    if let (Some(stated), Some(signature)) = (fields.optional(&["signatureType"])?, signature) {
+    if let Some(stated) = fields.optional(&["signatureType"])?
+        && let Some(signature) = signature
+    {
         let actual = if matches!(signature, PerformerSignature::Bls(_)) { "bls" } else { "ecdsa" };
         if !stated.string()?.eq_ignore_ascii_case(actual) {
             return Err(stated.must_be(format!("\"{actual}\" for this `signature`")));

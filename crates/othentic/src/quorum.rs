@@ -117,7 +117,7 @@ impl<'a> Tally<'a> {
     /// The strongest certificate for a verdict, and its power. It includes votes beyond the quorum, because only listed
     /// attesters are paid.
     pub(crate) fn certificate(&self, verdict: Verdict) -> (Certificate, U256) {
-        let mut votes: Vec<_> = self.votes.iter().filter(|((of, _), _)| *of == verdict).collect();
+        let mut votes: Vec<_> = self.votes.iter().filter(|((voted, _), _)| *voted == verdict).collect();
         if self.rules.max_attesters > 0 {
             votes.sort_by_key(|(_, (power, _))| std::cmp::Reverse(*power));
             votes.truncate(self.rules.max_attesters);

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::condition::{Condition, Wait};
 
 const WARNING: &str = "ditto_warning";
-/// The reason of a check that has not begun.
+/// The reason of a check that has not reported yet.
 pub const STARTING: &str = "starting";
 
 /// The named checks of a process. The process is ready when all of them are.
@@ -124,11 +124,12 @@ impl Readiness {
     #[must_use]
     pub fn line(&self) -> String {
         let all = self.lock();
-        let begins = |state: &State| matches!(state.condition, Condition::Starting);
-        let all_begin = all.values().filter(|state| state.condition.fails()).all(begins);
+        let is_starting = |state: &State| matches!(state.condition, Condition::Starting);
+        let only_starting = all.values().filter(|state| state.condition.fails()).all(is_starting);
         let summary = |wanted: fn(&Condition) -> bool| {
-            // Checks that only wait for a failing check would hide it.
-            let wanted = all.iter().filter(|(_, state)| wanted(&state.condition) && (all_begin || !begins(state)));
+            // If a check has reported a failure, omit those that are still starting: they would bury its reason.
+            let wanted =
+                all.iter().filter(|(_, state)| wanted(&state.condition) && (only_starting || !is_starting(state)));
             let texts: Vec<String> = wanted
                 .map(|(name, state)| format!("{name}: {}", state.condition.reason().unwrap_or_default()))
                 .collect();
@@ -145,14 +146,15 @@ impl Readiness {
             .lock()
             .iter()
             .map(|(&name, State { condition, since })| {
-                let (ready, reason) = (!condition.fails(), condition.reason().map(str::to_owned));
+                let ready = !condition.fails();
+                let reason = condition.reason().map(str::to_owned);
                 (name.to_owned(), CheckStatus { ready, reason, since_seconds: since.elapsed().as_secs() })
             })
             .collect();
         Report { ready: checks.values().all(|check| check.ready), checks }
     }
 
-    /// The failing checks that only wait.
+    /// The checks that are not ready only because they wait for something outside this machine.
     #[doc(hidden)]
     #[must_use]
     pub fn waits(&self) -> BTreeMap<&'static str, Wait> {
@@ -226,7 +228,9 @@ impl Check {
                 }
                 state.condition = condition;
             }
-            None => drop(all.insert(self.name, State { condition, since: now })),
+            None => {
+                all.insert(self.name, State { condition, since: now });
+            }
         }
     }
 }

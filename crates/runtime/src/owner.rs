@@ -17,7 +17,7 @@ use rustix::process::geteuid;
 /// When it exists, or cannot be created.
 pub fn create(options: &OpenOptions, path: &Path) -> io::Result<File> {
     let file = options.clone().create_new(true).open(path)?;
-    hand_over(&file, path);
+    give_to_directory_owner(&file, path);
     Ok(file)
 }
 
@@ -43,14 +43,14 @@ pub fn create_dir_all(path: &Path, mode: u32) -> io::Result<()> {
     for made in missing.into_iter().rev() {
         let flags = OFlags::DIRECTORY | OFlags::NOFOLLOW;
         if let Ok(directory) = OpenOptions::new().read(true).custom_flags(flags.bits().cast_signed()).open(made) {
-            hand_over(&directory, made);
+            give_to_directory_owner(&directory, made);
         }
     }
     Ok(())
 }
 
 /// Gives a new file to the owner and the group of its directory, if this process is root.
-fn hand_over(file: &File, path: &Path) {
+fn give_to_directory_owner(file: &File, path: &Path) {
     if !geteuid().is_root() {
         return;
     }

@@ -5,14 +5,14 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-static NONE: AtomicBool = AtomicBool::new(false);
+static DISABLED: AtomicBool = AtomicBool::new(false);
 
 /// Makes callers do this work themselves from now on. Call it before the first pipeline is declared and the first
 /// store is opened.
 pub fn do_without() {
-    NONE.store(true, Ordering::Relaxed);
+    DISABLED.store(true, Ordering::Relaxed);
 }
 
 pub(crate) fn enabled() -> bool {
-    !NONE.load(Ordering::Relaxed)
+    !DISABLED.load(Ordering::Relaxed)
 }

@@ -35,6 +35,7 @@ mod allocator;
 mod child;
 mod config;
 mod confine;
+#[allow(clippy::needless_for_each, reason = "a test fingerprints the sources that can change a run's result")]
 mod engine;
 mod engine_id;
 mod fd_passing;

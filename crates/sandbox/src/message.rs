@@ -104,7 +104,9 @@ pub(crate) fn write_job(out: &mut Vec<u8>, input: &Input, limits: &Limits, code:
         input.slot,
         input.timestamp_ms,
     ];
-    words.iter().for_each(|word| head.extend_from_slice(&word.to_le_bytes()));
+    for word in words {
+        head.extend_from_slice(&word.to_le_bytes());
+    }
     head.extend_from_slice(&input.seed);
     let length = |length: usize| u32::try_from(length).unwrap_or(u32::MAX).to_le_bytes();
     for text in [&input.workflow, &input.occurrence, &input.account, &input.args_json] {
@@ -112,7 +114,9 @@ pub(crate) fn write_job(out: &mut Vec<u8>, input: &Input, limits: &Limits, code:
         head.extend_from_slice(text.as_bytes());
     }
     head.extend_from_slice(&length(input.chains.len()));
-    input.chains.iter().for_each(|chain| head.extend_from_slice(&chain.to_le_bytes()));
+    for chain in &input.chains {
+        head.extend_from_slice(&chain.to_le_bytes());
+    }
     match input.edition {
         // Exactly the format of the first release, so that its zygotes can read it.
         Edition::One => frame::write(out, JOB, &[&head, code]),
@@ -212,7 +216,11 @@ pub(crate) fn write_answer(out: &mut Vec<u8>, kind: u8, body: &[u8]) {
 }
 
 pub(crate) fn read_answer(tag: u8, payload: &[u8]) -> Option<(u8, &[u8])> {
-    payload.split_first().filter(|_| tag == ANSWER).map(|(kind, body)| (*kind, body))
+    if tag != ANSWER {
+        return None;
+    }
+    let (kind, body) = payload.split_first()?;
+    Some((*kind, body))
 }
 
 pub fn write_read(out: &mut Vec<u8>, chain_id: u64, method: &str, params: &str) {
@@ -306,7 +314,8 @@ pub(crate) fn from_child(tag: u8, payload: &[u8], limits: &Limits) -> Result<Fro
         END | PAUSE => {
             let (code, rest) = payload.split_first().ok_or(MessageError::Malformed("end"))?;
             let (consumed, body) = rest.split_first_chunk::<4>().ok_or(MessageError::Malformed("end"))?;
-            let (outcome, consumed) = (outcome(*code, body, limits)?, u32::from_le_bytes(*consumed));
+            let outcome = outcome(*code, body, limits)?;
+            let consumed = u32::from_le_bytes(*consumed);
             Ok(FromChild::End { outcome, consumed, stays: tag == PAUSE })
         }
         other => Err(MessageError::Tag(other)),
@@ -357,9 +366,10 @@ fn calls(mut body: &[u8], limit: usize) -> Result<Vec<Call>, MessageError> {
     Ok(calls)
 }
 
-/// Maps the code that reads a job, so that no run has to.
+/// Decodes an empty job, which faults in the decoder's code pages before the fork, so that no run pays for that.
 pub(crate) fn rehearse(edition: Edition) {
-    let (mut job, mut decoder) = (Vec::new(), frame::Decoder::new(usize::MAX));
+    let mut job = Vec::new();
+    let mut decoder = frame::Decoder::new(usize::MAX);
     write_job(&mut job, &Input { edition, ..Input::default() }, &Limits::default(), &[]);
     decoder.push(&job);
     std::hint::black_box(decoder.next().ok().flatten().and_then(|(tag, payload)| read_job(tag, payload)));

@@ -54,14 +54,14 @@ const KIND_SHIFT: u32 = 56;
 
 impl Order {
     pub(crate) fn to_bytes(self) -> [u8; ORDER_BYTES] {
-        words(match self {
+        encode_words(match self {
             Order::Run(Fork { token, memory_bytes, cpu_seconds }) => [token, memory_bytes, cpu_seconds],
             Order::Template { token } => [token | 1 << KIND_SHIFT, 0, 0],
         })
     }
 
     pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Order> {
-        let [first, memory_bytes, cpu_seconds] = unwords::<3>(bytes)?;
+        let [first, memory_bytes, cpu_seconds] = decode_words::<3>(bytes)?;
         let token = first & ((1 << KIND_SHIFT) - 1);
         Some(match first >> KIND_SHIFT {
             0 => Order::Run(Fork { token, memory_bytes, cpu_seconds }),
@@ -75,7 +75,7 @@ impl Notice {
     pub(crate) fn to_bytes(self) -> [u8; NOTICE_BYTES] {
         // The first word contains the kind, and above it a pid or errno.
         let kind = |kind: u64, detail: u32| kind | u64::from(detail) << 32;
-        words(match self {
+        encode_words(match self {
             Notice::Ready { edition } => [kind(0, 0), edition, 0, 0],
             Notice::Forked { token, pid } => [kind(1, pid), token, 0, 0],
             Notice::ForkFailed { token, errno } => [kind(2, errno), token, 0, 0],
@@ -85,7 +85,7 @@ impl Notice {
     }
 
     pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Notice> {
-        let [first, token, cpu_us, peak_bytes] = unwords::<4>(bytes)?;
+        let [first, token, cpu_us, peak_bytes] = decode_words::<4>(bytes)?;
         let detail = (first >> 32) as u32;
         Some(match first & 0xffff_ffff {
             0 => Notice::Ready { edition: token },
@@ -98,15 +98,20 @@ impl Notice {
     }
 }
 
-fn words<const N: usize, const B: usize>(words: [u64; N]) -> [u8; B] {
+fn encode_words<const N: usize, const B: usize>(words: [u64; N]) -> [u8; B] {
     let mut bytes = [0; B];
-    bytes.chunks_exact_mut(8).zip(words).for_each(|(to, word)| to.copy_from_slice(&word.to_le_bytes()));
+    for (to, word) in bytes.chunks_exact_mut(8).zip(words) {
+        to.copy_from_slice(&word.to_le_bytes());
+    }
     bytes
 }
 
-fn unwords<const N: usize>(bytes: &[u8]) -> Option<[u64; N]> {
+fn decode_words<const N: usize>(bytes: &[u8]) -> Option<[u64; N]> {
     let (chunks, rest) = bytes.as_chunks::<8>();
-    let words: &[[u8; 8]; N] = chunks.try_into().ok().filter(|_| rest.is_empty())?;
+    if !rest.is_empty() {
+        return None;
+    }
+    let words: &[[u8; 8]; N] = chunks.try_into().ok()?;
     Some(words.map(u64::from_le_bytes))
 }
 

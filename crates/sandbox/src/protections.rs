@@ -63,11 +63,11 @@ fn layer(name: &'static str, required: bool, holds: bool, held: &str, missing: &
 
 fn no_new_privileges() -> Protection {
     // SAFETY: reads a flag of this process; takes no pointers.
-    let known = unsafe { libc::prctl(libc::PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0) } >= 0;
+    let is_supported = unsafe { libc::prctl(libc::PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0) } >= 0;
     layer(
         "no_new_privileges",
         true,
-        known,
+        is_supported,
         "No program started from the sandbox could gain privileges, by setuid or otherwise.",
         "The kernel does not know PR_SET_NO_NEW_PRIVS; Linux 3.5 or later is needed.",
     )
@@ -115,11 +115,11 @@ fn close_range() -> Protection {
 fn resource_limits() -> Protection {
     let mut limit = libc::rlimit { rlim_cur: 0, rlim_max: 0 };
     // SAFETY: `limit` outlives the call.
-    let known = unsafe { libc::getrlimit(libc::RLIMIT_AS, &mut limit) } == 0;
+    let is_supported = unsafe { libc::getrlimit(libc::RLIMIT_AS, &mut limit) } == 0;
     layer(
         "resource_limits",
         true,
-        known,
+        is_supported,
         "Address space, processor time, core dumps, file sizes and descriptors of a run are bounded by the kernel (rlimits).",
         "The kernel does not report its resource limits.",
     )

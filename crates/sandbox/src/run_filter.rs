@@ -14,7 +14,9 @@ pub(crate) fn allow(calls: &[libc::c_long], heap_end: u64) -> BpfProgram {
     let load = |offset: usize| step(BPF_LD | BPF_W | BPF_ABS, offset as u32, 0, 0);
     // A jump skips one number of instructions if its test holds, and another otherwise.
     let jump = |test, value, holds, otherwise| step(BPF_JMP | test | BPF_K, value, holds, otherwise);
-    let (address, high, low) = (offset_of!(seccomp_data, args), (heap_end >> 32) as u32, heap_end as u32);
+    let address = offset_of!(seccomp_data, args);
+    let high = (heap_end >> 32) as u32;
+    let low = heap_end as u32;
     let mut program = vec![
         jump(BPF_JEQ, libc::SYS_brk as u32, 0, 5),
         load(address + size_of::<u32>()),

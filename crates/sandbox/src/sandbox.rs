@@ -69,7 +69,8 @@ impl Sandbox {
                 Err(_) => return Err(SandboxError::Zygote { why: "did not answer".into() }),
             }
         }
-        let (pools, stopped) = (Mutex::new(vec![Arc::new(pool)]), AtomicBool::new(false));
+        let pools = Mutex::new(vec![Arc::new(pool)]);
+        let stopped = AtomicBool::new(false);
         Ok(Sandbox { shared: Arc::new(Shared { config, pools, stopped }) })
     }
 
@@ -167,7 +168,9 @@ impl Shared {
     fn stop(&self) -> Vec<Arc<Pool>> {
         let mut pools = self.pools.lock();
         self.stopped.store(true, Ordering::Relaxed);
-        pools.iter().for_each(|pool| pool.stop());
+        for pool in pools.iter() {
+            pool.stop();
+        }
         std::mem::take(&mut pools)
     }
 }

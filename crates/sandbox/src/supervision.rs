@@ -25,7 +25,8 @@ pub(crate) fn supervise_forks() -> io::Result<OwnedFd> {
         step(libc::BPF_RET | libc::BPF_K, libc::SECCOMP_RET_ALLOW, 0, 0),
     ];
     let program = libc::sock_fprog { len: program.len() as u16, filter: program.as_mut_ptr() };
-    let (mode, flags) = (libc::SECCOMP_SET_MODE_FILTER, libc::SECCOMP_FILTER_FLAG_NEW_LISTENER);
+    let mode = libc::SECCOMP_SET_MODE_FILTER;
+    let flags = libc::SECCOMP_FILTER_FLAG_NEW_LISTENER;
     // SAFETY: the program outlives the call, which copies it.
     let fd = unsafe { libc::syscall(libc::SYS_seccomp, mode, flags, &program) };
     if fd < 0 {

@@ -40,12 +40,10 @@ pub(crate) fn serve(mut engine: Engine, socket: OwnedFd, zygote: i32, filters: &
         // SAFETY: ends the process at once; see `child::exit`.
         unsafe { libc::_exit(102) }
     };
-    let control = match confine::confine_template(socket, zygote, filters, address_space, |control, listener| {
+    let confined = confine::confine_template(socket, zygote, filters, address_space, |control, listener| {
         fd_passing::send(control, &SUPERVISE, Some(listener))
-    }) {
-        Ok(control) => control,
-        Err(_) => exit(),
-    };
+    });
+    let Ok(control) = confined else { exit() };
     let Some(Code { nesting, evaluates, source }) = receive_code(&control) else { exit() };
     let mut compiled = engine.compile(source, nesting);
     if !compiled.repeatable() {
@@ -97,7 +95,10 @@ fn receive_code(control: &OwnedFd) -> Option<Code> {
     let mut chunk = vec![0; 64 << 10];
     loop {
         if let Some((tag, payload)) = decoder.next().ok()? {
-            let (nesting, rest) = payload.split_first_chunk::<4>().filter(|_| tag == CODE)?;
+            if tag != CODE {
+                return None;
+            }
+            let (nesting, rest) = payload.split_first_chunk::<4>()?;
             let (evaluates, code) = rest.split_first()?;
             let source = String::from_utf8(code.to_vec()).ok()?;
             return Some(Code { nesting: u32::from_le_bytes(*nesting), evaluates: *evaluates != 0, source });

@@ -80,7 +80,9 @@ pub fn enter_if_zygote() {
 /// Whether [`CEILING`] is set. Allocates nothing.
 pub(crate) fn has_zygote_environment() -> bool {
     let mut name = [0; CEILING.len() + 1];
-    name.iter_mut().zip(CEILING.bytes()).for_each(|(to, from)| *to = from);
+    for (to, from) in name.iter_mut().zip(CEILING.bytes()) {
+        *to = from;
+    }
     // SAFETY: the name ends with a zero.
     !unsafe { libc::getenv(name.as_ptr().cast()) }.is_null()
 }
@@ -153,9 +155,8 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
             Err(rustix::io::Errno::INTR) => continue,
             Err(error) => return Err(call("receive")(error)),
         };
-        let (Some(order), Some(socket)) = (Order::from_bytes(buffer.get(..length).unwrap_or_default()), socket) else {
-            continue;
-        };
+        let Some(order) = Order::from_bytes(buffer.get(..length).unwrap_or_default()) else { continue };
+        let Some(socket) = socket else { continue };
         let token = match order {
             Order::Run(fork) => fork.token,
             Order::Template { token } => token,
@@ -229,9 +230,10 @@ fn reap(
     loop {
         let mut status = 0;
         let mut usage = std::mem::MaybeUninit::<libc::rusage>::zeroed();
-        // SAFETY: both out-parameters outlive the call; a zeroed rusage is valid.
-        let (pid, usage) =
-            unsafe { (libc::wait4(-1, &mut status, libc::WNOHANG, usage.as_mut_ptr()), usage.assume_init()) };
+        // SAFETY: both out-parameters outlive the call.
+        let pid = unsafe { libc::wait4(-1, &mut status, libc::WNOHANG, usage.as_mut_ptr()) };
+        // SAFETY: the kernel filled it, or it is still zeroed, which is also valid.
+        let usage = unsafe { usage.assume_init() };
         if pid <= 0 {
             return Ok(());
         }

@@ -1,4 +1,4 @@
-//! What is built on the functions of either target.
+//! Helpers that work on both targets, built on the functions of `native` or `wasm`.
 
 use std::ffi::OsString;
 use std::io::Result;
@@ -52,7 +52,7 @@ pub fn state_home(name: &str) -> Option<PathBuf> {
     Some(configured.or_else(|| Some(home_dir()?.join(".local/state")))?.join(name))
 }
 
-/// Asks on the terminal, and returns whether the answer is yes. `None` if the input is no terminal.
+/// Asks on the terminal, and returns whether the answer is yes. `None` if standard input is not a terminal.
 pub fn confirm(question: &str) -> Result<Option<bool>> {
     let answer = read_line(&format!("\n{question} [y/N] "))?;
     Ok(answer.map(|answer| matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")))

@@ -1,11 +1,11 @@
-//! What both targets know about a path.
+//! File metadata that is available on both targets.
 
 /// A file or directory that exists.
 #[derive(serde::Deserialize)]
 pub struct Entry {
-    /// Absolute, and without links.
+    /// The canonical path: absolute, with symbolic links resolved.
     pub path: std::path::PathBuf,
-    /// `None` for anything but a file.
+    /// The size of a regular file; otherwise `None`.
     pub bytes: Option<u64>,
     pub is_dir: bool,
 }

@@ -41,11 +41,11 @@ pub async fn host_task<T: DeserializeOwned>(request: Value) -> Result<T> {
     decode(answer.await.map_err(Error::other)?.as_bytes())
 }
 
-/// Takes the host's line with a task's id and answer.
+/// Delivers a task's result to its caller. `line` is the host's JSON list of the task's id and its answer.
 pub fn finish_task(line: &str) -> serde_json::Result<()> {
     let (id, answer): (u64, &serde_json::value::RawValue) = serde_json::from_str(line)?;
     if let Some(caller) = TASKS.with_borrow_mut(|tasks| tasks.remove(&id)) {
-        // It may have stopped waiting.
+        // The caller may have stopped waiting.
         drop(caller.send(answer.get().to_owned()));
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! The operating system.
+//! The native implementation, which calls the operating system.
 
 pub use std::env::{args_os as arguments, current_dir, vars_os as variables};
 pub use std::fs::{create_dir_all, read, remove_dir_all as remove_dir, remove_file, rename, write as write_file};
@@ -24,7 +24,7 @@ pub fn entry(path: &Path) -> Result<Entry> {
     })
 }
 
-/// At most this many bytes of a file.
+/// Reads at most the first `most` bytes of a file.
 pub fn read_start(path: &Path, most: u64) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
     std::fs::File::open(path)?.take(most).read_to_end(&mut bytes)?;
@@ -47,7 +47,7 @@ pub fn print_error(line: &str) {
     anstream::eprintln!("{line}");
 }
 
-/// Whether errors go to a terminal.
+/// Whether standard error is a terminal.
 pub fn shows_errors() -> bool {
     stderr().is_terminal()
 }
@@ -64,7 +64,7 @@ pub(crate) fn read_line(prompt: &str) -> Result<Option<String>> {
     Ok(Some(answer))
 }
 
-/// `None` if the input is no terminal.
+/// `None` if standard input is not a terminal.
 pub fn read_password(prompt: &str) -> Result<Option<String>> {
     stdin().is_terminal().then(|| rpassword::prompt_password(prompt)).transpose()
 }

@@ -105,7 +105,7 @@ pub fn variables() -> impl Iterator<Item = (OsString, OsString)> {
 }
 
 pub fn print(line: &str) {
-    // There is nowhere to report that.
+    // If printing fails, the error cannot be printed either.
     drop(host::<()>(&json!(["print", line])));
 }
 

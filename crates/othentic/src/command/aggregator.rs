@@ -74,13 +74,13 @@ pub(super) async fn submit(options: SubmitOptions) -> anyhow::Result<()> {
     center.dry_run(from, &data).await?;
     report(&format!("The dry run from {from} succeeds."))?;
 
-    match signer.filter(|_| options.send) {
-        Some(signer) => send(&center, signer, deployment.address, data).await,
-        None => {
-            println!("Call data: {data}\nNothing was sent. To send it, pass `--send` and `--key FILE`.");
-            Ok(())
-        }
+    if options.send
+        && let Some(signer) = signer
+    {
+        return send(&center, signer, deployment.address, data).await;
     }
+    println!("Call data: {data}\nNothing was sent. To send it, pass `--send` and `--key FILE`.");
+    Ok(())
 }
 
 /// Prints a line while the outcome is still open. If the reader has ended, as `head` does, `println!` would exit with 0
@@ -113,7 +113,8 @@ fn count(tally: &mut Tally<'_>, entries: &[VoteEntry], operators: &BTreeMap<Addr
                 continue;
             }
         };
-        let (attester, verdict) = (vote.attester, vote.verdict);
+        let attester = vote.attester;
+        let verdict = vote.verdict;
         match tally.add(vote, operators.get(&attester).copied()) {
             Ok(Operator { id, power, .. }) => {
                 report(&format!("{:<9}{origin}: {attester}, operator {id}, power {power}", verdict.to_string()))?;
@@ -135,7 +136,9 @@ fn choose(tally: &Tally<'_>, rules: &Rules, only: Option<Verdict>) -> anyhow::Re
     let verdicts = [Verdict::Approve, Verdict::Reject];
     report("")?;
     for verdict in verdicts {
-        let (power, required, total) = (tally.certificate(verdict).1, rules.required(verdict), rules.total_power);
+        let (_, power) = tally.certificate(verdict);
+        let required = rules.required(verdict);
+        let total = rules.total_power;
         report(&format!("Power to {verdict}: {power} of {total}; the quorum is {required}."))?;
     }
     if rules.max_attesters > 0 {
@@ -158,7 +161,7 @@ fn choose(tally: &Tally<'_>, rules: &Rules, only: Option<Verdict>) -> anyhow::Re
 async fn send(center: &Center, signer: PrivateKeySigner, to: Address, data: Bytes) -> anyhow::Result<()> {
     let sender = Sender::new(center.rpc.clone(), signer, center.base_fee()).await?;
     let intent = Intent { what: "submitTask".into(), to, value: U256::ZERO, data };
-    let gas = sender.estimate(&intent).await.map_err(CenterError::of_submission)?;
+    let gas = sender.estimate(&intent).await.map_err(CenterError::from_submission)?;
     let receipt = sender.send(&intent, gas).await?;
     println!("Sent: transaction {} used {} gas.", receipt.transaction_hash, receipt.gas_used);
     Ok(())

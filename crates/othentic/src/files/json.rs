@@ -68,7 +68,7 @@ impl<'a> Field<'a> {
         let text = self.scalar();
         let (digits, radix) = text.strip_prefix("0x").map_or((text.as_str(), 10), |digits| (digits, 16));
         let is_number = !digits.is_empty() && digits.chars().all(|digit| digit.is_digit(radix));
-        let number = is_number.then(|| U256::from_str_radix(digits, radix.into()).ok()).flatten();
+        let number = if is_number { U256::from_str_radix(digits, radix.into()).ok() } else { None };
         number.and_then(|number| T::try_from(number).ok()).ok_or_else(|| {
             self.must_be(format!("a whole number from 0 to 2^{} - 1, in decimal or with 0x", 8 * size_of::<T>()))
         })
@@ -76,7 +76,7 @@ impl<'a> Field<'a> {
 
     pub(super) fn bytes(&self) -> Result<Bytes, FormatError> {
         let text = self.scalar();
-        let bytes = text.starts_with("0x").then(|| text.parse().ok()).flatten();
+        let bytes = if text.starts_with("0x") { text.parse().ok() } else { None };
         bytes.ok_or_else(|| self.must_be("a string of 0x and an even number of hexadecimal digits"))
     }
 

@@ -40,7 +40,7 @@ impl<T> Entry<T> {
         Self { item, deadline, span: Span::current(), guard }
     }
 
-    /// The queue refused the item after all.
+    /// Returns the item of an entry that the queue did not accept.
     pub(super) fn refused(mut self) -> T {
         self.guard.leave();
         self.item

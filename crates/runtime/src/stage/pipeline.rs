@@ -130,7 +130,7 @@ impl Pipeline {
         let stage = inbox.queue.meter.stage;
         let workers = inbox.workers;
         if !threads::enabled() {
-            self.stage(inbox, W::OUTCOMES, 1, |inbox| run::cpu_here(inbox, work));
+            self.stage(inbox, W::OUTCOMES, 1, |inbox| run::cpu_inline(inbox, work));
             return Ok(());
         }
         let pool = rayon::ThreadPoolBuilder::new()
@@ -200,7 +200,7 @@ impl Pipeline {
             .filter(|running| !running.ended.is_cancelled())
             .map(|running| LeftBehind {
                 stage: running.name,
-                items: running.probe.as_ref().map_or(0, |probe| probe.left()),
+                items: running.probe.as_ref().map_or(0, |probe| probe.unfinished()),
             })
             .collect();
         for left in &left_behind {

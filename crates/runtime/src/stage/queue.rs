@@ -23,7 +23,7 @@ use super::{Deadline, Overflow, StageConfig, StageStatus};
 pub struct Outbox<T> {
     queue: Arc<Queue<T>>,
     /// Whether this outbox keeps the stage open.
-    holds: bool,
+    keeps_open: bool,
 }
 
 /// The receiving end of a stage's queue. Pass it to [`Pipeline`](super::Pipeline) together with the handler.
@@ -72,7 +72,7 @@ pub(super) fn queue<T>(stage: &'static str, config: &StageConfig) -> (Outbox<T>,
         overflow: config.overflow,
         meter: Arc::new(Meter::new(stage, capacity)),
     });
-    (Outbox { queue: queue.clone(), holds: true }, Inbox { queue, receiver, workers: config.workers.get() })
+    (Outbox { queue: queue.clone(), keeps_open: true }, Inbox { queue, receiver, workers: config.workers.get() })
 }
 
 impl<T> Outbox<T> {
@@ -82,7 +82,7 @@ impl<T> Outbox<T> {
     /// The item, and why it was refused.
     pub async fn send(&self, item: T, deadline: Deadline) -> Result<(), Refused<T>> {
         self.queue.meter.offered();
-        match self.now(item, deadline) {
+        match self.try_enqueue(item, deadline) {
             Err(Refused::Full(item)) if self.queue.overflow == Overflow::Wait => {
                 let waiting = WaitingSender(&self.queue.meter);
                 let acquired = deadline.within(self.queue.room.acquire()).await;
@@ -90,7 +90,7 @@ impl<T> Outbox<T> {
                 let Some(acquired) = acquired else { return self.refuse(Refused::Expired(item)) };
                 let Ok(permit) = acquired else { return self.refuse(Refused::Closed(item)) };
                 permit.forget();
-                self.put(item, deadline).or_else(|refused| self.refuse(refused))
+                self.enqueue(item, deadline).or_else(|refused| self.refuse(refused))
             }
             done => done.or_else(|refused| self.refuse(refused)),
         }
@@ -102,14 +102,14 @@ impl<T> Outbox<T> {
     /// The item, and why it was refused.
     pub fn send_blocking(&self, item: T, deadline: Deadline) -> Result<(), Refused<T>> {
         self.queue.meter.offered();
-        match self.now(item, deadline) {
+        match self.try_enqueue(item, deadline) {
             Err(Refused::Full(item)) if self.queue.overflow == Overflow::Wait => {
                 match block_until(deadline, self.queue.room.acquire()) {
                     None => self.refuse(Refused::Expired(item)),
                     Some(Err(_closed)) => self.refuse(Refused::Closed(item)),
                     Some(Ok(permit)) => {
                         permit.forget();
-                        self.put(item, deadline).or_else(|refused| self.refuse(refused))
+                        self.enqueue(item, deadline).or_else(|refused| self.refuse(refused))
                     }
                 }
             }
@@ -123,7 +123,7 @@ impl<T> Outbox<T> {
     /// The item, and why it was refused.
     pub fn try_send(&self, item: T, deadline: Deadline) -> Result<(), Refused<T>> {
         self.queue.meter.offered();
-        self.now(item, deadline).or_else(|refused| self.refuse(refused))
+        self.try_enqueue(item, deadline).or_else(|refused| self.refuse(refused))
     }
 
     /// Sends an item and ignores a refusal, which the stage has already counted with its reason.
@@ -145,7 +145,7 @@ impl<T> Outbox<T> {
     /// stages that keep each other open would never drain.
     #[must_use]
     pub fn feedback(&self) -> Self {
-        Self { queue: self.queue.clone(), holds: false }
+        Self { queue: self.queue.clone(), keeps_open: false }
     }
 
     /// Number of waiting items.
@@ -166,14 +166,14 @@ impl<T> Outbox<T> {
         self.queue.meter.stage
     }
 
-    fn now(&self, item: T, deadline: Deadline) -> Result<(), Refused<T>> {
+    fn try_enqueue(&self, item: T, deadline: Deadline) -> Result<(), Refused<T>> {
         if deadline.expired() {
             return Err(Refused::Expired(item));
         }
         match self.queue.room.try_acquire() {
             Ok(permit) => {
                 permit.forget();
-                self.put(item, deadline)
+                self.enqueue(item, deadline)
             }
             Err(TryAcquireError::NoPermits) => Err(Refused::Full(item)),
             Err(TryAcquireError::Closed) => Err(Refused::Closed(item)),
@@ -181,7 +181,7 @@ impl<T> Outbox<T> {
     }
 
     /// Enqueues an item whose permit was already acquired and forgotten.
-    fn put(&self, item: T, deadline: Deadline) -> Result<(), Refused<T>> {
+    fn enqueue(&self, item: T, deadline: Deadline) -> Result<(), Refused<T>> {
         let entry = Entry::new(self.queue.meter.clone(), item, deadline);
         // Fails only when the receiver is gone.
         self.queue.sender.try_send(entry).map_err(|refused| Refused::Closed(refused.into_inner().refused()))?;
@@ -210,17 +210,17 @@ impl Drop for WaitingSender<'_> {
 
 impl<T> Clone for Outbox<T> {
     fn clone(&self) -> Self {
-        if self.holds {
+        if self.keeps_open {
             self.queue.holders.fetch_add(1, Ordering::Relaxed);
         }
-        Self { queue: self.queue.clone(), holds: self.holds }
+        Self { queue: self.queue.clone(), keeps_open: self.keeps_open }
     }
 }
 
 impl<T> Drop for Outbox<T> {
     fn drop(&mut self) {
         // Release: a reader that sees zero also sees all items sent before.
-        if self.holds && self.queue.holders.fetch_sub(1, Ordering::AcqRel) == 1 {
+        if self.keeps_open && self.queue.holders.fetch_sub(1, Ordering::AcqRel) == 1 {
             self.queue.arrived.notify_one();
         }
     }
@@ -230,18 +230,18 @@ impl<T> Inbox<T> {
     /// The next item; `None` when the queue is empty and closed. Only one task at a time may wait here.
     pub(super) async fn next(&self) -> Option<Entry<T>> {
         loop {
-            if let Some(entry) = self.waiting() {
+            if let Some(entry) = self.try_next() {
                 return Some(entry);
             }
             if self.queue.stopped.load(Ordering::Acquire) || self.queue.holders.load(Ordering::Acquire) == 0 {
-                return self.waiting();
+                return self.try_next();
             }
             self.queue.arrived.notified().await;
         }
     }
 
     /// The next item, if there is one and the stage is not stopped.
-    pub(super) fn waiting(&self) -> Option<Entry<T>> {
+    pub(super) fn try_next(&self) -> Option<Entry<T>> {
         if self.queue.stopped.load(Ordering::Acquire) {
             return None;
         }
@@ -263,7 +263,7 @@ impl<T> Drop for Inbox<T> {
 /// The view of a queue that does not depend on its item type.
 pub(super) trait Probe: Send + Sync {
     fn stage(&self) -> &'static str;
-    fn left(&self) -> usize;
+    fn unfinished(&self) -> usize;
     fn status(&self) -> StageStatus;
     fn stop(&self);
 }
@@ -273,7 +273,7 @@ impl<T: Send> Probe for Queue<T> {
         self.meter.stage
     }
 
-    fn left(&self) -> usize {
+    fn unfinished(&self) -> usize {
         self.sender.len() + self.meter.in_service()
     }
 

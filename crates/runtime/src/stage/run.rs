@@ -29,12 +29,12 @@ pub(super) async fn io<H: Handler>(inbox: Inbox<H::Item>, handler: H) {
         // First waits for a free worker, then takes an item. So waiting items stay in the queue, where they are
         // visible and limited.
         while running.len() >= inbox.workers {
-            ended(running.join_next().await);
+            log_task_failure(running.join_next().await);
         }
         let entry = tokio::select! {
             entry = inbox.next() => entry,
             Some(joined) = running.join_next() => {
-                ended(Some(joined));
+                log_task_failure(Some(joined));
                 continue;
             }
         };
@@ -55,11 +55,11 @@ pub(super) async fn io<H: Handler>(inbox: Inbox<H::Item>, handler: H) {
         }
     }
     while let Some(joined) = running.join_next().await {
-        ended(Some(joined));
+        log_task_failure(Some(joined));
     }
 }
 
-fn ended(joined: Option<Result<(), tokio::task::JoinError>>) {
+fn log_task_failure(joined: Option<Result<(), tokio::task::JoinError>>) {
     // The handler's own panics are caught inside, so this can only be a panic in the stage itself.
     if let Some(Err(error)) = joined {
         tracing::error!(%error, "a stage's task failed");
@@ -81,7 +81,7 @@ pub(super) async fn cpu<W: Work>(inbox: Inbox<W::Item>, work: W, pool: ThreadPoo
             let mut next = Some(entry);
             while let Some(entry) = next {
                 work_on(work, entry);
-                next = inbox.waiting();
+                next = inbox.try_next();
             }
             // Dropped before the permit: when all permits are back, no job holds the stage's outboxes.
             drop(stage);
@@ -94,7 +94,7 @@ pub(super) async fn cpu<W: Work>(inbox: Inbox<W::Item>, work: W, pool: ThreadPoo
 }
 
 /// Runs CPU work without threads ([`crate::threads`]): one job after the other, on the runtime.
-pub(super) async fn cpu_here<W: Work>(inbox: Inbox<W::Item>, work: W) {
+pub(super) async fn cpu_inline<W: Work>(inbox: Inbox<W::Item>, work: W) {
     while let Some(entry) = inbox.next().await {
         work_on(&work, entry);
         // Lets other tasks run between two jobs.

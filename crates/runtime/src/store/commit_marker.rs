@@ -175,8 +175,9 @@ impl CommitMarker {
     /// no store.
     pub(crate) fn open(mut marks: Box<dyn Marks>, found: Option<Found>) -> Result<Result<Self, Distrust>, io::Error> {
         let bytes = marks.read()?;
-        let known = [0, SECTOR].iter().filter_map(|offset| parse(&bytes, *offset)).max_by_key(|(_, commits)| *commits);
-        let distrust = match (found, known) {
+        let latest_mark =
+            [0, SECTOR].iter().filter_map(|offset| parse(&bytes, *offset)).max_by_key(|(_, commits)| *commits);
+        let distrust = match (found, latest_mark) {
             (None, None) if bytes.is_empty() => Distrust::Absent,
             (_, None) if !bytes.is_empty() => Distrust::MarksDamaged,
             (None, Some((_, 0))) => Distrust::Absent,
@@ -242,7 +243,8 @@ impl Found {
             Err(error) => return Err(error.into()),
         };
         let get = |name| table.get(name).map(|value| value.map(|value| value.value()));
-        let (id, commits) = (get("id")?, get("commits")?);
+        let id = get("id")?;
+        let commits = get("commits")?;
         Ok(match (id, commits.and_then(|commits| u64::try_from(commits).ok())) {
             (Some(id), Some(commits)) => Self::Marks { id, commits },
             _ => Self::Nothing,
@@ -265,10 +267,10 @@ fn parse(bytes: &[u8], offset: u64) -> Option<(u128, u64)> {
     let from = usize::try_from(offset).ok()?;
     let record: &[u8; RECORD] = bytes.get(from..from + RECORD)?.try_into().ok()?;
     let sum = alloy::primitives::keccak256(&record[..40]);
-    let whole = record[..8] == *MAGIC && record[8..16] == VERSION.to_be_bytes() && record[40..] == sum[..24];
+    let is_intact = record[..8] == *MAGIC && record[8..16] == VERSION.to_be_bytes() && record[40..] == sum[..24];
     let id = u128::from_be_bytes(record[16..32].try_into().ok()?);
     let commits = u64::from_be_bytes(record[32..40].try_into().ok()?);
-    whole.then_some((id, commits))
+    is_intact.then_some((id, commits))
 }
 
 #[cfg(test)]

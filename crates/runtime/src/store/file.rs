@@ -13,10 +13,11 @@ use redb::{
 
 use super::commit_marker::{CommitMarker, Distrust, Found, Marks, MarksFile};
 use super::{StoreError, StoreIdentity};
-use crate::{owner, panics};
+use crate::owner::{self, directory_of};
+use crate::panics;
 
-/// The pages that a store keeps in the process's memory; the database's default is a gigabyte. Work touches the last slots' records,
-/// and the kernel caches the file, too. A larger cache only fills with old pages, for hours.
+/// Size of redb's page cache, whose default is a gigabyte. Only the records of recent slots are accessed, and the kernel
+/// caches the file too, so a larger cache would only fill up with stale pages over hours.
 const CACHE_BYTES: usize = 1 << 20;
 
 /// An open store.
@@ -39,11 +40,11 @@ impl Store {
     pub fn open(path: impl Into<PathBuf>, identity: &StoreIdentity) -> Result<Self, StoreError> {
         let path = path.into();
         match fs::symlink_metadata(&path) {
-            Ok(_) => Self::existing(path, identity),
+            Ok(_) => Self::open_existing(path, identity),
             Err(error) if error.kind() == ErrorKind::NotFound => match Self::create(&path, identity)? {
                 Some(store) => Ok(store),
                 // Another process created it first.
-                None => Self::existing(path, identity),
+                None => Self::open_existing(path, identity),
             },
             Err(cause) => Err(StoreError::File { action: "look for", path, cause }),
         }
@@ -57,14 +58,14 @@ impl Store {
     pub fn open_with_marks(path: impl Into<PathBuf>, identity: &StoreIdentity) -> Result<Self, StoreError> {
         let path = path.into();
         let found = match fs::symlink_metadata(&path) {
-            Ok(_) => Some(Self::existing(path.clone(), identity)?),
+            Ok(_) => Some(Self::open_existing(path.clone(), identity)?),
             Err(error) if error.kind() == ErrorKind::NotFound => None,
             Err(cause) => return Err(StoreError::File { action: "look for", path, cause }),
         };
         let marks = MarksFile::beside(&path);
         let at = marks.path().to_owned();
         let failed = |cause| StoreError::File { action: "read the marks", path: at, cause };
-        Self::watched(path, found, Box::new(marks), failed)
+        Self::attach_marks(path, found, Box::new(marks), failed)
     }
 
     /// Creates a store with marks next to it. `within` writes its initial content.
@@ -118,8 +119,9 @@ impl Store {
         let empty = storage.len().map_err(failed)? == 0;
         if empty && marks.read().map_err(failed)?.is_empty() {
             let marker = CommitMarker::create(marks, rand::random()).map_err(failed)?;
-            let database = builder.create_with_backend(storage).map_err(|cause| from_open(&path, cause))?;
-            let (database, marker) = (RwLock::new(Some(database)), Some(Mutex::new(marker)));
+            let database = builder.create_with_backend(storage).map_err(|cause| open_error(&path, cause))?;
+            let database = RwLock::new(Some(database));
+            let marker = Some(Mutex::new(marker));
             let store = Self { path, identity: identity.clone(), database, new: true, marker };
             store.write(|tx| identity.write(tx))?;
             return Ok(store);
@@ -128,15 +130,16 @@ impl Store {
             None
         } else {
             let opened = panics::quietly(|| {
-                let database = builder.create_with_backend(storage).map_err(|cause| from_open(&path, cause))?;
-                checked(&path, database)
+                let database = builder.create_with_backend(storage).map_err(|cause| open_error(&path, cause))?;
+                check_and_identify(&path, database)
             });
-            Some(Self::of(path.clone(), identity, opened)?)
+            Some(Self::from_opened(path.clone(), identity, opened)?)
         };
-        Self::watched(path, found, marks, failed)
+        Self::attach_marks(path, found, marks, failed)
     }
 
-    fn watched(
+    /// Checks a store against its marks, and attaches them. `found` is `None` if the store does not exist.
+    fn attach_marks(
         path: PathBuf,
         found: Option<Self>,
         marks: Box<dyn Marks>,
@@ -196,7 +199,7 @@ impl Store {
         })
     }
 
-    /// Writes a single change, and returns when it is on disk. For the start; later, use a
+    /// Writes a single change, and returns when it is on disk. Meant for start-up; later, use a
     /// [`Writer`](super::Writer).
     ///
     /// # Errors
@@ -212,7 +215,7 @@ impl Store {
     }
 
     pub(super) fn begin(&self) -> Result<WriteTransaction, redb::Error> {
-        self.database().as_ref().map_or(Err(redb::Error::DatabaseClosed), durable)
+        self.database().as_ref().map_or(Err(redb::Error::DatabaseClosed), begin_durable)
     }
 
     /// Closes the file once all reads have ended.
@@ -222,7 +225,9 @@ impl Store {
 
     /// Takes over the database of a store that was just reopened from the same file.
     pub(super) fn adopt(&self, opened: Self) {
-        if let (Some(own), Some(marker)) = (&self.marker, opened.marker) {
+        if let Some(own) = &self.marker
+            && let Some(marker) = opened.marker
+        {
             *own.lock() = marker.into_inner();
         }
         let database = opened.database.into_inner();
@@ -264,7 +269,7 @@ impl Store {
         fs::remove_file(&draft).ok();
         let file = owner::create(OpenOptions::new().read(true).write(true).mode(0o600), &draft);
         let file = file.map_err(at("make", &draft))?;
-        let database = builder(CACHE_BYTES).create_file(file).map_err(|cause| from_open(&draft, cause))?;
+        let database = builder(CACHE_BYTES).create_file(file).map_err(|cause| open_error(&draft, cause))?;
         let database = RwLock::new(Some(database));
         let store = Self { path: path.to_owned(), identity: identity.clone(), database, new: true, marker: None };
         store.write(|tx| identity.write(tx))?;
@@ -279,14 +284,14 @@ impl Store {
         Ok(Some(store))
     }
 
-    fn existing(path: PathBuf, identity: &StoreIdentity) -> Result<Self, StoreError> {
+    fn open_existing(path: PathBuf, identity: &StoreIdentity) -> Result<Self, StoreError> {
         // redb checks its checksums, but panics if a manipulated file breaks its assumptions.
         let opened = panics::quietly(|| open_checked(&path));
-        Self::of(path, identity, opened)
+        Self::from_opened(path, identity, opened)
     }
 
     /// Checks that the opened file is the expected store.
-    fn of(
+    fn from_opened(
         path: PathBuf,
         identity: &StoreIdentity,
         opened: std::thread::Result<Result<(Database, Option<StoreIdentity>), StoreError>>,
@@ -319,14 +324,7 @@ impl std::fmt::Debug for Store {
     }
 }
 
-fn directory_of(path: &Path) -> &Path {
-    match path.parent() {
-        Some(parent) if !parent.as_os_str().is_empty() => parent,
-        _ => Path::new("."),
-    }
-}
-
-fn durable(database: &Database) -> Result<WriteTransaction, redb::Error> {
+fn begin_durable(database: &Database) -> Result<WriteTransaction, redb::Error> {
     let mut tx = database.begin_write()?;
     tx.set_durability(Durability::Immediate)?;
     // With a single phase, redb falls back to the previous commit after a crash if the last one is invalid. Damage
@@ -342,11 +340,11 @@ fn builder(cache_bytes: usize) -> Builder {
 }
 
 fn open_checked(path: &Path) -> Result<(Database, Option<StoreIdentity>), StoreError> {
-    checked(path, builder(CACHE_BYTES).open(path).map_err(|cause| from_open(path, cause))?)
+    check_and_identify(path, builder(CACHE_BYTES).open(path).map_err(|cause| open_error(path, cause))?)
 }
 
-fn checked(path: &Path, mut database: Database) -> Result<(Database, Option<StoreIdentity>), StoreError> {
-    let intact = database.check_integrity().map_err(|cause| from_open(path, cause))?;
+fn check_and_identify(path: &Path, mut database: Database) -> Result<(Database, Option<StoreIdentity>), StoreError> {
+    let intact = database.check_integrity().map_err(|cause| open_error(path, cause))?;
     if !intact {
         tracing::warn!(path = %path.display(), "the store was not closed properly; repairing it");
     }
@@ -357,7 +355,7 @@ fn checked(path: &Path, mut database: Database) -> Result<(Database, Option<Stor
     Ok((database, found))
 }
 
-fn from_open(path: &Path, cause: DatabaseError) -> StoreError {
+fn open_error(path: &Path, cause: DatabaseError) -> StoreError {
     let path = path.to_owned();
     match cause {
         DatabaseError::DatabaseAlreadyOpen => StoreError::InUse { path },

@@ -42,7 +42,9 @@ impl StoreIdentity {
             Err(_missing_or_of_another_type) => return Ok(None),
         };
         let get = |name: &str| table.get(name).map(|value| value.map(|value| value.value().to_owned()));
-        let (network, key, kind) = (get("network")?, get("key")?, get("kind")?);
+        let network = get("network")?;
+        let key = get("key")?;
+        let kind = get("kind")?;
         let schema = get("schema")?.and_then(|schema| schema.parse().ok());
         Ok(match (network, key, kind, schema) {
             (Some(network), Some(key), Some(kind), Some(schema)) => Some(Self { network, key, kind, schema }),

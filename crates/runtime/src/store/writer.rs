@@ -50,12 +50,12 @@ pub struct Writer(Arc<Shared>);
 
 struct Shared {
     file: Arc<StoreFile>,
-    // Both are `Some` until dropped.
+    // With threads, both are `Some` until dropped.
     changes: Option<mpsc::Sender<Box<dyn Change>>>,
     thread: Option<JoinHandle<()>>,
     waiting: Gauge,
     /// Without threads ([`crate::threads`]), the caller writes its change itself.
-    here: Option<Meter>,
+    inline: Option<Meter>,
 }
 
 impl Writer {
@@ -64,7 +64,7 @@ impl Writer {
     /// # Errors
     /// When the operating system refuses the thread.
     pub fn start(name: &'static str, store: Arc<Store>, config: &WriterConfig) -> Result<Self, StoreError> {
-        Self::over(name, StoreFile { store, failed: CancellationToken::new(), again: None }, config)
+        Self::with_file(name, StoreFile { store, failed: CancellationToken::new(), reopen: None }, config)
     }
 
     /// Opens a store that a process can do without for a while, and starts its thread. After a failure of the disk, the next
@@ -78,29 +78,29 @@ impl Writer {
         open: impl Fn() -> Result<Store, StoreError> + Send + Sync + 'static,
     ) -> Result<Self, StoreError> {
         let store = Arc::new(open()?);
-        let again = Some(Reopen { open: Box::new(open), not_before: Mutex::default() });
-        Self::over(name, StoreFile { store, failed: CancellationToken::new(), again }, config)
+        let reopen = Some(Reopen { open: Box::new(open), not_before: Mutex::default() });
+        Self::with_file(name, StoreFile { store, failed: CancellationToken::new(), reopen }, config)
     }
 
-    fn over(name: &'static str, file: StoreFile, config: &WriterConfig) -> Result<Self, StoreError> {
-        let (file, meter) = (Arc::new(file), Meter::new(name));
+    fn with_file(name: &'static str, file: StoreFile, config: &WriterConfig) -> Result<Self, StoreError> {
+        let file = Arc::new(file);
+        let meter = Meter::new(name);
         let waiting = meter.waiting.clone();
         if !threads::enabled() {
-            let (changes, thread, here) = (None, None, Some(meter));
-            return Ok(Self(Arc::new(Shared { file, changes, thread, waiting, here })));
+            return Ok(Self(Arc::new(Shared { file, changes: None, thread: None, waiting, inline: Some(meter) })));
         }
         let (changes, queue) = mpsc::channel(config.queue.get());
-        let (group, of) = (config.group.get(), file.clone());
+        let max_group = config.group.get();
+        let thread_file = file.clone();
         let thread = thread::Builder::new()
             .name(format!("store-{name}"))
-            .spawn(move || write_groups(&of, queue, group, &meter))
+            .spawn(move || write_groups(&thread_file, queue, max_group, &meter))
             .map_err(|cause| StoreError::File {
                 action: "start the writer of",
                 path: file.store.path().to_owned(),
                 cause,
             })?;
-        let (changes, thread) = (Some(changes), Some(thread));
-        Ok(Self(Arc::new(Shared { file, changes, thread, waiting, here: None })))
+        Ok(Self(Arc::new(Shared { file, changes: Some(changes), thread: Some(thread), waiting, inline: None })))
     }
 
     /// Writes a change, and returns its result once it is on disk.
@@ -117,8 +117,8 @@ impl Writer {
         F: Fn(&WriteTransaction) -> Result<R, redb::Error> + Send + 'static,
     {
         let (pending, mut answer) = pending(change);
-        if let Some(meter) = &self.0.here {
-            return self.write_here(meter, pending, &mut answer);
+        if let Some(meter) = &self.0.inline {
+            return self.write_inline(meter, pending, &mut answer);
         }
         let Some(changes) = &self.0.changes else { return Err(self.closed()) };
         let Ok(room) = changes.reserve().await else { return Err(self.closed()) };
@@ -137,8 +137,8 @@ impl Writer {
         F: Fn(&WriteTransaction) -> Result<R, redb::Error> + Send + 'static,
     {
         let (pending, mut answer) = pending(change);
-        if let Some(meter) = &self.0.here {
-            return self.write_here(meter, pending, &mut answer);
+        if let Some(meter) = &self.0.inline {
+            return self.write_inline(meter, pending, &mut answer);
         }
         let Some(changes) = &self.0.changes else { return Err(self.closed()) };
         self.0.waiting.increment(1.0);
@@ -149,7 +149,7 @@ impl Writer {
         answer.blocking_recv().unwrap_or_else(|_gone| Err(self.closed()))
     }
 
-    fn write_here<R>(&self, meter: &Meter, change: Box<dyn Change>, answer: &mut Answer<R>) -> Result<R, StoreError> {
+    fn write_inline<R>(&self, meter: &Meter, change: Box<dyn Change>, answer: &mut Answer<R>) -> Result<R, StoreError> {
         self.0.file.write(&mut vec![change], meter);
         answer.try_recv().unwrap_or_else(|_gone| Err(self.closed()))
     }
@@ -236,26 +236,27 @@ impl<R: Send, F: Fn(&WriteTransaction) -> Result<R, redb::Error> + Send> Change 
 struct StoreFile {
     store: Arc<Store>,
     failed: CancellationToken,
-    again: Option<Reopen>,
+    reopen: Option<Reopen>,
 }
 
 /// Opens a store again.
 struct Reopen {
     open: Box<dyn Fn() -> Result<Store, StoreError> + Send + Sync>,
-    /// After a failure: when to try.
+    /// Set after a failure: the earliest time of the next attempt.
     not_before: Mutex<Option<Instant>>,
 }
 
 impl StoreFile {
     fn write(&self, group: &mut Vec<Box<dyn Change>>, meter: &Meter) {
-        let Some(again) = &self.again else {
+        let Some(reopen) = &self.reopen else {
             if write_group(&self.store, group, meter).is_err() {
                 self.failed.cancel();
             }
             return;
         };
         // Only the writer locks it.
-        let mut not_before = again.not_before.lock();
+        let mut not_before = reopen.not_before.lock();
+        // After a first failure, the next change reopens the store at once. Further attempts back off.
         let mut pause = Duration::ZERO;
         if let Some(time) = not_before.take() {
             let now = Instant::now();
@@ -266,7 +267,7 @@ impl StoreFile {
                 return refuse(&self.store, group, &"its disk failed a moment ago");
             }
             self.store.close();
-            match (again.open)() {
+            match (reopen.open)() {
                 Ok(opened) => self.store.adopt(opened),
                 Err(error) => {
                     *not_before = Some(now + pause);
@@ -333,7 +334,9 @@ fn write_group(store: &Store, group: &mut Vec<Box<dyn Change>>, meter: &Meter) -
         #[allow(clippy::cast_precision_loss)] // groups are small
         meter.group.record(group.len() as f64);
         meter.written.increment(group.len() as u64);
-        group.drain(..).for_each(|change| change.answer(Ok(())));
+        for change in group.drain(..) {
+            change.answer(Ok(()));
+        }
     }
     Ok(())
 }

@@ -194,7 +194,9 @@ fn threads_can_write_and_dropping_the_writer_flushes_its_queue() {
             })
         })
         .collect();
-    threads.into_iter().for_each(|thread| thread.join().unwrap());
+    for thread in threads {
+        thread.join().unwrap();
+    }
     drop(ledger);
     assert_eq!(open(&path).unwrap().read(|tx| Ok(tx.open_table(VERDICTS)?.len()?)).unwrap(), 100);
 }

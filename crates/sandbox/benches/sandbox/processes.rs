@@ -81,7 +81,9 @@ pub fn pin(cores: &[usize]) {
     // SAFETY: a zeroed set is an empty one; it lives through the call.
     unsafe {
         let mut set: libc::cpu_set_t = std::mem::zeroed();
-        cores.iter().for_each(|core| libc::CPU_SET(*core, &mut set));
+        for core in cores {
+            libc::CPU_SET(*core, &mut set);
+        }
         libc::sched_setaffinity(0, size_of::<libc::cpu_set_t>(), &set);
     }
 }

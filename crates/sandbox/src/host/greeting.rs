@@ -34,10 +34,11 @@ fn set(socket: &impl AsFd, option: libc::c_int) -> Result<(), Errno> {
     let on: libc::c_int = 1;
     // SAFETY: `on` outlives the call, which reads exactly its size.
     let failed = unsafe {
-        let (socket, size) = (socket.as_fd().as_raw_fd(), size_of_val(&on) as libc::socklen_t);
+        let socket = socket.as_fd().as_raw_fd();
+        let size = size_of_val(&on) as libc::socklen_t;
         libc::setsockopt(socket, libc::SOL_SOCKET, option, (&raw const on).cast(), size)
     };
-    if failed != 0 { Err(last()) } else { Ok(()) }
+    if failed != 0 { Err(last_errno()) } else { Ok(()) }
 }
 
 /// The first byte and its sender; `None` when the other end was closed without a message. `zygote` is the sender's
@@ -61,7 +62,7 @@ pub(crate) fn receive(socket: impl AsFd, zygote: u32) -> Result<Option<Greeting>
         message.msg_controllen = size_of_val(&space);
         let length = libc::recvmsg(socket.as_fd().as_raw_fd(), message, libc::MSG_DONTWAIT | libc::MSG_CMSG_CLOEXEC);
         if length < 0 {
-            return Err(last());
+            return Err(last_errno());
         }
         let mut header = libc::CMSG_FIRSTHDR(message);
         while let Some(found) = header.as_ref() {
@@ -100,7 +101,7 @@ fn open_child(pid: i32, zygote: u32) -> Result<OwnedFd, Errno> {
     if parent == Some(zygote) { Ok(pidfd) } else { Err(Errno::SRCH) }
 }
 
-fn last() -> Errno {
+fn last_errno() -> Errno {
     Errno::from_io_error(&io::Error::last_os_error()).unwrap_or(Errno::IO)
 }
 

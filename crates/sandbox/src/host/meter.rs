@@ -65,10 +65,10 @@ impl Meter {
         gauge!(TEMPLATES_LIMIT).set(config.templates_bytes as f64);
         gauge!(QUEUE_CAPACITY).set(config.queue as f64);
         Meter {
-            zygotes: Share::of(gauge!(ZYGOTES)),
-            children: Share::of(gauge!(CHILDREN)),
-            templates: Share::of(gauge!(TEMPLATES)),
-            templates_bytes: Share::of(gauge!(TEMPLATES_BYTES)),
+            zygotes: Share::new(gauge!(ZYGOTES)),
+            children: Share::new(gauge!(CHILDREN)),
+            templates: Share::new(gauge!(TEMPLATES)),
+            templates_bytes: Share::new(gauge!(TEMPLATES_BYTES)),
             queue_depth: gauge!(QUEUE_DEPTH),
             lost: zero(counter!(LOST)),
             given_up: zero(counter!(GIVEN_UP)),
@@ -78,12 +78,12 @@ impl Meter {
         }
     }
 
-    pub(crate) fn show(&mut self, ready: bool, children: usize, templates: &Templates, waiting: usize) {
+    pub(crate) fn update_gauges(&mut self, ready: bool, children: usize, templates: &Templates, waiting: usize) {
         let (count, bytes) = templates.size();
-        self.zygotes.is(u64::from(ready));
-        self.children.is(children as u64);
-        self.templates.is(count);
-        self.templates_bytes.is(bytes);
+        self.zygotes.set(u64::from(ready));
+        self.children.set(children as u64);
+        self.templates.set(count);
+        self.templates_bytes.set(bytes);
         self.queue_depth.set(waiting as f64);
     }
 
@@ -110,26 +110,26 @@ impl Meter {
 /// One worker's contribution to a gauge, subtracted again when the worker ends.
 struct Share {
     gauge: Gauge,
-    now: u64,
+    value: u64,
 }
 
 impl Share {
-    fn of(gauge: Gauge) -> Share {
+    fn new(gauge: Gauge) -> Share {
         gauge.increment(0.0);
-        Share { gauge, now: 0 }
+        Share { gauge, value: 0 }
     }
 
-    fn is(&mut self, value: u64) {
-        if value != self.now {
-            self.gauge.increment(value as f64 - self.now as f64);
-            self.now = value;
+    fn set(&mut self, value: u64) {
+        if value != self.value {
+            self.gauge.increment(value as f64 - self.value as f64);
+            self.value = value;
         }
     }
 }
 
 impl Drop for Share {
     fn drop(&mut self) {
-        self.is(0);
+        self.set(0);
     }
 }
 

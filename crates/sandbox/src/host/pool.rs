@@ -29,7 +29,7 @@ pub(crate) struct Pool {
     jobs: Sender<Queued>,
     bells: Vec<Arc<Bell>>,
     /// The worker that is offered the next job first.
-    turn: AtomicUsize,
+    next_worker: AtomicUsize,
     threads: Mutex<Vec<JoinHandle<()>>>,
     last_use: Mutex<Instant>,
 }
@@ -55,8 +55,15 @@ impl Pool {
             };
             threads.push(std::thread::Builder::new().name(format!("sandbox-{index}")).spawn(work)?);
         }
-        let (turn, threads, last_use) = (AtomicUsize::new(0), Mutex::new(threads), Mutex::new(Instant::now()));
-        Ok((Pool { edition, jobs, bells, turn, threads, last_use }, ready))
+        let pool = Pool {
+            edition,
+            jobs,
+            bells,
+            next_worker: AtomicUsize::new(0),
+            threads: Mutex::new(threads),
+            last_use: Mutex::new(Instant::now()),
+        };
+        Ok((pool, ready))
     }
 
     pub(crate) fn submit(&self, queued: Queued) -> Result<(), Busy> {
@@ -68,9 +75,15 @@ impl Pool {
             Err(TrySendError::Full(_) | TrySendError::Disconnected(_)) => return Err(Busy),
         }
         let count = self.bells.len();
-        let first = self.turn.fetch_add(1, Ordering::Relaxed);
+        let first = self.next_worker.fetch_add(1, Ordering::Relaxed);
         // The first waiting worker takes the job; if none waits, the next one with room checks the queue by itself.
-        (0..count).any(|step| self.bells.get((first.wrapping_add(step)) % count).is_some_and(|bell| bell.offer()));
+        for step in 0..count {
+            if let Some(bell) = self.bells.get(first.wrapping_add(step) % count)
+                && bell.offer()
+            {
+                break;
+            }
+        }
         Ok(())
     }
 
@@ -85,7 +98,9 @@ impl Pool {
 
     /// Accepts no more jobs. The threads end when every accepted job has been reported.
     pub(crate) fn stop(&self) {
-        self.bells.iter().for_each(|bell| bell.stop());
+        for bell in &self.bells {
+            bell.stop();
+        }
     }
 
     pub(crate) fn join(&self) {

@@ -83,7 +83,7 @@ pub(crate) struct Run {
     pub(crate) origin: Origin,
     /// Its pid, once a template's run has identified itself.
     pub(crate) pid: Option<u32>,
-    /// A template's run that never started: its socket was closed without a message.
+    /// Whether a template failed to fork this run: its socket was closed without a message.
     pub(crate) unforked: bool,
     token: u64,
     limits: Limits,
@@ -108,11 +108,14 @@ pub(crate) struct Run {
     started: Option<Instant>,
     /// Timeout for the zygote to fork and to reap.
     patience: Duration,
-    /// If its process made earlier runs: its memory after the first, and their CPU time.
-    before: (Option<u64>, Duration),
+    /// If its process made earlier runs: the resident memory after the first one, in bytes.
+    first_memory: Option<u64>,
+    /// The CPU time of those earlier runs.
+    earlier_cpu: Duration,
     /// The run has ended, and its process may make another one.
     pub(crate) stays: bool,
-    /// When the child is killed. Before it exists and after its end: when the zygote is given up.
+    /// While the child runs, the time at which it is killed. Before its start and after its end, the time at which the
+    /// zygote is considered hung.
     pub(crate) deadline: Instant,
     pub(crate) ended: Option<(Outcome, Duration)>,
 }
@@ -150,7 +153,8 @@ impl Run {
             observed: Observed::Slot,
             vacancy: None,
             started: None,
-            before: (None, Duration::ZERO),
+            first_memory: None,
+            earlier_cpu: Duration::ZERO,
             stays: false,
             patience,
             deadline: Instant::now() + patience,
@@ -158,8 +162,8 @@ impl Run {
         }
     }
 
-    /// A run in a process that made others before.
-    pub(crate) fn again(
+    /// Starts a run in a process that has finished earlier runs of the same code.
+    pub(crate) fn in_spare_process(
         queued: Queued,
         origin: Origin,
         token: u64,
@@ -171,7 +175,8 @@ impl Run {
         let mut run = Run::new(queued, origin, token, limits, socket, patience);
         run.pid = Some(pid);
         run.counters = Some(counters);
-        run.before = (Some(first_memory), time);
+        run.first_memory = Some(first_memory);
+        run.earlier_cpu = time;
         run.start(Some(pidfd));
         run
     }
@@ -227,14 +232,14 @@ impl Run {
 
     /// Ends the run and kills the child. Only the first outcome counts.
     pub(crate) fn end(&mut self, outcome: Outcome) {
-        self.note_end(outcome);
+        self.record_end(outcome);
         if let Some(pidfd) = &self.pidfd {
             // It may already be dead.
             pidfd_send_signal(pidfd, Signal::KILL).ok();
         }
     }
 
-    fn note_end(&mut self, outcome: Outcome) {
+    fn record_end(&mut self, outcome: Outcome) {
         if self.ended.is_none() {
             let wall = self.started.map_or(Duration::ZERO, |started| started.elapsed());
             self.ended = Some((outcome, wall));
@@ -266,7 +271,7 @@ impl Run {
         if let Origin::Template { zygote, .. } = self.origin
             && self.pid.is_none()
         {
-            return self.greet(zygote);
+            return self.receive_greeting(zygote);
         }
         let length = match recv(&self.socket, &mut *chunk, RecvFlags::DONTWAIT) {
             Ok((length, _)) => length,
@@ -299,10 +304,10 @@ impl Run {
                 Ok(FromChild::ReadsOnly) if self.observed == Observed::Slot => self.observed = Observed::ReadsOnly,
                 Ok(FromChild::ReadsOnly) => self.broke_protocol("a repeated message"),
                 Ok(FromChild::Read { chain_id, method, params }) => {
-                    self.ask(ReadRequest { chain_id, method, params }, bell)
+                    self.start_read(ReadRequest { chain_id, method, params }, bell)
                 }
                 Ok(FromChild::Log(line)) if self.logs.len() < self.limits.log_lines as usize => self.logs.push(line),
-                Ok(FromChild::End { outcome, consumed, stays }) => self.settle(outcome, consumed as usize, stays),
+                Ok(FromChild::End { outcome, consumed, stays }) => self.handle_end(outcome, consumed as usize, stays),
                 Ok(FromChild::Again) => self.broke_protocol("another run asked for before the end of this one"),
                 Ok(FromChild::Log(_)) => self.broke_protocol("more log lines than its limit"),
                 Err(error) => self.broke_protocol(&error),
@@ -311,7 +316,7 @@ impl Run {
         true
     }
 
-    fn greet(&mut self, zygote: u32) -> bool {
+    fn receive_greeting(&mut self, zygote: u32) -> bool {
         match greeting::receive(&self.socket, zygote) {
             Ok(Some(greeting)) => {
                 self.pid = Some(greeting.pid);
@@ -336,20 +341,21 @@ impl Run {
 
     /// Handles the child's outcome, with the number of answers that led to it. Later answers are ignored; otherwise
     /// the report would depend on their timing instead of their content.
-    fn settle(&mut self, outcome: Outcome, consumed: usize, stays: bool) {
+    fn handle_end(&mut self, outcome: Outcome, consumed: usize, stays: bool) {
         if consumed > self.answered {
             return self.broke_protocol("more answers consumed than it was sent");
         }
         // A failed read ends the run when it is consumed. So it is the last one, and no other outcome is possible.
         let failed = self.reads.iter().take(consumed).position(|read| read.failed).map(|index| index + 1);
-        if failed != (outcome == Outcome::ReadFailed).then_some(consumed) {
+        let expected = if outcome == Outcome::ReadFailed { Some(consumed) } else { None };
+        if failed != expected {
             return self.broke_protocol("an end that does not fit the answers it consumed");
         }
         self.consumed = consumed;
         // Only a template's runs can be followed by others in their process.
         if stays && self.origin != Origin::Zygote && self.pidfd.is_some() {
             self.stays = true;
-            self.note_end(outcome);
+            self.record_end(outcome);
         } else {
             self.end(outcome);
         }
@@ -360,14 +366,16 @@ impl Run {
         self.end(Outcome::Crashed);
     }
 
-    fn ask(&mut self, request: ReadRequest, bell: &Arc<Bell>) {
+    fn start_read(&mut self, request: ReadRequest, bell: &Arc<Bell>) {
         if self.reads.len() >= self.limits.reads as usize {
             return self.broke_protocol("more reads than its limit");
         }
         if !self.queued.job.input.chains.contains(&request.chain_id) {
             return self.broke_protocol("a read of a chain that its job does not support");
         }
-        let (token, index, bell) = (self.token, self.reads.len(), bell.clone());
+        let token = self.token;
+        let index = self.reads.len();
+        let bell = bell.clone();
         self.reads.push(Read {
             request: request.clone(),
             answer: None,
@@ -395,12 +403,12 @@ impl Run {
             ReadAnswer::Reverted(data) if data.len() > limit => ReadAnswer::Failed,
             answer => answer,
         };
-        let (kind, body) = parts(&answer);
+        let (kind, body) = kind_and_body(&answer);
         read.failed = kind == FAILED;
         read.digest = digest(kind, body);
         read.answer = Some(answer);
         while let Some(answer) = self.reads.get_mut(self.answered).and_then(|read| read.answer.take()) {
-            let (kind, body) = parts(&answer);
+            let (kind, body) = kind_and_body(&answer);
             message::write_answer(&mut self.out, kind, body);
             self.answered += 1;
         }
@@ -414,8 +422,8 @@ impl Run {
 
     /// Whether earlier runs of the same process may have caused this outcome, usually by using memory.
     pub(crate) fn may_be_caused_by_reuse(&self) -> bool {
-        let plain = |(outcome, _): &(Outcome, _)| !matches!(outcome, Outcome::OutOfMemory | Outcome::Crashed);
-        self.before.0.is_some() && !self.ended.as_ref().is_some_and(plain)
+        let is_reused = self.first_memory.is_some();
+        is_reused && matches!(self.ended, None | Some((Outcome::OutOfMemory | Outcome::Crashed, _)))
     }
 
     /// The run has ended, and its process stays for another run of the same code.
@@ -435,33 +443,37 @@ impl Run {
             counters,
             decoder,
             limits,
-            before: (first_memory, earlier),
+            first_memory,
+            earlier_cpu,
             ..
         } = self;
-        let counters = counters.unwrap_or_else(|| Counters::of(pid));
+        let counters = counters.unwrap_or_else(|| Counters::open(pid));
         let (time, memory) = counters.read();
         if let Some(pidfd) = pidfd {
             let process = Process { pid, pidfd, counters, socket, first_memory: first_memory.unwrap_or(memory), time };
             spares.keep(template, process, memory, decoder, limits);
         }
-        queued.report_observed(report_of(ended, reads, consumed, logs, time.saturating_sub(earlier), memory), observed);
+        queued.report_observed(
+            build_report(ended, reads, consumed, logs, time.saturating_sub(earlier_cpu), memory),
+            observed,
+        );
     }
 
     /// The run has ended, and its process is gone; `cpu` is the process's total.
     pub(crate) fn finish(mut self, cpu: Duration, peak_memory_bytes: u64) {
-        let cpu = cpu.saturating_sub(self.before.1);
+        let cpu = cpu.saturating_sub(self.earlier_cpu);
         // A process that died without a message, and had more memory than the heap may use, ran out of memory.
         if peak_memory_bytes > self.limits.memory_bytes
             && let Some((outcome @ Outcome::Crashed, _)) = &mut self.ended
         {
             *outcome = Outcome::OutOfMemory;
         }
-        let report = report_of(self.ended, self.reads, self.consumed, self.logs, cpu, peak_memory_bytes);
+        let report = build_report(self.ended, self.reads, self.consumed, self.logs, cpu, peak_memory_bytes);
         self.queued.report_observed(report, self.observed);
     }
 }
 
-fn report_of(
+fn build_report(
     ended: Option<(Outcome, Duration)>,
     mut reads: Vec<Read>,
     consumed: usize,
@@ -478,7 +490,7 @@ fn report_of(
 }
 
 /// An answer's kind, as sent and hashed, and its bytes.
-fn parts(answer: &ReadAnswer) -> (u8, &[u8]) {
+fn kind_and_body(answer: &ReadAnswer) -> (u8, &[u8]) {
     match answer {
         ReadAnswer::Ok(json) => (0, json.as_bytes()),
         ReadAnswer::Reverted(data) => (1, data),

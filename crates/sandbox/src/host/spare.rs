@@ -30,14 +30,14 @@ const CHECK_TIMEOUT: Duration = Duration::from_millis(50);
 /// How long the process is kept for another run: until the next slot, if slots are short.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Most memory that a process may gain after its first run, because it keeps the garbage of all: up to some 30 KiB each.
-const MOST_GARBAGE: u64 = 2 << 20;
+const MAX_GARBAGE_BYTES: u64 = 2 << 20;
 /// Most CPU time of one process, so that every run has the time that its limits allow.
-pub(crate) const MOST_TIME: Duration = Duration::from_secs(1);
+pub(crate) const MAX_CPU_TIME: Duration = Duration::from_secs(1);
 /// Most resident memory of one process, most of it shared with the zygote.
-const MOST_MEMORY: u64 = 32 << 20;
+const MAX_MEMORY_BYTES: u64 = 32 << 20;
 /// Most distinct sources for which a worker keeps processes. One source may have many: runs that wait for reads
 /// together also end together, and as many runs follow them.
-const MOST_CODES: usize = 16;
+const MAX_SOURCES: usize = 16;
 
 /// The process of a run, and the resources of its earlier runs.
 pub(crate) struct Process {
@@ -58,25 +58,25 @@ pub(crate) struct Counters {
 }
 
 impl Counters {
-    pub(crate) fn of(pid: u32) -> Counters {
+    pub(crate) fn open(pid: u32) -> Counters {
         let mut clock = 0;
         // SAFETY: the out-parameter outlives the call.
-        let known = unsafe { libc::clock_getcpuclockid(pid as i32, &mut clock) } == 0;
-        Counters { clock: known.then_some(clock), memory: File::open(format!("/proc/{pid}/statm")).ok() }
+        let has_clock = unsafe { libc::clock_getcpuclockid(pid as i32, &mut clock) } == 0;
+        Counters { clock: has_clock.then_some(clock), memory: File::open(format!("/proc/{pid}/statm")).ok() }
     }
 
     /// Its CPU time and resident memory in bytes so far, according to the kernel.
     pub(crate) fn read(&self) -> (Duration, u64) {
         let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
         // SAFETY: the out-parameter outlives the call.
-        let known = self.clock.is_some_and(|clock| unsafe { libc::clock_gettime(clock, &mut time) } == 0);
+        let has_time = self.clock.is_some_and(|clock| unsafe { libc::clock_gettime(clock, &mut time) } == 0);
         let time = Duration::new(time.tv_sec as u64, time.tv_nsec as u32);
         let mut text = [0; 128];
         let length = self.memory.as_ref().and_then(|file| file.read_at(&mut text, 0).ok()).unwrap_or(0);
         let text = str::from_utf8(text.get(..length).unwrap_or_default()).unwrap_or_default();
         let pages = text.split(' ').nth(1).and_then(|pages| pages.parse::<u64>().ok()).unwrap_or(0);
         // x86_64 has one page size.
-        (if known { time } else { Duration::ZERO }, pages * 4096)
+        (if has_time { time } else { Duration::ZERO }, pages * 4096)
     }
 }
 
@@ -104,24 +104,27 @@ pub(crate) struct Spares(Vec<Spare>);
 impl Spares {
     /// Keeps a process whose run has ended, if it is within the limits. `decoder` has its later messages.
     pub(crate) fn keep(&mut self, template: u64, process: Process, memory: u64, decoder: Decoder, limits: Limits) {
-        let worn = process.time > MOST_TIME || memory > MOST_MEMORY.min(process.first_memory + MOST_GARBAGE);
-        if worn || !self.has_room_for(template) {
+        let exceeds_limits =
+            process.time > MAX_CPU_TIME || memory > MAX_MEMORY_BYTES.min(process.first_memory + MAX_GARBAGE_BYTES);
+        if exceeds_limits || !self.has_room_for(template) {
             return process.end();
         }
         let mut spare =
             Spare { template, process, decoder, limits, ready: false, deadline: Instant::now() + CHECK_TIMEOUT };
-        if spare.listen(&[]) { self.0.push(spare) } else { spare.process.end() }
+        if spare.accept_bytes(&[]) { self.0.push(spare) } else { spare.process.end() }
     }
 
     fn has_room_for(&self, template: u64) -> bool {
         let templates = || self.0.iter().map(|spare| spare.template);
-        templates().any(|kept| kept == template) || templates().collect::<HashSet<_>>().len() < MOST_CODES
+        templates().any(|kept| kept == template) || templates().collect::<HashSet<_>>().len() < MAX_SOURCES
     }
 
-    /// Ends the oldest processes, until at most `MOST_CODES + more_runs` remain.
+    /// Ends the oldest processes, until at most `MAX_SOURCES + more_runs` remain.
     pub(crate) fn end_surplus(&mut self, more_runs: usize) {
-        let surplus = self.0.len().saturating_sub(MOST_CODES.saturating_add(more_runs));
-        self.0.drain(..surplus).for_each(|spare| spare.process.end());
+        let surplus = self.0.len().saturating_sub(MAX_SOURCES.saturating_add(more_runs));
+        for spare in self.0.drain(..surplus) {
+            spare.process.end();
+        }
     }
 
     /// Takes a process that can run this template's code immediately.
@@ -149,13 +152,13 @@ impl Spares {
     pub(crate) fn receive(&mut self, pid: u32, chunk: &mut [u8]) {
         let Some(index) = self.0.iter().position(|spare| spare.process.pid == pid) else { return };
         let Some(spare) = self.0.get_mut(index) else { return };
-        let heard = match recv(&spare.process.socket, &mut *chunk, RecvFlags::DONTWAIT) {
-            Ok((length @ 1.., _)) => spare.listen(chunk.get(..length).unwrap_or_default()),
+        let is_valid = match recv(&spare.process.socket, &mut *chunk, RecvFlags::DONTWAIT) {
+            Ok((length @ 1.., _)) => spare.accept_bytes(chunk.get(..length).unwrap_or_default()),
             Err(Errno::AGAIN | Errno::INTR) => true,
             // It ended, because its run left state behind.
             Ok(_) | Err(_) => false,
         };
-        if !heard {
+        if !is_valid {
             self.0.remove(index).process.end();
         }
     }
@@ -183,8 +186,8 @@ impl Spares {
 }
 
 impl Spare {
-    /// Whether its messages so far are valid.
-    fn listen(&mut self, bytes: &[u8]) -> bool {
+    /// Decodes bytes from the process. Returns whether its messages so far are valid.
+    fn accept_bytes(&mut self, bytes: &[u8]) -> bool {
         self.decoder.push(bytes);
         match self.decoder.next() {
             Ok(None) => true,

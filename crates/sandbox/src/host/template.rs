@@ -32,10 +32,10 @@ pub(crate) struct Template {
     /// Set while it waits in `clone`.
     waiting: Option<Waiting>,
     /// Runs whose sockets it has, but that it was not allowed to fork yet.
-    owed: u32,
+    pending_forks: u32,
     compiled: bool,
     patience: Duration,
-    /// When it is given up, while it compiles or forks. Waiting for the host costs nothing.
+    /// The deadline of the current compilation or fork. `None` while it waits for the host.
     pub(crate) deadline: Option<Instant>,
     /// Its private memory, in bytes.
     pub(crate) bytes: u64,
@@ -62,7 +62,7 @@ impl Template {
             process: None,
             supervisor: None,
             waiting: None,
-            owed: 0,
+            pending_forks: 0,
             compiled: false,
             patience,
             deadline: Some(Instant::now() + patience),
@@ -75,7 +75,7 @@ impl Template {
     /// The zygote reports its process. On a busy machine, this may come after the compilation.
     pub(crate) fn started(&mut self, pid: u32, pidfd: OwnedFd) -> Result<(), Fault> {
         self.process = Some((pid, pidfd));
-        self.recognise()
+        self.verify_forking_process()
     }
 
     /// Whether it can make runs.
@@ -84,7 +84,7 @@ impl Template {
     }
 
     pub(crate) fn idle(&self) -> bool {
-        self.owed == 0
+        self.pending_forks == 0
     }
 
     /// The descriptor to poll, and whether for writing. `None` while it waits for the host.
@@ -115,7 +115,7 @@ impl Template {
         match supervisor.waiting() {
             Ok(waiting) => {
                 self.waiting = Some(waiting);
-                self.recognise()
+                self.verify_forking_process()
             }
             Err(Errno::INTR | Errno::AGAIN) => Ok(()),
             Err(_) => Err(Fault("is gone")),
@@ -123,14 +123,15 @@ impl Template {
     }
 
     /// The process that waits to fork must be the one that the zygote reported.
-    fn recognise(&mut self) -> Result<(), Fault> {
-        let (Some((pid, _)), Some(waiting)) = (&self.process, self.waiting) else { return Ok(()) };
+    fn verify_forking_process(&mut self) -> Result<(), Fault> {
+        let Some((pid, _)) = &self.process else { return Ok(()) };
+        let Some(waiting) = self.waiting else { return Ok(()) };
         if *pid != waiting.pid {
             return Err(Fault("was not the one to fork"));
         }
         self.compiled = true;
         self.deadline = None;
-        self.allow()
+        self.allow_fork()
     }
 
     /// Sends as much of the code as the socket accepts.
@@ -151,17 +152,18 @@ impl Template {
     pub(crate) fn fork(&mut self, socket: BorrowedFd<'_>, cpu_seconds: u64) -> Result<(), Fault> {
         let order: [u8; template::RUN_BYTES] = cpu_seconds.to_le_bytes();
         fd_passing::send(&self.socket, &order, Some(socket)).map_err(|_| Fault("does not take orders"))?;
-        self.owed += 1;
-        self.allow()
+        self.pending_forks += 1;
+        self.allow_fork()
     }
 
-    fn allow(&mut self) -> Result<(), Fault> {
-        let (Some(supervisor), Some(waiting)) = (&self.supervisor, self.waiting) else { return Ok(()) };
-        if self.owed == 0 {
+    fn allow_fork(&mut self) -> Result<(), Fault> {
+        let Some(supervisor) = &self.supervisor else { return Ok(()) };
+        let Some(waiting) = self.waiting else { return Ok(()) };
+        if self.pending_forks == 0 {
             return Ok(());
         }
         supervisor.allow(waiting).map_err(|_| Fault("is gone"))?;
-        self.owed -= 1;
+        self.pending_forks -= 1;
         self.waiting = None;
         self.deadline = Some(Instant::now() + self.patience);
         Ok(())

@@ -8,11 +8,11 @@ use std::{
 
 use super::template::{ASSUMED_BYTES, Template};
 
-/// Most remembered codes that get no further template.
-const REMEMBERED: usize = 4_096;
-/// Most codes without a template whose runs are counted. A code that runs only once among so many others gets no template,
-/// which would cost two runs and half a megabyte to save a part of each rare run.
-const COUNTED: usize = 1_024;
+/// Maximum number of hashes in each record of failed templates.
+const MAX_REMEMBERED: usize = 4_096;
+/// Maximum number of sources without a template whose runs are counted. A source that runs only once among this many
+/// others gets no template, which would cost two runs and half a megabyte to save a part of each rare run.
+const MAX_COUNTED: usize = 1_024;
 /// Counts are halved after this many runs per code: enough that equally busy codes have similar counts.
 const RUNS_PER_HALVING: usize = 16;
 /// A code displaces a template only if it runs this many times as often, because a template costs several runs.
@@ -56,7 +56,9 @@ pub(crate) struct Templates {
     runs_since_halving: usize,
     /// Code whose evaluation depends on the run: its templates leave the evaluation to the runs.
     unevaluated: Recent,
+    /// Code whose template failed, and which gets no other.
     refused: Recent,
+    /// A logical clock, for finding the least recently used template.
     clock: u64,
 }
 
@@ -64,20 +66,20 @@ pub(crate) struct Templates {
 #[derive(Default)]
 struct Recent {
     order: VecDeque<u64>,
-    known: std::collections::HashSet<u64>,
+    hashes: std::collections::HashSet<u64>,
 }
 
 impl Recent {
-    /// Whether it was there before.
+    /// Adds a hash, and returns whether it was already present.
     fn insert(&mut self, hash: u64) -> bool {
-        if !self.known.insert(hash) {
+        if !self.hashes.insert(hash) {
             return true;
         }
         self.order.push_back(hash);
-        if self.order.len() > REMEMBERED
+        if self.order.len() > MAX_REMEMBERED
             && let Some(oldest) = self.order.pop_front()
         {
-            self.known.remove(&oldest);
+            self.hashes.remove(&oldest);
         }
         false
     }
@@ -106,11 +108,11 @@ impl Templates {
         if self.budget < ASSUMED_BYTES {
             return Lookup::None;
         }
-        self.age();
+        self.decay_counts();
         let address = (code.as_ptr() as usize, code.len(), nesting);
         // A template keeps its code allocated, so no other code can have the same address.
-        let known = self.by_address.get(&address).or_else(|| self.by_code.get(&(code.clone(), nesting))).copied();
-        if let Some(token) = known {
+        let existing = self.by_address.get(&address).or_else(|| self.by_code.get(&(code.clone(), nesting))).copied();
+        if let Some(token) = existing {
             self.clock += 1;
             let Some(template) = self.by_token.get_mut(&token) else { return Lookup::None };
             template.last_use = self.clock;
@@ -119,10 +121,10 @@ impl Templates {
         }
         let hash = self.hasher.hash_one((code, nesting));
         let uses = *self.uses.entry(hash).and_modify(|uses| *uses += 1).or_insert(1);
-        if uses < 2 || self.refused.known.contains(&hash) || !self.admits(uses) {
+        if uses < 2 || self.refused.hashes.contains(&hash) || !self.admits(uses) {
             return Lookup::None;
         }
-        Lookup::Wanted { evaluates: !self.unevaluated.known.contains(&hash) }
+        Lookup::Wanted { evaluates: !self.unevaluated.hashes.contains(&hash) }
     }
 
     /// Whether there is room for the template of a code with this many runs, or one that it may displace.
@@ -133,14 +135,16 @@ impl Templates {
     }
 
     /// Halves all counts from time to time, so that they follow the current load.
-    fn age(&mut self) {
+    fn decay_counts(&mut self) {
         self.runs_since_halving += 1;
         let codes = self.uses.len() + self.by_token.len();
-        if self.runs_since_halving <= RUNS_PER_HALVING * codes && self.uses.len() < COUNTED {
+        if self.runs_since_halving <= RUNS_PER_HALVING * codes && self.uses.len() < MAX_COUNTED {
             return;
         }
         self.runs_since_halving = 0;
-        self.by_token.values_mut().for_each(|template| template.uses /= 2);
+        for template in self.by_token.values_mut() {
+            template.uses /= 2;
+        }
         self.uses.retain(|_, uses| {
             *uses /= 2;
             *uses > 0
@@ -298,10 +302,10 @@ mod tests {
     #[test]
     fn the_history_of_sources_is_bounded() {
         let mut recent = Recent::default();
-        for hash in 0..3 * REMEMBERED as u64 {
+        for hash in 0..3 * MAX_REMEMBERED as u64 {
             assert!(!recent.insert(hash));
         }
-        assert_eq!((recent.order.len(), recent.known.len()), (REMEMBERED, REMEMBERED));
-        assert!(recent.insert(3 * REMEMBERED as u64 - 1));
+        assert_eq!((recent.order.len(), recent.hashes.len()), (MAX_REMEMBERED, MAX_REMEMBERED));
+        assert!(recent.insert(3 * MAX_REMEMBERED as u64 - 1));
     }
 }

@@ -18,7 +18,7 @@ pub(crate) struct Delivery {
     pub(crate) answer: ReadAnswer,
 }
 
-/// The part of a worker that other threads may access.
+/// The part of a worker that other threads may access: its wake-up event (an eventfd), its flags and its inbox.
 pub(crate) struct Bell {
     event: OwnedFd,
     /// The worker has room for a job, and is about to sleep.
@@ -93,7 +93,8 @@ impl Bell {
         self.stop.load(Ordering::SeqCst)
     }
 
-    pub(crate) fn silence(&self) {
+    /// Resets the wake-up event.
+    pub(crate) fn reset(&self) {
         let mut count = [0u8; 8];
         // An empty counter is the desired result.
         rustix::io::read(&self.event, &mut count).ok();

@@ -18,7 +18,7 @@ use super::{
     link::Link,
     meter::Meter,
     run::{self, Origin, Queued, Run},
-    spare::{MOST_TIME, Spares},
+    spare::{MAX_CPU_TIME, Spares},
     template::{Fault, Template},
     templates::{Lookup, Lost, Templates},
     wake::Bell,
@@ -71,7 +71,7 @@ pub(crate) struct Worker {
     cache: Arc<CodeCache>,
     spares: Spares,
     /// Jobs to repeat because their zygote died before they ran. At most `children_per_worker`.
-    again: VecDeque<Queued>,
+    retries: VecDeque<Queued>,
     next_token: u64,
     chunk: Vec<u8>,
     meter: Meter,
@@ -100,7 +100,7 @@ impl Worker {
             failures: 0,
             runs: HashMap::new(),
             spares: Spares::default(),
-            again: VecDeque::new(),
+            retries: VecDeque::new(),
             next_token: 0,
             chunk: run::chunk(),
             meter,
@@ -116,11 +116,11 @@ impl Worker {
             self.enforce_deadlines();
             self.start_jobs();
             self.spares.end_surplus(self.config.children_per_worker.saturating_sub(self.runs.len()));
-            let idle = self.runs.is_empty() && self.again.is_empty() && self.jobs.is_empty();
+            let idle = self.runs.is_empty() && self.retries.is_empty() && self.jobs.is_empty();
             if self.bell.stopping() && idle {
                 return;
             }
-            self.measure();
+            self.update_metrics();
             self.wait();
         }
     }
@@ -142,12 +142,12 @@ impl Worker {
         }
     }
 
-    fn measure(&mut self) {
+    fn update_metrics(&mut self) {
         let ready = matches!(self.zygote, Zygote::Ready(_));
-        self.meter.show(ready, self.runs.len(), &self.templates, self.jobs.len());
+        self.meter.update_gauges(ready, self.runs.len(), &self.templates, self.jobs.len());
     }
 
-    fn room(&self) -> bool {
+    fn has_room(&self) -> bool {
         let computing = self.runs.values().filter(|run| run.computing()).count();
         matches!(self.zygote, Zygote::Ready(_))
             && self.runs.len() < self.config.children_per_worker
@@ -156,8 +156,8 @@ impl Worker {
 
     fn start_jobs(&mut self) {
         self.bell.set_accepting(false);
-        while self.room() {
-            let next = self.again.pop_front().or_else(|| self.jobs.try_recv().ok());
+        while self.has_room() {
+            let next = self.retries.pop_front().or_else(|| self.jobs.try_recv().ok());
             let Some(queued) = next else {
                 // First announce, then check again: so a job that arrives in between either wakes this thread or is
                 // found.
@@ -179,7 +179,7 @@ impl Worker {
         if queued.job.until.is_some_and(|until| until <= Instant::now()) {
             return queued.report(Report::without_run(Outcome::TimedOut));
         }
-        let Zygote::Ready(link) = &self.zygote else { return self.again.push_back(queued) };
+        let Zygote::Ready(link) = &self.zygote else { return self.retries.push_back(queued) };
         let zygote = link.pid();
         let lookup = self.templates.lookup(&queued.job.code, limits.code_nesting);
         // A repeated job starts in a new process, whatever caused the loss.
@@ -187,8 +187,10 @@ impl Worker {
             && queued.lost == 0
             && let Some(process) = self.spares.take(template)
         {
-            let (token, patience) = (self.new_token(), self.patience());
-            let mut run = Run::again(queued, Origin::Template { template, zygote }, token, limits, process, patience);
+            let token = self.new_token();
+            let patience = self.patience();
+            let mut run =
+                Run::in_spare_process(queued, Origin::Template { template, zygote }, token, limits, process, patience);
             run.write();
             self.meter.spared_fork();
             self.runs.insert(token, run);
@@ -223,7 +225,7 @@ impl Worker {
         run.write();
         if let Origin::Template { template, .. } = origin {
             // Its process may make other runs before and after this one.
-            let cpu_seconds = self.config.longest_wall_ms.div_ceil(1_000) + 1 + MOST_TIME.as_secs();
+            let cpu_seconds = self.config.longest_wall_ms.div_ceil(1_000) + 1 + MAX_CPU_TIME.as_secs();
             let forked = self.templates.get_mut(template).map(|template| template.fork(theirs.as_fd(), cpu_seconds));
             match forked {
                 Some(Ok(())) => {
@@ -231,16 +233,16 @@ impl Worker {
                     self.runs.insert(token, run);
                 }
                 Some(Err(fault)) => {
-                    self.again.push_back(run.queued);
+                    self.retries.push_back(run.queued);
                     self.lose_template(template, &fault);
                 }
-                None => self.again.push_back(run.queued),
+                None => self.retries.push_back(run.queued),
             }
             return;
         }
-        let Zygote::Ready(link) = &self.zygote else { return self.again.push_back(run.queued) };
+        let Zygote::Ready(link) = &self.zygote else { return self.retries.push_back(run.queued) };
         if link.fork(Order::Run(fork), theirs.as_fd()).is_err() {
-            self.again.push_back(run.queued);
+            self.retries.push_back(run.queued);
             return self.lose_zygote("does not take orders");
         }
         self.meter.forked(origin);
@@ -295,7 +297,7 @@ impl Worker {
             if run.queued.lost >= LOST_LIMIT {
                 run.finish(Duration::ZERO, 0);
             } else {
-                self.again.push_back(run.queued);
+                self.retries.push_back(run.queued);
             }
         }
     }
@@ -305,11 +307,11 @@ impl Worker {
         self.spares.end_late(now);
         let mut hung = false;
         for run in self.runs.values_mut().filter(|run| run.deadline <= now) {
-            match (&run.ended, run.started()) {
-                (None, true) => {
-                    run.end(Outcome::TimedOut);
-                }
-                _ => hung = true,
+            if run.ended.is_none() && run.started() {
+                run.end(Outcome::TimedOut);
+            } else {
+                // The zygote did not fork or reap it in time.
+                hung = true;
             }
         }
         let late =
@@ -365,11 +367,11 @@ impl Worker {
             if run.queued.lost >= LOST_LIMIT {
                 run.finish(Duration::ZERO, 0);
             } else {
-                self.again.push_back(run.queued);
+                self.retries.push_back(run.queued);
             }
         }
         if self.failures >= MAX_ZYGOTE_FAILURES {
-            while let Some(queued) = self.again.pop_front().or_else(|| self.jobs.try_recv().ok()) {
+            while let Some(queued) = self.retries.pop_front().or_else(|| self.jobs.try_recv().ok()) {
                 queued.report(Report::without_run(Outcome::Crashed));
             }
         }

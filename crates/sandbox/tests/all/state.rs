@@ -26,9 +26,8 @@ fn run(code: &str, stored: &str) -> Report {
     let data = stateOfCall { account: job.input.account.parse().unwrap(), sessionKey: SESSION }.abi_encode();
     let expected = Ok(Read::Call { to: REGISTRY, data: data.into() });
     let answer = json!(Bytes::from(stored.to_owned().abi_encode())).to_string();
-    let reads = move |request: &ReadRequest| match request.read() == expected {
-        true => ReadAnswer::Ok(answer.clone()),
-        false => ReadAnswer::Failed,
+    let reads = move |request: &ReadRequest| {
+        if request.read() == expected { ReadAnswer::Ok(answer.clone()) } else { ReadAnswer::Failed }
     };
     shared(Edition::Three).run_blocking(job, Arc::new(Answers(reads)))
 }

@@ -4,7 +4,7 @@
 
 use std::os::fd::{AsFd, OwnedFd};
 
-use ditto_harness::sandbox::*;
+use ditto_harness::sandbox::{CHAIN, body, config, none};
 use ditto_sandbox::fuzz_api::fd_passing;
 use ditto_sandbox::{Outcome, Sandbox, SandboxConfig};
 use rustix::{

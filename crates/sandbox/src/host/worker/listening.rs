@@ -32,8 +32,10 @@ impl Worker {
                     return self.lose_zygote("has another edition of the SDK");
                 }
                 (Notice::Ready { .. }, _) => {
-                    let pause = Zygote::Down(Instant::now());
-                    if let Zygote::Booting(link, _) | Zygote::Ready(link) = std::mem::replace(&mut self.zygote, pause) {
+                    let placeholder = Zygote::Down(Instant::now());
+                    if let Zygote::Booting(link, _) | Zygote::Ready(link) =
+                        std::mem::replace(&mut self.zygote, placeholder)
+                    {
                         self.zygote = Zygote::Ready(link);
                     }
                     if let Some(booted) = self.booted.take() {
@@ -80,7 +82,7 @@ impl Worker {
             run.drain(&mut self.chunk, &self.bell);
             if run.may_be_caused_by_reuse() {
                 run.queued.lost += 1;
-                return self.again.push_back(run.queued);
+                return self.retries.push_back(run.queued);
             }
             run.finish(Duration::from_micros(cpu_us), peak_bytes);
         }
@@ -90,20 +92,21 @@ impl Worker {
     fn token_of(&mut self, pid: u32) -> Option<u64> {
         let find =
             |runs: &HashMap<u64, Run>| runs.iter().find(|(_, run)| run.pid == Some(pid)).map(|(token, _)| *token);
-        find(&self.runs).or_else(|| {
-            let unheard = self.runs.values_mut().filter(|run| run.pid.is_none() && run.origin != Origin::Zygote);
-            unheard.for_each(|run| {
-                run.read(&mut self.chunk, &self.bell);
-            });
-            find(&self.runs)
-        })
+        if let Some(token) = find(&self.runs) {
+            return Some(token);
+        }
+        let unidentified = self.runs.values_mut().filter(|run| run.pid.is_none() && run.origin != Origin::Zygote);
+        for run in unidentified {
+            run.read(&mut self.chunk, &self.bell);
+        }
+        find(&self.runs)
     }
 
     /// Sleeps until something happens, and handles all messages of the children and the zygote.
     pub(super) fn wait(&mut self) {
         let now = Instant::now();
-        let of_templates = self.templates.active().filter_map(|(_, template)| template.deadline);
-        let deadlines = self.runs.values().map(|run| run.deadline).chain(of_templates);
+        let template_deadlines = self.templates.active().filter_map(|(_, template)| template.deadline);
+        let deadlines = self.runs.values().map(|run| run.deadline).chain(template_deadlines);
         let mut until = deadlines.chain(self.spares.deadlines()).min();
         match &self.zygote {
             Zygote::Down(then) => until = Some(until.map_or(*then, |until| until.min(*then))),
@@ -140,28 +143,28 @@ impl Worker {
             fds.push(PollFd::from_borrowed_fd(fd, if writes { PollFlags::OUT } else { PollFlags::IN }));
         }
         let first_spare = fds.len();
-        let (spares, of_spares): (Vec<u32>, Vec<_>) =
+        let (spares, spare_fds): (Vec<u32>, Vec<_>) =
             self.spares.fds().map(|(pid, fd)| (pid, PollFd::from_borrowed_fd(fd, PollFlags::IN))).unzip();
-        fds.extend(of_spares);
+        fds.extend(spare_fds);
         let polled = poll(&mut fds, timeout.as_ref());
         bell.awake();
         if polled.is_err() {
             // Interrupted: check everything again.
             return;
         }
-        let of_spares = fds.iter().skip(first_spare).map(|fd| fd.revents());
-        let spares = spares.into_iter().zip(of_spares).filter(|(_, events)| !events.is_empty());
+        let spare_events = fds.iter().skip(first_spare).map(|fd| fd.revents());
+        let spares = spares.into_iter().zip(spare_events).filter(|(_, events)| !events.is_empty());
         let spares: Vec<u32> = spares.map(|(pid, _)| pid).collect();
-        let of_templates = fds.iter().skip(first_template).map(|fd| fd.revents());
-        let due = templates.into_iter().zip(of_templates).filter(|(_, events)| !events.is_empty());
+        let template_events = fds.iter().skip(first_template).map(|fd| fd.revents());
+        let due = templates.into_iter().zip(template_events).filter(|(_, events)| !events.is_empty());
         let templates: Vec<u64> = due.map(|(token, _)| token).collect();
         let mut ready = fds.iter().take(first_template).map(|fd| fd.revents());
-        let rang = ready.next().is_some_and(|events| !events.is_empty());
-        let zygote = zygote_fd.is_some() && ready.next().is_some_and(|events| !events.is_empty());
+        let was_woken = ready.next().is_some_and(|events| !events.is_empty());
+        let zygote_is_readable = zygote_fd.is_some() && ready.next().is_some_and(|events| !events.is_empty());
         let ready: Vec<PollFlags> = ready.collect();
         drop(fds);
-        if rang {
-            self.bell.silence();
+        if was_woken {
+            self.bell.reset();
         }
         for pid in spares {
             self.spares.receive(pid, &mut self.chunk);
@@ -180,7 +183,7 @@ impl Worker {
                 run.finish_and_keep(&mut self.spares);
             }
         }
-        if zygote {
+        if zygote_is_readable {
             self.receive_from_zygote();
         }
         for token in templates {
@@ -191,9 +194,9 @@ impl Worker {
     /// Advances a template by one step. When it becomes able to fork, its memory is measured.
     fn advance(&mut self, token: u64, step: impl FnOnce(&mut Template) -> Result<(), Fault>) {
         let Some(template) = self.templates.get_mut(token) else { return };
-        let before = template.compiled();
+        let was_compiled = template.compiled();
         match step(template) {
-            Ok(()) if template.compiled() && !before => {
+            Ok(()) if template.compiled() && !was_compiled => {
                 template.measure_memory();
                 self.templates.evict(token);
             }
