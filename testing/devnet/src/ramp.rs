@@ -152,9 +152,8 @@ impl Ramp {
     /// Whether the last step had too many workflows, or was in time again after a burst, or was the last one.
     #[must_use]
     pub fn over(&self) -> bool {
-        let shows_it = |last: &Step| match self.growth.is_burst {
-            true => last.in_time && self.steps.len() > 1 + BURST.len(),
-            false => !last.in_time,
+        let shows_it = |last: &Step| {
+            if self.growth.is_burst { last.in_time && self.steps.len() > 1 + BURST.len() } else { !last.in_time }
         };
         self.steps.last().is_some_and(shows_it) || self.steps.len() as u64 == self.growth.steps()
     }

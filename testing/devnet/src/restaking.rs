@@ -147,9 +147,10 @@ impl Restaking {
             rpc if pays.operators => Some(Treasury::start(owner, network, handler, rpc).await?),
             _ => None,
         };
-        let stakers = match pays.stakers {
-            true => Some(StakerFund::enable(&provider, founder, allocations, strategy).await?),
-            false => None,
+        let stakers = if pays.stakers {
+            Some(StakerFund::enable(&provider, founder, allocations, strategy).await?)
+        } else {
+            None
         };
 
         let l1 = connect(CHAIN_ID, &chain)?;

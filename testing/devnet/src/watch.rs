@@ -173,7 +173,9 @@ impl<'a> Watch<'a> {
                 Some(vaults) => {
                     let message = vaults.look(children).await?;
                     let wait = !vaults.is_over(SystemClock.now_ms() / 1_000);
-                    message.into_iter().for_each(|message| self.say(&format!("{:>10} {message}", "")));
+                    if let Some(message) = message {
+                        self.say(&format!("{:>10} {message}", ""));
+                    }
                     wait
                 }
                 None => false,
@@ -190,7 +192,9 @@ impl<'a> Watch<'a> {
             if let Some(ramp) = &mut self.ramp {
                 let progress = ramp.look(now, &lock(&self.ledger), &self.scraper, self.nodes, children);
                 let over = ramp.over();
-                progress.into_iter().for_each(|step| self.say(&format!("{:>10} {step}", "")));
+                if let Some(step) = progress {
+                    self.say(&format!("{:>10} {step}", ""));
+                }
                 if over {
                     return Ok(());
                 }

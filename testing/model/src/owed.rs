@@ -212,9 +212,10 @@ impl Moment<'_> {
         let Self { history, ledger, standing, slot, .. } = *self;
         let Running { id, version, .. } = self.running;
         // A list is paid once for the events that woke its script, even if that takes several runs.
-        let is_same_list = match version.filters.is_empty() {
-            true => open.is_some(),
-            false => events.iter().any(|event| ledger.list.events.contains(&event.id)),
+        let is_same_list = if version.filters.is_empty() {
+            open.is_some()
+        } else {
+            events.iter().any(|event| ledger.list.events.contains(&event.id))
         };
         let fresh = || Listed { events: events.iter().map(|event| event.id).collect(), ..Listed::default() };
         let list = if is_same_list { ledger.list.clone() } else { fresh() };

@@ -141,9 +141,10 @@ impl Authors {
             let new = Workflow::new(id, spec.workflow(Options::default(), self.feed(name))?, now);
             let is_done = old.limit().is_some_and(|limit| (1..=finished_runs(target, &spec)).contains(&limit.count));
             let rules = network.edition(slot).rules();
-            let takeover = match rules.parts {
-                true => takeover_with_parts(&new, &old, &pace, now),
-                false => new.takeover_from(&old, &pace, now),
+            let takeover = if rules.parts {
+                takeover_with_parts(&new, &old, &pace, now)
+            } else {
+                new.takeover_from(&old, &pace, now)
             };
             // The tool states when the old version's events expired. The stories' edits do not move that time.
             spec.unexpired_since = (rules.long_waits && waits_long(&old)).then_some(0);

@@ -12,7 +12,9 @@ impl World {
     /// Delivers the values of a name's feed, each until one operator has accepted it.
     pub fn deliver_values(&mut self, name: u64) {
         let (feed, values) = self.authors.signed(name);
-        values.into_iter().for_each(|value| self.deliver_value(feed, value));
+        for value in values {
+            self.deliver_value(feed, value);
+        }
     }
 
     fn deliver_value(&mut self, feed: B256, value: Bytes) {

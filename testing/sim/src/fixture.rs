@@ -392,7 +392,9 @@ impl Fixture {
 
     fn node(&self, at: usize, setting: &Setting, random: &mut Random) -> anyhow::Result<Node> {
         let mut key = [0; 32];
-        key.iter_mut().for_each(|byte| *byte = random.draw().to_le_bytes()[0]);
+        for byte in &mut key {
+            *byte = random.draw().to_le_bytes()[0];
+        }
         let peer = PeerId::from(Keypair::ed25519_from_bytes(key)?.public());
         let role = match at {
             0 => Role::Aggregator(self.network.aggregator.into_array()),

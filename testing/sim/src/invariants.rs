@@ -197,7 +197,9 @@ impl InvariantChecker {
         let (now, later) = std::mem::take(&mut self.early).into_iter().partition(|(_, vote)| vote.batch == id);
         self.early = later;
         let now: Vec<_> = now;
-        now.into_iter().for_each(|(from, vote)| self.votes(from, vote));
+        for (from, vote) in now {
+            self.votes(from, vote);
+        }
     }
 
     fn votes(&mut self, from: usize, vote: Vote) {
@@ -226,7 +228,9 @@ impl InvariantChecker {
             }
         }
         if self.is_honest(from) {
-            broken.into_iter().for_each(|what| self.violation(what));
+            for what in broken {
+                self.violation(what);
+            }
         }
     }
 

@@ -194,8 +194,12 @@ impl Teller<'_> {
         self.at(-ages[0] - 8, Act::Publish(name, spec.into()));
         // A backlog whose events expire a few slots after its first run.
         let burst = (self.stage.is_old && self.stage.has_cursors && self.random.happens(600)).then_some(EXPIRING);
-        ages.iter().for_each(|age| self.at(-age, Act::Emit(TARGET, 0, 1)));
-        burst.into_iter().for_each(|age| self.at(-age, Act::Emit(TARGET, 0, 501)));
+        for age in ages {
+            self.at(-age, Act::Emit(TARGET, 0, 1));
+        }
+        if let Some(age) = burst {
+            self.at(-age, Act::Emit(TARGET, 0, 501));
+        }
     }
 
     fn version(&mut self, second: i64) -> Version {

@@ -112,7 +112,9 @@ impl World {
         {
             wrong.extend(self.submitters_losses(since));
         }
-        wrong.into_iter().for_each(|what| self.checker.violation(what));
+        for what in wrong {
+            self.checker.violation(what);
+        }
         first.unwrap_or_default()
     }
 

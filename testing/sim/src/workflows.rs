@@ -345,7 +345,9 @@ pub fn outcome_of((id, script): (u64, Script), occurrence: U256, time: u64, bala
     let mut data = SELECTOR.to_vec();
     data.extend_from_slice(&occurrence.to_be_bytes::<32>());
     let mut read = balance.as_bytes().to_vec();
-    events.iter().for_each(|event| read.extend_from_slice(&event.to_be_bytes()));
+    for event in events {
+        read.extend_from_slice(&event.to_be_bytes());
+    }
     data.extend_from_slice(&keccak256(read)[..7]);
     data.push(if reverts { REVERTS } else { 0 });
     Outcome::Calls(vec![Call { to: PAYEE.into_array(), value: [0; 32], data }])

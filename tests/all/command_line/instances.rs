@@ -17,9 +17,10 @@ fn run(directory: &Path, words: &str) -> Result<String, String> {
     let mut command = Command::new(BINARY);
     command.current_dir(directory).env("DITTO_CONFIG", "operator.toml").args(words.split(' '));
     let output = command.output().unwrap();
-    match output.status.success() {
-        true => Ok(String::from_utf8(output.stdout).unwrap()),
-        false => Err(String::from_utf8(output.stderr).unwrap()),
+    if output.status.success() {
+        Ok(String::from_utf8(output.stdout).unwrap())
+    } else {
+        Err(String::from_utf8(output.stderr).unwrap())
     }
 }
 

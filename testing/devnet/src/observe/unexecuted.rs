@@ -141,7 +141,9 @@ mod tests {
     fn evidence(count: usize, events: &[Event]) -> Evidence {
         let mut backlogs: Vec<Backlog> = (0..4).map(|_| Backlog::default()).collect();
         for backlog in &mut backlogs[..count] {
-            events.iter().for_each(|event| backlog.note(&line(event.clone()), PINS.schedule));
+            for event in events {
+                backlog.note(&line(event.clone()), PINS.schedule);
+            }
         }
         Evidence { backlogs, has_chain_faults: false, pins: PINS, ready_at: 0 }
     }

@@ -171,7 +171,9 @@ async fn blocks_after_the_minute(network: &Network, block: u64) -> anyhow::Resul
 
 fn report(options: &Options, mut delays: Vec<(&'static str, Vec<u64>)>) -> anyhow::Result<()> {
     delays.retain(|(_, blocks)| !blocks.is_empty());
-    delays.iter_mut().for_each(|(_, blocks)| blocks.sort_unstable());
+    for (_, blocks) in &mut delays {
+        blocks.sort_unstable();
+    }
     let quantile = |blocks: &[u64], percent: usize| blocks[(blocks.len() * percent).div_ceil(100) - 1];
     let peer = delays.iter().find(|(name, _)| *name == KEEPER).map_or(1, |(_, blocks)| quantile(blocks, 50));
     let block_ms = options.block_ms.unwrap_or(options.block_seconds * 1_000);

@@ -50,7 +50,9 @@ fn bomb(code: &[u8]) -> Vec<u8> {
     let word = |number: usize| U256::from(number).to_be_bytes::<32>();
     let mut bytes = [&code[..magic], &word(32), &word(CALLS)].concat();
     (0..CALLS).for_each(|_| bytes.extend_from_slice(&word(CALLS * 32)));
-    [0, 0, 96, DATA].into_iter().for_each(|number| bytes.extend_from_slice(&word(number)));
+    for number in [0, 0, 96, DATA] {
+        bytes.extend_from_slice(&word(number));
+    }
     bytes.resize(bytes.len() + DATA, 1);
     bytes
 }

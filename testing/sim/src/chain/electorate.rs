@@ -45,7 +45,9 @@ fn weights(id: u32, set: &Set, slot: u64, terms: &Terms) -> Vec<u64> {
     match drawn {
         Some(owners) => {
             let mut weights = vec![0; set.members.len()];
-            owners.into_iter().for_each(|owner| weights[owner] += 1);
+            for owner in owners {
+                weights[owner] += 1;
+            }
             weights
         }
         None => set.members.iter().map(|member| member.power).collect(),

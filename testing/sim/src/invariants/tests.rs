@@ -31,7 +31,9 @@ fn vote(batch: &ProposedBatch, verdict: Verdict) -> Vec<u8> {
 /// The number of broken invariants after a node sent these messages.
 fn broken(node: usize, messages: &[(Topic, Vec<u8>)]) -> usize {
     let mut checker = checker();
-    messages.iter().for_each(|(topic, bytes)| checker.published(node, *topic, bytes));
+    for (topic, bytes) in messages {
+        checker.published(node, *topic, bytes);
+    }
     checker.broken.len()
 }
 
