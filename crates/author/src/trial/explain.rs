@@ -11,9 +11,9 @@ use crate::model::foreign_packages;
 use crate::model::project::EDITION;
 use crate::model::units::{bytes, counted, grouped, millis};
 use crate::system::compile_module_of;
+use crate::trial::bad_bigint::{self, Unread};
 use crate::trial::recorder::RecordedRead;
-use crate::trial::unread::{self, Unread};
-use crate::trial::{hazards, location, no_address, returned};
+use crate::trial::{bad_address, bad_return, hazards, location};
 
 /// Facts about a run besides its outcome.
 pub(crate) struct Facts<'a> {
@@ -47,7 +47,7 @@ pub(crate) struct Explanation {
 pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanation> {
     let limits = facts.limits;
     if let Outcome::Threw { message, .. } | Outcome::BadOutput { message } = outcome
-        && let Some(advice) = no_address::advice(message, facts.args)
+        && let Some(advice) = bad_address::advice(message, facts.args)
     {
         // The code is right, so no line of it is shown.
         return Some(Explanation { headline: message.clone(), line: None, columns: None, advice });
@@ -128,7 +128,7 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
         ),
     };
     if let Outcome::BadOutput { message } = outcome
-        && let Some(span) = returned::locate(facts.code, message)
+        && let Some(span) = bad_return::locate(facts.code, message)
     {
         let (line, columns) = location::of_span(facts.code, span);
         return Some(Explanation { headline, line, columns: Some(columns), advice });
@@ -148,7 +148,7 @@ fn unread_by_bigint(outcome: &Outcome, facts: &Facts<'_>) -> Option<Unread> {
         return None;
     }
     let text = line.and_then(|line| text_of(facts.code, line)).unwrap_or_default();
-    unread::find(message, text, facts.code, facts.args)
+    bad_bigint::find(message, text, facts.code, facts.args)
 }
 
 /// A line of the code, from 1.

@@ -2,6 +2,9 @@
 
 pub(crate) mod assessment;
 pub(crate) mod attempt;
+pub(crate) mod bad_address;
+pub(crate) mod bad_bigint;
+pub(crate) mod bad_return;
 pub(crate) mod call_check;
 pub(crate) mod compile;
 pub(crate) mod dry_run;
@@ -20,7 +23,6 @@ mod log_layer;
 pub(crate) mod log_notes;
 pub(crate) mod losses;
 pub(crate) mod missed;
-pub(crate) mod no_address;
 pub(crate) mod notes;
 pub(crate) mod open_items;
 pub(crate) mod operation;
@@ -31,7 +33,6 @@ mod read_recorder;
 pub(crate) mod recipients;
 pub(crate) mod recorder;
 pub(crate) mod report;
-pub(crate) mod returned;
 pub(crate) mod runner;
 pub(crate) mod sample;
 #[cfg(not(target_family = "wasm"))]
@@ -46,7 +47,6 @@ pub(crate) mod summary;
 #[cfg(target_family = "wasm")]
 mod test_engine;
 pub(crate) mod typecheck;
-pub(crate) mod unread;
 pub(crate) mod vaults;
 
 #[cfg(not(target_family = "wasm"))]

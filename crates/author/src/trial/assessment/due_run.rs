@@ -6,7 +6,7 @@ use ditto_evaluator::internal::{Decided, Owed, Past, Unknown};
 use ditto_protocol::clock::Slot;
 
 use super::Scope;
-use super::gap::Gap;
+use super::failed_read::Gap;
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::nodes;

@@ -21,8 +21,8 @@
 //!   the condition hold for that long.
 
 mod due_run;
+mod failed_read;
 mod funds;
-mod gap;
 mod memory;
 mod outlook;
 mod script;
@@ -34,8 +34,8 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::internal::RunOptions;
 
 use self::due_run::DueRun;
-use self::gap::Gap;
-pub(crate) use self::gap::stalled_chain;
+use self::failed_read::Gap;
+pub(crate) use self::failed_read::stalled_chain;
 pub(crate) use self::memory::Memory;
 use self::memory::Tried;
 use self::outlook::Outlook;

@@ -9,7 +9,7 @@ use ditto_sandbox_api::outcome::Outcome;
 use futures::future::BoxFuture;
 
 use super::due_run::DueRun;
-use super::gap::Gap;
+use super::failed_read::Gap;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found};

@@ -8,7 +8,7 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::internal::with_margin;
 use ditto_workflow::policy::{Breach, Policy};
 
-use super::gap::Gap;
+use super::failed_read::Gap;
 use crate::chain::cost;
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;

@@ -87,7 +87,7 @@ impl Verdict {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::trial::assessment::gap::Gap;
+    use crate::trial::assessment::failed_read::Gap;
 
     #[test]
     fn only_a_missing_endpoint_is_unknown_without_failing_a_command() {

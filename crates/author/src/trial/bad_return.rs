@@ -128,7 +128,7 @@ fn call(message: &str) -> Option<(usize, &str)> {
 
 #[cfg(test)]
 mod tests {
-    use crate::trial::returned::locate;
+    use crate::trial::bad_return::locate;
 
     fn marked<'c>(code: &'c str, message: &str) -> Option<&'c str> {
         let span = locate(code, message)?;
