@@ -278,12 +278,14 @@ async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> a
                 policy: &policy,
                 context: &context,
             };
-            let evaluation = case.of_steps(&declared.calls);
+            let evaluation = case.evaluate_steps(&declared.calls);
+            // If the evaluation fails, `check_calls` warns that the operation is unchecked.
             futures::join!(
                 evaluation,
                 prefetch::read(call_check::of(manifest, &declared.calls, None, &policy, known, &context))
             )
             .0
+            .unwrap_or_default()
         }
         None => None,
     };

@@ -22,8 +22,9 @@ use crate::model::manifest::{Demand, Manifest, Refuser};
 use crate::model::sentence::Payments;
 use crate::model::tokens::Units;
 use crate::system::PROGRAM;
+use crate::trial::payer::Payer;
 use crate::trial::report::{self, Cost, EventReport, Trial, Verdict};
-use crate::trial::{hazards, operation, policy_check, summary};
+use crate::trial::{hazards, operation, policy_check};
 
 /// Where and when the calls are made.
 pub(crate) struct RunContext<'a> {
@@ -124,7 +125,7 @@ pub(crate) async fn of(
             account,
             measured,
         };
-        let operation::Tried { mut trial, code, logs, changes, is_incomplete } =
+        let operation::Tried { mut trial, code, logs, changes, failed_request } =
             operation::trial(&at, calls, known).await;
         checked.refusal = code;
         let paid = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
@@ -146,7 +147,7 @@ pub(crate) async fn of(
         checked.events = report::events(&logs, known);
         checked.changes = changes;
         checked.cost = costs(manifest, context, account, paid, calls).await;
-        checked.is_incomplete |= is_incomplete || checked.cost.is_none();
+        checked.is_incomplete |= failed_request.is_some() || checked.cost.is_none();
         let approvals = hazards::approvals::remaining(rpc, (block.hash, block.timestamp + 1), account, calls).await;
         checked.warnings = Code::ApprovalRemains.warnings(approvals);
     }
@@ -245,7 +246,7 @@ async fn lack(
         return Ok(None);
     };
     let units = units_of(context, &payments).await;
-    summary::shortfall((rpc, block), (account, U256::ZERO), grant, &payments, &units).await
+    Payer { rpc, block, account, for_gas: U256::ZERO, grant }.shortfall(&payments, &units).await
 }
 
 /// The units of the paid tokens. Messages need them also where the calls are reported in raw units.

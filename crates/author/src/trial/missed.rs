@@ -21,6 +21,6 @@ impl Memory {
         let scope =
             Scope { network, known: &Decoder::standard(), nodes, patience, script: Some(attempt::for_assessment) };
         let assessment = assess(&scope, status, self.0.entry(status.found.id).or_default()).await;
-        assessment.overdue.map(|overdue| overdue.to_string())
+        assessment.overdue.map(|overdue| overdue.after_name().to_string())
     }
 }

@@ -27,6 +27,7 @@ pub(crate) mod notes;
 pub(crate) mod open_items;
 pub(crate) mod operation;
 pub(crate) mod overdue;
+mod payer;
 pub(crate) mod policy_check;
 #[cfg(not(target_family = "wasm"))]
 mod read_recorder;

@@ -57,13 +57,13 @@ pub(crate) struct Tried {
     pub logs: Vec<Log>,
     /// The account's balance changes.
     pub changes: Vec<Change>,
-    /// Whether a failed request may hide a problem, or its cause.
-    pub is_incomplete: bool,
+    /// A failed request that may hide a problem, or its cause.
+    pub failed_request: Option<RpcError>,
 }
 
 impl Tried {
     fn of(trial: Trial) -> Self {
-        Self { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new(), is_incomplete: false }
+        Self { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new(), failed_request: None }
     }
 
     fn without_effects(works: Option<bool>, gas: Option<u64>, explanation: impl Into<String>) -> Self {
@@ -87,7 +87,7 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &De
             Tried { code: Code::LacksFunds, ..Tried::without_effects(Some(false), None, explanation) }
         }
         Ok(_) => tried,
-        Err(_) => Tried { is_incomplete: true, ..tried },
+        Err(error) => Tried { failed_request: Some(error), ..tried },
     }
 }
 
@@ -184,15 +184,15 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
     let late = match rehearsal::simulate(context.rpc, context.block, latest, &made).await {
         Ok(results) => results,
         Err(error) => {
-            let is_incomplete = is_outage(context, &error).await;
-            return Tried { is_incomplete, ..without_simulation(context, calls, known, metered, &error).await };
+            let is_outage = is_outage(context, &error).await;
+            let tried = without_simulation(context, calls, known, metered, &error).await;
+            return Tried { failed_request: is_outage.then_some(error), ..tried };
         }
     };
     if let Some((index, failed)) = late.iter().enumerate().find(|(_, result)| !result.works()) {
         let reason = known.revert(&failed.reason());
         let early = rehearsal::simulate(context.rpc, context.block, context.time + 1, &made).await;
-        let is_incomplete = early.is_err();
-        let works_early = early.is_ok_and(|results| results.iter().all(rehearsal::Simulated::works));
+        let works_early = early.as_ref().is_ok_and(|results| results.iter().all(rehearsal::Simulated::works));
         let explanation = if works_early {
             format!(
                 "call {index} reverts when its block comes {} s after the one that the run saw, as it may: {reason}. Does it have \
@@ -201,7 +201,7 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
             )
         } else if let Some(gas) = context.measured {
             // Separate transactions can fail where one operation works.
-            return Tried { is_incomplete, ..Tried::of(working(gas)) };
+            return Tried { failed_request: early.err(), ..Tried::of(working(gas)) };
         } else {
             let hint = approval_hint(context, calls).await.unwrap_or_default();
             format!("call {index} reverts from {}: {reason}{hint}", context.account)

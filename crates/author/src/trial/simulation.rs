@@ -168,10 +168,12 @@ pub(crate) async fn simulate_with<R: Runner>(
                 policy: &policy,
                 context: &context,
             };
-            match &project.declared {
-                Some(declared) => case.of_steps(&declared.calls).await,
-                None => case.of_script(&script, made.report.outcome.clone()).await,
-            }
+            let evaluated = match &project.declared {
+                Some(declared) => case.evaluate_steps(&declared.calls).await,
+                None => case.evaluate_script(&script, made.report.outcome.clone()).await,
+            };
+            // `check_calls` warns that the operation is unchecked, and the dry run counts as incomplete.
+            evaluated.unwrap_or_default()
         }
         _ => None,
     };
@@ -303,13 +305,13 @@ async fn subject_of(
             (Some(subject), events)
         }
         other => {
-            let events = match project.declared {
+            let (events, more) = match project.declared {
                 Some(_) => Default::default(),
                 None => holding::events(manifest, chains, blocks).await,
             };
             let subject = other.map(|published| published.subject);
             let subject = subject.or_else(|| Subject::unpublished(manifest, id, block));
-            (subject.map(|subject| subject.with_events(events.clone(), pins, block)), events)
+            (subject.map(|subject| subject.with_events(events.clone(), more, pins, block)), (events, more))
         }
     }
 }

@@ -41,6 +41,7 @@ use crate::trial::assessment::{Assessment, Attempted, Memory, RunScript, Scope, 
 use crate::trial::attempt;
 use crate::trial::hazards::editions;
 use crate::trial::losses::{Losses, Search};
+use crate::trial::overdue::Overdue;
 use crate::trial::summary::{REPEATED, Summary};
 
 /// Maximum number of announced versions that are tried, the next one first: each takes a second or two.
@@ -250,7 +251,7 @@ impl FullStatus {
         status.earlier.truncate(last);
 
         let mut diagnostics = std::mem::take(&mut status.diagnostics);
-        diagnostics.extend(missed.clone().map(|missed| missed.prefixed("it ")));
+        diagnostics.extend(missed.as_ref().map(Overdue::diagnostic));
         diagnostics.extend(losses.diagnostics());
         diagnostics.extend(Code::Congestion.warnings(congestion.clone()));
         if let Some(Err(error)) = &attempt {
@@ -263,7 +264,7 @@ impl FullStatus {
             saved_state: saved.unwrap_or_default(),
             feeds,
             follows,
-            missed: missed.map(|missed| missed.to_string()),
+            missed: missed.map(|missed| missed.after_name().to_string()),
             congestion,
             warnings: rendered(&warnings),
             ..assemble(network, status, &known, nearby, attempt)

@@ -3,29 +3,28 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::{Address, B256, U256, keccak256};
+use alloy::primitives::{Address, keccak256};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::RpcError;
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::state::Store;
-use serde_json::json;
 
 use crate::chain::executions::Ended;
 use crate::chain::grant::{GrantState, GrantStatus};
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::moved;
 use crate::chain::network::Network;
-use crate::chain::owners::optional;
 use crate::chain::published;
 use crate::chain::session_id::SessionId;
 use crate::model::decoder::Decoder;
-use crate::model::erc20::{balanceOfCall, transferFromCall};
+use crate::model::erc20::transferFromCall;
 use crate::model::restored::text_or_calls;
 use crate::model::sentence::{self, Payments};
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::tokens::{self, Units};
+use crate::trial::payer::Payer;
 
 /// A script that paid the same this many times in a row is expected to pay it again.
 pub(crate) const REPEATED: usize = 2;
@@ -48,9 +47,9 @@ pub(crate) struct Summary {
     pub is_disarmed: bool,
     /// The account lacks the funds for the next scheduled payment.
     pub shortfall: Option<String>,
-    /// Whether the endpoint did not return those funds.
-    pub has_unknown_funds: bool,
-    /// Whether it did not return the earlier payments that predict a script's next one.
+    /// Why the endpoint did not return the balances for that check.
+    pub funds_error: Option<RpcError>,
+    /// Whether the endpoint did not return the earlier payments that predict a script's next one.
     pub lacks_payments: bool,
     /// Whether its calls are known in advance. A script may pay less, or wait for funds.
     pub is_certain: bool,
@@ -122,16 +121,14 @@ impl Summary {
                 changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
             }
         });
-        let shortfall = match expected.filter(|_| is_checked) {
-            Some(payments) => {
-                let for_gas =
-                    if found.paymaster.is_some() { U256::ZERO } else { status.prefund.saturating_sub(found.deposit) };
-                let grant = status.grant.as_ref();
-                shortfall((rpc, block.hash), (session.account, for_gas), grant, &payments, &known.units).await
-            }
-            None => Ok(None),
+        let shortfall = match expected {
+            Some(payments) if is_checked => Payer::new(network, status).shortfall(&payments, &known.units).await,
+            _ => Ok(None),
         };
-        let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
+        let describe_shortfall = |lack: String| match steps {
+            Some(_) => format!("its next payment needs {lack}"),
+            None => format!("each of its last payments needed {lack}"),
+        };
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         let prices = price_names(network, &workflow).await;
         Self {
@@ -142,9 +139,9 @@ impl Summary {
             last,
             next: status.next(network, 1).first().map(|next| found.due_dates().in_words(next.at)),
             is_disarmed: status.is_armed() == Some(false),
-            has_unknown_funds: shortfall.is_err(),
+            funds_error: shortfall.as_ref().err().cloned(),
             lacks_payments: is_checked && lacks_payments,
-            shortfall: shortfall.unwrap_or_default().map(|lack| format!("{subject} {lack}")),
+            shortfall: shortfall.unwrap_or_default().map(describe_shortfall),
             is_certain: steps.is_some(),
             is_curated,
             resumes: match found.opening(block.timestamp) {
@@ -177,45 +174,4 @@ async fn price_names(Network { rpc, block, .. }: &Network, workflow: &Workflow) 
         }
     }
     names
-}
-
-/// The first payment that the account cannot make, and what it has. `for_gas` is the ether that an operation takes from
-/// its balance before the calls. Fails if a balance is unknown, and the others suffice.
-pub(crate) async fn shortfall(
-    (rpc, block): (&Rpc, B256),
-    (account, for_gas): (Address, U256),
-    grant: Option<&GrantStatus>,
-    payments: &Payments,
-    units: &Units,
-) -> Result<Option<String>, RpcError> {
-    let mut outcome = Ok(None);
-    for (token, needed) in &payments.sums {
-        let balance: Result<Option<U256>, RpcError> = match token {
-            Some(token) => optional(rpc.call(*token, &balanceOfCall { account }, block).await),
-            None => rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await.map(Some),
-        };
-        let has = match balance {
-            Ok(has) => has,
-            Err(error) => {
-                outcome = Err(error);
-                continue;
-            }
-        };
-        // Without an amount per run, the script chooses how much to take.
-        let available = |grant: &GrantStatus| if grant.per_run.is_zero() { grant.left } else { grant.per_run };
-        let granted = grant.filter(|grant| grant.token == *token).map(available);
-        let for_gas = if token.is_none() { for_gas } else { U256::ZERO };
-        let after = if for_gas.is_zero() || has == Some(U256::ZERO) { "" } else { " after paying for gas" };
-        let has = has.map(|has| has.saturating_sub(for_gas));
-        let holder = if granted.is_some() {
-            "with what a run takes from the wallet, the account has"
-        } else {
-            "the account has"
-        };
-        if let Some(has) = has.map(|has| has.saturating_add(granted.unwrap_or_default())).filter(|has| has < needed) {
-            let [needed, has] = [*needed, has].map(|amount| sentence::amount(*token, amount, units));
-            return Ok(Some(format!("{needed}, and {holder} only {has}{after}")));
-        }
-    }
-    outcome
 }

@@ -33,7 +33,7 @@ pub(super) async fn of(
     // A paused or ended workflow is not expected to run.
     let should_run = matches!(status.state, State::Active | State::Resting);
     if should_run {
-        status.diagnostics.extend(assessment.overdue.clone());
+        status.diagnostics.extend(assessment.overdue.as_ref().map(|overdue| overdue.after_name()));
         found.extend(missed(status, assessment).map(|text| (Kind::Missed, text)));
         found.extend(feed_trouble(options, status).await);
     }
@@ -63,7 +63,7 @@ fn missed(status: &WorkflowStatus, assessment: &Assessment) -> Option<String> {
         |found: &&Diagnostic| matches!(found.code, Code::WalletDetached | Code::GrantUnusable | Code::Suspended);
     let text = match status.diagnostics.iter().find(needs_owner) {
         Some(problem) => format!("cannot run: {problem}"),
-        None => assessment.overdue.as_ref()?.to_string(),
+        None => assessment.overdue.as_ref()?.after_name().to_string(),
     };
     let exhausted = status.grant.as_ref().filter(|grant| grant.state == GrantState::Exhausted);
     Some(text + &exhausted.map(|grant| format!(". Its grant: {}", grant.in_words)).unwrap_or_default())

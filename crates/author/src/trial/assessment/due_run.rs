@@ -6,7 +6,7 @@ use ditto_evaluator::internal::{Decided, Owed, Past, Unknown};
 use ditto_protocol::clock::Slot;
 
 use super::Scope;
-use super::failed_read::Gap;
+use super::failed_read::{FailedRead, rpc_cause};
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::nodes;
@@ -25,10 +25,11 @@ pub(crate) struct DueRun<'a> {
     pub has_begun: bool,
     /// Whether operators still attempt it, or a later run.
     pub is_open: bool,
-    pub is_late: Result<bool, Gap>,
+    /// Whether it has waited longer than the view's patience.
+    pub is_late: Result<bool, FailedRead>,
     /// Its events and items, if it has any.
     pub work: Option<Owed>,
-    /// The renewal of its grant, if it waits for that.
+    /// When its grant renews, if it waits for that.
     pub renewal: Option<u64>,
     /// The due time that is open now. It is later than `slot` if a late run has had further events.
     pub latest_slot: Slot,
@@ -37,26 +38,33 @@ pub(crate) struct DueRun<'a> {
 }
 
 impl<'a> DueRun<'a> {
-    pub(crate) async fn of(scope: &Scope<'a>, status: &WorkflowStatus) -> Result<Option<Self>, Gap> {
+    /// `None` if no run is due, or the chain cannot show it.
+    pub(crate) async fn read(scope: &Scope<'a>, status: &WorkflowStatus) -> Result<Option<Self>, FailedRead> {
         let network = scope.network;
         // Past values of feeds are not kept.
         let follows_feed = !status.found.options().feed_triggers.is_empty() && status.unfinished.is_none();
         if follows_feed || network.schedule.is_none() || !status.found.for_operators().has_triggers() {
             return Ok(None);
         }
-        let published_at = published::published_at(network, &status.found).await.or(Err(Gap::Publication))?;
+        let published_at = published::published_at(network, &status.found)
+            .await
+            .map_err(|error| FailedRead::Publication(rpc_cause(&error)))?;
         let found = Found { published_at, ..status.found.clone() };
-        let chains = Chains::open_any(network, &found).await.or(Err(Gap::Result))?.ok_or(Gap::Triggers)?;
-        let is_named =
+        let chains = Chains::open_any(network, &found)
+            .await
+            .map_err(|error| FailedRead::LastResult(Some(error)))?
+            .ok_or(FailedRead::Triggers(None))?;
+        let has_endpoint =
             |chain| chain == network.rpc.chain() || nodes::source_client(&network.chains, scope.nodes, chain).is_some();
-        if !chains.workflow.chains().all(is_named) {
-            return Err(Gap::OtherChain);
+        if !chains.workflow.chains().all(has_endpoint) {
+            return Err(FailedRead::OtherChain);
         }
-        let chains = Arc::new(chains.with_sources(scope.nodes).await.or(Err(Gap::Triggers))?);
+        let chains = chains.with_sources(scope.nodes).await.map_err(|error| FailedRead::Triggers(rpc_cause(&error)))?;
+        let chains = Arc::new(chains);
         let latest = network.block.timestamp.saturating_sub(scope.patience);
-        let due = Self::decided(&chains, &found, latest).await?;
+        let due = Self::evaluate(&chains, &found, latest).await?;
         if chains.lacks_events() && due.as_ref().is_none_or(|due| due.is_late != Ok(true)) {
-            return Err(Gap::Events);
+            return Err(FailedRead::Events);
         }
         let Some(mut due) = due else { return Ok(None) };
         let expires = due.since.saturating_add(found.options().late_hours * HOUR);
@@ -80,19 +88,21 @@ impl<'a> DueRun<'a> {
         self.is_late = Ok(false);
     }
 
-    /// A run is late if it was due by the Unix time `latest`.
-    async fn decided(chains: &Arc<Chains<'a>>, found: &Found, latest: u64) -> Result<Option<Self>, Gap> {
+    /// Asks the evaluator about the present and about an earlier slot. A run is late if it was due by the Unix time `latest`.
+    async fn evaluate(chains: &Arc<Chains<'a>>, found: &Found, latest: u64) -> Result<Option<Self>, FailedRead> {
         let workflow = &chains.workflow;
         let schedule = chains.rules.schedule();
         let latest = schedule.slot_at_ms(latest.saturating_mul(1_000)).unwrap_or_default();
-        let past = chains.past().await.or(Err(Gap::Result))?;
-        let gap = if workflow.events().next().is_some() { Gap::Events } else { Gap::Triggers };
+        let past = chains.past().await.or(Err(FailedRead::LastResult(None)))?;
+        let failed_read =
+            if workflow.events().next().is_some() { FailedRead::Events } else { FailedRead::Triggers(None) };
+        // An operation that only re-arms a crossing is no run.
         let acting = |decided: Option<Decided>| decided.filter(|decided| !decided.owed.rearms);
-        let present = acting(chains.due_now(&past).await.or(Err(gap))?);
+        let present = acting(chains.due_now(&past).await.or(Err(failed_read))?);
         let reads_chain = workflow.chains().next().is_some();
         let owed = present.as_ref().map(|present| &present.owed);
         let has_begun = owed.and_then(|owed| owed.progress.as_ref()).is_some_and(|progress| progress.first.is_some());
-        let run = |slot: Slot, is_late: Result<bool, Gap>| {
+        let run = |slot: Slot, is_late: Result<bool, FailedRead>| {
             let start = schedule.start_seconds(slot);
             let since = if has_begun { start } else { found.due_dates().seconds(start.cast_signed()) };
             let work = owed.filter(|owed| has_begun || !owed.logs.is_empty()).cloned();
@@ -118,14 +128,14 @@ impl<'a> DueRun<'a> {
         let mut is_late = match chains.due_by(&past, latest).await.map(acting) {
             Ok(Some(earlier)) => return Ok(Some(run(earlier.due_slot, Ok(true)))),
             Ok(None) => Ok(false),
-            Err(Unknown) if present.is_none() => return Err(Gap::Triggers),
-            Err(Unknown) => Err(Gap::Lateness),
+            Err(Unknown) if present.is_none() => return Err(FailedRead::Triggers(None)),
+            Err(Unknown) => Err(FailedRead::Lateness),
         };
         if workflow.is_scheduled() && reads_chain && is_late.is_ok() {
             match chains.due_by(&past, chains.slot).await.map(acting) {
                 Ok(Some(_)) => {}
                 Ok(None) => return Ok(None),
-                Err(Unknown) => is_late = Err(Gap::Lateness),
+                Err(Unknown) => is_late = Err(FailedRead::Lateness),
             }
         }
         Ok(present.as_ref().map(|present| run(present.due_slot, is_late)))

@@ -1,19 +1,6 @@
-//! What an assessment could not find out.
-//!
-//! The diagnostic `endpoint_incomplete` names the gap in its value `unknown`:
-//!
-//! - `events`: which events wait, because logs are pruned or come in small pages. An overdue event among those that
-//!   were found is still reported.
-//! - `result`: whether an execution succeeded, because logs or transactions are pruned. It counts as a success for
-//!   `count` and `interval`.
-//! - `progress`: whether a run of several operations has finished, because logs are pruned.
-//! - `publication`: when an edit was published, because logs and state are pruned.
-//! - `triggers`: whether the workflow is due, because the endpoint refuses a condition's call.
-//! - `lateness`: since when it is due, because state is pruned.
-//! - `chain`: whether a trigger on a chain without an endpoint has fired. This alone changes no exit code.
-//! - `run`: whether the next run works, usually because `eth_call` has no state overrides.
+//! What an assessment could not find out, and why.
 
-use ditto_chain::Rpc;
+use ditto_chain::{Rpc, RpcError};
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
 
 use crate::chain::block::Block;
@@ -21,84 +8,158 @@ use crate::chain::nodes::{self, At};
 use crate::model::due;
 use crate::model::units::date;
 
-/// A newest block may be this far from the clock. Public chains miss a few blocks at most.
+/// The head's timestamp may be this far from the clock. Public chains miss a few blocks at most.
 const CLOCK_TOLERANCE_SECONDS: u64 = 120;
+/// The diagnostic's value `unknown` for [`FailedRead::OtherChain`].
+pub(super) const OTHER_CHAIN: &str = "chain";
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Gap {
-    Publication,
-    Result,
+/// A fact that could not be read. A variant has the request's error if the failed step reports one; the evaluator does not.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum FailedRead {
+    #[error("it is unknown whether it has missed a run, because the endpoint fails, or does not serve enough history")]
+    Publication(Option<RpcError>),
+    #[error(
+        "it is unknown whether its last execution succeeded, because the endpoint fails, or does not serve enough history"
+    )]
+    LastResult(Option<RpcError>),
+    #[error(
+        "it is unknown whether its last run has finished, because the endpoint fails, or does not serve enough history"
+    )]
     Progress,
+    #[error("it is unknown which events wait for it, because the endpoint fails, or does not serve enough history")]
     Events,
-    Triggers,
-    /// A trigger reads a chain for which the view has no endpoint.
+    #[error("it is unknown whether it is due, because the endpoint fails, or does not serve enough history")]
+    Triggers(Option<RpcError>),
+    #[error("it is unknown whether it is due, because there is no endpoint for a trigger's chain")]
     OtherChain,
     /// The endpoint lacks the state at which a condition began to hold.
+    #[error(
+        "it is unknown since when its triggers have fired, because the endpoint fails, or does not serve enough history"
+    )]
     Lateness,
-    /// A dry run was not possible, for this reason.
-    Run(String),
-    /// The newest block has this timestamp.
-    Clock(u64),
+    #[error("it is unknown whether its next run works: its code cannot be read")]
+    Code(Option<RpcError>),
+    #[error("it is unknown whether its next run works: a request to the endpoint failed")]
+    Request(Option<RpcError>),
+    /// The script's dry run failed with this message. The public page runs no scripts, so it may name an endpoint.
+    #[error("it is unknown whether its next run works: {0}")]
+    DryRun(String),
+    #[error(
+        "the newest block is from {}, but it is {} now. The endpoint is behind, or the chain has stalled",
+        date(*.timestamp),
+        date(*.now)
+    )]
+    HeadBehind { timestamp: u64, now: u64 },
+    #[error(
+        "the newest block is from {}, but it is {} now. Operators do not follow a chain that is ahead of the clock",
+        date(*.timestamp),
+        date(*.now)
+    )]
+    HeadAhead { timestamp: u64, now: u64 },
 }
 
-/// Warns if the newest block is far behind the clock. Vaults' executors do follow a chain that is ahead of it.
-pub(crate) async fn stalled_chain(rpc: &Rpc, block: Block) -> Option<Diagnostic> {
-    Gap::of_clock(rpc, block).await.filter(|_| block.timestamp < due::now()).map(|gap| gap.diagnostic())
+impl From<RpcError> for FailedRead {
+    fn from(error: RpcError) -> Self {
+        Self::Request(Some(error))
+    }
 }
 
-impl Gap {
-    pub(super) async fn of_clock(rpc: &Rpc, block: Block) -> Option<Self> {
-        let is_far = |timestamp: u64| timestamp.abs_diff(due::now()) > CLOCK_TOLERANCE_SECONDS;
-        if !is_far(block.timestamp) {
-            return None;
-        }
-        // A slow command's own block is old too.
-        let newest = nodes::block(rpc, At::Latest).await.unwrap_or(block);
-        is_far(newest.timestamp).then_some(Self::Clock(newest.timestamp))
-    }
-
-    pub(super) fn of_run(cause: impl std::fmt::Display) -> Self {
-        Self::Run(format!("{cause:#}"))
-    }
-
-    /// Omits the error, which may name an operator's private endpoint on its public page.
-    pub(super) fn failed_request() -> Self {
-        Self::of_run("a request to the endpoint failed")
-    }
-
+impl FailedRead {
     pub(super) fn diagnostic(&self) -> Diagnostic {
-        let unknown = |name: &str, what: &str| {
-            Code::EndpointIncomplete.note(format!("it is unknown {what}")).with("unknown", name)
+        let message = match self {
+            Self::Publication(Some(error))
+            | Self::LastResult(Some(error))
+            | Self::Triggers(Some(error))
+            | Self::Code(Some(error))
+            | Self::Request(Some(error)) => {
+                format!("{self} ({})", public_cause(error))
+            }
+            _ => self.to_string(),
         };
-        let of_history = |name: &str, what: &str| {
-            let what = format!("{what}, because the endpoint fails, or does not serve enough history");
-            unknown(name, &what)
+        let unknown = |fact: &str| Code::EndpointIncomplete.note(&message).with("unknown", fact);
+        let lacks_history = |fact: &str| {
+            unknown(fact)
                 .remedy(Join::Sentence, "Try again, or use one that keeps more, and searches more blocks at once")
         };
         match self {
-            Self::Publication => of_history("publication", "whether it has missed a run"),
-            Self::Result => of_history("result", "whether its last execution succeeded"),
-            Self::Progress => of_history("progress", "whether its last run has finished"),
-            Self::Events => of_history("events", "which events wait for it"),
-            Self::Triggers => of_history("triggers", "whether it is due"),
-            Self::Lateness => of_history("lateness", "since when its triggers have fired"),
-            Self::OtherChain => {
-                unknown("chain", "whether it is due, because there is no endpoint for a trigger's chain")
-                    .command(Join::Colon, "name one with `--rpc CHAIN=URL`")
+            Self::Publication(_) => lacks_history("publication"),
+            Self::LastResult(_) => lacks_history("result"),
+            Self::Progress => lacks_history("progress"),
+            Self::Events => lacks_history("events"),
+            Self::Triggers(_) => lacks_history("triggers"),
+            Self::Lateness => lacks_history("lateness"),
+            Self::OtherChain => unknown(OTHER_CHAIN).command(Join::Colon, "name one with `--rpc CHAIN=URL`"),
+            Self::Code(_) | Self::Request(_) | Self::DryRun(_) => unknown("run"),
+            Self::HeadBehind { timestamp, .. } | Self::HeadAhead { timestamp, .. } => {
+                Code::StaleChain.warning(&message).with("timestamp", *timestamp)
             }
-            Self::Run(cause) => unknown("run", &format!("whether its next run works: {cause}")),
-            Self::Clock(timestamp) => {
-                let cause = match *timestamp < due::now() {
-                    true => "The endpoint is behind, or the chain has stalled",
-                    false => "Operators do not follow a chain that is ahead of the clock",
-                };
-                let message = format!(
-                    "the newest block is from {}, but it is {} now. {cause}",
-                    date(*timestamp),
-                    date(due::now())
-                );
-                Code::StaleChain.warning(message).with("timestamp", *timestamp)
-            }
+        }
+    }
+}
+
+/// The failed request among an error's causes.
+pub(super) fn rpc_cause(error: &anyhow::Error) -> Option<RpcError> {
+    error.chain().find_map(|cause| cause.downcast_ref::<RpcError>()).cloned()
+}
+
+/// Describes an error without any of its text. `RpcError` omits a URL's credentials, but it has the host and the endpoint's
+/// own message, and an operator's public page must not reveal its private endpoint.
+fn public_cause(error: &RpcError) -> String {
+    match error {
+        RpcError::Reverted(_) => "a call reverted".to_owned(),
+        RpcError::Node { .. } if error.is_pruned() => "the endpoint has pruned that history".to_owned(),
+        RpcError::Node { code, .. } => format!("the endpoint answered with error {code}"),
+        RpcError::Transport { .. } => "no endpoint answered".to_owned(),
+        RpcError::TooLarge { .. } => "an answer was too long".to_owned(),
+        RpcError::NoBlock { .. } => "no endpoint has the block".to_owned(),
+        RpcError::Late { .. } => "the request waited too long".to_owned(),
+        RpcError::Shape { .. } => "the endpoint gave an unexpected answer".to_owned(),
+    }
+}
+
+/// Reports a head whose timestamp is far from the clock.
+pub(super) async fn check_head(rpc: &Rpc, block: Block) -> Option<FailedRead> {
+    if block.timestamp.abs_diff(due::now()) <= CLOCK_TOLERANCE_SECONDS {
+        return None;
+    }
+    // A slow command's own block is old too, so the head is read again. If that fails, the old block is reported.
+    let Block { timestamp, .. } = nodes::block(rpc, At::Latest).await.unwrap_or(block);
+    let now = due::now();
+    if timestamp.abs_diff(now) <= CLOCK_TOLERANCE_SECONDS {
+        None
+    } else if timestamp < now {
+        Some(FailedRead::HeadBehind { timestamp, now })
+    } else {
+        Some(FailedRead::HeadAhead { timestamp, now })
+    }
+}
+
+/// Warns if the head is far behind the clock. Vaults' executors do follow a chain that is ahead of it.
+pub(crate) async fn stalled_chain(rpc: &Rpc, block: Block) -> Option<Diagnostic> {
+    let stale = check_head(rpc, block).await?;
+    (block.timestamp < due::now()).then(|| stale.diagnostic())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cause_names_neither_the_endpoint_nor_its_message() {
+        let secret = "https://private.example";
+        let unreachable = RpcError::Transport { chain: 1, urls: secret.into(), cause: secret.into() };
+        let refused = RpcError::Node { chain: 1, code: -32_603, message: secret.into() };
+        for (error, cause) in [
+            (unreachable, "no endpoint answered"),
+            (refused, "the endpoint answered with error -32603"),
+            (RpcError::shape(1, secret), "the endpoint gave an unexpected answer"),
+        ] {
+            let wrapped = anyhow::Error::from(error).context(secret);
+            let found = FailedRead::Request(rpc_cause(&wrapped)).diagnostic();
+            let expected =
+                format!("it is unknown whether its next run works: a request to the endpoint failed ({cause})");
+            assert_eq!(found.to_string(), expected);
+            assert!(!serde_json::to_string(&found).unwrap().contains("private"));
         }
     }
 }

@@ -1,6 +1,5 @@
 //! Warns in advance that funds will not cover a workflow's next payment, also before its first one is due.
 
-use alloy::primitives::U256;
 use ditto_chain::RpcError;
 use ditto_evaluator::internal::{Code, Diagnostic, Join, Severity};
 use ditto_workflow::policy::account;
@@ -10,10 +9,11 @@ use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::model::sentence::{self, Payments};
 use crate::model::state::State;
-use crate::trial::summary::{self, Summary};
+use crate::trial::payer::Payer;
+use crate::trial::summary::Summary;
 
-/// What the wallet or the account lacks for the payment itself.
-pub(super) async fn of_payment(
+/// Warns if the wallet or the account cannot cover the payment itself.
+pub(super) async fn check_payment(
     network: &Network,
     status: &WorkflowStatus,
     summary: &Summary,
@@ -26,23 +26,16 @@ pub(super) async fn of_payment(
             warning(format!("{needed}, and the wallet has only {has}")).remedy(Join::Colon, "add funds to it"),
         ));
     }
-    // The summary has an active workflow's shortfall.
-    let payments = Payments::of(&summary.calls).filter(|_| summary.is_certain && status.state == State::Waiting);
-    let Some(payments) = payments else { return Ok(None) };
-    let found = &status.found;
-    let for_gas = if found.paymaster.is_some() { U256::ZERO } else { status.prefund.saturating_sub(found.deposit) };
-    let lack = summary::shortfall(
-        (&network.rpc, network.block.hash),
-        (found.workflow.account, for_gas),
-        status.grant.as_ref(),
-        &payments,
-        units,
-    );
-    Ok(lack.await?.map(warning))
+    // The summary already has an active workflow's shortfall.
+    if !summary.is_certain || status.state != State::Waiting {
+        return Ok(None);
+    }
+    let Some(payments) = Payments::of(&summary.calls) else { return Ok(None) };
+    Ok(Payer::new(network, status).shortfall(&payments, units).await?.map(warning))
 }
 
-/// An estimate for a run that cannot be tried, such as one whose grant has yet to renew.
-pub(super) fn of_gas(network: &Network, status: &WorkflowStatus, summary: &Summary) -> Option<Diagnostic> {
+/// Estimates whether the payer can cover the gas of a run that cannot be simulated, such as one whose grant has yet to renew.
+pub(super) fn check_gas(network: &Network, status: &WorkflowStatus, summary: &Summary) -> Option<Diagnostic> {
     let call_gas = match status.grant {
         Some(_) => cost::granted_transfer_gas(&network.block, status.counted() == 0),
         None => cost::LEAST_CALL_GAS,

@@ -15,11 +15,12 @@ pub(crate) struct Memory {
     last_operation: Option<Slot>,
     /// Since when every assessment has found its conditions true.
     holds_since: Option<u64>,
-    pub(super) tried: Option<Tried>,
+    pub(super) cached: Option<CachedRun>,
 }
 
+/// The last dry run, and the situation in which it was made.
 #[derive(Clone, Debug)]
-pub(super) struct Tried {
+pub(super) struct CachedRun {
     /// The time of its block.
     pub at: u64,
     pub overdue_since: Option<u64>,
@@ -48,12 +49,13 @@ impl Memory {
         }
     }
 
-    pub(super) fn recent(&self, now: u64, overdue_since: Option<u64>, latest_slot: Option<Slot>) -> Option<Tried> {
-        let is_current = |tried: &&Tried| {
-            now < tried.at + REPEAT_SECONDS && tried.overdue_since == overdue_since && tried.latest_slot == latest_slot
-        };
-        let is_overdue = |tried: &Tried| tried.work == Work::Owed && overdue_since.is_some();
-        let is_well = |tried: &&Tried| tried.attempted.problems.is_empty() && !is_overdue(tried);
-        self.tried.as_ref().filter(is_current).filter(is_well).cloned()
+    /// The last dry run, if it is still current and has found nothing wrong.
+    pub(super) fn recent(&self, now: u64, overdue_since: Option<u64>, latest_slot: Option<Slot>) -> Option<CachedRun> {
+        let cached = self.cached.as_ref()?;
+        let is_current = now < cached.at + REPEAT_SECONDS
+            && cached.overdue_since == overdue_since
+            && cached.latest_slot == latest_slot;
+        let is_overdue = cached.work == Work::Owed && overdue_since.is_some();
+        (is_current && cached.attempted.problems.is_empty() && !is_overdue).then(|| cached.clone())
     }
 }

@@ -12,7 +12,7 @@ use crate::chain::network::Network;
 use crate::model::erc20::transferFromCall;
 use crate::model::sentence::Payments;
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Outlook {
     /// Whether a run is due or scheduled. Until other triggers fire, the funds may still arrive.
     pub is_expected: bool,
@@ -24,7 +24,7 @@ pub(super) struct Outlook {
 }
 
 impl Outlook {
-    pub(super) fn of(network: &Network, status: &WorkflowStatus, due: Option<&DueRun<'_>>) -> Self {
+    pub(super) fn new(network: &Network, status: &WorkflowStatus, due: Option<&DueRun<'_>>) -> Self {
         let is_scheduled = status.follows_clock() && !status.ends_within(network, 0);
         let is_ahead = is_scheduled && !due.is_some_and(|due| due.has_begun || due.is_late == Ok(true));
         Self {

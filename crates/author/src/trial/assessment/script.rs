@@ -9,7 +9,7 @@ use ditto_sandbox_api::outcome::Outcome;
 use futures::future::BoxFuture;
 
 use super::due_run::DueRun;
-use super::failed_read::Gap;
+use super::failed_read::{FailedRead, rpc_cause};
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found};
@@ -17,7 +17,7 @@ use crate::chain::run_gas::RunGas;
 use crate::model::outcome::Attempt;
 use crate::trial::first_attempt::{Attempts, EarlierRun, FirstAttempt, first_attempt};
 
-/// Makes a dry run. Web pages get no code for that.
+/// Dry-runs a script. It is a function pointer, so that the dapps' module does not link the code for that.
 pub(crate) type RunScript = for<'a> fn(ScriptRun<'a>) -> BoxFuture<'a, anyhow::Result<Attempted>>;
 
 /// The input of a dry run.
@@ -66,37 +66,45 @@ pub(super) enum Work {
 }
 
 impl Attempted {
+    /// Whether the script makes calls or fails, as opposed to having nothing to do.
     pub(super) fn acts(&self) -> bool {
         self.attempt.outcome != Outcome::NothingToDo.kind()
     }
 
-    /// Its problems count only if the script's run and the evaluator's have ended.
-    pub(super) fn conclusive(&self) -> Result<&Self, Gap> {
-        match self.attempt.problems.first() {
-            _ if !self.is_incomplete => Ok(self),
-            Some(problem) => Err(Gap::of_run(problem)),
-            None => Err(Gap::failed_request()),
+    /// Fails unless the script and the evaluator have both finished. Only then do its problems count.
+    pub(super) fn ensure_complete(&self) -> Result<(), FailedRead> {
+        if !self.is_incomplete {
+            return Ok(());
         }
+        Err(match self.attempt.problems.first() {
+            Some(problem) => FailedRead::DryRun(problem.clone()),
+            None => FailedRead::Request(None),
+        })
     }
 }
 
 impl ScriptRun<'_> {
     /// What a due run has to do, given its dry run in the present. A run whose earlier events had nothing to do is dated
     /// by its last event.
-    pub(super) async fn work(&self, run: RunScript, due: &mut DueRun<'_>, present: &Attempted) -> Result<Work, Gap> {
-        let now = if present.acts() { Work::Owed } else { Work::NoCalls };
+    pub(super) async fn work(
+        &self,
+        run: RunScript,
+        due: &mut DueRun<'_>,
+        present: &Attempted,
+    ) -> Result<Work, FailedRead> {
+        let present_work = if present.acts() { Work::Owed } else { Work::NoCalls };
         let is_late = due.is_late == Ok(true);
         if due.has_begun {
-            return Ok(now);
+            return Ok(present_work);
         }
         if due.work.is_none() {
-            if now == Work::NoCalls && !is_late {
-                return Ok(now);
+            if present_work == Work::NoCalls && !is_late {
+                return Ok(present_work);
             }
             return Ok(match self.first_attempt(run, due, due.slot).await? {
                 FirstAttempt::Empty => Work::Closed,
                 FirstAttempt::HadWork if is_late => Work::Owed,
-                FirstAttempt::HadWork | FirstAttempt::Undecided => now,
+                FirstAttempt::HadWork | FirstAttempt::Undecided => present_work,
             });
         }
         if self.first_attempt(run, due, due.latest_slot).await? == FirstAttempt::Empty {
@@ -105,13 +113,13 @@ impl ScriptRun<'_> {
         if due.slot < due.latest_slot && self.first_attempt(run, due, due.slot).await? == FirstAttempt::Empty {
             due.skip_to_latest(self.found);
         }
-        Ok(now)
+        Ok(present_work)
     }
 
-    async fn first_attempt(&self, run: RunScript, due: &DueRun<'_>, slot: Slot) -> Result<FirstAttempt, Gap> {
+    async fn first_attempt(&self, run: RunScript, due: &DueRun<'_>, slot: Slot) -> Result<FirstAttempt, FailedRead> {
         let attempts = OnNetwork { input: self, run };
         let attempt = Box::pin(first_attempt(&attempts, due.version(self.found), slot, self.nodes));
-        attempt.await.map_err(|_| Gap::failed_request())
+        attempt.await.map_err(|error| FailedRead::Request(rpc_cause(&error)))
     }
 }
 
@@ -141,8 +149,8 @@ impl Attempts for OnNetwork<'_> {
             &replaced_code[..]
         };
         let owed = (!owed.logs.is_empty()).then(|| owed.clone());
-        let then = (self.run)(ScriptRun { network, nodes, found, code, slot: Some(slot), owed }).await?;
-        ensure!(then.attempt.outcome != Outcome::ReadFailed.kind(), "a read of the script has failed");
-        Ok(then.is_empty)
+        let repeated = (self.run)(ScriptRun { network, nodes, found, code, slot: Some(slot), owed }).await?;
+        ensure!(repeated.attempt.outcome != Outcome::ReadFailed.kind(), "a read of the script has failed");
+        Ok(repeated.is_empty)
     }
 }

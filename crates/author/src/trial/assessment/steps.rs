@@ -8,7 +8,7 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::internal::with_margin;
 use ditto_workflow::policy::{Breach, Policy};
 
-use super::failed_read::Gap;
+use super::failed_read::{FailedRead, rpc_cause};
 use crate::chain::cost;
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
@@ -37,33 +37,33 @@ pub(super) struct Judged {
     /// The most important one first.
     pub problems: Vec<Diagnostic>,
     pub gas: Option<RunGas>,
-    /// Whether a failed request may hide further problems.
-    pub is_incomplete: bool,
+    /// A failed request that may hide further problems.
+    pub incomplete: Option<FailedRead>,
 }
 
 impl Steps<'_> {
-    /// Without `is_tried`, this finds only what prevents a run in any state of the chain.
-    pub(super) async fn judge(&self, is_tried: bool) -> Result<Judged, Gap> {
+    /// Unless it `simulates` the calls, this finds only what prevents a run in any state of the chain.
+    pub(super) async fn judge(&self, simulates: bool) -> Result<Judged, FailedRead> {
         let Self { network, found, policy, calls, known } = *self;
         let Network { rpc, block, .. } = network;
-        let only = |problem: Option<Diagnostic>| Ok(Judged { problems: Vec::from_iter(problem), ..Judged::default() });
+        let single =
+            |problem: Option<Diagnostic>| Ok(Judged { problems: Vec::from_iter(problem), ..Judged::default() });
         if let Err(breach) = policy.check(calls, &[]) {
-            return only(Some(self.breach(Code::Policy, &breach).await));
+            return single(Some(self.breach(Code::Policy, &breach).await));
         }
         let session = SessionId::from(&found.workflow);
-        let permissions =
-            Permissions::read(network, session, known.clone()).await.map_err(|_| Gap::failed_request())?;
-        let made = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-        let least = found.prefund(block, cost::LEAST_CALL_GAS, &[]);
-        let lasting = permissions.refusal(made.clone(), Some(least)).on_any_day;
-        if lasting.is_some() || !is_tried || calls.is_empty() {
-            return only(lasting.map(|message| Code::OutOfLimits.error(message)));
+        let permissions = Permissions::read(network, session, known.clone()).await?;
+        let session_calls = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
+        let least_prefund = found.prefund(block, cost::LEAST_CALL_GAS, &[]);
+        let lasting = permissions.refusal(session_calls.clone(), Some(least_prefund)).on_any_day;
+        if lasting.is_some() || !simulates || calls.is_empty() {
+            return single(lasting.map(|message| Code::OutOfLimits.error(message)));
         }
 
         let pin = Pin { chain_id: rpc.chain(), number: block.number, hash: block.hash };
         let workflow = found.for_dry_run(block).into();
         let subject = Subject { workflow, limits: permissions.limits.clone(), owed: Default::default() };
-        let subject = subject.with_events(Default::default(), &[pin], block);
+        let subject = subject.with_events(Vec::new(), false, &[pin], block);
         let context = RunContext { rpc, block, seconds: block.timestamp };
         let case = Case {
             contracts: Some(network.contracts),
@@ -72,18 +72,26 @@ impl Steps<'_> {
             policy,
             context: &context,
         };
-        let Some(evaluated) = Box::pin(case.of_steps(calls)).await.filter(|_| !block.rules.lacks_prices) else {
-            // Even an endpoint without state overrides shows a call that reverts.
-            let Tried { trial, code, .. } = self.rehearse(None).await;
-            let revert = (trial.works == Some(false)).then(|| code.error(trial.explanation));
-            return Ok(Judged { problems: Vec::from_iter(revert), gas: None, is_incomplete: true });
+        let evaluated = match Box::pin(case.evaluate_steps(calls)).await {
+            Ok(Some(evaluated)) if !block.rules.lacks_prices => evaluated,
+            unusable => {
+                let cause = unusable.err().and_then(|error| rpc_cause(&error));
+                // Even an endpoint without state overrides shows a call that reverts.
+                let Tried { trial, code, .. } = self.rehearse(None).await;
+                let revert = (trial.works == Some(false)).then(|| code.error(trial.explanation));
+                return Ok(Judged {
+                    problems: Vec::from_iter(revert),
+                    gas: None,
+                    incomplete: Some(FailedRead::Request(cause)),
+                });
+            }
         };
         let built = evaluated.operation();
-        let prefund = built.map_or(least, cost::lone_prefund);
-        let exceeded = permissions.refusal(made, Some(prefund));
+        let prefund = built.map_or(least_prefund, cost::lone_prefund);
+        let exceeded = permissions.refusal(session_calls, Some(prefund));
         let mut problems = Vec::from_iter(exceeded.on_any_day.map(|message| Code::OutOfLimits.error(message)));
         problems.extend(exceeded.today.map(|message| Code::BudgetSpent.error(message)));
-        let Tried { trial, code, is_incomplete, .. } = self.rehearse(built.map(|built| built.call_gas_used)).await;
+        let Tried { trial, code, failed_request, .. } = self.rehearse(built.map(|built| built.call_gas_used)).await;
         let excess = trial.gas.map(with_margin).filter(|gas| u128::from(*gas) > policy.maxCallGas);
         problems.extend(match (evaluated.refusal(), excess) {
             _ if trial.works == Some(false) => Some(code.error(trial.explanation)),
@@ -96,7 +104,7 @@ impl Steps<'_> {
         });
         let too_large = built.and_then(|built| size::above_limit(rpc.chain(), &built.task.op.call_data));
         problems.extend(too_large.map(|warning| warning.with_severity(Severity::Error)));
-        Ok(Judged { problems, gas: evaluated.run_gas(block, None), is_incomplete })
+        Ok(Judged { problems, gas: evaluated.run_gas(block, None), incomplete: failed_request.map(FailedRead::from) })
     }
 
     /// Explains a refusal. For calls that operators accept, it finds a returned `false` or a deadline that is too short.

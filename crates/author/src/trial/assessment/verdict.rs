@@ -3,6 +3,7 @@
 use ditto_evaluator::internal::{Code, Diagnostic};
 use serde::Serialize;
 
+use super::failed_read::OTHER_CHAIN;
 use crate::model::state::State;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -42,7 +43,7 @@ impl Verdict {
     #[must_use]
     pub(crate) fn missing_endpoint(&self) -> Option<&Diagnostic> {
         let Self::Unknown { reason } = self else { return None };
-        (reason.values.get("unknown")? == "chain").then_some(reason)
+        (reason.values.get("unknown")? == OTHER_CHAIN).then_some(reason)
     }
 
     /// Whether a command exits with 0. Endpoints of other chains are optional.
@@ -67,7 +68,7 @@ impl Verdict {
         }
     }
 
-    /// The same for a view without commands.
+    /// Replaces the reason's remedy by the one for a view without commands.
     pub(crate) fn for_dapp(mut self) -> Self {
         if let Self::Refused { reason } | Self::Unknown { reason } = &mut self {
             *reason = reason.clone().for_dapp();
@@ -77,25 +78,37 @@ impl Verdict {
 
     /// Takes account of further findings. The first reason for a refusal stays.
     pub(crate) fn include<'a>(&mut self, findings: impl IntoIterator<Item = &'a Diagnostic>) {
-        let refusal = findings.into_iter().find(|found| found.is_error() && found.code != Code::Overdue);
-        if let Some(reason) = refusal.filter(|_| !matches!(self, Self::Refused { .. })) {
+        if matches!(self, Self::Refused { .. }) {
+            return;
+        }
+        if let Some(reason) = findings.into_iter().find(|found| is_refusal(found)) {
             *self = Self::Refused { reason: reason.clone() };
         }
     }
 }
 
+/// Whether a finding prevents the next run. An overdue run is only a symptom.
+pub(super) fn is_refusal(found: &Diagnostic) -> bool {
+    found.is_error() && found.code != Code::Overdue
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::trial::assessment::failed_read::Gap;
+    use crate::trial::assessment::failed_read::FailedRead;
 
     #[test]
     fn only_a_missing_endpoint_is_unknown_without_failing_a_command() {
-        let unknown = |gap: Gap| Verdict::Unknown { reason: gap.diagnostic() };
-        assert!(unknown(Gap::OtherChain).passes());
-        assert!(!unknown(Gap::OtherChain).is_well());
-        for gap in [Gap::Triggers, Gap::Events, Gap::failed_request(), Gap::Clock(0)] {
-            assert!(!unknown(gap).passes());
+        let unknown = |failed: FailedRead| Verdict::Unknown { reason: failed.diagnostic() };
+        assert!(unknown(FailedRead::OtherChain).passes());
+        assert!(!unknown(FailedRead::OtherChain).is_well());
+        for failed in [
+            FailedRead::Triggers(None),
+            FailedRead::Events,
+            FailedRead::Request(None),
+            FailedRead::HeadBehind { timestamp: 0, now: 1_000 },
+        ] {
+            assert!(!unknown(failed).passes());
         }
     }
 }

@@ -7,12 +7,13 @@ mod run_limit;
 
 use std::sync::Arc;
 
-use alloy::primitives::{B256, U256};
-use ditto_chain::ContractsConfig;
+use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+use ditto_chain::{ContractsConfig, RpcError};
 use ditto_evaluator::internal::{
-    Built, Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script, Spent,
+    Built, Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script,
+    Simulator, Spent,
 };
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::Pin;
@@ -73,8 +74,8 @@ impl Subject {
         self.owed.progress.as_ref().is_some_and(|progress| progress.first.is_some())
     }
 
-    /// Makes the run the first one for these events, which end at the pins.
-    pub(crate) fn with_events(mut self, (events, more): (Vec<Event>, bool), pins: &[Pin], block: &Block) -> Self {
+    /// Makes the run the first one for these events, which end at the pins. `more` says whether further ones wait.
+    pub(crate) fn with_events(mut self, events: Vec<Event>, more: bool, pins: &[Pin], block: &Block) -> Self {
         let edition = block.rules.edition;
         let is_serial = self.workflow.is_serial(edition);
         let has_cursor = is_serial && edition.rules().cursors;
@@ -138,26 +139,37 @@ pub(crate) struct Case<'a> {
 }
 
 impl Case<'_> {
-    /// Builds the operation for declared calls. `None` without the network's contracts, or if the endpoint cannot try it.
-    pub(crate) async fn of_steps(&self, steps: &[Call]) -> Option<Evaluated> {
+    /// Builds the operation for declared calls. `None` without the network's contracts, or if a script does not finish.
+    ///
+    /// # Errors
+    /// When the endpoint cannot simulate the operation.
+    pub(crate) async fn evaluate_steps(&self, steps: &[Call]) -> anyhow::Result<Option<Evaluated>> {
         evaluate(self, &Declared(steps), Outcome::Calls(steps.to_vec()), true).await
     }
 
-    /// The same for a script's outcome.
-    pub(crate) async fn of_script(&self, script: &impl Script, outcome: Outcome) -> Option<Evaluated> {
+    /// As [`Self::evaluate_steps`], for a script's outcome.
+    pub(crate) async fn evaluate_script(
+        &self,
+        script: &impl Script,
+        outcome: Outcome,
+    ) -> anyhow::Result<Option<Evaluated>> {
         evaluate(self, script, outcome, false).await
     }
 }
 
-async fn evaluate(case: &Case<'_>, script: &impl Script, outcome: Outcome, is_declared: bool) -> Option<Evaluated> {
+async fn evaluate(
+    case: &Case<'_>,
+    script: &impl Script,
+    outcome: Outcome,
+    is_declared: bool,
+) -> anyhow::Result<Option<Evaluated>> {
     let Case { contracts, schedule, subject, policy, context } = *case;
     let RunContext { rpc, block, .. } = *context;
     let Subject { workflow, limits, owed } = subject;
-    let contracts = contracts?;
-    let network = block.rules.network(schedule.unwrap_or(USUAL_SLOTS))?;
+    let Some(contracts) = contracts else { return Ok(None) };
+    let Some(network) = block.rules.network(schedule.unwrap_or(USUAL_SLOTS)) else { return Ok(None) };
     let session_id = SessionId { account: workflow.account, session_key: workflow.session_key };
-    let session =
-        simulator::open_session(rpc, block.hash, contracts.validator_module, session_id, limits).await.ok()?;
+    let session = simulator::open_session(rpc, block.hash, contracts.validator_module, session_id, limits).await?;
     let chain = Assumed { rpc, block, contracts, policy: Arc::new(policy.clone()), limits: limits.clone(), session };
     let slot = network.pin_times(rpc.chain(), block.rules.pin_lag.max(1)).first_showing(block.timestamp);
     let pricing = Pricing {
@@ -175,11 +187,11 @@ async fn evaluate(case: &Case<'_>, script: &impl Script, outcome: Outcome, is_de
         _ => Vec::new(),
     };
     let is_divisible = List::is_list(&calls) || (owed.progress.is_some() && !owed.logs.is_empty() && !is_declared);
-    let evaluation = Box::pin(evaluator.evaluate(Ran { outcome, reads: B256::ZERO })).await.ok()?;
+    let evaluation = Box::pin(evaluator.evaluate(Ran { outcome, reads: B256::ZERO })).await?;
     let fitting = match &evaluation {
-        Evaluation::Trouble(_) => return None,
+        Evaluation::Trouble(_) => return Ok(None),
         Evaluation::Refused(refusal) if !is_divisible && calls.len() > 1 && refusal.may_be_of_size() => {
-            Some(Box::pin(evaluator.fitting(&calls)).await.ok()?).filter(|fitting| *fitting > 0)
+            Some(Box::pin(evaluator.fitting(&calls)).await?).filter(|fitting| *fitting > 0)
         }
         _ => None,
     };
@@ -202,22 +214,11 @@ async fn evaluate(case: &Case<'_>, script: &impl Script, outcome: Outcome, is_de
             _ => Estimate::of(part.open_before(), &[first]),
         };
     }
-    let mut later = Vec::new();
-    if let Evaluation::Operation(built) = &evaluation
-        && let Some(part) = built.trailer.part.as_ref().filter(|_| built.task.terms.share.leaves_events())
-    {
-        let of_call =
-            |(index, call): (usize, &Call)| Item { key: Key::new(&format!("call {index}")), calls: vec![call.clone()] };
-        let items =
-            List::read(&calls).map_or_else(|| calls.iter().enumerate().map(of_call).collect(), |list| list.items);
-        later = later_items::failing(&chain, workflow.account, &items).await.ok()?;
-        // A plain call has no key, so one that the first operation skips would be reported twice.
-        let is_reported = |failing: &Failing| {
-            part.skipped.iter().any(|skipped| !List::is_list(&calls) || skipped.key.to_string() == failing.key)
-        };
-        later.retain(|failing| !is_reported(failing));
-    }
-    Some(Evaluated {
+    let later = match &evaluation {
+        Evaluation::Operation(built) => later_failures(&chain, workflow.account, built, &calls).await?,
+        _ => Vec::new(),
+    };
+    Ok(Some(Evaluated {
         evaluation,
         is_divisible,
         events: owed.logs.len(),
@@ -231,7 +232,30 @@ async fn evaluate(case: &Case<'_>, script: &impl Script, outcome: Outcome, is_de
         limits: limits.clone(),
         spent: owed.progress.as_ref().map(|progress| progress.spent.clone()).unwrap_or_default(),
         call_gas: CallGas::new(workflow, policy, &block.rules),
-    })
+    }))
+}
+
+/// The items that will fail in the operations after `first`. `calls` are all of the run's.
+async fn later_failures(
+    chain: &impl Simulator,
+    account: Address,
+    first: &Built,
+    calls: &[Call],
+) -> Result<Vec<Failing>, RpcError> {
+    let Some(part) = &first.trailer.part else { return Ok(Vec::new()) };
+    if !first.task.terms.share.leaves_events() {
+        return Ok(Vec::new());
+    }
+    let as_item =
+        |(index, call): (usize, &Call)| Item { key: Key::new(&format!("call {index}")), calls: vec![call.clone()] };
+    let items = List::read(calls).map_or_else(|| calls.iter().enumerate().map(as_item).collect(), |list| list.items);
+    let mut later = later_items::failing(chain, account, &items).await?;
+    // A plain call has no key, so one that the first operation skips would be reported twice.
+    let is_reported = |failing: &Failing| {
+        part.skipped.iter().any(|skipped| !List::is_list(calls) || skipped.key.to_string() == failing.key)
+    };
+    later.retain(|failing| !is_reported(failing));
+    Ok(later)
 }
 
 impl Evaluated {

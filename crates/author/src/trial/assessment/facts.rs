@@ -1,0 +1,102 @@
+//! The results of an assessment's reads and dry runs, as plain data.
+
+use ditto_evaluator::internal::Diagnostic;
+
+use super::due_run::DueRun;
+use super::failed_read::FailedRead;
+use super::outlook::Outlook;
+use super::script::Attempted;
+use crate::chain::run_gas::RunGas;
+use crate::trial::summary::Summary;
+
+/// Everything that the verdict depends on, besides the status's own diagnostics. A check that was skipped leaves its default.
+#[derive(Default)]
+pub(super) struct Facts {
+    /// Whether the view knows an operator's URL. Otherwise the report of an overdue run suggests naming one.
+    pub has_operator: bool,
+    /// Set if the head's timestamp is far from the clock.
+    pub stale_head: Option<FailedRead>,
+    /// Set if the result or the progress of the last run is unknown.
+    pub unknown_past: Option<FailedRead>,
+    /// A revert of the last execution, and conditions that need old state.
+    pub background: Vec<Diagnostic>,
+    pub due: Option<Due>,
+    /// Why it is unknown whether a run is due.
+    pub unknown_due: Option<FailedRead>,
+    pub outlook: Outlook,
+    /// `None` if the workflow has ended, or its code cannot be read.
+    pub summary: Option<Summary>,
+    pub steps: StepsCheck,
+    pub script: ScriptCheck,
+    /// Warnings that the funds will not cover the next run.
+    pub funds: Vec<Diagnostic>,
+    /// The failure that ended the loading, or left the funds or the gas prices unknown.
+    pub incomplete: Option<FailedRead>,
+}
+
+/// The timing of a due run.
+#[derive(Clone)]
+pub(super) struct Due {
+    /// Its due time, or that of its last operation if it has begun, in Unix seconds.
+    pub since: u64,
+    pub has_begun: bool,
+    pub is_late: Result<bool, FailedRead>,
+    /// When its grant renews, if it waits for that.
+    pub renewal: Option<u64>,
+}
+
+impl From<&DueRun<'_>> for Due {
+    fn from(run: &DueRun<'_>) -> Self {
+        Self { since: run.since, has_begun: run.has_begun, is_late: run.is_late.clone(), renewal: run.renewal }
+    }
+}
+
+/// The result of checking the policy, the session's limits and the declared calls.
+#[derive(Default)]
+pub(super) struct StepsCheck {
+    pub findings: Vec<Diagnostic>,
+    pub gas: Option<RunGas>,
+    /// A failed request that may hide further problems.
+    pub incomplete: Option<FailedRead>,
+}
+
+/// The result of dry-running the script.
+#[derive(Default)]
+pub(super) enum ScriptCheck {
+    /// The workflow has no script, no run is expected, or no dry run was possible.
+    #[default]
+    Skipped,
+    /// The view runs no scripts, or lacks the values of the workflow's feeds.
+    NotRun,
+    /// A failure has left it open what this dry run means.
+    Inconclusive(Attempted),
+    /// The waiting events had nothing to do, as the note says. The dry run is only an example.
+    Closed { note: Diagnostic, attempted: Attempted },
+    Conclusive {
+        attempted: Attempted,
+        /// Whether its problems will still prevent the next run.
+        persists: bool,
+        /// Whether today's budgets renew before that run.
+        budgets_renew: bool,
+        /// The due run, if the script has work for it.
+        owed: Option<Due>,
+    },
+}
+
+impl Facts {
+    /// The problems that the script's dry run predicts for the next run.
+    pub(super) fn predicted(&self) -> &[Diagnostic] {
+        match &self.script {
+            ScriptCheck::Conclusive { attempted, persists: true, .. } => &attempted.problems,
+            _ => &[],
+        }
+    }
+
+    /// The gas of the next run, if it was measured.
+    pub(super) fn gas(&self) -> Option<RunGas> {
+        match &self.script {
+            ScriptCheck::Conclusive { attempted, .. } => attempted.gas,
+            _ => self.steps.gas,
+        }
+    }
+}

@@ -1,0 +1,213 @@
+//! Loads the facts of an assessment. It skips the requests that earlier results have made pointless.
+
+use ditto_evaluator::internal::{Code, Diagnostic, Join, rendered};
+use ditto_workflow::internal::RunOptions;
+
+use super::due_run::DueRun;
+use super::facts::{Due, Facts, ScriptCheck, StepsCheck};
+use super::failed_read::{FailedRead, check_head, rpc_cause};
+use super::memory::{CachedRun, Memory};
+use super::outlook::Outlook;
+use super::script::{Attempted, ScriptRun, Work};
+use super::steps::Steps;
+use super::{Scope, funds};
+use crate::chain::executions::Ended;
+use crate::chain::grant::GrantState;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::published;
+use crate::model::state::State;
+use crate::trial::first_attempt::closed_note;
+use crate::trial::hazards::old_state;
+use crate::trial::summary::Summary;
+
+/// Reads what is needed to assess a workflow. One that has ended needs no requests.
+pub(super) async fn load(scope: &Scope<'_>, status: &WorkflowStatus, memory: &mut Memory) -> Facts {
+    let network = scope.network;
+    let facts =
+        Facts { has_operator: network.operator.is_some(), unknown_past: unknown_past(status), ..Facts::default() };
+    if status.state.is_over() {
+        return facts;
+    }
+    let mut loader = Loader { scope, status, memory, facts };
+    let loaded = Box::pin(loader.run_checks()).await;
+    let stale_head = check_head(&network.rpc, network.block).await;
+    Facts { incomplete: loaded.err(), stale_head, ..loader.facts }
+}
+
+struct Loader<'a> {
+    scope: &'a Scope<'a>,
+    status: &'a WorkflowStatus,
+    memory: &'a mut Memory,
+    /// Those that are loaded so far. They stay if a later request fails.
+    facts: Facts,
+}
+
+impl<'a> Loader<'a> {
+    async fn run_checks(&mut self) -> Result<(), FailedRead> {
+        let Self { scope, status, .. } = *self;
+        let network = scope.network;
+        self.facts.background.extend(last_revert(status));
+        self.facts.background.extend(old_state::of_published(network, &status.found).await);
+
+        // The other checks are still useful if it is unknown whether a run is due.
+        let due = self.read_due_run().await.unwrap_or_else(|failed| {
+            self.facts.unknown_due = Some(failed);
+            None
+        });
+        self.facts.due = due.as_ref().map(Due::from);
+        self.facts.outlook = Outlook::new(network, status, due.as_ref());
+
+        let code =
+            published::code(network, &status.found).await.map_err(|error| FailedRead::Code(rpc_cause(&error)))?;
+        let summary = Summary::with_code(network, status, scope.known, &code, self.facts.outlook.is_expected).await;
+        self.facts.summary = Some(summary.clone());
+        self.facts.steps = self.check_steps(&summary).await?;
+        if !summary.is_certain && status.state == State::Active {
+            self.facts.script = self.check_script(&code, due).await?;
+        }
+        self.check_funds(&summary).await?;
+        if summary.funds_error.is_some() || network.block.rules.lacks_prices {
+            return Err(FailedRead::Request(summary.funds_error));
+        }
+        Ok(())
+    }
+
+    async fn read_due_run(&mut self) -> Result<Option<DueRun<'a>>, FailedRead> {
+        let Self { scope, status, .. } = *self;
+        let mut due = if status.state == State::Active { Box::pin(DueRun::read(scope, status)).await? } else { None };
+        self.memory.observe(status, due.as_mut(), scope.network.block.timestamp.saturating_sub(scope.patience));
+        Ok(due)
+    }
+
+    async fn check_steps(&self, summary: &Summary) -> Result<StepsCheck, FailedRead> {
+        let Self { scope, status, .. } = *self;
+        let Some(policy) = &status.found.policy else { return Ok(StepsCheck::default()) };
+        let outlook = self.facts.outlook;
+        let simulates = outlook.is_expected && self.is_granted() && !self.is_refused() && summary.shortfall.is_none();
+        let calls = if summary.is_certain { &summary.calls[..] } else { &[] };
+        let steps = Steps { network: scope.network, found: &status.found, policy, calls, known: &summary.known };
+        let judged = Box::pin(steps.judge(simulates)).await?;
+        let lasting = judged.problems.into_iter().find(|problem| !outlook.may_pass(problem, calls));
+        let mut findings = Vec::from_iter(lasting.map(|problem| self.explain(problem)));
+        if let Some(shortfall) = &summary.shortfall {
+            // A script may pay less than before, or wait for funds.
+            let report = if summary.is_certain { Code::error } else { Code::warning };
+            findings.push(report(Code::LacksFunds, shortfall));
+        }
+        Ok(StepsCheck { findings, gas: judged.gas, incomplete: judged.incomplete })
+    }
+
+    async fn check_script(&mut self, code: &[u8], mut due: Option<DueRun<'a>>) -> Result<ScriptCheck, FailedRead> {
+        let Self { scope, status, .. } = *self;
+        let Scope { network, nodes, .. } = *scope;
+        let Some(run) = scope.script else { return Ok(ScriptCheck::NotRun) };
+        let options = status.found.options();
+        // Only an operator has a feed's values, and it keeps no past ones.
+        if !options.feed_triggers.is_empty() || (!options.feeds.is_empty() && network.operator.is_none()) {
+            return Ok(ScriptCheck::NotRun);
+        }
+        if !self.facts.outlook.is_expected {
+            return Ok(ScriptCheck::Skipped);
+        }
+        let now = network.block.timestamp;
+        let overdue_since = due.as_ref().filter(|due| due.is_late == Ok(true)).map(|due| due.since);
+        let latest_slot = due.as_ref().filter(|due| due.work.is_some()).map(|due| due.latest_slot);
+        let CachedRun { attempted, work, .. } = match self.memory.recent(now, overdue_since, latest_slot) {
+            Some(cached) => cached,
+            None => {
+                let owed = due.as_ref().and_then(|due| due.work.clone());
+                let input = ScriptRun { network, nodes, found: &status.found, code, slot: None, owed };
+                let attempted = run(input.clone()).await.map_err(|error| FailedRead::DryRun(format!("{error:#}")))?;
+                // Views show the dry run even if one of the next two steps fails.
+                self.facts.script = ScriptCheck::Inconclusive(attempted.clone());
+                attempted.ensure_complete()?;
+                let work = match &mut due {
+                    Some(due) if due.has_begun || options.feeds.is_empty() => input.work(run, due, &attempted).await?,
+                    _ => Work::NoCalls,
+                };
+                self.memory.cached.insert(CachedRun { at: now, overdue_since, latest_slot, attempted, work }).clone()
+            }
+        };
+        let workflow = status.found.for_operators();
+        Ok(match (due, work) {
+            (Some(due), Work::Owed) => self.predict(attempted, self.facts.outlook, Some(Due::from(&due))),
+            (Some(mut due), Work::Closed) if due.work.is_some() && !workflow.is_scheduled() => {
+                due.skip_to_latest(&status.found);
+                let mut attempted = attempted;
+                attempted.attempt.tells = false;
+                ScriptCheck::Closed { note: closed_note(&workflow, due.since), attempted }
+            }
+            _ => self.predict(attempted, Outlook::new(network, status, None), None),
+        })
+    }
+
+    /// Works out whether a dry run's problems apply to the next run.
+    fn predict(&self, mut attempted: Attempted, outlook: Outlook, owed: Option<Due>) -> ScriptCheck {
+        attempted.problems = attempted.problems.into_iter().map(|problem| self.explain(problem)).collect();
+        attempted.attempt.problems = rendered(&attempted.problems);
+        // An inactive grant has its own report, and may renew before the next run.
+        let persists = self.is_granted() && attempted.problems.iter().any(|problem| !outlook.may_pass(problem, &[]));
+        attempted.attempt.tells = attempted.problems.is_empty() || persists;
+        ScriptCheck::Conclusive { attempted, persists, budgets_renew: outlook.renews, owed }
+    }
+
+    /// Errors raise no alarm before a workflow has begun, so it gets these warnings even if it is refused.
+    async fn check_funds(&mut self, summary: &Summary) -> Result<(), FailedRead> {
+        let Self { scope, status, .. } = *self;
+        let begins_later = status.state == State::Waiting && summary.next.is_some();
+        if !begins_later && (!self.facts.outlook.is_expected || self.is_refused()) {
+            return Ok(());
+        }
+        if self.facts.gas().is_none() && self.facts.predicted().is_empty() {
+            self.facts.funds.extend(funds::check_gas(scope.network, status, summary));
+        }
+        self.facts.funds.extend(funds::check_payment(scope.network, status, summary).await?);
+        Ok(())
+    }
+
+    /// Adds what the workflow's past and its options contribute to a problem.
+    fn explain(&self, problem: Diagnostic) -> Diagnostic {
+        let block = &self.scope.network.block;
+        let workflow = self.status.found.for_operators();
+        let needs_event = !workflow.is_scheduled()
+            && workflow.events().next().is_some()
+            && !RunOptions::from_workflow(&workflow).drain_events;
+        if problem.code == Code::RunLimit && needs_event && block.rules.edition.rules().draining {
+            let remedy = "The other events wait until a later one begins the next run. With `drain_events = true`, they begin it themselves";
+            return problem.remedy(Join::Sentence, remedy);
+        }
+        self.status.reverts.explain(problem, block.timestamp)
+    }
+
+    fn is_granted(&self) -> bool {
+        self.status.grant.as_ref().is_none_or(|grant| grant.state == GrantState::Active)
+    }
+
+    /// Whether an error is known already. The script's predicted problems do not count.
+    fn is_refused(&self) -> bool {
+        let Facts { background, steps, .. } = &self.facts;
+        self.status.diagnostics.iter().chain(background).chain(&steps.findings).any(Diagnostic::is_error)
+    }
+}
+
+/// An execution without a result may have reverted, so even a workflow that seems done may not be.
+fn unknown_past(status: &WorkflowStatus) -> Option<FailedRead> {
+    if status.state.is_over() && status.state != State::Done {
+        return None;
+    }
+    if status.may_be_unfinished {
+        return Some(FailedRead::Progress);
+    }
+    let lacks_result = status.latest().is_some_and(|last| last.ended == Ended::Unknown)
+        || (status.state == State::Done && status.has_unknown_results);
+    lacks_result.then_some(FailedRead::LastResult(None))
+}
+
+fn last_revert(status: &WorkflowStatus) -> Option<Diagnostic> {
+    let last = status.executions.first()?;
+    if status.state != State::Active || last.ended != Ended::Reverted {
+        return None;
+    }
+    let reason = last.reason.as_deref().unwrap_or("without saying why");
+    Some(Code::LastRunReverted.error(format!("its last execution reverted: {reason}")).with("due", last.due))
+}

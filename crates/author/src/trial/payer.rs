@@ -1,0 +1,75 @@
+//! Checks whether an account's balances cover its payments.
+
+use alloy::primitives::{Address, B256, U256};
+use ditto_chain::{Request, Rpc, RpcError, at};
+use serde_json::json;
+
+use crate::chain::grant::GrantStatus;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::network::Network;
+use crate::chain::owners::optional;
+use crate::model::erc20::balanceOfCall;
+use crate::model::sentence::{self, Payments};
+use crate::model::tokens::Units;
+
+/// An account at a block.
+pub(super) struct Payer<'a> {
+    pub rpc: &'a Rpc,
+    pub block: B256,
+    pub account: Address,
+    /// The ether that an operation takes from its balance before the calls.
+    pub for_gas: U256,
+    /// The wallet's grant from which a run draws, if any.
+    pub grant: Option<&'a GrantStatus>,
+}
+
+impl<'a> Payer<'a> {
+    /// The account of a published workflow.
+    pub(super) fn new(network: &'a Network, status: &'a WorkflowStatus) -> Self {
+        let found = &status.found;
+        Self {
+            rpc: &network.rpc,
+            block: network.block.hash,
+            account: found.workflow.account,
+            for_gas: if found.paymaster.is_some() { U256::ZERO } else { status.prefund.saturating_sub(found.deposit) },
+            grant: status.grant.as_ref(),
+        }
+    }
+
+    /// Describes the first payment that the account cannot make, and what it has. Fails if a balance is unknown, and the
+    /// others suffice.
+    pub(super) async fn shortfall(&self, payments: &Payments, units: &Units) -> Result<Option<String>, RpcError> {
+        let Self { rpc, block, account, for_gas, grant } = *self;
+        let mut outcome = Ok(None);
+        for (token, needed) in &payments.sums {
+            let balance: Result<Option<U256>, RpcError> = match token {
+                Some(token) => optional(rpc.call(*token, &balanceOfCall { account }, block).await),
+                None => rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await.map(Some),
+            };
+            let has = match balance {
+                Ok(has) => has,
+                Err(error) => {
+                    outcome = Err(error);
+                    continue;
+                }
+            };
+            // Without an amount per run, the script chooses how much to take.
+            let available = |grant: &GrantStatus| if grant.per_run.is_zero() { grant.left } else { grant.per_run };
+            let granted = grant.filter(|grant| grant.token == *token).map(available);
+            let for_gas = if token.is_none() { for_gas } else { U256::ZERO };
+            let after = if for_gas.is_zero() || has == Some(U256::ZERO) { "" } else { " after paying for gas" };
+            let has = has.map(|has| has.saturating_sub(for_gas));
+            let holder = if granted.is_some() {
+                "with what a run takes from the wallet, the account has"
+            } else {
+                "the account has"
+            };
+            if let Some(has) = has.map(|has| has.saturating_add(granted.unwrap_or_default())).filter(|has| has < needed)
+            {
+                let [needed, has] = [*needed, has].map(|amount| sentence::amount(*token, amount, units));
+                return Ok(Some(format!("{needed}, and {holder} only {has}{after}")));
+            }
+        }
+        outcome
+    }
+}
