@@ -50,14 +50,14 @@ pub(super) fn foundry_out(dir: &Path) -> anyhow::Result<Option<PathBuf>> {
 
 /// Adds the errors of all artifacts below a directory.
 pub(super) fn learn_errors(known: &mut Decoder, out: &Path) -> anyhow::Result<()> {
-    let mut open = vec![out.to_owned()];
+    let mut pending = vec![out.to_owned()];
     let mut entries = 0;
-    while let Some(path) = open.pop() {
+    while let Some(path) = pending.pop() {
         entries += 1;
         ensure!(entries <= MAX_ENTRIES, "{} has more than {MAX_ENTRIES} files", out.display());
         // `build-info` has the compiler's whole input and output.
         if system::is_dir(&path) && !path.ends_with("build-info") {
-            open.extend(system::list_dir(&path)?);
+            pending.extend(system::list_dir(&path)?);
         } else if path.extension().is_some_and(|ending| ending == "json")
             && let Ok(Interface { abi }) = serde_json::from_slice(&system::read(&path)?)
         {

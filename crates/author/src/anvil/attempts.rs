@@ -20,12 +20,12 @@ use crate::trial::simulation::actual::DueRun;
 use crate::trial::{ScriptRunner, attempt};
 
 /// Keeps each workflow's last closed due time in the deployer's storage, so that snapshots cover it.
-pub(super) struct OnAnvil<'a> {
+pub(super) struct AnvilAttempts<'a> {
     pub anvil: &'a Anvil,
     pub notes: &'a Notes,
 }
 
-impl OnAnvil<'_> {
+impl AnvilAttempts<'_> {
     /// Records that the present slot has found nothing to do for a due time. It also ends that slot, because a later
     /// event in it would have the same due time.
     pub(super) async fn close(&self, chains: &Chains<'_>, due_slot: Slot) -> Result<(), RpcError> {
@@ -38,7 +38,7 @@ impl OnAnvil<'_> {
     }
 }
 
-impl Attempts for OnAnvil<'_> {
+impl Attempts for AnvilAttempts<'_> {
     const CLOCK_JUMPS: bool = true;
 
     async fn last_empty(&self, workflow: WorkflowId) -> anyhow::Result<Option<Slot>> {

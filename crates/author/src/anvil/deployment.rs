@@ -80,7 +80,7 @@ pub(super) struct Deployment {
 }
 
 /// Deploys whatever is missing. The EntryPoint comes from the npm packages of the project in `dir`.
-pub(super) async fn contracts(anvil: &Anvil, dir: &Path) -> anyhow::Result<Deployment> {
+pub(super) async fn deploy_contracts(anvil: &Anvil, dir: &Path) -> anyhow::Result<Deployment> {
     // The deployer's storage has the block at which the deployment ended.
     let mut first_block: U256 = anvil.ask("eth_getStorageAt", json!([DEPLOYER, U256::ZERO, "latest"])).await?;
     if first_block.is_zero() {
@@ -126,7 +126,7 @@ async fn deploy(anvil: &Anvil, dir: &Path) -> anyhow::Result<()> {
 }
 
 /// Gives an account the module and a deposit. An address without code becomes a DittoAccount.
-pub(super) async fn account(anvil: &Anvil, network: &Network, account: Address) -> anyhow::Result<()> {
+pub(super) async fn prepare_account(anvil: &Anvil, network: &Network, account: Address) -> anyhow::Result<()> {
     let wallet = Wallet::read(&network.rpc, account, network.block.hash).await?;
     wallet.check(ENTRY_POINT, network.block.rules.edition)?;
     let installation = if wallet.maker == Maker::Safe {

@@ -13,7 +13,7 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
 
-use super::attempts::OnAnvil;
+use super::attempts::AnvilAttempts;
 use super::deployment::DEPLOYER;
 use super::node::Transaction;
 use super::publication::Installed;
@@ -84,7 +84,7 @@ pub(crate) struct Report {
     pub time: u64,
     /// The next time of its schedule, if it has one.
     pub next_time: Option<u64>,
-    /// Those that succeeded.
+    /// The operations that succeeded.
     pub operations: Vec<Operation>,
     pub logs: Vec<String>,
     pub diagnostics: Vec<Diagnostic>,
@@ -130,7 +130,7 @@ pub(crate) async fn run(options: &TestOptions, notes: &Notes) -> anyhow::Result<
     let mut test = Test { options, installed, known, unread_artifacts, report };
     // Each operation handles at least one item.
     for _ in 0..MAX_ITEMS {
-        if !Box::pin(test.slot(notes)).await? {
+        if !Box::pin(test.run_slot(notes)).await? {
             return Ok(test.report);
         }
     }
@@ -139,7 +139,7 @@ pub(crate) async fn run(options: &TestOptions, notes: &Notes) -> anyhow::Result<
 
 impl Test<'_> {
     /// Does what operators do in the next slot, and returns whether the run continues.
-    async fn slot(&mut self, notes: &Notes) -> anyhow::Result<bool> {
+    async fn run_slot(&mut self, notes: &Notes) -> anyhow::Result<bool> {
         let network = self.installed.network().await?;
         let found = published::find(&network, self.report.workflow).await?;
         let chains = Chains::open(&network, &found).await?.context("operators cannot read the workflow's options")?;
@@ -185,7 +185,7 @@ impl Test<'_> {
                 self.report.outcome = Outcome::NothingToDo;
                 let has_events = !owed.logs.is_empty();
                 if !has_begun(&owed) && (workflow.is_scheduled() || has_events) {
-                    OnAnvil { anvil: &self.installed.anvil, notes }.close(&chains, due_slot).await?;
+                    AnvilAttempts { anvil: &self.installed.anvil, notes }.close(&chains, due_slot).await?;
                     if !workflow.is_scheduled() {
                         self.report.diagnostics.push(closed_note(workflow, schedule.start_seconds(due_slot)));
                     }
@@ -199,7 +199,7 @@ impl Test<'_> {
     async fn owed_run(&mut self, version: Version<'_>, notes: &Notes) -> anyhow::Result<Option<Decided>> {
         let chains = version.chains;
         let workflow = &chains.workflow;
-        let attempts = OnAnvil { anvil: &self.installed.anvil, notes };
+        let attempts = AnvilAttempts { anvil: &self.installed.anvil, notes };
         let report = &mut self.report;
         let decided = chains.decide_now(version.past).await;
         if chains.lacks_events() {
@@ -244,7 +244,7 @@ impl Test<'_> {
             let remedy = "That needs a publication in the seventh edition; `workflow run` checks your network";
             found.push(Code::NeedsEdition.note(message).remedy(Join::Sentence, remedy));
         }
-        found.retain(|new| self.report.diagnostics.iter().all(|known| known.code != new.code));
+        found.retain(|new| self.report.diagnostics.iter().all(|reported| reported.code != new.code));
         self.report.diagnostics.extend(found);
     }
 

@@ -5,14 +5,13 @@ use std::sync::Arc;
 use alloy::primitives::{Address, B256, Bytes, Log, U64, U256};
 use anyhow::{Context, ensure};
 use ditto_chain::{ChainConfig, Request, Rpc, RpcError};
+use ditto_protocol::network::NetworkConfig;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::chain::block::Block;
 
-/// The most gas of a transaction (EIP-7825).
-const MAX_GAS: u64 = 1 << 24;
 /// Without automatic mining, the developer's own transactions may fill a few blocks first.
 const MAX_BLOCKS: usize = 16;
 
@@ -70,7 +69,7 @@ impl Anvil {
         self.rpc.ask_for(Request::new(method, &params)).await
     }
 
-    /// Calls a method whose result means nothing.
+    /// Calls a method for its effect, and discards the result.
     pub(super) async fn tell(&self, method: &'static str, params: Value) -> Result<(), RpcError> {
         self.rpc.ask(Request::new(method, &params)).await.map(drop)
     }
@@ -106,7 +105,7 @@ impl Anvil {
 
     async fn include(&self, Transaction { from, to, value, data }: Transaction) -> anyhow::Result<Receipt> {
         let Capacity { gas_limit } = self.rpc.ask_for(Request::latest_block()).await?;
-        let gas = gas_limit.min(U64::from(MAX_GAS));
+        let gas = gas_limit.min(U64::from(NetworkConfig::TRANSACTION_GAS));
         // With a nonce, a repeated request cannot execute twice.
         let nonce: U64 = self.ask("eth_getTransactionCount", json!([from, "pending"])).await?;
         let transaction = json!({ "from": from, "to": to, "value": value, "data": data, "gas": gas, "nonce": nonce });

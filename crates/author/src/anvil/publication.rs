@@ -51,7 +51,7 @@ impl Installed {
         let url = nodes::url_for(flags, target).context("name your anvil with `--rpc URL`")?;
         let mut chain = ChainConfig { timeout_ms: TIMEOUT_MS, ..ChainConfig::new(vec![url.into()]) };
         let anvil = Anvil::connect(target, &chain).await?;
-        let deployed = deployment::contracts(&anvil, &project.dir).await?;
+        let deployed = deployment::deploy_contracts(&anvil, &project.dir).await?;
         chain.contracts = Some(deployed.contracts);
         nodes::apply(manifest, flags)?;
         manifest.chains.insert(target, chain);
@@ -84,13 +84,15 @@ impl Installed {
         }
         let mut network = self.network().await?;
         if !modules::is_initialized(&network, *account).await? {
-            deployment::account(anvil, &network, *account).await?;
+            deployment::prepare_account(anvil, &network, *account).await?;
             network = self.network().await?;
         }
         let plan = self.plan(&network, known).await?;
         // A session ends after its workflow, and the plan would open it again.
         let has_ended = plan.session_until != 0 && plan.session_until <= network.block.timestamp;
-        if let Some(id) = plan.published.filter(|_| plan.is_empty() || has_ended) {
+        if let Some(id) = plan.published
+            && (plan.is_empty() || has_ended)
+        {
             return Ok(Publication { id, is_new: false, warnings: Vec::new() });
         }
         // Commands such as `cancel` do not reach a test's deployment.

@@ -10,7 +10,7 @@ use anyhow::bail;
 use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
-use ditto_evaluator::internal::{Built, Code, Owed, Severity, rendered};
+use ditto_evaluator::internal::{Built, Code, Severity, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::curated::Follow;
@@ -57,7 +57,7 @@ pub async fn attempt(
     nodes: &[RpcFlag],
     slot: Option<Slot>,
 ) -> anyhow::Result<Attempt> {
-    Ok(of_owed(network, found, code, nodes, slot, None).await?.attempt)
+    Ok(dry_run(ScriptRun { network, nodes, found, code, slot, owed: None }).await?.attempt)
 }
 
 /// Dry-runs the curator's version that is in force at a later time, so that the owner can preview it.
@@ -72,43 +72,39 @@ pub(crate) async fn later(network: &Network, found: &Found, time: u64, nodes: &[
     attempt(network, &found, &code, nodes, None).await
 }
 
-/// Runs scripts for assessments.
+/// [`dry_run`] with the signature that assessments need.
 pub(crate) fn for_assessment(run: ScriptRun<'_>) -> BoxFuture<'_, anyhow::Result<Attempted>> {
-    let ScriptRun { network, nodes, found, code, slot, owed } = run;
-    Box::pin(of_owed(network, found, code, nodes, slot, owed))
+    Box::pin(dry_run(run))
 }
 
 /// As [`attempt`], with the events and items of a due run.
-pub(super) async fn of_owed(
-    network: &Network,
-    found: &Found,
-    code: &[u8],
-    nodes: &[RpcFlag],
-    slot: Option<Slot>,
-    owed: Option<Owed>,
-) -> anyhow::Result<Attempted> {
+pub(super) async fn dry_run(run: ScriptRun<'_>) -> anyhow::Result<Attempted> {
+    let ScriptRun { network, found, code, .. } = run;
     let is_follower = keccak256(code) != found.workflow.codeHash;
     let followed = if is_follower { published::followed_policy(network, found).await? } else { None };
-    Box::pin(with_policy(ScriptRun { network, nodes, found, code, slot, owed }, followed)).await
+    Box::pin(dry_run_with_policy(run, followed)).await
 }
 
-/// As [`of_owed`], with a follower's two policies.
-pub(super) async fn with_policy(run: ScriptRun<'_>, followed: Option<FollowedPolicy>) -> anyhow::Result<Attempted> {
+/// As [`dry_run`], with a follower's two policies.
+pub(super) async fn dry_run_with_policy(
+    run: ScriptRun<'_>,
+    followed: Option<FollowedPolicy>,
+) -> anyhow::Result<Attempted> {
     let ScriptRun { network, nodes, found, code, slot, owed } = run;
     let mut project = project(network, found, code)?;
     project.manifest.followed_policy = followed;
     if keccak256(code) != found.workflow.codeHash {
-        project.manifest.follow = follow(network, found).await?;
+        project.manifest.follow = read_follow_table(network, found).await?;
     }
     nodes::apply(&mut project.manifest, nodes)?;
-    let all = project.manifest.chains.len();
+    let named_chains = project.manifest.chains.len();
     project.manifest.chains.retain(|_, chain| !chain.rpc.is_empty());
     let feeds = FeedFlags { values: Vec::new(), operator: network.operator.clone() };
     // Programs read the calls of `status --json`.
     let options = RunOptions { id: found.id, slot, feeds, json: true, ..RunOptions::default() };
     let sdk = if project.declared.is_none() { sdk::for_workflow(network, found.id).await.ok() } else { None };
     let limits = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
-    // The module of the first deployment has none.
+    // The module of the first deployment has no limits.
     let limits = optional(network.rpc.call(network.contracts.validator_module, &limits, network.block.hash).await)?;
     let limits = limits.unwrap_or(Limits { rules: Vec::new(), budgets: Vec::new() });
     let is_owed = owed.is_some();
@@ -123,7 +119,7 @@ pub(super) async fn with_policy(run: ScriptRun<'_>, followed: Option<FollowedPol
     let DryRun { mut report, mut warnings, keys, operation, gas, is_incomplete, .. } = run;
     let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));
     problems.extend(stops.map(|stop| stop.with_severity(Severity::Error)));
-    if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
+    if report.outcome == "unsupported_chain" && project.manifest.chains.len() < named_chains {
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
     }
     let triggers = found.triggers().unwrap_or_default();
@@ -142,16 +138,17 @@ pub(super) async fn with_policy(run: ScriptRun<'_>, followed: Option<FollowedPol
     }
     // The session's limits apply to single operations, so they do not explain the refusal of a list.
     let is_refused_list = !keys.is_empty() && operation.is_none() && !problems.is_empty();
-    let refused = match is_refused_list {
-        true => Refusal::default(),
-        false => of_session(network, found, &project.code, &report, operation.as_deref()).await?,
+    let refused = if is_refused_list {
+        Refusal::default()
+    } else {
+        check_session(network, found, &project.code, &report, operation.as_deref()).await?
     };
     let renews = report.good() && refused.today.is_some() && refused.on_any_day.is_none();
     let code = if refused.on_any_day.is_some() { Code::OutOfLimits } else { Code::BudgetSpent };
     problems.extend(refused.today.map(|message| code.error(message)));
-    let target = report.blocks.iter().find(|of| of.chain == network.rpc.chain());
+    let target = report.blocks.iter().find(|pin| pin.chain == network.rpc.chain());
     let attempt = Attempt {
-        block: target.map_or(0, |of| of.block.number),
+        block: target.map_or(0, |pin| pin.block.number),
         outcome: report.outcome,
         calls: report.calls.iter().map(crate::trial::report::in_words).collect(),
         works: report.good() && problems.is_empty(),
@@ -169,7 +166,7 @@ pub(super) async fn with_policy(run: ScriptRun<'_>, followed: Option<FollowedPol
 }
 
 /// The published terms of a workflow that follows a curator, as a manifest's table.
-async fn follow(network: &Network, found: &Found) -> anyhow::Result<Option<FollowTable>> {
+async fn read_follow_table(network: &Network, found: &Found) -> anyhow::Result<Option<FollowTable>> {
     let Network { rpc, contracts, block, .. } = network;
     let published = following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
     Ok(Follow::read(&published).map(|Follow { curator, name, notice, .. }| FollowTable {
@@ -181,8 +178,8 @@ async fn follow(network: &Network, found: &Found) -> anyhow::Result<Option<Follo
 }
 
 /// Checks the next operation, or else the run's calls, against today's spending and the session's limits. The module of the
-/// first deployment has none.
-async fn of_session(
+/// first deployment has no limits.
+async fn check_session(
     network: &Network,
     found: &Found,
     code: &str,
@@ -202,7 +199,7 @@ async fn of_session(
     Ok(permissions.refusal(report.calls.iter().map(|call| (call.to, call.value, &call.data[..])), fee))
 }
 
-/// The manifest that the author's directory would contain.
+/// Reconstructs the project that the author's directory would contain.
 pub(crate) fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Project> {
     let workflow = &found.workflow;
     let args = for_script(std::str::from_utf8(&workflow.args).unwrap_or_default());
@@ -219,9 +216,10 @@ pub(crate) fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::
     }
     manifest.network = network.schedule;
     let options = found.options();
-    (manifest.any_event, manifest.overlap) = (options.any_event, options.overlap);
-    (manifest.finality_seconds, manifest.confirmation_seconds) =
-        (options.finality_seconds, options.confirmation_seconds);
+    manifest.any_event = options.any_event;
+    manifest.overlap = options.overlap;
+    manifest.finality_seconds = options.finality_seconds;
+    manifest.confirmation_seconds = options.confirmation_seconds;
     let triggers = workflow.triggers.iter().filter(|trigger| trigger.kind != KIND_LIMIT);
     let published = |trigger: &WorkflowRegistry::Trigger| {
         let published = PublishedTrigger { kind: trigger.kind, data: trigger.data.to_vec() };
@@ -232,14 +230,15 @@ pub(crate) fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::
     manifest.count = Some(limit.count).filter(|count| *count > 0);
     manifest.interval = Some(limit.interval_seconds).filter(|seconds| *seconds > 0);
     manifest.feeds = found.options().feeds;
-    (manifest.state, manifest.session_key) = (options.state, Some(workflow.sessionKey));
+    manifest.state = options.state;
+    manifest.session_key = Some(workflow.sessionKey);
     if let Some(table) =
         options.crossing.as_ref().and_then(|crossing| manifest.triggers.get_mut(usize::from(crossing.trigger)))
     {
         table.once_per_crossing = Some(true);
     }
     manifest.policy = found.policy.as_ref().map(policy).unwrap_or_default();
-    manifest.paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
+    manifest.paymaster = if found.paymaster.is_some() { found.options().paymaster } else { None };
     let (text, declared) = text_or_calls(code)?;
     Ok(Project {
         dir: PathBuf::new(),

@@ -14,13 +14,12 @@ pub(crate) fn advice(message: &str, args: &Map<String, Value>) -> Option<String>
     let mut found = None;
     // Some messages put the value into quotation marks.
     let is_refused = |text: &str| {
-        let before = message.match_indices(REFUSED).map(|(at, _)| &message[..at]);
-        let mut before = before.map(|before| before.strip_suffix('"').map_or((before, false), |before| (before, true)));
-        before.any(|(before, quoted)| {
-            let rest = before.strip_suffix(text);
-            rest.is_some_and(
-                |rest| if quoted { rest.ends_with('"') } else { !text.is_empty() && !rest.ends_with(is_digit) },
-            )
+        message.match_indices(REFUSED).any(|(at, _)| {
+            let before = &message[..at];
+            match before.strip_suffix('"') {
+                Some(quoted) => quoted.strip_suffix(text).is_some_and(|rest| rest.ends_with('"')),
+                None => !text.is_empty() && before.strip_suffix(text).is_some_and(|rest| !rest.ends_with(is_digit)),
+            }
         })
     };
     walk("args", &Value::Object(args.clone()), &mut |key, value| {

@@ -13,14 +13,14 @@ const SHOWN: usize = 60;
 
 /// A value that `BigInt` rejected.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Unread {
+pub(crate) struct RejectedValue {
     /// Columns of the call, in characters from 0; `None` when it may be any of several.
     pub call: Option<Range<usize>>,
     /// The value as written under `[args]`: `amount = "0.1"`.
     pub argument: Option<String>,
 }
 
-impl Unread {
+impl RejectedValue {
     /// Advice on the fix, if the value is known.
     #[must_use]
     pub(crate) fn advice(&self) -> Option<String> {
@@ -34,16 +34,16 @@ impl Unread {
 
 /// Finds the value in the line that threw; `None` if the message is about something else.
 #[must_use]
-pub(crate) fn find(message: &str, line: &str, code: &str, args: &Map<String, Value>) -> Option<Unread> {
+pub(crate) fn find(message: &str, line: &str, code: &str, args: &Map<String, Value>) -> Option<RejectedValue> {
     // A text that is refused is a SyntaxError, a number with a fraction a RangeError.
-    let of_text = message.starts_with("SyntaxError");
-    if !message.contains("BigInt") || !(of_text || message.contains("not an integer")) {
+    let is_about_text = message.starts_with("SyntaxError");
+    if !message.contains("BigInt") || !(is_about_text || message.contains("not an integer")) {
         return None;
     }
     let is_refused = |value: &Value| match value {
-        Value::String(text) => of_text && !is_read(text),
-        Value::Number(number) => !of_text && number.as_f64().is_some_and(|number| number.fract() != 0.0),
-        Value::Array(_) | Value::Object(_) => of_text,
+        Value::String(text) => is_about_text && !is_valid_bigint(text),
+        Value::Number(number) => !is_about_text && number.as_f64().is_some_and(|number| number.fract() != 0.0),
+        Value::Array(_) | Value::Object(_) => is_about_text,
         Value::Null | Value::Bool(_) => false,
     };
     let mut possible = Vec::new();
@@ -51,11 +51,11 @@ pub(crate) fn find(message: &str, line: &str, code: &str, args: &Map<String, Val
         match name(code, given).and_then(|name| Some((name, args.get(name)?))) {
             Some((name, value)) if is_refused(value) => {
                 let call = location::in_characters(line, &columns);
-                return Some(Unread { call, argument: Some(quoted(name, value)) });
+                return Some(RejectedValue { call, argument: Some(quoted(name, value)) });
             }
             Some(_) => {}
             // A literal that can be read.
-            None if is_read(given.trim_matches(['"', '\''])) => {}
+            None if is_valid_bigint(given.trim_matches(['"', '\''])) => {}
             None => possible.push(columns),
         }
     }
@@ -63,18 +63,18 @@ pub(crate) fn find(message: &str, line: &str, code: &str, args: &Map<String, Val
         [only] => location::in_characters(line, only),
         _ => None,
     };
-    Some(Unread { call, argument: if of_text { suspect(code, args) } else { None } })
+    Some(RejectedValue { call, argument: if is_about_text { suspect(code, args) } else { None } })
 }
 
 /// The calls in a line: their byte ranges and argument texts.
 fn calls(line: &str) -> Vec<(Range<usize>, &str)> {
     let mut calls = Vec::new();
     for (at, _) in line.match_indices(CALL) {
-        if line[..at].ends_with(location::is_of_word) {
+        if line[..at].ends_with(location::is_word_char) {
             continue;
         }
         let from = at + CALL.len();
-        let given = up_to_its_end(&line[from..]);
+        let given = until_closing_bracket(&line[from..]);
         // With the closing bracket, unless it is on another line.
         calls.push((at..(from + given.len() + 1).min(line.len()), given));
     }
@@ -82,7 +82,7 @@ fn calls(line: &str) -> Vec<(Range<usize>, &str)> {
 }
 
 /// The text before the bracket that closes an open one.
-fn up_to_its_end(text: &str) -> &str {
+fn until_closing_bracket(text: &str) -> &str {
     let mut open = 0_usize;
     for (at, c) in text.char_indices() {
         match c {
@@ -108,7 +108,7 @@ fn name<'a>(code: &str, given: &'a str) -> Option<&'a str> {
 fn is_unchanged(code: &str, name: &str) -> bool {
     let differs = |rest: &str| {
         let value = rest.split([';', '\n']).next().unwrap_or_default();
-        !rest.starts_with(location::is_of_word) && (!value.contains("args") || value.contains('('))
+        !rest.starts_with(location::is_word_char) && (!value.contains("args") || value.contains('('))
     };
     !["const", "let", "var"].iter().any(|keyword| {
         let declaration = format!("{keyword} {name}");
@@ -121,14 +121,14 @@ fn suspect(code: &str, args: &Map<String, Value>) -> Option<String> {
     if ["parseEther(", "parseUnits(", "parseFloat(", "Number("].into_iter().any(|reader| code.contains(reader)) {
         return None;
     }
-    let is_suspect = |value: &Value| value.as_str().is_some_and(|text| is_number(text) && !is_read(text));
+    let is_suspect = |value: &Value| value.as_str().is_some_and(|text| is_number(text) && !is_valid_bigint(text));
     let mut suspects = args.iter().filter(|(_, value)| is_suspect(value));
     let (name, value) = suspects.next()?;
     suspects.next().is_none().then(|| quoted(name, value))
 }
 
-/// Whether `BigInt` reads the text.
-fn is_read(text: &str) -> bool {
+/// Whether `BigInt` accepts the text.
+fn is_valid_bigint(text: &str) -> bool {
     let text = text.trim();
     let all = |digits: &str, radix: u32| !digits.is_empty() && digits.chars().all(|c| c.is_digit(radix));
     let other = [("0x", 16), ("0X", 16), ("0o", 8), ("0O", 8), ("0b", 2), ("0B", 2)];
@@ -207,13 +207,13 @@ mod tests {
     #[test]
     fn bigint_literals_and_numeric_text_are_recognized() {
         for text in ["", " 12 ", "-5", "0xdEaD", "0b101"] {
-            assert!(is_read(text), "{text}");
+            assert!(is_valid_bigint(text), "{text}");
         }
         for text in ["0.1", "1e18", "1_000", "1,000", "0.1 ether"] {
-            assert!(!is_read(text) && is_number(text), "{text}");
+            assert!(!is_valid_bigint(text) && is_number(text), "{text}");
         }
         for text in ["me", "2026-01-01", "1.2.3", "0x", "-", "inf"] {
-            assert!(!is_read(text) && !is_number(text), "{text}");
+            assert!(!is_valid_bigint(text) && !is_number(text), "{text}");
         }
     }
 

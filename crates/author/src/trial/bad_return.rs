@@ -37,16 +37,17 @@ pub(crate) fn locate(code: &str, message: &str) -> Option<Span> {
                 }
                 _ => return None,
             };
-            is_of_run(&semantic, node.id()).then(|| suspect(value, whole, message)).flatten()
+            if is_in_run_function(&semantic, node.id()) { suspect(value, whole, message) } else { None }
         })
         .collect();
-    let most = suspects.iter().map(|(likelihood, _)| *likelihood).max()?;
-    let mut likely = suspects.into_iter().filter(|(likelihood, _)| *likelihood == most);
-    likely.next().map(|(_, span)| span).filter(|_| likely.next().is_none())
+    let highest = suspects.iter().map(|(likelihood, _)| *likelihood).max()?;
+    let mut likely = suspects.into_iter().filter(|(likelihood, _)| *likelihood == highest);
+    let (_, span) = likely.next()?;
+    likely.next().is_none().then_some(span)
 }
 
 /// Whether the function around a `return`, or this arrow function itself, is the workflow's `run`.
-fn is_of_run(semantic: &Semantic<'_>, id: NodeId) -> bool {
+fn is_in_run_function(semantic: &Semantic<'_>, id: NodeId) -> bool {
     let nodes = semantic.nodes();
     let mut around = std::iter::once(id).chain(nodes.ancestor_ids(id));
     let function =

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use alloy::primitives::{Address, U256};
 use ditto_chain::{Rpc, RpcError};
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
 use ditto_workflow::internal::with_margin;
 use ditto_workflow::policy::Policy;
 
-use crate::chain::block::Block;
+use crate::chain::block::{Block, Rules};
 use crate::chain::cost;
 use crate::chain::grant::{GrantState, GrantStatus};
 use crate::chain::rehearsal::Change;
@@ -91,7 +92,7 @@ impl CheckedCalls {
     }
 }
 
-/// `measured` is the calls' gas, if the evaluator has accepted them.
+/// Checks the calls against the policy, simulates them, and prices them. `measured` is their gas, if the evaluator has accepted them.
 pub(crate) async fn of(
     manifest: &Manifest,
     calls: &[Call],
@@ -120,7 +121,7 @@ pub(crate) async fn of(
             block: block.hash,
             time: block.timestamp,
             storage: block.rules.storage,
-            latest: latest(manifest, context.seconds),
+            latest: last_valid_second(manifest, context),
             contracts: manifest.contracts(),
             account,
             measured,
@@ -128,15 +129,16 @@ pub(crate) async fn of(
         let operation::Tried { mut trial, code, logs, changes, failed_request } =
             operation::trial(&at, calls, known).await;
         checked.refusal = code;
-        let paid = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
+        let call_gas = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
         if trial.works != Some(true) {
             match explain_funds(&mut trial, context, account, calls).await {
                 Ok(cause) => checked.refusal = cause.unwrap_or(code),
+                // The simulation's own explanation stays.
                 Err(_) => checked.is_incomplete = true,
             }
         }
         if trial.works != Some(false)
-            && let Some(explanation) = unpaid(manifest, context, account, paid, calls, known).await
+            && let Some(explanation) = paymaster_refusal(manifest, context, account, call_gas, calls, known).await
         {
             trial.works = Some(false);
             trial.explanation = explanation;
@@ -146,9 +148,10 @@ pub(crate) async fn of(
         checked.trial = trial;
         checked.events = report::events(&logs, known);
         checked.changes = changes;
-        checked.cost = costs(manifest, context, account, paid, calls).await;
+        // Without an EntryPoint at its usual address, the cost is unknown too. The report then has none, and is incomplete.
+        checked.cost = estimate_cost(manifest, context, account, call_gas, calls).await.ok();
         checked.is_incomplete |= failed_request.is_some() || checked.cost.is_none();
-        let approvals = hazards::approvals::remaining(rpc, (block.hash, block.timestamp + 1), account, calls).await;
+        let approvals = hazards::approvals::remaining(rpc, block, account, calls).await;
         checked.warnings = Code::ApprovalRemains.warnings(approvals);
     }
     if checked.trial.gas != measured {
@@ -176,24 +179,31 @@ pub(crate) fn refusal(
     let checked = checked.and_then(|(verdict, trial)| {
         verdict.breach.clone().or_else(|| (trial.works == Some(false)).then(|| trial.explanation.clone()))
     });
-    let lead = match manifest.triggers.iter().any(|trigger| trigger.event.is_some()) {
-        true => "a dry run with the last event, which may be handled already, fails",
-        false if may_begin => "operators would not execute the whole list",
-        false => "operators would execute nothing now",
+    let cause = problem.or(checked)?;
+    let message = if manifest.triggers.iter().any(|trigger| trigger.event.is_some()) {
+        format!("a dry run with the last event, which may be handled already, fails: {cause}")
+    } else if may_begin {
+        format!("operators would not execute the whole list: {cause}")
+    } else {
+        format!("operators would execute nothing now: {cause}")
     };
-    let message = format!("{lead}: {}", problem.or(checked)?);
     Some(code.warning(message).command(Join::Line, format!("`{PROGRAM} run` shows more")))
 }
 
-/// The last second at which an operation of a slot that starts then may execute.
-fn latest(manifest: &Manifest, start: u64) -> u64 {
-    /// Slots for which operations are valid, unless the network announces another number.
-    const VALIDITY: u64 = 3;
-    // Without the network's slots: at least one block later, on any chain.
-    start.saturating_add(manifest.network.map_or(12, |schedule| VALIDITY.saturating_mul(schedule.slot_seconds)))
+/// The last second at which the run's operation may execute.
+fn last_valid_second(manifest: &Manifest, context: &RunContext<'_>) -> u64 {
+    /// Without the network's slots: at least one block later, on any chain.
+    const ONE_BLOCK_SECONDS: u64 = 12;
+    let validity = manifest.network.and_then(|schedule| validity_seconds(&context.block.rules, schedule));
+    context.seconds.saturating_add(validity.unwrap_or(ONE_BLOCK_SECONDS))
 }
 
-/// Asks the wallet's grant and the balances about calls that fail, or that the endpoint cannot try together. Returns
+/// For how long an operation is valid from the start of its slot, under the rules in force.
+fn validity_seconds(rules: &Rules, schedule: SlotSchedule) -> Option<u64> {
+    Some(rules.network(schedule)?.validity_slots.saturating_mul(schedule.slot_seconds))
+}
+
+/// Checks the wallet's grant and the balances for calls that fail, or that the endpoint cannot simulate together. Returns
 /// the cause, if they show it.
 async fn explain_funds(
     trial: &mut Trial,
@@ -215,7 +225,7 @@ async fn explain_funds(
             state.problem().map_or_else(|| format!("its grant allows {in_words}"), |problem| problem.to_string());
         return Ok(Some(Code::GrantUnusable));
     }
-    let Some(lack) = lack(context, account, calls, grant.as_ref()).await? else { return Ok(None) };
+    let Some(lack) = token_shortfall(context, account, calls, grant.as_ref()).await? else { return Ok(None) };
     let revert = if trial.works.is_some() { format!("; {}", trial.explanation) } else { String::new() };
     trial.works = Some(false);
     trial.explanation = format!("its next payment needs {lack}{revert}");
@@ -231,10 +241,11 @@ pub(crate) async fn shortfall(
     if calls.iter().any(|call| Grant::redeemed_by(call).is_some()) {
         return Ok(None);
     }
-    lack(context, account, calls, None).await
+    token_shortfall(context, account, calls, None).await
 }
 
-async fn lack(
+/// What the account lacks for these calls, if they are plain payments that include a token.
+async fn token_shortfall(
     context: &RunContext<'_>,
     account: Address,
     calls: &[Call],
@@ -245,25 +256,25 @@ async fn lack(
     let Some(payments) = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some)) else {
         return Ok(None);
     };
-    let units = units_of(context, &payments).await;
+    let units = read_units(context, &payments).await;
     Payer { rpc, block, account, for_gas: U256::ZERO, grant }.shortfall(&payments, &units).await
 }
 
 /// The units of the paid tokens. Messages need them also where the calls are reported in raw units.
-pub(super) async fn units_of(context: &RunContext<'_>, payments: &Payments) -> Units {
+pub(super) async fn read_units(context: &RunContext<'_>, payments: &Payments) -> Units {
     let mut units = Units::on(context.rpc.chain());
     units.learn(context.rpc, context.block.hash, Vec::from_iter(payments.sums.keys().flatten().copied())).await;
     units
 }
 
 /// The cost of a run, and how many runs the account or its paymaster can pay for.
-async fn costs(
+async fn estimate_cost(
     manifest: &Manifest,
     context: &RunContext<'_>,
     account: Address,
     gas: u64,
     calls: &[Call],
-) -> Option<Cost> {
+) -> anyhow::Result<Cost> {
     let named = manifest.paymaster.as_ref();
     let data = ditto_workflow::policy::account::execute(calls);
     let for_limits = limits::enforced::gas(manifest, context.block.rules.validation_room());
@@ -274,19 +285,18 @@ async fn costs(
     let most_wei = cost::max_run_cost(context.block, policy.max_call_gas, fee, Some(&data), named);
     let entry_point = entry_point(manifest);
     let block = context.block.hash;
-    // Without an EntryPoint at its usual address, the cost is unknown.
-    let (deposit_wei, balance_wei) = cost::funds(context.rpc, entry_point, block, account).await.ok()?;
+    let (deposit_wei, balance_wei) = cost::funds(context.rpc, entry_point, block, account).await?;
     let paymaster = match named {
-        Some(named) => Some(Sponsor::read(context.rpc, entry_point, block, named.address).await.ok()?),
+        Some(named) => Some(Sponsor::read(context.rpc, entry_point, block, named.address).await?),
         None => None,
     };
     let funds = paymaster.map_or(deposit_wei.saturating_add(balance_wei), |paymaster| paymaster.deposit_wei);
     let runs = cost::runs(funds, run_wei, cost::prefund(&tipped, gas, &data, named));
-    Some(Cost { run_wei, most_wei, deposit_wei, balance_wei, paymaster, runs })
+    Ok(Cost { run_wei, most_wei, deposit_wei, balance_wei, paymaster, runs })
 }
 
 /// Why the paymaster would not pay for the run's operation; `None` if it would, or if the account pays.
-async fn unpaid(
+async fn paymaster_refusal(
     manifest: &Manifest,
     context: &RunContext<'_>,
     account: Address,
@@ -309,4 +319,18 @@ async fn unpaid(
 
 fn entry_point(manifest: &Manifest) -> Address {
     manifest.contracts().map_or(cost::ENTRY_POINT, |contracts| contracts.entry_point)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_operation_is_valid_for_as_long_as_the_networks_rules_say() {
+        let schedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 2 };
+        // The next attempt follows two slots after an operation has expired.
+        let rules = |attempt_every| Rules { attempt_every, ..Rules::without_terms(1) };
+        assert_eq!(validity_seconds(&rules(5), schedule), Some(6));
+        assert_eq!(validity_seconds(&rules(12), schedule), Some(20));
+    }
 }

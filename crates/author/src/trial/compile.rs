@@ -68,9 +68,10 @@ pub fn build(project: &Project) -> anyhow::Result<Built> {
         }
     };
     if code.len() > MAX_CODE {
-        let remedy = match project.is_library(1) {
-            true => "import fewer names of the libraries, or their single modules, such as \"lodash/chunk\"",
-            false => "`publish = \"compiled\"` makes it smaller",
+        let remedy = if project.is_library(1) {
+            "import fewer names of the libraries, or their single modules, such as \"lodash/chunk\""
+        } else {
+            "`publish = \"compiled\"` makes it smaller"
         };
         bail!("the code has {} bytes, the registry takes {MAX_CODE}; {remedy}", code.len());
     }

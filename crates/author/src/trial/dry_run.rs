@@ -38,10 +38,12 @@ impl DryRun {
     pub(crate) fn problems(&self) -> Vec<Diagnostic> {
         let mut problems = Vec::new();
         if let Some(problem) = &self.report.problem {
-            let failed = Code::ScriptFails.error(plain(&problem.message));
+            let message = plain(&problem.message);
             problems.push(match problem.line {
-                Some(line) => failed.prefixed(&format!("a run fails in line {line}: ")).with("line", line),
-                None => failed.prefixed("a run fails: "),
+                Some(line) => {
+                    Code::ScriptFails.error(format!("a run fails in line {line}: {message}")).with("line", line)
+                }
+                None => Code::ScriptFails.error(format!("a run fails: {message}")),
             });
         }
         let breach = self.report.policy.as_ref().and_then(|verdict| verdict.breach.as_deref());

@@ -19,7 +19,7 @@ use crate::model::tokens::Unit;
 use crate::trial::dry_run::DryRun;
 use crate::trial::notes::Notes;
 use crate::trial::recipients::{self, Received};
-use crate::trial::report::CallReport;
+use crate::trial::report::{CallReport, Cost};
 use crate::trial::runner::Runner;
 use crate::trial::simulation::{RunOptions, simulate};
 use crate::trial::{call_check, hazards};
@@ -30,7 +30,7 @@ pub(crate) struct Expected {
     pub run_wei: U256,
     /// The maximum that it can cost under the policy, in wei.
     pub most_wei: U256,
-    /// Its gas, if the dry run acts.
+    /// Its gas, if the dry run makes calls.
     pub gas: Option<RunGas>,
     /// The paymaster that pays for it instead of the account, if its deposit could be read.
     pub sponsor: Option<Sponsor>,
@@ -66,7 +66,7 @@ impl Expected {
     }
 }
 
-/// Runs the workflow as of now.
+/// Dry-runs the workflow as of now.
 pub(crate) async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, resets_state: bool) -> Expected {
     let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
     let units = BTreeMap::new();
@@ -84,7 +84,7 @@ pub(crate) async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedF
             let checked = report.policy.as_ref().zip(report.trial.as_ref());
             warnings.extend(call_check::refusal(&project.manifest, refusal, problem, checked, !keys.is_empty()));
             let is_partial = operation.is_some_and(|built| built.calls.len() < report.calls.len());
-            effects = Effects { calls: report.calls, received: recipients::of(&report.events), is_partial };
+            effects = Effects { calls: report.calls, received: recipients::net_gains(&report.events), is_partial };
             (report.cost, report.changes, warnings)
         }
         Err(error) => {
@@ -98,12 +98,10 @@ pub(crate) async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedF
         }
     };
     if let Some(cost) = cost {
-        let run_wei = cost.run_wei;
-        let most_wei = cost.most_wei;
-        let sponsor = cost.paymaster;
+        let Cost { run_wei, most_wei, paymaster: sponsor, .. } = cost;
         return Expected { run_wei, most_wei, gas, sponsor, changes, units, warnings, threw, watching, effects };
     }
-    // The cost of a small call.
+    // Without a measured cost, assume that of a small call.
     let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
     let data = data.as_ref().map(|data| &data[..]);
     let policy = &project.manifest.policy;

@@ -11,7 +11,7 @@ use crate::model::foreign_packages;
 use crate::model::project::EDITION;
 use crate::model::units::{bytes, counted, grouped, millis};
 use crate::system::compile_module_of;
-use crate::trial::bad_bigint::{self, Unread};
+use crate::trial::bad_bigint::{self, RejectedValue};
 use crate::trial::recorder::RecordedRead;
 use crate::trial::{bad_address, bad_return, hazards, location};
 
@@ -52,21 +52,24 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
         // The code is right, so no line of it is shown.
         return Some(Explanation { headline: message.clone(), line: None, columns: None, advice });
     }
-    let unread = unread_by_bigint(outcome, facts);
+    let rejected = rejected_by_bigint(outcome, facts);
     let (headline, line, advice) = match outcome {
         Outcome::Calls(_) | Outcome::NothingToDo => return None,
         Outcome::Threw { message, line, .. } => {
-            let text = line.and_then(|line| text_of(facts.code, line));
-            let unawaited = line.filter(|_| message.starts_with("TypeError") || message.contains("[object Promise]"));
-            let unawaited = unawaited.and_then(|line| hazards::code::unawaited_in(facts.code, line));
-            let advice = unawaited.or_else(|| unread.as_ref()?.advice());
-            let advice = advice.unwrap_or_else(|| of_exception(message, text.unwrap_or_default(), facts));
+            let text = line.and_then(|line| line_text(facts.code, line));
+            let may_be_promise = message.starts_with("TypeError") || message.contains("[object Promise]");
+            let unawaited = match *line {
+                Some(line) if may_be_promise => hazards::code::unawaited_in(facts.code, line),
+                _ => None,
+            };
+            let advice = unawaited.or_else(|| rejected.as_ref()?.advice());
+            let advice = advice.unwrap_or_else(|| exception_advice(message, text.unwrap_or_default(), facts));
             (message.clone(), *line, advice)
         }
         Outcome::TimedOut => (
             format!("The run did not end within {} ms and was stopped.", grouped(limits.wall_ms)),
             None,
-            of_time(facts),
+            timeout_advice(facts),
         ),
         Outcome::OutOfMemory => (
             format!("The run needed more than {} of memory.", bytes(limits.memory_bytes)),
@@ -87,7 +90,7 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
             None,
             "Do the work in several runs: do a part now, and the rest when it is due again.".into(),
         ),
-        Outcome::CodeTooLarge => of_size(facts),
+        Outcome::CodeTooLarge => explain_size(facts),
         Outcome::ForbiddenImport { specifier } => (
             format!("{specifier:?} cannot be imported."),
             line_with(facts.code, specifier),
@@ -106,7 +109,7 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
                  (or give `--rpc {id}=URL`). If they do not, every run would end like this."
             ),
         ),
-        Outcome::ReadFailed => of_read(facts),
+        Outcome::ReadFailed => explain_failed_read(facts),
         Outcome::BadOutput { message } if message.starts_with("state") => (
             format!("The state cannot be saved: {message}"),
             None,
@@ -130,34 +133,34 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
     if let Outcome::BadOutput { message } = outcome
         && let Some(span) = bad_return::locate(facts.code, message)
     {
-        let (line, columns) = location::of_span(facts.code, span);
+        let (line, columns) = location::line_and_columns(facts.code, span);
         return Some(Explanation { headline, line, columns: Some(columns), advice });
     }
-    let columns = match unread {
-        Some(unread) => unread.call,
-        None => line.and_then(|line| location::columns(outcome, text_of(facts.code, line)?)),
+    let columns = match rejected {
+        Some(rejected) => rejected.call,
+        None => line.and_then(|line| location::columns(outcome, line_text(facts.code, line)?)),
     };
     Some(Explanation { headline, line, columns, advice })
 }
 
 /// The value that `BigInt(…)` refused, if the run ended for that.
-fn unread_by_bigint(outcome: &Outcome, facts: &Facts<'_>) -> Option<Unread> {
+fn rejected_by_bigint(outcome: &Outcome, facts: &Facts<'_>) -> Option<RejectedValue> {
     let Outcome::Threw { message, line } = outcome else { return None };
     // Code that does not compile was never run.
     if !message.contains("BigInt") || compile_module_of(EDITION, facts.code, facts.limits.code_nesting).is_err() {
         return None;
     }
-    let text = line.and_then(|line| text_of(facts.code, line)).unwrap_or_default();
+    let text = line.and_then(|line| line_text(facts.code, line)).unwrap_or_default();
     bad_bigint::find(message, text, facts.code, facts.args)
 }
 
 /// A line of the code, from 1.
-fn text_of(code: &str, line: u32) -> Option<&str> {
+fn line_text(code: &str, line: u32) -> Option<&str> {
     code.lines().nth((line as usize).checked_sub(1)?)
 }
 
-/// `text` is the line that threw.
-fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
+/// Advice for an uncaught exception. `text` is the line that threw.
+fn exception_advice(message: &str, text: &str, facts: &Facts<'_>) -> String {
     let wording = message.to_lowercase();
     if wording.contains("bigint") && text.contains("JSON.stringify") {
         return "JSON has no bigint: write `JSON.stringify(value, (_, v) => (typeof v === \"bigint\" ? v.toString() : v))`.".into();
@@ -243,7 +246,7 @@ fn is_empty_call(read: &RecordedRead) -> bool {
     read.request.method == "eth_call" && matches!(&read.answer, Some(ReadAnswer::Ok(json)) if json == "\"0x\"")
 }
 
-fn of_time(facts: &Facts<'_>) -> String {
+fn timeout_advice(facts: &Facts<'_>) -> String {
     let reading: Duration = facts.reads.iter().map(|read| read.took).sum();
     let waiting = facts.reads.iter().filter(|read| read.answer.is_none()).count();
     if waiting > 0 {
@@ -265,7 +268,8 @@ fn of_time(facts: &Facts<'_>) -> String {
         .into()
 }
 
-fn of_size(facts: &Facts<'_>) -> (String, Option<u32>, String) {
+/// The headline, line and advice for code that is too large.
+fn explain_size(facts: &Facts<'_>) -> (String, Option<u32>, String) {
     let size = facts.code.len() as u64;
     let limit = u64::from(facts.limits.code_bytes);
     if size > limit {
@@ -276,7 +280,8 @@ fn of_size(facts: &Facts<'_>) -> (String, Option<u32>, String) {
     (headline, None, "Write very long expressions and nested literals as several statements.".into())
 }
 
-fn of_read(facts: &Facts<'_>) -> (String, Option<u32>, String) {
+/// The headline, line and advice for a failed read.
+fn explain_failed_read(facts: &Facts<'_>) -> (String, Option<u32>, String) {
     let failed = facts.reads.iter().find(|read| matches!(read.answer, Some(ReadAnswer::Failed)));
     let what = failed.map_or_else(String::new, |read| {
         let params: String = read.request.params.chars().take(200).collect();

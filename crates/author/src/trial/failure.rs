@@ -5,8 +5,8 @@ use crate::system::{End, TracedCall};
 use crate::trial::report::Failed;
 
 /// The call path to the failure, outermost first. Empty if the traced call succeeds.
-pub(crate) fn way(steps: &[TracedCall], known: &Decoder) -> Vec<Failed> {
-    let mut way: Vec<Failed> = Vec::new();
+pub(crate) fn call_path(steps: &[TracedCall], known: &Decoder) -> Vec<Failed> {
+    let mut path: Vec<Failed> = Vec::new();
     let mut rest = steps;
     while let Some((step, inner)) = rest.split_first() {
         let reason = match &step.end {
@@ -17,12 +17,12 @@ pub(crate) fn way(steps: &[TracedCall], known: &Decoder) -> Vec<Failed> {
         // Skip a proxy's call to its implementation: it adds no information.
         if step.code.is_none_or(|code| code == step.to) {
             let call = known.call(&step.data).unwrap_or_else(|| bytes(&step.data));
-            if let Some(caller) = way.last_mut().filter(|caller| caller.reason == reason) {
+            if let Some(caller) = path.last_mut().filter(|caller| caller.reason == reason) {
                 caller.is_own = false;
             }
             let is_own = !is_silent(step);
-            way.push(Failed { to: step.to, value: step.value, call, reason, is_own });
-        } else if let Some(proxy) = way.last_mut().filter(|proxy| !proxy.is_own && !is_silent(step)) {
+            path.push(Failed { to: step.to, value: step.value, call, reason, is_own });
+        } else if let Some(proxy) = path.last_mut().filter(|proxy| !proxy.is_own && !is_silent(step)) {
             // But a proxy cannot bubble up that its implementation halted.
             proxy.reason = reason;
             proxy.is_own = true;
@@ -32,12 +32,12 @@ pub(crate) fn way(steps: &[TracedCall], known: &Decoder) -> Vec<Failed> {
         let last = inner[..own].iter().rposition(|next| next.depth == step.depth + 1);
         rest = last.map_or(&[][..], |last| &inner[last..own]);
     }
-    way
+    path
 }
 
 /// The outermost reason on a call path. A caller gets none when its callee halts, for example out of gas.
-pub(crate) fn cause(way: &[Failed]) -> Option<&str> {
-    way.iter().find(|failed| failed.is_own).map(|failed| failed.reason.as_str())
+pub(crate) fn cause(path: &[Failed]) -> Option<&str> {
+    path.iter().find(|failed| failed.is_own).map(|failed| failed.reason.as_str())
 }
 
 fn is_silent(step: &TracedCall) -> bool {
@@ -69,10 +69,10 @@ mod tests {
             step(3, 5, 5, End::Returned),
             step(3, 6, 6, no()),
         ];
-        let way = way(&steps, &Decoder::standard());
+        let way = call_path(&steps, &Decoder::standard());
         assert_eq!(way.iter().map(|failed| failed.to[0]).collect::<Vec<_>>(), [1, 3, 6]);
         assert_eq!((way[2].call.as_str(), way[2].reason.as_str()), ("0x06", "\"no\""));
-        assert_eq!(crate::trial::failure::way(&[step(0, 1, 1, End::Returned)], &Decoder::standard()), []);
+        assert_eq!(call_path(&[step(0, 1, 1, End::Returned)], &Decoder::standard()), []);
     }
 
     #[test]
@@ -91,7 +91,7 @@ mod tests {
             ([(1, 1, silent()), (2, 2, silent()), (3, 3, silent())], &[], None),
         ] {
             let steps = steps.into_iter().enumerate().map(|(depth, (to, code, end))| step(depth, to, code, end));
-            let way = way(&steps.collect::<Vec<_>>(), &Decoder::standard());
+            let way = call_path(&steps.collect::<Vec<_>>(), &Decoder::standard());
             assert_eq!(way.iter().filter(|failed| failed.is_own).map(|failed| failed.to[0]).collect::<Vec<_>>(), own);
             assert_eq!(cause(&way), outermost);
         }

@@ -129,11 +129,11 @@ impl Version<'_> {
         if attempts.last_empty(workflow.id).await? >= Some(due_slot) {
             return Ok(FirstAttempt::Empty);
         }
-        let first = self.could_act(due_slot);
-        let is_its_time = !workflow.is_scheduled() || self.chains.last_due_time(due_slot, due_slot).is_some();
+        let first = self.first_allowed_slot(due_slot);
+        let is_own_due_time = !workflow.is_scheduled() || self.chains.last_due_time(due_slot, due_slot).is_some();
         // Neither a feed's past values nor the time at which a block became final are kept.
         let is_repeatable = !workflow.uses_feeds() && self.found.options().finality_seconds.is_none();
-        if first >= end || !is_its_time || !is_repeatable {
+        if first >= end || !is_own_due_time || !is_repeatable {
             return Ok(FirstAttempt::Undecided);
         }
         let block = self.pin(first).await?;
@@ -198,7 +198,7 @@ impl Version<'_> {
     }
 
     /// The first slot in which the publication, the last operation and `interval` allow a run for a due time.
-    fn could_act(self, due_slot: Slot) -> Slot {
+    fn first_allowed_slot(self, due_slot: Slot) -> Slot {
         let Self { found, chains, past } = self;
         let pace = chains.pace();
         let mut first = due_slot.max(chains.new_run_from(past));

@@ -9,11 +9,13 @@ use crate::chain::{nodes, versions};
 use crate::model::manifest::Manifest;
 use crate::trial::evaluation::Subject;
 
-/// The manifest's workflow with that run's handled keys and spending, and with the published version's id.
+/// The published version's id, and the manifest's workflow with that run's handled keys and spending.
 pub(super) async fn subject(manifest: &Manifest, block: Block) -> anyhow::Result<Option<(WorkflowId, Subject)>> {
-    let (Some(account), Some(contracts), Some(_)) = (manifest.account, manifest.contracts(), manifest.network) else {
+    let Some(account) = manifest.account else { return Ok(None) };
+    let Some(contracts) = manifest.contracts() else { return Ok(None) };
+    if manifest.network.is_none() {
         return Ok(None);
-    };
+    }
     let Some(rpc) = nodes::connect(manifest).await?.remove(&manifest.target_chain) else { return Ok(None) };
     let configured = manifest.registry_first_block;
     let first_block = ditto_chain::first_block(&rpc, &contracts, configured, (block.number, block.hash).into()).await;

@@ -185,11 +185,11 @@ pub(crate) fn left_open<'a>(
     now: u64,
 ) -> BTreeSet<WorkflowId> {
     let key = |found: &Found| found.workflow.sessionKey;
-    let mut known: BTreeSet<Address> =
+    let mut seen_keys: BTreeSet<Address> =
         all.clone().filter(|(_, state)| !state.is_over()).map(|(found, _)| key(found)).collect();
     let open = |found: &Found| found.opening(now).is_some_and(|opening| opening.outlasts(now + ENDS_SOON));
-    let of_ended = all.rev().filter(|(found, _)| open(found) && known.insert(key(found)));
-    of_ended.map(|(found, _)| found.id).collect()
+    let ended = all.rev().filter(|(found, _)| open(found) && seen_keys.insert(key(found)));
+    ended.map(|(found, _)| found.id).collect()
 }
 
 pub(crate) fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -> Line {

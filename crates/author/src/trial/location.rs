@@ -8,7 +8,7 @@ use oxc::span::Span;
 
 /// The line of a piece of code, from 1, and its columns in that line.
 #[must_use]
-pub(crate) fn of_span(code: &str, span: Span) -> (Option<u32>, Range<usize>) {
+pub(crate) fn line_and_columns(code: &str, span: Span) -> (Option<u32>, Range<usize>) {
     let start = span.start as usize;
     let end = span.end as usize;
     let before = code.get(..start).unwrap_or_default();
@@ -25,8 +25,7 @@ pub(crate) fn columns(outcome: &Outcome, line: &str) -> Option<Range<usize>> {
         // A SyntaxError quotes a token, not a name, and a text that could not be parsed is not part of the code. Of
         // several calls that parse, any may be the one.
         Outcome::Threw { message, .. } if message.starts_with("SyntaxError") => {
-            let parses = message.contains("JSON") && line.matches("JSON").count() == 1;
-            parses.then(|| whole_word(line, "JSON")).flatten()
+            if message.contains("JSON") && line.matches("JSON").count() == 1 { whole_word(line, "JSON") } else { None }
         }
         Outcome::Threw { message, .. } => {
             let property = property(message).and_then(|name| whole_word(line, &format!(".{name}")));
@@ -50,7 +49,7 @@ pub(crate) fn in_characters(line: &str, bytes: &Range<usize>) -> Option<Range<us
 
 /// Whether a name can contain the character.
 #[must_use]
-pub(crate) fn is_of_word(c: char) -> bool {
+pub(crate) fn is_word_char(c: char) -> bool {
     c.is_alphanumeric() || c == '_' || c == '$'
 }
 
@@ -83,8 +82,8 @@ fn whole_word(line: &str, word: &str) -> Option<Range<usize>> {
     while let Some(at) = line.get(from..)?.find(word).map(|at| from + at) {
         let after = at + word.len();
         // Text that does not begin or end with a letter or digit needs no boundary there.
-        let before = word.starts_with(is_of_word) && line[..at].ends_with(is_of_word);
-        let behind = word.ends_with(is_of_word) && line[after..].starts_with(is_of_word);
+        let before = word.starts_with(is_word_char) && line[..at].ends_with(is_word_char);
+        let behind = word.ends_with(is_word_char) && line[after..].starts_with(is_word_char);
         if !before && !behind {
             return Some(at..after);
         }

@@ -1,6 +1,6 @@
 //! Finds what a workflow has skipped or given up lately: items, events and due times.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join, Key, Owed, Progress};
+use ditto_evaluator::internal::{Code, Diagnostic, Join, Key, Owed, Progress, Unknown};
 use ditto_protocol::clock::Slot;
 use ditto_sandbox_api::event::{Event, next_run};
 use ditto_workflow::registry::declared_calls;
@@ -15,6 +15,7 @@ use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::{counted, date, timestamp};
+use crate::trial::assessment::ScriptRun;
 use crate::trial::attempt;
 use crate::trial::open_items::{self, OpenItems, OpenList};
 use crate::trial::overdue::patience;
@@ -154,7 +155,7 @@ impl Loss {
     }
 
     /// The items that a run did not handle, and that are still owed.
-    fn of_items(run: &Run) -> Option<Self> {
+    fn unhandled_items(run: &Run) -> Option<Self> {
         let rest = run.rest();
         let count = run.count(rest);
         let due = date(run.due);
@@ -173,7 +174,7 @@ impl Loss {
     }
 
     /// The missed ones among consecutive due times.
-    fn of_due_times(runs: &[Run]) -> Option<Self> {
+    fn missed_due_times(runs: &[Run]) -> Option<Self> {
         let is_missed = |run: &&Run| run.rest() == Outcome::Missed && (run.is_bare() || run.unpaid() > 0);
         let missed = Vec::from_iter(runs.iter().filter(is_missed));
         let first = missed.first()?;
@@ -193,10 +194,12 @@ impl Loss {
 
 fn advice(run: &Run) -> String {
     let retry = format!("workflow retry {} --due {}", run.version, timestamp(run.due));
-    match run.is_sheet {
-        _ if run.is_bare() => String::new(),
-        true => format!(". `{retry}` pays its unpaid rows, and with `--settled` records a payment by hand"),
-        false => format!(". `{retry} --settled` records a payment by hand"),
+    if run.is_bare() {
+        String::new()
+    } else if run.is_sheet {
+        format!(". `{retry}` pays its unpaid rows, and with `--settled` records a payment by hand")
+    } else {
+        format!(". `{retry} --settled` records a payment by hand")
     }
 }
 
@@ -242,10 +245,14 @@ impl Losses {
             let is_wanted =
                 (search.names_items || run.hides_settled) && !(run.is_open() && status.state == State::Active);
             let mut note = "";
-            if let Some(nodes) = search.nodes.filter(|_| is_wanted && run.unnamed > 0) {
+            if let Some(nodes) = search.nodes
+                && is_wanted
+                && run.unnamed > 0
+            {
                 note = naming_note(open_items::name(network, found, ledger.nonces, run, nodes).await?.as_ref());
             }
-            self.given_up.extend(Loss::of_items(run).map(|loss| Loss { text: format!("{}{note}", loss.text), ..loss }));
+            self.given_up
+                .extend(Loss::unhandled_items(run).map(|loss| Loss { text: format!("{}{note}", loss.text), ..loss }));
         }
         self.is_incomplete = ledger.is_incomplete;
         self.add_runs(status, &ledger, known);
@@ -284,7 +291,10 @@ impl Losses {
         }
         self.add_open_events(&chains).await;
         self.is_incomplete |= chains.lacks_events();
-        let Some(nodes) = search.nodes.filter(|_| search.names_items) else { return };
+        if !search.names_items {
+            return;
+        }
+        let Some(nodes) = search.nodes else { return };
         for loss in &mut self.given_up {
             let Some(list) = &loss.list else { continue };
             let named = list.items(network, &chains, nodes).await;
@@ -303,13 +313,14 @@ impl Losses {
         nodes: Option<&[RpcFlag]>,
         end: Slot,
     ) {
-        let Some(Expired { events, list }) = expired_before(chains, end).await else {
+        let Ok(Expired { events, list }) = expired_before(chains, end).await else {
             self.is_incomplete = true;
             return;
         };
         let Some((first, last)) = events.first().zip(events.last()) else { return };
         let may_be_ignored = list.is_none() && declared_calls(code).is_none();
-        if let Some(nodes) = nodes.filter(|_| may_be_ignored)
+        if may_be_ignored
+            && let Some(nodes) = nodes
             && is_ignored(network, status, code, nodes, &events).await
         {
             return;
@@ -336,7 +347,9 @@ impl Losses {
         if is_uncertain {
             text += ". The script was not run, and may have had nothing to do for them";
         }
-        if let Some(progress) = self.progress.as_mut().filter(|_| end == chains.slot) {
+        if end == chains.slot
+            && let Some(progress) = &mut self.progress
+        {
             progress.finished = true;
         }
         let count = events.len() as u64;
@@ -366,13 +379,12 @@ impl Losses {
     }
 
     pub(crate) fn diagnostics(&self) -> Vec<Diagnostic> {
-        let skipped = self.skipped.chunk_by(|one, other| one.due == other.due).map(|of_run| {
-            let due = of_run[0].due;
+        let skipped = self.skipped.chunk_by(|one, other| one.due == other.due).map(|items| {
+            let due = items[0].due;
             let message =
-                format!("it skipped {} in the run that was due at {}", counted(of_run.len(), "item"), date(due));
-            let skipped = Code::ItemsSkipped.warning(message).with("due", due).with("count", of_run.len());
-            skipped
-                .command(Join::Semicolon, retry_advice(of_run, &format!("workflow retry{}", of_run[0].retry_flags())))
+                format!("it skipped {} in the run that was due at {}", counted(items.len(), "item"), date(due));
+            let skipped = Code::ItemsSkipped.warning(message).with("due", due).with("count", items.len());
+            skipped.command(Join::Semicolon, retry_advice(items, &format!("workflow retry{}", items[0].retry_flags())))
         });
         let given_up = |loss: &Loss| {
             Code::GivenUp
@@ -411,7 +423,7 @@ impl Losses {
         let paydays = ledger.runs.iter().rev().take(RUNS).take_while(|run| run.is_sheet).count();
         let (earlier, latest) = ledger.runs.split_at(ledger.runs.len() - paydays);
         let stretches = earlier.split(|run| run.first.is_some()).chain(latest.chunks(1));
-        self.given_up.extend(stretches.filter_map(Loss::of_due_times));
+        self.given_up.extend(stretches.filter_map(Loss::missed_due_times));
         let Some(run) = ledger.runs.iter().rfind(|run| run.first.is_some()) else { return };
         let has_waiting_events = has_events && status.unfinished.map(|unfinished| unfinished.first) == run.first;
         self.progress = Some(RunSummary {
@@ -465,21 +477,21 @@ struct Expired {
 }
 
 /// The events that had expired unhandled when this slot began.
-async fn expired_before(chains: &Chains<'_>, slot: Slot) -> Option<Expired> {
+async fn expired_before(chains: &Chains<'_>, slot: Slot) -> Result<Expired, Unknown> {
     let at = if slot == chains.slot { chains.now() } else { chains.before(slot) };
     if !at.edition.rules().cursors {
-        return Some(Expired::default());
+        return Ok(Expired::default());
     }
-    let past = at.past(&chains.workflow).await.ok()?;
-    let events = at.expired_events(&chains.workflow, &past).await.ok()?;
+    let past = at.past(&chains.workflow).await?;
+    let events = at.expired_events(&chains.workflow, &past).await?;
     let list = past.part().zip(past.handled).map(|(part, (last, _))| {
         let listed = events.iter().filter(|event| part.listed_until.has_passed(event));
         OpenList { last, events: listed.cloned().collect(), open: part.left }
     });
-    Some(Expired { events, list: list.filter(|list| !list.events.is_empty()) })
+    Ok(Expired { events, list: list.filter(|list| !list.events.is_empty()) })
 }
 
-/// Whether the script has nothing to do for these events.
+/// Whether the script has nothing to do for these events. If it cannot be run, they count as lost.
 async fn is_ignored(
     network: &Network,
     status: &WorkflowStatus,
@@ -493,7 +505,8 @@ async fn is_ignored(
     }
     let progress = network.block.rules.edition.rules().parts.then(|| Progress::default().into());
     let owed = Owed { logs: first.into(), progress, ..Owed::default() };
-    let tried = attempt::of_owed(network, &status.found, code, nodes, None, Some(owed)).await;
+    let tried =
+        attempt::dry_run(ScriptRun { network, nodes, found: &status.found, code, slot: None, owed: Some(owed) }).await;
     tried.is_ok_and(|tried| tried.attempt.outcome == "nothing_to_do")
 }
 

@@ -7,6 +7,7 @@ pub(crate) mod bad_bigint;
 pub(crate) mod bad_return;
 pub(crate) mod call_check;
 pub(crate) mod compile;
+mod curated_calls;
 pub(crate) mod dry_run;
 pub(crate) mod evaluation;
 pub(crate) mod expected;

@@ -3,9 +3,11 @@
 //! The script runs on the state at the time of the run, or else on the present state. If it returns a different number
 //! of items, or with `--no-run`, only their number is known.
 
+use std::ops::ControlFlow;
 use std::time::Duration;
 
-use ditto_evaluator::internal::{History, Owed, Progress};
+use ditto_core::terminal::with_causes;
+use ditto_evaluator::internal::{Owed, Progress, Unknown, walk_run};
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;
 use ditto_workflow::registry::declared_calls;
@@ -20,10 +22,12 @@ use crate::chain::published::{self, Found};
 use crate::chain::versions;
 use crate::model::units::{counted, date};
 use crate::system;
+use crate::trial::assessment::ScriptRun;
 use crate::trial::attempt;
+use crate::trial::dry_run::plain;
 
 /// Most keys in a message.
-const NAMED: usize = 10;
+const MAX_NAMED: usize = 10;
 /// An owner who stops a workflow must not wait long for an endpoint's logs.
 const PATIENCE: Duration = Duration::from_secs(10);
 
@@ -48,7 +52,10 @@ pub(crate) async fn present_keys(network: &Network, found: &Found) -> Option<Vec
     let current = versions::current(network, found.workflow.account, found.workflow.sessionKey).await.ok()?;
     let version = current.as_ref().unwrap_or(found);
     let code = published::code(network, version).await.ok()?;
-    let tried = attempt::of_owed(network, version, &code, &[], None, None).await.ok()?;
+    let tried =
+        attempt::dry_run(ScriptRun { network, nodes: &[], found: version, code: &code, slot: None, owed: None })
+            .await
+            .ok()?;
     matches!(tried.attempt.outcome, "calls" | "nothing_to_do").then_some(tried.keys)
 }
 
@@ -60,7 +67,10 @@ pub(crate) async fn name(
     run: &mut Run,
     nodes: &[RpcFlag],
 ) -> anyhow::Result<Option<OpenItems>> {
-    let Some(last) = run.last.filter(|_| run.unnamed > 0 && run.stage != Stage::Handled) else { return Ok(None) };
+    if run.unnamed == 0 || run.stage == Stage::Handled {
+        return Ok(None);
+    }
+    let Some(last) = run.last else { return Ok(None) };
     let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
     let list = OpenList { last, events: Vec::new(), open: run.unnamed };
     let named = Box::pin(list.items(network, &chains, nodes)).await;
@@ -78,7 +88,8 @@ pub(crate) fn in_words(run: &Run) -> Option<String> {
 
 fn listed(run: &Run) -> Option<String> {
     let count = run.count(Outcome::Open);
-    let keys = Vec::from_iter(run.with(Outcome::Open).take(NAMED).map(|item| format!("{:?}", item.key.to_string())));
+    let keys =
+        Vec::from_iter(run.with(Outcome::Open).take(MAX_NAMED).map(|item| format!("{:?}", item.key.to_string())));
     let names = match count - keys.len() {
         _ if keys.is_empty() => String::new(),
         0 => format!(": {}", keys.join(", ")),
@@ -98,15 +109,21 @@ impl Notice {
     pub(crate) async fn of(network: &Network, found: &Found, cancels: bool) -> Self {
         let read = select(Box::pin(open_runs(network, found)), Box::pin(system::sleep(PATIENCE))).await;
         let export = format!("`workflow status {} --csv FILE` lists all items", found.id);
-        let Either::Left((Ok(runs), _)) = read else {
-            return Self {
-                keys: None,
-                warnings: vec![format!("it is unknown whether a run has open items. {export}")],
-            };
+        let unknown = |cause: String| Self {
+            keys: None,
+            warnings: vec![format!("it is unknown whether a run has open items ({cause}). {export}")],
         };
-        let describe = |run: &Run| match cancels {
-            true => listed(run).map(|open| format!("{open}. Cancelling gives them up")),
-            false => in_words(run).or_else(|| listed(run)),
+        let runs = match read {
+            Either::Left((Ok(runs), _)) => runs,
+            Either::Left((Err(error), _)) => return unknown(plain(&with_causes(&error))),
+            Either::Right(_) => return unknown(format!("the search took longer than {} seconds", PATIENCE.as_secs())),
+        };
+        let describe = |run: &Run| {
+            if cancels {
+                listed(run).map(|open| format!("{open}. Cancelling gives them up"))
+            } else {
+                in_words(run).or_else(|| listed(run))
+            }
         };
         Self {
             keys: Some(runs.iter().flat_map(|run| run.with(Outcome::Open)).map(|item| item.key.to_string()).collect()),
@@ -128,7 +145,9 @@ async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<Vec<Run>>
             name(network, found, nonces, run, &[]).await?;
         } else if let Some(owed) = owed_events(network, found).await? {
             let code = published::code(network, found).await?;
-            let tried = attempt::of_owed(network, found, &code, &[], None, Some(owed)).await?;
+            let tried =
+                attempt::dry_run(ScriptRun { network, nodes: &[], found, code: &code, slot: None, owed: Some(owed) })
+                    .await?;
             run.name(network, nonces, &tried.keys).await?;
         }
     }
@@ -142,31 +161,33 @@ async fn owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<
 }
 
 impl OpenList {
-    /// `None` unless the script returns as many open items as the chain has recorded.
+    /// `None` unless the script returns as many open items as the chain has recorded. Views then give only their number.
     pub(super) async fn items(&self, network: &Network, chains: &Chains<'_>, nodes: &[RpcFlag]) -> Option<OpenItems> {
-        let progress = self.progress(chains).await?;
+        let progress = self.progress(chains).await.ok()?;
         let owed = Owed { logs: self.events[..].into(), progress: Some(progress.into()), ..Owed::default() };
         // An edit may have changed the list since.
         let version = published::read(network, self.last.workflow).await.ok()?;
         let code = published::code(network, &version).await.ok()?;
         for slot in [Some(self.last.slot), None] {
-            let tried = attempt::of_owed(network, &version, &code, nodes, slot, Some(owed.clone())).await;
-            if let Some(tried) = tried.ok().filter(|tried| tried.keys.len() as u64 == self.open) {
+            let run = ScriptRun { network, nodes, found: &version, code: &code, slot, owed: Some(owed.clone()) };
+            // A run at the earlier slot fails if the endpoint has pruned its state, and the present one may still match.
+            if let Ok(tried) = attempt::dry_run(run).await
+                && tried.keys.len() as u64 == self.open
+            {
                 return Some(OpenItems { keys: tried.keys, is_from_present: slot.is_none() });
             }
         }
         None
     }
 
-    async fn progress(&self, chains: &Chains<'_>) -> Option<Progress> {
+    /// The keys that the list's operations have handled.
+    async fn progress(&self, chains: &Chains<'_>) -> Result<Progress, Unknown> {
         let mut progress = Progress::default();
-        let mut next = Some(self.last);
-        while let Some(operation) = next {
-            let trailer = chains.now().history.trailer(chains.workflow.account, operation).await.ok()?;
-            let part = trailer.part.as_ref()?;
+        walk_run(&chains.now().history, chains.workflow.account, self.last, |part| {
             progress.handled.extend(part.keys().cloned());
-            next = part.previous.filter(|previous| previous.slot < operation.slot);
-        }
-        Some(progress)
+            ControlFlow::Continue(())
+        })
+        .await?;
+        Ok(progress)
     }
 }

@@ -19,7 +19,7 @@ use crate::model::erc20::{allowanceCall, approveCall};
 use crate::model::grant::Grant;
 use crate::model::units::grouped;
 use crate::system;
-use crate::trial::failure::{cause, way};
+use crate::trial::failure::{call_path, cause};
 use crate::trial::report::Trial;
 
 /// Maximum gas that calls are tried with: a transaction has little more (EIP-7825).
@@ -62,15 +62,16 @@ pub(crate) struct Tried {
 }
 
 impl Tried {
-    fn of(trial: Trial) -> Self {
+    fn new(trial: Trial) -> Self {
         Self { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new(), failed_request: None }
     }
 
     fn without_effects(works: Option<bool>, gas: Option<u64>, explanation: impl Into<String>) -> Self {
-        Self::of(Trial { works, gas, explanation: explanation.into(), failure: Vec::new() })
+        Self::new(Trial { works, gas, explanation: explanation.into(), failure: Vec::new() })
     }
 }
 
+/// Simulates the calls. If they fail, it also checks whether the account has the ether that they send.
 pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
     let TrialContext { rpc, block, account, .. } = context;
     let tried = execute(context, calls, known).await;
@@ -96,14 +97,14 @@ async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) ->
     let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
     // An account that does not exist yet accepts any call, so the evaluator's result says nothing about these.
     if code.as_ref().is_ok_and(|code| code.is_empty()) {
-        return together(&TrialContext { measured: None, ..*context }, calls, known, None).await;
+        return simulate_in_order(&TrialContext { measured: None, ..*context }, calls, known, None).await;
     }
     if let Some(gas) = context.measured {
-        return together(context, calls, known, Some(working(gas))).await;
+        return simulate_in_order(context, calls, known, Some(success(gas))).await;
     }
-    let metered = match context.contracts.filter(|_| code.is_ok()) {
-        Some(contracts) => Some(meter(context, contracts, calls, known).await),
-        None => None,
+    let metered = match context.contracts {
+        Some(contracts) if code.is_ok() => Some(meter(context, contracts, calls, known).await),
+        _ => None,
     };
     if let (Some(refused), Some(contracts)) = (&metered, context.contracts)
         && refused.works == Some(false)
@@ -115,10 +116,10 @@ async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) ->
         tried.trial.explanation += &approval_hint(context, calls).await.unwrap_or_default();
         return tried;
     }
-    together(context, calls, known, metered).await
+    simulate_in_order(context, calls, known, metered).await
 }
 
-fn working(gas: u64) -> Trial {
+fn success(gas: u64) -> Trial {
     let explanation = format!("the account makes the calls, with {} gas", grouped(gas));
     Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
 }
@@ -138,7 +139,7 @@ async fn locate_failure(
     let data = account::execute(calls);
     let call = json!({ "from": contracts.entry_point, "to": context.account, "data": data, "gas": U64::from(GAS) });
     let traced = Request::new("eth_call", &json!([call, at(context.block)])).anchored(Anchor::Hash(context.block));
-    trial.failure = way(&system::trace(context.rpc, &traced).await, known);
+    trial.failure = call_path(&system::trace(context.rpc, &traced).await, known);
     if trial.failure.len() > 1 {
         // The account's own function, which makes the calls.
         trial.failure.remove(0);
@@ -148,7 +149,7 @@ async fn locate_failure(
     }
 }
 
-/// The most gas for calls of this size. The meter measures nothing unless it has a fifteenth more.
+/// The highest gas cap for calls of this size. The meter measures nothing unless it has a fifteenth more than the cap.
 fn metered_gas(storage: StoragePrice, bytes: usize) -> u64 {
     let room = storage.trial_gas().saturating_sub(METER_GAS + METER_GAS_PER_BYTE * bytes as u64);
     storage.most_call_gas(GAS).min(room / 16 * 15)
@@ -170,7 +171,7 @@ async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[
         tried.ok_or_else(|| RpcError::shape(rpc.chain(), "the meter gave no result"))
     });
     let (works, explanation) = match metered {
-        Ok(tried) if tried.ok => return working(tried.gasUsed.saturating_to()),
+        Ok(tried) if tried.ok => return success(tried.gasUsed.saturating_to()),
         Ok(tried) => (Some(false), reverts(&known.revert(&tried.reason))),
         Err(error) => (None, format!("the endpoint does not support calls with state overrides: {error}")),
     };
@@ -178,7 +179,12 @@ async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[
 }
 
 /// Tries the calls in order, each on the state that the previous one left.
-async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, metered: Option<Trial>) -> Tried {
+async fn simulate_in_order(
+    context: &TrialContext<'_>,
+    calls: &[Call],
+    known: &Decoder,
+    metered: Option<Trial>,
+) -> Tried {
     let made: Vec<SentCall> = calls.iter().map(|call| SentCall { from: context.account, call: call.clone() }).collect();
     let latest = context.latest.max(context.time + 1);
     let late = match rehearsal::simulate(context.rpc, context.block, latest, &made).await {
@@ -201,7 +207,7 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
             )
         } else if let Some(gas) = context.measured {
             // Separate transactions can fail where one operation works.
-            return Tried { failed_request: early.err(), ..Tried::of(working(gas)) };
+            return Tried { failed_request: early.err(), ..Tried::new(success(gas)) };
         } else {
             let hint = approval_hint(context, calls).await.unwrap_or_default();
             format!("call {index} reverts from {}: {reason}{hint}", context.account)
@@ -212,6 +218,7 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
         return returned_false(index, &calls[index]);
     }
     let logs: Vec<Log> = late.iter().flat_map(|result| result.logs.clone()).collect();
+    // The balance changes only illustrate the result, so it stands without them.
     let changes =
         rehearsal::changes(context.rpc, context.block, latest, context.account, &made, &logs).await.unwrap_or_default();
     let trial = metered.filter(|trial| trial.works.is_some()).unwrap_or_else(|| {
@@ -220,7 +227,7 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
             format!("the calls work one after the other, sent from the account, with {} gas", grouped(gas));
         Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
     });
-    Tried { logs, changes, ..Tried::of(trial) }
+    Tried { logs, changes, ..Tried::new(trial) }
 }
 
 /// Whether a simulation has failed at an endpoint that offers them. Providers word a refusal in many ways, so an empty
@@ -260,7 +267,7 @@ async fn without_simulation(
         return returned_false(0, first);
     }
     if let Some(trial) = metered.filter(|trial| trial.works.is_some()) {
-        return Tried::of(trial);
+        return Tried::new(trial);
     }
     for (index, call) in calls.iter().enumerate() {
         match call_alone(context, call).await {

@@ -18,12 +18,12 @@ const GWEI: u128 = 1_000_000_000;
 #[must_use]
 pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known: &Decoder) -> Verdict {
     let privileged = publication::privileged(manifest);
-    let alone = Policy { maxValuePerOp: U256::MAX, ..policy.clone() };
+    let without_total = Policy { maxValuePerOp: U256::MAX, ..policy.clone() };
     let mut breaches = Vec::new();
     let mut missing = BTreeMap::new();
     let mut raised = BTreeMap::new();
     for (at, call) in calls.iter().enumerate() {
-        let Err(breach) = alone.check(std::slice::from_ref(call), &privileged) else { continue };
+        let Err(breach) = without_total.check(std::slice::from_ref(call), &privileged) else { continue };
         let rule = (Address::from(call.to), selector(call));
         let value = U256::from_be_bytes(call.value);
         match breach {
@@ -38,7 +38,7 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
             }
             _ => {}
         }
-        breaches.push(in_words(&placed(breach, at), known));
+        breaches.push(in_words(&with_index(breach, at), known));
     }
     breaches.extend(manifest.store().and_then(|store| store.check(calls).err()).map(|error| error.to_string()));
     breaches.extend(limit_breaches(manifest, calls, known));
@@ -49,13 +49,13 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
         lines.push(format!("# in [policy]\nmax_value = \"{}\"", Amount(total)));
     }
     for ((target, selector), value) in raised {
-        let of = if selector.is_zero() { "plain transfers".into() } else { named(selector, known) };
-        lines.push(format!("# in [[policy.allow]] of {target}, {of}\nmax_value = \"{}\"", Amount(value)));
+        let calls = if selector.is_zero() { "plain transfers".into() } else { function_name(selector, known) };
+        lines.push(format!("# in [[policy.allow]] of {target}, {calls}\nmax_value = \"{}\"", Amount(value)));
     }
     lines.extend(missing.into_iter().map(|((target, selector), value)| {
         let mut table = format!("[[policy.allow]]\ntarget = \"{target}\"");
         if !selector.is_zero() {
-            table.push_str(&format!("\ncall = \"{}\"", named(selector, known)));
+            table.push_str(&format!("\ncall = \"{}\"", function_name(selector, known)));
         }
         if !value.is_zero() {
             table.push_str(&format!("\nmax_value = \"{}\"", Amount(value)));
@@ -75,7 +75,7 @@ pub(crate) fn limit_breaches(manifest: &Manifest, calls: &[Call], known: &Decode
     limits.map(|limits| limits.breaches(calls)).unwrap_or_default()
 }
 
-/// Checks the caps, once gas and fee are known.
+/// Checks the policy's caps on gas and fee, once those are known.
 pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, least_fee: u128) {
     let mut refuse = |breach: String, fix: String| {
         let joined = |old: Option<String>, new: String| Some(old.map_or(new.clone(), |old| format!("{old}\n{new}")));
@@ -85,21 +85,21 @@ pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, lea
         verdict.fix = Some(verdict.fix.take().map_or(fix.clone(), |old| format!("{fix}\n{old}")));
     };
     if let Some(gas) = gas.filter(|gas| u128::from(*gas) > policy.maxCallGas) {
-        let roomy = gas.saturating_add(gas / 5).div_ceil(10_000).saturating_mul(10_000);
+        let suggested = gas.saturating_add(gas / 5).div_ceil(10_000).saturating_mul(10_000);
         let breach = Breach::Gas { gas, cap: policy.maxCallGas };
-        refuse(breach.to_string(), format!("# in [policy]\nmax_call_gas = {roomy}"));
+        refuse(breach.to_string(), format!("# in [policy]\nmax_call_gas = {suggested}"));
     }
     if policy.maxFeePerGas < least_fee {
         let cap = Amount(U256::from(policy.maxFeePerGas));
         let current_fee = Amount(U256::from(least_fee));
         // Fees rise tenfold within hours, and unused fees are not paid.
-        let roomy = least_fee.saturating_mul(10).div_ceil(GWEI).saturating_mul(GWEI);
-        let roomy = Amount(U256::from(roomy));
+        let suggested = least_fee.saturating_mul(10).div_ceil(GWEI).saturating_mul(GWEI);
+        let suggested = Amount(U256::from(suggested));
         refuse(
             format!(
                 "it pays at most {cap} for a unit of gas, and the chain asks for {current_fee} now: nothing is sent"
             ),
-            format!("# in [policy]\nmax_fee_per_gas = \"{roomy}\""),
+            format!("# in [policy]\nmax_fee_per_gas = \"{suggested}\""),
         );
     }
 }
@@ -108,7 +108,7 @@ pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, lea
 pub(super) fn in_words(breach: &Breach, known: &Decoder) -> String {
     match breach {
         Breach::NotAllowed { index, target, selector } if !selector.is_zero() => {
-            format!("call {index}: no rule allows {} on {target}", named(*selector, known))
+            format!("call {index}: no rule allows {} on {target}", function_name(*selector, known))
         }
         breach => breach.to_string(),
     }
@@ -118,12 +118,12 @@ fn selector(call: &Call) -> FixedBytes<4> {
     call.data.first_chunk::<4>().map_or(FixedBytes::ZERO, FixedBytes::from)
 }
 
-fn named(selector: FixedBytes<4>, known: &Decoder) -> String {
+fn function_name(selector: FixedBytes<4>, known: &Decoder) -> String {
     known.signature(selector.0).unwrap_or_else(|| selector.to_string())
 }
 
 /// A breach of one call that was checked alone, with its index among all calls.
-fn placed(breach: Breach, at: usize) -> Breach {
+fn with_index(breach: Breach, at: usize) -> Breach {
     match breach {
         Breach::NotAllowed { target, selector, .. } => Breach::NotAllowed { index: at, target, selector },
         Breach::Privileged { target, .. } => Breach::Privileged { index: at, target },

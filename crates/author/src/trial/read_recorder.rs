@@ -11,20 +11,20 @@ use crate::trial::recorder::RecordedRead;
 /// Passes reads on to `inner`, and records them.
 pub(crate) struct Recorder {
     inner: Arc<dyn Reads>,
-    noted: Arc<Mutex<Vec<RecordedRead>>>,
+    reads: Arc<Mutex<Vec<RecordedRead>>>,
 }
 
 impl Recorder {
     /// Records the answers of `inner`.
     #[must_use]
     pub(crate) fn new(inner: Arc<dyn Reads>) -> Self {
-        Self { inner, noted: Arc::default() }
+        Self { inner, reads: Arc::default() }
     }
 
     /// The reads in the order of the requests; the sandbox limits their number.
     #[must_use]
-    pub(crate) fn noted(&self) -> Vec<RecordedRead> {
-        self.noted.lock().clone()
+    pub(crate) fn reads(&self) -> Vec<RecordedRead> {
+        self.reads.lock().clone()
     }
 }
 
@@ -32,11 +32,11 @@ impl Reads for Recorder {
     fn read(&self, request: ReadRequest, reply: ReadReply) {
         let began = Instant::now();
         let index = {
-            let mut noted = self.noted.lock();
-            noted.push(RecordedRead { request: request.clone(), answer: None, took: Duration::ZERO });
-            noted.len() - 1
+            let mut reads = self.reads.lock();
+            reads.push(RecordedRead { request: request.clone(), answer: None, took: Duration::ZERO });
+            reads.len() - 1
         };
-        let shared = self.noted.clone();
+        let shared = self.reads.clone();
         let watched = ReadReply::new(move |answer| {
             if let Some(read) = shared.lock().get_mut(index) {
                 read.took = began.elapsed();

@@ -28,9 +28,9 @@ struct Flow {
     outgoing: U256,
 }
 
-/// The net gains, so a router that only passes tokens on is no recipient. Neither is the zero address of a burn.
+/// What each address gains on balance. That leaves out a router that only passes tokens on, and the zero address of a burn.
 #[must_use]
-pub(crate) fn of(events: &[EventReport]) -> Vec<Received> {
+pub(crate) fn net_gains(events: &[EventReport]) -> Vec<Received> {
     // A client may report ether both ways.
     let is_logged = events.iter().any(|event| event.address == LOGGED_ETHER);
     let mut flows: BTreeMap<(Address, Option<Address>), Flow> = BTreeMap::new();
@@ -97,6 +97,6 @@ mod tests {
             token,
             amount: U256::from(amount),
         };
-        assert_eq!(of(&events), [gain(3, Some(asset), 100), gain(4, Some(shares), 90), gain(5, None, 6)]);
+        assert_eq!(net_gains(&events), [gain(3, Some(asset), 100), gain(4, Some(shares), 90), gain(5, None, 6)]);
     }
 }

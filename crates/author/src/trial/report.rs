@@ -1,4 +1,4 @@
-//! The result of a run, as `run --json` prints it and [`super::show`] displays it.
+//! The result of a run, as `run --json` prints it.
 
 use std::ops::Range;
 
@@ -281,26 +281,26 @@ pub fn events(logs: &[Log], known: &Decoder) -> Vec<EventReport> {
 
 /// The contract that a read calls.
 #[must_use]
-pub fn target(noted: &RecordedRead) -> Option<Address> {
-    let params: Value = serde_json::from_str(&noted.request.params).ok()?;
+pub fn target(recorded: &RecordedRead) -> Option<Address> {
+    let params: Value = serde_json::from_str(&recorded.request.params).ok()?;
     params.get(0)?.get("to")?.as_str()?.parse().ok()
 }
 
 /// Describes a read, as text if the function is known.
 #[must_use]
-pub fn read(noted: &RecordedRead, known: &Decoder) -> ReadReport {
-    let params: Value = serde_json::from_str(&noted.request.params).unwrap_or(Value::Null);
+pub fn read(recorded: &RecordedRead, known: &Decoder) -> ReadReport {
+    let params: Value = serde_json::from_str(&recorded.request.params).unwrap_or(Value::Null);
     let called = params.get(0).and_then(|call| call.get("data")).and_then(Value::as_str);
     let called: Option<Bytes> = called.and_then(|data| data.parse().ok());
-    let unit = target(noted).and_then(|to| known.units.of(noted.request.chain_id, to));
+    let unit = target(recorded).and_then(|to| known.units.of(recorded.request.chain_id, to));
     let decoded = called.as_ref().and_then(|data| known.call_in(data, unit));
-    let (status, answer, answer_decoded) = match &noted.answer {
+    let (status, answer, answer_decoded) = match &recorded.answer {
         Some(ReadAnswer::Ok(json)) => {
             let answer: Value = serde_json::from_str(json).unwrap_or(Value::Null);
             let returned: Option<Bytes> = answer.as_str().and_then(|text| text.parse().ok());
             let words =
                 called.as_ref().zip(returned).and_then(|(call, returned)| known.answer_in(call, &returned, unit));
-            let words = words.or_else(|| logs_in_words(noted.request.chain_id, &answer, known));
+            let words = words.or_else(|| logs_in_words(recorded.request.chain_id, &answer, known));
             ("ok", answer, words)
         }
         Some(ReadAnswer::Reverted(data)) => {
@@ -309,9 +309,9 @@ pub fn read(noted: &RecordedRead, known: &Decoder) -> ReadReport {
         Some(ReadAnswer::Failed) => ("failed", Value::Null, None),
         None => ("unanswered", Value::Null, None),
     };
-    let chain = noted.request.chain_id;
-    let method = noted.request.method.clone();
-    let milliseconds = noted.took.as_secs_f64() * 1_000.0;
+    let chain = recorded.request.chain_id;
+    let method = recorded.request.method.clone();
+    let milliseconds = recorded.took.as_secs_f64() * 1_000.0;
     ReadReport { chain, method, params, decoded, status, answer, answer_decoded, milliseconds }
 }
 
@@ -341,14 +341,7 @@ pub(crate) fn in_words(call: &CallReport) -> String {
         (Some(words), _) if call.value.is_zero() => format!("{} {words}", call.to),
         (Some(words), _) => format!("{} {words}, with {value}", call.to),
         (None, true) => format!("{} receives {value}", call.to),
-        (None, false) => format!(
-            "{} is called with {}{}",
-            call.to,
-            hex(&call.data),
-            match call.value.is_zero() {
-                true => String::new(),
-                false => format!(", with {value}"),
-            }
-        ),
+        (None, false) if call.value.is_zero() => format!("{} is called with {}", call.to, hex(&call.data)),
+        (None, false) => format!("{} is called with {}, with {value}", call.to, hex(&call.data)),
     }
 }

@@ -33,8 +33,9 @@ fn event(table: &TriggerTable, published: &PublishedTrigger, log_index: u64) -> 
     };
     let event = signature::event(&text, &Structs::default()).ok()?;
     let (indexed, others): (Vec<&EventParam>, Vec<&EventParam>) = event.inputs.iter().partition(|input| input.indexed);
-    let topics = indexed.into_iter().enumerate().map(|(at, input)| topic(&filter, at, &of(input)?));
-    let data: Vec<DynSolValue> = others.into_iter().map(|input| Some(value(&of(input)?))).collect::<Option<_>>()?;
+    let topics = indexed.into_iter().enumerate().map(|(at, input)| topic(&filter, at, &parse_type(input)?));
+    let data: Vec<DynSolValue> =
+        others.into_iter().map(|input| Some(sample_value(&parse_type(input)?))).collect::<Option<_>>()?;
     Some(Event {
         chain_id: filter.chain_id,
         address: filter.emitter,
@@ -47,19 +48,21 @@ fn event(table: &TriggerTable, published: &PublishedTrigger, log_index: u64) -> 
     })
 }
 
-fn of(input: &EventParam) -> Option<DynSolType> {
+fn parse_type(input: &EventParam) -> Option<DynSolType> {
     DynSolType::parse(&input.selector_type()).ok()
 }
 
 /// An accepted value of the indexed parameter at this index.
-fn topic(filter: &EventFilter, at: usize, of: &DynSolType) -> Option<B256> {
+fn topic(filter: &EventFilter, at: usize, kind: &DynSolType) -> Option<B256> {
     let accepted = filter.topics.get(at).and_then(|values| values.first()).copied();
     // A long value is indexed by its hash.
-    accepted.or_else(|| Some(value(of).as_word().unwrap_or_else(|| keccak256(value(of).abi_encode_packed()))))
+    accepted.or_else(|| {
+        Some(sample_value(kind).as_word().unwrap_or_else(|| keccak256(sample_value(kind).abi_encode_packed())))
+    })
 }
 
-fn value(of: &DynSolType) -> DynSolValue {
-    match of {
+fn sample_value(kind: &DynSolType) -> DynSolValue {
+    match kind {
         DynSolType::Bool => DynSolValue::Bool(true),
         DynSolType::Int(bits) => DynSolValue::Int(alloy::primitives::I256::ONE, *bits),
         DynSolType::Uint(bits) if *bits >= 96 => DynSolValue::Uint(U256::from(AMOUNT), *bits),
@@ -69,9 +72,9 @@ fn value(of: &DynSolType) -> DynSolValue {
         DynSolType::Function => DynSolValue::Function(alloy::primitives::Function::ZERO),
         DynSolType::Bytes => DynSolValue::Bytes(Vec::new()),
         DynSolType::String => DynSolValue::String("text".into()),
-        DynSolType::Array(item) => DynSolValue::Array(vec![value(item)]),
-        DynSolType::FixedArray(item, size) => DynSolValue::FixedArray(vec![value(item); *size]),
-        DynSolType::Tuple(items) => DynSolValue::Tuple(items.iter().map(value).collect()),
+        DynSolType::Array(item) => DynSolValue::Array(vec![sample_value(item)]),
+        DynSolType::FixedArray(item, size) => DynSolValue::FixedArray(vec![sample_value(item); *size]),
+        DynSolType::Tuple(items) => DynSolValue::Tuple(items.iter().map(sample_value).collect()),
         #[allow(unreachable_patterns, reason = "a feature of the library adds a kind")]
         _ => DynSolValue::Bool(true),
     }

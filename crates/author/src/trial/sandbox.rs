@@ -89,7 +89,7 @@ impl SandboxRunner {
             let sandbox = start(&job)?;
             let (report, observed) = sandbox.run_observed(job, recorder.clone());
             sandbox.shutdown();
-            Ok(RecordedRun { report, depends_only_on_reads: observed == Observed::ReadsOnly, reads: recorder.noted() })
+            Ok(RecordedRun { report, depends_only_on_reads: observed == Observed::ReadsOnly, reads: recorder.reads() })
         });
         running.await.context("the sandbox was interrupted")?
     }

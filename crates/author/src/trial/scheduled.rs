@@ -25,7 +25,7 @@ pub(crate) async fn entry_point_of(rpc: &Rpc, vault: Address, block: B256) -> Re
     Ok(answer.filter(|address| !address.is_zero()))
 }
 
-/// The active ones. `None` if neither the vault nor the network's file names the `DittoEntryPoint`, or it cannot be
+/// The account's active workflows there. `None` if neither the vault nor the network's file names the `DittoEntryPoint`, or it cannot be
 /// read.
 pub(crate) async fn active(network: &Network, flags: &NetworkFlags, account: Address) -> Option<Vec<VaultWorkflow>> {
     let Ok(answer) = entry_point_of(&network.rpc, account, network.block.hash).await else { return None };

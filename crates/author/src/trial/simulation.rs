@@ -16,12 +16,12 @@ use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
+use ditto_sandbox_api::Edition as Sdk;
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
-use ditto_sandbox_api::{Edition as Sdk, Event};
 use ditto_workflow::registry::triggers::Trigger;
 
-use self::sandboxed::Sandboxed;
+use self::sandboxed::{RunEvents, Sandboxed};
 use crate::chain::block::Block;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::nodes::{self, At, BlockFlag, RpcFlag};
@@ -90,9 +90,11 @@ pub(crate) async fn simulate<R: Runner>(
 ) -> anyhow::Result<DryRun> {
     let manifest = &project.manifest;
     let mut fresh = Box::pin(simulate_with::<R>(project, options, notes, None)).await?;
-    let may_continue = !fresh.keys.is_empty() && options.slot.is_none() && options.block.is_empty();
-    let block = fresh.report.blocks.iter().find(|of| of.chain == manifest.target_chain).map(|of| of.block);
-    let Some(block) = block.filter(|_| may_continue) else { return Ok(fresh) };
+    if fresh.keys.is_empty() || options.slot.is_some() || !options.block.is_empty() {
+        return Ok(fresh);
+    }
+    let block = fresh.report.blocks.iter().find(|pin| pin.chain == manifest.target_chain).map(|pin| pin.block);
+    let Some(block) = block else { return Ok(fresh) };
     match Box::pin(in_progress::subject(manifest, block)).await {
         Ok(Some((id, subject))) => {
             let published = Published { sdk: None, subject, is_owed: true, at: At::Hash(block.hash) };
@@ -132,7 +134,7 @@ pub(crate) async fn simulate_with<R: Runner>(
     let policy = publication::policy_in_force(manifest)?;
     let limits = Limits::default();
 
-    if let Some(failed) = uncompiled::<R>(project, &known, notes, &limits) {
+    if let Some(failed) = compile_failure::<R>(project, &known, notes, &limits) {
         return Ok(failed);
     }
     let mut chains = nodes::connect(manifest).await?;
@@ -151,16 +153,16 @@ pub(crate) async fn simulate_with<R: Runner>(
     let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
 
     let runner = R::new(manifest, &chains, &pins, notes);
-    let (subject, events) = subject_of(project, published, options.id, &chains, &blocks, &pins).await;
+    let (subject, events) = subject_and_events(project, published, options.id, &chains, &blocks, &pins).await;
     let handled = subject.as_ref().and_then(|subject| subject.owed.progress.as_ref()?.handled_keys());
     let script = Sandboxed { project, options, pinned: &pinned, pins: &pins, runner: &runner, handled };
-    let mut made = match &project.declared {
+    let mut recorded = match &project.declared {
         Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
         None => script.with_whole_list(events).await?,
     };
     let context = RunContext { rpc, block, seconds: pinned.seconds };
     let evaluated = match &subject {
-        Some(subject) if made.report.outcome != Outcome::NothingToDo => {
+        Some(subject) if recorded.report.outcome != Outcome::NothingToDo => {
             let case = Case {
                 contracts: manifest.contracts(),
                 schedule: manifest.network,
@@ -170,7 +172,7 @@ pub(crate) async fn simulate_with<R: Runner>(
             };
             let evaluated = match &project.declared {
                 Some(declared) => case.evaluate_steps(&declared.calls).await,
-                None => case.evaluate_script(&script, made.report.outcome.clone()).await,
+                None => case.evaluate_script(&script, recorded.report.outcome.clone()).await,
             };
             // `check_calls` warns that the operation is unchecked, and the dry run counts as incomplete.
             evaluated.unwrap_or_default()
@@ -178,22 +180,22 @@ pub(crate) async fn simulate_with<R: Runner>(
         _ => None,
     };
     let needs_no_operation =
-        matches!(made.report.outcome, Outcome::NothingToDo | Outcome::TimedOut | Outcome::OutOfMemory);
+        matches!(recorded.report.outcome, Outcome::NothingToDo | Outcome::TimedOut | Outcome::OutOfMemory);
     let mut is_incomplete = (evaluated.is_none() || block.rules.lacks_prices) && !needs_no_operation;
-    let returned = show_plain_calls(&mut made.report.outcome, evaluated.as_ref());
-    let state = state.map(|before| StateChange::extract(manifest, &before, &mut made.report.outcome));
+    let returned = show_plain_calls(&mut recorded.report.outcome, evaluated.as_ref());
+    let state = state.map(|before| StateChange::extract(manifest, &before, &mut recorded.report.outcome));
     // The sandbox reports `return "discard"` as a run without calls.
-    let discards = returned.is_none() && matches!(&made.report.outcome, Outcome::Calls(calls) if calls.is_empty());
+    let discards = returned.is_none() && matches!(&recorded.report.outcome, Outcome::Calls(calls) if calls.is_empty());
     if discards {
-        made.report.outcome = Outcome::NothingToDo;
+        recorded.report.outcome = Outcome::NothingToDo;
     }
     if !options.json {
         known.units = Units::on(manifest.target_chain);
-        learn_units(manifest, &mut known.units, &made, &chains, &blocks).await;
+        learn_units(manifest, &mut known.units, &recorded, &chains, &blocks).await;
     }
-    let mut described = described::<R>(project, &made, &pinned, &known, notes, &limits);
+    let mut described = describe_run::<R>(project, &recorded, &pinned, &known, notes, &limits);
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
-    described.watching = runner.watching(manifest, &made, &blocks).await;
+    described.watching = runner.watching(manifest, &recorded, &blocks).await;
     described.watching.extend(subject.as_ref().and_then(|subject| longest_wait(subject, edition)));
     described.discards = discards;
     described.state = state;
@@ -201,16 +203,21 @@ pub(crate) async fn simulate_with<R: Runner>(
     let mut refuser = None;
     warnings.extend(refuse_discards(project, edition, &mut described));
     warnings.extend(static_warnings::<R>(project, sdk, &chains, &blocks).await);
-    if let Outcome::Calls(calls) = &made.report.outcome {
+    if let Outcome::Calls(calls) = &recorded.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);
         let mut checked =
             evaluation::check_calls(manifest, returned, evaluated.as_ref(), &policy, &mut known, &context).await;
         refuser = checked.attribute(manifest, calls, block);
         let own = hazards::echo::own(manifest, calls, &checked.events, &known);
-        let goes_on = !own.is_empty() && (project.declared.is_some() || script.reacts_to(&own, block).await?);
-        warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &known).filter(|_| goes_on)));
+        if !own.is_empty() && (project.declared.is_some() || script.reacts_to(&own, block).await?) {
+            warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &known)));
+        }
         if project.declared.is_none() {
-            warnings.extend(Code::SwapWithoutMinimum.warnings(hazards::swaps::of_calls(calls, &made.reads, &known)));
+            warnings.extend(Code::SwapWithoutMinimum.warnings(hazards::swaps::check_calls(
+                calls,
+                &recorded.reads,
+                &known,
+            )));
         }
         warnings.extend(checked.warnings);
         refusal = checked.refusal;
@@ -226,7 +233,7 @@ pub(crate) async fn simulate_with<R: Runner>(
     let run_wei = described.cost.as_ref().map(|cost| cost.run_wei);
     let gas = evaluated.as_ref().and_then(|evaluated| evaluated.run_gas(block, run_wei));
     let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
-    let keys = keys(returned.as_deref());
+    let keys = item_keys(returned.as_deref());
     Ok(DryRun { report: described, warnings, refusal, refuser, keys, operation, gas, is_incomplete })
 }
 
@@ -244,14 +251,21 @@ async fn read_rules(
     Ok(())
 }
 
-/// Code that does not compile is reported without an endpoint.
-fn uncompiled<R: Runner>(project: &Project, known: &Decoder, notes: &Notes, limits: &Limits) -> Option<DryRun> {
+/// The report for code that does not compile, which needs no endpoint.
+fn compile_failure<R: Runner>(project: &Project, known: &Decoder, notes: &Notes, limits: &Limits) -> Option<DryRun> {
     if project.declared.is_some() || project.code.len() > limits.code_bytes as usize {
         return None;
     }
     let outcome = compile_module_of(EDITION, &project.code, limits.code_nesting).err()?;
     Some(DryRun {
-        report: described::<R>(project, &RecordedRun::without_run(outcome), &Pinned::default(), known, notes, limits),
+        report: describe_run::<R>(
+            project,
+            &RecordedRun::without_run(outcome),
+            &Pinned::default(),
+            known,
+            notes,
+            limits,
+        ),
         warnings: Vec::new(),
         refusal: Code::ScriptFails,
         refuser: None,
@@ -262,7 +276,8 @@ fn uncompiled<R: Runner>(project: &Project, known: &Decoder, notes: &Notes, limi
     })
 }
 
-fn keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {
+/// The keys of a list's items.
+fn item_keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {
     let items = returned.and_then(List::read).unwrap_or_default().items;
     items.iter().filter(|item| !item.key.is_opening()).map(|item| item.key.to_string()).collect()
 }
@@ -278,7 +293,9 @@ async fn static_warnings<R: Runner>(
     let rpc = &chains[&manifest.target_chain];
     let block = &blocks[&manifest.target_chain];
     let mut warnings = written_mistakes(project);
-    warnings.extend(Code::NotTried.warnings(R::unchecked().filter(|_| project.declared.is_none())));
+    if project.declared.is_none() {
+        warnings.extend(Code::NotTried.warnings(R::unchecked()));
+    }
     warnings.extend(hazards::chain::of_project(project, rpc, block).await);
     warnings.extend(Code::NeedsEdition.warnings(sdk::warning(&project.code, sdk, block.rules.edition)));
     warnings.extend(Code::InvalidTrigger.warnings(hazards::events::of(manifest, chains, blocks).await));
@@ -289,19 +306,19 @@ async fn static_warnings<R: Runner>(
 }
 
 /// The workflow that the evaluator judges, and the events that its script receives.
-async fn subject_of(
+async fn subject_and_events(
     project: &Project,
     published: Option<Published>,
     id: WorkflowId,
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
     pins: &[Pin],
-) -> (Option<Subject>, (Vec<Event>, bool)) {
+) -> (Option<Subject>, RunEvents) {
     let manifest = &project.manifest;
     let block = &blocks[&manifest.target_chain];
     match published {
         Some(Published { subject, is_owed: true, .. }) => {
-            let events = (subject.owed.logs.to_vec(), subject.owed.more);
+            let events = RunEvents::owed(&subject.owed);
             (Some(subject), events)
         }
         other => {
@@ -311,7 +328,7 @@ async fn subject_of(
             };
             let subject = other.map(|published| published.subject);
             let subject = subject.or_else(|| Subject::unpublished(manifest, id, block));
-            (subject.map(|subject| subject.with_events(events.clone(), more, pins, block)), (events, more))
+            (subject.map(|subject| subject.with_events(events.clone(), more, pins, block)), RunEvents { events, more })
         }
     }
 }
@@ -323,7 +340,7 @@ fn show_plain_calls(
     evaluated: Option<&evaluation::Evaluated>,
 ) -> Option<Vec<ditto_sandbox_api::Call>> {
     let is_list = matches!(&*outcome, Outcome::Calls(calls) if List::is_list(calls));
-    if let Some(calls) = evaluated.and_then(evaluation::Evaluated::calls_for_events).filter(|_| !is_list) {
+    if !is_list && let Some(calls) = evaluated.and_then(evaluation::Evaluated::calls_for_events) {
         *outcome = Outcome::Calls(calls.to_vec());
     }
     let mut returned = None;
@@ -373,15 +390,16 @@ fn written_mistakes(project: &Project) -> Vec<Diagnostic> {
 async fn learn_units(
     manifest: &Manifest,
     units: &mut Units,
-    made: &RecordedRun,
+    recorded: &RecordedRun,
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
 ) {
     let limited = limits::of(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
-    let called: Vec<Address> = match &made.report.outcome {
+    let called: Vec<Address> = match &recorded.report.outcome {
         Outcome::Calls(calls) => calls.iter().map(|call| call.to.into()).collect(),
         _ => Vec::new(),
     };
+    let on_target = Vec::from_iter(limited.iter().chain(&called).copied());
     let triggers = publication::triggers(manifest).unwrap_or_default();
     let compared: Vec<(u64, Address)> = triggers
         .iter()
@@ -391,10 +409,10 @@ async fn learn_units(
         })
         .collect();
     for (chain, rpc) in chains {
-        let compared = compared.iter().filter(|(of, _)| of == chain).map(|(_, target)| *target);
-        let read = made.reads.iter().filter(|noted| noted.request.chain_id == *chain).filter_map(report::target);
-        let here = limited.iter().chain(&called).copied().filter(|_| *chain == manifest.target_chain);
-        units.learn(rpc, blocks[chain].hash, read.chain(here).chain(compared)).await;
+        let compared = compared.iter().filter(|(id, _)| id == chain).map(|(_, target)| *target);
+        let read = recorded.reads.iter().filter(|read| read.request.chain_id == *chain).filter_map(report::target);
+        let here = if *chain == manifest.target_chain { &on_target[..] } else { &[] };
+        units.learn(rpc, blocks[chain].hash, read.chain(here.iter().copied()).chain(compared)).await;
     }
 }
 
@@ -440,15 +458,16 @@ pub(crate) fn first_slot_at(schedule: SlotSchedule, seconds: u64) -> u64 {
     seconds.saturating_sub(schedule.genesis_seconds).div_ceil(schedule.slot_seconds.max(1))
 }
 
-fn described<R: Runner>(
+/// Builds the part of the report that needs no further requests.
+fn describe_run<R: Runner>(
     project: &Project,
-    made: &RecordedRun,
+    recorded: &RecordedRun,
     pinned: &Pinned,
     known: &Decoder,
     notes: &Notes,
     limits: &Limits,
 ) -> RunReport {
-    let RecordedRun { report, reads, .. } = made;
+    let RecordedRun { report, reads, .. } = recorded;
     let notes = notes.take();
     let facts =
         Facts { code: &project.code, args: &project.manifest.args, limits, wall: report.wall, reads, notes: &notes };
@@ -464,7 +483,7 @@ fn described<R: Runner>(
         code_hash: project.code_hash(),
         declared: project.declared.is_some(),
         engine_id: R::engine_id(pinned.sdk.unwrap_or(EDITION), limits),
-        blocks: pinned.blocks.iter().map(|of| ChainBlock { chain: of.chain, block: of.block }).collect(),
+        blocks: pinned.blocks.iter().map(|pin| ChainBlock { chain: pin.chain, block: pin.block }).collect(),
         slot: pinned.slot,
         timestamp_ms: pinned.seconds.saturating_mul(1_000),
         outcome: report.outcome.kind(),
@@ -480,7 +499,7 @@ fn described<R: Runner>(
             code_bytes: project.code_bytes().len(),
             log_lines: report.logs.len(),
         },
-        reads: reads.iter().map(|noted| report::read(noted, known)).collect(),
+        reads: reads.iter().map(|read| report::read(read, known)).collect(),
         logs: report.logs.clone(),
         calls,
         limits: limits.clone(),
@@ -499,8 +518,8 @@ fn described<R: Runner>(
 
 /// The limits that the chain enforces, as text.
 fn session_limits(manifest: &Manifest, known: &Decoder) -> Vec<String> {
-    let held = limits::of(manifest).ok().flatten();
-    held.map(|held| held.in_units(&known.units.all_here()).in_words()).unwrap_or_default()
+    let limits = limits::of(manifest).ok().flatten();
+    limits.map(|limits| limits.in_units(&known.units.all_here()).in_words()).unwrap_or_default()
 }
 
 #[cfg(test)]

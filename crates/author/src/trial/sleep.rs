@@ -43,32 +43,36 @@ pub(crate) async fn in_words(
     if is_rare {
         lines.push("it sleeps between its due times".to_owned());
     } else if run.report.outcome == Outcome::NothingToDo && !has_events {
-        lines.push(match why_awake(manifest, run) {
-            Some(why) => format!("its script runs at every due time, because it {why}"),
-            None => SCRIPT_SLEEPS.to_owned(),
-        });
+        lines.push(why_awake(manifest, run).unwrap_or_else(|| SCRIPT_SLEEPS.to_owned()));
     }
     for trigger in &triggers {
         if let Trigger::Condition(condition) = trigger
             && let Some((node, block)) = nodes.get(&condition.chain_id).zip(blocks.get(&condition.chain_id))
             && node.lacks_gas((Address::ZERO, condition.target), &condition.data, block.hash, LIGHT_GAS).await
         {
-            let (target, gas) = (condition.target, grouped(LIGHT_GAS));
+            let target = condition.target;
+            let gas = grouped(LIGHT_GAS);
             lines.push(format!("its condition on {target} needs more than {gas} gas, so operators check it last"));
         }
     }
     lines
 }
 
+/// Says why operators cannot let an idle script sleep, if they cannot.
 fn why_awake(manifest: &Manifest, run: &RecordedRun) -> Option<String> {
     let report = &run.report;
     if manifest.overlap || !manifest.feeds.is_empty() || manifest.follow.is_some() {
-        Some("has `overlap`, feeds or a curator".to_owned())
+        Some("its script runs at every due time, because it has `overlap`, feeds or a curator".to_owned())
     } else if report.reads.iter().any(|(request, _)| request.read().is_ok_and(|read| query_of(read).is_none())) {
-        Some("reads blocks, logs, fees or past state".to_owned())
+        Some("its script runs at every due time, because it reads blocks, logs, fees or past state".to_owned())
     } else if !run.depends_only_on_reads {
-        Some("uses the time, the slot, random numbers or the first SDK".to_owned())
+        Some(
+            "its script runs at every due time, because it uses the time, the slot, random numbers or the first SDK"
+                .to_owned(),
+        )
     } else {
-        (!are_few(&report.reads)).then(|| format!("has more than {MAX_READS} reads, or a very long one"))
+        (!are_few(&report.reads)).then(|| {
+            format!("its script runs at every due time, because it has more than {MAX_READS} reads, or a very long one")
+        })
     }
 }

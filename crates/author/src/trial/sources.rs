@@ -107,9 +107,9 @@ pub(crate) async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<VaultRe
 }
 
 /// A message that an address owns nothing in the sources searched: the registry, and a `DittoEntryPoint`.
-fn nothing(owner: Address, registry: bool, entry_point: Option<Address>) -> String {
+fn nothing(owner: Address, has_registry: bool, entry_point: Option<Address>) -> String {
     let workflows = "accounts with published workflows in this network";
-    match (registry, entry_point) {
+    match (has_registry, entry_point) {
         (true, Some(entry_point)) => {
             format!(
                 "{owner} has no {workflows}, and no vaults at the DittoEntryPoint {entry_point}. Is it the right address?"

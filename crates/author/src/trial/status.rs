@@ -37,7 +37,7 @@ use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
 use crate::model::{describe, urgency};
 use crate::system::PROGRAM;
-use crate::trial::assessment::{Assessment, Attempted, Memory, RunScript, Scope, Verdict, assess};
+use crate::trial::assessment::{Assessment, Attempted, Memory, RunScript, Scope, ScriptRun, Verdict, assess};
 use crate::trial::attempt;
 use crate::trial::hazards::editions;
 use crate::trial::losses::{Losses, Search};
@@ -45,7 +45,7 @@ use crate::trial::overdue::Overdue;
 use crate::trial::summary::{REPEATED, Summary};
 
 /// Maximum number of announced versions that are tried, the next one first: each takes a second or two.
-const TRIED: usize = 3;
+const MAX_PREVIEWS: usize = 3;
 
 /// A workflow's state in the report.
 #[derive(Debug, Serialize)]
@@ -192,7 +192,7 @@ impl FullStatus {
         if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
             known.learn_code(text);
         }
-        let saved = saved_state(network, &found).await;
+        let saved = read_saved_state(network, &found).await;
         let mut follows = Following::of_workflow(network, &found).await;
         let mut status = inspect::at(network, found, last.max(REPEATED), &known).await?;
         let saved = match saved {
@@ -206,17 +206,13 @@ impl FullStatus {
         assessment.add_to(&mut status);
         // A workflow that has ended may have given up items too.
         let nodes_for_losses = nodes.map(Vec::as_slice);
-        let nodes = nodes.filter(|_| !status.state.is_over());
-        for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
-            let Some(nodes) = nodes else { break };
-            match attempt::later(network, &status.found, next.from, nodes).await {
-                Ok(attempt) => next.attempt = Some(attempt),
-                Err(error) => next.not_tried = Some(format!("{error:#}")),
-            }
+        let nodes = if status.state.is_over() { None } else { nodes };
+        if let (Some(follows), Some(nodes)) = (&mut follows, nodes) {
+            preview_versions(network, &status.found, follows, nodes).await;
         }
         let tried = match (assessment.attempted.take(), nodes, &code) {
             (Some(attempted), ..) => Some(Ok(attempted)),
-            (None, Some(nodes), Ok(code)) => Some(example(network, &status, code, nodes, &assessment).await),
+            (None, Some(nodes), Ok(code)) => Some(example_run(network, &status, code, nodes, &assessment).await),
             (None, Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
             (None, None, _) => None,
         };
@@ -231,21 +227,22 @@ impl FullStatus {
         {
             progress.item_keys.clone_from(&tried.keys);
         }
-        let (feeds, mut warnings) = outside_data(network, &status).await;
+        let (feeds, mut warnings) = check_outside_data(network, &status).await;
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
         warnings.extend(skipping_list(network, &status, code.as_ref().map_or(&[], |code| code)));
         status.diagnostics.extend(warnings.iter().cloned());
         warnings.extend(status.diagnostics.iter().filter(|found| found.code == Code::OldState).cloned());
         verdict.include(&status.diagnostics);
-        let of_script = summary.as_ref().filter(|summary| !summary.is_certain);
-        warnings.extend(Code::LacksFunds.warnings(of_script.and_then(|summary| summary.shortfall.clone())));
+        let script_summary = summary.as_ref().filter(|summary| !summary.is_certain);
+        warnings.extend(Code::LacksFunds.warnings(script_summary.and_then(|summary| summary.shortfall.clone())));
         let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
+        // Congestion only explains delays, so the report is complete without it.
         let congestion = space.ok().and_then(|space| space.congestion());
         let is_spent_today = matches!(&tried, Some(Ok(tried)) if tried.renews && !tried.attempt.tells);
         let budget_renews = is_spent_today && budgets_renew;
         let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, budget_renews)));
         let headroom = status.headroom(network);
-        let tip = tip(network, &status);
+        let tip = describe_tip(network, &status);
         // Health needs the latest executions, also if none is shown.
         status.executions.truncate(last);
         status.earlier.truncate(last);
@@ -287,7 +284,10 @@ impl FullStatus {
     }
 
     pub(crate) fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
-        for problem in problems.into_iter().filter(|_| self.status.state == State::Active) {
+        if self.status.state != State::Active {
+            return;
+        }
+        for problem in problems {
             self.verdict.include([&problem]);
             self.status.hindrances.push(problem.to_string());
             self.diagnostics.push(problem);
@@ -310,15 +310,26 @@ impl FullStatus {
     }
 }
 
+/// Dry-runs the curator's next announced versions.
+async fn preview_versions(network: &Network, found: &Found, follows: &mut Following, nodes: &[RpcFlag]) {
+    for next in follows.announced.iter_mut().take(MAX_PREVIEWS) {
+        match attempt::later(network, found, next.from, nodes).await {
+            Ok(attempt) => next.attempt = Some(attempt),
+            Err(error) => next.not_tried = Some(format!("{error:#}")),
+        }
+    }
+}
+
 /// A dry run that the assessment did not need: of steps, or of a script that is not due. It only illustrates the workflow.
-async fn example(
+async fn example_run(
     network: &Network,
     status: &WorkflowStatus,
     code: &[u8],
     nodes: &[RpcFlag],
     assessment: &Assessment,
 ) -> anyhow::Result<Attempted> {
-    let mut tried = attempt::of_owed(network, &status.found, code, nodes, None, None).await?;
+    let mut tried =
+        attempt::dry_run(ScriptRun { network, nodes, found: &status.found, code, slot: None, owed: None }).await?;
     let works = tried.attempt.works;
     let has_events = status.found.for_operators().events().next().is_some();
     let is_replay =
@@ -334,7 +345,9 @@ fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, renews: bool) -> A
     let Attempted { attempt, problems, warnings, run_wei, gas, .. } = tried;
     status.run_gas = gas.or(status.run_gas);
     // Without an execution, the cost would be that of the smallest call.
-    if let Some(run_wei) = run_wei.filter(|_| status.latest().is_none()) {
+    if let Some(run_wei) = run_wei
+        && status.latest().is_none()
+    {
         status.run_wei = run_wei;
     }
     let as_severity = |severity| move |found| Diagnostic::with_severity(found, severity);
@@ -348,7 +361,7 @@ fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, renews: bool) -> A
 }
 
 /// The states of its feeds, and warnings about outside data that has changed.
-async fn outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<FeedStatus>, Vec<Diagnostic>) {
+async fn check_outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<FeedStatus>, Vec<Diagnostic>) {
     if status.state.is_over() {
         return Default::default();
     }
@@ -374,7 +387,8 @@ fn skipping_list(network: &Network, status: &WorkflowStatus, code: &[u8]) -> Opt
     editions::skipping_list(&String::from_utf8_lossy(code), network.block.rules.edition)
 }
 
-fn tip(network: &Network, status: &WorkflowStatus) -> Option<String> {
+/// Describes the workflow's own priority fee, and when it is offered.
+fn describe_tip(network: &Network, status: &WorkflowStatus) -> Option<String> {
     if status.state.is_over() {
         return None;
     }
@@ -394,7 +408,7 @@ fn tip(network: &Network, status: &WorkflowStatus) -> Option<String> {
     })
 }
 
-async fn saved_state(network: &Network, found: &Found) -> anyhow::Result<Option<String>> {
+async fn read_saved_state(network: &Network, found: &Found) -> anyhow::Result<Option<String>> {
     if !found.options().state {
         return Ok(None);
     }
@@ -409,8 +423,10 @@ fn assemble(
     nearby: &Nearby,
     attempt: Option<anyhow::Result<Attempt>>,
 ) -> Status {
-    let (runs_left, next) = (status.runs_left(), status.next(network, 3));
-    let (uncounted, armed) = (status.uncounted.count, network.schedule.and(status.is_armed()));
+    let runs_left = status.runs_left();
+    let next = status.next(network, 3);
+    let uncounted = status.uncounted.count;
+    let armed = network.schedule.and(status.is_armed());
     let WorkflowStatus { found, state, executed, executions, executed_earlier, earlier, hindrances, .. } = status;
     let (attempt, not_tried) = match attempt {
         Some(Ok(attempt)) => (Some(attempt), None),

@@ -33,6 +33,7 @@ alloy::sol! {
     function description() returns (string);
 }
 
+/// A published workflow in plain words, with the facts behind them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Summary {
     /// What it does, and when.
@@ -90,7 +91,7 @@ impl Summary {
         for execution in successes.take(if steps.is_some() { 1 } else { REPEATED }) {
             runs.extend(moved::read_run(network, session, execution, &status.continued).await);
         }
-        let store = Store { registry: contracts.registry, session_key: session.session_key };
+        let store = Store { registry: contracts.registry, session_key: found.workflow.sessionKey };
         let paid = |calls: &[Call]| Payments::of(store.split(calls).0);
         let expected = match (steps, &runs[..]) {
             (Some(steps), _) => paid(steps),
@@ -108,7 +109,10 @@ impl Summary {
         known.units = Units::on(rpc.chain());
         let moved = runs.iter().take(1).flat_map(|last| last.changes.0.keys());
         let tokens = expected.iter().flat_map(|payments| payments.sums.keys()).chain(moved).flatten().copied();
-        let read = workflow.conditions().filter(|(_, of)| of.chain_id == rpc.chain()).map(|(_, of)| of.target);
+        let read = workflow
+            .conditions()
+            .filter(|(_, condition)| condition.chain_id == rpc.chain())
+            .map(|(_, condition)| condition.target);
         let calls = steps.into_iter().flatten().chain(runs.iter().take(1).flat_map(|last| &last.calls));
         let taken = calls.filter(|call| call.data.starts_with(&transferFromCall::SELECTOR)).map(|call| call.to.into());
         let granted = status.grant.as_ref().and_then(|grant| grant.token);
@@ -135,7 +139,7 @@ impl Summary {
             sentence: sentence::plain(&workflow, steps, slot_seconds, &known, &prices),
             calls: steps.or(runs.first().map(|last| &last.calls[..])).unwrap_or_default().to_vec(),
             known: known.clone(),
-            grant: status.grant.as_ref().map(|grant| of_grant(grant, &known.units)),
+            grant: status.grant.as_ref().map(|grant| describe_grant(grant, &known.units)),
             last,
             next: status.next(network, 1).first().map(|next| found.due_dates().in_words(next.at)),
             is_disarmed: status.is_armed() == Some(false),
@@ -152,8 +156,9 @@ impl Summary {
     }
 }
 
-/// A period's allowance is usually used up, and problems have their own diagnostics.
-fn of_grant(status: &GrantStatus, units: &Units) -> String {
+/// Gives only the terms of a grant that is not active: a period's allowance is usually used up, and problems have their own
+/// diagnostics.
+fn describe_grant(status: &GrantStatus, units: &Units) -> String {
     let terms = if status.state == GrantState::Active {
         status.in_words.clone()
     } else {
@@ -167,6 +172,7 @@ async fn price_names(Network { rpc, block, .. }: &Network, workflow: &Workflow) 
     let mut names = BTreeMap::new();
     for (_, condition) in workflow.conditions() {
         if condition.chain_id == rpc.chain() && sentence::reads_price(condition) {
+            // Without a name, the sentence refers to the feed by its address.
             let name = rpc.call(condition.target, &descriptionCall {}, block.hash).await.unwrap_or_default();
             // Some feeds describe their maker instead of their pair.
             let pair = tokens::plain(&name).filter(|pair| pair.contains('/'));

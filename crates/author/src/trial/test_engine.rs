@@ -26,7 +26,7 @@ use crate::trial::notes::Notes;
 use crate::trial::recorder::{RecordedRead, RecordedRun};
 use crate::trial::runner::Runner;
 
-/// The engine has one script at a time.
+/// The engine runs one script at a time.
 static TURN: Mutex<()> = Mutex::new(());
 
 /// What a script does next.

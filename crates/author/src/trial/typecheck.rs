@@ -1,5 +1,5 @@
 //! Checks the author's types with TypeScript's own compiler, if the machine has it. The sandbox removes types
-//! without checking them, so this is a help and not a requirement.
+//! without checking them, so this check is optional.
 
 use std::path::{Path, PathBuf};
 

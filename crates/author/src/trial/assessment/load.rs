@@ -47,7 +47,7 @@ impl<'a> Loader<'a> {
         let Self { scope, status, .. } = *self;
         let network = scope.network;
         self.facts.background.extend(last_revert(status));
-        self.facts.background.extend(old_state::of_published(network, &status.found).await);
+        self.facts.background.extend(old_state::check_published(network, &status.found).await);
 
         // The other checks are still useful if it is unknown whether a run is due.
         let due = self.read_due_run().await.unwrap_or_else(|failed| {

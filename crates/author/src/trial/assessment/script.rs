@@ -117,19 +117,19 @@ impl ScriptRun<'_> {
     }
 
     async fn first_attempt(&self, run: RunScript, due: &DueRun<'_>, slot: Slot) -> Result<FirstAttempt, FailedRead> {
-        let attempts = OnNetwork { input: self, run };
+        let attempts = NetworkAttempts { input: self, run };
         let attempt = Box::pin(first_attempt(&attempts, due.version(self.found), slot, self.nodes));
         attempt.await.map_err(|error| FailedRead::Request(rpc_cause(&error)))
     }
 }
 
 /// Repeats the operators' attempts as dry runs.
-struct OnNetwork<'a> {
+struct NetworkAttempts<'a> {
     input: &'a ScriptRun<'a>,
     run: RunScript,
 }
 
-impl Attempts for OnNetwork<'_> {
+impl Attempts for NetworkAttempts<'_> {
     const CLOCK_JUMPS: bool = false;
 
     /// Only operators have these records.

@@ -27,18 +27,18 @@ pub(super) struct Estimate {
 }
 
 impl Estimate {
-    /// For `open` items, from operations for different parts of the list. The module searches a session's recipients in
+    /// Estimates the cost of `open` items from operations for different parts of the list. The module searches a session's recipients in
     /// order, so the last items can cost three times as much as the first.
-    pub(super) fn of(open: u64, samples: &[&Built]) -> Option<Self> {
+    pub(super) fn from_operations(open: u64, samples: &[&Built]) -> Option<Self> {
         let sample = |built: &&Built| {
             let items = built.trailer.part.as_ref()?.keys().count() as u64;
             (items > 0).then_some((items, charged_gas(built)))
         };
-        Self::of_samples(open, &Vec::from_iter(samples.iter().filter_map(sample)))
+        Self::from_samples(open, &Vec::from_iter(samples.iter().filter_map(sample)))
     }
 
     /// Each sample has an operation's items and gas, and stands for an equal share of the list.
-    fn of_samples(open: u64, samples: &[(u64, u64)]) -> Option<Self> {
+    fn from_samples(open: u64, samples: &[(u64, u64)]) -> Option<Self> {
         let shares = std::num::NonZero::new(samples.len() as u64)?.get();
         let thousandths: u64 = samples.iter().map(|(items, _)| 1_000 * open / (items * shares)).sum();
         let gas = samples.iter().map(|(items, gas)| gas * open / (items * shares)).sum();
@@ -52,8 +52,8 @@ mod tests {
 
     #[test]
     fn the_dear_end_of_a_list_counts_as_much_as_the_cheap_one() {
-        let estimate = Estimate::of_samples(700, &[(100, 5_000_000), (50, 7_500_000)]);
+        let estimate = Estimate::from_samples(700, &[(100, 5_000_000), (50, 7_500_000)]);
         assert_eq!(estimate, Some(Estimate { operations: 11, gas: 70_000_000 }));
-        assert_eq!(Estimate::of_samples(700, &[]), None);
+        assert_eq!(Estimate::from_samples(700, &[]), None);
     }
 }

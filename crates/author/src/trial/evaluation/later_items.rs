@@ -10,9 +10,9 @@ use ditto_workflow::policy::account;
 use crate::model::decoder::Decoder;
 
 /// The gas for the items of one request: that of a large operation.
-const GAS: u64 = 8_000_000;
+const GAS_PER_REQUEST: u64 = 8_000_000;
 /// Most items of one request. An operation's call data has room for about as many transfers.
-const TOGETHER: usize = 256;
+const ITEMS_PER_REQUEST: usize = 256;
 /// The search ends after this many failures, because each revert needs another request.
 const MAX_FAILURES: usize = 32;
 
@@ -41,8 +41,8 @@ pub(crate) async fn failing(
     let mut failing = Vec::new();
     while !open.is_empty() && failing.len() < MAX_FAILURES {
         let mut calls = vec![opening];
-        calls.extend(open.iter().take(TOGETHER).map(|item| &item.calls[..]));
-        let mut outcomes = chain.try_items(account, &item_meter_call(&calls, GAS, None)).await?;
+        calls.extend(open.iter().take(ITEMS_PER_REQUEST).map(|item| &item.calls[..]));
+        let mut outcomes = chain.try_items(account, &item_meter_call(&calls, GAS_PER_REQUEST, None)).await?;
         // The last one may only have run out of the request's gas.
         if outcomes.len() > 2 && outcomes.len() < calls.len() {
             outcomes.pop();
@@ -54,7 +54,8 @@ pub(crate) async fn failing(
             let revert = (!outcome.returnedFalse).then(|| outcome.reason.clone());
             // `ItemMeter` lacks the account's own code, and the items before this one may have used up the funds.
             let alone = account::execute(&[opening, &item.calls].concat());
-            if revert.is_none() || matches!(chain.meter(account, &alone, GAS).await?.trial, Trial::Fails(_)) {
+            if revert.is_none() || matches!(chain.meter(account, &alone, GAS_PER_REQUEST).await?.trial, Trial::Fails(_))
+            {
                 failing.push(Failing { key: item.key.to_string(), revert });
             }
         }

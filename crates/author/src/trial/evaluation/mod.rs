@@ -46,7 +46,7 @@ const USUAL_SLOTS: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_second
 #[derive(Clone, Debug)]
 pub(crate) struct Subject {
     pub workflow: Arc<Workflow>,
-    /// Those of its session.
+    /// The limits of its session.
     pub limits: Limits,
     pub owed: Owed,
 }
@@ -91,11 +91,12 @@ struct Declared<'a>(&'a [Call]);
 
 impl Script for Declared<'_> {
     async fn run(&self, _: &[Event], _: bool) -> Ran {
-        ran(self.0.to_vec())
+        returning(self.0.to_vec())
     }
 }
 
-fn ran(calls: Vec<Call>) -> Ran {
+/// The result of a script that returns these calls without reading anything.
+fn returning(calls: Vec<Call>) -> Ran {
     Ran { outcome: Outcome::Calls(calls), reads: B256::ZERO }
 }
 
@@ -112,19 +113,20 @@ pub(crate) struct Evaluated {
     never_fits: bool,
     /// For a list that needs several operations.
     estimate: Option<Estimate>,
+    /// Whether the simulation included the account's validation.
     is_validated: bool,
     /// The items that its later operations will find failing.
     later: Vec<Failing>,
     skips_failures: bool,
     has_begun: bool,
-    /// Those of its session.
+    /// The limits of its session.
     limits: Limits,
     /// What its earlier operations have spent.
     spent: Spent,
     call_gas: CallGas,
 }
 
-/// Tells a run in progress from a prediction.
+/// How messages refer to a run in progress, or to a predicted one.
 fn run_name(has_begun: bool) -> &'static str {
     if has_begun { "the run" } else { "the next run" }
 }
@@ -199,7 +201,7 @@ async fn evaluate(
     if fitting.is_some() {
         let policy = Arc::new(Policy { maxCallGas: u128::MAX, ..policy.clone() });
         let unlimited = Assumed { policy, limits: limits.clone(), session: chain.session.clone(), ..chain };
-        let tried = Box::pin(Evaluator { chain: &unlimited, ..evaluator }.evaluate(ran(calls.clone()))).await;
+        let tried = Box::pin(Evaluator { chain: &unlimited, ..evaluator }.evaluate(returning(calls.clone()))).await;
         never_fits = matches!(tried, Ok(Evaluation::Refused(refusal)) if refusal.may_be_of_size());
     }
     let mut estimate = None;
@@ -209,9 +211,9 @@ async fn evaluate(
     {
         let opening = usize::from(list.items.first().is_some_and(|first| first.key.is_opening()));
         list.items[opening..].reverse();
-        estimate = match Box::pin(evaluator.evaluate(ran(list.calls()))).await {
-            Ok(Evaluation::Operation(last)) => Estimate::of(part.open_before(), &[first, &last]),
-            _ => Estimate::of(part.open_before(), &[first]),
+        estimate = match Box::pin(evaluator.evaluate(returning(list.calls()))).await {
+            Ok(Evaluation::Operation(last)) => Estimate::from_operations(part.open_before(), &[first, &last]),
+            _ => Estimate::from_operations(part.open_before(), &[first]),
         };
     }
     let later = match &evaluation {
@@ -317,6 +319,6 @@ impl Evaluated {
 
 /// A script's calls without the markers of a list.
 pub(crate) fn plain_calls(returned: &[Call]) -> Vec<Call> {
-    let of_items = |list: List| list.items.into_iter().flat_map(|item| item.calls).collect();
-    List::read(returned).map_or_else(|| returned.to_vec(), of_items)
+    let flatten = |list: List| list.items.into_iter().flat_map(|item| item.calls).collect();
+    List::read(returned).map_or_else(|| returned.to_vec(), flatten)
 }

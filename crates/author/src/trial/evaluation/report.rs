@@ -21,7 +21,7 @@ use crate::trial::hazards::size;
 use crate::trial::policy_check;
 
 /// Most skipped items that a report names.
-const NAMED: usize = 5;
+const MAX_NAMED: usize = 5;
 
 /// Checks the calls that a script returned.
 pub(crate) async fn check_calls(
@@ -52,7 +52,7 @@ pub(crate) async fn check_calls(
     };
     if let Some(list) = &list {
         let tries_all = tried.len() == list.items.iter().map(|item| item.calls.len()).sum::<usize>();
-        add_whole_list(&mut checked, manifest, (list, tries_all), evaluated, policy, known, context).await;
+        add_whole_list(&mut checked, &ListCheck { manifest, list, tries_all, evaluated, policy, context }, known).await;
         if !tries_all && matches!(evaluation, Some(Evaluation::Refused(_))) {
             // One item's cost says nothing about the run's.
             checked.cost = None;
@@ -74,18 +74,22 @@ pub(crate) async fn check_calls(
     checked
 }
 
+/// Inputs of the checks that cover a whole list.
+struct ListCheck<'a> {
+    manifest: &'a Manifest,
+    list: &'a List,
+    /// Whether the dry run has simulated all of its calls.
+    tries_all: bool,
+    evaluated: Option<&'a Evaluated>,
+    policy: &'a Policy,
+    context: &'a RunContext<'a>,
+}
+
 /// Checks what applies to all of a list's operations together: the policy's amounts, and the funds.
-async fn add_whole_list(
-    checked: &mut CheckedCalls,
-    manifest: &Manifest,
-    (list, tries_all): (&List, bool),
-    evaluated: Option<&Evaluated>,
-    policy: &Policy,
-    known: &Decoder,
-    context: &RunContext<'_>,
-) {
+async fn add_whole_list(checked: &mut CheckedCalls, check: &ListCheck<'_>, known: &Decoder) {
+    let ListCheck { manifest, list, tries_all, evaluated, policy, context } = *check;
     let calls = plain_calls(&list.calls());
-    let executed = add_limits(checked, manifest, list, evaluated, policy, context).await;
+    let executed = add_limits(checked, check).await;
     if executed.is_none() {
         let whole = policy_check::policy(manifest, policy, &calls, known);
         if !whole.allowed {
@@ -114,7 +118,7 @@ async fn add_whole_list(
     }
     // Skipped items need no funds.
     let stops = checked.warnings.iter().any(|warning| warning.code == Code::RunLimit);
-    let funded = executed.filter(|_| !stops).unwrap_or(calls);
+    let funded = if stops { calls } else { executed.unwrap_or(calls) };
     let lacks_funds = evaluated.and_then(Evaluated::refusal).is_some_and(|refusal| refusal.code() == Code::LacksFunds);
     if checked.trial.works == Some(false) && !lacks_funds {
         return;
@@ -136,14 +140,8 @@ async fn add_whole_list(
 
 /// Warns if the run reaches a limit, and returns the calls that execute until then. `None` unless each item that it
 /// does not skip is known to be allowed.
-async fn add_limits(
-    checked: &mut CheckedCalls,
-    manifest: &Manifest,
-    list: &List,
-    evaluated: Option<&Evaluated>,
-    policy: &Policy,
-    context: &RunContext<'_>,
-) -> Option<Vec<Call>> {
+async fn add_limits(checked: &mut CheckedCalls, check: &ListCheck<'_>) -> Option<Vec<Call>> {
+    let ListCheck { manifest, list, evaluated, policy, context, .. } = *check;
     let evaluated = evaluated?;
     let limits = RunLimits { policy, limits: &evaluated.limits };
     let privileged = publication::privileged(manifest);
@@ -171,7 +169,7 @@ async fn add_limits(
     let executed = match limits.stop(evaluated.spent.clone(), items.iter().copied()) {
         None => items.iter().flat_map(|item| item.calls.clone()).collect(),
         Some(stop) => {
-            let units = call_check::units_of(context, &Payments::of(&stop.calls).unwrap_or_default()).await;
+            let units = call_check::read_units(context, &Payments::of(&stop.calls).unwrap_or_default()).await;
             let open = list.items.iter().filter(|item| !item.key.is_opening()).count() + list.further;
             checked.warnings.push(stop.warning(open, evaluated.has_begun, manifest.payments.is_some(), &units));
             stop.calls
@@ -186,9 +184,9 @@ fn later_skips(skipped: &[(String, Cause)]) -> Vec<Diagnostic> {
         let message = format!("a later operation would skip {key:?}: {}", cause.in_words());
         Code::ItemsSkipped.warning(message).with("key", key.clone())
     };
-    let mut warnings = Vec::from_iter(skipped.iter().take(NAMED).map(named));
-    if skipped.len() > NAMED {
-        let message = format!("later operations would skip {} more because of the policy", skipped.len() - NAMED);
+    let mut warnings = Vec::from_iter(skipped.iter().take(MAX_NAMED).map(named));
+    if skipped.len() > MAX_NAMED {
+        let message = format!("later operations would skip {} more because of the policy", skipped.len() - MAX_NAMED);
         warnings.push(Code::ItemsSkipped.warning(message));
     }
     warnings
@@ -218,13 +216,16 @@ fn lack_of_gas_funds(
 fn add_cost(checked: &mut CheckedCalls, evaluated: &Evaluated, built: &Built, excess: u64, context: &RunContext<'_>) {
     let Some(cost) = &mut checked.cost else { return };
     let operation = &built.task.op;
-    let funds = cost.paymaster.map_or(cost.deposit_wei.saturating_add(cost.balance_wei), |of| of.deposit_wei);
+    let funds =
+        cost.paymaster.map_or(cost.deposit_wei.saturating_add(cost.balance_wei), |paymaster| paymaster.deposit_wei);
     let mut needed = cost::lone_prefund(built);
     let fee = cost::effective_fee(built, context.block);
     if evaluated.is_validated {
         cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.certificate.surcharge(1)) * fee;
     }
-    if let Some(Estimate { operations, gas }) = evaluated.estimate.filter(|_| built.trailer.part.is_some()) {
+    if let Some(Estimate { operations, gas }) = evaluated.estimate
+        && built.trailer.part.is_some()
+    {
         let surcharges = built.certificate.surcharge(1).saturating_mul(operations);
         let gas = gas.saturating_sub(excess.saturating_mul(operations));
         let whole = U256::from(gas.saturating_add(surcharges)) * fee;
@@ -273,23 +274,24 @@ fn add_operation(
     } else if part.end != built.trailer.cursor || built.task.terms.share.leaves_events() {
         checked.trial.explanation += ". The other events follow in further operations";
     }
-    if let Some(first) = evaluated.later.first().filter(|_| !evaluated.skips_failures) {
+    if evaluated.skips_failures {
+        for failing in evaluated.later.iter().take(MAX_NAMED) {
+            let message = format!("a later operation would skip {}", failing.in_words(known));
+            checked.warnings.push(Code::ItemsSkipped.warning(message).with("key", failing.key.clone()));
+        }
+    } else if let Some(first) = evaluated.later.first() {
         let run = run_name(evaluated.has_begun);
         let stops = Code::Reverts.warning(format!("{run} would stop and wait at {}", first.in_words(known)));
         let remedy = "`on_failure = \"skip\"` lets the others continue";
         checked.warnings.push(stops.with("key", first.key.clone()).remedy(Join::Semicolon, remedy));
     }
-    for failing in evaluated.later.iter().filter(|_| evaluated.skips_failures).take(NAMED) {
-        let message = format!("a later operation would skip {}", failing.in_words(known));
-        checked.warnings.push(Code::ItemsSkipped.warning(message).with("key", failing.key.clone()));
-    }
-    for skipped in part.skipped.iter().take(NAMED) {
+    for skipped in part.skipped.iter().take(MAX_NAMED) {
         let key = skipped.key.to_string();
         let message = format!("it would skip {key:?}: {}", items::reason(skipped, known));
         checked.warnings.push(Code::ItemsSkipped.warning(message).with("key", key));
     }
-    if part.skipped.len() > NAMED {
-        let message = format!("its first operation would skip {} more", part.skipped.len() - NAMED);
+    if part.skipped.len() > MAX_NAMED {
+        let message = format!("its first operation would skip {} more", part.skipped.len() - MAX_NAMED);
         checked.warnings.push(Code::ItemsSkipped.warning(message));
     }
 }
@@ -320,7 +322,7 @@ fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refu
     // The dry run of atomic calls has more details about a revert.
     if evaluated.is_divisible || checked.trial.works != Some(false) {
         checked.trial.works = Some(false);
-        checked.trial.explanation = of_run(refusal, evaluated.has_begun, evaluated.skips_failures, known);
+        checked.trial.explanation = describe_wait(refusal, evaluated.has_begun, evaluated.skips_failures, known);
         // The warning about the whole list has the same cause, with amounts and a remedy.
         if let Some(index) = checked.warnings.iter().position(|warning| warning.code == refusal.code()) {
             let warning = checked.warnings.remove(index);
@@ -334,7 +336,7 @@ fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refu
 }
 
 /// As [`in_words`], with the item at which the run waits.
-fn of_run(refusal: &Refusal, has_begun: bool, skips_failures: bool, known: &Decoder) -> String {
+fn describe_wait(refusal: &Refusal, has_begun: bool, skips_failures: bool, known: &Decoder) -> String {
     let (key, cause) = match refusal {
         Refusal::At { key, cause } if !key.is_opening() => (key.to_string(), &**cause),
         other => return in_words(other, known),
@@ -351,6 +353,7 @@ fn of_run(refusal: &Refusal, has_begun: bool, skips_failures: bool, known: &Deco
     format!("{} {waits} at {}: {}{remedy}", run_name(has_begun), item_key(&key), in_words(cause, known))
 }
 
+/// Describes a refusal, with its revert data decoded.
 pub(crate) fn in_words(refusal: &Refusal, known: &Decoder) -> String {
     match refusal {
         Refusal::Reverts { data, .. } if !data.is_empty() => format!("a call reverts: {}", known.revert(data)),
@@ -368,7 +371,7 @@ mod tests {
 
     fn words(has_begun: bool, skips_failures: bool) -> String {
         let cause = Box::new(Refusal::ReturnsFalse { token: Address::ZERO });
-        of_run(&Refusal::At { key: Key::new("a"), cause }, has_begun, skips_failures, &Decoder::standard())
+        describe_wait(&Refusal::At { key: Key::new("a"), cause }, has_begun, skips_failures, &Decoder::standard())
     }
 
     #[test]
@@ -380,7 +383,8 @@ mod tests {
     #[test]
     fn an_event_is_named_as_one() {
         let cause = Box::new(Refusal::ReturnsFalse { token: Address::ZERO });
-        let words = of_run(&Refusal::At { key: Key::new("31337:38:0"), cause }, true, false, &Decoder::standard());
+        let words =
+            describe_wait(&Refusal::At { key: Key::new("31337:38:0"), cause }, true, false, &Decoder::standard());
         assert!(
             words.starts_with("the run waits at the event \"31337:38:0\" (chain 31337, block 38, log 0): "),
             "{words}"

@@ -51,7 +51,7 @@ impl RunLimits<'_> {
         self.spend(&Spent::default(), item).err()
     }
 
-    /// `None` if all items fit, in addition to what the run has spent.
+    /// Finds where the run stops. `None` if all items fit, in addition to what the run has spent.
     pub(super) fn stop<'i>(&self, mut spent: Spent, items: impl IntoIterator<Item = &'i Item>) -> Option<Stop> {
         let mut executed = 0;
         let mut calls = Vec::new();

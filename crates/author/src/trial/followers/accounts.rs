@@ -75,13 +75,13 @@ pub(super) async fn try_update(
 async fn run(network: &Network, found: &Found, code: &[u8], followed: &FollowedPolicy) -> anyhow::Result<Attempted> {
     let found = Found { policy: Some(followed.in_force()), ..found.clone() };
     let run = ScriptRun { network, nodes: &[], found: &found, code, slot: None, owed: None };
-    Box::pin(attempt::with_policy(run, Some(followed.clone()))).await
+    Box::pin(attempt::dry_run_with_policy(run, Some(followed.clone()))).await
 }
 
 /// Why a dry run may not predict the next run.
 fn uncertainty(tried: &Attempted) -> Option<&'static str> {
-    let of_machine = [RunOutcome::ReadFailed, RunOutcome::TimedOut, RunOutcome::Crashed];
-    if tried.is_incomplete || of_machine.iter().any(|outcome| outcome.kind() == tried.attempt.outcome) {
+    let machine_failures = [RunOutcome::ReadFailed, RunOutcome::TimedOut, RunOutcome::Crashed];
+    if tried.is_incomplete || machine_failures.iter().any(|outcome| outcome.kind() == tried.attempt.outcome) {
         return Some("the dry run did not finish, which may be due to the endpoint or this machine");
     }
     (!tried.attempt.works && !tried.attempt.tells).then_some("it is not due, and may work when its trigger fires")

@@ -78,6 +78,7 @@ enum Candidate {
 }
 
 impl Candidate {
+    /// A follower about which nothing has been read yet.
     fn unknown(self) -> Follower {
         let (workflow, account) = match self {
             Self::Workflow(id) => (Some(id), None),
@@ -110,7 +111,7 @@ impl Survey {
         let scanned = scan::followers(network, update.curator, update.name).await;
         let mut survey = Self { followers: Vec::new(), gaps: Vec::from_iter(scanned.gap) };
         let mut candidates = Vec::from_iter(scanned.ids.into_iter().map(Candidate::Workflow));
-        match Box::pin(vaults::candidates(&newest(network).await, update, &mut survey.gaps)).await {
+        match Box::pin(vaults::candidates(&at_head(network).await, update, &mut survey.gaps)).await {
             Ok(vaults) => candidates.extend(vaults),
             Err(error) => {
                 survey.gaps.push(format!("vaults at the DittoEntryPoint were not searched: {}", with_causes(&error)));
@@ -121,12 +122,15 @@ impl Survey {
         while !rest.is_empty() && survey.followers.len() < max_trials && outages < MAX_OUTAGES {
             let (group, later) = rest.split_at(CONCURRENCY.min(rest.len()).min(max_trials - survey.followers.len()));
             rest = later;
-            let failed = survey.try_group(&newest(network).await, update, group).await;
+            let failed = survey.try_group(&at_head(network).await, update, group).await;
             outages = if failed == group.len() { outages + failed } else { 0 };
         }
-        let cause = if outages < MAX_OUTAGES { "it is beyond `--max-trials`" } else { "the endpoint keeps failing" };
-        let untried =
-            |candidate: &Candidate| Follower { problems: vec![format!("not tried: {cause}")], ..candidate.unknown() };
+        let problem = if outages < MAX_OUTAGES {
+            "not tried: it is beyond `--max-trials`"
+        } else {
+            "not tried: the endpoint keeps failing"
+        };
+        let untried = |candidate: &Candidate| Follower { problems: vec![problem.to_owned()], ..candidate.unknown() };
         survey.followers.extend(rest.iter().map(untried));
         survey
     }
@@ -161,8 +165,8 @@ impl Survey {
     }
 }
 
-/// Hundreds of trials take longer than a full node keeps a block's state.
-async fn newest(network: &Network) -> Network {
+/// The network at its head, or at its own block if the head cannot be read. Hundreds of trials take longer than a full node keeps a block's state.
+async fn at_head(network: &Network) -> Network {
     let block = nodes::block(&network.rpc, At::Latest).await.unwrap_or(network.block);
     Network { block: Block { rules: network.block.rules, ..block }, ..network.clone() }
 }

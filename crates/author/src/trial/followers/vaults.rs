@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, Bytes, U256};
-use alloy::sol;
 use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::RpcError;
 use ditto_core::onchain_config::{Announcement, AnnouncementError};
@@ -19,37 +18,12 @@ use crate::chain::rehearsal::{self, SentCall};
 use crate::chain::{logs, pruning};
 use crate::model::decoder::Decoder;
 use crate::model::restored::text_or_calls;
+use crate::trial::curated_calls::CuratedCalls::{Followed, callsAtCall, checkCall, followingOfCall};
 
 /// Most requests for logs: more than a year of Ethereum's blocks, at 10,000 a request.
 const MAX_PAGES: usize = 300;
 
-sol! {
-    struct ArgumentRule { uint16 number; uint256 least; uint256 most; }
-    struct CallRule {
-        address target;
-        bytes4 selector;
-        uint256 maxValue;
-        ArgumentRule[] arguments;
-        uint16 recipientArgument;
-        address[] recipients;
-        uint8 budget;
-        uint16 amountArgument;
-    }
-    struct Budget { uint256 maxPerOperation; uint256 maxPerDay; }
-    struct Limits { CallRule[] rules; Budget[] budgets; }
-    struct Version { bytes32 codeHash; bytes32 policyHash; uint64 announcedAt; uint64 withdrawnAt; }
-    struct Terms { uint256 number; Version first; uint256 since; uint64 notice; Limits limits; }
-
-    event Followed(
-        address indexed follower, address indexed curator, bytes32 indexed name, uint256 version, uint64 notice, Limits limits
-    );
-    function followingOf(address follower, address curator, bytes32 name) external view returns (Terms);
-    function callsAt(address follower, address curator, bytes32 name, uint256 time)
-        external view returns (uint256 number, bytes calls);
-    function check(Limits limits, bytes callData) external pure;
-}
-
-/// All that have ever followed the name. Only logs show them, so this adds a gap where the endpoint lacks some.
+/// The vaults that have ever followed the name. Only logs show them, so this adds a gap where the endpoint lacks some.
 pub(super) async fn candidates(
     network: &Network,
     update: &Update<'_>,
@@ -62,6 +36,7 @@ pub(super) async fn candidates(
     };
     let Some(curated_calls) = announced else { return Ok(Vec::new()) };
     let before = nodes::block(rpc, At::Time(update.since.saturating_sub(1))).await;
+    // If that block cannot be found, the search only begins earlier.
     let first = before.map_or(*first_block, |before| before.number);
     let topics = json!([Followed::SIGNATURE_HASH, null, update.curator.into_word(), update.name]);
     let filter = json!({ "address": curated_calls, "topics": topics });
@@ -124,17 +99,17 @@ pub(super) async fn try_update(
         return Ok(true);
     }
     let calls = declared.map(|declared| declared.calls).unwrap_or_default();
-    follower.problems.extend(revert(network, vault, calls).await?);
+    follower.problems.extend(first_revert(network, vault, calls).await?);
     follower.outcome = match present {
         _ if follower.problems.is_empty() => Outcome::Works,
-        Some(present) if revert(network, vault, decoded(&present.calls)?).await?.is_none() => Outcome::Stops,
+        Some(present) if first_revert(network, vault, decode_batch(&present.calls)?).await?.is_none() => Outcome::Stops,
         _ => Outcome::Failing,
     };
     Ok(true)
 }
 
 /// Why the calls would fail if the vault made them now.
-async fn revert(network: &Network, vault: Address, calls: Vec<Call>) -> Result<Option<String>, RpcError> {
+async fn first_revert(network: &Network, vault: Address, calls: Vec<Call>) -> Result<Option<String>, RpcError> {
     let Network { rpc, block, .. } = network;
     let sent = Vec::from_iter(calls.into_iter().map(|call| SentCall { from: vault, call }));
     let results = rehearsal::simulate(rpc, block.hash, block.timestamp + 1, &sent).await?;
@@ -143,7 +118,7 @@ async fn revert(network: &Network, vault: Address, calls: Vec<Call>) -> Result<O
 }
 
 /// Reads a batch of ERC-7579.
-fn decoded(batch: &[u8]) -> anyhow::Result<Vec<Call>> {
+fn decode_batch(batch: &[u8]) -> anyhow::Result<Vec<Call>> {
     let executions = Vec::<(Address, U256, Bytes)>::abi_decode(batch)?.into_iter();
     Ok(executions
         .map(|(to, value, data)| Call { to: to.into(), value: value.to_be_bytes(), data: data.into() })

@@ -3,12 +3,13 @@
 //!
 //! Only the allowance left after the calls counts: a swap that approves the amount it spends leaves none.
 
-use alloy::primitives::{Address, B256, U256};
+use alloy::primitives::{Address, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
 use ditto_chain::Rpc;
 use ditto_sandbox_api::Call;
 
+use crate::chain::block::Block;
 use crate::chain::rehearsal::{self, SentCall, Simulated};
 use crate::model::erc20;
 
@@ -62,38 +63,38 @@ enum AllowanceSource {
 fn read(index: usize, call: &Call) -> Option<Approval> {
     let to = Address::from(call.to);
     let data = call.data.as_slice();
-    let of = |token, spender, amount: Option<U256>, kept_by| {
+    let approval = |token, spender, amount: Option<U256>, kept_by| {
         let takes_back = amount.is_some_and(|amount| amount.is_zero());
         (!takes_back).then_some(Approval { index, token, spender, amount, kept_by })
     };
-    let some = |spender, amount: U256| of(to, spender, Some(amount), Some(AllowanceSource::Token));
+    let erc20_approval = |spender, amount: U256| approval(to, spender, Some(amount), Some(AllowanceSource::Token));
     if let Ok(call) = erc20::approveCall::abi_decode(data) {
-        return some(call.spender, call.amount);
+        return erc20_approval(call.spender, call.amount);
     }
     if let Ok(call) = Token::increaseAllowanceCall::abi_decode(data) {
-        return some(call.spender, call.added);
+        return erc20_approval(call.spender, call.added);
     }
     if let Ok(call) = Token::increaseApprovalCall::abi_decode(data) {
-        return some(call.spender, call.added);
+        return erc20_approval(call.spender, call.added);
     }
     if let Ok(call) = Permit2::approveCall::abi_decode(data) {
         let amount = U256::from(call.amount);
-        return of(call.token, call.spender, Some(amount), Some(AllowanceSource::Permit2(to)));
+        return approval(call.token, call.spender, Some(amount), Some(AllowanceSource::Permit2(to)));
     }
     if let Ok(call) = Token::approveDelegationCall::abi_decode(data) {
-        return of(to, call.spender, Some(call.amount), None);
+        return approval(to, call.spender, Some(call.amount), None);
     }
     let operator = Token::setApprovalForAllCall::abi_decode(data)
         .map(|call| (call.operator, call.approved))
         .or_else(|_| Token::setOperatorCall::abi_decode(data).map(|call| (call.operator, call.approved)))
         .or_else(|_| Token::authorizeOperatorCall::abi_decode(data).map(|call| (call.operator, true)));
     let (operator, approved) = operator.ok()?;
-    if approved { of(to, operator, None, None) } else { None }
+    if approved { approval(to, operator, None, None) } else { None }
 }
 
 impl Approval {
     /// The call that returns the remaining allowance.
-    fn question(&self, account: Address) -> Option<SentCall> {
+    fn allowance_query(&self, account: Address) -> Option<SentCall> {
         let (to, data) = match self.kept_by? {
             AllowanceSource::Token => {
                 (self.token, erc20::allowanceCall { owner: account, spender: self.spender }.abi_encode())
@@ -148,26 +149,24 @@ pub(crate) fn unlimited(calls: &[Call]) -> Vec<String> {
 }
 
 /// Finds the approvals that remain after these calls of the account at a block.
-pub(crate) async fn remaining(
-    rpc: &Rpc,
-    (block, seconds): (B256, u64),
-    account: Address,
-    calls: &[Call],
-) -> Vec<String> {
+pub(crate) async fn remaining(rpc: &Rpc, block: &Block, account: Address, calls: &[Call]) -> Vec<String> {
     let approvals: Vec<Approval> = calls.iter().enumerate().filter_map(|(index, call)| read(index, call)).collect();
     if approvals.is_empty() {
         return Vec::new();
     }
     let made = calls.iter().map(|call| SentCall { from: account, call: call.clone() });
-    let questions = approvals.iter().filter_map(|approval| approval.question(account));
-    let all: Vec<SentCall> = made.chain(questions).collect();
-    let results = rehearsal::simulate(rpc, block, seconds, &all).await.unwrap_or_default();
+    let queries = approvals.iter().filter_map(|approval| approval.allowance_query(account));
+    let all: Vec<SentCall> = made.chain(queries).collect();
+    // If the endpoint cannot simulate them, only unlimited approvals are reported.
+    let results = rehearsal::simulate(rpc, block.hash, block.timestamp + 1, &all).await.unwrap_or_default();
     // A reverting call approves nothing in the dry run, but may succeed later.
     let works = results.len() == all.len() && results.iter().take(calls.len()).all(Simulated::works);
-    let mut answers = results.iter().skip(calls.len()).filter(|_| works);
+    let allowances = if works { &results[calls.len()..] } else { &[] };
+    let mut answers = allowances.iter();
     let mut messages = Vec::new();
     for approval in &approvals {
-        let left = approval.kept_by.and_then(|_| approval.left(answers.next()?));
+        let answer = if approval.kept_by.is_some() { answers.next() } else { None };
+        let left = answer.and_then(|answer| approval.left(answer));
         match left {
             Some(left) if left.is_zero() => {}
             Some(left) => messages.push(approval.in_words(Some(left))),

@@ -53,8 +53,8 @@ pub(crate) async fn of_network(
     messages.extend(Code::FeeLimit.warnings(daily_fees(manifest, block)));
     messages.extend(Code::Schedule.warnings(interval::warning(manifest, Some(block.rules.edition), block.timestamp)));
     messages.extend(Code::ManifestMistake.warnings(budget_units(manifest, written, rpc, block).await));
-    let of_list = payments::check(manifest, rpc, block.hash).await;
-    messages.extend(of_list.unwrap_or_else(|error| vec![Code::ManifestMistake.warning(format!("{error:#}"))]));
+    let list_warnings = payments::check(manifest, rpc, block.hash).await;
+    messages.extend(list_warnings.unwrap_or_else(|error| vec![Code::ManifestMistake.warning(format!("{error:#}"))]));
     if manifest.contracts().is_none() {
         return messages;
     }
@@ -81,10 +81,10 @@ pub(crate) async fn of_network(
     wanted.retain(|chain| !announced.contains(chain));
     wanted.sort_unstable();
     wanted.dedup();
-    let known = announced.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+    let followed = announced.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
     messages.extend(wanted.into_iter().map(|chain| {
         let message = format!(
-            "chain {chain} is not one that the network follows: its announcement names {known}. A run that reads it ends with \
+            "chain {chain} is not one that the network follows: its announcement names {followed}. A run that reads it ends with \
              `unsupported_chain`, and a trigger there never fires"
         );
         Code::WrongNetwork.warning(message).with("chain", chain)
@@ -105,7 +105,7 @@ fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
     } else if manifest.steps.is_empty() {
         return None;
     } else {
-        // Only the clock must decide.
+        // The number of runs in a day is known only if the clock alone makes them due.
         due::next(manifest, &publication::triggers(manifest).ok()?, block.timestamp, 0)?;
         let runs = due::in_a_day(manifest, block.timestamp).filter(|runs| *runs > covered)?;
         format!("at most {covered} of a day's {runs} runs can execute")
@@ -165,8 +165,9 @@ pub(crate) async fn of_targets(
     messages.collect()
 }
 
-/// Finds out whether the account is a smart account: only a contract can act for its owner.
+/// Warns unless the account is a smart account: only a contract can act for its owner.
 pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<Diagnostic> {
+    // `publish` checks the account again, and stops if it cannot.
     let wallet = wallet::Wallet::read(rpc, account, block.hash).await.ok()?;
     let problem = match wallet.delegate {
         _ if !wallet.has_code => format!("there is no smart account at {account} on chain {}", rpc.chain()),
@@ -195,8 +196,15 @@ async fn budget_units(manifest: &Manifest, written: &Value, rpc: &Rpc, block: &B
         written::budgets_in_ether(written).into_iter().filter(|(_, token, _)| tokens.contains(token))
     {
         let unit = rehearsal::units(rpc, block.hash, &[token]).await.remove(&token);
-        warnings.extend(unit.filter(|unit| unit.decimals != 18).map(|unit| format!(
-"`{key}`: \"{amount}\" allows {}, because the token has {} decimals. Write it in the token's smallest unit", unit.in_words(amount.0), unit.decimals)));
+        if let Some(unit) = unit
+            && unit.decimals != 18
+        {
+            warnings.push(format!(
+                "`{key}`: \"{amount}\" allows {}, because the token has {} decimals. Write it in the token's smallest unit",
+                unit.in_words(amount.0),
+                unit.decimals
+            ));
+        }
     }
     warnings
 }

@@ -12,8 +12,9 @@ use oxc::span::{GetSpan, SourceType, Span};
 
 use ditto_evaluator::internal::Code;
 
+use crate::model::checksum::mistyped;
 use crate::model::foreign_packages;
-use crate::trial::hazards::{Hazard, Severity, first_event, mistyped, unawaited};
+use crate::trial::hazards::{Hazard, Severity, first_event, unawaited};
 use crate::trial::location;
 
 /// The module that removes everything but the language from a run. It lists the names that stay.
@@ -50,12 +51,12 @@ static GLOBALS: LazyLock<BTreeSet<&'static str>> = LazyLock::new(|| {
 
 /// Checks a source that compiles.
 #[cfg(test)]
-pub(crate) fn of(code: &str) -> Vec<Hazard> {
-    with_libraries(code, &|_| false)
+pub(crate) fn find(code: &str) -> Vec<Hazard> {
+    find_with_libraries(code, &|_| false)
 }
 
 /// The hazards in the code. The lines of libraries only get warnings about missing globals, because most of them never run.
-pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Vec<Hazard> {
+pub(crate) fn find_with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Vec<Hazard> {
     let mut missing_in_libraries = BTreeSet::new();
     let allocator = Allocator::default();
     let Some(semantic) = analyse(&allocator, code) else { return Vec::new() };
@@ -70,7 +71,7 @@ pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Ve
         let values: Vec<_> =
             references.iter().map(|id| scoping.get_reference(*id)).filter(|reference| !reference.is_type()).collect();
         let (foreign, values): (Vec<_>, Vec<_>) = values.into_iter().partition(|reference| {
-            location::of_span(code, nodes.kind(reference.node_id()).span()).0.is_some_and(is_library)
+            location::line_and_columns(code, nodes.kind(reference.node_id()).span()).0.is_some_and(is_library)
         });
         let is_test = |reference: &&Reference| {
             let parent = nodes.parent_kind(reference.node_id());
@@ -79,9 +80,11 @@ pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Ve
         if !foreign.is_empty() && !foreign.iter().any(is_test) && !PLATFORM.contains(&name) {
             missing_in_libraries.insert(name);
         }
-        let is_asked_for = values.iter().any(is_test);
         // Code that tests whether the name exists can work without it.
-        let Some(first) = values.first().filter(|_| !is_asked_for) else { continue };
+        if values.iter().any(is_test) {
+            continue;
+        }
+        let Some(first) = values.first() else { continue };
         // `require("node-cron")`
         let package = match nodes.parent_kind(first.node_id()) {
             AstKind::CallExpression(call) if name == "require" => call.arguments.first(),
@@ -91,60 +94,61 @@ pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Ve
             Argument::StringLiteral(package) => foreign_packages::instead_of(package.value.as_str()),
             _ => None,
         });
-        let usual = INSTEAD.iter().find(|(known, _)| *known == name).map(|(_, instead)| *instead);
+        let usual = INSTEAD.iter().find(|(global, _)| *global == name).map(|(_, instead)| *instead);
         let instead = habit.or(usual).unwrap_or_default();
         let instead = if instead.is_empty() { "a run has JavaScript, @ditto/workflow and viem" } else { instead };
         let (severity, effect) =
             if PLATFORM.contains(&name) { (Severity::Warning, "may") } else { (Severity::Error, "will") };
         let problem = format!("`{name}` does not exist in a run, so this line {effect} throw: {instead}");
-        found.push(at(code, nodes.kind(first.node_id()).span(), severity, problem));
+        found.push(hazard_at(code, nodes.kind(first.node_id()).span(), severity, problem));
     }
     for node in nodes.iter() {
         match node.kind() {
             AstKind::StringLiteral(literal) => {
                 let problem = mistyped(&literal.value);
-                found.extend(problem.map(|problem| at(code, literal.span, Severity::Error, problem)));
+                found.extend(problem.map(|problem| hazard_at(code, literal.span, Severity::Error, problem)));
             }
             AstKind::NumericLiteral(literal) => {
                 let raw = literal.raw.map_or("", |raw| raw.as_str()).replace('_', "");
                 if raw.parse::<u128>().is_ok_and(|exact| exact != literal.value as u128) {
                     let problem = format!("{raw} is beyond 2^53 and becomes {}: write {raw}n", literal.value as u128);
-                    found.push(at(code, literal.span, Severity::Error, problem));
+                    found.push(hazard_at(code, literal.span, Severity::Error, problem));
                 }
             }
             AstKind::CallExpression(call) if call.arguments.len() > 1 && formats_by_locale(&call.callee) => {
-                let (severity, problem) = match code.contains("timeZone") {
-                    true => (
+                let (severity, problem) = if code.contains("timeZone") {
+                    (
                         Severity::Error,
                         "a run ignores `timeZone`, and has only UTC: compute with the UTC methods of `Date`",
-                    ),
-                    false => (
+                    )
+                } else {
+                    (
                         Severity::Warning,
                         "a run ignores the locale and the options of this function: format the value by hand",
-                    ),
+                    )
                 };
-                found.push(at(code, call.span, severity, problem.to_owned()));
+                found.push(hazard_at(code, call.span, severity, problem.to_owned()));
             }
             AstKind::StaticMemberExpression(member) => {
-                let of_run = member
+                let is_on_context = member
                     .object
                     .get_identifier_reference()
                     .is_some_and(|object| matches!(object.name.as_str(), "ctx" | "context"));
                 let name = member.property.name.as_str();
-                let missing = ELSEWHERE.iter().find(|(known, _)| of_run && *known == name);
+                let missing = ELSEWHERE.iter().find(|(property, _)| is_on_context && *property == name);
                 found.extend(missing.map(|(_, instead)| {
                     let problem = format!("`{name}` does not exist in a run: {instead}");
-                    at(code, member.property.span, Severity::Warning, problem)
+                    hazard_at(code, member.property.span, Severity::Warning, problem)
                 }));
             }
             _ => {}
         }
     }
-    let first = first_event::alone(&semantic);
-    found.extend(first.map(|span| at(code, span, Severity::Warning, first_event::PROBLEM.to_owned())));
-    let unawaited = unawaited::of(&semantic).into_iter();
-    found.extend(unawaited.map(|(span, severity, problem)| at(code, span, severity, problem)));
-    found.extend(milliseconds(code));
+    let first = first_event::find(&semantic);
+    found.extend(first.map(|span| hazard_at(code, span, Severity::Warning, first_event::PROBLEM.to_owned())));
+    let unawaited = unawaited::find(&semantic).into_iter();
+    found.extend(unawaited.map(|(span, severity, problem)| hazard_at(code, span, severity, problem)));
+    found.extend(timestamps_in_milliseconds(code));
     found.retain(|hazard| !hazard.line.is_some_and(is_library));
     found.extend(missing_in_libraries.into_iter().map(|name| {
         let problem =
@@ -175,33 +179,34 @@ fn formats_by_locale(callee: &Expression<'_>) -> bool {
 pub(crate) fn unawaited_in(code: &str, line: u32) -> Option<String> {
     let allocator = Allocator::default();
     let semantic = analyse(&allocator, code)?;
-    let here = unawaited::of(&semantic).into_iter().filter(|(span, ..)| location::of_span(code, *span).0 == Some(line));
+    let here = unawaited::find(&semantic)
+        .into_iter()
+        .filter(|(span, ..)| location::line_and_columns(code, *span).0 == Some(line));
     here.map(|(.., problem)| problem).min()
 }
 
 /// Finds lines that use the run's time, which is in milliseconds, as a contract's time: `BigInt(ctx.timestamp) +
 /// 600n` is fifty thousand years ahead.
-fn milliseconds(code: &str) -> Vec<Hazard> {
+fn timestamps_in_milliseconds(code: &str) -> Vec<Hazard> {
     let mut start = 0;
     let mut found = Vec::new();
     for line in code.split_inclusive('\n') {
-        let location = line
-            .find("BigInt(ctx.timestamp")
-            .filter(|_| !["1000", "1_000", "1e3"].iter().any(|unit| line.contains(unit)));
-        if let Some(location) = location {
+        if let Some(location) = line.find("BigInt(ctx.timestamp")
+            && !["1000", "1_000", "1e3"].iter().any(|unit| line.contains(unit))
+        {
             let from = start + location as u32;
             let span = Span::new(from, from + "BigInt(ctx.timestamp".len() as u32);
             let problem =
                 "`ctx.timestamp` is in milliseconds, but contracts use seconds: write BigInt(ctx.timestamp / 1000)";
-            found.push(at(code, span, Severity::Warning, problem.to_owned()));
+            found.push(hazard_at(code, span, Severity::Warning, problem.to_owned()));
         }
         start += line.len() as u32;
     }
     found
 }
 
-fn at(code: &str, span: Span, severity: Severity, problem: String) -> Hazard {
-    let (line, columns) = location::of_span(code, span);
+fn hazard_at(code: &str, span: Span, severity: Severity, problem: String) -> Hazard {
+    let (line, columns) = location::line_and_columns(code, span);
     Hazard { severity, code: Code::CodeMistake, problem, line, columns: Some(columns) }
 }
 
@@ -217,7 +222,7 @@ mod tests {
     #[test]
     fn missing_globals_are_reported_with_their_location() {
         let code = "import { x } from 'viem';\nconst now = new Date();\nexport default { run() {\n  return x(Intl.NumberFormat, now);\n} };";
-        let found = of(code);
+        let found = find(code);
         assert_eq!(found.len(), 1, "{found:?}");
         assert!(found[0].problem.starts_with("`Intl` does not exist"), "{found:?}");
         assert_eq!((found[0].line, found[0].columns.clone()), (Some(4), Some(11..15)));
@@ -228,13 +233,13 @@ mod tests {
             "const fetch = () => 1; fetch();",
             "const o = { fetch: 1 }; o.fetch;",
         ] {
-            assert_eq!(of(fine), [], "{fine}");
+            assert_eq!(find(fine), [], "{fine}");
         }
     }
 
     #[test]
     fn apis_of_other_services_are_reported_with_replacements() {
-        let result_of = |code: &str| of(code).into_iter().map(|hazard| hazard.problem).collect::<Vec<_>>().join(" ");
+        let result_of = |code: &str| find(code).into_iter().map(|hazard| hazard.problem).collect::<Vec<_>>().join(" ");
         let storage = result_of("export default { async run(ctx) { await ctx.storage.get('last'); } };");
         assert!(storage.starts_with("`storage` does not exist") && storage.contains("`interval`"), "{storage}");
         let cron = result_of("const cron = require('node-cron');");
@@ -254,23 +259,23 @@ mod tests {
             "new Date().toLocaleString('en-US', { timeZone: 'America/New_York' });",
             "const options = { timeZone: 'Europe/Berlin' }; new Date()?.toLocaleTimeString(undefined, options);",
         ] {
-            let found = of(code);
+            let found = find(code);
             assert!(
                 matches!(&found[..], [one] if one.severity == Severity::Error && one.problem.contains("`timeZone`")),
                 "{found:?}"
             );
         }
-        assert_eq!(of("(1.5).toLocaleString('de', { minimumFractionDigits: 2 });")[0].severity, Severity::Warning);
-        assert_eq!(of("new Date().toLocaleString();"), []);
+        assert_eq!(find("(1.5).toLocaleString('de', { minimumFractionDigits: 2 });")[0].severity, Severity::Warning);
+        assert_eq!(find("new Date().toLocaleString();"), []);
     }
 
     #[test]
     fn imprecise_numbers_and_mistyped_addresses_are_reported() {
         let found =
-            of("const id = BigInt(9007199254740993);\nconst to = '0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046';");
+            find("const id = BigInt(9007199254740993);\nconst to = '0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046';");
         let problems: Vec<&str> = found.iter().map(|hazard| hazard.problem.as_str()).collect();
         assert!(problems[0].contains("becomes 9007199254740992: write 9007199254740993n"), "{problems:?}");
         assert!(problems[1].contains("is mistyped"), "{problems:?}");
-        assert_eq!(of("const a = [9007199254740993n, 1e18, 1.5, 0x10, 1_000];"), []);
+        assert_eq!(find("const a = [9007199254740993n, 1e18, 1.5, 0x10, 1_000];"), []);
     }
 }

@@ -26,8 +26,10 @@ pub(crate) fn own(manifest: &Manifest, calls: &[Call], emitted: &[EventReport], 
     let emitted = if emitted.is_empty() { &transfers } else { emitted };
     let matching = |filter: EventFilter| -> Vec<&EventReport> {
         // Calls on the target chain emit nothing on another one.
-        let emitted = emitted.iter().filter(|_| filter.chain_id == manifest.target_chain);
-        emitted.filter(|event| filter.matches(event.address, &event.topics)).collect()
+        if filter.chain_id != manifest.target_chain {
+            return Vec::new();
+        }
+        emitted.iter().filter(|event| filter.matches(event.address, &event.topics)).collect()
     };
     let found: Vec<Vec<&EventReport>> = publication::event_filters(manifest).map(matching).collect();
     if !manifest.any_event && found.iter().any(Vec::is_empty) {
@@ -69,7 +71,7 @@ fn receiver(manifest: &Manifest, own: &[EventReport], known: &Decoder) -> Option
         return None;
     }
     let indexed = known.indexed(*own.first()?.topics.first()?);
-    let mut positions = indexed.into_iter().enumerate().filter(|(_, (_, of))| *of == DynSolType::Address);
+    let mut positions = indexed.into_iter().enumerate().filter(|(_, (_, kind))| *kind == DynSolType::Address);
     positions.find_map(|(at, (name, _))| {
         let is_other = own.iter().all(|event| event.topics.get(at + 1).is_some_and(|one| *one != account.into_word()));
         (is_other && !name.is_empty()).then_some((name, account))

@@ -13,28 +13,28 @@ pub(crate) const PROBLEM: &str = "only the first event is read, and the others a
                                   `for (const event of ctx.events) { … }`, and return the calls for all of them";
 
 /// The location where the code reads the first event, if it never reads the remaining ones.
-pub(crate) fn alone(semantic: &Semantic<'_>) -> Option<Span> {
+pub(crate) fn find(semantic: &Semantic<'_>) -> Option<Span> {
     let mut uses = Uses { semantic, seen: HashSet::new(), first: None, others: false };
     for node in semantic.nodes().iter() {
         match node.kind() {
             AstKind::StaticMemberExpression(member)
-                if member.property.name.as_str() == "events" && is_run(&member.object) =>
+                if member.property.name.as_str() == "events" && is_context(&member.object) =>
             {
-                uses.of_list(node.id());
+                uses.follow_list(node.id());
             }
             AstKind::BindingProperty(property)
                 if property.key.static_name().is_some_and(|name| name == "events")
-                    && uses.takes_run_apart(node.id()) =>
+                    && uses.destructures_context(node.id()) =>
             {
-                uses.of_binding(&property.value);
+                uses.follow_binding(&property.value);
             }
             _ => {}
         }
     }
-    uses.first.filter(|_| !uses.others)
+    if uses.others { None } else { uses.first }
 }
 
-fn is_run(object: &Expression<'_>) -> bool {
+fn is_context(object: &Expression<'_>) -> bool {
     object.get_identifier_reference().is_some_and(|object| matches!(object.name.as_str(), "ctx" | "context"))
 }
 
@@ -45,22 +45,24 @@ fn is_zero(index: &Expression<'_>) -> bool {
 struct Uses<'s, 'a> {
     semantic: &'s Semantic<'a>,
     seen: HashSet<NodeId>,
+    /// Where the code first reads only the first event.
     first: Option<Span>,
+    /// Whether it may read the others anywhere.
     others: bool,
 }
 
 impl<'a> Uses<'_, 'a> {
     /// Whether a property belongs to `const { events } = ctx` or `run({ events })`.
-    fn takes_run_apart(&self, property: NodeId) -> bool {
+    fn destructures_context(&self, property: NodeId) -> bool {
         let nodes = self.semantic.nodes();
         match nodes.parent_kind(nodes.parent_id(property)) {
-            AstKind::VariableDeclarator(declarator) => declarator.init.as_ref().is_some_and(is_run),
+            AstKind::VariableDeclarator(declarator) => declarator.init.as_ref().is_some_and(is_context),
             kind => matches!(kind, AstKind::FormalParameter(_)),
         }
     }
 
     /// Follows the expression with this id, whose value is the list of events.
-    fn of_list(&mut self, id: NodeId) {
+    fn follow_list(&mut self, id: NodeId) {
         if !self.seen.insert(id) {
             return;
         }
@@ -71,7 +73,7 @@ impl<'a> Uses<'_, 'a> {
             AstKind::ParenthesizedExpression(_)
             | AstKind::TSNonNullExpression(_)
             | AstKind::TSAsExpression(_)
-            | AstKind::TSSatisfiesExpression(_) => self.of_list(parent),
+            | AstKind::TSSatisfiesExpression(_) => self.follow_list(parent),
             AstKind::ComputedMemberExpression(member) if is_object(&member.object) && is_zero(&member.expression) => {
                 self.first = self.first.or(Some(member.span));
             }
@@ -85,12 +87,12 @@ impl<'a> Uses<'_, 'a> {
                     _ => self.others = true,
                 }
             }
-            AstKind::VariableDeclarator(declarator) => self.of_binding(&declarator.id),
+            AstKind::VariableDeclarator(declarator) => self.follow_binding(&declarator.id),
             // parseEventLogs({ abi, logs: ctx.events }) returns a list again.
             AstKind::ObjectProperty(property) if property.key.static_name().is_some_and(|name| name == "logs") => {
                 let call = nodes.parent_id(nodes.parent_id(parent));
                 match nodes.kind(call) {
-                    AstKind::CallExpression(_) => self.of_list(call),
+                    AstKind::CallExpression(_) => self.follow_list(call),
                     _ => self.others = true,
                 }
             }
@@ -98,12 +100,12 @@ impl<'a> Uses<'_, 'a> {
         }
     }
 
-    fn of_binding(&mut self, pattern: &BindingPattern<'a>) {
+    fn follow_binding(&mut self, pattern: &BindingPattern<'a>) {
         match pattern {
             BindingPattern::BindingIdentifier(name) => {
                 let semantic = self.semantic;
                 for reference in semantic.symbol_references(name.symbol_id()) {
-                    self.of_list(reference.node_id());
+                    self.follow_list(reference.node_id());
                 }
             }
             BindingPattern::ArrayPattern(list) if list.elements.len() == 1 && list.rest.is_none() => {
@@ -116,11 +118,11 @@ impl<'a> Uses<'_, 'a> {
 
 #[cfg(test)]
 mod tests {
-    use crate::trial::hazards::code::of;
+    use crate::trial::hazards::code::find;
 
     fn marked(body: &str) -> Option<String> {
         let code = format!("import {{ parseEventLogs }} from 'viem';\nexport default {{ run(ctx) {{ {body} }} }};");
-        let found = of(&code).into_iter().find(|hazard| hazard.problem.contains("first event"))?;
+        let found = find(&code).into_iter().find(|hazard| hazard.problem.contains("first event"))?;
         let line = code.lines().nth(found.line? as usize - 1)?;
         let columns = found.columns?;
         Some(line.chars().skip(columns.start).take(columns.len()).collect())

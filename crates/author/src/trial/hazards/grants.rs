@@ -19,16 +19,16 @@ const SHIFT: u64 = HOUR + 60;
 /// Due times that are compared with the periods: five years of monthly runs.
 const RUNS: u64 = 60;
 
-pub(super) fn of(manifest: &Manifest, now: u64) -> Vec<Hazard> {
+pub(super) fn check(manifest: &Manifest, now: u64) -> Vec<Hazard> {
     let too_small = |problem| Hazard::new(Severity::Warning, Code::GrantTooSmall, problem);
     let mut found = Vec::from_iter(grant_too_short(manifest, now).map(too_small));
     let Some(grant) = manifest.granted() else { return found };
-    found.extend(match funding::is_monthly(manifest, &grant) {
-        true => waits(manifest, &grant, now),
-        // A script that chooses its amount can spread the allowance over any number of runs.
-        false if per_run(manifest) == Some(U256::ZERO) => None,
-        false => grant_too_small(manifest, now).map(too_small).or_else(|| waits(manifest, &grant, now)),
-    });
+    if funding::is_monthly(manifest, &grant) {
+        found.extend(waits(manifest, &grant, now));
+    } else if per_run(manifest) != Some(U256::ZERO) {
+        // With an amount of zero, the script chooses it, and can spread the allowance over any number of runs.
+        found.extend(grant_too_small(manifest, now).map(too_small).or_else(|| waits(manifest, &grant, now)));
+    }
     found
 }
 
@@ -67,9 +67,10 @@ fn waits(manifest: &Manifest, grant: &Grant, now: u64) -> Option<Hazard> {
     })
 }
 
+/// The amount that a run takes from the grant.
 fn per_run(manifest: &Manifest) -> Option<U256> {
-    let of_steps = || Some(Grant::redeemed_by(project::declared(manifest).ok()??.calls.first()?)?.1);
-    manifest.grant.as_ref()?.amount.map(|amount| amount.0).or_else(of_steps)
+    let from_steps = || Some(Grant::redeemed_by(project::declared(manifest).ok()??.calls.first()?)?.1);
+    manifest.grant.as_ref()?.amount.map(|amount| amount.0).or_else(from_steps)
 }
 
 /// The next due times in Unix seconds, if only cron schedules decide them.
@@ -175,7 +176,11 @@ mod tests {
                     (month % 12, day.min(date.num_days_in_month().into()))
                 );
             }
-            assert_eq!(Vec::from_iter(of(&manifest, NOW).iter().map(|found| found.code)), [Code::GrantWait], "{day}");
+            assert_eq!(
+                Vec::from_iter(check(&manifest, NOW).iter().map(|found| found.code)),
+                [Code::GrantWait],
+                "{day}"
+            );
         }
     }
 
@@ -186,7 +191,7 @@ mod tests {
             manifest.triggers[0].cron = Some(cron.into());
             manifest.grant = Some(GrantTable { context: periodic(DAY, NOW), amount: Some(Amount(U256::from(amount))) });
             assert!(manifest.steps.is_empty());
-            Vec::from_iter(of(&manifest, NOW).iter().map(|found| found.code))
+            Vec::from_iter(check(&manifest, NOW).iter().map(|found| found.code))
         };
         assert_eq!(codes("0 * * * *", 10), [Code::GrantTooSmall]);
         assert_eq!(codes("0 9 * * *", 10), []);
@@ -196,7 +201,7 @@ mod tests {
 
     #[test]
     fn shorter_retries_name_the_lost_month() {
-        let found = of(&monthly(1, NOW + 13 * HOUR - 29 * DAY, Some(24)), NOW);
+        let found = check(&monthly(1, NOW + 13 * HOUR - 29 * DAY, Some(24)), NOW);
         assert!(found[0].problem.contains("2027-03-01 14:00:00 UTC is lost"), "{found:?}");
     }
 }

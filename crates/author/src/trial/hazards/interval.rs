@@ -25,8 +25,9 @@ pub(crate) fn warning(manifest: &Manifest, edition: Option<Edition>, now: u64) -
     });
     let gap = |pair: &[due::DueSlot]| {
         let [earlier, later] = [0, 1].map(|index| pair[index].1.timestamp().unsigned_abs());
-        let skipped =
-            calendar.as_ref().map(|of| of.skipped_between(earlier.next_multiple_of(60), later.next_multiple_of(60)));
+        let skipped = calendar
+            .as_ref()
+            .map(|calendar| calendar.skipped_between(earlier.next_multiple_of(60), later.next_multiple_of(60)));
         (later - earlier + skipped.unwrap_or(0), pair[1].1)
     };
     let gaps: Vec<_> = times.windows(2).map(gap).collect();

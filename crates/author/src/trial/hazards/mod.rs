@@ -29,7 +29,6 @@ use ditto_evaluator::internal::{Code, Diagnostic};
 
 use crate::model::attempts;
 use crate::model::bundle::check_nesting;
-pub(crate) use crate::model::checksum::mistyped;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{AllowTable, periods};
 use crate::model::project::Project;
@@ -71,8 +70,8 @@ pub(crate) fn of(project: &Project) -> Vec<Hazard> {
 
 /// The same for a manifest that was written with these values.
 pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<Hazard> {
-    let mut found = written::of(&project.manifest, written);
-    found.extend(repeats::of(&project.manifest));
+    let mut found = written::check(&project.manifest, written);
+    found.extend(repeats::check(&project.manifest));
     let shortfalls = attempts::shortfalls(&project.manifest).into_iter();
     found.extend(shortfalls.map(|problem| Hazard::new(Severity::Warning, Code::ManifestMistake, problem)));
     found.extend(payments::publicity(&project.manifest));
@@ -97,10 +96,10 @@ pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<
     found.extend(beyond_curator(project));
     found.extend(written::compared_by_case(&project.manifest, &project.code));
     match &project.declared {
-        Some(declared) => found.extend(swaps::of_steps(&project.manifest, &declared.calls)),
+        Some(declared) => found.extend(swaps::check_steps(&project.manifest, &declared.calls)),
         // The compiler reports that.
         None if check_nesting(&project.code_path, &project.code).is_err() => {}
-        None => found.extend(code::with_libraries(&project.code, &|line| project.is_library(line))),
+        None => found.extend(code::find_with_libraries(&project.code, &|line| project.is_library(line))),
     }
     found
 }

@@ -49,8 +49,8 @@ pub(crate) async fn of_manifest(network: &Network, manifest: &Manifest) -> Vec<D
     warnings(network, wait, targets).await
 }
 
-/// The same for a published one.
-pub(crate) async fn of_published(network: &Network, found: &Found) -> Vec<Diagnostic> {
+/// The warnings for a published workflow.
+pub(crate) async fn check_published(network: &Network, found: &Found) -> Vec<Diagnostic> {
     let options = found.options();
     let workflow = found.for_operators();
     let targets = workflow.conditions().map(|(_, condition)| (condition.chain_id, condition.target)).collect();
@@ -77,10 +77,10 @@ fn pin_lag(network: &Network, chain: u64) -> u64 {
         return network.block.rules.pin_lag;
     }
     let configured = network.chains.get(&chain).map(|config| config.pin_lag_seconds);
-    configured.max(Chain::by_id(chain).map(|known| known.pin_lag_seconds)).unwrap_or_default()
+    configured.max(Chain::by_id(chain).map(|profile| profile.pin_lag_seconds)).unwrap_or_default()
 }
 
-/// The average time between a chain's recent blocks, if it has an endpoint.
+/// The average time between a chain's recent blocks. Without an endpoint that answers, the chain's usual pace applies.
 async fn block_ms(network: &Network, chain: u64) -> Option<u64> {
     let is_target = chain == network.rpc.chain();
     let rpc = if is_target { network.rpc.clone() } else { nodes::source_client(&network.chains, &[], chain)? };
@@ -91,13 +91,13 @@ async fn block_ms(network: &Network, chain: u64) -> Option<u64> {
     seconds.saturating_mul(1_000).checked_div(blocks).filter(|ms| *ms > 0)
 }
 
-/// In seconds; `None` if the chain's pace is unknown.
+/// The longest wait that full nodes can serve, in seconds; `None` if the chain's pace is unknown.
 fn longest_wait(chain: u64, measured_ms: Option<u64>, pin_lag: u64) -> Option<u64> {
-    let known = Chain::by_id(chain);
+    let profile = Chain::by_id(chain);
     // Missed blocks must not promise a longer wait, so only a clearly slower pace replaces the usual one.
     let still_holds = |usual: &u64| measured_ms.is_none_or(|ms| (*usual..usual * 3 / 2).contains(&ms));
-    let block_ms = known.map(|known| known.block_ms).filter(still_holds).or(measured_ms)?;
-    let is_nitro = known.is_some_and(|known| known.mainnet == ARBITRUM);
+    let block_ms = profile.map(|profile| profile.block_ms).filter(still_holds).or(measured_ms)?;
+    let is_nitro = profile.is_some_and(|profile| profile.mainnet == ARBITRUM);
     let kept = if is_nitro { NITRO_SECONDS } else { block_ms.saturating_mul(USABLE_BLOCKS) / 1_000 };
     Some(kept.saturating_sub(pin_lag).saturating_sub(READING_SECONDS))
 }
@@ -105,8 +105,8 @@ fn longest_wait(chain: u64, measured_ms: Option<u64>, pin_lag: u64) -> Option<u6
 fn warning(wait: Wait, chain: u64, target: Address, longest: u64) -> Option<Diagnostic> {
     let written = u64::from(wait.finality.max(wait.confirmation)?.get());
     // A rollup's block is never final before its batch is, whatever the manifest says.
-    let rollup = Chain::by_id(chain).filter(|known| wait.finality.is_some() && known.data_price.is_some());
-    let until_final = rollup.map_or(0, |known| known.final_seconds);
+    let rollup = Chain::by_id(chain).filter(|profile| wait.finality.is_some() && profile.data_price.is_some());
+    let until_final = rollup.map_or(0, |profile| profile.final_seconds);
     let seconds = written.max(until_final);
     if seconds <= longest {
         return None;

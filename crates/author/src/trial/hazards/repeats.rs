@@ -8,7 +8,7 @@ use crate::model::{describe, publication};
 use crate::trial::hazards::{Hazard, Severity};
 
 /// Warns if nothing but conditions makes the workflow due, and nothing limits how often.
-pub(crate) fn of(manifest: &Manifest) -> Option<Hazard> {
+pub(crate) fn check(manifest: &Manifest) -> Option<Hazard> {
     // `interval` and `count` are published as a trigger, too.
     let published = publication::triggers(manifest).ok()?;
     let is_crossing = manifest.triggers.iter().any(|table| table.is_crossing());
@@ -35,7 +35,7 @@ mod tests {
     fn a_condition_without_a_limit_is_reported() {
         const CONDITION: &str = "onchain = { target = \"0x0000000000000000000000000000000000000002\", abi = \"price() returns (uint256)\", \
                                  args = [], chainId = 31337, onchainCondition = { condition = \"LESS_THAN\", value = \"5\" } }";
-        let result_of = |text: &str| of(&load(text).unwrap()).map(|hazard| hazard.problem);
+        let result_of = |text: &str| check(&load(text).unwrap()).map(|hazard| hazard.problem);
         let alone = GOOD.replace("cron = \"0 * * * *\"", CONDITION);
         assert!(result_of(&alone).unwrap().contains("again and again while price()"));
         for limit in ["interval = 3600", "count = 1"] {

@@ -12,16 +12,16 @@ use crate::trial::hazards::{Hazard, Severity};
 use crate::trial::recorder::RecordedRead;
 
 /// Functions that return the current price of a pool, by the beginning of their names.
-const OF_POOLS: [&str; 8] =
+const POOL_QUOTES: [&str; 8] =
     ["quoteExact", "getAmountsOut", "getAmountOut", "getReserves", "slot0", "get_dy", "getQuote", "previewSwap"];
 /// Functions that return a price from elsewhere, or an average over time.
-const OF_PRICES: [&str; 7] =
+const ORACLE_READS: [&str; 7] =
     ["latestRoundData", "latestAnswer", "observe", "consult", "getPrice", "getAssetPrice", "price_oracle"];
 
 /// Checks declared calls.
-pub(crate) fn of_steps(manifest: &Manifest, calls: &[Call]) -> Vec<Hazard> {
+pub(crate) fn check_steps(manifest: &Manifest, calls: &[Call]) -> Vec<Hazard> {
     let known = Decoder::gather(manifest, "");
-    of_calls(calls, &[], &known)
+    check_calls(calls, &[], &known)
         .into_iter()
         .map(|problem| Hazard::new(Severity::Warning, Code::SwapWithoutMinimum, problem))
         .collect()
@@ -29,10 +29,11 @@ pub(crate) fn of_steps(manifest: &Manifest, calls: &[Call]) -> Vec<Hazard> {
 
 /// Checks the calls of a run against its earlier reads.
 #[must_use]
-pub(crate) fn of_calls(calls: &[Call], reads: &[RecordedRead], known: &Decoder) -> Vec<String> {
-    let asked: Vec<&str> = reads.iter().filter_map(|read| asked(read, known)).collect();
-    let any = |names: &[&str]| asked.iter().copied().find(|asked| names.iter().any(|name| asked.starts_with(name)));
-    let from_pool = any(&OF_POOLS).filter(|_| any(&OF_PRICES).is_none());
+pub(crate) fn check_calls(calls: &[Call], reads: &[RecordedRead], known: &Decoder) -> Vec<String> {
+    let called: Vec<&str> = reads.iter().filter_map(|read| called_function(read, known)).collect();
+    let first_read =
+        |names: &[&str]| called.iter().copied().find(|function| names.iter().any(|name| function.starts_with(name)));
+    let from_pool = if first_read(&ORACLE_READS).is_some() { None } else { first_read(&POOL_QUOTES) };
     let mut found = Vec::new();
     for (index, call) in calls.iter().enumerate() {
         let Some((function, values)) = known.arguments(&call.data) else { continue };
@@ -55,7 +56,7 @@ pub(crate) fn of_calls(calls: &[Call], reads: &[RecordedRead], known: &Decoder) 
 }
 
 /// The function that a read called.
-fn asked<'k>(read: &RecordedRead, known: &'k Decoder) -> Option<&'k str> {
+fn called_function<'k>(read: &RecordedRead, known: &'k Decoder) -> Option<&'k str> {
     let params: Value = serde_json::from_str(&read.request.params).ok()?;
     let data = alloy::hex::decode(params.get(0)?.get("data")?.as_str()?).ok()?;
     known.name(*data.first_chunk()?)
@@ -114,7 +115,7 @@ mod tests {
         let request =
             ReadRequest { chain_id: 1, method: "eth_call".into(), params: format!("[{{\"data\":\"{asked}\"}}]") };
         let reads = [RecordedRead { request, answer: None, took: std::time::Duration::ZERO }];
-        of_calls(&[Call { to: [1; 20], value: [0; 32], data }], &reads, &known)
+        check_calls(&[Call { to: [1; 20], value: [0; 32], data }], &reads, &known)
     }
 
     #[test]

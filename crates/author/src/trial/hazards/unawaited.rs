@@ -28,12 +28,12 @@ const READS: [&str; 12] = [
 /// The functions of `@ditto/workflow` that return promises.
 const PRICES: [&str; 2] = ["minimumFromFeeds", "minimumFromPool"];
 /// Properties that a promise has.
-const OWN: [&str; 3] = ["then", "catch", "finally"];
+const PROMISE_METHODS: [&str; 3] = ["then", "catch", "finally"];
 /// Conversions that return a useless value for a promise, or throw.
 const CONVERSIONS: [&str; 6] = ["BigInt", "Number", "String", "Boolean", "parseInt", "parseFloat"];
 
 /// The first wrong use of each promise.
-pub(crate) fn of(semantic: &Semantic<'_>) -> Vec<(Span, Severity, String)> {
+pub(crate) fn find(semantic: &Semantic<'_>) -> Vec<(Span, Severity, String)> {
     let mut found = Vec::new();
     for node in semantic.nodes().iter() {
         let AstKind::CallExpression(call) = node.kind() else { continue };
@@ -82,9 +82,9 @@ fn is_chain(semantic: &Semantic<'_>, object: &Expression<'_>) -> bool {
     let Expression::Identifier(name) = object.get_inner_expression() else { return is_made(object) };
     match declared(semantic, name) {
         Some(AstKind::VariableDeclarator(declarator)) => declarator.init.as_ref().is_some_and(is_made),
-        Some(AstKind::FormalParameter(parameter)) => parameter.type_annotation.as_ref().is_some_and(|of| {
-            matches!(&of.type_annotation, TSType::TSTypeReference(of)
-                if matches!(&of.type_name, TSTypeName::IdentifierReference(of) if of.name.as_str() == "Chain"))
+        Some(AstKind::FormalParameter(parameter)) => parameter.type_annotation.as_ref().is_some_and(|annotation| {
+            matches!(&annotation.type_annotation, TSType::TSTypeReference(reference)
+                if matches!(&reference.type_name, TSTypeName::IdentifierReference(name) if name.name.as_str() == "Chain"))
         }),
         _ => false,
     }
@@ -124,7 +124,7 @@ impl<'a> Uses<'_, 'a> {
             | AstKind::TSAsExpression(_)
             | AstKind::TSTypeAssertion(_)
             | AstKind::TSSatisfiesExpression(_) => return self.follow(parent),
-            AstKind::VariableDeclarator(declarator) => return self.of_binding(&declarator.id),
+            AstKind::VariableDeclarator(declarator) => return self.follow_binding(&declarator.id),
             AstKind::BinaryExpression(binary) => {
                 let other = if binary.left.span() == span { &binary.right } else { &binary.left };
                 // Code may test whether a value is a promise.
@@ -132,7 +132,7 @@ impl<'a> Uses<'_, 'a> {
             }
             AstKind::UnaryExpression(unary) => !unary.operator.is_keyword(),
             AstKind::AssignmentExpression(assignment) => assignment.operator.is_arithmetic(),
-            AstKind::StaticMemberExpression(member) => !OWN.contains(&member.property.name.as_str()),
+            AstKind::StaticMemberExpression(member) => !PROMISE_METHODS.contains(&member.property.name.as_str()),
             AstKind::ComputedMemberExpression(_) | AstKind::SwitchStatement(_) | AstKind::TemplateLiteral(_) => true,
             AstKind::CallExpression(call) => {
                 let converts = call.callee.get_identifier_reference();
@@ -165,7 +165,7 @@ impl<'a> Uses<'_, 'a> {
         }
     }
 
-    fn of_binding(&mut self, pattern: &BindingPattern<'a>) {
+    fn follow_binding(&mut self, pattern: &BindingPattern<'a>) {
         let semantic = self.semantic;
         let BindingPattern::BindingIdentifier(name) = pattern else {
             // `const { timestamp } = chain.getBlock()` is undefined.
@@ -183,7 +183,7 @@ impl<'a> Uses<'_, 'a> {
 
 #[cfg(test)]
 mod tests {
-    use crate::trial::hazards::code::of;
+    use crate::trial::hazards::code::find;
     use crate::trial::hazards::unawaited::Severity;
 
     fn marked(body: &str) -> Option<(String, Severity)> {
@@ -191,7 +191,7 @@ mod tests {
             "import {{ minimumFromPool }} from '@ditto/workflow';\nasync function rate(chain: Chain) {{ return 5n; }}\nexport default {{ async \
              run(ctx) {{\nconst chain = ctx.chain(1);\n{body}\n}} }};"
         );
-        let found = of(&code).into_iter().find(|hazard| hazard.problem.contains("is used without `await`"))?;
+        let found = find(&code).into_iter().find(|hazard| hazard.problem.contains("is used without `await`"))?;
         let line = code.lines().nth(found.line? as usize - 1)?;
         let columns = found.columns?;
         Some((line.chars().skip(columns.start).take(columns.len()).collect(), found.severity))

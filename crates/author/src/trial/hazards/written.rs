@@ -8,15 +8,16 @@ use serde_json::Value;
 
 use crate::chain::nodes::DEVNET;
 use crate::model::amount::Amount;
+use crate::model::checksum::mistyped;
 use crate::model::due;
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, shorthands};
 use crate::model::units::date;
-use crate::trial::hazards::{Hazard, Severity, grants, mistyped};
+use crate::trial::hazards::{Hazard, Severity, grants};
 
 /// The recipient in the template.
 pub(crate) const STAND_IN: Address = address!("000000000000000000000000000000000000dEaD");
 /// From this number on, JavaScript cannot represent every whole number.
-const EXACT: u64 = 1 << 53;
+const MAX_EXACT_INTEGER: u64 = 1 << 53;
 /// A thousandth of a gwei: the tip alone that operations pay by default, on the cheapest chains.
 const LEAST_FEE: U256 = U256::from_limbs([1_000_000, 0, 0, 0]);
 /// An hour in milliseconds. The same number of seconds is more than a month.
@@ -46,7 +47,7 @@ pub(crate) fn unnamed_results(manifest: &Manifest) -> impl Iterator<Item = Manif
 }
 
 /// Checks the values as they are written, and the arguments after overrides.
-pub(crate) fn of(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
+pub(crate) fn check(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
     let mistyped = mistyped_addresses(written).into_iter();
     let mut found: Vec<Hazard> =
         mistyped.map(|error| Hazard::new(Severity::Error, Code::ManifestMistake, error.to_string())).collect();
@@ -56,12 +57,14 @@ pub(crate) fn of(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
         unnamed_results(manifest).map(|error| Hazard::new(Severity::Warning, Code::ManifestMistake, error.to_string())),
     );
     found.extend(over(manifest, due::now()).map(|problem| Hazard::new(Severity::Warning, Code::Expired, problem)));
-    found.extend(grants::of(manifest, due::now()));
+    found.extend(grants::check(manifest, due::now()));
     if let Some(interval) = manifest.interval.filter(|seconds| *seconds >= HOUR_MS && seconds.is_multiple_of(1_000)) {
         let problem = format!("`interval`: {interval} seconds are {} days; are these milliseconds?", interval / 86_400);
         found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
     }
-    found.extend(cheap(manifest).map(|problem| Hazard::new(Severity::Warning, Code::ManifestMistake, problem)));
+    found.extend(
+        fee_without_unit(manifest).map(|problem| Hazard::new(Severity::Warning, Code::ManifestMistake, problem)),
+    );
     found
 }
 
@@ -77,15 +80,18 @@ pub(crate) fn compared_by_case(manifest: &Manifest, code: &str) -> Option<Hazard
     });
     let compares =
         ["ctx.account==", "ctx.account!=", "==ctx.account", "!=ctx.account"].iter().any(|text| code.contains(text));
+    if !compares {
+        return None;
+    }
     let problem = format!(
         "`{}` has no checksum, and `ctx.account` has one, so they differ as text: compare addresses with viem's `isAddressEqual`",
-        without_checksum.filter(|_| compares)?
+        without_checksum?
     );
     Some(Hazard::new(Severity::Warning, Code::ManifestMistake, problem))
 }
 
 /// Reports a fee without a unit: a bare number means wei, and no chain's fee is that low.
-fn cheap(manifest: &Manifest) -> Option<String> {
+fn fee_without_unit(manifest: &Manifest) -> Option<String> {
     let fee = manifest.policy.max_fee_per_gas;
     let number = fee.0;
     (!number.is_zero() && number < LEAST_FEE).then(|| {
@@ -119,15 +125,15 @@ fn stand_in(manifest: &Manifest) -> Option<Hazard> {
 pub(crate) fn arguments(args: &Value) -> Vec<Hazard> {
     let mut found = Vec::new();
     walk("args", args, &mut |key, value| {
-        let problem = value.as_str().and_then(miscounted);
+        let problem = value.as_str().and_then(wrong_length);
         found.extend(
             problem.map(|problem| Hazard::new(Severity::Warning, Code::ManifestMistake, format!("`{key}`: {problem}"))),
         );
         let Value::Number(number) = value else { return };
         let whole = number.as_u64().or_else(|| number.as_i64().map(i64::unsigned_abs));
         let large = match whole {
-            Some(whole) => whole > EXACT,
-            None => number.as_f64().is_some_and(|number| number.abs() > EXACT as f64),
+            Some(whole) => whole > MAX_EXACT_INTEGER,
+            None => number.as_f64().is_some_and(|number| number.abs() > MAX_EXACT_INTEGER as f64),
         };
         if large {
             let problem = format!(
@@ -141,7 +147,7 @@ pub(crate) fn arguments(args: &Value) -> Vec<Hazard> {
 }
 
 /// Reports an address with a digit too few or too many. An odd number of digits is not valid data either.
-fn miscounted(text: &str) -> Option<String> {
+fn wrong_length(text: &str) -> Option<String> {
     let digits = text.strip_prefix("0x").filter(|digits| digits.bytes().all(|byte| byte.is_ascii_hexdigit()))?;
     matches!(digits.len(), 39 | 41)
         .then(|| format!("{text} has {} hexadecimal digits, and an address has 40: copy it again", digits.len()))
@@ -150,11 +156,15 @@ fn miscounted(text: &str) -> Option<String> {
 /// Visits every value that is not a table or list, with its dotted key.
 pub(crate) fn walk(key: &str, value: &Value, visit: &mut impl FnMut(&str, &Value)) {
     match value {
-        Value::Object(table) => table.iter().for_each(|(name, value)| {
-            walk(&if key.is_empty() { name.clone() } else { format!("{key}.{name}") }, value, visit);
-        }),
+        Value::Object(table) => {
+            for (name, value) in table {
+                walk(&if key.is_empty() { name.clone() } else { format!("{key}.{name}") }, value, visit);
+            }
+        }
         Value::Array(items) => {
-            items.iter().enumerate().for_each(|(index, item)| walk(&format!("{key}[{index}]"), item, visit));
+            for (index, item) in items.iter().enumerate() {
+                walk(&format!("{key}[{index}]"), item, visit);
+            }
         }
         value => visit(key, value),
     }
@@ -186,7 +196,7 @@ mod tests {
     fn problems(text: &str) -> Vec<String> {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), text).unwrap();
-        of(&load(text).unwrap(), &super::file(file.path())).into_iter().map(|hazard| hazard.problem).collect()
+        check(&load(text).unwrap(), &super::file(file.path())).into_iter().map(|hazard| hazard.problem).collect()
     }
 
     #[test]

@@ -18,7 +18,7 @@ use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, ReadAnswer};
 use serde_json::json;
 
-use super::sandboxed::Sandboxed;
+use super::sandboxed::{RunEvents, Sandboxed};
 use super::{Pinned, RunOptions};
 use crate::chain::feeds::FeedFlags;
 use crate::chain::history::Chains;
@@ -84,7 +84,7 @@ impl DueRun<'_> {
         };
         let run = match without_script(project.code_bytes(), owed) {
             Some(outcome) => RecordedRun::without_run(outcome),
-            None => script.record((owed.logs.to_vec(), owed.more)).await?,
+            None => script.record(RunEvents::owed(owed)).await?,
         };
         let limits = limitsOfCall { account: workflow.account, sessionKey: workflow.session_key };
         let evaluator = Evaluator {
@@ -129,14 +129,14 @@ impl DueRun<'_> {
             bail!("the script did not finish: {}", failure.as_ref().map_or(kind, |failure| &failure.headline));
         }
         let lack = match (&evaluation, &run.report.outcome) {
-            (Evaluation::Refused(Refusal::Reverts { .. }), Outcome::Calls(calls)) => self.lack(calls).await?,
+            (Evaluation::Refused(Refusal::Reverts { .. }), Outcome::Calls(calls)) => self.missing_funds(calls).await?,
             _ => None,
         };
         Ok(Evaluated { evaluation, run, failure, lack })
     }
 
-    /// A new account has no funds, and a transfer's revert often does not say so.
-    async fn lack(&self, calls: &[Call]) -> Result<Option<String>, RpcError> {
+    /// The funds that the calls lack. A new account has none, and a transfer's revert often does not say so.
+    async fn missing_funds(&self, calls: &[Call]) -> Result<Option<String>, RpcError> {
         let Network { rpc, block, .. } = self.network;
         let sent = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
         if sent > self.found.balance {
@@ -149,15 +149,24 @@ impl DueRun<'_> {
 impl Evaluated {
     /// Explains the evaluation's refusal.
     pub(crate) fn problems(&self, refusal: &Refusal, project: &Project, known: &Decoder) -> Vec<Diagnostic> {
-        let Some(failure) = self.failure.as_ref().filter(|_| refusal.code() == Code::ScriptFails) else {
-            let problem = refusal.code().error(in_words(refusal.cause(), known));
-            let Refusal::At { key, .. } = refusal else {
-                let lack = self.lack.iter().map(|lack| format!("the calls need {lack}"));
-                return [vec![problem], Code::LacksFunds.warnings(lack)].concat();
-            };
+        if let Some(failure) = &self.failure
+            && refusal.code() == Code::ScriptFails
+        {
+            return self.script_problems(failure, project, known);
+        }
+        let cause = in_words(refusal.cause(), known);
+        if let Refusal::At { key, .. } = refusal {
             let key = key.to_string();
-            return vec![problem.prefixed(&format!("the run waits at {}: ", item_key(&key))).with("key", key)];
-        };
+            return vec![
+                refusal.code().error(format!("the run waits at {}: {cause}", item_key(&key))).with("key", key),
+            ];
+        }
+        let lack = self.lack.iter().map(|lack| format!("the calls need {lack}"));
+        [vec![refusal.code().error(cause)], Code::LacksFunds.warnings(lack)].concat()
+    }
+
+    /// Reports where the script failed, and its last read that reverted.
+    fn script_problems(&self, failure: &Explanation, project: &Project, known: &Decoder) -> Vec<Diagnostic> {
         let place = failure.line.map_or_else(|| project.code_name(), |line| project.place(line));
         let failed = Code::ScriptFails.error(format!("{place}: {}", failure.headline));
         let reverted = self.run.reads.iter().rev().find_map(|read| match &read.answer {

@@ -1,7 +1,7 @@
 //! Gives a project's script the input that operators would, and runs it.
 
 use alloy::primitives::B256;
-use ditto_evaluator::internal::{List, MAX_ITEMS, Progress, Ran, Script};
+use ditto_evaluator::internal::{List, MAX_ITEMS, Owed, Progress, Ran, Script};
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;
@@ -19,6 +19,20 @@ use crate::trial::recorder::RecordedRun;
 use crate::trial::report::EventReport;
 use crate::trial::runner::Runner;
 
+/// The events that a script receives.
+#[derive(Clone)]
+pub(super) struct RunEvents {
+    pub events: Vec<Event>,
+    /// Whether further ones wait.
+    pub more: bool,
+}
+
+impl RunEvents {
+    pub(super) fn owed(owed: &Owed) -> Self {
+        Self { events: owed.logs.to_vec(), more: owed.more }
+    }
+}
+
 /// A project's script, with the input of one run.
 pub(super) struct Sandboxed<'a, R> {
     pub project: &'a Project,
@@ -26,14 +40,14 @@ pub(super) struct Sandboxed<'a, R> {
     pub pinned: &'a Pinned,
     pub pins: &'a [Pin],
     pub runner: &'a R,
-    /// The addition that names the items of a list that are handled.
+    /// The script's additional input that lists the keys of handled items: its name, and the keys.
     pub handled: Option<(String, Vec<String>)>,
 }
 
 impl<R: Runner> Script for Sandboxed<'_, R> {
     async fn run(&self, events: &[Event], more: bool) -> Ran {
-        let made = self.record((events.to_vec(), more)).await;
-        Ran { outcome: made.map_or(Outcome::Crashed, |made| made.report.outcome), reads: B256::ZERO }
+        let recorded = self.record(RunEvents { events: events.to_vec(), more }).await;
+        Ran { outcome: recorded.map_or(Outcome::Crashed, |recorded| recorded.report.outcome), reads: B256::ZERO }
     }
 
     async fn run_after(&self, events: &[Event], more: bool, progress: &Progress) -> Ran {
@@ -46,27 +60,28 @@ impl<R: Runner> Sandboxed<'_, R> {
     pub(super) async fn reacts_to(&self, own: &[EventReport], block: &Block) -> anyhow::Result<bool> {
         let chain = self.project.manifest.target_chain;
         let events = own.iter().zip(0..).map(|(event, index)| event.as_event(chain, block, index));
-        let next = self.record(ditto_sandbox_api::event::first_events(events)).await?;
+        let (events, more) = ditto_sandbox_api::event::first_events(events);
+        let next = self.record(RunEvents { events, more }).await?;
         Ok(matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty()))
     }
 
     /// Runs the script. The SDK returns only a list's first open items, so it runs again for the others, as operators do.
-    pub(super) async fn with_whole_list(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
-        let mut made = self.record(events.clone()).await?;
+    pub(super) async fn with_whole_list(&self, events: RunEvents) -> anyhow::Result<RecordedRun> {
+        let mut recorded = self.record(events.clone()).await?;
         let store = self.project.manifest.store();
         let split = |outcome: &Outcome| {
             let Outcome::Calls(calls) = outcome else { return None };
             let own = store.map_or(&calls[..], |store| store.split(calls).0);
             Some((List::read(own)?, calls[own.len()..].to_vec()))
         };
-        let Some((mut whole, mut saves)) = split(&made.report.outcome) else { return Ok(made) };
+        let Some((mut whole, mut saves)) = split(&recorded.report.outcome) else { return Ok(recorded) };
         while whole.further > 0 && whole.items.len() < MAX_ITEMS {
             let mut progress = Progress::default();
             progress.handled.extend(whole.items.iter().map(|item| item.key.clone()));
             let mut handled = progress.handled_keys();
-            handled
-                .iter_mut()
-                .for_each(|(_, keys)| keys.extend(self.handled.iter().flat_map(|(_, keys)| keys.clone())));
+            if let (Some((_, keys)), Some((_, earlier))) = (&mut handled, &self.handled) {
+                keys.extend_from_slice(earlier);
+            }
             let rest = Self { handled, ..*self };
             let next = split(&rest.record(events.clone()).await?.report.outcome);
             let Some((next, state)) = next.filter(|(next, _)| next.further < whole.further) else { break };
@@ -74,21 +89,23 @@ impl<R: Runner> Sandboxed<'_, R> {
             whole.further = next.further;
             saves = state;
         }
-        made.report.outcome = Outcome::Calls([whole.calls(), saves].concat());
-        Ok(made)
+        recorded.report.outcome = Outcome::Calls([whole.calls(), saves].concat());
+        Ok(recorded)
     }
 
     /// Runs the script once.
-    pub(super) async fn record(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
+    pub(super) async fn record(&self, events: RunEvents) -> anyhow::Result<RecordedRun> {
         let Self { project, options, pinned, pins, .. } = *self;
         let manifest = &project.manifest;
-        let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
+        let target = pinned.blocks.iter().find(|pin| pin.chain == manifest.target_chain);
         let sdk = pinned.sdk.unwrap_or(EDITION);
-        let rules = target.map_or_else(crate::chain::block::Rules::default, |of| of.block.rules);
+        let rules = target.map_or_else(crate::chain::block::Rules::default, |pin| pin.block.rules);
         // The first edition passes the published arguments unchanged, and no events.
-        let (args_json, events) = match rules.edition.rules().second_sdk {
-            true => (publication::args(manifest)?, events),
-            false => (publication::published_args(manifest, publication::Beside::default())?, (Vec::new(), false)),
+        let (args_json, events) = if rules.edition.rules().second_sdk {
+            (publication::args(manifest)?, events)
+        } else {
+            let args = publication::published_args(manifest, publication::Beside::default())?;
+            (args, RunEvents { events: Vec::new(), more: false })
         };
         let mut job = Job {
             code: project.code.as_bytes().into(),
@@ -102,8 +119,8 @@ impl<R: Runner> Sandboxed<'_, R> {
                 args_json,
                 chains: pins.iter().map(|pin| pin.chain_id).collect(),
                 edition: sdk,
-                events: events.0,
-                more_events: events.1,
+                events: events.events,
+                more_events: events.more,
                 priority_fee_wei: rules.terms.priority_fee_wei,
                 additions: saved_state::additions(
                     manifest,

@@ -49,7 +49,7 @@ pub(crate) struct Executors {
 }
 
 impl Executors {
-    /// Reads them.
+    /// Reads the executors and their fees at the registry's block.
     ///
     /// # Errors
     /// When the endpoint does not respond.
@@ -60,8 +60,9 @@ impl Executors {
             _ => Batcher::start(registry.rpc.clone(), registry.rpc.batch()),
         };
         let node = Node::connect(chain, registry.entry_point, Address::ZERO).await?;
-        let (parent, base_fee) = (B256::ZERO, block.base_fee_per_gas.unwrap_or_default());
-        let head = Head { number: block.number, hash: block.hash, parent, timestamp: block.timestamp, base_fee };
+        let base_fee = block.base_fee_per_gas.unwrap_or_default();
+        let head =
+            Head { number: block.number, hash: block.hash, parent: B256::ZERO, timestamp: block.timestamp, base_fee };
         let now = Situation::read(&node, head).await?;
         let fees = prices::asked(&now, &ExecutorConfig::default()).context("the chain's base fee is out of range")?;
         let announced = registry.rpc.call(node.fees, &announcedTermsCall {}, block.hash).await?;
@@ -76,7 +77,8 @@ impl Executors {
     pub(crate) async fn forecast(
         &self,
         registry: &VaultRegistry,
-        (vault, balance): (Address, U256),
+        vault: Address,
+        balance: U256,
         workflow: &mut VaultWorkflow,
         known: &Decoder,
     ) -> anyhow::Result<()> {
@@ -84,28 +86,31 @@ impl Executors {
         let sent = workflow.next.as_ref().map_or(U256::ZERO, |next| next.value_wei);
         let prefund = workflow.next.as_ref().map_or(U256::ZERO, |next| self.prefund(next.gas_limit));
         workflow.needs_wei = prefund.saturating_add(sent);
-        let noted = runsOfCall { vault, workflowId: id };
-        let noted = registry.rpc.call(registry.entry_point, &noted, registry.block.hash).await?;
-        let (rests_until, next_block) = (noted.restsUntil.saturating_to::<u64>(), registry.block.number + 1);
+        let request = runsOfCall { vault, workflowId: id };
+        let record = registry.rpc.call(registry.entry_point, &request, registry.block.hash).await?;
+        let rests_until = record.restsUntil.saturating_to::<u64>();
+        let next_block = registry.block.number + 1;
         if rests_until > next_block {
             workflow.state = State::Resting;
         }
-        self.increase.iter().for_each(|increase| workflow.add(increase.clone()));
+        if let Some(increase) = &self.increase {
+            workflow.add(increase.clone());
+        }
         let Some((block, signer)) = self.on_duty(next_block.max(rests_until)).await? else {
             workflow
                 .add(Code::NoExecutor.error("no executor is on duty at this DittoEntryPoint, so nothing runs there"));
             return Ok(());
         };
-        let mut then = self.now.clone();
-        then.head.number = block - 1;
-        then.head.timestamp = then.head.timestamp.max(workflow.next.as_ref().map_or(0, |next| next.next));
+        let mut at_due_time = self.now.clone();
+        at_due_time.head.number = block - 1;
+        at_due_time.head.timestamp = at_due_time.head.timestamp.max(workflow.next.as_ref().map_or(0, |next| next.next));
         let node = Node { signer, ..self.node.clone() };
-        let one = Workflow { vaultAddress: vault, workflowId: id };
+        let entry = Workflow { vaultAddress: vault, workflowId: id };
         let gas_limit = workflow.next.as_ref().map_or(0, |next| next.gas_limit);
-        if let Some(capped) = transaction_cap(&one, gas_limit, self.fees.priority, self.now.head.base_fee) {
+        if let Some(capped) = transaction_cap(&entry, gas_limit, self.fees.priority, self.now.head.base_fee) {
             workflow.add(capped);
         }
-        let decision = match decide(&node, &then, self.fees, one.clone(), Value::Null).await {
+        let decision = match decide(&node, &at_due_time, self.fees, entry.clone(), Value::Null).await {
             Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error.into()),
             decision => decision,
         };
@@ -117,25 +122,29 @@ impl Executors {
         // A higher limit may help against these.
         let may_lack_gas =
             refused.as_ref().is_none_or(|refused| matches!(refused.code, Code::Reverts | Code::Unprofitable));
-        let simulation = Simulation { node: &node, then: &then, fees: self.fees, workflow: &one };
-        let needed = match workflow.next.as_ref().filter(|_| may_lack_gas) {
-            Some(next) => simulation.missing_limit(next).await.map(|needed| Some(next.gas_limit).zip(needed)),
-            None => Ok(None),
+        let simulation = Simulation { node: &node, at_due_time: &at_due_time, fees: self.fees, workflow: &entry };
+        let too_low = match &workflow.next {
+            Some(next) if may_lack_gas => {
+                let limit = next.gas_limit;
+                simulation.missing_limit(next).await.map(|needed| needed.map(|needed| LowLimit { limit, needed }))
+            }
+            _ => Ok(None),
         };
-        let needed = needed.unwrap_or_else(|_| {
+        // The error is left out: it may name the endpoint, and the public page is built from these diagnostics.
+        let too_low = too_low.unwrap_or_else(|_| {
             workflow.add(Code::NotTried.warning("the endpoint cannot try whether its gas limit covers its last run"));
             None
         });
-        let refused = match (refused, needed) {
-            (Some(refused), Some(limits)) => Some(low_limit(&format!("{refused}. Its"), limits)),
-            (None, Some(limits)) => {
-                workflow.add(low_limit("its", limits).with_severity(Severity::Warning));
+        let refused = match (refused, too_low) {
+            (Some(refused), Some(too_low)) => Some(too_low.diagnostic(Some(&refused))),
+            (None, Some(too_low)) => {
+                workflow.add(too_low.diagnostic(None).with_severity(Severity::Warning));
                 None
             }
             (refused, None) => refused,
         };
         let rests = (workflow.state == State::Resting).then(|| {
-            let failures = counted(noted.failures.saturating_to::<usize>(), "failure");
+            let failures = counted(record.failures.saturating_to::<usize>(), "failure");
             format!("after {failures} in a row it is suspended until block {}", grouped(rests_until))
         });
         match (rests, refused) {
@@ -149,7 +158,7 @@ impl Executors {
         Ok(())
     }
 
-    /// Why executors do not make a run. Also notes what the run costs.
+    /// Why executors do not make a run. Also records what the run costs.
     fn refusal(
         &self,
         decision: &Decision,
@@ -182,7 +191,7 @@ impl Executors {
             let unfunded = Code::NoGasFunds.error(message).with("has_wei", balance.to_string());
             return Some(unfunded.with("needed_wei", needed.to_string()).remedy(Join::Colon, "send it ether"));
         }
-        let why = explained(reason, known)?;
+        let why = explain_revert(reason, known)?;
         // With a known gas limit, it is known that the vault has enough.
         let may_lack_ether = !sent.is_zero() && workflow.next.as_ref().is_none_or(|next| next.gas_limit == 0);
         let hint = "Does the vault have the ether that the call sends, besides the run's cost?";
@@ -218,7 +227,8 @@ impl Executors {
     async fn on_duty(&self, first: u64) -> Result<Option<(u64, Address)>, RpcError> {
         let turn = u64::from(self.now.epoch.blockSlotSize).max(1);
         let blocks: Vec<u64> = (0..TURNS).map(|ahead| first + ahead * turn).collect();
-        let (node, hash) = (&self.node, self.now.head.hash);
+        let node = &self.node;
+        let hash = self.now.head.hash;
         let request =
             |block: &u64| node.call(node.entry_point, &executorAtCall { blockNumber: U256::from(*block) }, hash);
         let answers = node.chain.rpc().ask_all(blocks.iter().map(request).collect()).await;
@@ -245,28 +255,42 @@ fn transaction_cap(workflow: &Workflow, gas_limit: u64, tip: u64, base_fee: u128
 
 /// The prefund that a run needs, if the vault cannot pay it.
 fn missing_prefund(reason: &[u8]) -> Option<U256> {
-    let messages = PrefundFailed::abi_decode(reason).map(|refused| refused.amount);
-    messages
+    PrefundFailed::abi_decode(reason)
+        .map(|refused| refused.amount)
         .or_else(|_| PrefundTooLow::abi_decode(reason).map(|refused| refused.needed))
         .ok()
         .filter(|wei| !wei.is_zero())
 }
 
-/// Reports a gas limit below the one that the last run needs. `its` begins the sentence.
-fn low_limit(its: &str, (limit, needed): (u64, u64)) -> Diagnostic {
-    let message = format!(
-        "{its} gas limit of {} is too low: its last run also ends the workflow, and needs {}",
-        grouped(limit),
-        grouped(needed)
-    );
-    let too_low = Code::CallGas.error(message).with("limit", limit).with("needed", needed);
-    too_low.remedy(Join::Sentence, "Cancel it, and schedule the remaining runs with that limit")
+/// A gas limit below the one that the last run needs.
+struct LowLimit {
+    limit: u64,
+    needed: u64,
+}
+
+impl LowLimit {
+    /// `refused` is the reason why the next run fails already, if it does.
+    fn diagnostic(&self, refused: Option<&Diagnostic>) -> Diagnostic {
+        let limit = grouped(self.limit);
+        let needed = grouped(self.needed);
+        let message = match refused {
+            Some(refused) => format!(
+                "{refused}. Its gas limit of {limit} is too low: its last run also ends the workflow, and needs {needed}"
+            ),
+            None => {
+                format!("its gas limit of {limit} is too low: its last run also ends the workflow, and needs {needed}")
+            }
+        };
+        let too_low = Code::CallGas.error(message).with("limit", self.limit).with("needed", self.needed);
+        too_low.remedy(Join::Sentence, "Cancel it, and schedule the remaining runs with that limit")
+    }
 }
 
 /// Reports terms that governance has announced, which are worse for vaults than the present ones.
 fn increase(now: &Situation, announced: &announcedTermsReturn) -> Option<Diagnostic> {
     let from = Some(announced.from.saturating_to::<u64>()).filter(|from| *from != 0)?;
-    let (old, new) = (&now.terms, &announced.terms);
+    let old = &now.terms;
+    let new = &announced.terms;
     let fee = (new.fixedFee > old.fixedFee).then(|| {
         let [old, new] = [old.fixedFee, new.fixedFee].map(|wei| Amount(U256::from(wei)));
         format!("a run's fixed fee rises from {old} to {new}")
@@ -283,7 +307,7 @@ fn increase(now: &Situation, announced: &announcedTermsReturn) -> Option<Diagnos
 }
 
 /// Why a run would not succeed; `None` if the workflow only waits.
-fn explained(reason: &[u8], known: &Decoder) -> Option<Diagnostic> {
+fn explain_revert(reason: &[u8], known: &Decoder) -> Option<Diagnostic> {
     if NotDue::abi_decode(reason).is_ok() {
         return None;
     }
@@ -322,7 +346,7 @@ mod tests {
     #[test]
     fn vault_errors_are_explained() {
         let result_of = |reason: Vec<u8>| {
-            explained(&reason, &Decoder::standard()).map(|found| found.to_string()).unwrap_or_default()
+            explain_revert(&reason, &Decoder::standard()).map(|found| found.to_string()).unwrap_or_default()
         };
         let wei = U256::from(5);
         assert_eq!(result_of(NotDue { workflowId: wei }.abi_encode()), "", "it waits");

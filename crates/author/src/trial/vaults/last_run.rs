@@ -33,7 +33,7 @@ const MOVED_ENTRY_GAS: u64 = 40_000;
 /// A workflow at its next due time.
 pub(super) struct Simulation<'a> {
     pub node: &'a Node,
-    pub then: &'a Situation,
+    pub at_due_time: &'a Situation,
     pub fees: Fees,
     pub workflow: &'a Workflow,
 }
@@ -63,7 +63,7 @@ impl Simulation<'_> {
         Ok(Some((works * STEP + MOVED_ENTRY_GAS).min(MOST_GAS)))
     }
 
-    /// `None` unless the contract has the expected values there.
+    /// Locates the workflow's storage slots. `None` unless the contract has the expected values there.
     async fn storage(&self, next: &Next) -> Result<Option<Storage>, RpcError> {
         let Workflow { vaultAddress: vault, workflowId: id } = *self.workflow;
         let entry = |key: B256, mapping: U256| U256::from_be_bytes(keccak256((key, mapping).abi_encode()).0);
@@ -77,12 +77,12 @@ impl Simulation<'_> {
         let contract = next.module.unwrap_or(vault);
         let read = |slot: U256| {
             let request =
-                Request::new("eth_getStorageAt", &json!([contract, B256::from(slot), at(self.then.head.hash)]));
+                Request::new("eth_getStorageAt", &json!([contract, B256::from(slot), at(self.at_due_time.head.hash)]));
             self.node.chain.rpc().ask_for::<U256>(request)
         };
         let (limits, stored) = futures::try_join!(read(limits_slot), read(schedule_slot))?;
-        let is_known = limits.wrapping_to::<u64>() == next.gas_limit && stored == schedule(next, next.left);
-        Ok(is_known.then_some(Storage { contract, limits_slot, limits, schedule_slot }))
+        let has_expected_layout = limits.wrapping_to::<u64>() == next.gas_limit && stored == schedule(next, next.left);
+        Ok(has_expected_layout.then_some(Storage { contract, limits_slot, limits, schedule_slot }))
     }
 
     /// Whether executors make the last run with this limit, if the vault has enough ether.
@@ -98,7 +98,7 @@ impl Simulation<'_> {
             // An earlier payment will have created the payee's account, which costs gas only once.
             overrides[next.target.to_string()]["nonce"] = json!("0x1");
         }
-        let decision = decide(self.node, self.then, self.fees, self.workflow.clone(), overrides).await?;
+        let decision = decide(self.node, self.at_due_time, self.fees, self.workflow.clone(), overrides).await?;
         Ok(matches!(decision, Decision::Runs { .. }))
     }
 }

@@ -52,7 +52,7 @@ pub(crate) struct VaultRegistry {
     pub rpc: Arc<Rpc>,
     pub entry_point: Address,
     pub block: Block,
-    /// Runs calls in this process, to see which contract answers.
+    /// Runs calls in the local EVM, to trace which contract answers.
     tracer: Rpc,
 }
 
@@ -156,7 +156,8 @@ impl VaultWorkflow {
         let Some(pays) = self.next.as_ref().and_then(|next| next.pays.as_ref()) else { return };
         let has = tokens.iter().find(|has| has.token == pays.token && has.amount < pays.amount);
         if let Some((has, why)) = has.zip(self.hindrance.as_mut()) {
-            let (has, pays) = (&has.in_words, &pays.in_words);
+            let has = &has.in_words;
+            let pays = &pays.in_words;
             *why = format!("{why}. The vault has {has}, and a payment takes {pays}: send it tokens");
             self.diagnostics.push(
                 Code::LacksFunds
@@ -218,18 +219,19 @@ impl VaultRegistry {
         let executors = Executors::at(self).await?;
         let mut found = Vec::with_capacity(vaults.len());
         let stalled = &stalled_chain(&self.rpc, self.block).await;
-        let words = &*known;
+        let decoder = &*known;
         for vault in vaults {
             // Each active workflow has its place in the entry point's list.
             let mut ids: BTreeMap<U256, Option<usize>> = history.ids(*vault).map(|id| (id, None)).collect();
-            let own = active.iter().enumerate().filter(|(_, (of, _))| of == vault);
+            let own = active.iter().enumerate().filter(|(_, (owner, _))| owner == vault);
             ids.extend(own.map(|(place, (_, id))| (*id, Some(place))));
-            let (balance_wei, credit_wei) = self.money(*vault).await?;
-            let look = |(id, place): (U256, Option<usize>)| {
+            let (balance_wei, credit_wei) = self.balance_and_credit(*vault).await?;
+            let read_workflow = |(id, place): (U256, Option<usize>)| {
                 let is_active = place.is_some();
-                let (executors, history) = (&executors, &history);
+                let executors = &executors;
+                let history = &history;
                 async move {
-                    let (runs, paid) = history.of(*vault, id);
+                    let (runs, paid) = history.runs(*vault, id);
                     let mut workflow = VaultWorkflow {
                         workflow: id,
                         state: if is_active { State::Active } else { State::Ended },
@@ -255,8 +257,10 @@ impl VaultRegistry {
                         {
                             workflow.add(found);
                         }
-                        stalled.iter().for_each(|warning| workflow.add(warning.clone()));
-                        executors.forecast(self, (*vault, balance_wei), &mut workflow, words).await?;
+                        if let Some(warning) = stalled {
+                            workflow.add(warning.clone());
+                        }
+                        executors.forecast(self, *vault, balance_wei, &mut workflow, decoder).await?;
                     } else if let Some(registration) = history.registration(*vault, id) {
                         workflow.scheduled = next::scheduled(self, registration).await;
                     }
@@ -264,7 +268,7 @@ impl VaultRegistry {
                 }
             };
             let mut workflows: Vec<VaultWorkflow> =
-                stream::iter(ids).map(look).buffered(CONCURRENCY).try_collect().await?;
+                stream::iter(ids).map(read_workflow).buffered(CONCURRENCY).try_collect().await?;
             let funds = Funds { ether: balance_wei, tokens: self.tokens(*vault, &workflows).await? };
             let tokens = funds.tokens.iter().map(|(token, amount)| Tokens::new(*token, *amount)).collect();
             payments::count_tokens(&mut workflows, &funds.tokens);
@@ -276,7 +280,8 @@ impl VaultRegistry {
         Ok(Vaults { vaults: found, runs_since_block: history.since })
     }
 
-    async fn money(&self, vault: Address) -> anyhow::Result<(U256, U256)> {
+    /// The vault's ether, and what it can withdraw at the entry point.
+    async fn balance_and_credit(&self, vault: Address) -> anyhow::Result<(U256, U256)> {
         let balance = Request::new("eth_getBalance", &json!([vault, at(self.block.hash)]));
         let credit = creditOfCall { account: vault };
         let credit = self.rpc.call(self.entry_point, &credit, self.block.hash);
@@ -301,21 +306,27 @@ impl VaultRegistry {
         let targets: Vec<Address> = calls.map(|next| next.target).collect();
         known.units.learn(&self.rpc, self.block.hash, targets).await;
         for vault in vaults {
-            vault.tokens.iter_mut().for_each(|tokens| tokens.put_into_words(known));
-            let unpaid = vault.foreseen.first_unpaid.iter_mut();
-            let unpaid = unpaid.flat_map(|unpaid| unpaid.needs_tokens.iter_mut().chain(&mut unpaid.has_tokens));
-            unpaid.for_each(|tokens| tokens.put_into_words(known));
+            for tokens in &mut vault.tokens {
+                tokens.put_into_words(known);
+            }
+            if let Some(unpaid) = &mut vault.foreseen.first_unpaid {
+                for tokens in unpaid.needs_tokens.iter_mut().chain(&mut unpaid.has_tokens) {
+                    tokens.put_into_words(known);
+                }
+            }
             for workflow in &mut vault.workflows {
                 for next in workflow.next.iter_mut().chain(&mut workflow.scheduled) {
                     next.call = next.in_words(known);
-                    next.pays.iter_mut().for_each(|pays| pays.put_into_words(known));
+                    if let Some(pays) = &mut next.pays {
+                        pays.put_into_words(known);
+                    }
                 }
                 workflow.name_missing_tokens(&vault.tokens);
             }
         }
     }
 
-    /// Calls a contract in a process of ours, and returns the calls that it makes. Empty where that is impossible.
+    /// Calls a contract in the local EVM, and returns the calls that it makes. Empty where that is impossible.
     async fn traced(&self, from: Address, to: Address, data: Vec<u8>) -> Vec<TracedCall> {
         let call = json!([{ "from": from, "to": to, "data": Bytes::from(data) }, at(self.block.hash)]);
         let request = Request::new("eth_call", &call).anchored(Anchor::Hash(self.block.hash));

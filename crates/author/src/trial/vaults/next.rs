@@ -14,6 +14,7 @@ use crate::model::decoder::Decoder;
 use crate::model::erc20;
 use crate::model::units::{digits, grouped};
 use crate::system::{PROGRAM, TracedCall};
+use crate::trial::curated_calls::CuratedCalls;
 use crate::trial::report;
 use crate::trial::vaults::VaultRegistry;
 use crate::trial::vaults::payments::Tokens;
@@ -32,9 +33,6 @@ sol! {
     interface AccountWorkflows {
         function workflowOf(address account, uint256 workflowId) external view returns (Item);
         function payPrefund(uint256 workflowId) external returns (uint256 gasLimit);
-    }
-    interface CuratedCalls {
-        function run(address curator, bytes32 name) external;
     }
     /// Both vaults and `AccountWorkflows`.
     interface Schedules {
@@ -96,11 +94,11 @@ impl Next {
     #[must_use]
     pub(crate) fn in_words(&self, known: &Decoder) -> String {
         if let Ok(CuratedCalls::runCall { curator, name }) = CuratedCalls::runCall::abi_decode(&self.data) {
-            let curated = format!("{curator}/{}", text(name));
+            let curated = format!("{curator}/{}", name_as_text(name));
             return format!("the calls of {curated}, which `{PROGRAM} curated {curated}` shows");
         }
         let call = Call { to: self.target.into(), value: self.value_wei.to_be_bytes(), data: self.data.to_vec() };
-        report::of_calls(&[call], known).iter().map(crate::trial::report::in_words).collect()
+        report::of_calls(&[call], known).iter().map(report::in_words).collect()
     }
 
     /// Warnings about probable mistakes that the contracts accept.
@@ -127,23 +125,24 @@ impl Next {
 }
 
 /// A curator's name as text. It is untrusted.
-fn text(name: B256) -> String {
+fn name_as_text(name: B256) -> String {
     let text = String::from_utf8_lossy(name.as_slice()).trim_end_matches('\0').to_owned();
     text.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect()
 }
 
 /// The next call, if the vault exposes it.
 pub(crate) async fn read(registry: &VaultRegistry, vault: Address, id: U256) -> Result<Option<Next>, RpcError> {
-    let (rpc, block) = (&registry.rpc, registry.block.hash);
+    let rpc = &registry.rpc;
+    let block = registry.block.hash;
     let request = RecurringVault::callsCall { workflowId: id };
-    if let Some(text) = optional(rpc.call(vault, &request, block).await)? {
-        let RecurringVault::callsReturn { target, value, next, every, left, data } = text;
+    if let Some(stored) = optional(rpc.call(vault, &request, block).await)? {
+        let RecurringVault::callsReturn { target, value, next, every, left, data } = stored;
         let request = RecurringVault::workflowLimitsCall { workflowId: id };
         let limits = optional(rpc.call(vault, &request, block).await)?;
         let gas_limit = limits.map_or(0, |limits| limits.maxGasLimit.saturating_to::<u64>());
         return Ok(Some(Next { gas_limit, ..Next::from(RecurringCall { target, value, next, every, left, data }) }));
     }
-    let Some(module) = module(registry, vault, id).await else { return Ok(None) };
+    let Some(module) = find_module(registry, vault, id).await else { return Ok(None) };
     let request = AccountWorkflows::workflowOfCall { account: vault, workflowId: id };
     let item = optional(rpc.call(module, &request, block).await)?;
     Ok(item.filter(|item| item.maxGasLimit != 0).map(|item| Next {
@@ -155,29 +154,31 @@ pub(crate) async fn read(registry: &VaultRegistry, vault: Address, id: U256) -> 
 
 /// The call as scheduled, decoded from the scheduling transaction, because vaults delete ended workflows. `None` if the
 /// endpoint does not have the transaction, or the workflow was created another way.
-pub(crate) async fn scheduled(registry: &VaultRegistry, by: &Registration) -> Option<Next> {
+pub(crate) async fn scheduled(registry: &VaultRegistry, registration: &Registration) -> Option<Next> {
     #[derive(Deserialize)]
     struct Transaction {
         input: Bytes,
     }
-    let request = Request::new("eth_getTransactionByHash", &json!([by.transaction]));
+    let request = Request::new("eth_getTransactionByHash", &json!([registration.transaction]));
+    // It only describes a workflow that has ended, so the listing is useful without it.
     let found: Option<Transaction> = registry.rpc.ask_for(request).await.ok()?;
-    among(&found?.input, by)
+    find_in_input(&found?.input, registration)
 }
 
-/// The call in a transaction's input. An account's wallet wraps it, and may schedule several at once.
-fn among(input: &[u8], by: &Registration) -> Option<Next> {
+/// Finds the scheduled call in a transaction's input. An account's wallet wraps it, and may schedule several at once.
+fn find_in_input(input: &[u8], registration: &Registration) -> Option<Next> {
     let positions =
         input.windows(4).enumerate().filter(|(_, four)| *four == Schedules::scheduleCall::SELECTOR.as_slice());
     let calls = positions.filter_map(|(at, _)| Schedules::scheduleCall::abi_decode(&input[at..]).ok());
     let mut calls: Vec<RecurringCall> = calls.map(|scheduled| scheduled.call_).collect();
     // With more or fewer calls than workflows, they cannot be matched.
-    (calls.len() == by.of && by.index < by.of).then(|| calls.swap_remove(by.index).into())
+    (calls.len() == registration.count && registration.index < registration.count)
+        .then(|| calls.swap_remove(registration.index).into())
 }
 
 /// The module that answers the entry point for an ERC-7579 account. Accounts do not name their fallback handlers, so a
 /// call shows it.
-async fn module(registry: &VaultRegistry, account: Address, id: U256) -> Option<Address> {
+async fn find_module(registry: &VaultRegistry, account: Address, id: U256) -> Option<Address> {
     let request = AccountWorkflows::payPrefundCall { workflowId: id }.abi_encode();
     let steps = registry.traced(registry.entry_point, account, request).await;
     let handles =
@@ -225,7 +226,8 @@ mod tests {
             Schedules::scheduleCall { call_, maxGasLimit: 100_000, maxGasPrice: 9 }.abi_encode()
         };
         let payee = |input: &[u8], index, of| {
-            among(input, &Registration { transaction: B256::ZERO, index, of }).and_then(|next| next.payee)
+            find_in_input(input, &Registration { transaction: B256::ZERO, index, count: of })
+                .and_then(|next| next.payee)
         };
         assert_eq!(payee(&scheduled(1), 0, 1), Some(Address::repeat_byte(1)));
         let wrapped = [vec![9; 37], scheduled(1), vec![0; 28], scheduled(2), vec![9; 70]].concat();

@@ -55,7 +55,7 @@ pub(crate) async fn vaults(registry: &VaultRegistry, owner: Address) -> anyhow::
     let registered = logs(&registry.rpc, &filter, (0, registry.block.number), MAX_REQUESTS).await;
     let registered = registered.context("the endpoint does not return the DittoEntryPoint's events")?;
     all.extend(registered.logs.iter().filter_map(|log| Some(Registered::decode_log(&log.inner).ok()?.vault)));
-    Ok(belonging(&registry.rpc, &registry.block, owner, all).await?)
+    Ok(owned_by(&registry.rpc, &registry.block, owner, all).await?)
 }
 
 /// The accounts with workflows in the registry that belong to this address, and itself, if it has some.
@@ -69,11 +69,11 @@ pub(crate) async fn accounts(network: &Network, owner: Address) -> anyhow::Resul
     let published = published.context("the endpoint does not return the registry's events")?;
     let account = |log: &alloy::rpc::types::Log| log.topics().get(2).map(|topic| Address::from_word(*topic));
     let all: BTreeSet<Address> = published.logs.iter().filter_map(account).collect();
-    Ok(belonging(rpc, block, owner, all).await?)
+    Ok(owned_by(rpc, block, owner, all).await?)
 }
 
 /// Those of these contracts that name this address as their owner, and itself.
-async fn belonging(
+async fn owned_by(
     rpc: &Rpc,
     block: &Block,
     owner: Address,
@@ -81,6 +81,7 @@ async fn belonging(
 ) -> Result<Vec<Address>, RpcError> {
     let contracts: Vec<Address> = contracts.into_iter().collect();
     let owners = owners::all(rpc, block.hash, &contracts).await?;
-    let owned = contracts.into_iter().zip(owners).filter(|(contract, of)| *contract == owner || of.contains(&owner));
+    let owned =
+        contracts.into_iter().zip(owners).filter(|(contract, owners)| *contract == owner || owners.contains(&owner));
     Ok(owned.map(|(contract, _)| contract).collect())
 }

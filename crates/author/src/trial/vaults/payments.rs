@@ -11,7 +11,7 @@ use crate::model::units::digits;
 use crate::trial::vaults::VaultWorkflow;
 
 /// Maximum number of projected payments per vault. At one per hour, this covers eleven years.
-const MOST: u64 = 100_000;
+const MAX_PAYMENTS: u64 = 100_000;
 
 /// An amount of a token.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -113,8 +113,10 @@ pub(crate) fn project_payments(funds: impl Into<Funds>, workflows: &mut [VaultWo
     if queue.is_empty() {
         return Projection::default();
     }
-    let (mut has, mut made, mut first_unpaid) = (ether, 0, None);
-    while made < MOST {
+    let mut has = ether;
+    let mut made = 0;
+    let mut first_unpaid = None;
+    while made < MAX_PAYMENTS {
         let Some((due, index)) = queue.pop_first() else { break };
         let workflow = &mut workflows[index];
         let Some(next) = &workflow.next else { continue };
@@ -285,6 +287,6 @@ pub(crate) mod tests {
         let mut all = [VaultWorkflow { next: None, ..payment(1, 0, (0, 0, 1)) }];
         assert_eq!(project_payments(U256::from(9), &mut all, 0), Projection::default());
         let mut endless = [payment(1, 0, (0, 0, u32::MAX))];
-        assert_eq!(project_payments(U256::MAX, &mut endless, 0).payments_left, Some(MOST));
+        assert_eq!(project_payments(U256::MAX, &mut endless, 0).payments_left, Some(MAX_PAYMENTS));
     }
 }

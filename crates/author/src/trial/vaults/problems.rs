@@ -25,7 +25,9 @@ pub(crate) fn troubles(workflow: &VaultWorkflow, now: u64, low: u64, patience: u
     let last_run = workflow.diagnostics.iter().find(|found| found.code == Code::CallGas && !found.is_error());
     found.extend(last_run.map(|why| (Kind::Failed, format!("will not make its last run: {why}"))));
     let due = workflow.next.as_ref().map(|next| next.next).filter(|due| due.saturating_add(patience) < now);
-    if let Some(due) = due.filter(|_| !is_refused) {
+    if let Some(due) = due
+        && !is_refused
+    {
         found.push((Kind::Missed, format!("was missed: it is due since {}, and no executor has run it", date(due))));
     }
     found
@@ -39,7 +41,10 @@ fn shortage(workflow: &VaultWorkflow, low: u64) -> Option<String> {
         let left = workflow.runs_left.filter(|left| *left < U256::from(low))?;
         return Some(format!("runs out of money: its vault can pay for about {left} more runs"));
     };
-    let due = date(workflow.unpaid_from.filter(|_| left < low)?);
+    if left >= low {
+        return None;
+    }
+    let due = date(workflow.unpaid_from?);
     Some(match left {
         0 => format!("runs out of money: after its other payments, its vault has too little for the run of {due}"),
         1 => format!("runs out of money: its vault can pay for 1 more run, and not for the one of {due}"),

@@ -27,10 +27,10 @@ use crate::trial::vaults::VaultRegistry;
 pub(crate) const MAX_REQUESTS: usize = 200;
 /// Maximum number of transactions whose receipts are read, the latest ones. Earlier successes count as much as these on
 /// average.
-const TRANSACTIONS: usize = 1_000;
+const MAX_RECEIPTS: usize = 1_000;
 /// Maximum number of runs of a workflow that are listed one by one, the latest ones: a month of daily payments. Some
 /// endpoints are asked for the time of each.
-const LISTED: usize = 31;
+const MAX_LISTED: usize = 31;
 
 /// How often a workflow ran.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -56,14 +56,18 @@ pub(crate) struct Run {
 }
 
 impl Runs {
-    /// Adds the run of an event; a later one each time.
+    /// Adds the run that a log reports. Logs must come in chain order.
     fn add(&mut self, log: &Log, succeeded: bool) {
-        *(if succeeded { &mut self.succeeded } else { &mut self.failed }) += 1;
+        if succeeded {
+            self.succeeded += 1;
+        } else {
+            self.failed += 1;
+        }
         // Some endpoints give 0 for a time that they do not know.
         let at = log.block_timestamp.filter(|time| *time != 0);
         let run = Run { succeeded, block: log.block_number, at, transaction: log.transaction_hash };
         self.latest_runs.insert(0, run);
-        self.latest_runs.truncate(LISTED);
+        self.latest_runs.truncate(MAX_LISTED);
     }
 
     /// Fills in the block times that the events did not include.
@@ -72,7 +76,8 @@ impl Runs {
             run.at = run.at.or_else(|| times.get(&run.block?).copied());
         }
         let last = self.latest_runs.first();
-        (self.last_run_block, self.last_run) = last.map(|run| (run.block, run.at)).unwrap_or_default();
+        self.last_run_block = last.and_then(|run| run.block);
+        self.last_run = last.and_then(|run| run.at);
     }
 }
 
@@ -82,8 +87,8 @@ pub(crate) struct Registration {
     pub transaction: B256,
     /// Its index among the vault's registrations in this transaction.
     pub index: usize,
-    /// How many of these there are.
-    pub of: usize,
+    /// The number of those registrations.
+    pub count: usize,
 }
 
 /// The cost of runs for a vault.
@@ -120,12 +125,12 @@ pub(crate) struct History {
 impl History {
     /// The numbers of a vault's workflows, also of ended ones.
     pub(crate) fn ids(&self, vault: Address) -> impl Iterator<Item = U256> {
-        self.found.keys().filter(move |(of, _)| *of == vault).map(|(_, id)| *id)
+        self.found.keys().filter(move |(owner, _)| *owner == vault).map(|(_, id)| *id)
     }
 
     /// A workflow's runs.
     #[must_use]
-    pub(crate) fn of(&self, vault: Address, id: U256) -> (Runs, Paid) {
+    pub(crate) fn runs(&self, vault: Address, id: U256) -> (Runs, Paid) {
         self.found.get(&(vault, id)).cloned().unwrap_or_default()
     }
 
@@ -142,11 +147,11 @@ fn registrations_by_key(registered: &[(Key, B256)]) -> BTreeMap<Key, Registratio
     let mut by_key = BTreeMap::new();
     for (key, transaction) in registered {
         let count = counted.entry((key.0, *transaction)).or_default();
-        by_key.insert(*key, Registration { transaction: *transaction, index: *count, of: 0 });
+        by_key.insert(*key, Registration { transaction: *transaction, index: *count, count: 0 });
         *count += 1;
     }
     for ((vault, _), position) in &mut by_key {
-        position.of = counted.get(&(*vault, position.transaction)).copied().unwrap_or_default();
+        position.count = counted.get(&(*vault, position.transaction)).copied().unwrap_or_default();
     }
     by_key
 }
@@ -160,8 +165,8 @@ pub(crate) async fn read(registry: &VaultRegistry, vaults: &[Address]) -> anyhow
         return Ok(History::default());
     }
     let events = [Registered::SIGNATURE_HASH, Succeeded::SIGNATURE_HASH, Failed::SIGNATURE_HASH];
-    let of: Vec<B256> = vaults.iter().map(|vault| vault.into_word()).collect();
-    let filter = json!({ "address": registry.entry_point, "topics": [events, of] });
+    let vault_topics: Vec<B256> = vaults.iter().map(|vault| vault.into_word()).collect();
+    let filter = json!({ "address": registry.entry_point, "topics": [events, vault_topics] });
     let found = logs(&registry.rpc, &filter, (0, registry.block.number), MAX_REQUESTS).await;
     let found = found.context("the endpoint does not return the DittoEntryPoint's events")?;
     let mut history = History { since: found.from, ..History::default() };
@@ -184,10 +189,11 @@ pub(crate) async fn read(registry: &VaultRegistry, vaults: &[Address]) -> anyhow
     history.registered = registrations_by_key(&registered);
     let shares = shares(registry, &successes).await?;
     for (key, (_, paid)) in &mut history.found {
-        let own = || successes.iter().filter(|(of, _)| of == key);
-        let known: Vec<Paid> = own().filter_map(|(_, transaction)| shares.get(transaction).copied()).collect();
-        let sum: Paid = known.iter().copied().sum();
-        let (all, counted) = (own().count(), known.len());
+        let own = || successes.iter().filter(|(workflow, _)| workflow == key);
+        let priced: Vec<Paid> = own().filter_map(|(_, transaction)| shares.get(transaction).copied()).collect();
+        let sum: Paid = priced.iter().copied().sum();
+        let all = own().count();
+        let counted = priced.len();
         let cost = sum.cost_wei.saturating_mul(U256::from(all)).checked_div(U256::from(counted)).unwrap_or_default();
         paid.cost_wei = paid.cost_wei.saturating_add(cost);
         paid.cost_is_estimated |= sum.cost_is_estimated || counted < all;
@@ -195,7 +201,9 @@ pub(crate) async fn read(registry: &VaultRegistry, vaults: &[Address]) -> anyhow
     let listed = history.found.values().flat_map(|(runs, _)| &runs.latest_runs);
     let undated = listed.filter(|run| run.at.is_none()).filter_map(|run| run.block).collect();
     let times = times(&registry.rpc, &undated).await;
-    history.found.values_mut().for_each(|(runs, _)| runs.date(&times));
+    for (runs, _) in history.found.values_mut() {
+        runs.date(&times);
+    }
     Ok(history)
 }
 
@@ -217,9 +225,9 @@ struct Receipt {
 
 /// The cost of one success in each of these transactions.
 async fn shares(registry: &VaultRegistry, successes: &[(Key, B256)]) -> anyhow::Result<BTreeMap<B256, Paid>> {
-    let mut new = BTreeSet::new();
-    let latest: Vec<B256> = successes.iter().rev().map(|(_, hash)| *hash).filter(|hash| new.insert(*hash)).collect();
-    let latest = &latest[..latest.len().min(TRANSACTIONS)];
+    let mut seen = BTreeSet::new();
+    let latest: Vec<B256> = successes.iter().rev().map(|(_, hash)| *hash).filter(|hash| seen.insert(*hash)).collect();
+    let latest = &latest[..latest.len().min(MAX_RECEIPTS)];
     let requests = latest.iter().map(|hash| Request::new("eth_getTransactionReceipt", &json!([hash]))).collect();
     let mut shares = BTreeMap::new();
     for (hash, answer) in latest.iter().zip(registry.rpc.ask_all(requests).await) {
@@ -233,7 +241,9 @@ async fn shares(registry: &VaultRegistry, successes: &[(Key, B256)]) -> anyhow::
 
 /// The cost of a success in a transaction with these logs.
 fn share(entry_point: Address, logs: &[Log]) -> Paid {
-    let (mut all, mut failed, mut successes) = (U256::ZERO, U256::ZERO, 0_u64);
+    let mut all = U256::ZERO;
+    let mut failed = U256::ZERO;
+    let mut successes = 0_u64;
     for log in logs.iter().filter(|log| log.address() == entry_point) {
         if let Ok(event) = ExecutorPaid::decode_log(&log.inner) {
             all = all.saturating_add(event.amount);
@@ -263,14 +273,14 @@ mod tests {
     #[test]
     fn the_latest_runs_are_dated_newest_first() {
         let mut runs = Runs::default();
-        for block in 1..=LISTED as u64 + 1 {
+        for block in 1..=MAX_LISTED as u64 + 1 {
             let hash = Some(B256::with_last_byte(block as u8));
             let log = Log { block_number: Some(block), transaction_hash: hash, ..Log::default() };
             runs.add(&log, block != 3);
         }
-        runs.date(&[(LISTED as u64 + 1, 700)].into());
-        assert_eq!((runs.succeeded, runs.failed, runs.latest_runs.len()), (LISTED as u64, 1, LISTED));
-        assert_eq!((runs.last_run_block, runs.last_run), (Some(LISTED as u64 + 1), Some(700)));
+        runs.date(&[(MAX_LISTED as u64 + 1, 700)].into());
+        assert_eq!((runs.succeeded, runs.failed, runs.latest_runs.len()), (MAX_LISTED as u64, 1, MAX_LISTED));
+        assert_eq!((runs.last_run_block, runs.last_run), (Some(MAX_LISTED as u64 + 1), Some(700)));
         let failed = runs.latest_runs.iter().find(|run| !run.succeeded).unwrap();
         assert_eq!((failed.block, failed.at, failed.transaction), (Some(3), None, Some(B256::with_last_byte(3))));
     }
@@ -287,8 +297,9 @@ mod tests {
             (key(VAULT, 3), second),
             (key(VAULT, 1), second),
         ]);
-        let position =
-            |vault, id| found.get(&key(vault, id)).map(|position| (position.transaction, position.index, position.of));
+        let position = |vault, id| {
+            found.get(&key(vault, id)).map(|position| (position.transaction, position.index, position.count))
+        };
         assert_eq!(position(VAULT, 2), Some((first, 1, 2)));
         assert_eq!(position(other, 1), Some((first, 0, 1)));
         assert_eq!(position(VAULT, 1), Some((second, 1, 2)), "registered again");
