@@ -48,7 +48,7 @@ pub mod internal {
     pub use crate::due::history::{Executed, Execution, History, Unknown, outcome_in};
     pub use crate::due::lineage::predecessors;
     pub use crate::due::overlap::{Window, Windows, overlapping_attempts};
-    pub use crate::due::past::Past;
+    pub use crate::due::past::{Past, walk_run};
     pub use crate::due::reverts::{MOST_REVERTS, pause_ends, suspending_reverts};
     pub use crate::due::{AtSlot, Decided, Fired, NotDue, Stop, all_fired, pace};
     pub use crate::limits::{amounts, totals_after};

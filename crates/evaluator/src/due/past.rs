@@ -1,8 +1,10 @@
 //! Summarises a workflow's executions: which due times are served, what is left, and how many have reverted.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use alloy::primitives::Address;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
@@ -224,8 +226,7 @@ impl<H: History> AtSlot<'_, H> {
         Ok(trailer.part.as_ref().map(|part| part.executed.clone()).unwrap_or_default())
     }
 
-    /// Adds the items that the last success and the operations before it have handled. Each names its predecessor, so a
-    /// missing log is noticed.
+    /// Adds the items that the last success and the operations before it have handled.
     pub(super) async fn add_handled(
         &self,
         workflow: &Workflow,
@@ -233,22 +234,43 @@ impl<H: History> AtSlot<'_, H> {
         progress: &mut Progress,
     ) -> Result<(), Unknown> {
         let mut handled = BTreeSet::new();
-        let mut next = past.handled.map(|(last, _)| last);
-        progress.previous = next;
-        while handled.len() <= MAX_ITEMS
-            && let Some(operation) = next
-        {
-            let trailer = self.history.trailer(workflow.account, operation).await?;
-            let part = trailer.part.as_ref().ok_or(Unknown)?;
-            if handled.is_empty() {
-                progress.open_before = part.open_before();
-            }
-            handled.extend(part.keys().cloned());
-            next = part.previous.filter(|previous| previous.slot < operation.slot);
+        progress.previous = past.handled.map(|(last, _)| last);
+        if let Some(last) = progress.previous {
+            walk_run(&self.history, workflow.account, last, |part| {
+                if handled.is_empty() {
+                    progress.open_before = part.open_before();
+                }
+                handled.extend(part.keys().cloned());
+                if handled.len() > MAX_ITEMS { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            })
+            .await?;
         }
         progress.handled = handled;
         Ok(())
     }
+}
+
+/// Visits the parts of a run, from its operation `last` back to the first. Each trailer names its predecessor, so a missing
+/// log is noticed.
+///
+/// # Errors
+/// When a trailer cannot be read, or has no part.
+pub async fn walk_run(
+    history: &impl History,
+    account: Address,
+    last: Occurrence,
+    mut visit: impl FnMut(&Part) -> ControlFlow<()>,
+) -> Result<(), Unknown> {
+    let mut next = Some(last);
+    while let Some(operation) = next {
+        let trailer = history.trailer(account, operation).await?;
+        let part = trailer.part.as_ref().ok_or(Unknown)?;
+        if visit(part).is_break() {
+            break;
+        }
+        next = part.previous.filter(|previous| previous.slot < operation.slot);
+    }
+    Ok(())
 }
 
 impl Past {

@@ -1,9 +1,12 @@
 //! Reads the version that an edit replaces, and the run that it still owes.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use ditto_evaluator::internal::{History, Key, Past, Unknown, last_chance, last_prompt_slot, open_slots, pace};
+use ditto_evaluator::internal::{
+    History, Key, Past, Unknown, last_chance, last_prompt_slot, open_slots, pace, walk_run,
+};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Occurrence;
@@ -127,15 +130,13 @@ impl Run {
 impl Begun {
     async fn read(chains: &Chains<'_>, last: Occurrence) -> Result<Self, Unknown> {
         let mut begun = Self { last: last.slot, ..Self::default() };
-        let mut next = Some(last);
-        while let Some(operation) = next {
-            let trailer = chains.now().history.trailer(chains.workflow.account, operation).await?;
-            let part = trailer.part.as_ref().ok_or(Unknown)?;
+        walk_run(&chains.now().history, chains.workflow.account, last, |part| {
             begun.due = part.due;
             begun.paid.extend(part.executed.iter().cloned());
             begun.handled.extend(part.keys().cloned());
-            next = part.previous.filter(|previous| previous.slot < operation.slot);
-        }
+            ControlFlow::Continue(())
+        })
+        .await?;
         Ok(begun)
     }
 }
