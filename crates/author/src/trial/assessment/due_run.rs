@@ -46,9 +46,7 @@ impl<'a> DueRun<'a> {
         if follows_feed || network.schedule.is_none() || !status.found.for_operators().has_triggers() {
             return Ok(None);
         }
-        let published_at = published::published_at(network, &status.found)
-            .await
-            .map_err(|error| FailedRead::Publication(rpc_cause(&error)))?;
+        let published_at = published::published_at(network, &status.found).await.map_err(FailedRead::Publication)?;
         let found = Found { published_at, ..status.found.clone() };
         let chains = Chains::open_any(network, &found)
             .await

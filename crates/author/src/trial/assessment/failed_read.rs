@@ -5,6 +5,7 @@ use ditto_evaluator::internal::{Code, Diagnostic, Join};
 
 use crate::chain::block::Block;
 use crate::chain::nodes::{self, At};
+use crate::chain::read_error::ReadError;
 use crate::model::due;
 use crate::model::units::date;
 
@@ -17,7 +18,7 @@ pub(super) const OTHER_CHAIN: &str = "chain";
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum FailedRead {
     #[error("it is unknown whether it has missed a run, because the endpoint fails, or does not serve enough history")]
-    Publication(Option<RpcError>),
+    Publication(ReadError),
     #[error(
         "it is unknown whether its last execution succeeded, because the endpoint fails, or does not serve enough history"
     )]
@@ -67,13 +68,14 @@ impl From<RpcError> for FailedRead {
 impl FailedRead {
     pub(super) fn diagnostic(&self) -> Diagnostic {
         let message = match self {
-            Self::Publication(Some(error))
+            Self::Publication(ReadError::Request(error))
             | Self::LastResult(Some(error))
             | Self::Triggers(Some(error))
             | Self::Code(Some(error))
             | Self::Request(Some(error)) => {
                 format!("{self} ({})", public_cause(error))
             }
+            Self::Publication(error) => format!("{self} ({error})"),
             _ => self.to_string(),
         };
         let unknown = |fact: &str| Code::EndpointIncomplete.note(&message).with("unknown", fact);
