@@ -152,9 +152,51 @@ pub mod workflow {
             pub use crate::chain::operator::runs;
         }
         pub mod overdue {
+            use std::collections::BTreeMap;
+
+            use ditto_protocol::task::WorkflowId;
+
+            pub use self::OverdueCheck as Look;
+            use crate::chain::inspect::WorkflowStatus;
+            use crate::chain::network::Network;
+            use crate::chain::nodes::RpcFlag;
+            use crate::model::decoder::Decoder;
             pub use crate::released::time_of;
-            pub use crate::trial::missed::Memory;
-            pub use crate::trial::overdue::{Look, OverdueCheck, patience};
+            use crate::trial::assessment::{self, Scope, assess};
+            use crate::trial::attempt;
+            pub use crate::trial::overdue::patience;
+
+            /// The data for checking an overdue workflow.
+            pub struct OverdueCheck<'a> {
+                /// The network.
+                pub network: &'a Network,
+                /// Endpoints of other chains.
+                pub nodes: &'a [RpcFlag],
+                /// The longest time until a run is in a block, in seconds.
+                pub patience: u64,
+                /// The time of publication, in Unix seconds.
+                pub published: u64,
+            }
+
+            /// The results of earlier checks, by workflow.
+            #[derive(Debug, Default)]
+            pub struct Memory(BTreeMap<WorkflowId, assessment::Memory>);
+
+            impl Memory {
+                /// The missed run, if one is known.
+                pub async fn missed(&mut self, check: &OverdueCheck<'_>, status: &WorkflowStatus) -> Option<String> {
+                    let OverdueCheck { network, nodes, patience, .. } = *check;
+                    let scope = Scope {
+                        network,
+                        known: &Decoder::standard(),
+                        nodes,
+                        patience,
+                        script: Some(attempt::for_assessment),
+                    };
+                    let assessment = assess(&scope, status, self.0.entry(status.found.id).or_default()).await;
+                    assessment.overdue.map(|overdue| overdue.after_name().to_string())
+                }
+            }
         }
         pub mod pause {
             pub use crate::commands::pause::{PauseOptions, ResumeOptions, pause, resume};

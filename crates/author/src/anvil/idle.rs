@@ -96,7 +96,7 @@ pub(super) async fn missing_contracts(chains: &Chains<'_>) -> anyhow::Result<Vec
     for on_chain in watched.chunk_by(|one, other| one.0 == other.0) {
         let rpc = chains.endpoint(on_chain[0].0)?;
         let block = nodes::block(rpc, At::Latest).await?;
-        warnings.extend(hazards::chain::of_targets(rpc, &block, on_chain.iter().map(|(_, address)| *address)).await);
+        warnings.extend(hazards::chain::check_targets(rpc, &block, on_chain.iter().map(|(_, address)| *address)).await);
     }
     Ok(warnings)
 }

@@ -78,7 +78,7 @@ impl Installed {
     /// Publishes the project or its edit, and moves the clock to where it may act.
     pub(super) async fn publish(&self, known: &Decoder) -> anyhow::Result<Publication> {
         let Self { anvil, project, account } = self;
-        let mut warnings = Vec::from_iter(hazards::of(project).iter().map(|hazard| hazard.diagnostic(project)));
+        let mut warnings = Vec::from_iter(hazards::find(project).iter().map(|hazard| hazard.diagnostic(project)));
         if let Some(mistake) = warnings.iter().find(|warning| warning.is_error()) {
             bail!("it cannot be published: {mistake}");
         }

@@ -56,7 +56,7 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     let known = full.known.clone();
     let summary = match full.summary.take() {
         Some(summary) => summary,
-        None => Summary::of(network, &inspect::at(network, found.clone(), REPEATED, &known).await?, &known).await,
+        None => Summary::read(network, &inspect::at(network, found.clone(), REPEATED, &known).await?, &known).await,
     };
     let mut allowed = Allowed::read(network, session, known).await?;
     full.diagnostics.extend(findings::spent_budget(&full.diagnostics, &summary, &allowed.permissions));

@@ -74,7 +74,7 @@ pub(crate) async fn page(
     {
         let mut known = Decoder::standard();
         known.units = Units::on(network.rpc.chain());
-        vaults = registry.look(&found, &mut known).await?;
+        vaults = registry.read_active(&found, &mut known).await?;
     }
     let warnings =
         Code::GovernanceChange.warnings(governance::read(network).await.iter().flat_map(governance::describe));

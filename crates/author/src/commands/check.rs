@@ -139,7 +139,7 @@ fn check<R: Runner>(project: &Project) -> Vec<Coded> {
     for message in schedule::doubts(&project.manifest).into_iter().chain(interval) {
         findings.push(Finding::new("triggers", Status::Warning, message).coded(Code::Schedule));
     }
-    for Hazard { severity, code, problem, line, columns } in hazards::of(project) {
+    for Hazard { severity, code, problem, line, columns } in hazards::find(project) {
         let status = if severity == Severity::Error { Status::Failed } else { Status::Warning };
         findings.push(Finding { what: "mistakes", status, detail: problem, line, columns }.coded(code));
     }
@@ -189,7 +189,7 @@ fn triggers(project: &Project) -> Finding {
     let limits = describe::limits(manifest).map_or_else(String::new, |limits| format!("\n{limits}"));
     let now = due::now();
     // A separate finding reports a `valid_until` in the past.
-    let is_over = hazards::written::over(manifest, now).is_some();
+    let is_over = hazards::written::expired(manifest, now).is_some();
     match due::next(manifest, &triggers, now, 3).filter(|_| !is_over) {
         None => {
             let text = describe::triggers(manifest).join("\nand ");

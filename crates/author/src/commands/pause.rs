@@ -106,7 +106,7 @@ pub(super) async fn show_open_items(
     found: &Found,
     cancels: bool,
 ) -> (&'static str, Value) {
-    let notice = Notice::of(network, found, cancels).await;
+    let notice = Notice::read(network, found, cancels).await;
     for warning in &notice.warnings {
         match flags.json {
             true => eprintln!("warning: {warning}"),

@@ -336,7 +336,7 @@ fn show_findings(network: &Network, full: &FullStatus) {
     match (&status.attempt, &status.not_tried) {
         _ if full.budget_renews => entry("tried", "today's budget is spent, and renews before its next run"),
         // It must not claim that no run is due.
-        (Some(attempt), _) if is_due || full.gap.is_some() => {
+        (Some(attempt), _) if is_due || full.failed_read.is_some() => {
             entry("tried", &Attempt { tells: true, ..attempt.clone() }.in_words())
         }
         (Some(attempt), _) => entry("tried", &attempt.in_words()),
@@ -371,7 +371,7 @@ fn show_findings(network: &Network, full: &FullStatus) {
         Verdict::Owed { since, .. } => {
             while_waiting(full).map(|text| format!("a run is due since {}; {text}", date(*since)))
         }
-        Verdict::Refused { .. } => full.gap.as_ref().map(|gap| format!("{WARNING}{gap}{WARNING:#}")),
+        Verdict::Refused { .. } => full.failed_read.as_ref().map(|gap| format!("{WARNING}{gap}{WARNING:#}")),
         Verdict::Unknown { reason } => Some(format!("{WARNING}{reason}{WARNING:#}")),
     };
     conclusion.iter().for_each(|text| entry("status", text));

@@ -47,7 +47,7 @@ pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let whose = "no account given. Name the smart account with `--account ADDRESS`";
     // A vault's owner knows this address, but not the network's.
-    if let Some(registry) = sources::alone(&flags.network).await? {
+    if let Some(registry) = sources::lone_entry_point(&flags.network).await? {
         return without_deposit(flags, &registry.rpc, &registry.block, options.account.context(whose)?).await;
     }
     let network = flags.network.open().await?;

@@ -39,11 +39,11 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
     published.retain(|publication| all || !publication.cancelled);
     let mut listed = Vec::new();
     for mut status in inspect::all(network, account, published, HISTORY, &known).await? {
-        let assessment = assess(&Scope::of(network, &known), &status, &mut Memory::default()).await;
+        let assessment = assess(&Scope::new(network, &known), &status, &mut Memory::default()).await;
         assessment.add_all_to(&mut status);
         let mut summary = match assessment.summary {
             Some(summary) => summary,
-            None => Summary::of(network, &status, &known).await,
+            None => Summary::read(network, &status, &known).await,
         };
         let history = history(network, &status, &mut summary).await;
         let diagnostics = for_dapp(status.diagnostics.clone());

@@ -98,7 +98,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         bail!(ManifestError::new("after", "pass the plan of `prepareAccount` for the manifest's account"));
     }
     ensure!(
-        hazards::written::over(manifest, block.timestamp + 1).is_none(),
+        hazards::written::expired(manifest, block.timestamp + 1).is_none(),
         ManifestError::new("valid_until", "it is in the past")
     );
     publication::check_edition(manifest, block.rules.edition)?;
@@ -235,12 +235,12 @@ async fn mistakes(
     let broken = bundle::check_built(&project.code_path, &project.code).err();
     let mut warnings =
         Code::ScriptFails.warnings(broken.map(|error| format!("operators cannot run the code: {error}")));
-    warnings.extend(hazards::of_written(project, written).iter().map(|hazard| hazard.diagnostic(project)));
+    warnings.extend(hazards::find_with_written(project, written).iter().map(|hazard| hazard.diagnostic(project)));
     warnings.extend(hazards::editions::skipping_manifest(manifest, &project.code, block.rules.edition));
     let mut for_triggers = known.clone();
     let (doubts, of_network, of_triggers, tried) = futures::join!(
         checks::doubts(network, manifest),
-        hazards::chain::of_network((manifest, written), rpc, block, Some(&description.chains)),
+        hazards::chain::check_network(manifest, written, rpc, block, Some(&description.chains)),
         try_triggers(network, project, &mut for_triggers),
         async { if pending_grant { Ok(Findings::default()) } else { dry_run(network, project, &mut known).await } }
     );
@@ -255,7 +255,8 @@ async fn try_triggers(network: &Network, project: &Project, known: &mut Decoder)
     let manifest = &project.manifest;
     let chains = [(rpc.chain(), rpc.clone())].into();
     let blocks = [(rpc.chain(), *block)].into();
-    let mut warnings = Code::InvalidTrigger.warnings(hazards::events::of(manifest, &chains, &blocks).await);
+    let mut warnings =
+        Code::InvalidTrigger.warnings(hazards::events::check_signatures(manifest, &chains, &blocks).await);
     let triggers = holding::triggers(manifest, &chains, &blocks, 0, known).await;
     warnings.extend(triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
     warnings
@@ -282,7 +283,7 @@ async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> a
             // If the evaluation fails, `check_calls` warns that the operation is unchecked.
             futures::join!(
                 evaluation,
-                prefetch::read(call_check::of(manifest, &declared.calls, None, &policy, known, &context))
+                prefetch::read(call_check::check(manifest, &declared.calls, None, &policy, known, &context))
             )
             .0
             .unwrap_or_default()
@@ -291,9 +292,9 @@ async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> a
     };
     let checked =
         evaluation::check_calls(manifest, &declared.calls, evaluated.as_ref(), &policy, known, &context).await;
-    let own = hazards::echo::own(manifest, &declared.calls, &checked.events, known);
+    let own = hazards::echo::own_events(manifest, &declared.calls, &checked.events, known);
     warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, known)));
-    warnings.extend(call_check::refusal(
+    warnings.extend(call_check::refusal_warning(
         manifest,
         checked.refusal,
         None,

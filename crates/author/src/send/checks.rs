@@ -85,14 +85,15 @@ pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Re
     let Network { rpc, block, .. } = network;
     let now = due::now();
     let mut messages = Code::Schedule.warnings(schedule::doubts(manifest));
-    if hazards::written::over(manifest, now).is_none() {
+    if hazards::written::expired(manifest, now).is_none() {
         let never = due::not_within_a_year(manifest, &publication::triggers(manifest)?, now);
         messages.extend(Code::NeverDue.warnings(never));
     }
     let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
     let watched = publication::event_filters(manifest).filter(|filter| filter.chain_id == manifest.target_chain);
-    messages.extend(hazards::chain::of_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
-    messages.extend(hazards::old_state::of_manifest(network, manifest).await);
+    messages
+        .extend(hazards::chain::check_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
+    messages.extend(hazards::old_state::check_manifest(network, manifest).await);
     let cap = manifest.policy.max_fee_per_gas;
     let needed = Amount(U256::from(cost::least_fee(block)));
     if cap < needed {

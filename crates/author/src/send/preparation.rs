@@ -187,7 +187,7 @@ impl Prepared {
         let Self { project, network, found, plan, steps, known, warnings, .. } = self;
         let Network { rpc, block, .. } = &*network;
         let mut expected =
-            expected::of::<ScriptRunner>(with_all_chains, block, options.feeds.clone(), plan.resets_state).await;
+            expected::estimate::<ScriptRunner>(with_all_chains, block, options.feeds.clone(), plan.resets_state).await;
         if !options.added_deposit(found.deposit).is_zero() && project.manifest.paymaster.is_none() {
             // The dry run does not see the deposit that this publication adds.
             expected.warnings.retain(|warning| warning.code != Code::NoGasFunds);
@@ -359,12 +359,12 @@ async fn mistakes(project: &mut Project, network: &Network) -> anyhow::Result<Ve
             project.code = written;
         }
     }
-    let found = hazards::of(project).into_iter().map(|hazard| hazard.diagnostic(project));
+    let found = hazards::find(project).into_iter().map(|hazard| hazard.diagnostic(project));
     let (wrong, mut messages): (Vec<_>, Vec<_>) = found.partition(Diagnostic::is_error);
     if !wrong.is_empty() {
         bail!("{}\n`{PROGRAM} check` shows where", rendered(&wrong).join("\n"));
     }
     messages.extend(checks::doubts(network, &project.manifest).await?);
-    messages.extend(hazards::chain::of_project(project, rpc, block).await);
+    messages.extend(hazards::chain::check_project(project, rpc, block).await);
     Ok(messages)
 }

@@ -92,7 +92,7 @@ pub(crate) async fn takeover(
     if has_events && new.valid_after > now {
         return Ok((takeover, dropped("the new version's `valid_after` is later")));
     }
-    let scope = Scope { script, ..Scope::of(network, known) };
+    let scope = Scope { script, ..Scope::new(network, known) };
     let open = if is_done { Ok(None) } else { Box::pin(open_run(&scope, &status)).await };
     let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
     if takeover.is_some_and(|takeover| takeover.events_since.is_some())

@@ -61,7 +61,12 @@ pub async fn attempt(
 }
 
 /// Dry-runs the curator's version that is in force at a later time, so that the owner can preview it.
-pub(crate) async fn later(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -> anyhow::Result<Attempt> {
+pub(crate) async fn preview_version(
+    network: &Network,
+    found: &Found,
+    time: u64,
+    nodes: &[RpcFlag],
+) -> anyhow::Result<Attempt> {
     let network = &Network { block: Block { timestamp: time, ..network.block }, ..network.clone() };
     let policy = match &found.session {
         Some(session) => published::policy_of(network, session.policyHash).await?,

@@ -93,7 +93,7 @@ impl CheckedCalls {
 }
 
 /// Checks the calls against the policy, simulates them, and prices them. `measured` is their gas, if the evaluator has accepted them.
-pub(crate) async fn of(
+pub(crate) async fn check(
     manifest: &Manifest,
     calls: &[Call],
     measured: Option<u64>,
@@ -162,12 +162,12 @@ pub(crate) async fn of(
         checked.refusal = Code::Policy;
     }
     let called = calls.iter().filter(|call| !call.data.is_empty()).map(|call| call.to.into());
-    checked.warnings.extend(hazards::chain::of_targets(rpc, block, called).await);
+    checked.warnings.extend(hazards::chain::check_targets(rpc, block, called).await);
     checked
 }
 
 /// Why operators would not execute the run, as a warning before publishing.
-pub(crate) fn refusal(
+pub(crate) fn refusal_warning(
     manifest: &Manifest,
     code: Code,
     problem: Option<String>,

@@ -67,7 +67,12 @@ impl Expected {
 }
 
 /// Dry-runs the workflow as of now.
-pub(crate) async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, resets_state: bool) -> Expected {
+pub(crate) async fn estimate<R: Runner>(
+    project: &Project,
+    block: &Block,
+    feeds: FeedFlags,
+    resets_state: bool,
+) -> Expected {
     let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
     let units = BTreeMap::new();
     let mut threw = false;
@@ -82,7 +87,13 @@ pub(crate) async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedF
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
             let problem = report.problem.map(|problem| problem.message);
             let checked = report.policy.as_ref().zip(report.trial.as_ref());
-            warnings.extend(call_check::refusal(&project.manifest, refusal, problem, checked, !keys.is_empty()));
+            warnings.extend(call_check::refusal_warning(
+                &project.manifest,
+                refusal,
+                problem,
+                checked,
+                !keys.is_empty(),
+            ));
             let is_partial = operation.is_some_and(|built| built.calls.len() < report.calls.len());
             effects = Effects { calls: report.calls, received: recipients::net_gains(&report.events), is_partial };
             (report.cost, report.changes, warnings)

@@ -155,7 +155,7 @@ async fn entry(
     let runs_script = view == View::DryRun;
     let script = runs_script.then_some(attempt::for_assessment as RunScript);
     let assessment =
-        assess(&Scope { script, ..Scope::of(network, &nearby.known) }, &status, &mut Memory::default()).await;
+        assess(&Scope { script, ..Scope::new(network, &nearby.known) }, &status, &mut Memory::default()).await;
     assessment.add_all_to(&mut status);
     let capped = status.headroom(network).and_then(|headroom| headroom.transaction_cap());
     status.diagnostics.extend(capped.filter(is_above_transaction_cap));
@@ -163,13 +163,13 @@ async fn entry(
     if status.state != State::Cancelled {
         let is_overdue = assessment.overdue.is_some();
         let search = Search { runs: losses::RUNS, nodes: runs_script.then_some(&[]), names_items: false, is_overdue };
-        let losses = Box::pin(Losses::of(network, &status, &nearby.known, search)).await;
+        let losses = Box::pin(Losses::read(network, &status, &nearby.known, search)).await;
         status.diagnostics.extend(losses.diagnostics());
     }
     let mut summary = assessment.summary;
     let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);
     if view == View::Page && ran_lately && matches!(status.state, State::Done | State::Expired) {
-        summary = Some(Summary::of(network, &status, &nearby.known).await);
+        summary = Some(Summary::read(network, &status, &nearby.known).await);
     }
     let session_left_open = left_open.contains(&status.found.id);
     let session_key = status.found.workflow.sessionKey;

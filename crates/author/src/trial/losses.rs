@@ -214,7 +214,7 @@ fn naming_note(named: Option<&OpenItems>) -> &'static str {
 }
 
 impl Losses {
-    pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder, search: Search<'_>) -> Self {
+    pub(crate) async fn read(network: &Network, status: &WorkflowStatus, known: &Decoder, search: Search<'_>) -> Self {
         let mut losses = Self::default();
         losses.failure = Box::pin(losses.search(network, status, known, search)).await.err();
         losses.is_incomplete |= losses.failure.is_some();

@@ -23,7 +23,6 @@ pub(crate) mod location;
 mod log_layer;
 pub(crate) mod log_notes;
 pub(crate) mod losses;
-pub(crate) mod missed;
 pub(crate) mod notes;
 pub(crate) mod open_items;
 pub(crate) mod operation;

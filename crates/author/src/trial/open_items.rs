@@ -47,16 +47,16 @@ pub(crate) struct OpenItems {
     pub is_from_present: bool,
 }
 
-/// The keys with which the workflow's current version would begin a run now. `None` if its script cannot run.
-pub(crate) async fn present_keys(network: &Network, found: &Found) -> Option<Vec<String>> {
-    let current = versions::current(network, found.workflow.account, found.workflow.sessionKey).await.ok()?;
+/// The keys with which the workflow's current version would begin a run now. Fails if its script cannot run.
+pub(crate) async fn present_keys(network: &Network, found: &Found) -> anyhow::Result<Vec<String>> {
+    let current = versions::current(network, found.workflow.account, found.workflow.sessionKey).await?;
     let version = current.as_ref().unwrap_or(found);
-    let code = published::code(network, version).await.ok()?;
-    let tried =
-        attempt::dry_run(ScriptRun { network, nodes: &[], found: version, code: &code, slot: None, owed: None })
-            .await
-            .ok()?;
-    matches!(tried.attempt.outcome, "calls" | "nothing_to_do").then_some(tried.keys)
+    let code = published::code(network, version).await?;
+    let run = ScriptRun { network, nodes: &[], found: version, code: &code, slot: None, owed: None };
+    let tried = attempt::dry_run(run).await?;
+    let outcome = tried.attempt.outcome;
+    anyhow::ensure!(matches!(outcome, "calls" | "nothing_to_do"), "its dry run ended with `{outcome}`");
+    Ok(tried.keys)
 }
 
 /// Names the unhandled items of a script's run without events. `None` if it has none, or the script does not return them.
@@ -106,7 +106,7 @@ pub(crate) struct Notice {
 }
 
 impl Notice {
-    pub(crate) async fn of(network: &Network, found: &Found, cancels: bool) -> Self {
+    pub(crate) async fn read(network: &Network, found: &Found, cancels: bool) -> Self {
         let read = select(Box::pin(open_runs(network, found)), Box::pin(system::sleep(PATIENCE))).await;
         let export = format!("`workflow status {} --csv FILE` lists all items", found.id);
         let unknown = |cause: String| Self {

@@ -3,7 +3,6 @@
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
 
 use crate::chain::network::Network;
-use crate::chain::nodes::RpcFlag;
 use crate::model::units::date;
 
 /// By default, a run may take this many slots and [`GRACE_SECONDS`] from its due time to its execution.
@@ -15,18 +14,6 @@ const GRACE_SECONDS: u64 = 60;
 pub fn patience(network: &Network) -> u64 {
     let slot_seconds = network.schedule.map_or(12, |schedule| schedule.slot_seconds);
     GRACE_SLOTS * slot_seconds + GRACE_SECONDS
-}
-
-/// The data for checking an overdue workflow.
-pub struct OverdueCheck<'a> {
-    /// The network.
-    pub network: &'a Network,
-    /// Endpoints of other chains.
-    pub nodes: &'a [RpcFlag],
-    /// The longest time until a run is in a block, in seconds.
-    pub patience: u64,
-    /// The time of publication, in Unix seconds.
-    pub published: u64,
 }
 
 /// An owed run that has waited too long.
@@ -73,7 +60,3 @@ impl Overdue {
         overdue("the chain shows no reason").command(Join::Semicolon, remedy)
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use OverdueCheck as Look;

@@ -31,7 +31,7 @@ pub(crate) async fn active(network: &Network, flags: &NetworkFlags, account: Add
     let Ok(answer) = entry_point_of(&network.rpc, account, network.block.hash).await else { return None };
     let entry_point = answer.or_else(|| flags.entry_point())?;
     let registry = VaultRegistry::open(network.chains.get(&network.rpc.chain())?, entry_point).await.ok()?;
-    let vaults = registry.look(&[account], &mut Decoder::standard()).await.ok()?;
+    let vaults = registry.read_active(&[account], &mut Decoder::standard()).await.ok()?;
     Some(vaults.into_iter().flat_map(|vault| vault.workflows).collect())
 }
 

@@ -208,7 +208,7 @@ pub(crate) async fn simulate_with<R: Runner>(
         let mut checked =
             evaluation::check_calls(manifest, returned, evaluated.as_ref(), &policy, &mut known, &context).await;
         refuser = checked.attribute(manifest, calls, block);
-        let own = hazards::echo::own(manifest, calls, &checked.events, &known);
+        let own = hazards::echo::own_events(manifest, calls, &checked.events, &known);
         if !own.is_empty() && (project.declared.is_some() || script.reacts_to(&own, block).await?) {
             warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &known)));
         }
@@ -296,11 +296,11 @@ async fn static_warnings<R: Runner>(
     if project.declared.is_none() {
         warnings.extend(Code::NotTried.warnings(R::unchecked()));
     }
-    warnings.extend(hazards::chain::of_project(project, rpc, block).await);
+    warnings.extend(hazards::chain::check_project(project, rpc, block).await);
     warnings.extend(Code::NeedsEdition.warnings(sdk::warning(&project.code, sdk, block.rules.edition)));
-    warnings.extend(Code::InvalidTrigger.warnings(hazards::events::of(manifest, chains, blocks).await));
+    warnings.extend(Code::InvalidTrigger.warnings(hazards::events::check_signatures(manifest, chains, blocks).await));
     if let Some(account) = manifest.account {
-        warnings.extend(hazards::chain::of_account(rpc, block, account).await);
+        warnings.extend(hazards::chain::check_account(rpc, block, account).await);
     }
     warnings
 }
@@ -382,7 +382,7 @@ fn written_mistakes(project: &Project) -> Vec<Diagnostic> {
     // Without a trigger that can be read, the report has no line about any.
     let triggers = publication::triggers(manifest).and_then(|_| publication::crossing_option(manifest));
     let mut found = Code::InvalidTrigger.warnings(triggers.err().map(|error| error.to_string()));
-    found.extend(hazards::of(project).iter().map(|hazard| hazard.diagnostic(project)));
+    found.extend(hazards::find(project).iter().map(|hazard| hazard.diagnostic(project)));
     found
 }
 

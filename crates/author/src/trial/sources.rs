@@ -27,7 +27,7 @@ impl Sources {
     /// # Errors
     /// When a setting is missing. The error explains how to provide it.
     pub(crate) async fn find(flags: &NetworkFlags, entry_point: Option<Address>) -> anyhow::Result<Self> {
-        if let Some(entry_point) = alone(flags).await? {
+        if let Some(entry_point) = lone_entry_point(flags).await? {
             return Ok(Self { network: None, entry_point: Some(entry_point) });
         }
         let network = flags.open().await?;
@@ -62,7 +62,7 @@ impl Sources {
     ///
     /// # Errors
     /// When an endpoint does not respond.
-    pub(crate) async fn of(&self, owner: Address) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
+    pub(crate) async fn owned_by(&self, owner: Address) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
         let accounts = match &self.network {
             Some(network) => owned::accounts(network, owner).await?,
             None => Vec::new(),
@@ -76,7 +76,7 @@ impl Sources {
 
     /// A message that this address owns nothing, naming the sources searched.
     #[must_use]
-    pub(crate) fn nothing_of(&self, owner: Address) -> String {
+    pub(crate) fn owns_nothing(&self, owner: Address) -> String {
         nothing(owner, self.network.is_some(), self.entry_point.as_ref().map(|registry| registry.entry_point))
     }
 
@@ -98,7 +98,7 @@ impl Sources {
 ///
 /// # Errors
 /// When the endpoint stops answering.
-pub(crate) async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<VaultRegistry>> {
+pub(crate) async fn lone_entry_point(flags: &NetworkFlags) -> anyhow::Result<Option<VaultRegistry>> {
     let (Some(node), Some(contract)) = (&flags.node_url, flags.contract()) else { return Ok(None) };
     let node = RpcUrl::from(node.as_str());
     // If the node does not respond, opening the network reports it.

@@ -156,7 +156,7 @@ pub(crate) struct FullStatus {
     pub status: Status,
     pub verdict: Verdict,
     /// What could not be checked, whatever the verdict.
-    pub gap: Option<Diagnostic>,
+    pub failed_read: Option<Diagnostic>,
     /// All of its findings.
     pub diagnostics: Vec<Diagnostic>,
     /// The names that the workflow's code contains.
@@ -201,7 +201,7 @@ impl FullStatus {
         };
         status.add_hindrances(saved.as_ref().err().map(|error| Code::SavedState.error(error.to_string())));
         let script = nodes.map(|_| attempt::for_assessment as RunScript);
-        let scope = Scope { nodes: nodes.map_or(&[], Vec::as_slice), script, ..Scope::of(network, &known) };
+        let scope = Scope { nodes: nodes.map_or(&[], Vec::as_slice), script, ..Scope::new(network, &known) };
         let mut assessment = assess(&scope, &status, &mut Memory::default()).await;
         assessment.add_to(&mut status);
         // A workflow that has ended may have given up items too.
@@ -216,10 +216,10 @@ impl FullStatus {
             (None, Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
             (None, None, _) => None,
         };
-        let Assessment { mut verdict, overdue: missed, gap, summary, budgets_renew, .. } = assessment;
+        let Assessment { mut verdict, overdue: missed, failed_read, summary, budgets_renew, .. } = assessment;
         let search = |runs| Search { runs, nodes: nodes_for_losses, names_items: true, is_overdue: missed.is_some() };
         let mut losses = match searched_runs {
-            Some(runs) => Losses::of(network, &status, &known, search(runs)).await,
+            Some(runs) => Losses::read(network, &status, &known, search(runs)).await,
             None => Losses::default(),
         };
         if let (Some(progress), Some(Ok(tried))) = (&mut losses.progress, &tried)
@@ -269,7 +269,7 @@ impl FullStatus {
         Ok(Self {
             status,
             verdict,
-            gap,
+            failed_read,
             diagnostics,
             known,
             grant,
@@ -313,7 +313,7 @@ impl FullStatus {
 /// Dry-runs the curator's next announced versions.
 async fn preview_versions(network: &Network, found: &Found, follows: &mut Following, nodes: &[RpcFlag]) {
     for next in follows.announced.iter_mut().take(MAX_PREVIEWS) {
-        match attempt::later(network, found, next.from, nodes).await {
+        match attempt::preview_version(network, found, next.from, nodes).await {
             Ok(attempt) => next.attempt = Some(attempt),
             Err(error) => next.not_tried = Some(format!("{error:#}")),
         }
@@ -333,7 +333,7 @@ async fn example_run(
     let works = tried.attempt.works;
     let has_events = status.found.for_operators().events().next().is_some();
     let is_replay =
-        has_events && !assessment.is_expected && assessment.gap.is_none() && status.last_success().is_some();
+        has_events && !assessment.is_expected && assessment.failed_read.is_none() && status.last_success().is_some();
     // Its failures and a list's funds would be those of events that are handled.
     anyhow::ensure!(!is_replay || (works && tried.keys.is_empty()), "no new event is due since its last execution");
     tried.attempt.tells = assessment.is_expected && (works || matches!(assessment.verdict, Verdict::Refused { .. }));

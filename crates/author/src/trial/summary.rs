@@ -66,7 +66,7 @@ pub(crate) struct Summary {
 
 impl Summary {
     /// Describes a workflow that has ended. It leaves out what the endpoint does not return.
-    pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
+    pub(crate) async fn read(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
         let code = published::code(network, &status.found).await.unwrap_or_default();
         Self::with_code(network, status, known, &code, false).await
     }

@@ -67,7 +67,7 @@ impl Curated<'_> {
         trials: &TrialFlags,
         is_dry_run: bool,
     ) -> anyhow::Result<Plan> {
-        let wrong = hazards::of(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
+        let wrong = hazards::find(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
         if let Some(wrong) = wrong {
             bail!("{}\n`{PROGRAM} check` shows where", wrong.problem);
         }
@@ -85,7 +85,7 @@ impl Curated<'_> {
         if !steps.is_empty() {
             let block = &self.network.block;
             warnings.extend(waiting(self.versions, block.timestamp));
-            let expected = expected::of::<ScriptRunner>(project, block, Default::default(), false).await;
+            let expected = expected::estimate::<ScriptRunner>(project, block, Default::default(), false).await;
             warnings.extend(expected.warnings.iter().map(ToString::to_string));
         }
         let mut survey = None;
@@ -110,7 +110,7 @@ impl Curated<'_> {
         match Rules::read(rpc, &chains[&rpc.chain()], &json!(project.manifest.network), block).await {
             Ok(rules) => {
                 let network = Network { block: Block { rules, ..*block }, ..self.network.clone() };
-                Box::pin(Survey::of(&network, update, max_trials)).await
+                Box::pin(Survey::run(&network, update, max_trials)).await
             }
             Err(error) => skipped(with_causes(&error)),
         }

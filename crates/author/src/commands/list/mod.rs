@@ -256,7 +256,7 @@ fn show(entry: &Entry) {
 /// # Errors
 /// When an endpoint does not respond.
 pub(crate) async fn list(sources: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<bool> {
-    let (of_registry, of_vaults) = sources.of(owner).await?;
+    let (of_registry, of_vaults) = sources.owned_by(owner).await?;
     let mut accounts = Vec::new();
     if let Some(network) = &sources.network {
         let nearby = Nearby::of(&options.network);

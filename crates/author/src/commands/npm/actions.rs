@@ -199,7 +199,7 @@ impl<'a> Action<'a> {
         nodes::contracts(&project.manifest)?;
         compile::build(&project)?;
         if let Some(wrong) =
-            hazards::of(&project).iter().map(|hazard| hazard.diagnostic(&project)).find(Diagnostic::is_error)
+            hazards::find(&project).iter().map(|hazard| hazard.diagnostic(&project)).find(Diagnostic::is_error)
         {
             bail!("{wrong}\n`{PROGRAM} check` shows where");
         }
@@ -220,13 +220,13 @@ impl<'a> Action<'a> {
         let tried = match project.declared {
             Some(_) => Vec::new(),
             None => {
-                expected::of::<ScriptRunner>(&project, &network.block, options.feeds, options.reset_state)
+                expected::estimate::<ScriptRunner>(&project, &network.block, options.feeds, options.reset_state)
                     .await
                     .warnings
             }
         };
         let parameters = json!({
-            "manifest": hazards::written::file(&project.manifest_path),
+            "manifest": hazards::written::read_file(&project.manifest_path),
             "deposit": options.deposit.or(options.min_deposit),
             "resetState": options.reset_state,
             "keepState": options.keep_state,

@@ -208,10 +208,15 @@ fn warn_of_old_addresses(choice: &Choice<'_>, ledger: &Ledger) {
 /// An edit may have replaced an unpaid item by one with another key.
 async fn warn_of_removed_items(network: &Network, found: &Found, ledger: &Ledger, choice: &Choice<'_>) {
     let listed = match ledger.latest_sheet() {
-        Some(sheet) => Some(sheet.keys().map(Key::to_string).collect()),
+        Some(sheet) => Ok(sheet.keys().map(Key::to_string).collect()),
         None => open_items::present_keys(network, found).await,
     };
-    let Some(listed) = listed else { return warn("the script could not run, so these items may have left its list") };
+    let listed: Vec<String> = match listed {
+        Ok(listed) => listed,
+        Err(error) => {
+            return warn(&format!("the script could not run, so these items may have left its list ({error:#})"));
+        }
+    };
     for (_, item) in &choice.chosen {
         let key = item.key.to_string();
         if !listed.contains(&key) {

@@ -239,10 +239,10 @@ impl<'a> Watcher<'a> {
     /// The accounts and the vaults to watch.
     async fn find(&self, sources: &Sources) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
         if let Some(owner) = self.options.owner {
-            let (accounts, vaults) = sources.of(owner).await?;
+            let (accounts, vaults) = sources.owned_by(owner).await?;
             if accounts.is_empty() && vaults.is_empty() {
                 // Silence would look healthy.
-                bail!("--owner: {}", sources.nothing_of(owner));
+                bail!("--owner: {}", sources.owns_nothing(owner));
             }
             return Ok((accounts, vaults));
         }
@@ -270,7 +270,7 @@ impl<'a> Watcher<'a> {
             return Ok(Vec::new());
         };
         let mut known = Decoder::standard();
-        let found = registry.look(vaults, &mut known).await?;
+        let found = registry.read_active(vaults, &mut known).await?;
         let all = || found.iter().flat_map(|vault| vault.workflows.iter().map(|workflow| (vault.vault, workflow)));
         if !self.looked && all().next().is_some() {
             println!("watching {} of vaults", counted(all().count(), "workflow"));
@@ -282,7 +282,10 @@ impl<'a> Watcher<'a> {
             let mut troubles = vaults::troubles(workflow, now, self.options.low, patience);
             let key = vault_key(vault, workflow.workflow);
             let is_lost = open.has_lost_schedule(&key, workflow.next.is_some());
-            let gap = workflow.gap().map(ToString::to_string).or(is_lost.then(|| "its schedule cannot be read".into()));
+            let gap = workflow
+                .failed_read()
+                .map(ToString::to_string)
+                .or(is_lost.then(|| "its schedule cannot be read".into()));
             let is_blind = open.is_blind(&key, gap.is_none(), BLIND);
             self.well &= troubles.is_empty() && gap.is_none();
             if let Some(gap) = gap {
@@ -392,7 +395,7 @@ impl<'a> Watcher<'a> {
         }
         let is_overdue = status.diagnostics.iter().any(|found| found.code == Code::Overdue);
         let search = Search { runs: losses::RUNS, nodes: Some(&self.options.rpc), names_items: false, is_overdue };
-        let losses = Losses::of(network, status, &self.nearby.known, search).await;
+        let losses = Losses::read(network, status, &self.nearby.known, search).await;
         // A workflow that has ended is not searched again in the next period.
         let next_search = if status.state.is_over() { u64::MAX } else { network.block.timestamp + LOSSES_SECONDS };
         if !losses.is_incomplete && !losses.has_deadline_by(next_search) {
@@ -453,7 +456,7 @@ impl<'a> Watcher<'a> {
             State::Cancelled | State::Done => Vec::new(),
             _ => troubles::of(self.options, network, status, &assessment).await,
         };
-        let gap = assessment.gap.as_ref().filter(|_| !status.state.is_over());
+        let gap = assessment.failed_read.as_ref().filter(|_| !status.state.is_over());
         if open.is_blind(id, gap.is_none(), BLIND) {
             found.extend(gap.map(|gap| (Kind::Blind, format!("cannot be checked: {gap}"))));
         }
@@ -461,7 +464,7 @@ impl<'a> Watcher<'a> {
         let may_be_low = open.has(id, Kind::Low) && assessment.summary.as_ref().is_some_and(|of| of.lacks_payments);
         let missing_endpoint = assessment.verdict.missing_endpoint();
         let may_be_overdue = missing_endpoint.is_some() && open.has(id, Kind::Missed);
-        if assessment.gap.is_some() || lacks_report || may_be_low || may_be_overdue {
+        if assessment.failed_read.is_some() || lacks_report || may_be_low || may_be_overdue {
             open.carry_over(id, &mut found);
         }
         self.well &= gap.is_none();

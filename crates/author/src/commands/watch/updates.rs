@@ -11,7 +11,7 @@ use crate::trial::attempt;
 /// The lines that follow the announcement.
 pub(super) async fn prediction(network: &Network, found: &Found, update: &Announced, nodes: &[RpcFlag]) -> String {
     let version = update.version;
-    match Box::pin(attempt::later(network, found, update.from, nodes)).await {
+    match Box::pin(attempt::preview_version(network, found, update.from, nodes)).await {
         Ok(tried) => {
             let problems: String = tried.problems.iter().map(|problem| format!("\n{problem}")).collect();
             format!("\nVersion {version} was tried: {}{problems}", tried.in_words())

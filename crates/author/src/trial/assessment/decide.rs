@@ -21,7 +21,7 @@ pub(super) fn decide(status: &[Diagnostic], facts: Facts) -> Assessment {
         causes: rendered(all.iter().copied().filter(|found| found.is_error())),
         has_operator: facts.has_operator,
     });
-    let gap = first_failed_read(&facts).map(FailedRead::diagnostic);
+    let failed_read = first_failed_read(&facts).map(FailedRead::diagnostic);
     let gas = facts.gas();
     let mut budgets_renew = facts.outlook.renews;
     let attempted = match facts.script {
@@ -35,7 +35,7 @@ pub(super) fn decide(status: &[Diagnostic], facts: Facts) -> Assessment {
     Assessment {
         verdict,
         overdue,
-        gap,
+        failed_read,
         summary: facts.summary,
         attempted,
         predicted,
@@ -207,7 +207,7 @@ mod tests {
         let error = Code::Policy.error("refused");
         let assessment = decide(std::slice::from_ref(&error), failing());
         assert_eq!(assessment.verdict, refused(&error));
-        assert!(assessment.gap.is_some());
+        assert!(assessment.failed_read.is_some());
         assert_eq!(assessment.overdue.unwrap().causes, ["refused"]);
     }
 
@@ -257,7 +257,7 @@ mod tests {
             facts.incomplete = failure(4);
             let assessment = decide(&[], facts);
             assert_eq!(assessment.verdict, unknown(expected));
-            assert_eq!(assessment.gap, Some(expected.diagnostic()));
+            assert_eq!(assessment.failed_read, Some(expected.diagnostic()));
         }
     }
 
@@ -267,7 +267,7 @@ mod tests {
         let assessment = decide(&[], missing());
         assert_eq!(assessment.verdict, unknown(&FailedRead::OtherChain));
         assert_eq!(assessment.findings, [FailedRead::OtherChain.diagnostic()]);
-        assert_eq!(assessment.gap, None);
+        assert_eq!(assessment.failed_read, None);
 
         let failing = Facts { incomplete: Some(FailedRead::Code(None)), ..missing() };
         assert_eq!(decide(&[], failing).verdict, unknown(&FailedRead::Code(None)));
@@ -277,7 +277,7 @@ mod tests {
     fn a_script_that_was_not_run_is_owed_only_once_it_has_begun() {
         let untried = decide(&[], scripted(due(Ok(true)), ScriptCheck::NotRun));
         assert!(matches!(&untried.verdict, Verdict::Unknown { reason } if reason.code == Code::ScriptNotRun));
-        assert!(untried.overdue.is_none() && untried.gap.is_none());
+        assert!(untried.overdue.is_none() && untried.failed_read.is_none());
 
         let begun = scripted(Due { has_begun: true, ..due(Ok(true)) }, ScriptCheck::NotRun);
         assert_eq!(decide(&[], begun).verdict, Verdict::Owed { since: SINCE, overdue: true });

@@ -50,7 +50,7 @@ pub(crate) struct Scope<'a> {
 impl<'a> Scope<'a> {
     /// Uses the default patience, and runs no scripts.
     #[must_use]
-    pub(crate) fn of(network: &'a Network, known: &'a Decoder) -> Self {
+    pub(crate) fn new(network: &'a Network, known: &'a Decoder) -> Self {
         Self { network, known, nodes: &[], patience: overdue::patience(network), script: None }
     }
 }
@@ -62,7 +62,7 @@ pub(crate) struct Assessment {
     /// Set if an owed run is late. A refused workflow can have one too.
     pub overdue: Option<Overdue>,
     /// What could not be checked, whatever the verdict.
-    pub gap: Option<Diagnostic>,
+    pub failed_read: Option<Diagnostic>,
     /// `None` for a workflow that has ended.
     pub summary: Option<Summary>,
     /// The dry run of its script, if one was needed.
@@ -125,7 +125,7 @@ impl Assessment {
     pub(crate) fn add_to(&self, status: &mut WorkflowStatus) {
         let (problems, others): (Vec<_>, Vec<_>) = self.findings.iter().cloned().partition(Diagnostic::is_error);
         status.add_hindrances(problems.into_iter().chain(self.predicted.iter().cloned()));
-        status.diagnostics.extend(others.into_iter().chain(self.gap.clone()));
+        status.diagnostics.extend(others.into_iter().chain(self.failed_read.clone()));
         status.run_gas = self.gas;
     }
 

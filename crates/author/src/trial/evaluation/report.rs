@@ -48,7 +48,7 @@ pub(crate) async fn check_calls(
     let measured = accepted.map(|built| built.call_gas_used);
     let mut checked = match tried {
         [] => CheckedCalls::without_calls(),
-        tried => call_check::of(manifest, tried, measured, policy, known, context).await,
+        tried => call_check::check(manifest, tried, measured, policy, known, context).await,
     };
     if let Some(list) = &list {
         let tries_all = tried.len() == list.items.iter().map(|item| item.calls.len()).sum::<usize>();

@@ -107,7 +107,7 @@ impl Candidate {
 
 impl Survey {
     /// Finds the followers, and tries the update for the first `max_trials` of them.
-    pub(crate) async fn of(network: &Network, update: &Update<'_>, max_trials: usize) -> Self {
+    pub(crate) async fn run(network: &Network, update: &Update<'_>, max_trials: usize) -> Self {
         let scanned = scan::followers(network, update.curator, update.name).await;
         let mut survey = Self { followers: Vec::new(), gaps: Vec::from_iter(scanned.gap) };
         let mut candidates = Vec::from_iter(scanned.ids.into_iter().map(Candidate::Workflow));

@@ -27,23 +27,24 @@ const CRASH_FEE: u128 = 1_000 * GWEI;
 /// Precompiled contracts have no code. Their addresses are below this one, on all chains that we know.
 const PRECOMPILED: u32 = 0x1_0000;
 
-/// [`of_network`] for a workflow's directory.
-pub(crate) async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
+/// [`check_network`] for a workflow's directory.
+pub(crate) async fn check_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
     let announced = match project.manifest.contracts() {
         Some(contracts) => crate::chain::locate::announced_for(rpc, &contracts, block).await,
         None => None,
     };
-    let written = written::file(&project.manifest_path);
+    let written = written::read_file(&project.manifest_path);
     let chains = announced.map(|announced| announced.chains);
-    let mut warnings = of_network((&project.manifest, &written), rpc, block, chains.as_deref()).await;
+    let mut warnings = check_network(&project.manifest, &written, rpc, block, chains.as_deref()).await;
     warnings.extend(editions::skipping_manifest(&project.manifest, &project.code, block.rules.edition));
     warnings
 }
 
 /// Finds features that the workflow uses but its network lacks: options of later editions, and chains other than the
 /// `announced` ones.
-pub(crate) async fn of_network(
-    (manifest, written): (&Manifest, &Value),
+pub(crate) async fn check_network(
+    manifest: &Manifest,
+    written: &Value,
     rpc: &Rpc,
     block: &Block,
     announced: Option<&[u64]>,
@@ -139,7 +140,7 @@ fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
 }
 
 /// Finds targets without code: a call to them succeeds and does nothing.
-pub(crate) async fn of_targets(
+pub(crate) async fn check_targets(
     rpc: &Rpc,
     block: &Block,
     targets: impl IntoIterator<Item = Address>,
@@ -166,7 +167,7 @@ pub(crate) async fn of_targets(
 }
 
 /// Warns unless the account is a smart account: only a contract can act for its owner.
-pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<Diagnostic> {
+pub(crate) async fn check_account(rpc: &Rpc, block: &Block, account: Address) -> Option<Diagnostic> {
     // `publish` checks the account again, and stops if it cannot.
     let wallet = wallet::Wallet::read(rpc, account, block.hash).await.ok()?;
     let problem = match wallet.delegate {

@@ -16,7 +16,12 @@ use crate::trial::report::{self, EventReport};
 /// The events of a run that make the workflow due again; empty if something else has to happen, too. If the calls could
 /// not be tried, its transfers of tokens stand for the `emitted` events.
 #[must_use]
-pub(crate) fn own(manifest: &Manifest, calls: &[Call], emitted: &[EventReport], known: &Decoder) -> Vec<EventReport> {
+pub(crate) fn own_events(
+    manifest: &Manifest,
+    calls: &[Call],
+    emitted: &[EventReport],
+    known: &Decoder,
+) -> Vec<EventReport> {
     let transfer = |call: &Call| {
         let transferCall { to, amount } = transferCall::abi_decode(&call.data).ok()?;
         let topics = vec![TRANSFER, manifest.account?.into_word(), to.into_word()];
@@ -107,7 +112,7 @@ mod tests {
     }
 
     fn warning_for(manifest: &Manifest, emitted: &[EventReport]) -> Option<String> {
-        in_words(manifest, &own(manifest, &[], emitted, &Decoder::default()), &Decoder::gather(manifest, ""))
+        in_words(manifest, &own_events(manifest, &[], emitted, &Decoder::default()), &Decoder::gather(manifest, ""))
     }
 
     #[test]

@@ -15,7 +15,7 @@ use crate::model::units::counted;
 
 /// Finds signatures that mark other parameters as `indexed` than the contract does. The topic is the same, so the
 /// trigger may fire, but no event can be decoded.
-pub(crate) async fn of(
+pub(crate) async fn check_signatures(
     manifest: &Manifest,
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,

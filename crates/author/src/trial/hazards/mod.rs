@@ -64,12 +64,12 @@ impl Hazard {
 
 /// Finds the hazards that can be detected offline.
 #[must_use]
-pub(crate) fn of(project: &Project) -> Vec<Hazard> {
-    of_written(project, &written::file(&project.manifest_path))
+pub(crate) fn find(project: &Project) -> Vec<Hazard> {
+    find_with_written(project, &written::read_file(&project.manifest_path))
 }
 
-/// The same for a manifest that was written with these values.
-pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<Hazard> {
+/// As [`find`], for a manifest that was written with these values.
+pub(crate) fn find_with_written(project: &Project, written: &serde_json::Value) -> Vec<Hazard> {
     let mut found = written::check(&project.manifest, written);
     found.extend(repeats::check(&project.manifest));
     let shortfalls = attempts::shortfalls(&project.manifest).into_iter();

@@ -38,7 +38,7 @@ struct Wait {
 }
 
 /// The warnings for a workflow that is about to be published.
-pub(crate) async fn of_manifest(network: &Network, manifest: &Manifest) -> Vec<Diagnostic> {
+pub(crate) async fn check_manifest(network: &Network, manifest: &Manifest) -> Vec<Diagnostic> {
     let triggers = publication::triggers(manifest).unwrap_or_default();
     let targets = triggers.iter().filter_map(|trigger| match Trigger::parse(trigger.kind, &trigger.data).ok()? {
         Trigger::Condition(condition) => Some((condition.chain_id, condition.target)),

@@ -24,7 +24,7 @@ const LEAST_FEE: U256 = U256::from_limbs([1_000_000, 0, 0, 0]);
 const HOUR_MS: u64 = 3_600_000;
 
 /// The values in a manifest's file, which is known to parse. It has none from variables and flags.
-pub(crate) fn file(path: &Path) -> Value {
+pub(crate) fn read_file(path: &Path) -> Value {
     let table = crate::system::read_text(path).ok().and_then(|text| text.parse::<toml::Table>().ok());
     serde_json::to_value(table).unwrap_or_default()
 }
@@ -56,7 +56,7 @@ pub(crate) fn check(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
     found.extend(
         unnamed_results(manifest).map(|error| Hazard::new(Severity::Warning, Code::ManifestMistake, error.to_string())),
     );
-    found.extend(over(manifest, due::now()).map(|problem| Hazard::new(Severity::Warning, Code::Expired, problem)));
+    found.extend(expired(manifest, due::now()).map(|problem| Hazard::new(Severity::Warning, Code::Expired, problem)));
     found.extend(grants::check(manifest, due::now()));
     if let Some(interval) = manifest.interval.filter(|seconds| *seconds >= HOUR_MS && seconds.is_multiple_of(1_000)) {
         let problem = format!("`interval`: {interval} seconds are {} days; are these milliseconds?", interval / 86_400);
@@ -104,7 +104,7 @@ fn fee_without_unit(manifest: &Manifest) -> Option<String> {
 
 /// Reports a `valid_until` that has passed.
 #[must_use]
-pub(crate) fn over(manifest: &Manifest, now: u64) -> Option<String> {
+pub(crate) fn expired(manifest: &Manifest, now: u64) -> Option<String> {
     let until = manifest.valid_until?.0;
     (until != 0 && until < now)
         .then(|| format!("`valid_until`: it was {}, which has passed, so the workflow never runs", date(until)))
@@ -196,7 +196,7 @@ mod tests {
     fn problems(text: &str) -> Vec<String> {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), text).unwrap();
-        check(&load(text).unwrap(), &super::file(file.path())).into_iter().map(|hazard| hazard.problem).collect()
+        check(&load(text).unwrap(), &read_file(file.path())).into_iter().map(|hazard| hazard.problem).collect()
     }
 
     #[test]

@@ -147,7 +147,7 @@ impl VaultWorkflow {
     }
 
     /// What could not be checked.
-    pub(crate) fn gap(&self) -> Option<&Diagnostic> {
+    pub(crate) fn failed_read(&self) -> Option<&Diagnostic> {
         self.diagnostics.iter().find(|found| matches!(found.code, Code::NotTried | Code::StaleChain))
     }
 
@@ -210,7 +210,7 @@ impl VaultRegistry {
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub(crate) async fn look(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vec<Vault>> {
+    pub(crate) async fn read_active(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vec<Vault>> {
         Ok(self.with_runs(vaults, History::default(), known).await?.vaults)
     }
 
