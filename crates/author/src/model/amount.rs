@@ -43,13 +43,12 @@ impl std::str::FromStr for Amount {
         }
         // The parser silently cuts off a fraction of a wei, and digits beyond the unit's precision.
         let decimals = number.split_once('.').map_or(0, |(_, decimals)| decimals.len());
-        if decimals
-            > match unit {
-                "wei" => 0,
-                "gwei" => 9,
-                _ => 18,
-            }
-        {
+        let max_decimals = match unit {
+            "wei" => 0,
+            "gwei" => 9,
+            _ => 18,
+        };
+        if decimals > max_decimals {
             return Err(wrong());
         }
         parse_units(&number, unit).map(|parsed| Self(parsed.get_absolute())).map_err(|_| wrong())
@@ -59,7 +58,7 @@ impl std::str::FromStr for Amount {
 impl fmt::Display for Amount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let trimmed = |text: String| text.trim_end_matches('0').trim_end_matches('.').to_owned();
-        // Below a hundred-thousandth of an ether, gwei are easier to read; below one gwei, wei.
+        // Below 0.00001 ether, gwei are easier to read; below 0.001 gwei, wei.
         if self.0.is_zero() {
             f.write_str("0")
         } else if self.0 >= U256::from(10_u64.pow(13)) {
@@ -88,10 +87,10 @@ impl Amount {
 /// Describes the expected format.
 pub fn with_unit(text: &str) -> Result<Amount, String> {
     let amount: Amount = text.parse().map_err(|error: AmountError| error.to_string())?;
-    match text.contains(char::is_alphabetic) {
-        true => Ok(amount),
-        false => Err(format!("write the unit, too: \"{0} ether\" or \"{0} wei\"", text.trim())),
+    if !text.contains(char::is_alphabetic) {
+        return Err(format!("write the unit, too: \"{0} ether\" or \"{0} wei\"", text.trim()));
     }
+    Ok(amount)
 }
 
 impl Serialize for Amount {

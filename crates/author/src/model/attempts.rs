@@ -27,7 +27,7 @@ pub(crate) fn is_paced(manifest: &Manifest) -> bool {
 
 /// The attempts for which a generated budget has room.
 pub(crate) fn generated(manifest: &Manifest) -> u8 {
-    manifest.attempts.filter(|_| is_paced(manifest)).map_or(1, u8::from)
+    if is_paced(manifest) { manifest.attempts.map_or(1, u8::from) } else { 1 }
 }
 
 /// One warning for each daily budget with room for fewer attempts than the manifest states.
@@ -42,12 +42,13 @@ pub(crate) fn shortfalls(manifest: &Manifest) -> Vec<String> {
         if needed <= day.0 {
             continue;
         }
-        let remedy = match is_paced(manifest) {
-            true => format!("Write `per_run = \"{run}\", per_day = \"{needed}\"`"),
-            false => format!(
+        let remedy = if is_paced(manifest) {
+            format!("Write `per_run = \"{run}\", per_day = \"{needed}\"`")
+        } else {
+            format!(
                 "The workflow can be due several times a day, so a higher budget would also pay for more runs. Set \
                  `interval = {DAY}` to prevent that, or lower `attempts`"
-            ),
+            )
         };
         let allowed = day.0 / run;
         warnings.push(format!(

@@ -25,7 +25,7 @@ pub fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> 
     declared_for(manifest, manifest.account.unwrap_or_default())
 }
 
-/// The same, with this address for `"$account"`.
+/// Like [`declared`], with this address for `"$account"`.
 pub(crate) fn declared_for(manifest: &Manifest, account: Address) -> Result<Option<Declared>, ManifestError> {
     if manifest.steps.is_empty() {
         return Ok(None);
@@ -52,7 +52,7 @@ pub(crate) fn names_account(steps: &[Value]) -> bool {
     with_account(steps, Address::ZERO) != steps
 }
 
-/// The function that a step calls; `None` for a plain transfer, or a mistake.
+/// The function that a step calls; `None` for a plain transfer, or an invalid signature.
 pub(crate) fn function_of(step: &Value) -> Option<Function> {
     match step.get("abi")? {
         Value::String(text) => function(text),
@@ -65,26 +65,34 @@ fn with_account(steps: &[Value], account: Address) -> Vec<Value> {
     for step in &mut steps {
         let Some(function) = function_of(step) else { continue };
         let Some(Value::Array(args)) = step.get_mut("args") else { continue };
-        function.inputs.iter().zip(args).for_each(|(param, value)| insert(account, param, value));
+        for (param, value) in function.inputs.iter().zip(args) {
+            insert_account(account, param, value);
+        }
     }
     steps
 }
 
 /// Replaces the placeholder only where an address is expected. In a `string`, it is ordinary text.
-fn insert(account: Address, param: &Param, value: &mut Value) {
+fn insert_account(account: Address, param: &Param, value: &mut Value) {
     match value {
         Value::String(text) if text == ACCOUNT && param.ty == "address" => *text = account.to_string(),
         Value::Array(items) => match param.ty.rsplit_once('[') {
             Some((element, _)) => {
                 let element = Param { ty: element.to_owned(), ..param.clone() };
-                items.iter_mut().for_each(|item| insert(account, &element, item));
+                for item in items {
+                    insert_account(account, &element, item);
+                }
             }
-            None => param.components.iter().zip(items).for_each(|(field, item)| insert(account, field, item)),
+            None => {
+                for (field, item) in param.components.iter().zip(items) {
+                    insert_account(account, field, item);
+                }
+            }
         },
         Value::Object(fields) => {
             for field in &param.components {
                 if let Some(value) = fields.get_mut(&field.name) {
-                    insert(account, field, value);
+                    insert_account(account, field, value);
                 }
             }
         }

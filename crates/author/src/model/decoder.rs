@@ -54,7 +54,7 @@ const STANDARD: [&str; 36] = [
     "function stateOf(address account, address sessionKey) view returns (bytes)",
     "function saveState(address sessionKey, bytes state)",
     "event StateSaved(address indexed account, address indexed sessionKey, bytes state)",
-    // Of OpenZeppelin's other contracts, which most projects use.
+    // Errors of OpenZeppelin's other contracts, which most projects use.
     "error OwnableUnauthorizedAccount(address account)",
     "error AccessControlUnauthorizedAccount(address account, bytes32 neededRole)",
     "error EnforcedPause()",
@@ -79,7 +79,9 @@ impl Decoder {
     #[must_use]
     pub fn standard() -> Self {
         let mut known = Self::default();
-        STANDARD.iter().for_each(|text| known.learn(text, &Structs::default()));
+        for text in STANDARD {
+            known.learn(text, &Structs::default());
+        }
         known
     }
 
@@ -87,9 +89,9 @@ impl Decoder {
     #[must_use]
     pub fn gather(manifest: &Manifest, code: &str) -> Self {
         let mut known = Self::standard();
-        let of_policy = manifest.policy.allow.iter().filter_map(|allow| function(allow.call.as_deref()?));
-        let of_steps = manifest.steps.iter().filter_map(function_of);
-        for function in of_policy.chain(of_steps) {
+        let in_policy = manifest.policy.allow.iter().filter_map(|allow| function(allow.call.as_deref()?));
+        let in_steps = manifest.steps.iter().filter_map(function_of);
+        for function in in_policy.chain(in_steps) {
             known.functions.insert(function.selector().0, function);
         }
         known.learn_triggers(manifest);
@@ -98,17 +100,21 @@ impl Decoder {
         known
     }
 
-    /// The signatures in published code without a known manifest.
+    /// Adds the signatures that appear in a script.
     pub fn learn_code(&mut self, code: &str) {
         let mut structs = Structs::default();
-        let texts = strings(code);
-        // An unknown type name makes the signature invalid. The compiler reports it to the author.
-        texts.iter().filter(|text| text.starts_with("struct ")).for_each(|text| drop(structs.declare(text)));
-        texts.iter().for_each(|text| self.learn(text, &structs));
+        let texts = signature_literals(code);
+        for text in texts.iter().filter(|text| text.starts_with("struct ")) {
+            // An invalid struct only leaves its signatures unknown. The compiler reports it to the author.
+            let _ = structs.declare(text);
+        }
+        for text in &texts {
+            self.learn(text, &structs);
+        }
         self.learn_json(code);
     }
 
-    /// The events and functions in a manifest's triggers.
+    /// Adds the events and functions in a manifest's triggers.
     pub fn learn_triggers(&mut self, manifest: &Manifest) {
         let structs = Structs::default();
         for table in &manifest.triggers {
@@ -116,8 +122,12 @@ impl Decoder {
             let onchain = table.onchain.as_ref();
             let signature = event.and_then(|event| event.get("signature")?.as_str());
             let function = onchain.and_then(|onchain| onchain.get("abi")?.as_str());
-            signature.into_iter().for_each(|text| self.learn_one("event", text, &structs));
-            function.into_iter().for_each(|text| self.learn_one("function", text, &structs));
+            if let Some(text) = signature {
+                self.learn_one("event", text, &structs);
+            }
+            if let Some(text) = function {
+                self.learn_one("function", text, &structs);
+            }
         }
     }
 
@@ -129,16 +139,19 @@ impl Decoder {
     fn learn_one(&mut self, kind: &str, text: &str, structs: &Structs) {
         match kind {
             "error" => {
-                let read = signature::error(text, structs).ok();
-                self.errors.extend(read.map(|error| (error.selector().0, error)));
+                if let Ok(error) = signature::error(text, structs) {
+                    self.errors.insert(error.selector().0, error);
+                }
             }
             "event" => {
-                let read = signature::event(text, structs).ok();
-                self.events.extend(read.map(|event| (event.selector(), event)));
+                if let Ok(event) = signature::event(text, structs) {
+                    self.events.insert(event.selector(), event);
+                }
             }
             "function" => {
-                let read = signature::function(text, structs).ok();
-                self.functions.extend(read.map(|function| (function.selector().0, function)));
+                if let Ok(function) = signature::function(text, structs) {
+                    self.functions.insert(function.selector().0, function);
+                }
             }
             _ => {}
         }
@@ -156,7 +169,7 @@ impl Decoder {
         }
     }
 
-    /// The items of an ABI in JSON.
+    /// Adds the items of a JSON ABI.
     #[doc(hidden)]
     pub fn learn_abi<'a>(&mut self, items: impl Iterator<Item = &'a Value>) {
         for item in items {
@@ -234,8 +247,8 @@ impl Decoder {
     pub fn indexed(&self, signature: B256) -> Vec<(String, DynSolType)> {
         let inputs = self.events.get(&signature).into_iter().flat_map(|event| &event.inputs);
         let indexed = inputs.filter(|input| input.indexed);
-        let known = indexed.map(|input| Some((input.name.clone(), DynSolType::parse(&input.selector_type()).ok()?)));
-        known.collect::<Option<_>>().unwrap_or_default()
+        let parsed = indexed.map(|input| Some((input.name.clone(), DynSolType::parse(&input.selector_type()).ok()?)));
+        parsed.collect::<Option<_>>().unwrap_or_default()
     }
 
     /// Describes a call, such as `transfer(to: 0x…, amount: 5)`.
@@ -248,8 +261,8 @@ impl Decoder {
     #[must_use]
     pub fn call_in(&self, data: &[u8], unit: Option<&Unit>) -> Option<String> {
         let (function, values) = self.arguments(data)?;
-        let unit = unit.filter(|_| counts_token(&function.name));
-        Some(format!("{}({})", function.name, named(&function.inputs, &values, unit)))
+        let unit = unit_for(&function.name, unit);
+        Some(format!("{}({})", function.name, show_fields(&function.inputs, &values, unit)))
     }
 
     /// The called function and its arguments.
@@ -271,7 +284,7 @@ impl Decoder {
     pub fn answer_in(&self, call: &[u8], returned: &[u8], unit: Option<&Unit>) -> Option<String> {
         let function = self.functions.get(call.first_chunk::<4>()?)?;
         let values = function.abi_decode_output(returned).ok().filter(|values| !values.is_empty())?;
-        Some(named(&function.outputs, &values, unit.filter(|_| counts_token(&function.name))))
+        Some(show_fields(&function.outputs, &values, unit_for(&function.name, unit)))
     }
 
     /// Describes a log, such as `Transfer(from: 0x…, to: 0x…, value: 5)`.
@@ -284,12 +297,14 @@ impl Decoder {
     #[must_use]
     pub fn log_in(&self, topics: &[B256], data: &[u8], unit: Option<&Unit>) -> Option<String> {
         let event = self.events.get(topics.first()?)?;
-        let unit = unit.filter(|_| counts_token(&event.name));
+        let unit = unit_for(&event.name, unit);
         // Tokens have the same event names but index different parameters: ERC-721 also indexes the third parameter
         // of its transfers.
         let mut event = event.clone();
         if event.inputs.iter().filter(|input| input.indexed).count() + 1 != topics.len() {
-            event.inputs.iter_mut().enumerate().for_each(|(at, input)| input.indexed = at + 1 < topics.len());
+            for (at, input) in event.inputs.iter_mut().enumerate() {
+                input.indexed = at + 1 < topics.len();
+            }
         }
         let decoded = event.decode_log_parts(topics.iter().copied(), data).ok()?;
         let mut indexed = decoded.indexed.iter();
@@ -321,7 +336,7 @@ impl Decoder {
         let error = data.split_first_chunk::<4>().and_then(|(selector, rest)| {
             let error = self.errors.get(selector)?;
             let values = error.abi_decode_input(rest).ok()?;
-            Some(format!("{}({})", error.name, named(&error.inputs, &values, None)))
+            Some(format!("{}({})", error.name, show_fields(&error.inputs, &values, None)))
         });
         error.or_else(|| refusal_in_words(data)).unwrap_or_else(|| match data.len() % 32 {
             // A selector and whole words: an error with arguments.
@@ -334,7 +349,12 @@ impl Decoder {
     }
 }
 
-fn named(params: &[Param], values: &[DynSolValue], unit: Option<&Unit>) -> String {
+/// The token's unit, if the integers of its function or event with this name are amounts of the token.
+fn unit_for<'a>(name: &str, unit: Option<&'a Unit>) -> Option<&'a Unit> {
+    if counts_token(name) { unit } else { None }
+}
+
+fn show_fields(params: &[Param], values: &[DynSolValue], unit: Option<&Unit>) -> String {
     let shown = params.iter().zip(values).map(|(param, value)| match param.name.as_str() {
         "" => show(value, &param.components, unit),
         name => format!("{name}: {}", show(value, &param.components, unit)),
@@ -342,7 +362,7 @@ fn named(params: &[Param], values: &[DynSolValue], unit: Option<&Unit>) -> Strin
     shown.collect::<Vec<_>>().join(", ")
 }
 
-/// A value; for a struct or a list of structs, with these field names. `unit`: of whole numbers, if they are amounts.
+/// Formats a value. `fields` names the fields of a struct or a list of structs, and `unit` applies to unsigned integers.
 fn show(value: &DynSolValue, fields: &[Param], unit: Option<&Unit>) -> String {
     let list = |values: &[DynSolValue]| {
         let mut shown: Vec<String> =
@@ -365,7 +385,9 @@ fn show(value: &DynSolValue, fields: &[Param], unit: Option<&Unit>) -> String {
             if cut.len() < text.len() { format!("{cut:?}…") } else { format!("{text:?}") }
         }
         DynSolValue::Array(values) | DynSolValue::FixedArray(values) => format!("[{}]", list(values)),
-        DynSolValue::Tuple(values) if values.len() == fields.len() => format!("({})", named(fields, values, unit)),
+        DynSolValue::Tuple(values) if values.len() == fields.len() => {
+            format!("({})", show_fields(fields, values, unit))
+        }
         DynSolValue::Tuple(values) => {
             format!("({})", values.iter().map(|value| show(value, &[], unit)).collect::<Vec<_>>().join(", "))
         }
@@ -387,7 +409,7 @@ pub(crate) fn bytes(data: &[u8]) -> String {
 
 /// The signatures among the string literals of a source, approximately: an apostrophe in a comment may start a
 /// false literal, but that contains no line break and does not begin like a signature.
-fn strings(code: &str) -> Vec<String> {
+fn signature_literals(code: &str) -> Vec<String> {
     const KINDS: [&str; 4] = ["function ", "error ", "event ", "struct "];
     let mut found = Vec::new();
     for line in code.lines() {

@@ -58,31 +58,35 @@ fn trigger(table: &TriggerTable, published: &PublishedTrigger) -> String {
             None | Some(0) => format!("every {every} slots"),
             Some(phase) => format!("every {every} slots, phase {phase}"),
         },
-        (TriggerTable { feed: Some(name), .. }, _) => new_value(name),
+        (TriggerTable { feed: Some(name), .. }, _) => feed_trigger(name),
         (TriggerTable { event: Some(params), .. }, _) => event(params),
         (TriggerTable { onchain: Some(params), .. }, Ok(Trigger::Condition(condition))) => {
-            format!("while {} {}{}", called(params), wanted(params, condition.comparison), crossing(table))
+            format!("while {} {}{}", condition_call(params), expectation(params, condition.comparison), crossing(table))
         }
         _ => String::new(),
     }
 }
 
-fn new_value(feed: &str) -> String {
+fn feed_trigger(feed: &str) -> String {
     format!("when feed `{feed}` has a new value")
 }
 
 /// Replaces the intervals that stand for feed triggers, in the descriptions of published triggers.
 pub(crate) fn with_feeds(triggers: impl Iterator<Item = String>, options: &Options) -> Vec<String> {
     let others = triggers.filter(|text| options.feed_triggers.is_empty() || text != EVERY_SLOT);
-    options.feed_triggers.iter().map(|name| new_value(name)).chain(others).collect()
+    options.feed_triggers.iter().map(|name| feed_trigger(name)).chain(others).collect()
 }
 
 /// The addition to a condition's description if it fires once for each crossing.
 pub(crate) fn crossing(table: &TriggerTable) -> String {
-    if table.is_crossing() { once_until(table.rearm_at.as_ref().map(|level| text(Some(level)))) } else { String::new() }
+    if table.is_crossing() {
+        once_per_crossing(table.rearm_at.as_ref().map(|level| text(Some(level))))
+    } else {
+        String::new()
+    }
 }
 
-fn once_until(level: Option<String>) -> String {
+fn once_per_crossing(level: Option<String>) -> String {
     format!(", once per crossing{}", level.map(|level| format!(" (re-armed at {level})")).unwrap_or_default())
 }
 
@@ -94,8 +98,9 @@ pub(crate) fn all_published(workflow: &WorkflowRegistry::Workflow, known: &Decod
         if let Some(crossing) = crossing.as_ref().filter(|crossing| crossing.trigger == index)
             && let Ok(condition) = Condition::parse(&one.data)
         {
-            text +=
-                &once_until(crossing.rearm_at.map(|level| value(condition.reading, &level.0, unit(&condition, known))));
+            text += &once_per_crossing(
+                crossing.rearm_at.map(|level| value(condition.reading, &level.0, unit(&condition, known))),
+            );
         }
         text
     })
@@ -136,7 +141,7 @@ pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
     }
 }
 
-/// `is below 2000`.
+/// Describes a condition's comparison, such as `is below 2000`.
 pub(crate) fn threshold(condition: &Condition, known: &Decoder) -> String {
     let unit = unit(condition, known);
     let wanted = condition.operands.iter().take(LISTED).map(|operand| value(condition.reading, operand, unit));
@@ -146,8 +151,8 @@ pub(crate) fn threshold(condition: &Condition, known: &Decoder) -> String {
 /// The unit of the amounts that a condition compares, if it is a token's.
 #[must_use]
 pub(crate) fn unit<'a>(condition: &Condition, known: &'a Decoder) -> Option<&'a Unit> {
-    let of_token = known.name(*condition.data.first_chunk::<4>()?).is_some_and(counts_token);
-    known.units.of(condition.chain_id, condition.target).filter(|_| of_token)
+    let is_token_amount = known.name(*condition.data.first_chunk::<4>()?).is_some_and(counts_token);
+    if is_token_amount { known.units.of(condition.chain_id, condition.target) } else { None }
 }
 
 /// The value in a call's result that a condition compares.
@@ -170,7 +175,7 @@ fn value(reading: Reading, word: &[u8], unit: Option<&Unit>) -> String {
 }
 
 fn event(params: &Value) -> String {
-    let of = format!(
+    let source = format!(
         "on {} of {} on chain {}",
         name(params, "signature"),
         text(params.get("contractAddress")),
@@ -186,10 +191,10 @@ fn event(params: &Value) -> String {
             value => format!("{name} is {}", text(Some(value))),
         })
         .collect();
-    if filter.is_empty() { of } else { format!("{of} where {}", filter.join(" and ")) }
+    if filter.is_empty() { source } else { format!("{source} where {}", filter.join(" and ")) }
 }
 
-fn called(params: &Value) -> String {
+fn condition_call(params: &Value) -> String {
     let target = text(params.get("target"));
     let chain = text(params.get("chainId"));
     let result = params.get("result").filter(|result| !result.is_null());
@@ -197,7 +202,7 @@ fn called(params: &Value) -> String {
     format!("{result}{}({}) of {target} on chain {chain}", name(params, "abi"), list(params.get("args")))
 }
 
-fn wanted(params: &Value, comparison: Comparison) -> String {
+fn expectation(params: &Value, comparison: Comparison) -> String {
     let Some(condition) = params.get("onchainCondition").filter(|condition| !condition.is_null()) else {
         return "is true".to_owned();
     };
@@ -239,14 +244,14 @@ fn list(value: Option<&Value>) -> String {
 
 fn text(value: Option<&Value>) -> String {
     match value {
-        Some(Value::String(text)) => cut(text),
-        Some(value) => cut(&value.to_string()),
+        Some(Value::String(text)) => truncate(text),
+        Some(value) => truncate(&value.to_string()),
         None => "?".to_owned(),
     }
 }
 
 /// One line of a text, shortened if it is long.
-fn cut(text: &str) -> String {
+fn truncate(text: &str) -> String {
     let line: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(SHOWN).collect();
     if text.chars().count() > SHOWN { format!("{line}…") } else { line }
 }

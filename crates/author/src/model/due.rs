@@ -20,6 +20,13 @@ use crate::model::publication;
 /// Seconds of a day.
 pub(crate) const DAY: u64 = 86_400;
 
+/// The first and last second in which a workflow is valid. Zero is unbounded.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Validity {
+    pub after: u64,
+    pub until: u64,
+}
+
 /// A slot, and the time at which it begins.
 pub(crate) type DueSlot = (Slot, DateTime<Utc>);
 
@@ -36,10 +43,9 @@ pub(crate) fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64,
     if manifest.triggers.iter().any(|table| table.feed.is_some()) {
         return None;
     }
-    let after = manifest.valid_after;
-    let until = manifest.valid_until;
-    let window = (after.map_or(0, |instant| instant.0), until.map_or(0, |instant| instant.0));
-    named(triggers, window, manifest.network, now, count)
+    let after = manifest.valid_after.map_or(0, |instant| instant.0);
+    let until = manifest.valid_until.map_or(0, |instant| instant.0);
+    named(triggers, Validity { after, until }, manifest.network, now, count)
 }
 
 /// Why a manifest's schedule is not due within a year, if it is not: all triggers must hold at once.
@@ -51,10 +57,10 @@ pub(crate) fn not_within_a_year(manifest: &Manifest, triggers: &[PublishedTrigge
     let text =
         "it is not due once within a year: all triggers must hold at once, within `valid_after` and `valid_until`";
     let (intervals, others): (Vec<_>, Vec<_>) = triggers.iter().cloned().partition(|one| one.kind == KIND_INTERVAL);
-    let instead = match intervals.as_slice() {
+    let advice = match intervals.as_slice() {
         [interval] if !others.is_empty() => {
-            let met = next(manifest, &others, now, 1).and_then(|slots| slots.first().map(|(slot, _)| *slot));
-            match (Trigger::parse(interval.kind, &interval.data), met) {
+            let first_slot = next(manifest, &others, now, 1).and_then(|slots| slots.first().map(|(slot, _)| *slot));
+            match (Trigger::parse(interval.kind, &interval.data), first_slot) {
                 (Ok(Trigger::Interval { every, phase }), Some(slot)) if slot % every != phase => Some(format!(
                     "`every = {every}` counts slots, and the schedule's minutes begin in others: remove it, or add `phase = {}`",
                     slot % every
@@ -64,25 +70,25 @@ pub(crate) fn not_within_a_year(manifest: &Manifest, triggers: &[PublishedTrigge
         }
         _ => None,
     };
-    Some(format!("{text}. {}", instead.as_deref().unwrap_or("Is that as it is meant?")))
+    Some(format!("{text}. {}", advice.as_deref().unwrap_or("Is that as it is meant?")))
 }
 
-/// Like [`next`], for triggers with this validity window (first and last second; zero if unbounded).
+/// Like [`next`], for triggers without a manifest.
 #[must_use]
 pub(crate) fn named(
     triggers: &[PublishedTrigger],
-    (after, until): (u64, u64),
+    validity: Validity,
     schedule: Option<SlotSchedule>,
     now: u64,
     count: usize,
 ) -> Option<Vec<DueSlot>> {
     // Nothing is published yet that could delay it.
     let pace = schedule.map(|schedule| (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::NEWEST));
-    next_of(&unpublished(triggers, (after, until)), pace, Done::default(), now, count)
+    next_of(&unpublished(triggers, validity), pace, Done::default(), now, count)
 }
 
 /// A workflow that has only triggers and a validity window.
-pub(crate) fn unpublished(triggers: &[PublishedTrigger], (after, until): (u64, u64)) -> Workflow {
+pub(crate) fn unpublished(triggers: &[PublishedTrigger], validity: Validity) -> Workflow {
     let trigger = |one: &PublishedTrigger| WorkflowRegistry::Trigger { kind: one.kind, data: one.data.clone().into() };
     let workflow = WorkflowRegistry::Workflow {
         account: Address::ZERO,
@@ -90,8 +96,8 @@ pub(crate) fn unpublished(triggers: &[PublishedTrigger], (after, until): (u64, u
         sessionKey: Address::ZERO,
         triggers: triggers.iter().map(trigger).collect(),
         args: Bytes::new(),
-        validAfter: Uint::saturating_from(after),
-        validUntil: Uint::saturating_from(until),
+        validAfter: Uint::saturating_from(validity.after),
+        validUntil: Uint::saturating_from(validity.until),
     };
     Workflow::new(0, workflow, 0)
 }
@@ -120,11 +126,11 @@ pub(crate) fn next_of(
     let mut from = pace.slot_from(now);
     // The search covers a limited number of slots, and an interval may be longer.
     if !workflow.triggers.iter().flatten().any(Trigger::is_cron) && workflow.is_serial(edition) {
-        let served = |last: Slot| {
+        let served_due_time = |last: Slot| {
             let first = workflow.first_due_time(&pace).max(last.saturating_sub(workflow.late_slots(&pace.schedule)));
             workflow.last_due_time(first, last, &pace.schedule).unwrap_or(last)
         };
-        let end = interval_end(workflow, done.last.map(|last| pace.schedule.start_seconds(served(last))));
+        let end = interval_end(workflow, done.last.map(|last| pace.schedule.start_seconds(served_due_time(last))));
         from = from.max(pace.slot_from(end));
     }
     let slots = workflow.due_slots(&pace, edition, done, from, count)?;
@@ -149,18 +155,17 @@ pub(crate) fn interval_end(workflow: &Workflow, last: Option<u64>) -> u64 {
 #[must_use]
 pub(crate) fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     let mut clocks = publication::triggers(manifest).ok()?;
-    let after = manifest.valid_after;
-    let until = manifest.valid_until;
+    let after = manifest.valid_after.map_or(0, |instant| instant.0);
     let last = now.saturating_add(DAY - 1);
-    let until = until.map_or(last, |instant| instant.0.min(last));
+    let until = manifest.valid_until.map_or(last, |instant| instant.0.min(last));
     clocks.retain(|trigger| !matches!(trigger.kind, KIND_EVENT | KIND_CONDITION));
     if !clocks.iter().any(|trigger| matches!(trigger.kind, KIND_CRON | KIND_INTERVAL)) {
         clocks.push(PublishedTrigger { kind: KIND_INTERVAL, data: (1_u64, 0_u64).abi_encode() });
     }
-    let window = (after.map_or(0, |instant| instant.0), until);
+    let validity = Validity { after, until };
     // No slot is shorter than a second.
     let runs = |clocks: &[PublishedTrigger]| {
-        named(clocks, window, manifest.network, now, DAY as usize).map(|due| due.len() as u64)
+        named(clocks, validity, manifest.network, now, DAY as usize).map(|due| due.len() as u64)
     };
     let counted = runs(&clocks)?;
     // Saving state and re-arming cost gas too, but count towards no limit.
@@ -184,7 +189,7 @@ pub(crate) fn in_words(due: &[DueSlot], with_slots: bool) -> String {
     times.collect::<Vec<_>>().join(", ")
 }
 
-/// The same dates in the zone of a schedule that has one, to follow [`in_words`]; otherwise nothing.
+/// A suffix for [`in_words`] with the dates in the schedule's time zone; empty for UTC.
 #[must_use]
 pub(crate) fn in_zone(due: &[DueSlot], triggers: &[PublishedTrigger]) -> String {
     let triggers = Vec::from_iter(triggers.iter().filter_map(|one| Trigger::parse(one.kind, &one.data).ok()));

@@ -15,12 +15,12 @@ impl DueDates {
         Self(triggers)
     }
 
-    /// The due time of the slot that begins at `start`, which may be before its scheduled minute.
+    /// The due time of the slot that begins at `start`. A slot may begin before its scheduled minute, so a schedule rounds up.
     pub(crate) fn seconds(&self, start: i64) -> u64 {
         start.unsigned_abs().next_multiple_of(if self.0.is_empty() { 1 } else { 60 })
     }
 
-    /// The same in UTC and in the schedule's zone.
+    /// Formats that due time in UTC and in the schedule's zone.
     pub fn in_words(&self, start: i64) -> String {
         let due = self.seconds(start);
         let local = due::zoned(&self.0).and_then(|calendar| {

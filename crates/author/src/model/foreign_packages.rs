@@ -1,7 +1,7 @@
 //! Packages that scripts commonly import on other platforms, and their replacements in Ditto.
 
 /// Packages (by name, or by a scope that ends with a slash), and advice on replacing them.
-const INSTEAD: [(&[&str], &str); 6] = [
+const REPLACEMENTS: [(&[&str], &str); 6] = [
     (
         &["@gelatonetwork/"],
         "Ditto has no SDK of Gelato: docs/porting.md shows how to change a Web3 Function into a workflow.",
@@ -33,11 +33,11 @@ const INSTEAD: [(&[&str], &str); 6] = [
 /// Advice on replacing a package, if it is a commonly used one.
 #[must_use]
 pub(crate) fn instead_of(package: &str) -> Option<&'static str> {
-    let is = |known: &&str| {
-        let rest = package.strip_prefix(*known);
-        rest.is_some_and(|rest| rest.is_empty() || known.ends_with('/') || rest.starts_with('/'))
+    let is_match = |name: &&str| {
+        let rest = package.strip_prefix(*name);
+        rest.is_some_and(|rest| rest.is_empty() || name.ends_with('/') || rest.starts_with('/'))
     };
-    INSTEAD.iter().find(|(packages, _)| packages.iter().any(is)).map(|(_, instead)| *instead)
+    REPLACEMENTS.iter().find(|(packages, _)| packages.iter().any(is_match)).map(|(_, advice)| *advice)
 }
 
 #[cfg(test)]

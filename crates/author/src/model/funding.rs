@@ -1,4 +1,4 @@
-//! Adds what a manifest's `[grant]` stands for: the call that redeems it, and the policy's entry for that call.
+//! Expands a manifest's `[grant]` into the call that redeems it, and the policy's entry for that call.
 
 use alloy::primitives::Bytes;
 use alloy::sol_types::SolCall;

@@ -83,23 +83,25 @@ impl Grant {
         let [delegation] = <[Delegation; 1]>::try_from(chain).map_err(|_| Refusal::Malformed)?;
         let account = delegation.delegate;
         let caveats = &delegation.caveats;
-        let has = |enforcer, terms: &[u8]| caveats.iter().any(|one| one.enforcer == enforcer && one.terms == *terms);
-        let counter = caveats.iter().find(|one| [TOKEN_PERIOD, ETHER_PERIOD].contains(&one.enforcer));
+        let has_caveat =
+            |enforcer, terms: &[u8]| caveats.iter().any(|caveat| caveat.enforcer == enforcer && caveat.terms == *terms);
+        let counter = caveats.iter().find(|caveat| [TOKEN_PERIOD, ETHER_PERIOD].contains(&caveat.enforcer));
         let counter = counter.ok_or(Refusal::Kind)?.clone();
         // The terms are packed: the token, if there is one, then the amount, the period and the start.
         let (token, numbers) = counter.terms.split_last_chunk::<96>().ok_or(Refusal::Malformed)?;
         let (token, pays_account, only_transfers) = if counter.enforcer == TOKEN_PERIOD {
             let token = Address::try_from(token).map_err(|_| Refusal::Malformed)?;
             let recipient = (U256::from(transferCall::SELECTOR.len()), account).abi_encode();
-            (Some(token), has(ALLOWED_CALLDATA, &recipient), has(VALUE_AT_MOST, B256::ZERO.as_slice()))
+            (Some(token), has_caveat(ALLOWED_CALLDATA, &recipient), has_caveat(VALUE_AT_MOST, B256::ZERO.as_slice()))
         } else {
             // With call data, the wallet could be made to command the account that it owns.
-            (None, has(ALLOWED_TARGETS, account.as_slice()), has(EXACT_CALLDATA, &[]))
+            (None, has_caveat(ALLOWED_TARGETS, account.as_slice()), has_caveat(EXACT_CALLDATA, &[]))
         };
-        match (pays_account, only_transfers) {
-            (false, _) => return Err(Refusal::Payee(account)),
-            (_, false) => return Err(Refusal::Loose),
-            _ => {}
+        if !pays_account {
+            return Err(Refusal::Payee(account));
+        }
+        if !only_transfers {
+            return Err(Refusal::Loose);
         }
         let allowance = U256::from_be_slice(&numbers[..32]);
         let period = U256::from_be_slice(&numbers[32..64]);
@@ -108,8 +110,12 @@ impl Grant {
 
     /// When it ends, in Unix seconds. The terms are a beginning and an end of 16 bytes each, and zero is no end.
     pub(crate) fn expiry(&self) -> Option<u64> {
-        let windows = self.delegation.caveats.iter().filter(|one| one.enforcer == TIMESTAMP && one.terms.len() == 32);
-        windows.filter_map(|one| U256::from_be_slice(&one.terms[16..]).try_into().ok()).filter(|end| *end != 0).min()
+        let windows =
+            self.delegation.caveats.iter().filter(|caveat| caveat.enforcer == TIMESTAMP && caveat.terms.len() == 32);
+        windows
+            .filter_map(|caveat| U256::from_be_slice(&caveat.terms[16..]).try_into().ok())
+            .filter(|end| *end != 0)
+            .min()
     }
 
     /// The start of its first period, in Unix seconds. The terms end with it.
@@ -117,17 +123,18 @@ impl Grant {
         self.counter.terms.last_chunk::<32>().map_or(0, |word| U256::from_be_bytes(*word).saturating_to())
     }
 
-    /// The manager's key for it: the EIP-712 hash of the signed fields.
+    /// The key under which the DelegationManager knows it: the EIP-712 hash of the signed fields.
     pub(crate) fn hash(&self) -> B256 {
         const DELEGATION: &str =
             "Delegation(address delegate,address delegator,bytes32 authority,Caveat[] caveats,uint256 salt)";
         const CAVEAT: &str = "Caveat(address enforcer,bytes terms)";
-        let of_words = |words: &[B256]| keccak256(words.concat());
+        let hash_words = |words: &[B256]| keccak256(words.concat());
         let Delegation { delegate, delegator, authority, caveats, salt, .. } = &self.delegation;
-        let of_caveat = |one: &Caveat| of_words(&[keccak256(CAVEAT), one.enforcer.into_word(), keccak256(&one.terms)]);
-        let caveats = of_words(&Vec::from_iter(caveats.iter().map(of_caveat)));
-        let kind = keccak256([DELEGATION, CAVEAT].concat());
-        of_words(&[kind, delegate.into_word(), delegator.into_word(), *authority, caveats, (*salt).into()])
+        let hash_caveat =
+            |caveat: &Caveat| hash_words(&[keccak256(CAVEAT), caveat.enforcer.into_word(), keccak256(&caveat.terms)]);
+        let caveats = hash_words(&Vec::from_iter(caveats.iter().map(hash_caveat)));
+        let type_hash = keccak256([DELEGATION, CAVEAT].concat());
+        hash_words(&[type_hash, delegate.into_word(), delegator.into_word(), *authority, caveats, (*salt).into()])
     }
 
     pub(crate) fn context(&self) -> Bytes {
@@ -143,7 +150,10 @@ impl Grant {
 
     /// The grant that a call redeems, and the amount that it takes.
     pub fn redeemed_by(call: &Call) -> Option<(Self, U256)> {
-        let arguments = redeemDelegationsCall::abi_decode(&call.data).ok().filter(|_| MANAGER == call.to)?;
+        if MANAGER != call.to {
+            return None;
+        }
+        let arguments = redeemDelegationsCall::abi_decode(&call.data).ok()?;
         let grant = Self::read(arguments.contexts.first()?).ok()?;
         let amount = U256::from_be_bytes(*arguments.executions.first()?.last_chunk::<32>()?);
         (grant.redemption(amount).abi_encode() == call.data).then_some((grant, amount))
@@ -163,7 +173,7 @@ impl Grant {
         }
     }
 
-    /// The same as one of a manifest's steps.
+    /// [`Self::redemption`] as an entry of a manifest's `[[steps]]`.
     pub(crate) fn step(&self, amount: U256) -> serde_json::Value {
         let redeemDelegationsCall { contexts, modes, executions } = self.redemption(amount);
         json!({ "target": MANAGER, "abi": redeemDelegationsCall::SIGNATURE, "args": [contexts, modes, executions] })

@@ -51,7 +51,8 @@ impl Project {
     /// # Errors
     /// Describes the problem and its fix.
     pub fn open(path: &Path, overrides: &[(String, String)]) -> anyhow::Result<Self> {
-        let script = path.extension().filter(|ending| *ending == "ts" || *ending == "js").and(path.file_name());
+        let is_script = path.extension().is_some_and(|ending| ending == "ts" || ending == "js");
+        let script = if is_script { path.file_name() } else { None };
         let manifest_path = match script {
             Some(_) => path.with_file_name(MANIFEST),
             None if system::is_dir(path) => path.join(MANIFEST),
@@ -65,7 +66,7 @@ impl Project {
         }
         let mut manifest = match Manifest::load(&manifest_path, overrides) {
             Ok(loaded) => loaded.value,
-            Err(error) => bail!("{}", advised(&error)),
+            Err(error) => bail!("{}", with_advice(&error)),
         };
         if let Some(script) = script {
             manifest.code = Some(script.into());
@@ -95,7 +96,7 @@ impl Project {
         }
         let code_path = dir.join(manifest.code());
         let written = read(&code_path)?;
-        let (Bundle { code, pieces }, unjoined) = match joined(&code_path, &written) {
+        let (Bundle { code, pieces }, unjoined) = match bundle_script(&code_path, &written) {
             Ok(bundle) => (bundle, None),
             Err(error) => (Bundle { code: plain(&written), pieces: Vec::new() }, Some(format!("{error:#}"))),
         };
@@ -189,14 +190,14 @@ pub(crate) fn complete(manifest: &mut Manifest) -> Result<Option<Declared>, Mani
 }
 
 /// A script with the files and libraries that it imports.
-fn joined(path: &Path, written: &str) -> anyhow::Result<Bundle> {
+fn bundle_script(path: &Path, written: &str) -> anyhow::Result<Bundle> {
     bundle(path, plain(written), &|path: &Path| read(path).map(|text| plain(&text)))
 }
 
 /// The source that a workflow with this script publishes.
 pub(crate) fn source_of(path: &Path) -> anyhow::Result<Bundle> {
     ensure!(system::is_file(path), "there is no file {}", path.display());
-    let bundle = joined(path, &read(path)?)?;
+    let bundle = bundle_script(path, &read(path)?)?;
     check_nesting(path, &bundle.code)?;
     Ok(bundle)
 }
@@ -207,7 +208,7 @@ pub(crate) fn plain(text: &str) -> String {
 }
 
 /// Adds advice to an error in the manifest, for the most common mistakes.
-fn advised(error: &ConfigError) -> String {
+fn with_advice(error: &ConfigError) -> String {
     /// Top-level keys, which must precede the first table in TOML.
     const TOP: [&str; 20] = [
         "state",
@@ -264,7 +265,7 @@ fn read(path: &Path) -> anyhow::Result<String> {
     text.with_context(|| format!("cannot read {}", path.display()))
 }
 
-/// Limits of the registry, in bytes: its own constants.
+/// The registry's limit on code, in bytes.
 pub const MAX_CODE: usize = 128 * 1024;
 /// The code that one transaction can store within its gas cap (EIP-7825).
 pub(crate) const MAX_UPLOAD: usize = 70 * 1024;

@@ -19,9 +19,9 @@ use crate::model::document::{self, Options, TriggerKind};
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, OnFailure, TriggerTable, selector};
 use crate::model::{calendar, crossing, limits, schedule, urgency};
 
-/// See [`MAX_CODE`].
+/// The registry's limit on a policy, in bytes.
 pub const MAX_POLICY: usize = 24 * 1024;
-/// See [`MAX_CODE`].
+/// The registry's limit on the arguments, in bytes.
 pub const MAX_ARGS: usize = 8 * 1024;
 /// Upper bound for timestamps: in seconds, it is the year 5138.
 const LATEST: u64 = 100_000_000_000;
@@ -39,12 +39,12 @@ pub fn triggers(manifest: &Manifest) -> Result<Vec<PublishedTrigger>, ManifestEr
     let mut published = Vec::with_capacity(manifest.triggers.len() + 1);
     for (index, table) in manifest.triggers.iter().enumerate() {
         let trigger = trigger(index, table, &options)?;
-        known_chain(index, &trigger, manifest)?;
+        check_chain_is_listed(index, &trigger, manifest)?;
         published.push(trigger);
     }
     let count = manifest.count.unwrap_or(0);
     let interval = manifest.interval.unwrap_or(0);
-    if count | interval != 0 {
+    if count != 0 || interval != 0 {
         published.push(PublishedTrigger { kind: KIND_LIMIT, data: (count, interval).abi_encode() });
     }
     if published.len() > MAX_TRIGGERS {
@@ -62,7 +62,7 @@ pub fn triggers(manifest: &Manifest) -> Result<Vec<PublishedTrigger>, ManifestEr
 
 /// Checks that the manifest contains the chain that a trigger reads, because a mistyped chain id would never be
 /// due.
-fn known_chain(index: usize, published: &PublishedTrigger, manifest: &Manifest) -> Result<(), ManifestError> {
+fn check_chain_is_listed(index: usize, published: &PublishedTrigger, manifest: &Manifest) -> Result<(), ManifestError> {
     let (kind, chain) = match Trigger::parse(published.kind, &published.data) {
         Ok(Trigger::Event(event)) => ("event", event.chain_id),
         Ok(Trigger::Condition(condition)) => ("onchain", condition.chain_id),
@@ -80,7 +80,7 @@ fn known_chain(index: usize, published: &PublishedTrigger, manifest: &Manifest) 
 
 fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<PublishedTrigger, ManifestError> {
     let wrong = |problem: String| ManifestError::new(format!("triggers[{index}]"), problem);
-    let documented = |kind: TriggerKind, name: &str, params: &serde_json::Value| {
+    let from_params = |kind: TriggerKind, name: &str, params: &serde_json::Value| {
         let path = format!("triggers[{index}].{name}");
         document::single_trigger(kind, params, &path, options)
             .map_err(|error| ManifestError::new(error.path, error.problem))
@@ -110,10 +110,10 @@ fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<Publ
             Ok(PublishedTrigger { kind: KIND_INTERVAL, data })
         }
         TriggerTable { cron: None, every: None, phase: None, event: Some(params), onchain: None, .. } => {
-            documented(TriggerKind::Event, "event", params)
+            from_params(TriggerKind::Event, "event", params)
         }
         TriggerTable { cron: None, every: None, phase: None, event: None, onchain: Some(params), .. } => {
-            documented(TriggerKind::Onchain, "onchain", params)
+            from_params(TriggerKind::Onchain, "onchain", params)
         }
         _ => Err(wrong("write one of `cron`, `every` (with `phase`, if you like), `feed`, `event` and `onchain`".into())),
     }
@@ -222,8 +222,9 @@ pub(crate) fn policy_in_force(manifest: &Manifest) -> Result<Policy, ManifestErr
 #[must_use]
 pub fn privileged(manifest: &Manifest) -> Vec<Address> {
     let contracts = manifest.contracts();
-    let of_ditto = contracts.map(|of| [of.entry_point, of.validator_module, of.hook]);
-    std::iter::once(Address::ZERO).chain(manifest.account).chain(of_ditto.into_iter().flatten()).collect()
+    let ditto_contracts =
+        contracts.map(|contracts| [contracts.entry_point, contracts.validator_module, contracts.hook]);
+    std::iter::once(Address::ZERO).chain(manifest.account).chain(ditto_contracts.into_iter().flatten()).collect()
 }
 
 /// The arguments as a script receives them.
@@ -235,7 +236,7 @@ pub fn args(manifest: &Manifest) -> Result<String, ManifestError> {
         let problem = "this key is the operators': `overlap` and `late_hours` belong at the top of the file";
         return Err(ManifestError::new(format!("args.{}", options::KEY), problem));
     }
-    within(manifest.args_json())
+    check_args_size(manifest.args_json())
 }
 
 /// Checks a manifest's feeds, and returns those that are triggers.
@@ -263,14 +264,14 @@ pub(crate) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(),
     let rules = edition.rules();
     let declares_zone =
         manifest.triggers.iter().any(|table| table.time_zone.as_ref().is_some_and(|zone| zone.contains('=')));
-    for (key, what, is_refused) in [
-        (manifest.waiting_key().unwrap_or_default(), "it", manifest.waiting_key().is_some() && !rules.finality),
-        ("triggers", "a `time_zone` with rules", declares_zone && !rules.zone_rules),
-    ] {
-        if is_refused {
-            let problem = format!("{what} needs the fourth edition, which this network does not follow yet");
-            return Err(ManifestError::new(key, problem));
-        }
+    if let Some(key) = manifest.waiting_key()
+        && !rules.finality
+    {
+        return Err(ManifestError::new(key, "it needs the fourth edition, which this network does not follow yet"));
+    }
+    if declares_zone && !rules.zone_rules {
+        let problem = "a `time_zone` with rules needs the fourth edition, which this network does not follow yet";
+        return Err(ManifestError::new("triggers", problem));
     }
     for (key, is_used) in
         [("payments", manifest.payments.is_some()), ("on_failure", manifest.on_failure == OnFailure::Skip)]
@@ -303,9 +304,9 @@ pub(crate) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(),
 pub struct Beside {
     /// The earlier publications that it continues, newest first.
     pub replaces: Vec<WorkflowId>,
-    /// Their counts from an earlier deployment. The manifest may replace them.
+    /// Their successes in an earlier deployment. The manifest's `earlier` takes precedence.
     pub counted: options::Successes,
-    /// Whether it includes its name. Scripts of the first edition would find it in their arguments.
+    /// Whether the options include the workflow's name. Scripts of the first edition would find it in their arguments.
     pub named: bool,
 }
 
@@ -322,7 +323,7 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
             let problem = "`count` is 0: leave the line out where nothing was executed before";
             return Err(ManifestError::new("earlier", problem));
         }
-        Some(table) if table.last.0 >= LATEST => return Err(milliseconds("earlier.last", table.last.0)),
+        Some(table) if table.last.0 >= LATEST => return Err(milliseconds_error("earlier.last", table.last.0)),
         Some(table) => options::Successes { count: table.count, last: table.last.0 },
         None => counted,
     };
@@ -331,40 +332,39 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
         return Err(ManifestError::new("any_event", problem));
     }
     let overlap = manifest.overlap;
-    let any_event = manifest.any_event;
-    let paymaster = manifest.paymaster.clone();
-    let options_wanted =
-        options::Options { replaces, earlier, overlap, any_event, paymaster, ..options::Options::default() };
-    let options_wanted = match manifest.late_hours {
-        Some(hours) if hours > options::MAX_LATE_HOURS => {
-            let problem =
-                format!("{hours} hours; operators remember what is due for {} at most", options::MAX_LATE_HOURS);
-            return Err(ManifestError::new("late_hours", problem));
-        }
-        Some(late_hours) => options::Options { late_hours, ..options_wanted },
-        None => options_wanted,
-    };
-    let feeds = manifest.feeds.clone();
+    if let Some(hours) = manifest.late_hours
+        && hours > options::MAX_LATE_HOURS
+    {
+        let problem = format!("{hours} hours; operators remember what is due for {} at most", options::MAX_LATE_HOURS);
+        return Err(ManifestError::new("late_hours", problem));
+    }
     let feed_triggers = feed_triggers(manifest)?;
-    let options_wanted = options::Options { feeds, feed_triggers, ..options_wanted };
     let state = manifest.state;
     let crossing = crossing_option(manifest)?;
     if overlap && (state || crossing.is_some()) {
         let problem = "with `state` or `once_per_crossing`, each run must see the result of the last one: remove it";
         return Err(ManifestError::new("overlap", problem));
     }
-    let Manifest { finality_seconds, confirmation_seconds, .. } = *manifest;
-    if let Some(key) = manifest.waiting_key().filter(|_| overlap) {
+    if overlap && let Some(key) = manifest.waiting_key() {
         return Err(ManifestError::new(key, "it cannot be combined with `overlap`: leave one of them out"));
     }
-    let options_wanted = options::Options {
+    let defaults = options::Options::default();
+    let without_name = options::Options {
+        replaces,
+        earlier,
+        overlap,
+        any_event: manifest.any_event,
+        paymaster: manifest.paymaster.clone(),
+        late_hours: manifest.late_hours.unwrap_or(defaults.late_hours),
+        feeds: manifest.feeds.clone(),
+        feed_triggers,
         state,
         crossing: crossing.map(Box::new),
-        finality_seconds,
-        confirmation_seconds,
-        ..options_wanted
+        finality_seconds: manifest.finality_seconds,
+        confirmation_seconds: manifest.confirmation_seconds,
+        ..defaults
     };
-    let with_name = options::Options { name: manifest.name.clone(), ..options_wanted.clone() };
+    let with_name = options::Options { name: manifest.name.clone(), ..without_name.clone() };
     let skip_failures = manifest.on_failure == OnFailure::Skip;
     if overlap && (skip_failures || manifest.payments.is_some()) {
         return Err(ManifestError::new(
@@ -372,17 +372,22 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
             "it cannot be combined with `on_failure` or `[payments]`: remove it",
         ));
     }
-    let of_runs = RunOptions { skip_failures, ..urgency::options(manifest)? };
-    let write = |options: &options::Options| of_runs.write(&options.write(&args)?);
+    let run_options = RunOptions { skip_failures, ..urgency::options(manifest)? };
+    let write = |options: &options::Options| run_options.write(&options.write(&args)?);
     // Leaves the name out if there is no room for it.
-    if let Some(written) = write(&with_name).filter(|written| named && written.len() <= MAX_ARGS) {
+    if named
+        && let Some(written) = write(&with_name)
+        && written.len() <= MAX_ARGS
+    {
         return Ok(written);
     }
-    let written = write(&options_wanted);
-    within(written.ok_or_else(|| ManifestError::new("args", "they are not a JSON object, so no options can be added"))?)
+    let written = write(&without_name);
+    check_args_size(
+        written.ok_or_else(|| ManifestError::new("args", "they are not a JSON object, so no options can be added"))?,
+    )
 }
 
-fn within(json: String) -> Result<String, ManifestError> {
+fn check_args_size(json: String) -> Result<String, ManifestError> {
     if json.len() > MAX_ARGS {
         let problem = format!("they have {} bytes as JSON, the registry takes {MAX_ARGS}", json.len());
         return Err(ManifestError::new("args", problem));
@@ -390,7 +395,7 @@ fn within(json: String) -> Result<String, ManifestError> {
     Ok(json)
 }
 
-fn milliseconds(key: &str, number: u64) -> ManifestError {
+fn milliseconds_error(key: &str, number: u64) -> ManifestError {
     ManifestError::new(key, format!("are these milliseconds? Unix seconds are asked for: {}", number / 1_000))
 }
 
@@ -403,7 +408,7 @@ pub fn window(manifest: &Manifest) -> Result<(u64, u64), ManifestError> {
     let until = manifest.valid_until.map_or(0, |instant| instant.0);
     for (key, seconds) in [("valid_after", after), ("valid_until", until)] {
         if seconds >= LATEST {
-            return Err(milliseconds(key, seconds));
+            return Err(milliseconds_error(key, seconds));
         }
     }
     if until != 0 && after > until {

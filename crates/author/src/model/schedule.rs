@@ -18,7 +18,7 @@ const FIELDS: [(&str, u64); 5] =
 pub(crate) fn as_crontab(tables: Vec<TriggerTable>) -> Vec<TriggerTable> {
     tables
         .into_iter()
-        .flat_map(|table| split(&table).or_else(|| day_or_last(&table)).unwrap_or_else(|| vec![table]))
+        .flat_map(|table| split_day_fields(&table).or_else(|| day_or_last(&table)).unwrap_or_else(|| vec![table]))
         .collect()
 }
 
@@ -36,7 +36,8 @@ fn day_or_last(table: &TriggerTable) -> Option<Vec<TriggerTable>> {
     Some(days.iter().map(on).collect())
 }
 
-fn split(table: &TriggerTable) -> Option<Vec<TriggerTable>> {
+/// Splits a schedule whose day fields must both match into one for each.
+fn split_day_fields(table: &TriggerTable) -> Option<Vec<TriggerTable>> {
     let fields: Vec<&str> = table.cron.as_deref()?.split_whitespace().collect();
     let [minute, hour, days, month, weekdays] = fields.as_slice() else { return None };
     if *days == "*" || *weekdays == "*" || !(days.starts_with('*') || weekdays.starts_with('*')) {
@@ -65,7 +66,7 @@ pub(crate) fn never_together<'a>(published: impl IntoIterator<Item = (u8, &'a [u
                 let (fields, zone) = text.split_once('@').unwrap_or((text, "UTC"));
                 by_zone.entry(zone).or_default().push(fields);
             }
-            Ok(Trigger::Interval { every, phase }) => intervals.push((every, phase)),
+            Ok(Trigger::Interval { every, phase }) => intervals.push(Interval { every, phase }),
             _ => {}
         }
     }
@@ -75,30 +76,40 @@ pub(crate) fn never_together<'a>(published: impl IntoIterator<Item = (u8, &'a [u
         let named: Vec<String> = schedules.iter().map(|schedule| format!("`{schedule}`")).collect();
         (named, document::any_of(&schedules))
     } else {
-        let apart = intervals.iter().enumerate().find_map(|(at, one)| {
-            intervals[..at].iter().find(|other| !meet(*one, **other)).map(|other| [*other, *one])
-        });
-        let named = |(every, phase): (u64, u64)| format!("`every = {every}, phase = {phase}`");
+        let apart = intervals
+            .iter()
+            .enumerate()
+            .find_map(|(at, one)| intervals[..at].iter().find(|other| !one.meets(**other)).map(|other| [*other, *one]));
+        let named = |Interval { every, phase }: Interval| format!("`every = {every}, phase = {phase}`");
         (apart?.map(named).to_vec(), None)
     };
-    let instead = match merged {
+    let advice = match merged {
         Some(merged) => format!("For any one of them, write a single trigger: cron = \"{merged}\""),
         None => "For any one of them, publish a workflow for each, with a name of its own".to_owned(),
     };
     Some(format!(
-        "it would never be due: all triggers must hold at once, and {} have no common time. {instead}",
+        "it would never be due: all triggers must hold at once, and {} have no common time. {advice}",
         named.join(" and ")
     ))
 }
 
-/// Whether two intervals have a common slot.
-fn meet((every, phase): (u64, u64), (other, other_phase): (u64, u64)) -> bool {
-    let mut divisor = every;
-    let mut rest = other;
-    while rest != 0 {
-        (divisor, rest) = (rest, divisor % rest);
+/// An interval trigger, which is due in the slots whose number modulo `every` is `phase`.
+#[derive(Clone, Copy)]
+struct Interval {
+    every: u64,
+    phase: u64,
+}
+
+impl Interval {
+    /// Whether the two have a common slot: their phases must agree modulo the periods' greatest common divisor.
+    fn meets(self, other: Self) -> bool {
+        let mut divisor = self.every;
+        let mut rest = other.every;
+        while rest != 0 {
+            (divisor, rest) = (rest, divisor % rest);
+        }
+        self.phase % divisor == other.phase % divisor
     }
-    phase % divisor == other_phase % divisor
 }
 
 /// Schedules that may not mean what the author expects.
@@ -108,20 +119,20 @@ pub(crate) fn doubts(manifest: &Manifest) -> Vec<String> {
     // Invalid schedules are rejected elsewhere.
     schedules
         .filter(|schedule| Trigger::parse(KIND_CRON, format!("{schedule}@UTC").as_bytes()).is_ok())
-        .flat_map(of)
-        .chain(manifest.triggers.iter().filter_map(|table| inverted(table.time_zone.as_deref()?)))
+        .flat_map(cron_warnings)
+        .chain(manifest.triggers.iter().filter_map(|table| inverted_offset(table.time_zone.as_deref()?)))
         .collect()
 }
 
-/// The database names fixed offsets as POSIX does, with the opposite of the usual sign.
-fn inverted(zone: &str) -> Option<String> {
+/// Warns about `Etc/GMT+N`: the database names fixed offsets as POSIX does, with the opposite of the usual sign.
+fn inverted_offset(zone: &str) -> Option<String> {
     let hours =
         zone.trim().to_ascii_lowercase().strip_prefix("etc/gmt")?.parse::<i8>().ok().filter(|hours| *hours != 0)?;
     let side = if hours > 0 { "behind" } else { "ahead of" };
     Some(format!("{zone} is {} hours {side} UTC, against the usual sign: name a region and city", hours.unsigned_abs()))
 }
 
-/// The days that some of a schedule's months lack, although they have no other day of its last four.
+/// Warns if a schedule names a day that some of its months lack, and no other day from the 28th on in those months.
 fn missing_days(days: &str, months: &str) -> Option<String> {
     const MONTHS: [(&str, u64); 5] =
         [("February", 28), ("April", 30), ("June", 30), ("September", 30), ("November", 30)];
@@ -138,15 +149,15 @@ fn missing_days(days: &str, months: &str) -> Option<String> {
     };
     let without: Vec<&str> = MONTHS.iter().filter(lacks).map(|(name, _)| *name).collect();
     (!without.is_empty()).then(|| {
-        let instead = match months {
+        let advice = match months {
             "*" => format!("`{latest}L` (then the last day)"),
             _ => "`L` (its last day)".to_owned(),
         };
-        format!("day {latest} is left out in {}: for every month, write {instead} or at most 28", without.join(", "))
+        format!("day {latest} is left out in {}: for every month, write {advice} or at most 28", without.join(", "))
     })
 }
 
-fn of(schedule: &str) -> Vec<String> {
+fn cron_warnings(schedule: &str) -> Vec<String> {
     let fields: Vec<&str> = schedule.split_whitespace().collect();
     let [.., days, months, weekdays] = fields.as_slice() else { return Vec::new() };
     let mut found: Vec<String> = every_minute(&fields).into_iter().collect();
@@ -182,7 +193,7 @@ fn of(schedule: &str) -> Vec<String> {
 /// `every Monday` for `1` or `MON`; lists and ranges as they are written.
 fn weekdays_in_words(field: &str) -> String {
     const NAMES: [&str; 7] = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
-    let numbered = field.parse::<usize>().ok().and_then(|day| NAMES.get(day % 7).filter(|_| day <= 7));
+    let numbered = field.parse::<usize>().ok().filter(|day| *day <= 7).and_then(|day| NAMES.get(day % 7));
     let named = || NAMES.iter().find(|name| name.get(..3).is_some_and(|short| short.eq_ignore_ascii_case(field)));
     match numbered.or_else(named) {
         Some(name) => format!("every {name}"),
@@ -190,17 +201,18 @@ fn weekdays_in_words(field: &str) -> String {
     }
 }
 
-/// A schedule that is due in every minute of certain hours or days. Its author probably left the first field open
-/// because it seemed not to matter.
+/// Warns about a schedule that is due in every minute of certain hours or days. Its author probably left the first field
+/// open because it seemed not to matter.
 fn every_minute(fields: &[&str]) -> Option<String> {
     let [minute @ ("*" | "*/1"), hour, rest @ ..] = fields else { return None };
-    let open = |field: &&str| matches!(*field, "*" | "*/1");
-    if open(hour) && rest.iter().all(open) {
+    let is_wildcard = |field: &&str| matches!(*field, "*" | "*/1");
+    if is_wildcard(hour) && rest.iter().all(is_wildcard) {
         return None;
     }
-    let (often, once, at) = match open(hour) {
-        true => ("1,440 times a day", "once a day", "0"),
-        false => ("60 times an hour", "once an hour", *hour),
+    let (often, once, at) = if is_wildcard(hour) {
+        ("1,440 times a day", "once a day", "0")
+    } else {
+        ("60 times an hour", "once an hour", *hour)
     };
     Some(format!(
         "`{minute} {hour} {}` is due in every minute of that time, {often}: for {once}, write `0 {at} {}`",
@@ -235,9 +247,9 @@ mod tests {
             (&["0 9 * 2 *", "0 9 30 * *"], "a workflow for each"),
             (&["*/2 * * * *", "1-59/2 * * * *", "* * * * *"], "no common time"),
         ];
-        for (schedules, instead) in cases {
+        for (schedules, advice) in cases {
             let text = apart(schedules).unwrap();
-            assert!(text.contains(instead), "{text}");
+            assert!(text.contains(advice), "{text}");
         }
         // A first of February that is a Monday comes every few years, the 29th every 28 years.
         for fine in [&["0 9 * * *"][..], &["0 * * * *", "0 9 * * MON"], &["0 0 29 2 *", "0 0 * * MON"], &[]] {
@@ -262,7 +274,8 @@ mod tests {
         assert_eq!(result_of("every 5 minutes"), Vec::<String>::new());
         assert_eq!(result_of("*/25 * * * *").len(), 1);
         assert!(
-            inverted("Etc/GMT+3").is_some_and(|text| text.contains("3 hours behind")) && inverted("Etc/GMT").is_none()
+            inverted_offset("Etc/GMT+3").is_some_and(|text| text.contains("3 hours behind"))
+                && inverted_offset("Etc/GMT").is_none()
         );
     }
 
@@ -283,7 +296,7 @@ mod tests {
             ("* 9 * * MON", "60 times an hour: for once an hour, write `0 9 * * MON`"),
             ("* * * * MON", "1,440 times a day: for once a day, write `0 0 * * MON`"),
         ] {
-            let text = of(schedule);
+            let text = cron_warnings(schedule);
             assert!(text.len() == 1 && text[0].contains(words), "{schedule}: {text:?}");
         }
         for fine in [
@@ -298,7 +311,7 @@ mod tests {
             "0 9 28,31 * *",
             "0 9 31 12 *",
         ] {
-            assert!(of(fine).is_empty(), "{fine}: {:?}", of(fine));
+            assert!(cron_warnings(fine).is_empty(), "{fine}: {:?}", cron_warnings(fine));
         }
     }
 }

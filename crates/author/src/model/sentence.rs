@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use alloy::dyn_abi::DynSolValue;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
-use chrono::DateTime;
+use chrono::{DateTime, Utc};
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::{Comparison, Condition, KIND_CRON, Trigger};
@@ -73,7 +73,7 @@ impl Payments {
         self.recipients.insert(to);
     }
 
-    /// `3,800 USDC to 0x3333…3333`.
+    /// Formats them, such as `3,800 USDC to 0x3333…3333`.
     pub(crate) fn in_words(&self, units: &Units) -> String {
         let sums = list(self.sums.iter().map(|(token, sum)| amount(*token, *sum, units)).collect());
         match Vec::from_iter(&self.recipients)[..] {
@@ -83,7 +83,7 @@ impl Payments {
     }
 }
 
-/// The payments of calls that do nothing else, in words. They may all take another holder's tokens.
+/// The payments of calls that do nothing else, in words. They may instead all be `transferFrom` one other holder.
 pub(crate) fn paid(calls: &[Call], units: &Units) -> Option<String> {
     if let Some(payments) = Payments::of(calls) {
         return Some(payments.in_words(units));
@@ -124,7 +124,7 @@ pub(crate) fn period(grant: &Grant) -> String {
     grant.period_seconds.map_or_else(|| "in all".to_owned(), every)
 }
 
-/// `up to 10 USDC every day from wallet 0x3333…3333`.
+/// Describes a grant, such as `up to 10 USDC every day from wallet 0x3333…3333`.
 pub(crate) fn grant(grant: &Grant, units: &Units) -> String {
     let period = period(grant);
     format!(
@@ -136,7 +136,7 @@ pub(crate) fn grant(grant: &Grant, units: &Units) -> String {
 
 /// One sentence about a workflow. `steps` are its calls, unless a script decides them.
 pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64, known: &Decoder) -> String {
-    with_conditions(workflow, steps, slot_seconds, known, &|of| exact_condition(of, known))
+    with_conditions(workflow, steps, slot_seconds, known, &|condition| exact_condition(condition, known))
 }
 
 /// As [`of`], without the numbers whose unit is unknown. `prices` has the names of price feeds.
@@ -147,7 +147,7 @@ pub(crate) fn plain(
     known: &Decoder,
     prices: &BTreeMap<Address, String>,
 ) -> String {
-    with_conditions(workflow, steps, slot_seconds, known, &|of| plain_condition(of, known, prices))
+    with_conditions(workflow, steps, slot_seconds, known, &|condition| plain_condition(condition, known, prices))
 }
 
 fn with_conditions(
@@ -155,7 +155,7 @@ fn with_conditions(
     steps: Option<&[Call]>,
     slot_seconds: u64,
     known: &Decoder,
-    condition: &dyn Fn(&Condition) -> String,
+    describe_condition: &dyn Fn(&Condition) -> String,
 ) -> String {
     let what = match (steps, steps.and_then(|steps| paid(steps, &known.units))) {
         (_, Some(payments)) => format!("Pays {payments}"),
@@ -182,11 +182,11 @@ fn with_conditions(
                 let name = known.event(event.signature).unwrap_or_else(|| "an event".to_owned());
                 when.push(format!("after {} of {}", name.split('(').next().unwrap_or_default(), short(event.emitter)));
             }
-            Trigger::Condition(of) => {
+            Trigger::Condition(condition) => {
                 when.push(format!(
                     "{} {}",
                     if crossing == Some(index) { "as soon as" } else { "while" },
-                    condition(of)
+                    describe_condition(condition)
                 ));
             }
             Trigger::Limit(limit) => {
@@ -260,20 +260,44 @@ fn compared(condition: &Condition, known: &Decoder, unnamed: &str) -> String {
     format!("{name} of {subject}{}", short(condition.target))
 }
 
-/// `every 5 minutes`.
+/// Describes a period, such as `every 5 minutes`.
 pub(crate) fn every(seconds: u64) -> String {
     let units = [(86_400, "day"), (3_600, "hour"), (60, "minute")];
     let (length, name) = units.into_iter().find(|(length, _)| seconds.is_multiple_of(*length)).unwrap_or((1, "second"));
     if seconds == length { format!("every {name}") } else { format!("every {} {name}s", seconds / length) }
 }
 
-/// The values that one field of a schedule names, from 0. The field counts in steps of `seconds`, from `first` on.
-fn values(index: usize, field: &str, (first, seconds): (i64, i64), count: usize) -> Vec<usize> {
-    let mut fields = ["*"; 5];
-    fields[index] = field;
-    let Ok(Trigger::Cron(cron)) = Trigger::parse(KIND_CRON, fields.join(" ").as_bytes()) else { return Vec::new() };
-    let times = (0..).map_while(|step| DateTime::from_timestamp(first + step * seconds, 0)).take(count);
-    times.enumerate().filter(|(_, time)| cron.is_time_matching(time).unwrap_or(false)).map(|(at, _)| at).collect()
+/// A field of a cron schedule, with a sample time for each of its values.
+struct CronField {
+    index: usize,
+    /// A Unix time at which the field has its first value.
+    first: i64,
+    /// Seconds from one sample to the next.
+    step: i64,
+    count: usize,
+}
+
+const MINUTE_FIELD: CronField = CronField { index: 0, first: 0, step: 60, count: 60 };
+const HOUR_FIELD: CronField = CronField { index: 1, first: 0, step: 3_600, count: 24 };
+const DAY_FIELD: CronField = CronField { index: 2, first: 0, step: DAY, count: 31 };
+/// Samples the middle of each month of 1970.
+const MONTH_FIELD: CronField = CronField { index: 3, first: 14 * DAY, step: 365 * DAY / 12, count: 12 };
+/// The fifth of January 1970 was a Monday.
+const WEEKDAY_FIELD: CronField = CronField { index: 4, first: 4 * DAY, step: DAY, count: 7 };
+
+impl CronField {
+    fn sample(&self, value: usize) -> Option<DateTime<Utc>> {
+        DateTime::from_timestamp(self.first + value as i64 * self.step, 0)
+    }
+
+    /// The values that this text of the field matches, from 0.
+    fn values(&self, text: &str) -> Vec<usize> {
+        let mut fields = ["*"; 5];
+        fields[self.index] = text;
+        let Ok(Trigger::Cron(cron)) = Trigger::parse(KIND_CRON, fields.join(" ").as_bytes()) else { return Vec::new() };
+        let times = (0..self.count).map_while(|value| self.sample(value));
+        times.enumerate().filter(|(_, time)| cron.is_time_matching(time).unwrap_or(false)).map(|(at, _)| at).collect()
+    }
 }
 
 /// Describes schedules, each with its zone. The days `29L` and `30L` are published as two schedules.
@@ -294,13 +318,13 @@ fn schedules(all: &[(&str, &str)]) -> Vec<String> {
     all.iter().map(|(fields, zone)| schedule(fields, zone)).collect()
 }
 
-/// `on the last day of each month, 09:00 Berlin`.
+/// Describes a schedule, such as `on the last day of each month, 09:00 Berlin`.
 fn schedule(fields: &str, zone: &str) -> String {
     let [minutes, hours, days, months, weekdays] = Vec::from_iter(fields.split_whitespace())[..] else {
         return "on a schedule".to_owned();
     };
-    let minutes = values(0, minutes, (0, 60), 60);
-    let hours = values(1, hours, (0, 3_600), 24);
+    let minutes = MINUTE_FIELD.values(minutes);
+    let hours = HOUR_FIELD.values(hours);
     let times: Vec<usize> =
         hours.iter().flat_map(|hour| minutes.iter().map(move |minute| 60 * hour + minute)).collect();
     let clock = |time: &usize| format!("{:02}:{:02}", time / 60, time % 60);
@@ -322,20 +346,18 @@ fn schedule(fields: &str, zone: &str) -> String {
     format!("{}, {times} {zone}", days.as_deref().unwrap_or("every day"))
 }
 
-/// `None` for every day.
+/// Describes the days of a schedule; `None` for every day.
 fn days(days: &str, months: &str, weekdays: &str) -> Option<String> {
-    // The middle of each month of 1970. Its fifth of January was a Monday.
-    let in_months = (14 * DAY, 365 * DAY / 12);
-    let in_weeks = (4 * DAY, DAY);
-    let month = |index: &usize| DateTime::from_timestamp(in_months.0 + *index as i64 * in_months.1, 0);
-    let months = values(3, months, in_months, 12);
-    let names = months.iter().filter_map(month).map(|date| date.format("%B").to_string());
+    let months = MONTH_FIELD.values(months);
+    let names = months.iter().filter_map(|month| MONTH_FIELD.sample(*month)).map(|date| date.format("%B").to_string());
     let months = (months.len() < 12).then(|| list(names.collect()));
     let (last, numbers): (Vec<&str>, Vec<&str>) = days.split(',').partition(|day| day.eq_ignore_ascii_case("L"));
     let of_month = (days != "*").then(|| {
-        let numbers = values(2, &numbers.join(","), (0, DAY), 31);
+        let numbers = DAY_FIELD.values(&numbers.join(","));
         let mut names: Vec<String> = numbers.iter().map(|day| ordinal(day + 1)).collect();
-        names.extend(last.first().map(|_| "last".to_owned()));
+        if !last.is_empty() {
+            names.push("last".to_owned());
+        }
         let days = if names.len() > LISTED {
             format!("up to {} days", names.len())
         } else {
@@ -343,12 +365,15 @@ fn days(days: &str, months: &str, weekdays: &str) -> Option<String> {
         };
         format!("on {days} of {}", months.as_deref().unwrap_or("each month"))
     });
-    let of_week = (weekdays != "*").then(|| match &values(4, weekdays, in_weeks, 7)[..] {
+    let of_week = (weekdays != "*").then(|| match &WEEKDAY_FIELD.values(weekdays)[..] {
         [0, 1, 2, 3, 4] => "every weekday".to_owned(),
         all => format!("every {}", list(all.iter().map(|day| WEEKDAYS[*day].to_owned()).collect())),
     });
     let of_week = of_week.or_else(|| (of_month.is_none() && months.is_some()).then(|| "every day".to_owned()));
-    let of_week = of_week.map(|days| months.iter().fold(days, |days, months| format!("{days} in {months}")));
+    let of_week = of_week.map(|days| match &months {
+        Some(months) => format!("{days} in {months}"),
+        None => days,
+    });
     of_month.into_iter().chain(of_week).reduce(|one, other| format!("{one} and {other}"))
 }
 
@@ -357,7 +382,7 @@ fn ordinal(day: usize) -> String {
     format!("{day}{}", endings.get(day % 10).unwrap_or(&"th"))
 }
 
-/// `a, b and c`.
+/// Joins items as in `a, b and c`.
 pub(crate) fn list(mut items: Vec<String>) -> String {
     let last = items.pop().unwrap_or_default();
     if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }

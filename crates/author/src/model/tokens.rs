@@ -63,7 +63,7 @@ impl Units {
     }
 }
 
-const SYMBOL: usize = 16;
+const MAX_SYMBOL_CHARS: usize = 16;
 
 /// The emitter of the logs that `eth_simulateV1` adds for transfers of ether.
 pub(crate) const TRACED_ETHER: Address = Address::repeat_byte(0xee);
@@ -107,6 +107,6 @@ pub(crate) fn decimal(amount: U256, decimals: u8) -> String {
 
 /// A symbol without anything that could confuse a terminal: the token's author controls this text.
 pub(crate) fn plain(symbol: &str) -> Option<String> {
-    let symbol: String = symbol.chars().filter(|c| c.is_ascii_graphic()).take(SYMBOL).collect();
+    let symbol: String = symbol.chars().filter(|c| c.is_ascii_graphic()).take(MAX_SYMBOL_CHARS).collect();
     (!symbol.is_empty()).then_some(symbol)
 }

@@ -52,16 +52,16 @@ pub(crate) fn vault_key(vault: Address, id: U256) -> String {
 pub struct Open(BTreeMap<String, Vec<Kind>>);
 
 impl Open {
-    /// Records a workflow's current problems, and returns the new notifications. `name` is its display name, and `well`
-    /// the text for a recovery.
+    /// Records a workflow's current problems, and returns the new notifications. `name` is its display name, and
+    /// `recovery` the text for a recovery.
     pub fn update(
         &mut self,
         workflow: Option<WorkflowId>,
-        (name, well): (&str, &str),
-        now: Vec<(Kind, String)>,
+        (name, recovery): (&str, &str),
+        current: Vec<(Kind, String)>,
     ) -> Vec<Message> {
         let key = workflow.map_or_else(String::new, |id| id.to_string());
-        let messages = self.changes(key, (name, well), now).into_iter();
+        let messages = self.changes(key, name, recovery, current).into_iter();
         messages.map(|(trouble, text)| Message { workflow, vault: None, trouble, text }).collect()
     }
 
@@ -70,21 +70,21 @@ impl Open {
         self.0.get(&workflow.to_string()).is_some_and(|kinds| kinds.contains(&kind))
     }
 
-    /// Records whether a check under this key was complete, and returns whether `most` in a row were not.
-    pub(crate) fn is_blind(&mut self, key: impl Display, is_complete: bool, most: usize) -> bool {
+    /// Records whether a check under this key was complete, and returns whether `limit` in a row were not.
+    pub(crate) fn is_blind(&mut self, key: impl Display, is_complete: bool, limit: usize) -> bool {
         let key = format!("{key} unknown");
         let before = self.0.remove(&key).unwrap_or_default().len();
         if !is_complete {
-            self.0.insert(key, vec![Kind::Blind; most.min(before + 1)]);
+            self.0.insert(key, vec![Kind::Blind; limit.min(before + 1)]);
         }
-        !is_complete && before + 1 >= most
+        !is_complete && before + 1 >= limit
     }
 
     /// Adds a workflow's open problems to those of an incomplete check, which cannot show that any is over.
-    pub(crate) fn carry_over(&self, key: impl Display, now: &mut Vec<(Kind, String)>) {
+    pub(crate) fn carry_over(&self, key: impl Display, current: &mut Vec<(Kind, String)>) {
         for kind in self.0.get(&key.to_string()).into_iter().flatten() {
-            if now.iter().all(|(found, _)| found != kind) {
-                now.push((*kind, String::new()));
+            if current.iter().all(|(found, _)| found != kind) {
+                current.push((*kind, String::new()));
             }
         }
     }
@@ -94,14 +94,16 @@ impl Open {
     pub(crate) fn has_lost_schedule(&mut self, key: &str, has_schedule: bool) -> bool {
         let key = format!("{key} scheduled");
         let is_lost = !has_schedule && self.0.contains_key(&key);
-        self.0.extend(has_schedule.then(|| (key, Vec::new())));
+        if has_schedule {
+            self.0.insert(key, Vec::new());
+        }
         is_lost
     }
 
     /// As [`Self::update`], for a workflow of a vault.
-    pub fn update_vault(&mut self, vault: Address, id: U256, now: Vec<(Kind, String)>) -> Vec<Message> {
+    pub fn update_vault(&mut self, vault: Address, id: U256, current: Vec<(Kind, String)>) -> Vec<Message> {
         let name = format!("workflow {id} of vault {vault}");
-        let messages = self.changes(vault_key(vault, id), (&name, "is well again"), now).into_iter();
+        let messages = self.changes(vault_key(vault, id), &name, "is well again", current).into_iter();
         messages.map(|(trouble, text)| Message { workflow: None, vault: Some(vault), trouble, text }).collect()
     }
 
@@ -109,16 +111,17 @@ impl Open {
     fn changes(
         &mut self,
         key: String,
-        (name, well): (&str, &str),
-        now: Vec<(Kind, String)>,
+        name: &str,
+        recovery: &str,
+        current: Vec<(Kind, String)>,
     ) -> Vec<(Option<Kind>, String)> {
         let before = self.0.remove(&key).unwrap_or_default();
-        let new = now.iter().filter(|(kind, _)| !before.contains(kind));
+        let new = current.iter().filter(|(kind, _)| !before.contains(kind));
         let mut messages: Vec<_> = new.map(|(kind, text)| (Some(*kind), format!("{name} {text}"))).collect();
-        if !now.is_empty() {
-            self.0.insert(key, now.into_iter().map(|(kind, _)| kind).collect());
+        if !current.is_empty() {
+            self.0.insert(key, current.into_iter().map(|(kind, _)| kind).collect());
         } else if !before.is_empty() {
-            messages.push((None, format!("{name} {well}")));
+            messages.push((None, format!("{name} {recovery}")));
         }
         messages
     }
@@ -129,7 +132,7 @@ impl Open {
         self.once(workflow, what, Kind::Update, text)
     }
 
-    /// Reports something that has happened, and has no recovery, once.
+    /// Reports a one-time event, which has no recovery, unless it was reported before. `what` identifies it.
     pub(crate) fn once(&mut self, workflow: WorkflowId, what: &str, kind: Kind, text: String) -> Option<Message> {
         let before = self.0.insert(format!("{workflow} {what}"), vec![kind]);
         let trouble = Some(kind);
@@ -148,11 +151,12 @@ impl Open {
         })
     }
 
-    /// Forgets workflows that are no longer watched. Vault workflows are kept: only the same owner's are watched again.
+    /// Forgets workflows that are no longer watched. The entries of vaults and of the watcher itself are kept.
     pub fn keep(&mut self, watched: &[WorkflowId]) {
-        let of = |key: &str| key.split(' ').next().map(str::to_owned);
-        let is_watched = |key: &str| watched.iter().any(|id| of(key) == Some(id.to_string()));
-        self.0.retain(|key, _| of(key).as_deref() == Some(WATCHER_KEY) || key.starts_with("0x") || is_watched(key));
+        self.0.retain(|key, _| {
+            let subject = key.split(' ').next().unwrap_or_default();
+            subject == WATCHER_KEY || key.starts_with("0x") || watched.iter().any(|id| subject == id.to_string())
+        });
     }
 }
 
@@ -163,9 +167,9 @@ mod tests {
     #[test]
     fn each_problem_and_its_recovery_are_reported_once() {
         let mut open = Open::default();
-        let mut result_of = |now: &[Kind]| -> Vec<Option<Kind>> {
-            let now = now.iter().map(|kind| (*kind, "is in trouble".to_owned())).collect();
-            open.update(Some(5), ("workflow 5", "is well again"), now)
+        let mut result_of = |current: &[Kind]| -> Vec<Option<Kind>> {
+            let current = current.iter().map(|kind| (*kind, "is in trouble".to_owned())).collect();
+            open.update(Some(5), ("workflow 5", "is well again"), current)
                 .into_iter()
                 .map(|message| message.trouble)
                 .collect()

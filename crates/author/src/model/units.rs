@@ -53,7 +53,7 @@ pub(crate) fn item_key(key: &str) -> String {
     }
 }
 
-/// `1 read`, `2 reads`.
+/// A number with its noun, such as `1 read` or `2 reads`.
 #[must_use]
 pub(crate) fn counted(number: usize, thing: &str) -> String {
     format!("{number} {thing}{}", if number == 1 { "" } else { "s" })

@@ -16,17 +16,19 @@ const USUALLY_CROWDED: [u64; 2] = [137, 80_002];
 /// The keys that the manifest sets.
 fn keys(manifest: &Manifest) -> Vec<&'static str> {
     let all = [
-        manifest.tip.map(|_| "tip"),
-        manifest.spare_call_gas.map(|_| "spare_call_gas"),
-        (manifest.after_reverts == AfterReverts::Pause).then_some("after_reverts"),
-        manifest.drain_events.then_some("drain_events"),
+        ("tip", manifest.tip.is_some()),
+        ("spare_call_gas", manifest.spare_call_gas.is_some()),
+        ("after_reverts", manifest.after_reverts == AfterReverts::Pause),
+        ("drain_events", manifest.drain_events),
     ];
-    all.into_iter().flatten().collect()
+    all.into_iter().filter(|(_, is_set)| *is_set).map(|(key, _)| key).collect()
 }
 
-/// The keys as operators read them.
+/// Validates the keys, and converts them into the options for operators.
 pub(crate) fn options(manifest: &Manifest) -> Result<RunOptions, ManifestError> {
-    if let Some(key) = keys(manifest).first().filter(|_| manifest.overlap) {
+    if manifest.overlap
+        && let Some(key) = keys(manifest).first()
+    {
         return Err(ManifestError::new(*key, "it cannot be combined with `overlap`: leave one of them out"));
     }
     let in_wei = |tip: Amount| {

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 
-use crate::model::bundle::module::{Edit, Export, Import, Imported, Module, is_local};
-use crate::model::bundle::{Bundle, Piece, edited};
+use crate::model::bundle::module::{Binding, Edit, Export, Import, Imported, Module, is_local};
+use crate::model::bundle::{Bundle, Piece, apply_edits};
 use crate::model::foreign_packages;
 use crate::system;
 
@@ -39,10 +39,10 @@ const FLAGS: [&str; 12] = [
 
 /// Replaces the imports of installed libraries by their code. Other imports stay, and the compiler reports them.
 pub(crate) fn include(entry: &Path, bundle: Bundle) -> anyhow::Result<Bundle> {
-    let Ok(own) = Module::read(entry, &bundle.code) else { return Ok(bundle) };
-    let dir = own.path.parent().unwrap_or(Path::new("."));
-    let imports: Vec<&Import> = own.imports.iter().filter(|import| is_library(dir, &import.source)).collect();
-    let wanted: String = imports.iter().map(|import| reexports(&own, import)).collect();
+    let Ok(author_code) = Module::read(entry, &bundle.code) else { return Ok(bundle) };
+    let dir = author_code.path.parent().unwrap_or(Path::new("."));
+    let imports: Vec<&Import> = author_code.imports.iter().filter(|import| is_library(dir, &import.source)).collect();
+    let wanted: String = imports.iter().map(|import| reexports(&author_code, import)).collect();
     if wanted.is_empty() {
         return Ok(bundle);
     }
@@ -51,26 +51,31 @@ pub(crate) fn include(entry: &Path, bundle: Bundle) -> anyhow::Result<Bundle> {
     let libraries = libraries.context(
         "a library has code that means something else in TypeScript, such as `a < b > (c)`: use another library",
     )?;
-    if let Some(name) = libraries.globals.iter().find(|name| own.values.contains(*name)) {
+    if let Some(name) = libraries.globals.iter().find(|name| author_code.values.contains(*name)) {
         bail!("your top-level `{name}` hides the global of that name, which a library refers to: rename it");
     }
     let sources: BTreeSet<&str> = imports.iter().map(|import| import.source.as_str()).collect();
-    let mut code = format!("{HEADING}{}\n{}", Vec::from_iter(sources).join(", "), wrapped(&libraries));
-    code.push_str(&format!("// {}\n", own.name()));
+    let mut code = format!("{HEADING}{}\n{}", Vec::from_iter(sources).join(", "), wrap_in_function(&libraries));
+    code.push_str(&format!("// {}\n", author_code.name()));
     let offset = u32::try_from(code.lines().count()).context("the libraries are too large")?;
-    code.push_str(&edited(&own.text, imports.iter().map(|import| own.removal(import)).collect()));
-    let mut pieces =
-        vec![Piece { path: PIECE.into(), first_line: 1 }, Piece { path: own.path.clone(), first_line: offset + 1 }];
+    code.push_str(&apply_edits(&author_code.text, imports.iter().map(|import| author_code.removal(import)).collect()));
+    let mut pieces = vec![
+        Piece { path: PIECE.into(), first_line: 1 },
+        Piece { path: author_code.path.clone(), first_line: offset + 1 },
+    ];
     pieces.extend(bundle.pieces.into_iter().map(|piece| Piece { first_line: piece.first_line + offset, ..piece }));
     Ok(Bundle { code, pieces })
 }
 
-/// The libraries and the author's files in published code.
+/// Splits published code into the libraries and the author's files; `None` if it has no libraries.
 fn split(code: &str) -> Option<(&str, &str)> {
-    code.split_once("\n})();\n// ").filter(|_| code.starts_with(HEADING))
+    if !code.starts_with(HEADING) {
+        return None;
+    }
+    code.split_once("\n})();\n// ")
 }
 
-/// The pieces of published code, as far as it shows them.
+/// Recovers two pieces from published code: the libraries, and all of the author's files under `name`.
 pub(crate) fn pieces(code: &str, name: &Path) -> Vec<Piece> {
     let Some((libraries, _)) = split(code) else { return Vec::new() };
     // The wrapper's end and the file's name take a line each.
@@ -78,10 +83,10 @@ pub(crate) fn pieces(code: &str, name: &Path) -> Vec<Piece> {
     vec![Piece { path: PIECE.into(), first_line: 1 }, Piece { path: name.to_owned(), first_line }]
 }
 
-/// Published code for a reader: the author's files, and then the libraries.
+/// Reorders published code for display: the author's files, and then the libraries.
 pub(crate) fn last(code: &str) -> String {
     match split(code) {
-        Some((libraries, own)) => format!("// {own}\n{libraries}\n}})();\n"),
+        Some((libraries, author_code)) => format!("// {author_code}\n{libraries}\n}})();\n"),
         None => code.to_owned(),
     }
 }
@@ -99,13 +104,13 @@ pub(crate) fn is_library(dir: &Path, source: &str) -> bool {
 }
 
 /// Statements that export what the workflow uses of an import, under its local names.
-fn reexports(own: &Module, import: &Import) -> String {
+fn reexports(author_code: &Module, import: &Import) -> String {
     let source = quoted(&import.source);
     if import.names.is_empty() {
         return format!("import {source};\n");
     }
-    let statement = |(local, imported, _): &(String, Imported, bool)| {
-        Some(match (imported, own.used.get(local)?) {
+    let statement = |Binding { local, imported, .. }: &Binding| {
+        Some(match (imported, author_code.used.get(local)?) {
             (Imported::Name(name), _) => format!("export {{ {} as {local} }} from {source};\n", quoted(name)),
             (Imported::Everything, None) => format!("export * as {local} from {source};\n"),
             (Imported::Everything, Some(members)) => {
@@ -118,18 +123,18 @@ fn reexports(own: &Module, import: &Import) -> String {
 }
 
 /// The nearest file with this path in a `node_modules`, in a directory or above it.
-fn installed(dir: &Path, file: &str) -> Option<PathBuf> {
+fn find_installed(dir: &Path, file: &str) -> Option<PathBuf> {
     dir.ancestors().map(|above| above.join(PIECE).join(file)).find(|path| system::is_file(path))
 }
 
 /// The project's esbuild, or else the one that `@ditto/workflow` depends on. pnpm installs that one beside the package's
 /// real directory.
 fn find_esbuild(dir: &Path) -> std::io::Result<Option<PathBuf>> {
-    if let Some(program) = installed(dir, ".bin/esbuild") {
+    if let Some(program) = find_installed(dir, ".bin/esbuild") {
         return Ok(Some(program));
     }
-    let Some(package) = installed(dir, "@ditto/workflow/package.json") else { return Ok(None) };
-    Ok(installed(&system::entry(&package.with_file_name(""))?.path, "esbuild/bin/esbuild"))
+    let Some(package) = find_installed(dir, "@ditto/workflow/package.json") else { return Ok(None) };
+    Ok(find_installed(&system::entry(&package.with_file_name(""))?.path, "esbuild/bin/esbuild"))
 }
 
 fn esbuild(dir: &Path, entry: &str) -> anyhow::Result<String> {
@@ -148,12 +153,12 @@ fn esbuild(dir: &Path, entry: &str) -> anyhow::Result<String> {
     Ok(output.stdout)
 }
 
-/// A module as statements that declare only its exports.
-fn wrapped(module: &Module) -> String {
+/// Wraps a module in a function, so that only its exports are declared at the top level.
+fn wrap_in_function(module: &Module) -> String {
     let mut imports = String::new();
     let mut aliases = String::new();
     for import in &module.imports {
-        for (local, imported, _) in &import.names {
+        for Binding { local, imported, .. } in &import.names {
             let clause = match imported {
                 Imported::Name(name) => format!("{{ {name} as npm${local} }}"),
                 Imported::Everything => format!("* as npm${local}"),
@@ -168,7 +173,7 @@ fn wrapped(module: &Module) -> String {
         aliases.push_str(REQUIRE);
     }
     let mut edits: Vec<Edit> = module.imports.iter().map(|import| module.removal(import)).collect();
-    edits.extend(module.exports_undone(""));
+    edits.extend(module.export_removals(""));
     let exports = module.exports.iter().filter_map(|(name, export)| match export {
         Export::Local(local) => Some((name.as_str(), local.as_str())),
         Export::From(..) => None,
@@ -176,7 +181,7 @@ fn wrapped(module: &Module) -> String {
     let (names, locals): (Vec<&str>, Vec<&str>) = exports.unzip();
     let names = names.join(", ");
     let locals = locals.join(", ");
-    let body = edited(&module.text, edits);
+    let body = apply_edits(&module.text, edits);
     format!("{imports}const [{names}] = (() => {{\n{aliases}{}\nreturn [{locals}];\n}})();\n", body.trim_end())
 }
 

@@ -50,11 +50,11 @@ pub(crate) fn bundle(
     libraries::include(path, join(path, text, read)?)
 }
 
-/// Why operators could not run code that is published as it is.
+/// Refuses code that still has an import which the sandbox does not provide.
 pub(crate) fn check_built(path: &Path, code: &str) -> anyhow::Result<()> {
     let module = Module::read(path, code)?;
     let is_foreign = |import: &&Import| {
-        let is_used = import.names.is_empty() || import.names.iter().any(|(name, ..)| module.used.contains_key(name));
+        let is_used = import.names.is_empty() || import.names.iter().any(|name| module.used.contains_key(&name.local));
         let is_provided = libraries::PROVIDED.iter().any(|package| import.source.starts_with(package));
         is_used && (!is_provided || import.source == module::GRANT_MODULE)
     };
@@ -72,7 +72,7 @@ fn join(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<String
     let mut files = Files { modules: Vec::new(), positions: BTreeMap::new(), read };
     files.add(entry)?;
     let modules = files.modules;
-    let names = Names::find(&modules)?;
+    let names = Names::choose(&modules)?;
 
     let mut bundle = Bundle { code: names.packages(), pieces: Vec::new() };
     for module in &modules {
@@ -89,7 +89,7 @@ fn join(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<String
         bundle.code.push_str(&format!("// {}\n", module.name()));
         let first_line = u32::try_from(bundle.code.matches('\n').count() + 1).unwrap_or(u32::MAX);
         bundle.pieces.push(Piece { path: module.path.clone(), first_line });
-        bundle.code.push_str(&written(index, module, last, &names));
+        bundle.code.push_str(&rewrite_module(index, module, last, &names));
         if !bundle.code.ends_with('\n') {
             bundle.code.push('\n');
         }
@@ -101,30 +101,30 @@ fn join(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<String
 }
 
 /// A module's text, with its declarations and imports renamed for the bundle.
-fn written(index: usize, module: &Module, is_entry: bool, names: &Names) -> String {
+fn rewrite_module(index: usize, module: &Module, is_entry: bool, names: &Names) -> String {
     if let Some(json) = &module.json {
         return names.json(index, module, json);
     }
     let mut edits: Vec<Edit> = module.imports.iter().map(|import| module.removal(import)).collect();
     if !is_entry {
-        let default = names.of(&Key::Own(index, "default".into()));
-        edits.extend(module.exports_undone(default));
+        let default = names.get(&Key::Own(index, "default".into()));
+        edits.extend(module.export_removals(default));
     }
     for (name, positions) in &module.positions {
-        let found = names.local(index, name);
-        if found == name {
+        let renamed = names.local(index, name);
+        if renamed == name {
             continue;
         }
         edits.extend(positions.iter().map(|position| {
             // `{ rate }` must keep a property of that name.
-            let text = if position.shorthand { format!("{name}: {found}") } else { found.to_owned() };
+            let text = if position.shorthand { format!("{name}: {renamed}") } else { renamed.to_owned() };
             Edit { start: position.start, end: position.end, text }
         }));
     }
-    edited(&module.text, edits)
+    apply_edits(&module.text, edits)
 }
 
-fn edited(text: &str, mut edits: Vec<Edit>) -> String {
+fn apply_edits(text: &str, mut edits: Vec<Edit>) -> String {
     edits.sort_by_key(|edit| edit.start);
     let mut written = String::with_capacity(text.len());
     let mut at = 0;
@@ -157,7 +157,7 @@ impl Files<'_> {
         let sources: Vec<String> = module.local_sources().map(str::to_owned).collect();
         for source in sources {
             let is_built_in = source == module::GRANT_MODULE;
-            let path = if is_built_in { PathBuf::from(&source) } else { find(&module.path, &source)? };
+            let path = if is_built_in { PathBuf::from(&source) } else { resolve_import(&module.path, &source)? };
             let position = match self.positions.get(&path) {
                 Some(Some(position)) => *position,
                 Some(None) => bail!(
@@ -177,7 +177,7 @@ impl Files<'_> {
                     self.add(read)?
                 }
             };
-            module.found.insert(source, position);
+            module.resolved.insert(source, position);
         }
         let position = self.modules.len();
         self.positions.insert(module.path.clone(), Some(position));
@@ -187,7 +187,7 @@ impl Files<'_> {
 }
 
 /// The file that an import refers to.
-fn find(from: &Path, source: &str) -> anyhow::Result<PathBuf> {
+fn resolve_import(from: &Path, source: &str) -> anyhow::Result<PathBuf> {
     let named = from.parent().unwrap_or(Path::new("")).join(source);
     let with = |ending: &str| PathBuf::from(format!("{}{ending}", named.display()));
     // Bundlers resolve `./lib.js` to a file that is still named `lib.ts`.

@@ -1,6 +1,7 @@
 //! One file, parsed as far as the bundle needs it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
@@ -48,8 +49,15 @@ pub(crate) struct Import {
     pub(crate) start: usize,
     pub(crate) end: usize,
     pub(crate) source: String,
-    /// Local names, their targets, and whether they are type-only.
-    pub(crate) names: Vec<(String, Imported, bool)>,
+    pub(crate) names: Vec<Binding>,
+}
+
+/// A name that an import declares.
+#[derive(Clone, Debug)]
+pub(crate) struct Binding {
+    pub(crate) local: String,
+    pub(crate) imported: Imported,
+    pub(crate) is_type_only: bool,
 }
 
 /// The target of an exported name.
@@ -75,7 +83,7 @@ pub(crate) struct Module {
     pub(crate) stars: Vec<String>,
     /// Occurrences of the file's top-level names.
     pub(crate) positions: BTreeMap<String, Vec<NameUse>>,
-    /// Those of these names that exist at run time.
+    /// The top-level names that exist at run time, unlike types.
     pub(crate) values: BTreeSet<String>,
     /// Top-level names that are used as values. For one that is only used as `name.member`, these members.
     pub(crate) used: BTreeMap<String, Option<BTreeSet<String>>>,
@@ -85,24 +93,27 @@ pub(crate) struct Module {
     /// Names that the file does not declare.
     pub(crate) globals: BTreeSet<String>,
     /// Positions of `export`, and how to remove each.
-    undone: Vec<(usize, usize, Undone)>,
-    /// The files that the import sources refer to.
-    pub(crate) found: BTreeMap<String, usize>,
+    export_syntax: Vec<(usize, usize, Removal)>,
+    /// The ranges of exported declarations. Everything that is declared in them is exported.
+    exported_ranges: Vec<Range<usize>>,
+    /// For each local import source, the index of its module in the bundle.
+    pub(crate) resolved: BTreeMap<String, usize>,
 }
 
+/// How to remove an `export`.
 #[derive(Clone, Copy, Debug)]
-enum Undone {
+enum Removal {
     /// Remove the word and keep the declaration.
-    Word,
+    Keyword,
     /// Name the expression. Holds the expression's end, where the closing text is inserted.
-    Named(usize),
+    NameExpression(usize),
     /// Remove the whole statement.
-    All,
+    Statement,
 }
 
 /// JSON without the spaces and lines between its parts. The rest stays as written, so that everybody gets the same
 /// bytes.
-fn in_one_line(json: &str) -> String {
+fn minify_json(json: &str) -> String {
     let mut quoted = false;
     let mut escaped = false;
     let keep = |c: &char| {
@@ -152,9 +163,9 @@ impl Module {
         let path = crate::system::entry(path).map_or(path.to_owned(), |entry| entry.path);
         let mut module = Self { path, text: text.to_owned(), ..Self::default() };
         for statement in &parsed.program.body {
-            module.statement(statement);
+            module.add_statement(statement);
         }
-        module.names(&semantic);
+        module.collect_names(&semantic);
         Ok(module)
     }
 
@@ -164,7 +175,7 @@ impl Module {
         if text.contains("\"__proto__\"") {
             bail!("{} has a key `__proto__`, which means something else in a script", path.display());
         }
-        let json = in_one_line(text);
+        let json = minify_json(text);
         let fields = if json.starts_with('{') { serde_json::from_str(&json)? } else { BTreeMap::new() };
         let exports = BTreeMap::from([("default".to_owned(), Export::Local("default".into()))]);
         let values = BTreeSet::from(["default".to_owned()]);
@@ -200,16 +211,16 @@ impl Module {
     }
 
     /// Removes `export`, because the bundle is a single file.
-    pub(crate) fn exports_undone(&self, default: &str) -> Vec<Edit> {
+    pub(crate) fn export_removals(&self, default: &str) -> Vec<Edit> {
         let mut edits = Vec::new();
-        for (start, end, undone) in &self.undone {
-            let text = match undone {
-                Undone::Word => String::new(),
-                Undone::Named(_) => format!("const {default} = "),
-                Undone::All => "\n".repeat(self.text[*start..*end].matches('\n').count()),
+        for (start, end, removal) in &self.export_syntax {
+            let text = match removal {
+                Removal::Keyword => String::new(),
+                Removal::NameExpression(_) => format!("const {default} = "),
+                Removal::Statement => "\n".repeat(self.text[*start..*end].matches('\n').count()),
             };
             edits.push(Edit { start: *start, end: *end, text });
-            if let Undone::Named(last) = undone
+            if let Removal::NameExpression(last) = removal
                 && !self.text[..*last].ends_with(';')
             {
                 edits.push(Edit { start: *last, end: *last, text: ";".into() });
@@ -218,36 +229,38 @@ impl Module {
         edits
     }
 
-    fn statement(&mut self, statement: &Statement<'_>) {
+    fn add_statement(&mut self, statement: &Statement<'_>) {
         let Some(declaration) = statement.as_module_declaration() else { return };
-        let ends = |span: Span| (span.start as usize, span.end as usize);
-        let (start, end) = ends(declaration.span());
+        let start = declaration.span().start as usize;
+        let end = declaration.span().end as usize;
         match declaration {
             ModuleDeclaration::ImportDeclaration(import) => {
-                let of_types = import.import_kind == ImportOrExportKind::Type;
+                let is_type_import = import.import_kind == ImportOrExportKind::Type;
                 let names = import.specifiers.iter().flatten().map(|specifier| {
-                    let (imported, is_type) = match specifier {
+                    let (imported, is_type_only) = match specifier {
                         ImportDeclarationSpecifier::ImportSpecifier(named) => (
                             Imported::Name(named.imported.name().to_string()),
-                            of_types || named.import_kind == ImportOrExportKind::Type,
+                            is_type_import || named.import_kind == ImportOrExportKind::Type,
                         ),
                         ImportDeclarationSpecifier::ImportDefaultSpecifier(_) => {
-                            (Imported::Name("default".into()), of_types)
+                            (Imported::Name("default".into()), is_type_import)
                         }
-                        ImportDeclarationSpecifier::ImportNamespaceSpecifier(_) => (Imported::Everything, of_types),
+                        ImportDeclarationSpecifier::ImportNamespaceSpecifier(_) => {
+                            (Imported::Everything, is_type_import)
+                        }
                     };
-                    (specifier.local().name.to_string(), imported, is_type)
+                    Binding { local: specifier.local().name.to_string(), imported, is_type_only }
                 });
                 let names = names.collect();
                 self.imports.push(Import { start, end, source: import.source.value.to_string(), names });
             }
             ModuleDeclaration::ExportDeclaration(export) => {
-                self.undone.push((start, export.declaration.span().start as usize, Undone::Word));
-                // The scopes know which names it declares: `names` looks for this entry.
-                self.exports.insert(format!("\0{start}"), Export::Local(end.to_string()));
+                self.export_syntax.push((start, export.declaration.span().start as usize, Removal::Keyword));
+                // Only the scopes know which names it declares, so `collect_names` adds the exports.
+                self.exported_ranges.push(start..end);
             }
             ModuleDeclaration::ExportNamedDeclaration(export) => {
-                self.undone.push((start, end, Undone::All));
+                self.export_syntax.push((start, end, Removal::Statement));
                 for specifier in &export.specifiers {
                     let exported = specifier.exported.name().to_string();
                     let local = specifier.local.name().to_string();
@@ -281,11 +294,11 @@ impl Module {
                     _ => None,
                 };
                 let from = export.declaration.span().start as usize;
-                let (undone, name) = match declared {
-                    Some(id) => (Undone::Word, id.name.to_string()),
-                    None => (Undone::Named(end), "default".to_owned()),
+                let (removal, name) = match declared {
+                    Some(id) => (Removal::Keyword, id.name.to_string()),
+                    None => (Removal::NameExpression(end), "default".to_owned()),
                 };
-                self.undone.push((start, from, undone));
+                self.export_syntax.push((start, from, removal));
                 if declared.is_none() {
                     self.values.insert("default".into());
                 }
@@ -296,7 +309,7 @@ impl Module {
     }
 
     /// Collects all names, with the scopes that they belong to.
-    fn names(&mut self, semantic: &Semantic<'_>) {
+    fn collect_names(&mut self, semantic: &Semantic<'_>) {
         let scoping = semantic.scoping();
         let nodes = semantic.nodes();
         self.globals = scoping.root_unresolved_references().keys().map(|name| name.as_str().to_owned()).collect();
@@ -346,15 +359,8 @@ impl Module {
                 _ => {}
             }
         }
-        // An exported declaration exports everything that it declares.
-        let marks = self.exports.iter().filter_map(|(key, export)| match (key.strip_prefix('\0'), export) {
-            (Some(start), Export::Local(end)) => Some((start.parse::<usize>().ok()?, end.parse::<usize>().ok()?)),
-            _ => None,
-        });
-        let marks: Vec<(usize, usize)> = marks.collect();
-        self.exports.retain(|key, _| !key.starts_with('\0'));
         for (name, at) in declared {
-            if marks.iter().any(|(start, end)| (*start..*end).contains(&at)) {
+            if self.exported_ranges.iter().any(|range| range.contains(&at)) {
                 self.exports.insert(name.clone(), Export::Local(name));
             }
         }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::bail;
 use serde_json::Value;
 
-use crate::model::bundle::module::{Export, Imported, Module};
+use crate::model::bundle::module::{Binding, Export, Imported, Module};
 
 /// Something that needs a name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,7 +25,8 @@ pub(crate) enum Key {
 
 #[derive(Debug, Default)]
 pub(crate) struct Names {
-    finals: BTreeMap<Key, String>,
+    /// The chosen name of each key.
+    chosen: BTreeMap<Key, String>,
     /// The target of each name in each file.
     locals: Vec<BTreeMap<String, Key>>,
     /// Exports of packages that are used as values, not only as types.
@@ -36,7 +37,7 @@ pub(crate) struct Names {
 
 impl Names {
     /// Chooses all names.
-    pub(crate) fn find(modules: &[Module]) -> anyhow::Result<Self> {
+    pub(crate) fn choose(modules: &[Module]) -> anyhow::Result<Self> {
         let mut names = Self::default();
         for (index, module) in modules.iter().enumerate() {
             let mut locals: BTreeMap<String, Key> =
@@ -45,12 +46,12 @@ impl Names {
                 locals.insert("default".into(), Key::Own(index, "default".into()));
             }
             for import in &module.imports {
-                for (local, imported, is_type) in &import.names {
-                    let key = match module.found.get(&import.source) {
-                        Some(from) => exported(modules, *from, imported, &module.name())?,
+                for Binding { local, imported, is_type_only } in &import.names {
+                    let key = match module.resolved.get(&import.source) {
+                        Some(from) => resolve_export(modules, *from, imported, &module.name())?,
                         None => package(&import.source, imported),
                     };
-                    if !is_type {
+                    if !is_type_only {
                         names.values.insert(key.clone());
                     }
                     names.imported.insert(key.clone());
@@ -71,7 +72,7 @@ impl Names {
                 continue;
             }
             for export in all_exports(modules, index) {
-                let Ok(key) = exported(modules, index, &Imported::Name(export), "") else { continue };
+                let Ok(key) = resolve_export(modules, index, &Imported::Name(export), "") else { continue };
                 if let Key::Field(file, _) = key
                     && !self.imported.contains(&key)
                 {
@@ -88,41 +89,41 @@ impl Names {
         let field = |key: &String| Key::Field(index, key.clone());
         let fields = Vec::from_iter(module.fields.iter().filter(|(key, _)| self.imported.contains(&field(key))));
         let default = Key::Own(index, "default".into());
-        let whole = self.of(&default);
+        let whole = self.get(&default);
         let is_whole = fields.is_empty() || self.imported.contains(&default);
         let mut code = if is_whole { format!("const {whole} = {content};\n") } else { String::new() };
         for (key, value) in fields {
             let value =
                 if is_whole { format!("{whole}[{}]", Value::from(key.as_str())) } else { value.get().to_owned() };
-            code.push_str(&format!("const {} = {value};\n", self.of(&field(key))));
+            code.push_str(&format!("const {} = {value};\n", self.get(&field(key))));
         }
         code
     }
 
     /// The name in the bundle.
-    pub(crate) fn of(&self, key: &Key) -> &str {
-        self.finals.get(key).map_or("unnamed", String::as_str)
+    pub(crate) fn get(&self, key: &Key) -> &str {
+        self.chosen.get(key).map_or("unnamed", String::as_str)
     }
 
     /// The bundle's name for a file's local name.
     pub(crate) fn local<'a>(&'a self, index: usize, name: &'a str) -> &'a str {
         let key = self.locals.get(index).and_then(|locals| locals.get(name));
-        key.and_then(|key| self.finals.get(key)).map_or(name, String::as_str)
+        key.and_then(|key| self.chosen.get(key)).map_or(name, String::as_str)
     }
 
     /// The imports from packages, each name once.
     pub(crate) fn packages(&self) -> String {
         let mut named: BTreeMap<&str, Vec<String>> = BTreeMap::new();
         let mut lines = String::new();
-        for (key, found) in &self.finals {
+        for (key, found) in &self.chosen {
             let Key::Package(package, export) = key else { continue };
             if export == "*" {
                 lines.push_str(&format!("import * as {found} from \"{package}\";\n"));
                 continue;
             }
-            let only = if self.values.contains(key) { "" } else { "type " };
+            let modifier = if self.values.contains(key) { "" } else { "type " };
             let renamed = if export == found { String::new() } else { format!(" as {found}") };
-            named.entry(package).or_default().push(format!("{only}{export}{renamed}"));
+            named.entry(package).or_default().push(format!("{modifier}{export}{renamed}"));
         }
         for (package, names) in named {
             lines.push_str(&format!("import {{ {} }} from \"{package}\";\n", names.join(", ")));
@@ -132,10 +133,10 @@ impl Names {
 
     /// An object of all exports of a file, when another file imports them as one.
     pub(crate) fn namespace(&self, modules: &[Module], index: usize) -> Option<String> {
-        let name = self.finals.get(&Key::Everything(index))?;
+        let name = self.chosen.get(&Key::Everything(index))?;
         let exports = all_exports(modules, index);
         let entries = exports.iter().filter_map(|export| {
-            let key = exported(modules, index, &Imported::Name(export.clone()), "").ok()?;
+            let key = resolve_export(modules, index, &Imported::Name(export.clone()), "").ok()?;
             // A namespace shows later assignments. Files without variables keep the text that earlier releases published.
             let (is_value, may_change) = match &key {
                 Key::Own(from, name) => {
@@ -145,7 +146,7 @@ impl Names {
                 }
                 _ => (true, false),
             };
-            let name = self.of(&key);
+            let name = self.get(&key);
             is_value.then(|| {
                 if may_change { format!("get {export}() {{ return {name}; }}") } else { format!("{export}: {name}") }
             })
@@ -154,7 +155,7 @@ impl Names {
     }
 
     fn assign(&mut self, modules: &[Module]) {
-        // Which files use each, and under which name.
+        // For each key, the files that use it, and their local names for it.
         let mut users: BTreeMap<Key, Vec<(usize, String)>> = BTreeMap::new();
         for (index, locals) in self.locals.iter().enumerate().rev() {
             for (local, key) in locals {
@@ -176,7 +177,7 @@ impl Names {
                     (format!("{}_default", modules[*index].stem()), String::new())
                 }
                 Key::Own(index, name) => (name.clone(), modules[*index].stem()),
-                // A key need not be a valid name, but the importer's is.
+                // A JSON key need not be a valid identifier, but the importer's local name is.
                 Key::Field(index, _) => {
                     (users.first().map_or_else(|| "field".into(), |(_, local)| local.clone()), modules[*index].stem())
                 }
@@ -186,16 +187,16 @@ impl Names {
                 }
                 Key::Package(_, export) => (export.clone(), "package".into()),
             };
-            let free = |name: &String| {
+            let is_free = |name: &String| {
                 let hidden = |(index, local): &(usize, String)| local != name && modules[*index].inner.contains(name);
                 !taken.contains(name) && !globals.contains(name.as_str()) && !users.iter().any(hidden)
             };
-            let behind = if stem.is_empty() { wanted.clone() } else { format!("{wanted}_{stem}") };
-            let numbered = (2_u32..).map(|number| format!("{behind}{number}"));
-            let mut candidates = [wanted.clone(), behind.clone()].into_iter().chain(numbered);
-            let found = candidates.find(free).unwrap_or(wanted);
+            let suffixed = if stem.is_empty() { wanted.clone() } else { format!("{wanted}_{stem}") };
+            let numbered = (2_u32..).map(|number| format!("{suffixed}{number}"));
+            let mut candidates = [wanted.clone(), suffixed.clone()].into_iter().chain(numbered);
+            let found = candidates.find(is_free).unwrap_or(wanted);
             taken.insert(found.clone());
-            self.finals.insert(key, found);
+            self.chosen.insert(key, found);
         }
     }
 }
@@ -209,7 +210,7 @@ fn package(source: &str, imported: &Imported) -> Key {
 }
 
 /// Resolves an export through all files that re-export it.
-fn exported(modules: &[Module], index: usize, imported: &Imported, by: &str) -> anyhow::Result<Key> {
+fn resolve_export(modules: &[Module], index: usize, imported: &Imported, importer: &str) -> anyhow::Result<Key> {
     let module = &modules[index];
     let name = match imported {
         // The namespace of a JSON file is its content.
@@ -219,44 +220,51 @@ fn exported(modules: &[Module], index: usize, imported: &Imported, by: &str) -> 
     };
     match module.exports.get(name) {
         Some(Export::Local(local)) => {
-            let passed_on = module.imports.iter().find_map(|import| {
-                let (_, imported, _) = import.names.iter().find(|(name, ..)| name == local)?;
-                Some((&import.source, imported))
+            let reexported = module.imports.iter().find_map(|import| {
+                let binding = import.names.iter().find(|binding| binding.local == *local)?;
+                Some((&import.source, &binding.imported))
             });
-            match passed_on {
-                Some((source, imported)) => through(modules, module, source, imported, by),
+            match reexported {
+                Some((source, imported)) => resolve_source(modules, module, source, imported, importer),
                 None => Ok(Key::Own(index, local.clone())),
             }
         }
-        Some(Export::From(source, imported)) => through(modules, module, source, imported, by),
+        Some(Export::From(source, imported)) => resolve_source(modules, module, source, imported, importer),
         None if module.fields.contains_key(name) => Ok(Key::Field(index, name.to_owned())),
         None => {
-            let through = module.stars.iter().filter(|_| name != "default").filter_map(|source| {
+            // `export *` does not re-export `default`.
+            let stars = if name == "default" { &[] } else { module.stars.as_slice() };
+            let found = stars.iter().find_map(|source| {
                 // `export *` passes on no keys of JSON, which could hide the names of published code.
-                let from = module.found.get(source).filter(|from| modules[**from].json.is_none())?;
-                exported(modules, *from, imported, by).ok()
+                let from = module.resolved.get(source).filter(|from| modules[**from].json.is_none())?;
+                resolve_export(modules, *from, imported, importer).ok()
             });
-            let found = through.into_iter().next();
             let Some(found) = found else {
-                let known: Vec<String> =
+                let available: Vec<String> =
                     all_exports(modules, index).into_iter().chain(module.fields.keys().cloned()).collect();
-                bail!("{by} imports `{name}` of {}, which exports {}", module.name(), known.join(", "));
+                bail!("{importer} imports `{name}` of {}, which exports {}", module.name(), available.join(", "));
             };
             Ok(found)
         }
     }
 }
 
-fn through(modules: &[Module], module: &Module, source: &str, imported: &Imported, by: &str) -> anyhow::Result<Key> {
-    match module.found.get(source) {
-        Some(from) => exported(modules, *from, imported, by),
+fn resolve_source(
+    modules: &[Module],
+    module: &Module,
+    source: &str,
+    imported: &Imported,
+    importer: &str,
+) -> anyhow::Result<Key> {
+    match module.resolved.get(source) {
+        Some(from) => resolve_export(modules, *from, imported, importer),
         None => Ok(package(source, imported)),
     }
 }
 
 fn all_exports(modules: &[Module], index: usize) -> BTreeSet<String> {
     let module = &modules[index];
-    let passed_on = module.stars.iter().filter_map(|source| module.found.get(source));
-    let passed_on = passed_on.flat_map(|from| all_exports(modules, *from)).filter(|name| name != "default");
-    module.exports.keys().cloned().chain(passed_on).collect()
+    let reexported = module.stars.iter().filter_map(|source| module.resolved.get(source));
+    let reexported = reexported.flat_map(|from| all_exports(modules, *from)).filter(|name| name != "default");
+    module.exports.keys().cloned().chain(reexported).collect()
 }

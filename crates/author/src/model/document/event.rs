@@ -7,22 +7,22 @@ use crate::model::document::{Options, abi, readable, values};
 
 /// Reads the parameters. Also returns the field that an error about the whole trigger names.
 pub(crate) fn read<'a>(params: &Field<'a>, options: &Options) -> Result<(EventFilter, Field<'a>), ImportError> {
-    params.only(&["signature", "contractAddress", "chainId", "filter"])?;
+    params.allow_keys(&["signature", "contractAddress", "chainId", "filter"])?;
     let signature = params.required("signature")?;
     let emitter = params.required("contractAddress")?.address()?;
     let chain_id = readable(&params.required("chainId")?, options)?;
     let (event, types) = abi::event(&signature)?;
     let mut topics = Vec::new();
     if let Some(filter) = params.optional("filter") {
-        let mut left: Vec<_> = filter.entries()?.filter(|(_, field)| !field.value().is_null()).collect();
-        for (param, of) in event.inputs.iter().zip(&types).filter(|(param, _)| param.indexed) {
-            let found = left.iter().position(|(name, _)| *name == param.name).map(|at| left.swap_remove(at));
+        let mut unmatched: Vec<_> = filter.entries()?.filter(|(_, field)| !field.value().is_null()).collect();
+        for (param, ty) in event.inputs.iter().zip(&types).filter(|(param, _)| param.indexed) {
+            let found = unmatched.iter().position(|(name, _)| *name == param.name).map(|at| unmatched.swap_remove(at));
             topics.push(match found {
                 None => Vec::new(),
-                Some((_, field)) => accepted(&field, of)?,
+                Some((_, field)) => accepted_topics(&field, ty)?,
             });
         }
-        if let Some((name, field)) = left.first() {
+        if let Some((name, field)) = unmatched.first() {
             let problem = match event.inputs.iter().find(|param| param.name == *name) {
                 Some(_) => format!(
                     "no filter can pick events by {name:?}, because the signature does not mark it as `indexed`: nodes search only the \
@@ -46,8 +46,11 @@ pub(crate) fn read<'a>(params: &Field<'a>, options: &Options) -> Result<(EventFi
 }
 
 /// One accepted value, or a list of them.
-fn accepted(field: &Field<'_>, of: &alloy::dyn_abi::DynSolType) -> Result<Vec<alloy::primitives::B256>, ImportError> {
-    let one = |field: &Field<'_>| values::topic(of, field.value()).map_err(|problem| field.wrong(problem));
+fn accepted_topics(
+    field: &Field<'_>,
+    ty: &alloy::dyn_abi::DynSolType,
+) -> Result<Vec<alloy::primitives::B256>, ImportError> {
+    let one = |field: &Field<'_>| values::topic(ty, field.value()).map_err(|problem| field.wrong(problem));
     match field.items() {
         Ok(items) if items.len() == 0 => {
             Err(field.wrong("the list is empty, so no event would match: name a value, or remove the filter"))

@@ -51,41 +51,41 @@ impl<'a> Field<'a> {
         ImportError::new(self.path.clone(), problem)
     }
 
-    fn is_not(&self, wanted: &str) -> ImportError {
+    fn expected(&self, wanted: &str) -> ImportError {
         let text = self.value.to_string();
         let shown: String = text.chars().take(SHOWN).collect();
         let more = if shown.len() < text.len() { "…" } else { "" };
         self.wrong(format!("{shown}{more} is not {wanted}"))
     }
 
-    fn at(&self, name: &str) -> String {
+    fn child_path(&self, name: &str) -> String {
         if self.path.is_empty() { name.to_owned() } else { format!("{}.{name}", self.path) }
     }
 
     /// The value under this key, unless it is missing or null.
     pub(crate) fn optional(&self, name: &str) -> Option<Field<'a>> {
         let value = self.value.get(name).filter(|value| !value.is_null())?;
-        Some(Field { value, path: self.at(name) })
+        Some(Field { value, path: self.child_path(name) })
     }
 
     pub(crate) fn required(&self, name: &str) -> Result<Field<'a>, ImportError> {
         if !self.value.is_object() {
-            return Err(self.is_not("an object"));
+            return Err(self.expected("an object"));
         }
-        self.optional(name).ok_or_else(|| ImportError::new(self.at(name), "it is missing"))
+        self.optional(name).ok_or_else(|| ImportError::new(self.child_path(name), "it is missing"))
     }
 
     /// Checks that the value is an object with no other keys than these: a misspelled filter would match
     /// everything.
-    pub(crate) fn only(&self, known: &[&str]) -> Result<(), ImportError> {
-        let Some(object) = self.value.as_object() else { return Err(self.is_not("an object")) };
-        match object.keys().find(|key| !known.contains(&key.as_str())) {
+    pub(crate) fn allow_keys(&self, keys: &[&str]) -> Result<(), ImportError> {
+        let Some(object) = self.value.as_object() else { return Err(self.expected("an object")) };
+        match object.keys().find(|key| !keys.contains(&key.as_str())) {
             None => Ok(()),
             Some(other) => {
                 let key: String = other.chars().take(SHOWN).collect();
                 Err(ImportError::new(
-                    self.at(&key),
-                    format!("this key is unknown here; known keys are {}", known.join(", ")),
+                    self.child_path(&key),
+                    format!("this key is unknown here; known keys are {}", keys.join(", ")),
                 ))
             }
         }
@@ -93,20 +93,20 @@ impl<'a> Field<'a> {
 
     /// The entries of an object.
     pub(crate) fn entries(&self) -> Result<impl Iterator<Item = (&'a str, Field<'a>)> + use<'a, '_>, ImportError> {
-        let object = self.value.as_object().ok_or_else(|| self.is_not("an object"))?;
-        Ok(object.iter().map(|(key, value)| (key.as_str(), Field { value, path: self.at(key) })))
+        let object = self.value.as_object().ok_or_else(|| self.expected("an object"))?;
+        Ok(object.iter().map(|(key, value)| (key.as_str(), Field { value, path: self.child_path(key) })))
     }
 
     /// The items of a list.
     pub(crate) fn items(&self) -> Result<impl ExactSizeIterator<Item = Field<'a>> + use<'a>, ImportError> {
-        let list = self.value.as_array().ok_or_else(|| self.is_not("a list"))?;
+        let list = self.value.as_array().ok_or_else(|| self.expected("a list"))?;
         let path = self.path.clone();
         let item = move |(index, value)| Field { value, path: format!("{path}[{index}]") };
         Ok(list.iter().enumerate().map(item))
     }
 
     pub(crate) fn text(&self) -> Result<&'a str, ImportError> {
-        self.value.as_str().ok_or_else(|| self.is_not("a text"))
+        self.value.as_str().ok_or_else(|| self.expected("a text"))
     }
 
     /// A whole number above zero. Also accepts text, because some tools write numbers as text.
@@ -118,13 +118,12 @@ impl<'a> Field<'a> {
             }
             _ => None,
         };
-        number.filter(|number| *number > 0).ok_or_else(|| self.is_not("a whole number above zero and below 2^64"))
+        number.filter(|number| *number > 0).ok_or_else(|| self.expected("a whole number above zero and below 2^64"))
     }
 
     pub(crate) fn address(&self) -> Result<Address, ImportError> {
         let text = self.value.as_str().unwrap_or_default();
-        let right = text.len() == 42 && text.starts_with("0x");
-        let address = right.then(|| text.parse().ok()).flatten();
-        address.ok_or_else(|| self.is_not("an address: 0x and 40 hexadecimal digits"))
+        let address = if text.len() == 42 && text.starts_with("0x") { text.parse().ok() } else { None };
+        address.ok_or_else(|| self.expected("an address: 0x and 40 hexadecimal digits"))
     }
 }

@@ -18,7 +18,7 @@ const NAMED: [(&str, &str); 7] = [
 ];
 
 /// Converts the document into the form of today's SDK. Other parts stay unchanged.
-pub(crate) fn usual(mut document: Value) -> Value {
+pub(crate) fn normalize(mut document: Value) -> Value {
     let Some(workflow) = document.get_mut("workflow").and_then(Value::as_object_mut) else { return document };
     for key in ["validAfter", "validUntil"] {
         if let Some(seconds) = workflow.get(key).and_then(seconds) {
@@ -26,8 +26,10 @@ pub(crate) fn usual(mut document: Value) -> Value {
         }
     }
     if let Some(triggers) = workflow.get_mut("triggers").and_then(Value::as_array_mut) {
-        triggers.iter_mut().for_each(with_params);
-        join(triggers);
+        for trigger in triggers.iter_mut() {
+            normalize_trigger(trigger);
+        }
+        merge_schedules(triggers);
     }
     document
 }
@@ -44,7 +46,7 @@ fn seconds(time: &Value) -> Option<u64> {
 }
 
 /// Older documents write `{ type, schedule }` for `{ type, params: { schedule } }`.
-fn with_params(trigger: &mut Value) {
+fn normalize_trigger(trigger: &mut Value) {
     let Some(fields) = trigger.as_object_mut() else { return };
     if !fields.contains_key("params") && fields.contains_key("type") {
         let kind = fields.remove("type").unwrap_or_default();
@@ -79,18 +81,21 @@ fn five_fields(schedule: &str) -> Option<String> {
 
 /// Joins schedules that differ in one field into one. In such documents any of the schedules is enough, while here
 /// all triggers must hold.
-fn join(triggers: &mut Vec<Value>) {
+fn merge_schedules(triggers: &mut Vec<Value>) {
     let mut joined: Vec<Value> = Vec::with_capacity(triggers.len());
     for trigger in triggers.drain(..) {
         let schedule = |trigger: &Value| {
-            let text = trigger["params"]["schedule"].as_str().filter(|_| trigger["type"] == "cron")?;
+            if trigger["type"] != "cron" {
+                return None;
+            }
+            let text = trigger["params"]["schedule"].as_str()?;
             Some(text.split_whitespace().map(str::to_owned).collect::<Vec<_>>())
         };
-        let both = schedule(&trigger).and_then(|added| {
-            joined.iter_mut().find_map(|earlier| Some((either(&schedule(earlier)?, &added)?, earlier)))
+        let merged = schedule(&trigger).and_then(|added| {
+            joined.iter_mut().find_map(|earlier| Some((merge_two(&schedule(earlier)?, &added)?, earlier)))
         });
-        match both {
-            Some((both, earlier)) => earlier["params"]["schedule"] = Value::String(both),
+        match merged {
+            Some((merged, earlier)) => earlier["params"]["schedule"] = Value::String(merged),
             None => joined.push(trigger),
         }
     }
@@ -101,12 +106,12 @@ fn join(triggers: &mut Vec<Value>) {
 pub(crate) fn any_of(schedules: &[&str]) -> Option<String> {
     let fields = |schedule: &str| schedule.split_whitespace().map(str::to_owned).collect::<Vec<String>>();
     let (first, others) = schedules.split_first()?;
-    let joined = others.iter().try_fold(fields(first), |one, other| Some(fields(&either(&one, &fields(other))?)))?;
+    let joined = others.iter().try_fold(fields(first), |one, other| Some(fields(&merge_two(&one, &fields(other))?)))?;
     Some(joined.join(" "))
 }
 
 /// A schedule that is due when either of the two is, if there is one.
-fn either(one: &[String], other: &[String]) -> Option<String> {
+fn merge_two(one: &[String], other: &[String]) -> Option<String> {
     let differ = one.iter().zip(other).filter(|(one, other)| one != other).count();
     // When both fields for days are restricted, cron requires only one of them.
     let restricted =
@@ -127,7 +132,7 @@ mod tests {
     use super::*;
 
     fn triggers(list: Value) -> Value {
-        usual(json!({ "workflow": { "triggers": list } }))["workflow"]["triggers"].clone()
+        normalize(json!({ "workflow": { "triggers": list } }))["workflow"]["triggers"].clone()
     }
 
     fn schedules(list: &[&str]) -> Vec<String> {
@@ -161,7 +166,7 @@ mod tests {
     #[test]
     fn times_are_seconds() {
         let after =
-            |time: Value| usual(json!({ "workflow": { "validAfter": time } }))["workflow"]["validAfter"].clone();
+            |time: Value| normalize(json!({ "workflow": { "validAfter": time } }))["workflow"]["validAfter"].clone();
         for time in
             [json!(1_700_000_000), json!(1_700_000_000_000_u64), json!("2023-11-14T22:13:20Z"), json!("1700000000999")]
         {

@@ -27,11 +27,11 @@ pub(crate) struct Job {
 
 /// Returns the jobs of the target chain and those of other chains.
 pub(crate) fn read(list: &Field<'_>, options: &Options) -> Result<(Vec<Job>, Vec<Elsewhere>), ImportError> {
-    let mut here = Vec::new();
+    let mut on_target = Vec::new();
     let mut elsewhere = Vec::new();
     let mut ids = HashSet::new();
     for field in list.items()? {
-        field.only(&["id", "chainId", "steps", "session"])?;
+        field.allow_keys(&["id", "chainId", "steps", "session"])?;
         let id_field = field.required("id")?;
         let id = id_field.text()?;
         if id.is_empty() || id.len() > MAX_ID {
@@ -47,7 +47,7 @@ pub(crate) fn read(list: &Field<'_>, options: &Options) -> Result<(Vec<Job>, Vec
         let chain_field = field.required("chainId")?;
         let chain_id = chain_field.positive()?;
         if chain_id == options.target_chain {
-            here.push(Job { id: id.to_owned(), calls: steps(&field.required("steps")?)? });
+            on_target.push(Job { id: id.to_owned(), calls: steps(&field.required("steps")?)? });
         } else if options.split {
             elsewhere.push(Elsewhere { id: id.to_owned(), chain_id });
         } else {
@@ -58,11 +58,11 @@ pub(crate) fn read(list: &Field<'_>, options: &Options) -> Result<(Vec<Job>, Vec
             )));
         }
     }
-    if here.is_empty() {
+    if on_target.is_empty() {
         return Err(list
             .wrong(format!("no job executes on chain {}, where this network's operations do", options.target_chain)));
     }
-    Ok((here, elsewhere))
+    Ok((on_target, elsewhere))
 }
 
 /// Converts a list of steps into calls.
@@ -81,7 +81,7 @@ pub(crate) fn steps(list: &Field<'_>) -> Result<Vec<Call>, ImportError> {
 
 fn call(step: &Field<'_>) -> Result<Call, ImportError> {
     // Tools add some keys to every step; they matter only when they have a value.
-    step.only(&["target", "abi", "args", "value", "type", "wasmHash", "wasmInput", "wasmId", "wasmTimeoutMs"])?;
+    step.allow_keys(&["target", "abi", "args", "value", "type", "wasmHash", "wasmInput", "wasmId", "wasmTimeoutMs"])?;
     if let Some(kind) = step.optional("type")
         && kind.text()? != "contract"
     {
@@ -118,11 +118,11 @@ fn call(step: &Field<'_>) -> Result<Call, ImportError> {
 }
 
 /// Converts `args` into values for the signature's parameters.
-pub(crate) fn arguments(signature: &Signature, of: &Field<'_>) -> Result<Vec<DynSolValue>, ImportError> {
-    if signature.inputs.is_empty() && of.optional("args").is_none() {
+pub(crate) fn arguments(signature: &Signature, parent: &Field<'_>) -> Result<Vec<DynSolValue>, ImportError> {
+    if signature.inputs.is_empty() && parent.optional("args").is_none() {
         return Ok(Vec::new());
     }
-    let args = of.required("args")?;
+    let args = parent.required("args")?;
     let items = args.items()?;
     let wanted = signature.inputs.len();
     if items.len() != wanted {
@@ -133,43 +133,43 @@ pub(crate) fn arguments(signature: &Signature, of: &Field<'_>) -> Result<Vec<Dyn
         )));
     }
     let params = signature.function.inputs.iter().zip(&signature.inputs).zip(items);
-    let value = |((param, of), item): ((&Param, &DynSolType), Field<'_>)| {
-        let placed = in_place(param, item.value()).map_err(|problem| item.wrong(problem))?;
-        values::value(of, &placed).map_err(|problem| item.wrong(problem))
+    let value = |((param, ty), item): ((&Param, &DynSolType), Field<'_>)| {
+        let ordered = order_fields(param, item.value()).map_err(|problem| item.wrong(problem))?;
+        values::value(ty, &ordered).map_err(|problem| item.wrong(problem))
     };
     params.map(value).collect()
 }
 
-/// Orders the fields of a struct with named fields, as viem accepts it, by the signature.
-fn in_place<'a>(param: &Param, value: &'a Value) -> Result<Cow<'a, Value>, String> {
+/// Converts a struct that is written as an object, as viem accepts it, into a list in the signature's order.
+fn order_fields<'a>(param: &Param, value: &'a Value) -> Result<Cow<'a, Value>, String> {
     if param.components.is_empty() {
         return Ok(Cow::Borrowed(value));
     }
     match value {
         Value::Object(entries) => {
             if let Some(other) = entries.keys().find(|name| param.components.iter().all(|field| field.name != **name)) {
-                let known: Vec<&str> = param.components.iter().map(|field| field.name.as_str()).collect();
-                return Err(format!("it has no field {other:?}; its fields are {}", known.join(", ")));
+                let names: Vec<&str> = param.components.iter().map(|field| field.name.as_str()).collect();
+                return Err(format!("it has no field {other:?}; its fields are {}", names.join(", ")));
             }
             let field = |field: &Param| {
                 let value = entries.get(&field.name).ok_or_else(|| format!("its field {:?} is missing", field.name))?;
-                in_place(field, value).map(Cow::into_owned)
+                order_fields(field, value).map(Cow::into_owned)
             };
             param.components.iter().map(field).collect::<Result<_, _>>().map(|fields| Cow::Owned(Value::Array(fields)))
         }
         // A list of structs, or a struct written as a list of its fields.
         Value::Array(items) if param.ty == "tuple" => {
-            let placed = items.iter().enumerate().map(|(at, item)| match param.components.get(at) {
-                Some(field) => in_place(field, item).map(Cow::into_owned),
+            let ordered = items.iter().enumerate().map(|(at, item)| match param.components.get(at) {
+                Some(field) => order_fields(field, item).map(Cow::into_owned),
                 None => Ok(item.clone()),
             });
-            placed.collect::<Result<_, _>>().map(|items| Cow::Owned(Value::Array(items)))
+            ordered.collect::<Result<_, _>>().map(|items| Cow::Owned(Value::Array(items)))
         }
         Value::Array(items) => {
             let inner = param.ty.rfind('[').map_or("tuple", |at| &param.ty[..at]);
-            let of = Param { ty: inner.to_owned(), ..param.clone() };
-            let placed = items.iter().map(|item| in_place(&of, item).map(Cow::into_owned));
-            placed.collect::<Result<_, _>>().map(|items| Cow::Owned(Value::Array(items)))
+            let element = Param { ty: inner.to_owned(), ..param.clone() };
+            let ordered = items.iter().map(|item| order_fields(&element, item).map(Cow::into_owned));
+            ordered.collect::<Result<_, _>>().map(|items| Cow::Owned(Value::Array(items)))
         }
         _ => Ok(Cow::Borrowed(value)),
     }

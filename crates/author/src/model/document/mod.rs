@@ -37,7 +37,7 @@ use ditto_workflow::registry::triggers::{
 };
 use serde_json::Value;
 
-use self::condition::Unnamed;
+use self::condition::DefaultResult;
 pub(crate) use self::condition::implied_result;
 pub(crate) use self::condition::unnamed_result;
 use self::field::Field;
@@ -48,8 +48,8 @@ pub(crate) use self::schedule::mistake as schedule_mistake;
 ///
 /// # Errors
 /// Describes the expected value.
-pub fn word(of: &DynSolType, value: &Value) -> Result<Option<B256>, String> {
-    values::word(of, value)
+pub fn word(ty: &DynSolType, value: &Value) -> Result<Option<B256>, String> {
+    values::word(ty, value)
 }
 
 /// A schedule that is due when any of these is, if there is one.
@@ -142,12 +142,12 @@ pub struct Elsewhere {
 pub fn import(document: &[u8], options: &Options) -> Result<Import, ImportError> {
     let parsed = parse(document)?;
     let root = Field::root(&parsed);
-    root.only(&["workflow", "metadata"])?;
+    root.allow_keys(&["workflow", "metadata"])?;
     let workflow = root.required("workflow")?;
-    workflow.only(&["owner", "triggers", "jobs", "count", "validAfter", "validUntil", "interval"])?;
+    workflow.allow_keys(&["owner", "triggers", "jobs", "count", "validAfter", "validUntil", "interval"])?;
     let owner = workflow.required("owner")?.address()?;
     let (valid_after, valid_until) = window(&workflow)?;
-    let Limited { triggers, count, interval, any_event, added } = triggers(&workflow, options)?;
+    let TriggersAndLimits { triggers, count, interval, any_event, added } = triggers(&workflow, options)?;
     let (jobs, elsewhere) = jobs::read(&workflow.required("jobs")?, options)?;
     let jobs = jobs.into_iter().map(|job| {
         let code = declared::encode(&job.calls);
@@ -195,7 +195,7 @@ pub fn single_trigger(
     path: &str,
     options: &Options,
 ) -> Result<PublishedTrigger, ImportError> {
-    published(kind, &Field::named(params, path), options, Unnamed::FirstUnlessPrice)
+    published(kind, &Field::named(params, path), options, DefaultResult::FirstUnlessPrice)
 }
 
 /// Reads a job's steps at `path`, `[{target, abi, args?, value?}]`, and returns the calls and the code to publish.
@@ -222,7 +222,7 @@ pub fn parse(document: &[u8]) -> Result<Value, ImportError> {
     let document = document.strip_prefix("\u{feff}".as_bytes()).unwrap_or(document);
     // The parser limits the depth.
     serde_json::from_slice(document)
-        .map(forms::usual)
+        .map(forms::normalize)
         .map_err(|error| ImportError::new("", format!("this is not JSON that can be read: {error}")))
 }
 
@@ -247,7 +247,7 @@ fn window(workflow: &Field<'_>) -> Result<(u64, u64), ImportError> {
 }
 
 /// The triggers of a document's workflows, and their limits.
-struct Limited {
+struct TriggersAndLimits {
     triggers: Vec<PublishedTrigger>,
     count: u64,
     interval: u64,
@@ -258,7 +258,7 @@ struct Limited {
 /// Seconds that Ditto's own executor waits after an execution if there is no schedule.
 const PAUSE: u64 = 60;
 
-fn triggers(workflow: &Field<'_>, options: &Options) -> Result<Limited, ImportError> {
+fn triggers(workflow: &Field<'_>, options: &Options) -> Result<TriggersAndLimits, ImportError> {
     let list = workflow.required("triggers")?;
     let mut triggers = list.items()?.map(|field| trigger(&field, options)).collect::<Result<Vec<_>, _>>()?;
     let several = |kind| triggers.iter().filter(|trigger| trigger.kind == kind).count() > 1;
@@ -292,7 +292,7 @@ fn triggers(workflow: &Field<'_>, options: &Options) -> Result<Limited, ImportEr
             "interval = {PAUSE}: the document has no schedule, and such documents pause a minute after each run"
         ));
     }
-    if count | interval != 0 {
+    if count != 0 || interval != 0 {
         triggers.push(PublishedTrigger { kind: KIND_LIMIT, data: (count, interval).abi_encode() });
     }
     if triggers.len() > MAX_TRIGGERS {
@@ -300,11 +300,11 @@ fn triggers(workflow: &Field<'_>, options: &Options) -> Result<Limited, ImportEr
             format!("they come to {} with count and interval, the registry takes {MAX_TRIGGERS}", triggers.len());
         return Err(list.wrong(problem));
     }
-    Ok(Limited { triggers, count, interval, any_event, added })
+    Ok(TriggersAndLimits { triggers, count, interval, any_event, added })
 }
 
 fn trigger(field: &Field<'_>, options: &Options) -> Result<PublishedTrigger, ImportError> {
-    field.only(&["type", "params"])?;
+    field.allow_keys(&["type", "params"])?;
     let kind = field.required("type")?;
     let params = field.required("params")?;
     let found = match kind.text()? {
@@ -320,33 +320,36 @@ fn trigger(field: &Field<'_>, options: &Options) -> Result<PublishedTrigger, Imp
     };
     if found == TriggerKind::Cron
         && let Some(field) = params.optional("schedule")
-        && let Some(problem) = field.text().ok().and_then(schedule::read_in_two_ways)
+        && let Some(problem) = field.text().ok().and_then(schedule::ambiguity)
     {
         return Err(field.wrong(problem));
     }
-    published(found, &params, options, Unnamed::First)
+    published(found, &params, options, DefaultResult::First)
 }
 
 fn published(
     kind: TriggerKind,
     params: &Field<'_>,
     options: &Options,
-    unnamed: Unnamed,
+    default_result: DefaultResult,
 ) -> Result<PublishedTrigger, ImportError> {
     match kind {
         TriggerKind::Cron => cron(params),
-        TriggerKind::Event => event::read(params, options)
-            .map(|(event, field)| event.published().map_err(|problem| field.wrong(problem)))?
-            .map(|data| PublishedTrigger { kind: KIND_EVENT, data }),
-        TriggerKind::Onchain => condition::read(params, options, unnamed)?
-            .published()
-            .map_err(|problem| params.wrong(problem))
-            .map(|data| PublishedTrigger { kind: KIND_CONDITION, data }),
+        TriggerKind::Event => {
+            let (event, field) = event::read(params, options)?;
+            let data = event.published().map_err(|problem| field.wrong(problem))?;
+            Ok(PublishedTrigger { kind: KIND_EVENT, data })
+        }
+        TriggerKind::Onchain => {
+            let condition = condition::read(params, options, default_result)?;
+            let data = condition.published().map_err(|problem| params.wrong(problem))?;
+            Ok(PublishedTrigger { kind: KIND_CONDITION, data })
+        }
     }
 }
 
 fn cron(params: &Field<'_>) -> Result<PublishedTrigger, ImportError> {
-    params.only(&["schedule"])?;
+    params.allow_keys(&["schedule"])?;
     let field = params.required("schedule")?;
     let text = field.text()?;
     let text = forms::named(text).unwrap_or(text);
@@ -365,13 +368,13 @@ fn cron(params: &Field<'_>) -> Result<PublishedTrigger, ImportError> {
     Ok(PublishedTrigger { kind: KIND_CRON, data: text.into_bytes() })
 }
 
-/// Reads the chain of a trigger.
+/// Reads the chain id of a trigger, and checks that operators read that chain.
 fn readable(field: &Field<'_>, options: &Options) -> Result<u64, ImportError> {
     let chain_id = field.positive()?;
     match &options.readable {
         Some(chains) if !chains.contains(&chain_id) => {
-            let known = chains.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
-            Err(field.wrong(format!("operators of this network do not read chain {chain_id}; they read {known}")))
+            let listed = chains.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+            Err(field.wrong(format!("operators of this network do not read chain {chain_id}; they read {listed}")))
         }
         _ => Ok(chain_id),
     }

@@ -38,9 +38,9 @@ pub(crate) fn mistake(schedule: &str) -> Option<String> {
     })
 }
 
-/// Schedules that crontab(5) and Ditto's own executor interpret differently: both days are restricted, and one field
-/// begins with `*`.
-pub(crate) fn read_in_two_ways(schedule: &str) -> Option<String> {
+/// Reports a schedule that crontab(5) and Ditto's own executor interpret differently: both days are restricted, and one
+/// field begins with `*`.
+pub(crate) fn ambiguity(schedule: &str) -> Option<String> {
     let fields: Vec<&str> = schedule.split_whitespace().collect();
     let [_, _, days, _, weekdays] = fields.as_slice() else { return None };
     let both = *days != "*" && *weekdays != "*";
@@ -59,10 +59,10 @@ mod tests {
     #[test]
     fn ambiguous_day_fields_are_reported() {
         for schedule in ["0 9 */2 * MON", "0 9 1 * */2", "0 12 */1 * MON"] {
-            assert!(read_in_two_ways(schedule).is_some(), "{schedule}");
+            assert!(ambiguity(schedule).is_some(), "{schedule}");
         }
         for schedule in ["0 9 */2 * *", "0 9 1-31/2 * MON", "*/5 * * * MON", "0 9 1 * 1"] {
-            assert_eq!(read_in_two_ways(schedule), None, "{schedule}");
+            assert_eq!(ambiguity(schedule), None, "{schedule}");
         }
     }
 

@@ -68,7 +68,7 @@ fn comparison() -> Schema {
     schema
 }
 
-/// A schema's patterns have no flag for this.
+/// A pattern that matches the name in any case. JSON Schema has no case-insensitive flag.
 fn in_any_case(name: &str) -> String {
     name.chars().flat_map(|letter| ['[', letter, letter.to_ascii_lowercase(), ']']).collect()
 }

@@ -36,7 +36,7 @@ impl Structs {
         let name = reader.name()?;
         reader.expect('{')?;
         let mut fields = Vec::new();
-        while !reader.takes('}') {
+        while !reader.eat('}') {
             fields.push(reader.param()?.0);
             reader.expect(';')?;
         }
@@ -52,7 +52,7 @@ impl Structs {
 /// When the text is not a valid signature.
 pub fn function(text: &str, structs: &Structs) -> Result<Function, String> {
     if let Some(mut function) = json::<Function>(text, "function")? {
-        function.inputs.iter_mut().chain(&mut function.outputs).try_for_each(plain)?;
+        function.inputs.iter_mut().chain(&mut function.outputs).try_for_each(normalize_param)?;
         return Ok(function);
     }
     let mut reader = Reader::new(text, structs)?;
@@ -86,7 +86,7 @@ pub fn event(text: &str, structs: &Structs) -> Result<Event, String> {
         for input in &mut event.inputs {
             let mut param = Param::new(&input.name, &input.ty, input.components.clone(), None)
                 .map_err(|error| error.to_string())?;
-            plain(&mut param)?;
+            normalize_param(&mut param)?;
             input.components = param.components;
             input.internal_type = None;
         }
@@ -117,7 +117,7 @@ pub fn event(text: &str, structs: &Structs) -> Result<Event, String> {
 /// When the text is not a valid signature.
 pub fn error(text: &str, structs: &Structs) -> Result<Error, String> {
     if let Some(mut error) = json::<Error>(text, "error")? {
-        error.inputs.iter_mut().try_for_each(plain)?;
+        error.inputs.iter_mut().try_for_each(normalize_param)?;
         return Ok(error);
     }
     let mut reader = Reader::new(text, structs)?;
@@ -154,15 +154,15 @@ fn json<T: DeserializeOwned>(text: &str, kind: &str) -> Result<Option<T>, String
     }
 }
 
-/// Removes the source's own type names from a parameter that a compiler wrote.
-fn plain(param: &mut Param) -> Result<(), String> {
+/// Removes the compiler's `internalType` from a parameter and its fields, and checks their types.
+fn normalize_param(param: &mut Param) -> Result<(), String> {
     param.internal_type = None;
-    param.components.iter_mut().try_for_each(plain)?;
-    known(&param.selector_type()).map(drop)
+    param.components.iter_mut().try_for_each(normalize_param)?;
+    parse_type(&param.selector_type()).map(drop)
 }
 
-/// A type by its canonical name.
-pub(crate) fn known(name: &str) -> Result<DynSolType, String> {
+/// Parses a type, and refuses any spelling but the canonical one.
+pub(crate) fn parse_type(name: &str) -> Result<DynSolType, String> {
     let found = name.parse::<DynSolType>().map_err(|_| format!("{name:?} is not a type"))?;
     // The library writes a struct of one field as `(type,)`, as Rust writes tuples.
     let canonical = found.sol_type_name().replace(",)", ")");
@@ -195,16 +195,15 @@ impl<'a> Reader<'a> {
         (!word.is_empty()).then_some(word)
     }
 
-    fn takes(&mut self, mark: char) -> bool {
-        let rest = self.rest.trim_start().strip_prefix(mark);
-        rest.is_some_and(|rest| {
-            self.rest = rest;
-            true
-        })
+    /// Consumes the character, if it is the next one.
+    fn eat(&mut self, mark: char) -> bool {
+        let Some(rest) = self.rest.trim_start().strip_prefix(mark) else { return false };
+        self.rest = rest;
+        true
     }
 
     fn expect(&mut self, mark: char) -> Result<(), String> {
-        if self.takes(mark) { Ok(()) } else { Err(self.missing(&format!("{mark:?}"))) }
+        if self.eat(mark) { Ok(()) } else { Err(self.missing(&format!("{mark:?}"))) }
     }
 
     fn missing(&self, what: &str) -> String {
@@ -232,12 +231,12 @@ impl<'a> Reader<'a> {
     /// Reads the parameters up to the closing bracket.
     fn params(&mut self) -> Result<Vec<(Param, bool)>, String> {
         let mut params = Vec::new();
-        if self.takes(')') {
+        if self.eat(')') {
             return Ok(params);
         }
         loop {
             params.push(self.param()?);
-            if self.takes(')') {
+            if self.eat(')') {
                 return Ok(params);
             }
             self.expect(',')?;
@@ -247,13 +246,13 @@ impl<'a> Reader<'a> {
     /// Reads a parameter, and whether it is indexed.
     fn param(&mut self) -> Result<(Param, bool), String> {
         let (mut ty, components) = self.base()?;
-        while self.takes('[') {
+        while self.eat('[') {
             let size = self.word().unwrap_or_default();
             self.expect(']')?;
             ty = format!("{ty}[{size}]");
         }
         let mut param = Param { ty, name: String::new(), components, internal_type: None };
-        known(&param.selector_type())?;
+        parse_type(&param.selector_type())?;
         let mut indexed = false;
         while let Some(word) = self.word() {
             match word {
@@ -273,23 +272,23 @@ impl<'a> Reader<'a> {
             let fields = reader.params()?.into_iter().map(|(field, _)| field).collect();
             Ok(("tuple".to_owned(), fields))
         };
-        if self.takes('(') {
+        if self.eat('(') {
             return tuple(self);
         }
         let missing = self.missing("a type");
         match self.word().ok_or(missing)? {
-            "tuple" if self.takes('(') => tuple(self),
+            "tuple" if self.eat('(') => tuple(self),
             "uint" => Ok(("uint256".into(), Vec::new())),
             "int" => Ok(("int256".into(), Vec::new())),
             name => match self.structs.0.get(name) {
                 Some(fields) => Ok(("tuple".into(), fields.clone())),
-                None => known(name).map(|_| (name.to_owned(), Vec::new())),
+                None => parse_type(name).map(|_| (name.to_owned(), Vec::new())),
             },
         }
     }
 
     fn end(&mut self) -> Result<(), String> {
-        self.takes(';');
+        self.eat(';');
         match self.rest.trim() {
             "" => Ok(()),
             rest => Err(format!("{rest:?} follows its end")),

@@ -11,103 +11,112 @@ const MAX_DIGITS: usize = 80;
 const MAX_ELEMENTS: usize = 4_096;
 
 /// Converts a value into this type, or returns a description of the problem.
-pub(crate) fn value(of: &DynSolType, json: &Value) -> Result<DynSolValue, String> {
-    let mut left = MAX_ELEMENTS;
-    convert(of, json, &mut left)
+pub(crate) fn value(ty: &DynSolType, json: &Value) -> Result<DynSolValue, String> {
+    let mut elements_left = MAX_ELEMENTS;
+    convert(ty, json, &mut elements_left)
 }
 
 /// The word that a topic or a comparison holds for the value; `None` for types that have none.
-pub(crate) fn word(of: &DynSolType, json: &Value) -> Result<Option<B256>, String> {
-    Ok(value(of, json)?.as_word())
+pub(crate) fn word(ty: &DynSolType, json: &Value) -> Result<Option<B256>, String> {
+    Ok(value(ty, json)?.as_word())
 }
 
 /// The value as a topic: its word, or the hash of bytes and strings.
-pub(crate) fn topic(of: &DynSolType, json: &Value) -> Result<B256, String> {
-    match value(of, json)? {
+pub(crate) fn topic(ty: &DynSolType, json: &Value) -> Result<B256, String> {
+    match value(ty, json)? {
         DynSolValue::Bytes(bytes) => Ok(keccak256(bytes)),
         DynSolValue::String(text) => Ok(keccak256(text)),
-        other => other.as_word().ok_or_else(|| format!("filters cannot use a {}", of.sol_type_name())),
+        other => other.as_word().ok_or_else(|| format!("filters cannot use a {}", ty.sol_type_name())),
     }
 }
 
-fn convert(of: &DynSolType, json: &Value, left: &mut usize) -> Result<DynSolValue, String> {
-    *left = left.checked_sub(1).ok_or_else(|| format!("it has more than {MAX_ELEMENTS} elements"))?;
+fn convert(ty: &DynSolType, json: &Value, elements_left: &mut usize) -> Result<DynSolValue, String> {
+    *elements_left = elements_left.checked_sub(1).ok_or_else(|| format!("it has more than {MAX_ELEMENTS} elements"))?;
     if let Value::String(text) = json {
-        dynamic_reference(text)?;
+        refuse_dynamic_reference(text)?;
     }
-    match of {
+    match ty {
         DynSolType::Bool => match json {
             Value::Bool(yes) => Ok(DynSolValue::Bool(*yes)),
             Value::String(text) if text == "true" || text == "false" => Ok(DynSolValue::Bool(text == "true")),
-            _ => Err(not("true or false", json)),
+            _ => Err(expected("true or false", json)),
         },
         DynSolType::Uint(bits) => {
-            let number = unsigned(json)?.ok_or_else(|| not("a whole number, in digits", json))?;
+            let number = unsigned(json)?.ok_or_else(|| expected("a whole number, in digits", json))?;
             if number.bit_len() > *bits {
-                return Err(not(&format!("a uint{bits}"), json));
+                return Err(expected(&format!("a uint{bits}"), json));
             }
             Ok(DynSolValue::Uint(number, *bits))
         }
         DynSolType::Int(bits) => {
-            let number = signed(json)?.ok_or_else(|| not("a whole number, in digits", json))?;
+            let number = signed(json)?.ok_or_else(|| expected("a whole number, in digits", json))?;
             // Two's complement uses one bit for the sign.
             let size = if number.is_negative() { (!number).into_raw().bit_len() } else { number.into_raw().bit_len() };
             if size + 1 > *bits {
-                return Err(not(&format!("an int{bits}"), json));
+                return Err(expected(&format!("an int{bits}"), json));
             }
             Ok(DynSolValue::Int(number, *bits))
         }
         DynSolType::Address => {
             let text = json.as_str().filter(|text| text.len() == 42 && text.starts_with("0x"));
             let address = text.and_then(|text| text.parse::<Address>().ok());
-            address.map(DynSolValue::Address).ok_or_else(|| not("an address: 0x and 40 hexadecimal digits", json))
+            address.map(DynSolValue::Address).ok_or_else(|| expected("an address: 0x and 40 hexadecimal digits", json))
         }
         DynSolType::FixedBytes(size) => {
             let bytes = hex(json).filter(|bytes| bytes.len() == *size);
-            let bytes = bytes.ok_or_else(|| not(&format!("{size} bytes in hexadecimal, with 0x"), json))?;
+            let bytes = bytes.ok_or_else(|| expected(&format!("{size} bytes in hexadecimal, with 0x"), json))?;
             Ok(DynSolValue::FixedBytes(B256::right_padding_from(&bytes), *size))
         }
         DynSolType::Bytes => {
-            hex(json).map(DynSolValue::Bytes).ok_or_else(|| not("bytes in hexadecimal, with 0x", json))
+            hex(json).map(DynSolValue::Bytes).ok_or_else(|| expected("bytes in hexadecimal, with 0x", json))
         }
         DynSolType::String => match json {
             Value::String(text) => Ok(DynSolValue::String(text.clone())),
-            _ => Err(not("a text", json)),
+            _ => Err(expected("a text", json)),
         },
-        DynSolType::Array(inner) => list(inner, None, json, left).map(DynSolValue::Array),
-        DynSolType::FixedArray(inner, length) => list(inner, Some(*length), json, left).map(DynSolValue::FixedArray),
+        DynSolType::Array(inner) => list(inner, None, json, elements_left).map(DynSolValue::Array),
+        DynSolType::FixedArray(inner, length) => {
+            list(inner, Some(*length), json, elements_left).map(DynSolValue::FixedArray)
+        }
         DynSolType::Tuple(types) => {
             let items = json.as_array().filter(|items| items.len() == types.len());
-            let items = items.ok_or_else(|| not(&format!("a list of the tuple's {} values", types.len()), json))?;
-            let values = types.iter().zip(items).map(|(of, item)| convert(of, item, left));
+            let items =
+                items.ok_or_else(|| expected(&format!("a list of the tuple's {} values", types.len()), json))?;
+            let values = types.iter().zip(items).map(|(ty, item)| convert(ty, item, elements_left));
             values.collect::<Result<_, _>>().map(DynSolValue::Tuple)
         }
         other => Err(format!("the type {} is not supported", other.sol_type_name())),
     }
 }
 
-fn list(inner: &DynSolType, length: Option<usize>, json: &Value, left: &mut usize) -> Result<Vec<DynSolValue>, String> {
+fn list(
+    inner: &DynSolType,
+    length: Option<usize>,
+    json: &Value,
+    elements_left: &mut usize,
+) -> Result<Vec<DynSolValue>, String> {
     let split;
     let items = match json {
         Value::Array(items) => items.as_slice(),
         // A list that was converted into text. It can be split when the elements themselves hold no commas.
-        Value::String(text) if plain(inner) => {
+        Value::String(text) if is_scalar(inner) => {
             let inside = text.trim().trim_start_matches('[').trim_end_matches(']').trim();
             let parts = inside.split(',').map(|part| Value::String(part.trim().trim_matches('"').to_owned()));
             split = if inside.is_empty() { Vec::new() } else { parts.take(MAX_ELEMENTS + 1).collect::<Vec<_>>() };
             &split
         }
-        _ => return Err(not("a list", json)),
+        _ => return Err(expected("a list", json)),
     };
     if length.is_some_and(|length| length != items.len()) {
         return Err(format!("it has {} elements, the type has {}", items.len(), length.unwrap_or_default()));
     }
-    items.iter().map(|item| convert(inner, item, left)).collect()
+    items.iter().map(|item| convert(inner, item, elements_left)).collect()
 }
 
-fn plain(of: &DynSolType) -> bool {
+/// Whether values of this type contain no commas when they are written as text.
+fn is_scalar(ty: &DynSolType) -> bool {
     matches!(
-        of,
+        ty,
         DynSolType::Bool
             | DynSolType::Uint(_)
             | DynSolType::Int(_)
@@ -118,7 +127,7 @@ fn plain(of: &DynSolType) -> bool {
 }
 
 /// Refuses references to values that are only known when the job runs.
-fn dynamic_reference(text: &str) -> Result<(), String> {
+fn refuse_dynamic_reference(text: &str) -> Result<(), String> {
     match ["$ref:", "$wasm:", "$data:"].into_iter().find(|prefix| text.starts_with(prefix)) {
         Some(prefix) => Err(format!(
             "a value that is read when the job runs ({prefix}) needs a script: publish a TypeScript workflow, which can read"
@@ -159,16 +168,22 @@ fn digits(text: &str) -> Option<U256> {
         Some(digits) => (digits, 16),
         None => (text, 10),
     };
-    let right = !digits.is_empty() && digits.chars().all(|digit| digit.is_digit(radix));
-    right.then(|| U256::from_str_radix(digits, u64::from(radix)).ok()).flatten()
+    if digits.is_empty() || !digits.chars().all(|digit| digit.is_digit(radix)) {
+        return None;
+    }
+    U256::from_str_radix(digits, u64::from(radix)).ok()
 }
 
 fn hex(json: &Value) -> Option<Vec<u8>> {
     let digits = json.as_str()?.strip_prefix("0x")?;
-    alloy::hex::decode(digits).ok().filter(|_| !digits.starts_with("0x"))
+    // The decoder would accept a second prefix.
+    if digits.starts_with("0x") {
+        return None;
+    }
+    alloy::hex::decode(digits).ok()
 }
 
-fn not(wanted: &str, json: &Value) -> String {
+fn expected(wanted: &str, json: &Value) -> String {
     let text = json.to_string();
     let shown: String = text.chars().take(80).collect();
     format!("{shown}{} is not {wanted}", if shown.len() < text.len() { "…" } else { "" })

@@ -16,7 +16,7 @@ impl SessionLimits {
         let limited = self.entries.iter().filter(|entry| !entry.bounds.is_empty() || entry.budget.is_some());
         let words = |entry: &Entry| {
             let bounds = entry.bounds.iter().map(|bound| format!("`{}` {}", bound.argument.name, entry.allowed(bound)));
-            let parts: Vec<String> = bounds.chain(entry.budget.as_ref().map(|of| entry.spending(of))).collect();
+            let parts: Vec<String> = bounds.chain(entry.budget.as_ref().map(|budget| entry.spending(budget))).collect();
             format!("{}: {}", entry.called(), parts.join("; "))
         };
         let fees = self.fees.map(|most| format!("gas: in all {} a day, by the operations' gas limits", Amount(most)));
@@ -64,36 +64,36 @@ impl SessionLimits {
     /// is unknown here, and the policy refuses calls that no entry allows.
     #[must_use]
     pub(crate) fn breaches(&self, calls: &[Call]) -> Vec<String> {
-        let mut found = Vec::new();
+        let mut breaches = Vec::new();
         let mut spent = vec![U256::ZERO; self.entries.len()];
         for (index, call) in calls.iter().enumerate() {
             let entries = self.entries.iter().zip(&mut spent).filter(|(entry, _)| entry.is_for(call));
             let entry = entries.min_by_key(|(entry, _)| entry.bounds.iter().filter(|bound| !bound.fits(call)).count());
             let Some((entry, spent)) = entry else { continue };
-            for Bound { argument, allowed: of } in entry.bounds.iter().filter(|bound| !bound.fits(call)) {
-                match argument.of(call) {
-                    Some(_) if matches!(of, Allowed::Call { .. }) => found.push(format!(
+            for Bound { argument, allowed } in entry.bounds.iter().filter(|bound| !bound.fits(call)) {
+                match argument.read(call) {
+                    Some(_) if matches!(allowed, Allowed::Call { .. }) => breaches.push(format!(
                         "call {index}: by the session's limits `{}` {}, in the standard encoding, and this one is not",
                         argument.name,
-                        entry.in_words(&argument.kind, of)
+                        entry.in_words(&argument.kind, allowed)
                     )),
-                    Some(word) => found.push(format!(
+                    Some(word) => breaches.push(format!(
                         "call {index}: `{}` is {}, and by the session's limits it {}",
                         argument.name,
                         entry.shown(&argument.kind, word),
-                        entry.in_words(&argument.kind, of)
+                        entry.in_words(&argument.kind, allowed)
                     )),
-                    None => found.push(format!("call {index}: its data ends before `{}`", argument.name)),
+                    None => breaches.push(format!("call {index}: its data ends before `{}`", argument.name)),
                 }
             }
             if let Some(budget) = &entry.budget {
                 let amount = match &budget.amount {
-                    Some(argument) => argument.of(call),
+                    Some(argument) => argument.read(call),
                     None => Some(U256::from_be_bytes(call.value)),
                 };
                 match amount {
                     Some(amount) => *spent = spent.saturating_add(amount),
-                    None => found.push(format!("call {index}: its data ends before the amount that it spends")),
+                    None => breaches.push(format!("call {index}: its data ends before the amount that it spends")),
                 }
             }
         }
@@ -101,9 +101,9 @@ impl SessionLimits {
             let Some(budget) = entry.budget.as_ref().filter(|budget| spent > budget.per_run) else { continue };
             let spent = entry.amount(budget, spent);
             let most = entry.amount(budget, budget.per_run);
-            found.push(format!("{}: this run spends {spent}, and the budget of a run is {most}", entry.called()));
+            breaches.push(format!("{}: this run spends {spent}, and the budget of a run is {most}", entry.called()));
         }
-        found
+        breaches
     }
 }
 
@@ -146,12 +146,13 @@ impl Entry {
     }
 
     fn spending(&self, budget: &Budget) -> String {
-        let of = budget.amount.as_ref().map_or_else(String::new, |argument| format!(" of `{}`", argument.name));
+        let of_argument =
+            budget.amount.as_ref().map_or_else(String::new, |argument| format!(" of `{}`", argument.name));
         let run = self.amount(budget, budget.per_run);
         match budget.per_day {
-            Some(day) if day == budget.per_run => format!("in all {run}{of} a day"),
-            Some(day) => format!("in all {run}{of} a run and {} a day", self.amount(budget, day)),
-            None => format!("in all {run}{of} a run"),
+            Some(day) if day == budget.per_run => format!("in all {run}{of_argument} a day"),
+            Some(day) => format!("in all {run}{of_argument} a run and {} a day", self.amount(budget, day)),
+            None => format!("in all {run}{of_argument} a run"),
         }
     }
 
@@ -184,13 +185,13 @@ impl Bound {
                 .rules()
                 .iter()
                 .all(|rule| word(call, rule.number).is_some_and(|word| (rule.least..=rule.most).contains(&word))),
-            allowed => self.argument.of(call).is_some_and(|word| allowed.fits(word)),
+            allowed => self.argument.read(call).is_some_and(|word| allowed.fits(word)),
         }
     }
 }
 
 impl Argument {
-    fn of(&self, call: &Call) -> Option<U256> {
+    fn read(&self, call: &Call) -> Option<U256> {
         word(call, self.word)
     }
 }

@@ -29,16 +29,19 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
         ManifestError::new("policy.allow", problem)
     };
     for entry in entries {
-        let listed = entry.bounds.iter().position(is_list_of_addresses);
+        let list_index = entry.bounds.iter().position(is_list_of_addresses);
         let mut alternatives: Vec<Vec<ArgumentRule>> = vec![Vec::new()];
-        for (_, bound) in entry.bounds.iter().enumerate().filter(|(at, _)| Some(*at) != listed) {
+        for (_, bound) in entry.bounds.iter().enumerate().filter(|(at, _)| Some(*at) != list_index) {
             let ranges = ranges(bound);
             if alternatives.len().saturating_mul(ranges.len()) > MAX_RULES {
                 return Err(too_many());
             }
-            let with = |before: &Vec<ArgumentRule>, range: &Vec<ArgumentRule>| [&before[..], &range[..]].concat();
-            alternatives =
-                alternatives.iter().flat_map(|before| ranges.iter().map(move |range| with(before, range))).collect();
+            let concat_rules =
+                |before: &Vec<ArgumentRule>, range: &Vec<ArgumentRule>| [&before[..], &range[..]].concat();
+            alternatives = alternatives
+                .iter()
+                .flat_map(|before| ranges.iter().map(move |range| concat_rules(before, range)))
+                .collect();
         }
         if let Some(budget) = &entry.budget {
             let most = budget.per_run;
@@ -49,7 +52,7 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
             let problem = format!("there are more than {MAX_BUDGETS} budgets, and the contract takes no more");
             return Err(ManifestError::new("policy.allow", problem));
         }
-        let list = listed.and_then(|at| entry.bounds.get(at));
+        let list = list_index.and_then(|at| entry.bounds.get(at));
         let budget = entry.budget.as_ref();
         rules.extend(alternatives.into_iter().map(|arguments| CallRule {
             target: entry.target,
@@ -74,7 +77,7 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
             return Err(ManifestError::new("policy.max_fees_per_day", problem));
         }
         budgets.push(Budget { maxPerOperation: most, maxPerDay: most });
-        // At most 8.
+        // There are at most 8 budgets, so the cast is exact.
         rules.push(fee_rule(most, budgets.len() as u8));
     }
     let limits = Limits { rules, budgets };
@@ -125,13 +128,13 @@ fn ranges(bound: &Bound) -> Vec<Vec<ArgumentRule>> {
 }
 
 /// Gas for validating an operation without limits.
-pub(crate) const WITHOUT: u64 = 68_000;
+pub(crate) const GAS_WITHOUT_LIMITS: u64 = 68_000;
 
 /// Estimates the gas that validating an operation takes with these limits, for the first operation of a day:
 /// measured with DittoAccount, by number of rules, arguments and listed addresses.
 pub(crate) fn validation_gas(limits: &Limits) -> u64 {
     let sum = |count: fn(&CallRule) -> usize| limits.rules.iter().map(count).sum::<usize>() as u64;
-    let days = limits.budgets.iter().filter(|budget| !budget.maxPerDay.is_zero()).count() as u64;
-    let listed = 800 * sum(|rule| rule.arguments.len()) + 300 * sum(|rule| rule.recipients.len());
-    78_000 + 2_100 * sum(|_| 1) + listed + 25_000 * days
+    let daily_budgets = limits.budgets.iter().filter(|budget| !budget.maxPerDay.is_zero()).count() as u64;
+    let entries_gas = 800 * sum(|rule| rule.arguments.len()) + 300 * sum(|rule| rule.recipients.len());
+    78_000 + 2_100 * limits.rules.len() as u64 + entries_gas + 25_000 * daily_budgets
 }

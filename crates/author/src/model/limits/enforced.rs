@@ -7,20 +7,20 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{Budget, Limi
 use ditto_protocol::terms::DataPrice;
 
 use crate::model::limits::ETHER;
-use crate::model::limits::encoded::{MAX_BUDGETS, MAX_BYTES, MAX_RULES, WITHOUT, fee_rule, validation_gas};
+use crate::model::limits::encoded::{GAS_WITHOUT_LIMITS, MAX_BUDGETS, MAX_BYTES, MAX_RULES, fee_rule, validation_gas};
 use crate::model::manifest::{Manifest, ManifestError};
 
 /// Gas that the fee limit allows besides the calls. A session outlives forks and changes of the network's terms, so
 /// this covers validation under Glamsterdam (464,000), the certificate's share and about 25 kB of call data.
 const OVERHEAD_GAS: u64 = 1_000_000;
-/// Wei that it allows for a rollup's data fee, which does not follow the gas price: 0.0005 ether.
+/// Wei that the fee limit allows for a rollup's data fee, which does not follow the gas price: 0.0005 ether.
 const DATA_FEE: u64 = 500_000_000_000_000;
 
 /// Whether the chain limits a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Enforced {
     Limited(Limits),
-    /// With the reason.
+    /// Holds the reason, as a sentence for the warning.
     Unlimited(&'static str),
 }
 
@@ -28,7 +28,7 @@ impl Enforced {
     /// Decides a session's limits. `current`: those that it has, or `None` if the module supports none.
     /// `verification_gas`: the gas that is available for checking them.
     ///
-    /// The defaults give way where they would stop a workflow. The author's own limits never do, and a session loses its
+    /// Default limits are dropped where they would stop a workflow. The author's own limits never are, and a session loses its
     /// limits only on request.
     pub(crate) fn of(
         manifest: &Manifest,
@@ -39,10 +39,10 @@ impl Enforced {
         let Some(current) = current else {
             let problem = "this network's validator module is of the first deployment, which cannot enforce limits: remove \
                            `where`, `budget`, `max_fees_per_day` and `enforce_on_chain`";
-            return match requested {
-                true => Err(ManifestError::new("policy", problem)),
-                false => Ok(Self::Unlimited("This network's validator module cannot enforce any")),
-            };
+            if requested {
+                return Err(ManifestError::new("policy", problem));
+            }
+            return Ok(Self::Unlimited("This network's validator module cannot enforce any"));
         };
         if manifest.policy.enforce_on_chain == Some(false) {
             return Ok(Self::Unlimited(match manifest.follow {
@@ -87,13 +87,15 @@ impl Enforced {
 /// Gas that a new session's limits add to each operation.
 pub(crate) fn gas(manifest: &Manifest, verification_gas: u64) -> u64 {
     let limits = of_new_session(manifest, verification_gas);
-    if limits.rules.is_empty() { 0 } else { validation_gas(&limits).saturating_sub(WITHOUT) }
+    if limits.rules.is_empty() { 0 } else { validation_gas(&limits).saturating_sub(GAS_WITHOUT_LIMITS) }
 }
 
 /// The limits of a new session; without rules if it gets none.
 pub(crate) fn of_new_session(manifest: &Manifest, verification_gas: u64) -> Limits {
     let none = Limits { rules: Vec::new(), budgets: Vec::new() };
-    match Enforced::of(manifest, Some(&none), verification_gas).map(|of| of.with_steps(manifest, verification_gas)) {
+    match Enforced::of(manifest, Some(&none), verification_gas)
+        .map(|enforced| enforced.with_steps(manifest, verification_gas))
+    {
         Ok(Enforced::Limited(limits)) => limits,
         _ => none,
     }
@@ -103,7 +105,7 @@ pub(crate) fn of_new_session(manifest: &Manifest, verification_gas: u64) -> Limi
 fn with_defaults(own: Limits, manifest: &Manifest) -> Limits {
     let mut limits = own.clone();
     if limits.budgets.len() < MAX_BUDGETS {
-        // At most 8.
+        // There are at most 8 budgets, so the cast is exact.
         let number = limits.budgets.len() as u8 + 1;
         for rule in limits.rules.iter_mut().filter(|rule| rule.budget == 0 && !rule.maxValue.is_zero()) {
             rule.budget = number;
@@ -119,7 +121,7 @@ fn with_defaults(own: Limits, manifest: &Manifest) -> Limits {
     if limits.abi_encode().len() > MAX_BYTES { own } else { limits }
 }
 
-/// Depends only on the manifest, so that publishing it again changes nothing.
+/// The default limit on an operation's fee. It depends only on the manifest, so that publishing it again changes nothing.
 fn fee_limit(manifest: &Manifest) -> U256 {
     let paymaster = manifest
         .paymaster

@@ -27,7 +27,7 @@ use crate::model::limits::inner_call::InnerCall;
 use crate::model::manifest::{AllowTable, BudgetTable, Manifest, ManifestError};
 use crate::model::tokens::{Unit, counts_token};
 
-/// Stands for the ether that a call sends, in place of an argument's position.
+/// The argument index that stands for the ether that a call sends.
 pub(crate) const ETHER: u16 = u16::MAX;
 
 /// The limits of a workflow's session.
@@ -152,7 +152,7 @@ pub(crate) fn of(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestE
     of_all(manifest).map(Some)
 }
 
-/// As [`of`], but a manifest without limits gives limits that allow everything that the policy allows.
+/// Like [`of`], but a manifest without limits gives limits that allow everything that the policy allows.
 ///
 /// # Errors
 /// As [`of`].
@@ -194,7 +194,7 @@ fn entry(key: &str, allow: &AllowTable) -> Result<Entry, ManifestError> {
     let inputs = function.as_ref().map(|function| function.inputs.as_slice());
     let mut bounds = Vec::new();
     for (name, value) in &allow.bounds {
-        let inputs = inputs.ok_or_else(|| wrong("where", no_names(allow)))?;
+        let inputs = inputs.ok_or_else(|| wrong("where", no_arguments_message(allow)))?;
         bound(inputs, name, value, &mut bounds).map_err(|(path, problem)| wrong(&format!("where.{path}"), problem))?;
     }
     // The same limits must give the same bytes, in whatever order they are written.
@@ -205,7 +205,7 @@ fn entry(key: &str, allow: &AllowTable) -> Result<Entry, ManifestError> {
     Ok(Entry { target: allow.target, selector, name, max_value: allow.max_value.0, bounds, budget, unit: None })
 }
 
-fn no_names(allow: &AllowTable) -> String {
+fn no_arguments_message(allow: &AllowTable) -> String {
     match &allow.call {
         None => {
             "a plain transfer has no arguments: `max_value` limits the amount, and `target` is the recipient".into()
@@ -227,14 +227,16 @@ fn bound(inputs: &[Param], path: &str, value: &Value, found: &mut Vec<Bound>) ->
     let argument = argument(inputs, path).map_err(wrong)?;
     let word = |json: &Value| match document::word(&argument.kind, json) {
         Ok(Some(word)) => Ok(U256::from_be_bytes(word.0)),
-        Ok(None) => Err(wrong(no_word(path, &argument.kind))),
+        Ok(None) => Err(wrong(not_a_word_message(path, &argument.kind))),
         Err(problem) => Err(wrong(problem)),
     };
     let allowed = match (value, &argument.kind) {
         (Value::Object(fields), DynSolType::Tuple(_)) => {
             return fields.iter().try_for_each(|(name, value)| bound(inputs, &format!("{path}.{name}"), value, found));
         }
-        (_, DynSolType::Tuple(_) | DynSolType::FixedArray(..)) => return Err(wrong(no_word(path, &argument.kind))),
+        (_, DynSolType::Tuple(_) | DynSolType::FixedArray(..)) => {
+            return Err(wrong(not_a_word_message(path, &argument.kind)));
+        }
         (Value::Object(table), _) if table.is_empty() || table.keys().any(|key| key != "min" && key != "max") => {
             return Err(wrong("write a value, a list of values, { min = \"1\" }, { max = \"1000\" } or both".into()));
         }
@@ -268,7 +270,7 @@ fn bound(inputs: &[Param], path: &str, value: &Value, found: &mut Vec<Bound>) ->
     Ok(())
 }
 
-fn no_word(name: &str, kind: &DynSolType) -> String {
+fn not_a_word_message(name: &str, kind: &DynSolType) -> String {
     format!("`{name}` is a {}, and the contract compares single values only", kind.sol_type_name())
 }
 
@@ -303,8 +305,7 @@ fn argument(inputs: &[Param], path: &str) -> Result<Argument, String> {
     Err("name an argument".into())
 }
 
-/// The words that a value takes in its position. One of dynamic length is stored after all others, and has only its
-/// offset there.
+/// The number of words that a value takes in the head of the ABI encoding. A dynamic value has only its offset there.
 fn head_words(kind: &DynSolType) -> usize {
     if kind.is_dynamic() { 1 } else { kind.minimum_words() }
 }
@@ -319,22 +320,23 @@ fn index_of(inputs: &[Param], name: &str) -> Result<usize, String> {
         _ => {}
     }
     name.parse::<usize>().ok().filter(|at| *at < inputs.len()).ok_or_else(|| {
-        let there = inputs.iter().enumerate();
-        let there = there.map(|(at, input)| if input.name.is_empty() { at.to_string() } else { input.name.clone() });
-        let there: Vec<String> = there.collect();
-        let there = if there.is_empty() { "none".into() } else { there.join(", ") };
-        format!("there is no argument {name:?}; there is {there}")
+        let available = inputs.iter().enumerate();
+        let available =
+            available.map(|(at, input)| if input.name.is_empty() { at.to_string() } else { input.name.clone() });
+        let available: Vec<String> = available.collect();
+        let available = if available.is_empty() { "none".into() } else { available.join(", ") };
+        format!("there is no argument {name:?}; there is {available}")
     })
 }
 
-/// Reads a budget. An error comes with the end of the key that it is about.
+/// Reads a budget. An error comes with the suffix of the offending key, such as `.per_day`.
 fn budget(allow: &AllowTable, inputs: Option<&[Param]>, table: &BudgetTable) -> Result<Budget, (&'static str, String)> {
     let amount = match (&table.amount, inputs) {
         (None, _) if allow.call.is_none() => None,
         (None, _) => {
             return Err(("", "`amount` is missing: the name of the argument that says how much is spent".into()));
         }
-        (Some(_), None) => return Err((".amount", no_names(allow))),
+        (Some(_), None) => return Err((".amount", no_arguments_message(allow))),
         (Some(name), Some(inputs)) => {
             let argument = argument(inputs, name).map_err(|problem| (".amount", problem))?;
             if !matches!(argument.kind, DynSolType::Uint(_)) {

@@ -10,7 +10,7 @@ use crate::model::grant::MANAGER;
 use crate::model::limits::encoded::{MAX_RULES, validation_gas};
 use crate::model::manifest::{AllowTable, Manifest, selector};
 
-/// Most argument rules of such limits. Each costs every run 800 gas.
+/// Maximum number of argument rules and listed recipients in the narrowed limits. Each costs every run 800 gas.
 const MAX_WORDS: usize = 64;
 /// Functions that give tokens away, each with the index of its beneficiary.
 const PAYMENTS: [(&str, u16); 3] =
@@ -41,6 +41,8 @@ pub(crate) fn fix_arguments(limits: &mut Limits, manifest: &Manifest, verificati
     }
 }
 
+/// One copy of `rule` for each different call that it allows, with fixed arguments. `is_shared`: whether the policy has
+/// several entries for its function.
 fn exact_rules(rule: &CallRule, calls: &[Call], is_shared: bool) -> Option<Vec<CallRule>> {
     let mut rules = Vec::new();
     for call in calls.iter().filter(|call| Address::from(call.to) == rule.target) {
@@ -50,7 +52,7 @@ fn exact_rules(rule: &CallRule, calls: &[Call], is_shared: bool) -> Option<Vec<C
             continue;
         }
         let mut exact = rule.clone();
-        exact.arguments.extend(arguments_of(data).into_iter().filter(|argument| !is_limited(rule, argument.number)));
+        exact.arguments.extend(exact_arguments(data).into_iter().filter(|argument| !is_limited(rule, argument.number)));
         // Otherwise every listed recipient could get this step's amount.
         let paid = data.chunks(32).nth(usize::from(rule.recipientArgument));
         if let Some(own) = rule.recipients.iter().find(|listed| paid == Some(listed.into_word().as_slice())) {
@@ -67,7 +69,7 @@ fn exact_rules(rule: &CallRule, calls: &[Call], is_shared: bool) -> Option<Vec<C
 fn allows(rule: &CallRule, data: &[u8]) -> bool {
     let word = |number: u16| data.chunks(32).nth(number.into()).map(U256::from_be_slice);
     let is_listed = |address: &Address| word(rule.recipientArgument) == Some(address.into_word().into());
-    rule.arguments.iter().all(|of| word(of.number).is_some_and(|word| (of.least..=of.most).contains(&word)))
+    rule.arguments.iter().all(|bound| word(bound.number).is_some_and(|word| (bound.least..=bound.most).contains(&word)))
         && (rule.recipients.is_empty() || rule.recipients.iter().any(is_listed))
 }
 
@@ -77,7 +79,7 @@ fn is_limited(rule: &CallRule, word: u16) -> bool {
 }
 
 /// Fixes every word after the selector, including the offsets and lengths of dynamic arguments.
-fn arguments_of(data: &[u8]) -> Vec<ArgumentRule> {
+fn exact_arguments(data: &[u8]) -> Vec<ArgumentRule> {
     let words = (0..=u16::MAX).zip(data.chunks(32).map(U256::from_be_slice));
     words.map(|(number, word)| ArgumentRule { number, least: word, most: word }).collect()
 }
@@ -88,7 +90,7 @@ pub(crate) fn are_fixed(limits: &Limits, manifest: &Manifest) -> bool {
         let Some((selector, data)) = call.data.split_first_chunk::<4>() else { return true };
         let mut rules =
             limits.rules.iter().filter(|rule| rule.target == Address::from(call.to) && rule.selector.0 == *selector);
-        rules.any(|rule| rule.arguments == arguments_of(data))
+        rules.any(|rule| rule.arguments == exact_arguments(data))
     };
     matches!(declared(manifest), Ok(Some(declared)) if declared.calls.iter().all(is_fixed))
 }

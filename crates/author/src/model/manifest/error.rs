@@ -11,7 +11,7 @@ pub struct ManifestError {
     pub problem: String,
 }
 
-/// An error about a key's value, whose remedy depends on the view.
+/// An error about a key's value. It holds a diagnostic, so that each front end can word the remedy.
 #[derive(Debug, thiserror::Error)]
 #[error("`{key}`: {problem}")]
 pub(crate) struct KeyError {

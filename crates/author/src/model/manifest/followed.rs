@@ -8,7 +8,7 @@ use ditto_workflow::policy::{Policy, Rule};
 /// The policies of a workflow that follows a curator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FollowedPolicy {
-    /// That of the curator's version.
+    /// The policy of the curator's version.
     pub curator: Policy,
     /// The limits that the account's owner signs. Without rules for calls, they leave those to the curator.
     pub follower: Policy,
@@ -37,9 +37,9 @@ impl FollowedPolicy {
         self.curator.within(&self.follower)
     }
 
-    /// `None` if both allow the run.
+    /// Whose policy refuses the run; `None` if both allow it.
     pub(crate) fn refuser(&self, demand: Demand<'_>) -> Option<Refuser> {
-        // The follower's limits alone are what remains of a curator's policy that allows exactly these calls.
+        // To check the follower's limits alone, apply them to a curator's policy that allows exactly these calls.
         let rule = |call: &Call| Rule {
             target: call.to.into(),
             selector: call.data.first_chunk::<4>().map(Into::into).unwrap_or_default(),

@@ -330,7 +330,10 @@ impl Manifest {
     #[doc(hidden)]
     pub fn allowed(&self) -> Vec<AllowTable> {
         let mut allowed = self.allowed_by_author();
-        if let Some(store) = self.store().filter(|_| self.follow.is_none() || !allowed.is_empty()) {
+        let leaves_calls_to_curator = self.follow.is_some() && allowed.is_empty();
+        if let Some(store) = self.store()
+            && !leaves_calls_to_curator
+        {
             // A policy that was read from the chain has it already, by its selector.
             let selector = Some(alloy::hex::encode_prefixed(saveStateCall::SELECTOR));
             allowed.retain(|allow| allow.target != store.registry || allow.call != selector);
@@ -400,6 +403,17 @@ impl Manifest {
         self.session_key.unwrap_or_else(|| session_of(account, &self.name))
     }
 
+    /// The key that makes its triggers wait for older blocks, if it has one.
+    pub(crate) fn waiting_key(&self) -> Option<&'static str> {
+        if self.finality_seconds.is_some() {
+            Some("finality_seconds")
+        } else if self.confirmation_seconds.is_some() {
+            Some("confirmation_seconds")
+        } else {
+            None
+        }
+    }
+
     /// The arguments as JSON, for publishing.
     #[must_use]
     pub fn args_json(&self) -> String {
@@ -414,20 +428,21 @@ pub fn session_of(account: Address, name: &str) -> Address {
     Address::from_slice(&keccak256(named)[12..])
 }
 
-impl Manifest {
-    /// The key that makes its triggers wait for older blocks, if it has one.
-    pub(crate) fn waiting_key(&self) -> Option<&'static str> {
-        self.finality_seconds.map(|_| "finality_seconds").or(self.confirmation_seconds.map(|_| "confirmation_seconds"))
-    }
-}
-
 /// Replaces the placeholder in a value of `where`.
 fn insert_account(bound: &mut serde_json::Value, account: Address) {
     use serde_json::Value;
     match bound {
         Value::String(text) if text == ACCOUNT => *text = account.to_string(),
-        Value::Array(values) => values.iter_mut().for_each(|value| insert_account(value, account)),
-        Value::Object(fields) => fields.values_mut().for_each(|value| insert_account(value, account)),
+        Value::Array(values) => {
+            for value in values {
+                insert_account(value, account);
+            }
+        }
+        Value::Object(fields) => {
+            for value in fields.values_mut() {
+                insert_account(value, account);
+            }
+        }
         _ => {}
     }
 }

@@ -1,4 +1,4 @@
-//! Expands what a manifest says only once: the chain of its triggers, and addresses that stand in `[args]`.
+//! Expands a manifest's shorthands: the default chain of its triggers, and references to addresses in `[args]`.
 //!
 //! This happens before the values get their types, so everything else sees the manifest as if it were written out.
 

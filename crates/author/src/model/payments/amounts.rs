@@ -25,7 +25,7 @@ struct Decimal {
     fraction: String,
 }
 
-/// An amount with its meaning for each decimal mark. It has at least one.
+/// An amount as it is written, with its reading for each decimal mark. At least one reading is valid.
 pub(super) struct Written<'a> {
     text: &'a str,
     pub currency: Option<&'static str>,

@@ -16,7 +16,7 @@ const AMOUNT_WORDS: [&str; 13] = [
     "amount", "salary", "pay", "payment", "payout", "wage", "wages", "value", "total", "sum", "betrag", "gehalt",
     "montant",
 ];
-/// Words that leave an amount an amount. Others may not, as in "pay grade" or "annual salary".
+/// Words that do not change the meaning of an amount column. Others may, as in "pay grade" or "annual salary".
 const QUALIFIERS: [&str; 9] = ["net", "gross", "monthly", "weekly", "due", "to", "in", "token", "tokens"];
 /// Among several columns of numbers, only one with such a name is paid. Net pay is right for a salary, but not for an invoice.
 const PLAIN_AMOUNT_WORDS: [&str; 3] = ["amount", "betrag", "montant"];
@@ -89,22 +89,23 @@ pub(crate) struct Columns {
 }
 
 impl<'a> Layout<'a> {
-    /// `id` names the column with the rows' keys.
-    pub(super) fn of(records: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
+    /// Finds the header and the columns. `id` names the column with the rows' keys.
+    pub(super) fn detect(records: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
         // A row with an address is never skipped as a title.
         let leading = &records[..records.iter().position(Record::has_address).unwrap_or(records.len())];
-        let names = |record: &Record, known| record.filled().any(|cell| has_word(cell, known));
+        let names = |record: &Record, words| record.filled().any(|cell| has_word(cell, words));
         let is_wide = |record: &Record| record.filled().count() > 1;
         let is_header = |record: &Record| is_wide(record) && !record.filled().any(is_number);
-        let is_known = |record: &Record| names(record, &ADDRESS_WORDS[..]) && names(record, &AMOUNT_WORDS[..]);
-        let known = leading.iter().position(|record| is_wide(record) && is_known(record));
-        match known.or_else(|| leading.iter().position(is_header)) {
-            Some(at) => Ok(Self { titles: &records[..at], ..Self::named(&records[at], &records[at + 1..], id)? }),
-            None => Self::unnamed(records, id),
+        let names_both_columns =
+            |record: &Record| names(record, &ADDRESS_WORDS[..]) && names(record, &AMOUNT_WORDS[..]);
+        let recognized = leading.iter().position(|record| is_wide(record) && names_both_columns(record));
+        match recognized.or_else(|| leading.iter().position(is_header)) {
+            Some(at) => Ok(Self { titles: &records[..at], ..Self::with_header(&records[at], &records[at + 1..], id)? }),
+            None => Self::without_header(records, id),
         }
     }
 
-    fn named(header: &'a Record, rows: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
+    fn with_header(header: &'a Record, rows: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
         if rows.is_empty() {
             return Err(Cause::Empty.into());
         }
@@ -116,7 +117,7 @@ impl<'a> Layout<'a> {
         Ok(layout.with_roles())
     }
 
-    fn unnamed(rows: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
+    fn without_header(rows: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
         let first = rows.first().ok_or(Cause::Empty)?;
         if let Some(name) = id {
             return Err(Cause::NoIdColumn(name.into(), first.filled().collect()).at(first.line));
@@ -127,7 +128,7 @@ impl<'a> Layout<'a> {
         };
         let address = find(Column::Address, resembles_address)?;
         let amount = find(Column::Amount, is_number)?;
-        // Whole numbers before the address may number the people, beside amounts that cannot be read.
+        // Whole numbers before the address may be row ids, while the real amounts are in a column that cannot be parsed.
         let may_be_ids = amount < address && rows.iter().all(|row| is_digits(row.cell(amount)));
         let may_be_amount = |cell: &String| cell.is_empty() || cell.starts_with('#') || cell.contains(char::is_numeric);
         if may_be_ids && rows.iter().all(|row| row.cells.iter().skip(address + 1).any(may_be_amount)) {
@@ -219,7 +220,7 @@ impl fmt::Display for Columns {
 }
 
 fn id_column(header: &Record, name: &str) -> Result<usize, Cause> {
-    match called(header, |cell| cell.to_lowercase() == name.trim().to_lowercase())[..] {
+    match columns_named(header, |cell| cell.to_lowercase() == name.trim().to_lowercase())[..] {
         [only] => Ok(only),
         _ => Err(Cause::NoIdColumn(name.into(), header.filled().collect())),
     }
@@ -228,8 +229,8 @@ fn id_column(header: &Record, name: &str) -> Result<usize, Cause> {
 fn address_column(header: &Record, rows: &[Record]) -> Result<usize, Cause> {
     let is_of_token =
         |name: &str| has_word(name, &CURRENCY_WORDS) && !has_word(name, &["recipient", "receiver", "wallet"]);
-    let named = called(header, |name| has_word(name, &ADDRESS_WORDS) && !is_of_token(name));
-    only(header, Column::Address, &named, &columns_with(rows, resembles_address))
+    let named = columns_named(header, |name| has_word(name, &ADDRESS_WORDS) && !is_of_token(name));
+    select_column(header, Column::Address, &named, &columns_with(rows, resembles_address))
 }
 
 fn amount_column(header: &Record, rows: &[Record], id: Option<usize>) -> Result<usize, Cause> {
@@ -239,9 +240,9 @@ fn amount_column(header: &Record, rows: &[Record], id: Option<usize>) -> Result<
     };
     let mut numeric = columns_with(rows, is_number);
     // Net pay counts even if it is a formula, or has a currency that cannot be read.
-    numeric.extend(called(header, |name| has_word(name, &["net", "netto"])));
+    numeric.extend(columns_named(header, |name| has_word(name, &["net", "netto"])));
     numeric.retain(|at| *at < header.cells.len() && Some(*at) != id && !is_label(header.cell(*at)));
-    let mut named = called(header, |name| has_word(name, &AMOUNT_WORDS));
+    let mut named = columns_named(header, |name| has_word(name, &AMOUNT_WORDS));
     named.retain(|at| Some(*at) != id);
     if numeric.len() > 1 {
         let is_plain =
@@ -249,17 +250,17 @@ fn amount_column(header: &Record, rows: &[Record], id: Option<usize>) -> Result<
         // Beside a column "USDC", the amount is probably in another currency.
         let is_converted =
             |name: &str| is_amount(name) && currency::named_in(name).next().is_some() && !has_word(name, &["gross"]);
-        named = called(header, |name| is_plain(name) || is_converted(name) || has_word(name, &RESULT_WORDS));
+        named = columns_named(header, |name| is_plain(name) || is_converted(name) || has_word(name, &RESULT_WORDS));
         named.retain(|at| numeric.contains(at));
         if !matches!(named[..], [only] if is_plain(header.cell(only))) {
             return Err(Cause::SeveralAmounts(numeric.iter().map(|at| header.cell(*at)).collect()));
         }
     }
-    let column = only(header, Column::Amount, &named, &numeric)?;
-    match is_amount(header.cell(column)) {
-        true => Ok(column),
-        false => Err(Cause::OtherUnit(header.cell(column).into())),
+    let column = select_column(header, Column::Amount, &named, &numeric)?;
+    if !is_amount(header.cell(column)) {
+        return Err(Cause::OtherUnit(header.cell(column).into()));
     }
+    Ok(column)
 }
 
 /// Whether nothing in a column's name gives its numbers another meaning.
@@ -269,8 +270,9 @@ fn is_amount(name: &str) -> bool {
     !name.contains('%') && words(name).iter().all(|word| is_harmless(word))
 }
 
-/// The one column among those `named`. The content tells a wallet's address from an email address, and a payment from its date.
-fn only(header: &Record, column: Column, named: &[usize], fitting: &BTreeSet<usize>) -> Result<usize, Cause> {
+/// Selects the one column among those `named`, preferring those whose content fits. The content tells
+/// a wallet's address from an email address, and a payment from its date.
+fn select_column(header: &Record, column: Column, named: &[usize], fitting: &BTreeSet<usize>) -> Result<usize, Cause> {
     let both = Vec::from_iter(named.iter().copied().filter(|at| fitting.contains(at)));
     match if both.is_empty() { named } else { both.as_slice() } {
         [] => Err(Cause::MissingColumn(column, header.filled().collect())),
@@ -279,7 +281,7 @@ fn only(header: &Record, column: Column, named: &[usize], fitting: &BTreeSet<usi
     }
 }
 
-fn called(header: &Record, fits: impl Fn(&str) -> bool) -> Vec<usize> {
+fn columns_named(header: &Record, fits: impl Fn(&str) -> bool) -> Vec<usize> {
     (0..header.cells.len()).filter(|at| fits(header.cell(*at))).collect()
 }
 
@@ -294,8 +296,8 @@ fn columns_with(rows: &[Record], fits: fn(&str) -> bool) -> BTreeSet<usize> {
     found
 }
 
-pub(super) fn has_word(name: &str, known: &[&str]) -> bool {
-    words(name).iter().any(|word| known.contains(&word.as_str()))
+pub(super) fn has_word(name: &str, wanted: &[&str]) -> bool {
+    words(name).iter().any(|word| wanted.contains(&word.as_str()))
 }
 
 /// The words of a name such as `Wallet address`, `wallet_address` or `walletAddress`, in lower case.

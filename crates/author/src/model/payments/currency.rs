@@ -22,7 +22,7 @@ const OTHER_DOLLARS: [(&str, &str); 6] = [
     ("taiwan dollar", "TWD"),
 ];
 
-/// A name in capitals, without a bridge's suffix as in `USDC.e`.
+/// Normalizes a currency's name or sign to its code, without a bridge's suffix as in `USDC.e`.
 fn code(name: &str) -> String {
     let name = name.to_uppercase().replace('₮', "T");
     let code = match name.as_str() {
@@ -59,7 +59,10 @@ pub(super) fn named_in(text: &str) -> impl Iterator<Item = &str> {
     let lower = text.to_lowercase();
     let dollar = OTHER_DOLLARS.iter().find(|(name, _)| lower.contains(name)).map(|(_, code)| *code);
     let words = text.split(|c: char| !c.is_alphanumeric()).filter(|word| is_known(word));
-    let words = words.map(move |word| dollar.filter(|_| code(word) == "USD").unwrap_or(word));
+    let words = words.map(move |word| match dollar {
+        Some(other_dollar) if code(word) == "USD" => other_dollar,
+        _ => word,
+    });
     let signs = text.matches(|c| matches!(c, '¢'..='¥' | '฿' | '\u{20a0}'..='\u{20cf}'));
     words.chain(signs).chain(text.split_inclusive('$').filter_map(dollar_sign))
 }

@@ -1,4 +1,4 @@
-//! Adds what a manifest's `[payments]` stands for: the script, and the policy's entry for its transfers.
+//! Expands a manifest's `[payments]` into the script, and the policy's entry for its transfers.
 
 use std::path::Path;
 
@@ -69,7 +69,7 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
     let summary = list.summary();
     table.summary = Some(summary);
     table.stated = list.stated.clone();
-    let code = script::of(&list, table.packed, max_code)?;
+    let code = script::generate(&list, table.packed, max_code)?;
     let is_own = |allow: &AllowTable| allow.target == token && selector(allow) == Ok(transferCall::SELECTOR.into());
     if !manifest.policy.allow.iter().any(is_own) {
         let attempts = attempts::generated(manifest);

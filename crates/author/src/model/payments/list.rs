@@ -43,13 +43,13 @@ impl List {
 
     pub(super) fn parse(bytes: &[u8], token: Address, decimals: u8, id_column: Option<&str>) -> Result<Self, Mistake> {
         let sheet = records::parse(bytes)?;
-        let layout = Layout::of(&sheet.records, id_column)?;
+        let layout = Layout::detect(&sheet.records, id_column)?;
         if layout.rows.len() > MAX_ROWS {
             return Err(Cause::TooManyRows.into());
         }
         let mut payments = Vec::new();
         let mut lines = BTreeMap::new();
-        let mut stated = Stated::above(&layout)?;
+        let mut stated = Stated::from_headings(&layout)?;
         for row in layout.rows {
             check_cells(row, &layout, sheet.separator).map_err(|cause| cause.at(row.line))?;
             let Some(payment) = payment(row, &layout, token).map_err(|cause| cause.at(row.line))? else { continue };
@@ -71,8 +71,9 @@ impl List {
         // Disperse and CSV Airdrop know only the decimal point.
         let is_airdrop = sheet.separator == b',' && layout.checked.values().any(|role| *role == Role::TokenAddress);
         let has_commas = payments.iter().any(|payment| payment.row.cell(layout.amount).contains(','));
-        let usual = ((is_airdrop || sheet.separator == b' ') && !has_commas).then_some(Mark::Point);
-        let mark = amounts::common_mark(payments.iter().map(|payment| (payment.row.line, &payment.amount)))?.or(usual);
+        let default_mark = ((is_airdrop || sheet.separator == b' ') && !has_commas).then_some(Mark::Point);
+        let mark =
+            amounts::common_mark(payments.iter().map(|payment| (payment.row.line, &payment.amount)))?.or(default_mark);
         let mut rows = Vec::new();
         let mut shown = Vec::new();
         for Payment { row, recipient, amount } in &payments {
@@ -121,10 +122,10 @@ fn check_cells(row: &Record, layout: &Layout<'_>, separator: u8) -> Result<(), C
             return Err(Cause::SplitAmount(joined.as_str().into()));
         }
     }
-    match row.cells.iter().skip(header.cells.len()).all(String::is_empty) {
-        true => Ok(()),
-        false => Err(Cause::ExtraCells),
+    if row.cells.iter().skip(header.cells.len()).any(|cell| !cell.is_empty()) {
+        return Err(Cause::ExtraCells);
     }
+    Ok(())
 }
 
 /// `None` for a row that pays nothing.

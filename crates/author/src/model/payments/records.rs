@@ -9,7 +9,7 @@ use crate::system;
 /// Rows that may precede the payments: titles, and the header.
 const MAX_LEADING_ROWS: usize = 20;
 const SEPARATORS: [u8; 3] = *b",;\t";
-const DISPERSE: [char; 6] = [' ', '=', ':', ',', ';', '\t'];
+const DISPERSE_SEPARATORS: [char; 6] = [' ', '=', ':', ',', ';', '\t'];
 /// How the files of spreadsheets begin: ZIP (.xlsx, .ods, .numbers), and Excel's older .xls.
 const SPREADSHEETS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
 /// Invisible characters that come with pasted text, and the end-of-file mark of DOS.
@@ -66,8 +66,8 @@ pub(super) fn parse(bytes: &[u8]) -> Result<Sheet, Mistake> {
         return Err(Cause::TooLarge.into());
     }
     let text = decode(bytes)?.replace("\r\n", "\n").replace('\r', "\n");
-    if text.lines().any(is_of_disperse) {
-        return disperse(&text);
+    if text.lines().any(is_disperse_line) {
+        return parse_disperse(&text);
     }
     let (separator, text) = match declared_separator(&text) {
         Some(declared) => declared,
@@ -90,25 +90,25 @@ pub(super) fn parse(bytes: &[u8]) -> Result<Sheet, Mistake> {
 }
 
 /// Whether a line has only an address and a number, without a separator of CSV between them.
-fn is_of_disperse(line: &str) -> bool {
+fn is_disperse_line(line: &str) -> bool {
     let pair = trimmed(line).split_once([' ', '=', ':']);
     pair.is_some_and(|(address, amount)| {
         let amount = amount.trim_start_matches([' ', '=', ':']);
-        resembles_address(address) && !amount.starts_with(DISPERSE) && is_number(amount)
+        resembles_address(address) && !amount.starts_with(DISPERSE_SEPARATORS) && is_number(amount)
     })
 }
 
 /// Disperse's lines have an address and an amount, and each may have its own separator.
-fn disperse(text: &str) -> Result<Sheet, Mistake> {
+fn parse_disperse(text: &str) -> Result<Sheet, Mistake> {
     let mut records = Vec::new();
     let lines = text.lines().map(trimmed).zip(1..).filter(|(text, _)| !text.is_empty());
     for (text, line) in lines {
         if records.len() > MAX_ROWS {
             return Err(Cause::TooManyRows.into());
         }
-        let (address, amount) = text.split_once(DISPERSE).unwrap_or((text, ""));
-        let amount = amount.trim_matches(DISPERSE);
-        if amount.split(DISPERSE).filter(|part| is_number(part)).count() > 1 {
+        let (address, amount) = text.split_once(DISPERSE_SEPARATORS).unwrap_or((text, ""));
+        let amount = amount.trim_matches(DISPERSE_SEPARATORS);
+        if amount.split(DISPERSE_SEPARATORS).filter(|part| is_number(part)).count() > 1 {
             return Err(Cause::GroupedAmount(amount.into()).at(line));
         }
         records.push(Record { line, cells: vec![address.to_owned(), amount.to_owned()] });
@@ -130,7 +130,7 @@ fn decode(bytes: &[u8]) -> Result<String, Cause> {
     text.ok().filter(|text| !text.contains('\0')).ok_or(Cause::NotText)
 }
 
-/// It differs from Latin-1 in more characters, but only these occur in amounts.
+/// Decodes a byte of Windows-1252. It differs from Latin-1 in more characters, but only these occur in amounts.
 fn windows_1252(byte: u8) -> char {
     match byte {
         0x80 => '€',
@@ -176,7 +176,7 @@ fn records(text: &str, separator: u8) -> impl Iterator<Item = Record> {
     records.filter(|record| record.filled().next().is_some())
 }
 
-/// Spreadsheets mark a cell as text with a leading apostrophe.
+/// Removes whitespace and invisible characters. Spreadsheets also mark a cell as text with a leading apostrophe.
 fn trimmed(cell: &str) -> &str {
     let cell = cell.trim_matches(|c: char| c.is_whitespace() || INVISIBLE.contains(&c));
     cell.strip_prefix('\'').unwrap_or(cell)

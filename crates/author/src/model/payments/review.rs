@@ -47,7 +47,7 @@ pub(crate) struct IgnoredColumn {
 }
 
 impl Review {
-    /// `records` are those of the `rows`.
+    /// `records` are the lines of the file from which the `rows` were read.
     pub(super) fn new(layout: &Layout<'_>, records: &[&Record], rows: Vec<PaidRow>) -> Self {
         let ignored = layout.ignored().filter_map(|column| IgnoredColumn::count(layout, records, column)).collect();
         let mut warnings = first_warnings(rows.iter().filter_map(PaidRow::amount_warning), "amount");

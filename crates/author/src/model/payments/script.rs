@@ -11,7 +11,7 @@ const READABLE: &str = include_str!("script.ts");
 /// A third smaller, but slower, and people cannot check its rows.
 const PACKED: &str = include_str!("packed.ts");
 const DIGITS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-/// A list with ids ends in their declaration, and returns them as its keys.
+/// The script of a list with ids declares them at its end, and returns them as the items' keys.
 const IDS: &str = "const IDS = ";
 const BY_ADDRESS: &str = "return { items };";
 const BY_ID: &str = "return { items: items.map(({ calls }, row) => ({ key: String(IDS[row]), calls })) };";
@@ -26,21 +26,22 @@ pub(crate) struct TooLong {
     fitting: usize,
 }
 
-pub(super) fn of(list: &List, always_packs: bool, max_code: usize) -> Result<String, TooLong> {
+/// Generates the readable script, or the packed one if that is requested or the readable one exceeds `max_code` bytes.
+pub(super) fn generate(list: &List, always_packs: bool, max_code: usize) -> Result<String, TooLong> {
     // The zeros that all amounts end in are written once, which saves up to a third of the code.
     let power = |zeros: u8| U256::from(10).checked_pow(U256::from(zeros));
     let rows = &list.payments.rows;
     let divides_all = |unit: &U256| rows.iter().all(|row| (row.amount % unit).is_zero());
     let unit = (0..=list.decimals).map_while(power).take_while(divides_all).last().unwrap_or(U256::ONE);
-    let readable = filled(&list.payments, unit, false);
+    let readable = fill_template(&list.payments, unit, false);
     if !always_packs && readable.len() <= max_code {
         return Ok(readable);
     }
-    let packed = filled(&list.payments, unit, true);
+    let packed = fill_template(&list.payments, unit, true);
     if packed.len() <= max_code {
         return Ok(packed);
     }
-    // Any choice of that many rows must fit.
+    // Count by the largest row, so that any `fitting` rows fit.
     let size = |row: &Row| {
         let id = if row.has_id() { json!(row.key.to_string()).to_string().len() + 1 } else { 0 };
         packed_row(row.recipient, row.amount / unit).len() + 1 + id
@@ -49,7 +50,7 @@ pub(super) fn of(list: &List, always_packs: bool, max_code: usize) -> Result<Str
     Err(TooLong { recipients: rows.len(), fitting: room / rows.iter().map(size).max().unwrap_or(1) })
 }
 
-fn filled(payments: &Rows, unit: U256, is_packed: bool) -> String {
+fn fill_template(payments: &Rows, unit: U256, is_packed: bool) -> String {
     let template = if is_packed { PACKED } else { READABLE };
     let line = if is_packed { packed_row } else { readable_row };
     let lines = Vec::from_iter(payments.rows.iter().map(|row| line(row.recipient, row.amount / unit)));
@@ -67,7 +68,10 @@ fn filled(payments: &Rows, unit: U256, is_packed: bool) -> String {
 
 /// The rows that published code pays. `None` unless it is exactly the script for those rows.
 pub(crate) fn read(code: &[u8]) -> Option<Rows> {
-    let code = std::str::from_utf8(code).ok().filter(|_| is_generated(code))?;
+    if !is_generated(code) {
+        return None;
+    }
+    let code = std::str::from_utf8(code).ok()?;
     let between = |start: &str, end: &str| Some(code.split_once(start)?.1.split_once(end)?.0);
     let token = between("` = \"", "\"")?.parse().ok()?;
     let unit = between("UNIT = BigInt(\"", "\"")?.parse::<U256>().ok().filter(|unit| !unit.is_zero())?;
@@ -79,7 +83,7 @@ pub(crate) fn read(code: &[u8]) -> Option<Rows> {
         Some(Row::new(ids.get(at).map(String::as_str), recipient, amount.checked_mul(unit)?))
     });
     let payments = Rows { token, rows: rows.collect::<Option<_>>()? };
-    (filled(&payments, unit, is_packed) == code).then_some(payments)
+    (fill_template(&payments, unit, is_packed) == code).then_some(payments)
 }
 
 fn read_row(line: &str) -> Option<(Address, U256)> {

@@ -9,7 +9,7 @@ use crate::model::payments::currency::{self, is_paid_by};
 use crate::model::payments::error::{Cause, Cell, ListError, Mistake};
 use crate::model::payments::records::{Record, resembles_address};
 
-/// How the names of chains begin.
+/// Prefixes of chains' names, with the chain ids.
 const CHAINS: [(&str, u64); 13] = [
     ("eth", 1),
     ("mainnet", 1),
@@ -30,7 +30,7 @@ const SCALES: [&str; 5] = ["cents", "pence", "thousands", "millions", "gwei"];
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Stated {
-    /// One token pays all of them, so there are few.
+    /// The different names for the currency. All must be compatible with one token, so there are few.
     currencies: Vec<Mention>,
     chain: Option<Mention>,
 }
@@ -44,7 +44,7 @@ struct Mention {
 
 impl Stated {
     /// The currencies in the titles, and in the name of the amounts' column.
-    pub(super) fn above(layout: &Layout<'_>) -> Result<Self, Mistake> {
+    pub(super) fn from_headings(layout: &Layout<'_>) -> Result<Self, Mistake> {
         let mut stated = Self::default();
         for title in layout.titles {
             if let Some(scaled) = title.filled().find(|cell| has_word(cell, &SCALES)) {
@@ -101,10 +101,10 @@ impl Stated {
     }
 
     pub(super) fn add_currency(&mut self, name: &str, line: u64) -> Result<(), Mistake> {
-        if self.currencies.iter().any(|known| known.name.eq_ignore_ascii_case(name)) {
+        if self.currencies.iter().any(|earlier| earlier.name.eq_ignore_ascii_case(name)) {
             return Ok(());
         }
-        let differs = |known: &&Mention| !is_paid_by(&known.name, name) && !is_paid_by(name, &known.name);
+        let differs = |earlier: &&Mention| !is_paid_by(&earlier.name, name) && !is_paid_by(name, &earlier.name);
         if let Some(other) = self.currencies.iter().find(differs) {
             return Err(Cause::MixedCurrencies(name.into(), other.line, other.name.as_str().into()).at(line));
         }
@@ -128,10 +128,10 @@ impl Stated {
         }
         if let Some(Mention { name, line }) = &self.chain {
             let shown = Cell::from(name.as_str());
-            let known = CHAINS.iter().find(|(start, _)| name.to_lowercase().starts_with(start));
+            let listed = CHAINS.iter().find(|(start, _)| name.to_lowercase().starts_with(start));
             // A real sheet may be tried on a test network.
             let is_real = CHAINS.iter().any(|(_, id)| *id == chain);
-            match known.map(|(_, id)| *id).or(name.parse().ok()) {
+            match listed.map(|(_, id)| *id).or(name.parse().ok()) {
                 Some(id) if id == chain => {}
                 Some(_) if is_real => return refused(Cause::OtherChain(shown, chain), *line),
                 _ => warnings.push(format!("the file names the chain {shown}, and the workflow pays on chain {chain}")),

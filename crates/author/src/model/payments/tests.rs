@@ -276,7 +276,7 @@ fn published_rows_are_read_back() {
         let list = List::parse(text.as_bytes(), TOKEN, 6, id_column).unwrap();
         assert_eq!(list.payments.rows[1].key.to_string(), id_column.map_or(ANN, |_| "007").to_lowercase());
         for packs in [false, true] {
-            let code = super::script::of(&list, packs, MAX_UPLOAD).unwrap();
+            let code = super::script::generate(&list, packs, MAX_UPLOAD).unwrap();
             assert_eq!(super::script::read(code.as_bytes()).as_ref(), Some(&list.payments));
             assert_eq!(super::script::read(code.replace("* UNIT", "* 2n").as_bytes()), None);
         }
@@ -412,7 +412,7 @@ fn a_list_that_cannot_be_published_is_refused_with_the_size_that_can() {
 fn a_list_is_packed_on_request() {
     let rows = Vec::from_iter((0..MAX_LISTED).map(|number| format!("{},9999.123456789012345678\n", recipient(number))));
     let list = List::parse(rows.concat().as_bytes(), TOKEN, 18, None).ok().unwrap();
-    let size = |packs| super::script::of(&list, packs, MAX_UPLOAD).unwrap().len();
+    let size = |packs| super::script::generate(&list, packs, MAX_UPLOAD).unwrap().len();
     // Under Glamsterdam, a block of 60 million gas stores this many bytes.
     let room = 37_000;
     assert!(size(true) < room && room < size(false));
