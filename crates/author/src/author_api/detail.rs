@@ -160,7 +160,7 @@ fn render_fees(status: &Status) -> Markup {
 }
 
 fn render_source(script: &str, found: &Found, status: &Status) -> Markup {
-    let script = libraries::last(script);
+    let script = libraries::move_to_end(script);
     let shown: String = script.chars().take(SCRIPT).collect();
     html! {
         details { summary { "Its exact triggers" } (layout::list(status.triggers.iter().map(|text| html! { (Text(text)) }))) }

@@ -235,7 +235,7 @@ mod tests {
     }
 
     fn headroom(args: &str, gas: Option<RunGas>, balance: &str, gwei: u128) -> Headroom {
-        let workflow = Workflow { args: args.into(), ..crate::model::due::unpublished(&[], (0, 0)) };
+        let workflow = Workflow { args: args.into(), ..crate::model::due::unpublished(&[], Default::default()) };
         let policy =
             Policy { rules: Vec::new(), maxValuePerOp: U256::ZERO, maxCallGas: 500_000, maxFeePerGas: 800 * GWEI };
         let funds = GasFunds { deposit: U256::ZERO, balance: wei(balance) };

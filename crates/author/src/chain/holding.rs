@@ -98,7 +98,13 @@ pub(crate) async fn triggers(
                 // its own dates without them.
                 let next = match manifest.triggers.len() {
                     1 => due::next(manifest, &published, now, 3),
-                    _ => due::named(std::slice::from_ref(one), (0, 0), manifest.network, now, 3),
+                    _ => due::next_unpublished(
+                        std::slice::from_ref(one),
+                        due::Validity::default(),
+                        manifest.network,
+                        now,
+                        3,
+                    ),
                 };
                 let next = next.map(|next| {
                     format!(

@@ -165,7 +165,7 @@ impl WorkflowStatus {
         }
         let operators = network.pace().map(|pace| (pace, network.block.rules.edition));
         let from = due::now().max(self.reverts.pause_end.unwrap_or_default());
-        let next = due::next_of(&self.found.for_operators(), operators, self.done, from, count);
+        let next = due::next_published(&self.found.for_operators(), operators, self.done, from, count);
         let next = next.unwrap_or_default().into_iter();
         next.map(|(slot, at)| Next { slot: network.schedule.map(|_| slot), at: at.timestamp() }).collect()
     }

@@ -191,7 +191,7 @@ mod tests {
         let entry = "\"run(bytes data, uint256 value)\"\nwhere = { data.call = 'increase(uint256)', value = 0 }";
         let manifest = load(&GOOD.replace("\"transfer(address to, uint256 amount)\"", entry)).unwrap();
         let conditions = |code| {
-            let limits = crate::model::limits::of_all(&manifest).unwrap().encoded;
+            let limits = crate::model::limits::from_policy(&manifest).unwrap().encoded;
             let permissions = Permissions { limits, today: Vec::new(), known: Decoder::gather(&manifest, code) };
             permissions.in_words().remove(1).1
         };

@@ -254,7 +254,7 @@ impl Found {
 
     #[doc(hidden)]
     pub fn due_dates(&self) -> DueDates {
-        DueDates::of(self.triggers().unwrap_or_default())
+        DueDates::new(self.triggers().unwrap_or_default())
     }
 
     /// The workflow as operators read it.

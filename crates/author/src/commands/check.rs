@@ -136,7 +136,7 @@ fn check<R: Runner>(project: &Project) -> Vec<Coded> {
         policy(project).coded(Code::Policy),
     ];
     let interval = hazards::interval::warning(&project.manifest, None, due::now());
-    for message in schedule::doubts(&project.manifest).into_iter().chain(interval) {
+    for message in schedule::warnings(&project.manifest).into_iter().chain(interval) {
         findings.push(Finding::new("triggers", Status::Warning, message).coded(Code::Schedule));
     }
     for Hazard { severity, code, problem, line, columns } in hazards::find(project) {
@@ -232,7 +232,7 @@ fn policy(project: &Project) -> Finding {
                 crate::model::units::grouped(table.max_call_gas),
                 table.max_fee_per_gas,
             );
-            let held = limits::of(&project.manifest).ok().flatten().map(|limits| limits.in_words());
+            let held = limits::explicit(&project.manifest).ok().flatten().map(|limits| limits.in_words());
             let paid = project
                 .manifest
                 .paymaster

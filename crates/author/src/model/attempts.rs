@@ -93,7 +93,7 @@ mod tests {
         for enough in [stated("per_run = 10, per_day = 30"), stated("per_run = 10"), hourly("", short)] {
             assert!(shortfalls(&enough).is_empty());
         }
-        let encoded = |manifest| limits::of(&manifest).unwrap().unwrap().encoded;
+        let encoded = |manifest| limits::explicit(&manifest).unwrap().unwrap().encoded;
         assert_eq!(encoded(stated(short)), encoded(hourly("", short)));
     }
 }

@@ -53,9 +53,12 @@ pub(crate) fn calls_for(manifest: &Manifest, account: Address) -> Result<Vec<Cal
 fn call(one: &Call, other: &Call) -> String {
     let (selector, words) = one.data.split_at(one.data.len().min(4));
     let other_words = other.data[selector.len()..].chunks(32);
-    let word = |(word, other): (&[u8], &[u8])| match word == other {
-        true => format!("\n          + \"{}\"", hex::encode(word)),
-        false => "\n          + account".to_owned(),
+    let word = |(word, other): (&[u8], &[u8])| {
+        if word == other {
+            format!("\n          + \"{}\"", hex::encode(word))
+        } else {
+            "\n          + account".to_owned()
+        }
     };
     let words: String = words.chunks(32).zip(other_words).map(word).collect();
     format!(

@@ -152,7 +152,7 @@ pub(crate) fn threshold(condition: &Condition, known: &Decoder) -> String {
 #[must_use]
 pub(crate) fn unit<'a>(condition: &Condition, known: &'a Decoder) -> Option<&'a Unit> {
     let is_token_amount = known.name(*condition.data.first_chunk::<4>()?).is_some_and(counts_token);
-    if is_token_amount { known.units.of(condition.chain_id, condition.target) } else { None }
+    if is_token_amount { known.units.get(condition.chain_id, condition.target) } else { None }
 }
 
 /// The value in a call's result that a condition compares.

@@ -45,7 +45,7 @@ pub(crate) fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64,
     }
     let after = manifest.valid_after.map_or(0, |instant| instant.0);
     let until = manifest.valid_until.map_or(0, |instant| instant.0);
-    named(triggers, Validity { after, until }, manifest.network, now, count)
+    next_unpublished(triggers, Validity { after, until }, manifest.network, now, count)
 }
 
 /// Why a manifest's schedule is not due within a year, if it is not: all triggers must hold at once.
@@ -75,7 +75,7 @@ pub(crate) fn not_within_a_year(manifest: &Manifest, triggers: &[PublishedTrigge
 
 /// Like [`next`], for triggers without a manifest.
 #[must_use]
-pub(crate) fn named(
+pub(crate) fn next_unpublished(
     triggers: &[PublishedTrigger],
     validity: Validity,
     schedule: Option<SlotSchedule>,
@@ -84,7 +84,7 @@ pub(crate) fn named(
 ) -> Option<Vec<DueSlot>> {
     // Nothing is published yet that could delay it.
     let pace = schedule.map(|schedule| (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::NEWEST));
-    next_of(&unpublished(triggers, validity), pace, Done::default(), now, count)
+    next_published(&unpublished(triggers, validity), pace, Done::default(), now, count)
 }
 
 /// A workflow that has only triggers and a validity window.
@@ -105,7 +105,7 @@ pub(crate) fn unpublished(triggers: &[PublishedTrigger], validity: Validity) -> 
 /// The next slots in which a published workflow is due, after its successes so far. `network`: its operators' pace and
 /// edition, if its slots are known.
 #[must_use]
-pub(crate) fn next_of(
+pub(crate) fn next_published(
     workflow: &Workflow,
     network: Option<(Pace, Edition)>,
     done: Done,
@@ -165,7 +165,7 @@ pub(crate) fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     let validity = Validity { after, until };
     // No slot is shorter than a second.
     let runs = |clocks: &[PublishedTrigger]| {
-        named(clocks, validity, manifest.network, now, DAY as usize).map(|due| due.len() as u64)
+        next_unpublished(clocks, validity, manifest.network, now, DAY as usize).map(|due| due.len() as u64)
     };
     let counted = runs(&clocks)?;
     // Saving state and re-arming cost gas too, but count towards no limit.
@@ -229,7 +229,7 @@ mod tests {
     fn due_times_are_also_shown_in_the_schedules_zone() {
         let shown = |data: &str| {
             let triggers = [PublishedTrigger { kind: KIND_CRON, data: data.into() }];
-            in_zone(&named(&triggers, (0, 0), None, 1_700_000_000, 1).unwrap(), &triggers)
+            in_zone(&next_unpublished(&triggers, Validity::default(), None, 1_700_000_000, 1).unwrap(), &triggers)
         };
         assert_eq!(shown("0 9 * * *@Europe/Berlin"), ", which is Wed 2023-11-15 09:00:00 in Europe/Berlin");
         assert_eq!(shown("0 9 L * *@UTC") + &shown("0 9 * * *"), "");

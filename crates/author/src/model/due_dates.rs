@@ -10,12 +10,13 @@ use crate::model::units::date;
 pub struct DueDates(Vec<Trigger>);
 
 impl DueDates {
-    pub(crate) fn of(mut triggers: Vec<Trigger>) -> Self {
+    pub(crate) fn new(mut triggers: Vec<Trigger>) -> Self {
         triggers.retain(Trigger::is_cron);
         Self(triggers)
     }
 
-    /// The due time of the slot that begins at `start`. A slot may begin before its scheduled minute, so a schedule rounds up.
+    /// The due time of the slot that begins at `start`. A slot may begin before its scheduled minute, so a schedule
+    /// rounds up.
     pub(crate) fn seconds(&self, start: i64) -> u64 {
         start.unsigned_abs().next_multiple_of(if self.0.is_empty() { 1 } else { 60 })
     }
@@ -43,7 +44,8 @@ mod tests {
     #[test]
     fn a_slot_that_begins_early_shows_the_scheduled_minute_in_its_zone() {
         // One second before 2023-11-14 23:00:00 UTC, a Tuesday.
-        let shown = |kind, data: &[u8]| DueDates::of(vec![Trigger::parse(kind, data).unwrap()]).in_words(1_700_002_799);
+        let shown =
+            |kind, data: &[u8]| DueDates::new(vec![Trigger::parse(kind, data).unwrap()]).in_words(1_700_002_799);
         assert_eq!(shown(KIND_CRON, b"0 8 * * *@Asia/Tokyo"), "2023-11-14 23:00:00 UTC (Wed 08:00 in Asia/Tokyo)");
         assert_eq!(shown(KIND_CRON, b"0 23 * * *"), "2023-11-14 23:00:00 UTC");
         assert_eq!(shown(KIND_CRON, b"0 23 14,L * *@UTC"), "2023-11-14 23:00:00 UTC");

@@ -26,10 +26,10 @@ pub(crate) fn add_grant(
     if manifest.follow.is_some() || manifest.policy.enforce_on_chain == Some(false) {
         return refuse("grant", "it needs limits of your own: remove `follow` and `enforce_on_chain = false`".into());
     }
-    if let Some(open) = limits::steps::open_recipients(&limits::of_all(manifest)?.encoded).first() {
+    if let Some(open) = limits::steps::open_recipients(&limits::from_policy(manifest)?.encoded).first() {
         return refuse("policy.allow", format!("a quorum of operators could send the granted funds to {open}"));
     }
-    let paid = || Payments::of(steps?)?.sums.get(&grant.token).copied();
+    let paid = || Payments::from_calls(steps?)?.sums.get(&grant.token).copied();
     let Some(amount) = table.amount.map(|amount| amount.0).or_else(paid) else {
         return refuse(
             "grant.amount",

@@ -179,7 +179,7 @@ pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
         maxCallGas: table.max_call_gas.into(),
         maxFeePerGas: max_fee,
     };
-    limits::of(manifest)?;
+    limits::explicit(manifest)?;
     limits::check_distinct(manifest)?;
     let size = policy.abi_encode().len();
     if size > MAX_POLICY {

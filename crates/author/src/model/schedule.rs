@@ -114,7 +114,7 @@ impl Interval {
 
 /// Schedules that may not mean what the author expects.
 #[must_use]
-pub(crate) fn doubts(manifest: &Manifest) -> Vec<String> {
+pub(crate) fn warnings(manifest: &Manifest) -> Vec<String> {
     let schedules = manifest.triggers.iter().filter_map(|table| table.cron.as_deref());
     // Invalid schedules are rejected elsewhere.
     schedules
@@ -270,7 +270,7 @@ mod tests {
 
     #[test]
     fn invalid_schedules_get_no_warning() {
-        let result_of = |cron: &str| doubts(&load(&GOOD.replace("0 * * * *", cron)).unwrap());
+        let result_of = |cron: &str| warnings(&load(&GOOD.replace("0 * * * *", cron)).unwrap());
         assert_eq!(result_of("every 5 minutes"), Vec::<String>::new());
         assert_eq!(result_of("*/25 * * * *").len(), 1);
         assert!(

@@ -38,7 +38,7 @@ pub(crate) struct Transfer {
 }
 
 impl Transfer {
-    pub(crate) fn of(call: &Call) -> Option<Self> {
+    pub(crate) fn from_call(call: &Call) -> Option<Self> {
         let target = Address::from(call.to);
         let value = U256::from_be_bytes(call.value);
         match transferCall::abi_decode(&call.data) {
@@ -58,10 +58,10 @@ pub(crate) struct Payments {
 
 impl Payments {
     /// `None` unless every call is a transfer or redeems a grant. Another call may provide the funds.
-    pub(crate) fn of(calls: &[Call]) -> Option<Self> {
+    pub(crate) fn from_calls(calls: &[Call]) -> Option<Self> {
         let mut payments = Self::default();
         for call in calls.iter().filter(|call| Grant::redeemed_by(call).is_none()) {
-            let Transfer { token, to, amount } = Transfer::of(call)?;
+            let Transfer { token, to, amount } = Transfer::from_call(call)?;
             payments.add(token, to, amount);
         }
         (!payments.sums.is_empty()).then_some(payments)
@@ -85,7 +85,7 @@ impl Payments {
 
 /// The payments of calls that do nothing else, in words. They may instead all be `transferFrom` one other holder.
 pub(crate) fn paid(calls: &[Call], units: &Units) -> Option<String> {
-    if let Some(payments) = Payments::of(calls) {
+    if let Some(payments) = Payments::from_calls(calls) {
         return Some(payments.in_words(units));
     }
     let mut payments = Payments::default();
@@ -135,11 +135,11 @@ pub(crate) fn grant(grant: &Grant, units: &Units) -> String {
 }
 
 /// One sentence about a workflow. `steps` are its calls, unless a script decides them.
-pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64, known: &Decoder) -> String {
+pub(crate) fn exact(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64, known: &Decoder) -> String {
     with_conditions(workflow, steps, slot_seconds, known, &|condition| exact_condition(condition, known))
 }
 
-/// As [`of`], without the numbers whose unit is unknown. `prices` has the names of price feeds.
+/// Like [`exact`], without the numbers whose unit is unknown. `prices` has the names of price feeds.
 pub(crate) fn plain(
     workflow: &Workflow,
     steps: Option<&[Call]>,
@@ -225,7 +225,7 @@ pub(crate) fn reads_price(condition: &Condition) -> bool {
 fn plain_condition(condition: &Condition, known: &Decoder, prices: &BTreeMap<Address, String>) -> String {
     let is_price = reads_price(condition);
     let unit =
-        if is_price { known.units.of(condition.chain_id, condition.target) } else { describe::unit(condition, known) };
+        if is_price { known.units.get(condition.chain_id, condition.target) } else { describe::unit(condition, known) };
     let level = match &condition.operands[..] {
         // The highest bit is a sign.
         [only] => U256::try_from_be_slice(only).filter(|level| !level.bit(255)),
@@ -452,7 +452,7 @@ mod tests {
         let call = Call { to: token.into(), value: [0; 32], data };
         let mut units = Units::on(1);
         units.asked.insert((1, token), Some(Unit::new(6, "USDC")));
-        let words = |calls: &[Call]| Payments::of(calls).map(|payments| payments.in_words(&units));
+        let words = |calls: &[Call]| Payments::from_calls(calls).map(|payments| payments.in_words(&units));
         assert_eq!(words(&[call.clone(), call.clone()]).as_deref(), Some("3,800.5 USDC to 0x3333…3333"));
         let ether = Call { to: [2; 20], value: U256::from(10).pow(U256::from(18)).to_be_bytes(), data: Vec::new() };
         assert_eq!(words(&[call.clone(), ether]).as_deref(), Some("1 ether and 1,900.25 USDC to 2 recipients"));

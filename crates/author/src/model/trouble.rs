@@ -71,7 +71,7 @@ impl Open {
     }
 
     /// Records whether a check under this key was complete, and returns whether `limit` in a row were not.
-    pub(crate) fn is_blind(&mut self, key: impl Display, is_complete: bool, limit: usize) -> bool {
+    pub(crate) fn record_check(&mut self, key: impl Display, is_complete: bool, limit: usize) -> bool {
         let key = format!("{key} unknown");
         let before = self.0.remove(&key).unwrap_or_default().len();
         if !is_complete {
@@ -193,11 +193,11 @@ mod tests {
             let mut found = Vec::new();
             open.carry_over(5, &mut found);
             assert_eq!(open.update(Some(5), names, found), []);
-            assert_eq!(open.is_blind(5, false, 3), is_blind);
+            assert_eq!(open.record_check(5, false, 3), is_blind);
             open.keep(&[5]);
             open = serde_json::from_value(serde_json::json!(open)).unwrap_or_default();
         }
-        assert!(!open.is_blind(5, true, 3) && !open.is_blind(5, false, 3));
+        assert!(!open.record_check(5, true, 3) && !open.record_check(5, false, 3));
         assert_eq!(open.update(Some(5), names, Vec::new())[0].text, "workflow 5 is well again");
     }
 

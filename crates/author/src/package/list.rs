@@ -97,8 +97,9 @@ async fn history(network: &Network, status: &WorkflowStatus, summary: &mut Summa
         _ => moved::read_run(network, session, run, &status.continued).await.unwrap_or_default().calls,
     });
     let calls = futures::future::join_all(reads).await;
-    let tokens =
-        Vec::from_iter(calls.iter().flatten().chain(&summary.calls).filter_map(|call| Transfer::of(call)?.token));
+    let tokens = Vec::from_iter(
+        calls.iter().flatten().chain(&summary.calls).filter_map(|call| Transfer::from_call(call)?.token),
+    );
     let units = &mut summary.known.units;
     units.learn(&network.rpc, network.block.hash, tokens).await;
     let described = runs.iter().zip(&calls).map(|(run, calls)| {
@@ -113,7 +114,7 @@ async fn history(network: &Network, status: &WorkflowStatus, summary: &mut Summa
 }
 
 fn payments(calls: &[Call], units: &Units) -> Vec<Value> {
-    let transfers = calls.iter().filter_map(Transfer::of);
+    let transfers = calls.iter().filter_map(Transfer::from_call);
     let described = transfers.map(|Transfer { token, to, amount }| {
         json!({ "token": token, "to": to, "amount": Amount(amount), "text": sentence::amount(token, amount, units) })
     });

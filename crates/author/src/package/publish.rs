@@ -145,7 +145,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let steps = project.declared.as_ref();
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         let edition = plan.edition(network).await;
-        planned.permits.push(sentence::of(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &known));
+        planned.permits.push(sentence::exact(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &known));
         planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits(), edition)?);
         planned.permits.push(format!("The first run {}.", first_run.text));
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));

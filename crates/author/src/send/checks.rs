@@ -84,7 +84,7 @@ pub(crate) async fn existing(
 pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<Diagnostic>> {
     let Network { rpc, block, .. } = network;
     let now = due::now();
-    let mut messages = Code::Schedule.warnings(schedule::doubts(manifest));
+    let mut messages = Code::Schedule.warnings(schedule::warnings(manifest));
     if hazards::written::expired(manifest, now).is_none() {
         let never = due::not_within_a_year(manifest, &publication::triggers(manifest)?, now);
         messages.extend(Code::NeverDue.warnings(never));
@@ -217,5 +217,5 @@ fn ether_sent(manifest: &Manifest) -> Option<U256> {
         return None;
     }
     let steps = project::declared(manifest).ok().flatten()?;
-    Payments::of(&steps.calls)?.sums.get(&None).copied()
+    Payments::from_calls(&steps.calls)?.sums.get(&None).copied()
 }

@@ -60,7 +60,7 @@ impl FirstRun {
         let rested = due::interval_end(&workflow, last);
         let cause =
             if rested > now { ", because the interval since an earlier version's run still counts" } else { "" };
-        let Some(next) = due::next_of(&workflow, operators, done, from, 1) else {
+        let Some(next) = due::next_published(&workflow, operators, done, from, 1) else {
             let earliest = date(ready.max(rested).max(workflow.valid_after));
             return undated(&format!("comes when its triggers hold, from {earliest} on{cause}"));
         };

@@ -181,7 +181,7 @@ mod tests {
 
     #[test]
     fn limits_are_set_once_and_replaced_when_they_change() {
-        let encode = |text: &str| crate::model::limits::of_all(&load(text).unwrap()).unwrap().encoded;
+        let encode = |text: &str| crate::model::limits::from_policy(&load(text).unwrap()).unwrap().encoded;
         let bounded = encode(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]"));
         let plain = encode(GOOD);
 

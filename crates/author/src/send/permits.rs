@@ -86,7 +86,7 @@ impl Permits {
     #[must_use]
     pub(crate) fn new(inputs: PermitInputs<'_>) -> Self {
         let PermitInputs { manifest, account, until, found, expected, block, repeats, enforced, known } = inputs;
-        let session_limits = limits::of(manifest).ok().flatten().map(|limits| limits.in_units(&expected.units));
+        let session_limits = limits::explicit(manifest).ok().flatten().map(|limits| limits.in_units(&expected.units));
         let in_words = session_limits.as_ref().map(|limits| limits.in_words());
         let on_chain = enforced.limits().map(|limits| {
             let fee = limits.rules.iter().find(|rule| rule.target.is_zero() && rule.budget == 0);
@@ -335,7 +335,7 @@ mod tests {
         let rules = crate::chain::block::Rules::default();
         let block = Block { number: 1, hash: B256::ZERO, timestamp: 1_700_000_000, base_fee_per_gas: Some(5), rules };
         let account = Address::repeat_byte(0xaa);
-        let enforced = Enforced::of(&manifest, found.limits.as_ref(), 200_000).unwrap();
+        let enforced = Enforced::decide(&manifest, found.limits.as_ref(), 200_000).unwrap();
         Permits::new(PermitInputs {
             manifest: &manifest,
             account,
@@ -356,7 +356,7 @@ mod tests {
     #[test]
     fn only_a_session_without_limits_gets_a_warning() {
         let none = Limits { rules: Vec::new(), budgets: Vec::new() };
-        let warning = |text: &str| Enforced::of(&load(text).unwrap(), Some(&none), 200_000).unwrap().warning();
+        let warning = |text: &str| Enforced::decide(&load(text).unwrap(), Some(&none), 200_000).unwrap().warning();
         assert_eq!(warning(GOOD), None);
         let unlimited = warning(&GOOD.replace("[policy]", "[policy]\nenforce_on_chain = false"));
         assert!(unlimited.unwrap().contains("no limits on the chain"));

@@ -199,7 +199,7 @@ impl Prepared {
         {
             bail!("operators could not run it: {problem}");
         }
-        if let Some(limits) = limits::of(&project.manifest)? {
+        if let Some(limits) = limits::explicit(&project.manifest)? {
             expected.units = rehearsal::units(rpc, block.hash, &limits.tokens()).await;
         }
         let manifest = &project.manifest;

@@ -253,7 +253,8 @@ async fn token_shortfall(
 ) -> Result<Option<String>, RpcError> {
     let rpc = context.rpc;
     let block = context.block.hash;
-    let Some(payments) = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some)) else {
+    let Some(payments) = Payments::from_calls(calls).filter(|payments| payments.sums.keys().any(Option::is_some))
+    else {
         return Ok(None);
     };
     let units = read_units(context, &payments).await;

@@ -70,7 +70,7 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
 /// How the calls break the manifest's `where` and `budget`.
 pub(crate) fn limit_breaches(manifest: &Manifest, calls: &[Call], known: &Decoder) -> Vec<String> {
     // Errors in the limits are reported where the policy is read.
-    let limits = limits::of(manifest).ok().flatten();
+    let limits = limits::explicit(manifest).ok().flatten();
     let limits = limits.map(|limits| limits.in_units(&known.units.all_here()));
     limits.map(|limits| limits.breaches(calls)).unwrap_or_default()
 }

@@ -394,7 +394,7 @@ async fn learn_units(
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
 ) {
-    let limited = limits::of(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+    let limited = limits::explicit(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
     let called: Vec<Address> = match &recorded.report.outcome {
         Outcome::Calls(calls) => calls.iter().map(|call| call.to.into()).collect(),
         _ => Vec::new(),
@@ -518,7 +518,7 @@ fn describe_run<R: Runner>(
 
 /// The limits that the chain enforces, as text.
 fn session_limits(manifest: &Manifest, known: &Decoder) -> Vec<String> {
-    let limits = limits::of(manifest).ok().flatten();
+    let limits = limits::explicit(manifest).ok().flatten();
     limits.map(|limits| limits.in_units(&known.units.all_here()).in_words()).unwrap_or_default()
 }
 

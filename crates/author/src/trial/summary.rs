@@ -92,7 +92,7 @@ impl Summary {
             runs.extend(moved::read_run(network, session, execution, &status.continued).await);
         }
         let store = Store { registry: contracts.registry, session_key: found.workflow.sessionKey };
-        let paid = |calls: &[Call]| Payments::of(store.split(calls).0);
+        let paid = |calls: &[Call]| Payments::from_calls(store.split(calls).0);
         let expected = match (steps, &runs[..]) {
             (Some(steps), _) => paid(steps),
             (None, [last, before]) => paid(&last.calls).filter(|last| Some(last) == paid(&before.calls).as_ref()),

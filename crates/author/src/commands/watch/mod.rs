@@ -124,7 +124,7 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
                 Either::Left((checked, _)) => checked,
                 Either::Right(_) => return Ok(true),
             };
-        let is_blind = kept.open.is_blind(WATCHER_KEY, checked.is_ok(), BLIND);
+        let is_blind = kept.open.record_check(WATCHER_KEY, checked.is_ok(), BLIND);
         match &checked {
             Ok(()) => kept.waiting.extend(with_codes(kept.open.update(None, WATCHER, Vec::new()), &[])),
             Err(error) if is_blind => {
@@ -286,7 +286,7 @@ impl<'a> Watcher<'a> {
                 .failed_read()
                 .map(ToString::to_string)
                 .or(is_lost.then(|| "its schedule cannot be read".into()));
-            let is_blind = open.is_blind(&key, gap.is_none(), BLIND);
+            let is_blind = open.record_check(&key, gap.is_none(), BLIND);
             self.well &= troubles.is_empty() && gap.is_none();
             if let Some(gap) = gap {
                 eprintln!("{WARNING}warning{WARNING:#}: workflow {} of vault {vault}: {gap}", workflow.workflow);
@@ -457,7 +457,7 @@ impl<'a> Watcher<'a> {
             _ => troubles::of(self.options, network, status, &assessment).await,
         };
         let gap = assessment.failed_read.as_ref().filter(|_| !status.state.is_over());
-        if open.is_blind(id, gap.is_none(), BLIND) {
+        if open.record_check(id, gap.is_none(), BLIND) {
             found.extend(gap.map(|gap| (Kind::Blind, format!("cannot be checked: {gap}"))));
         }
         let lacks_report = self.options.operator.is_some() && found.iter().any(|(kind, _)| *kind == Kind::Blind);

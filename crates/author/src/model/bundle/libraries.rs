@@ -84,7 +84,7 @@ pub(crate) fn pieces(code: &str, name: &Path) -> Vec<Piece> {
 }
 
 /// Reorders published code for display: the author's files, and then the libraries.
-pub(crate) fn last(code: &str) -> String {
+pub(crate) fn move_to_end(code: &str) -> String {
     match split(code) {
         Some((libraries, author_code)) => format!("// {author_code}\n{libraries}\n}})();\n"),
         None => code.to_owned(),

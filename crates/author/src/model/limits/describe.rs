@@ -47,7 +47,7 @@ impl SessionLimits {
 
     /// Warns if a network gives an operation's validation too little gas for checking all these limits.
     #[must_use]
-    pub(crate) fn doubt(&self, verification_gas: u64) -> Option<String> {
+    pub(crate) fn gas_warning(&self, verification_gas: u64) -> Option<String> {
         let needed = encoded::validation_gas(&self.encoded);
         (needed > verification_gas).then(|| {
             format!(

@@ -28,14 +28,15 @@ impl Enforced {
     /// Decides a session's limits. `current`: those that it has, or `None` if the module supports none.
     /// `verification_gas`: the gas that is available for checking them.
     ///
-    /// Default limits are dropped where they would stop a workflow. The author's own limits never are, and a session loses its
-    /// limits only on request.
-    pub(crate) fn of(
+    /// Default limits are dropped where they would stop a workflow. The author's own limits never are, and a session
+    /// loses its limits only on request.
+    pub(crate) fn decide(
         manifest: &Manifest,
         current: Option<&Limits>,
         verification_gas: u64,
     ) -> Result<Self, ManifestError> {
-        let requested = crate::model::limits::of(manifest)?.is_some() || manifest.policy.enforce_on_chain == Some(true);
+        let requested =
+            crate::model::limits::explicit(manifest)?.is_some() || manifest.policy.enforce_on_chain == Some(true);
         let Some(current) = current else {
             let problem = "this network's validator module is of the first deployment, which cannot enforce limits: remove \
                            `where`, `budget`, `max_fees_per_day` and `enforce_on_chain`";
@@ -51,7 +52,7 @@ impl Enforced {
             }));
         }
         let required = requested || !current.rules.is_empty();
-        match crate::model::limits::of_all(manifest).map(|limits| with_defaults(limits.encoded, manifest)) {
+        match crate::model::limits::from_policy(manifest).map(|limits| with_defaults(limits.encoded, manifest)) {
             Ok(limits) if required || validation_gas(&limits) <= verification_gas => Ok(Self::Limited(limits)),
             Ok(_) => Ok(Self::Unlimited("The network's `verification_gas` is too low to check this policy")),
             Err(error) if required => Err(error),
@@ -86,14 +87,14 @@ impl Enforced {
 
 /// Gas that a new session's limits add to each operation.
 pub(crate) fn gas(manifest: &Manifest, verification_gas: u64) -> u64 {
-    let limits = of_new_session(manifest, verification_gas);
+    let limits = for_new_session(manifest, verification_gas);
     if limits.rules.is_empty() { 0 } else { validation_gas(&limits).saturating_sub(GAS_WITHOUT_LIMITS) }
 }
 
 /// The limits of a new session; without rules if it gets none.
-pub(crate) fn of_new_session(manifest: &Manifest, verification_gas: u64) -> Limits {
+pub(crate) fn for_new_session(manifest: &Manifest, verification_gas: u64) -> Limits {
     let none = Limits { rules: Vec::new(), budgets: Vec::new() };
-    match Enforced::of(manifest, Some(&none), verification_gas)
+    match Enforced::decide(manifest, Some(&none), verification_gas)
         .map(|enforced| enforced.with_steps(manifest, verification_gas))
     {
         Ok(Enforced::Limited(limits)) => limits,
@@ -121,7 +122,8 @@ fn with_defaults(own: Limits, manifest: &Manifest) -> Limits {
     if limits.abi_encode().len() > MAX_BYTES { own } else { limits }
 }
 
-/// The default limit on an operation's fee. It depends only on the manifest, so that publishing it again changes nothing.
+/// The default limit on an operation's fee. It depends only on the manifest, so that publishing it again
+/// changes nothing.
 fn fee_limit(manifest: &Manifest) -> U256 {
     let paymaster = manifest
         .paymaster
@@ -150,7 +152,7 @@ mod tests {
     #[test]
     fn targets_ether_and_fee_are_limited_by_default() {
         let manifest = load(GOOD).unwrap();
-        let enforced = Enforced::of(&manifest, Some(&NONE), 200_000).unwrap();
+        let enforced = Enforced::decide(&manifest, Some(&NONE), 200_000).unwrap();
         let limits = enforced.limits().unwrap();
         let pay = |to, times| {
             refused(
@@ -177,10 +179,10 @@ mod tests {
     fn only_the_defaults_give_way() {
         let mut manifest = load(GOOD).unwrap();
         let is_limited = |manifest: &Manifest, current, gas| {
-            Enforced::of(manifest, current, gas).map(|enforced| enforced.limits().is_some()).ok()
+            Enforced::decide(manifest, current, gas).map(|enforced| enforced.limits().is_some()).ok()
         };
         let none = NONE;
-        let some = crate::model::limits::of_all(&manifest).unwrap().encoded;
+        let some = crate::model::limits::from_policy(&manifest).unwrap().encoded;
         assert_eq!(is_limited(&manifest, None, 200_000), Some(false));
         assert_eq!(is_limited(&manifest, Some(&none), 70_000), Some(false));
         assert_eq!(is_limited(&manifest, Some(&some), 70_000), Some(true));

@@ -140,7 +140,7 @@ impl Entry {
 ///
 /// # Errors
 /// Names the key that the contract cannot express.
-pub(crate) fn of(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestError> {
+pub(crate) fn explicit(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestError> {
     let limited = manifest.policy.allow.iter().any(|allow| !allow.bounds.is_empty() || allow.budget.is_some());
     if !limited && manifest.policy.max_fees_per_day.is_none() {
         return Ok(None);
@@ -149,14 +149,14 @@ pub(crate) fn of(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestE
         let problem = "only the chain enforces `where`, `budget` and `max_fees_per_day`: remove them, or this key";
         return Err(ManifestError::new("policy.enforce_on_chain", problem));
     }
-    of_all(manifest).map(Some)
+    from_policy(manifest).map(Some)
 }
 
-/// Like [`of`], but a manifest without limits gives limits that allow everything that the policy allows.
+/// Like [`explicit`], but a manifest without limits gives limits that allow everything that the policy allows.
 ///
 /// # Errors
-/// As [`of`].
-pub(crate) fn of_all(manifest: &Manifest) -> Result<SessionLimits, ManifestError> {
+/// As [`explicit`].
+pub(crate) fn from_policy(manifest: &Manifest) -> Result<SessionLimits, ManifestError> {
     let entries = entries(&manifest.allowed())?;
     let fees = manifest.policy.max_fees_per_day.map(|most| most.0);
     Ok(SessionLimits { encoded: encoded::encode(&entries, fees)?, fees, entries })

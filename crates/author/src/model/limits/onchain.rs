@@ -102,7 +102,7 @@ mod tests {
     #[test]
     fn calls_are_checked_against_the_on_chain_limits() {
         let budget = "where.to = \"0x00000000000000000000000000000000000000b0\"\nbudget = { amount = \"amount\", per_run = 9 }\n[network]";
-        let limits = limits::of(&load(&GOOD.replace("[network]", budget)).unwrap()).unwrap().unwrap().encoded;
+        let limits = limits::explicit(&load(&GOOD.replace("[network]", budget)).unwrap()).unwrap().unwrap().encoded;
         let token = Address::with_last_byte(2);
         let pays = |to: u8, amount: u64| {
             [hex!("a9059cbb").as_slice(), &(Address::with_last_byte(to), U256::from(amount)).abi_encode()].concat()
@@ -126,7 +126,7 @@ mod tests {
     #[test]
     fn a_day_s_earlier_spending_counts() {
         let budget = "budget = { amount = \"amount\", per_day = 9 }\n[network]";
-        let limits = limits::of(&load(&GOOD.replace("[network]", budget)).unwrap()).unwrap().unwrap().encoded;
+        let limits = limits::explicit(&load(&GOOD.replace("[network]", budget)).unwrap()).unwrap().unwrap().encoded;
         let pays = [hex!("a9059cbb").as_slice(), &(Address::with_last_byte(7), U256::from(4)).abi_encode()].concat();
         let token = Address::with_last_byte(2);
         let text =

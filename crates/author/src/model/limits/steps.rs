@@ -10,7 +10,7 @@ use crate::model::grant::MANAGER;
 use crate::model::limits::encoded::{MAX_RULES, validation_gas};
 use crate::model::manifest::{AllowTable, Manifest, selector};
 
-/// Maximum number of argument rules and listed recipients in the narrowed limits. Each costs every run 800 gas.
+/// Maximum number of argument rules and listed recipients in the narrowed limits. Each costs a run up to 800 gas.
 const MAX_WORDS: usize = 64;
 /// Functions that give tokens away, each with the index of its beneficiary.
 const PAYMENTS: [(&str, u16); 3] =
@@ -135,7 +135,7 @@ mod tests {
         let step = |to| json!({ "target": Address::with_last_byte(2), "abi": PAYMENTS[0].0, "args": [Address::with_last_byte(to), to] });
         manifest.steps = recipients.into_iter().map(step).collect();
         manifest.args.clear();
-        let mut limits = crate::model::limits::of_all(&manifest).unwrap().encoded;
+        let mut limits = crate::model::limits::from_policy(&manifest).unwrap().encoded;
         fix_arguments(&mut limits, &manifest, gas);
         (manifest, limits)
     }

@@ -18,7 +18,7 @@ fn with(keys: &str) -> Manifest {
 fn calling(function: &str, keys: &str) -> Result<SessionLimits, ManifestError> {
     let text = GOOD.replace("transfer(address to, uint256 amount)", function);
     assert_ne!(text, GOOD);
-    of(&load(&text.replace("[network]", &format!("{keys}\n[network]"))).unwrap()).map(Option::unwrap)
+    explicit(&load(&text.replace("[network]", &format!("{keys}\n[network]"))).unwrap()).map(Option::unwrap)
 }
 
 const PAYMENTS: &str = r#"
@@ -39,13 +39,13 @@ fn limits_are_encoded_as_another_library_encodes_them() {
     // [[0x…01, 0x00000000, 10^17, [], 0, [], 0, 0],
     //  [0x…02, 0xa9059cbb, 0, [[1, 0, 100000000]], 0, [0x…11, 0x…12], 1, 1]], [[100000000, 250000000]]
     const ETHERS: B256 = b256!("993d218c7d42bcacff886d1ac089810c59c65e920fed76021ad006889dc67021");
-    let limits = of(&with(PAYMENTS)).unwrap().unwrap();
+    let limits = explicit(&with(PAYMENTS)).unwrap().unwrap();
     assert_eq!(keccak256(limits.encoded.abi_encode()), ETHERS, "{:#?}", limits.encoded);
 }
 
 #[test]
 fn a_manifest_without_the_keys_has_no_limits() {
-    assert!(of(&load(GOOD).unwrap()).unwrap().is_none());
+    assert!(explicit(&load(GOOD).unwrap()).unwrap().is_none());
     let written = serde_json::to_string(&load(GOOD).unwrap()).unwrap();
     assert!(!written.contains("where") && !written.contains("budget") && !written.contains("earlier"), "{written}");
 }
@@ -78,7 +78,7 @@ fn each_further_value_is_a_rule_and_shares_the_budget() {
 #[test]
 fn ether_has_a_budget_too() {
     let text = GOOD.replacen("000000000001\"", "000000000001\"\n        budget.per_day = \"0.2 ether\"", 1);
-    let limits = of(&load(&text).unwrap()).unwrap().unwrap();
+    let limits = explicit(&load(&text).unwrap()).unwrap().unwrap();
     assert_eq!((limits.encoded.rules[0].budget, limits.encoded.rules[0].amountArgument), (1, u16::MAX));
     assert!(limits.in_words()[0].ends_with("in all 0.2 ether a day"), "{:?}", limits.in_words());
 }
@@ -86,7 +86,7 @@ fn ether_has_a_budget_too() {
 #[test]
 fn the_fees_of_a_day_have_a_rule_and_a_budget_of_their_own() {
     let text = GOOD.replace("[policy]", "[policy]\nmax_fees_per_day = \"0.05 ether\"");
-    let limits = of(&load(&text).unwrap()).unwrap().unwrap();
+    let limits = explicit(&load(&text).unwrap()).unwrap().unwrap();
     let rule = limits.encoded.rules.last().unwrap();
     let budget = limits.encoded.budgets.last().unwrap();
     assert_eq!((rule.target, rule.budget, rule.amountArgument), (Address::ZERO, 1, u16::MAX));
@@ -96,10 +96,10 @@ fn the_fees_of_a_day_have_a_rule_and_a_budget_of_their_own() {
 
 #[test]
 fn insufficient_verification_gas_gets_a_warning() {
-    let daily = of(&with(PAYMENTS)).unwrap().unwrap();
-    assert!(daily.doubt(100_000).unwrap().contains("`verification_gas` is 100,000"));
-    assert_eq!(daily.doubt(150_000), None);
-    assert_eq!(of(&with("where.amount = 5")).unwrap().unwrap().doubt(100_000), None);
+    let daily = explicit(&with(PAYMENTS)).unwrap().unwrap();
+    assert!(daily.gas_warning(100_000).unwrap().contains("`verification_gas` is 100,000"));
+    assert_eq!(daily.gas_warning(150_000), None);
+    assert_eq!(explicit(&with("where.amount = 5")).unwrap().unwrap().gas_warning(100_000), None);
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn unsupported_limits_are_rejected_by_name() {
         assert_eq!(error.key, format!("policy.allow[1].{key}"), "{keys}: {error}");
         assert!(error.problem.contains(why), "{keys}: {error}");
     }
-    let error = of(&with(&many)).unwrap_err();
+    let error = explicit(&with(&many)).unwrap_err();
     assert!(error.key == "policy.allow" && error.problem.contains("32 rules"), "{error}");
     assert_eq!(publication::policy(&with(&many)).unwrap_err(), error, "`check` reports the same error");
 }
@@ -136,7 +136,7 @@ fn unsupported_limits_are_rejected_by_name() {
 #[test]
 fn exceeded_limits_are_reported() {
     let manifest = with(PAYMENTS);
-    let limits = of(&manifest).unwrap().unwrap();
+    let limits = explicit(&manifest).unwrap().unwrap();
     let words = limits.in_words();
     assert_eq!(words.len(), 1);
     assert!(words[0].contains("`amount` is 100000000 at most") && words[0].contains("250000000 a day"), "{words:?}");
@@ -167,7 +167,7 @@ fn a_range_includes_its_bounds() {
         ("where.amount.min = 5", "is 5 at least", [false, true, true, true]),
         ("where.amount = { min = \"5\", max = 6 }", "is from 5 to 6", [false, true, true, false]),
     ] {
-        let limits = of(&with(keys)).unwrap().unwrap();
+        let limits = explicit(&with(keys)).unwrap().unwrap();
         assert!(limits.in_words()[0].ends_with(text), "{:?}", limits.in_words());
         for (amount, is_allowed) in (4..).zip(allowed) {
             let call = transfer(1, amount);

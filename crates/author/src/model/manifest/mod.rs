@@ -493,7 +493,7 @@ mod tests {
     fn a_bound_can_name_the_account() {
         let limits = |to: &str| {
             let manifest = load(&GOOD.replace("[network]", &format!("where.to = ['{to}']\n[network]"))).unwrap();
-            crate::model::limits::of(&manifest).unwrap().unwrap().encoded
+            crate::model::limits::explicit(&manifest).unwrap().unwrap().encoded
         };
         assert_eq!(limits(ACCOUNT), limits("0x00000000000000000000000000000000000000aa"));
     }

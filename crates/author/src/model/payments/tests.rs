@@ -364,7 +364,7 @@ fn the_chain_limits_the_recipients_and_the_total() {
     assert!(!project.code.contains("Secret"));
     publication::policy(&project.manifest).unwrap();
     let none = Limits { rules: Vec::new(), budgets: Vec::new() };
-    let enforced = Enforced::of(&project.manifest, Some(&none), 0).unwrap();
+    let enforced = Enforced::decide(&project.manifest, Some(&none), 0).unwrap();
     let limits = enforced.limits().unwrap();
     let total = U256::from(MAX_LISTED) * U256::from(2_500_000_000_000_000_000_u64);
     assert_eq!(limits.rules[0].recipients.len(), MAX_LISTED);
@@ -376,7 +376,7 @@ fn the_chain_limits_the_recipients_and_the_total() {
 fn attempts_raise_the_daily_budget_unless_it_sets_the_pace() {
     let totals_in_a_day = |top: &str, cron: &str| {
         let manifest = open(3, "1", top, &format!("[[triggers]]\ncron = '{cron}'")).unwrap().manifest;
-        let budget = limits::of(&manifest).unwrap().unwrap().encoded.budgets.remove(0);
+        let budget = limits::explicit(&manifest).unwrap().unwrap().encoded.budgets.remove(0);
         assert_eq!(budget.maxPerOperation, U256::from(3 * 10_u64.pow(18)));
         (budget.maxPerDay / budget.maxPerOperation).to::<u8>()
     };
@@ -391,7 +391,7 @@ fn a_longer_list_needs_an_entry_of_its_own() {
     let entry = &refusal[refusal.find("[[policy.allow]]").unwrap()..];
     let manifest = open(MAX_LISTED + 1, "1", "", entry).unwrap().manifest;
     assert_eq!(entry, budget_entry(&manifest.payments.as_ref().unwrap().summary.unwrap(), 1));
-    let limits = limits::of(&manifest).unwrap().unwrap().encoded;
+    let limits = limits::explicit(&manifest).unwrap().unwrap().encoded;
     assert!(limits.rules.len() == 1 && limits.rules[0].recipients.is_empty() && limits.budgets.len() == 1);
 }
 

@@ -120,7 +120,7 @@ impl Plan {
         };
         let reserve = reserve + if manifest.overlap { OVERLAP_GAS } else { 0 };
         let verification_gas = network.block.rules.validation_room().saturating_sub(reserve);
-        let enforced = Enforced::of(manifest, found.limits.as_ref(), verification_gas)?;
+        let enforced = Enforced::decide(manifest, found.limits.as_ref(), verification_gas)?;
         let mut plan = Self {
             // Versions that stay share the session, and have other steps.
             enforced: if choices.keep_earlier { enforced } else { enforced.with_steps(manifest, verification_gas) },

@@ -113,7 +113,7 @@ pub(crate) fn wanted(
         policy_hash,
         policy,
         session_key,
-        limits: limits::of(manifest)?.map(|limits| limits.in_words()).unwrap_or_default(),
+        limits: limits::explicit(manifest)?.map(|limits| limits.in_words()).unwrap_or_default(),
         workflow,
         follows: followed.map(|(_, following)| following),
         wallet,

@@ -30,7 +30,7 @@ pub(super) async fn check_payment(
     if !summary.is_certain || status.state != State::Waiting {
         return Ok(None);
     }
-    let Some(payments) = Payments::of(&summary.calls) else { return Ok(None) };
+    let Some(payments) = Payments::from_calls(&summary.calls) else { return Ok(None) };
     Ok(Payer::new(network, status).shortfall(&payments, units).await?.map(warning))
 }
 

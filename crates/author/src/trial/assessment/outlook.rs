@@ -49,5 +49,5 @@ impl Outlook {
 }
 
 fn only_pay(steps: &[Call]) -> bool {
-    Payments::of(steps).is_some() || steps.iter().all(|call| call.data.starts_with(&transferFromCall::SELECTOR))
+    Payments::from_calls(steps).is_some() || steps.iter().all(|call| call.data.starts_with(&transferFromCall::SELECTOR))
 }

@@ -65,7 +65,7 @@ impl Subject {
             validAfter: Default::default(),
             validUntil: Default::default(),
         };
-        let limits = enforced::of_new_session(manifest, block.rules.validation_room());
+        let limits = enforced::for_new_session(manifest, block.rules.validation_room());
         Some(Self { workflow: Arc::new(Workflow::new(id, published, block.timestamp)), limits, owed: Owed::default() })
     }
 

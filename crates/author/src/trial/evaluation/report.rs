@@ -100,7 +100,8 @@ async fn add_whole_list(checked: &mut CheckedCalls, check: &ListCheck<'_>, known
     }
     if !tries_all {
         // The dry run has the changes of the first operation only.
-        let sums = Payments::of(executed.as_ref().unwrap_or(&calls)).map(|payments| payments.sums).unwrap_or_default();
+        let sums =
+            Payments::from_calls(executed.as_ref().unwrap_or(&calls)).map(|payments| payments.sums).unwrap_or_default();
         checked.changes.retain_mut(|change| {
             let sum = sums.get(&change.token).and_then(|sum| I256::try_from(*sum).ok());
             change.change = sum.map_or(change.change, |sum| -sum);
@@ -169,7 +170,7 @@ async fn add_limits(checked: &mut CheckedCalls, check: &ListCheck<'_>) -> Option
     let executed = match limits.stop(evaluated.spent.clone(), items.iter().copied()) {
         None => items.iter().flat_map(|item| item.calls.clone()).collect(),
         Some(stop) => {
-            let units = call_check::read_units(context, &Payments::of(&stop.calls).unwrap_or_default()).await;
+            let units = call_check::read_units(context, &Payments::from_calls(&stop.calls).unwrap_or_default()).await;
             let open = list.items.iter().filter(|item| !item.key.is_opening()).count() + list.further;
             checked.warnings.push(stop.warning(open, evaluated.has_begun, manifest.payments.is_some(), &units));
             stop.calls

@@ -99,7 +99,7 @@ impl Stop {
             let remedy = "Correct the item or the policy, and publish again";
             return Code::RunLimit.warning(message).with("key", key).remedy(Join::Sentence, remedy);
         };
-        let paid = Payments::of(&self.calls).map(|payments| format!(" ({})", payments.in_words(units)));
+        let paid = Payments::from_calls(&self.calls).map(|payments| format!(" ({})", payments.in_words(units)));
         let mut message = format!(
             "`{limit}` covers only {executed} of {}{}, so {} would stop at {key:?}",
             counted(open, "open item"),

@@ -59,9 +59,10 @@ pub(crate) async fn check_network(
     if manifest.contracts().is_none() {
         return messages;
     }
-    let limits = limits::of(manifest).ok().flatten();
-    messages
-        .extend(Code::SessionLimits.warnings(limits.and_then(|limits| limits.doubt(block.rules.validation_room()))));
+    let limits = limits::explicit(manifest).ok().flatten();
+    messages.extend(
+        Code::SessionLimits.warnings(limits.and_then(|limits| limits.gas_warning(block.rules.validation_room()))),
+    );
     let Some(announced) = announced else { return messages };
     if manifest.any_event && !block.rules.edition.rules().one_in_flight {
         messages.push(Code::NeedsEdition.warning(
@@ -191,7 +192,7 @@ fn is_precompiled(address: Address) -> bool {
 
 /// Finds budgets that are written in `ether` for a token that does not have 18 decimals.
 async fn budget_units(manifest: &Manifest, written: &Value, rpc: &Rpc, block: &Block) -> Vec<String> {
-    let tokens = limits::of(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+    let tokens = limits::explicit(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
     let mut warnings = Vec::new();
     for (key, token, amount) in
         written::budgets_in_ether(written).into_iter().filter(|(_, token, _)| tokens.contains(token))

@@ -81,7 +81,7 @@ fn due_times(manifest: &Manifest, now: u64) -> Option<Vec<u64>> {
         return None;
     }
     let (after, until) = publication::window(manifest).ok()?;
-    let workflow = due::unpublished(&triggers, (after, until));
+    let workflow = due::unpublished(&triggers, due::Validity { after, until });
     let mut from = now.max(after);
     let horizon = from + RUNS * 31 * DAY;
     let end = if until == 0 { horizon } else { until.min(horizon) };

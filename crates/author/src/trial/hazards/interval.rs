@@ -14,7 +14,8 @@ pub(crate) fn warning(manifest: &Manifest, edition: Option<Edition>, now: u64) -
     let interval = manifest.interval?;
     let mut schedules = publication::triggers(manifest).ok()?;
     schedules.retain(|trigger| matches!(trigger.kind, KIND_CRON | KIND_INTERVAL));
-    let times_from = |start| due::named(&schedules, (0, 0), manifest.network, start, DUE_TIMES);
+    let times_from =
+        |start| due::next_unpublished(&schedules, due::Validity::default(), manifest.network, start, DUE_TIMES);
     let mut times = times_from(now)?;
     // A search covers one year, which has only eleven gaps between monthly runs.
     times.extend(times_from(times.last()?.1.timestamp().unsigned_abs() + 1)?);
