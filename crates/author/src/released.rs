@@ -38,8 +38,7 @@ pub mod workflow {
         pub use crate::trial::compile::{Built, build};
     }
     pub mod check {
-        pub use crate::commands::check::{CheckOptions, Finding, Status};
-        pub use crate::commands::shared::check as run;
+        pub use crate::commands::check::{CheckOptions, Finding, Status, run};
     }
     pub mod curators {
         pub mod announce {
@@ -103,12 +102,11 @@ pub mod workflow {
         };
     }
     pub mod run {
-        pub use crate::commands::shared::run;
+        pub use crate::commands::run::run;
         pub use crate::trial::simulation::RunOptions;
     }
     pub mod scaffold {
-        pub use crate::commands::scaffold::NewOptions;
-        pub use crate::commands::shared::new;
+        pub use crate::commands::scaffold::{NewOptions, new};
     }
     pub mod watch {
         pub use self::{inspect as look, published as standing};

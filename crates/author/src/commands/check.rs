@@ -22,7 +22,7 @@ use crate::trial::explain::{Facts, explain};
 use crate::trial::hazards::{self, Hazard, Severity};
 use crate::trial::runner::Runner;
 use crate::trial::typecheck::{self, Types};
-use crate::trial::{policy_check, report, sample};
+use crate::trial::{ScriptRunner, policy_check, report, sample};
 
 #[derive(Args)]
 pub struct CheckOptions {
@@ -72,16 +72,16 @@ impl Finding {
 
 /// A finding, with the code of its diagnostic unless all is well.
 #[derive(Serialize)]
-struct Coded {
+struct CodedFinding {
     #[serde(flatten)]
     finding: Finding,
     code: Option<&'static str>,
 }
 
 impl Finding {
-    fn coded(self, code: Code) -> Coded {
+    fn coded(self, code: Code) -> CodedFinding {
         let has_problem = matches!(self.status, Status::Warning | Status::Failed);
-        Coded { code: has_problem.then(|| code.name()), finding: self }
+        CodedFinding { code: has_problem.then(|| code.name()), finding: self }
     }
 }
 
@@ -89,17 +89,17 @@ impl Finding {
 ///
 /// # Errors
 /// When there is no workflow to check, or its manifest cannot be read.
-pub(crate) fn run<R: Runner>(options: &CheckOptions) -> anyhow::Result<bool> {
+pub fn run(options: &CheckOptions) -> anyhow::Result<bool> {
     let project = Project::open(&options.path, &options.overrides)?;
     project.has_own_code()?;
-    let findings = check::<R>(&project);
-    let good = findings.iter().all(|Coded { finding, .. }| finding.status != Status::Failed);
+    let findings = check(&project);
+    let good = findings.iter().all(|CodedFinding { finding, .. }| finding.status != Status::Failed);
     if options.json {
         let text = serde_json::json!({ "workflow": project.manifest.name, "ok": good, "checks": findings });
         println!("{}", serde_json::to_string_pretty(&text)?);
         return Ok(good);
     }
-    for Coded { finding, .. } in &findings {
+    for CodedFinding { finding, .. } in &findings {
         let (style, word) = match finding.status {
             Status::Ok => (GOOD, "ok"),
             Status::Warning => (WARNING, "warn"),
@@ -111,12 +111,13 @@ pub(crate) fn run<R: Runner>(options: &CheckOptions) -> anyhow::Result<bool> {
             print_location(&project, line, finding.columns.clone());
         }
     }
-    match good {
-        true if project.manifest.account.is_none() => {
-            println!("\n{GOOD}{} is good{GOOD:#}; set `account` to publish it", project.manifest.name);
-        }
-        true => println!("\n{GOOD}{} can be published{GOOD:#}", project.manifest.name),
-        false => println!("\n{BAD}{} needs corrections{BAD:#}", project.manifest.name),
+    let name = &project.manifest.name;
+    if !good {
+        println!("\n{BAD}{name} needs corrections{BAD:#}");
+    } else if project.manifest.account.is_none() {
+        println!("\n{GOOD}{name} is good{GOOD:#}; set `account` to publish it");
+    } else {
+        println!("\n{GOOD}{name} can be published{GOOD:#}");
     }
     Ok(good)
 }
@@ -127,12 +128,12 @@ fn print_location(project: &Project, line: u32, columns: Option<Range<usize>>) {
     }
 }
 
-fn check<R: Runner>(project: &Project) -> Vec<Coded> {
+fn check(project: &Project) -> Vec<CodedFinding> {
     let triggers = triggers(project);
-    let of_triggers = if triggers.status == Status::Failed { Code::InvalidTrigger } else { Code::NeverDue };
+    let triggers_code = if triggers.status == Status::Failed { Code::InvalidTrigger } else { Code::NeverDue };
     let mut findings = vec![
         manifest(project).coded(Code::ManifestMistake),
-        triggers.coded(of_triggers),
+        triggers.coded(triggers_code),
         policy(project).coded(Code::Policy),
     ];
     let interval = hazards::interval::warning(&project.manifest, None, due::now());
@@ -152,9 +153,11 @@ fn check<R: Runner>(project: &Project) -> Vec<Coded> {
     findings.push(compiles.coded(if runs { Code::CodeMistake } else { Code::ScriptFails }));
     findings.push(types(project).coded(Code::CodeMistake));
     if runs {
-        findings.push(start::<R>(project).coded(Code::ScriptFails));
-        findings
-            .extend(R::unchecked().map(|limits| Finding::new("limits", Status::Skipped, limits).coded(Code::NotTried)));
+        findings.push(start(project).coded(Code::ScriptFails));
+        findings.extend(
+            ScriptRunner::unchecked()
+                .map(|limits| Finding::new("limits", Status::Skipped, limits).coded(Code::NotTried)),
+        );
     }
     findings
 }
@@ -190,18 +193,18 @@ fn triggers(project: &Project) -> Finding {
     let now = due::now();
     // A separate finding reports a `valid_until` in the past.
     let is_over = hazards::written::expired(manifest, now).is_some();
-    match due::next(manifest, &triggers, now, 3).filter(|_| !is_over) {
+    let next = if is_over { None } else { due::next(manifest, &triggers, now, 3) };
+    match next {
         None => {
             let text = describe::triggers(manifest).join("\nand ");
             let by_chain = manifest
                 .triggers
                 .iter()
                 .any(|table| table.event.is_some() || table.onchain.is_some() || table.feed.is_some());
-            let why = match (by_chain, manifest.network) {
-                (false, None) if !is_over => {
-                    "\n(the times are unknown without `[network]`: an interval counts the network's slots)"
-                }
-                _ => "",
+            let why = if !by_chain && manifest.network.is_none() && !is_over {
+                "\n(the times are unknown without `[network]`: an interval counts the network's slots)"
+            } else {
+                ""
             };
             Finding::new("triggers", Status::Ok, format!("due {text}{why}{limits}"))
         }
@@ -232,13 +235,14 @@ fn policy(project: &Project) -> Finding {
                 crate::model::units::grouped(table.max_call_gas),
                 table.max_fee_per_gas,
             );
-            let held = limits::explicit(&project.manifest).ok().flatten().map(|limits| limits.in_words());
+            let session_limits = limits::explicit(&project.manifest).ok().flatten().map(|limits| limits.in_words());
             let paid = project
                 .manifest
                 .paymaster
                 .as_ref()
                 .map(|paymaster| format!("paymaster {} pays for gas", paymaster.address));
-            let lines: Vec<String> = std::iter::once(detail).chain(paid).chain(held.unwrap_or_default()).collect();
+            let lines: Vec<String> =
+                std::iter::once(detail).chain(paid).chain(session_limits.unwrap_or_default()).collect();
             Finding::new("policy", Status::Ok, lines.join("\n"))
         }
     }
@@ -275,7 +279,7 @@ fn steps(project: &Project, declared: &Declared) -> Finding {
 fn code(project: &Project) -> Finding {
     let limits = Limits::default();
     if let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting) {
-        let mut finding = ending("code", project, &outcome, &limits, std::time::Duration::ZERO);
+        let mut finding = outcome_finding("code", project, &outcome, &limits, std::time::Duration::ZERO);
         if let Some(problem) = &project.unjoined {
             finding.detail = format!("{problem}\n{}", finding.detail);
         }
@@ -309,7 +313,7 @@ fn types(project: &Project) -> Finding {
 }
 
 /// Runs the code up to its first read.
-fn start<R: Runner>(project: &Project) -> Finding {
+fn start(project: &Project) -> Finding {
     let manifest = &project.manifest;
     if let Some(name) = manifest.feeds.keys().next() {
         return Finding::new(
@@ -342,19 +346,21 @@ fn start<R: Runner>(project: &Project) -> Finding {
         limits: limits.clone(),
         until: None,
     };
-    let report = match R::without_chain(job) {
+    let report = match ScriptRunner::without_chain(job) {
         Ok(report) => report,
         Err(error) => return Finding::new("start", Status::Skipped, error.to_string()),
     };
     match &report.outcome {
         Outcome::ReadFailed => {
-            Finding::new("start", Status::Ok, format!("it runs in {} up to its first read", R::PLACE))
+            Finding::new("start", Status::Ok, format!("it runs in {} up to its first read", ScriptRunner::PLACE))
         }
-        Outcome::Calls(_) | Outcome::NothingToDo => {
-            Finding::new("start", Status::Ok, format!("it runs in {} to its end, without reading a chain", R::PLACE))
-        }
+        Outcome::Calls(_) | Outcome::NothingToDo => Finding::new(
+            "start",
+            Status::Ok,
+            format!("it runs in {} to its end, without reading a chain", ScriptRunner::PLACE),
+        ),
         outcome if is_invented => {
-            let ended = ending("start", project, outcome, &limits, report.wall);
+            let ended = outcome_finding("start", project, outcome, &limits, report.wall);
             let detail = format!(
                 "with an event that `check` invented from the trigger's signature, it fails: {}\nIf no real event has such values, this does \
                  not matter: `workflow run` takes the last real one. If values are missing, compare the signature with the contract's: \
@@ -363,11 +369,12 @@ fn start<R: Runner>(project: &Project) -> Finding {
             );
             Finding { status: Status::Warning, detail, ..ended }
         }
-        outcome => ending("start", project, outcome, &limits, report.wall),
+        outcome => outcome_finding("start", project, outcome, &limits, report.wall),
     }
 }
 
-fn ending(
+/// Explains how compiling or running the script ended.
+fn outcome_finding(
     what: &'static str,
     project: &Project,
     outcome: &Outcome,

@@ -16,7 +16,7 @@ use crate::commands::items_csv::CsvFlag;
 use crate::commands::list::{self, ListOptions};
 use crate::commands::network_file::{self, SaveFlag};
 use crate::commands::retry::{self, RetryOptions};
-use crate::commands::shared::{self, NetworkFlag};
+use crate::commands::run::{self, NetworkFlag};
 use crate::commands::status::{self, StatusOptions};
 use crate::commands::test;
 use crate::trial::simulation::RunOptions;
@@ -61,7 +61,7 @@ enum Parsed {
 }
 
 impl AuthorCommand {
-    /// Runs the command. `false`: something is wrong with the workflow, and was printed.
+    /// Runs the command. Returns `false` if it has printed a problem with the workflow.
     ///
     /// # Errors
     /// When the command failed.
@@ -75,7 +75,7 @@ impl AuthorCommand {
             Parsed::Released(command) => command.run().await,
             Parsed::Funds(command) => Box::pin(command.run()).await.map(|()| true),
             Parsed::Import(importer) => Box::pin(importer.run()).await,
-            Parsed::Run(options, network) => Box::pin(shared::run_with(*options, &network)).await,
+            Parsed::Run(options, network) => Box::pin(run::run_with(*options, &network)).await,
             Parsed::Curate(options, trials) => Box::pin(curate::run_with(*options, &trials)).await.map(|()| true),
             Parsed::Status(options, csv, CheckFlag { check }) => {
                 Box::pin(status::run_with(&options, &csv, check)).await

@@ -58,13 +58,15 @@ impl FromStr for Publication {
 pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
     let Publication { curator, name, text } = &options.publication;
     let network = options.network.open().await?;
-    let (rpc, registry, block) = (&network.rpc, network.contracts.registry, &network.block);
+    let rpc = &network.rpc;
+    let registry = network.contracts.registry;
+    let block = &network.block;
     let versions = versions(rpc, registry, *curator, *name, block).await?;
     if versions.is_empty() {
         bail!("{curator} has announced nothing under this name on this network");
     }
     let Some(number) = options.version else {
-        let messages: Vec<_> = (1_u64..)
+        let listed: Vec<_> = (1_u64..)
             .zip(&versions)
             .map(|(number, version)| {
                 json!({
@@ -75,7 +77,7 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
             })
             .collect();
         if options.json {
-            println!("{}", serde_json::to_string_pretty(&json!({ "curator": curator, "versions": messages }))?);
+            println!("{}", serde_json::to_string_pretty(&json!({ "curator": curator, "versions": listed }))?);
             return Ok(());
         }
         println!("{BOLD}{text}{BOLD:#}");
@@ -103,19 +105,23 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
         crate::model::restored::policy(&allowed).allow.iter().map(|allow| permits::allowed(allow, &known)).collect();
     let calls = declared.map(|declared| report::of_calls(&declared.calls, &known));
     if options.json {
-        let messages = json!({ "version": number, "code": script, "calls": calls, "permits": permitted });
-        println!("{}", serde_json::to_string_pretty(&messages)?);
+        let output = json!({ "version": number, "code": script, "calls": calls, "permits": permitted });
+        println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(());
     }
     println!("{BOLD}{text}, version {number}, permits{BOLD:#}");
-    permitted.iter().for_each(|call| println!("  {call}"));
+    for call in &permitted {
+        println!("  {call}");
+    }
     println!("\n{BOLD}and does{BOLD:#}");
     for call in calls.iter().flatten() {
         println!("  {}", crate::trial::report::in_words(call));
     }
     // The text is untrusted.
     let script: String = script.chars().filter(|c| !c.is_control() || *c == '\n' || *c == '\t').collect();
-    script.lines().for_each(|line| println!("{line}"));
+    for line in script.lines() {
+        println!("{line}");
+    }
     Ok(())
 }
 

@@ -25,15 +25,17 @@ pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
 pub(crate) async fn engine() -> anyhow::Result<()> {
     let request = std::io::stdin().lines().next().context("the input has no request")??;
     let channel = Arc::new(Channel::new(|line| std::println!("{line}")));
-    let (receiving, (ends, ended)) = (channel.clone(), oneshot::channel());
+    let receiving = channel.clone();
+    let (input_end_tx, input_end_rx) = oneshot::channel();
     std::thread::spawn(move || {
         let read = std::io::stdin().lines().try_for_each(|line| anyhow::Ok(receiving.receive(&line?)?));
-        drop(ends.send(read));
+        // The receiver is gone if the session has ended first.
+        let _ = input_end_tx.send(read);
     });
     tokio::select! {
         biased;
         last = package::answer(&request, channel) => std::println!("{last}"),
-        read = ended => return read?.and(Err(anyhow::anyhow!("the input ended before the session"))),
+        read = input_end_rx => return read?.and(Err(anyhow::anyhow!("the input ended before the session"))),
     }
     Ok(())
 }

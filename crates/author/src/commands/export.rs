@@ -30,9 +30,9 @@ mod registry {
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Origin {
     pub from: Address,
-    /// That of the first transaction.
+    /// The nonce of the first transaction.
     pub nonce: Option<U256>,
-    /// The last transaction asks the wallet to authorize it (EIP-7702).
+    /// The delegate that the last transaction asks the wallet to authorize (EIP-7702).
     pub delegate: Option<Address>,
 }
 
@@ -147,7 +147,8 @@ impl SigningFlags {
         quiet: bool,
     ) -> anyhow::Result<()> {
         let Some(path) = self.file() else { return Ok(()) };
-        let (chain, from) = (rpc.chain(), origin.from);
+        let chain = rpc.chain();
+        let from = origin.from;
         if self.safe_file.is_some() {
             simulate(rpc, from, calls).await.with_context(|| format!("{} was not written", path.display()))?;
         }
@@ -162,7 +163,9 @@ impl SigningFlags {
                 counted(calls.len(), "transaction"),
                 path.display()
             );
-            calls.iter().for_each(|call| println!("  {}", call.what));
+            for call in calls {
+                println!("  {}", call.what);
+            }
             if origin.nonce.is_some() {
                 println!("If another transaction takes their nonces first, repeat this command.");
             }

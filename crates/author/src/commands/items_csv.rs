@@ -31,7 +31,7 @@ use crate::model::units::{counted, timestamp};
 use crate::system;
 use crate::trial::losses::{Loss, Losses, RunSummary};
 
-/// The file has all runs.
+/// The number of runs to search for the file: all of them.
 pub(crate) const RUNS: usize = usize::MAX;
 /// Spreadsheets read a file as UTF-8 only if it begins with this.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
@@ -66,11 +66,11 @@ struct Booking {
 }
 
 impl Booking {
-    fn of(operation: &Operation) -> Self {
+    fn new(operation: &Operation) -> Self {
         Self { transaction: operation.transaction, block: operation.block, fee: operation.fee }
     }
 
-    /// The shares add up to the fee.
+    /// Splits the fee into equal shares. The first also gets the remainder.
     fn shares(self, count: usize) -> impl Iterator<Item = Self> {
         let (share, rest) = self.fee.div_rem(U256::from(count.max(1)));
         (0..count).map(move |index| Self { fee: if index == 0 { share + rest } else { share }, ..self })
@@ -82,8 +82,8 @@ impl Row {
         Self { due: Some(due), key: key.to_owned(), outcome, reason: reason.to_owned(), ..Self::default() }
     }
 
-    fn of_fee(operation: &Operation, reason: &str) -> Self {
-        Self { outcome: "fee", reason: reason.to_owned(), booking: Some(Booking::of(operation)), ..Self::default() }
+    fn fee_only(operation: &Operation, reason: &str) -> Self {
+        Self { outcome: "fee", reason: reason.to_owned(), booking: Some(Booking::new(operation)), ..Self::default() }
     }
 }
 
@@ -92,10 +92,10 @@ struct Export<'a> {
     ledger: &'a Ledger,
     known: &'a Decoder,
     /// The owner's payments and settlements, by the item's nonce key.
-    later: BTreeMap<Address, Booking>,
+    owner_bookings: BTreeMap<Address, Booking>,
     rows: Vec<Row>,
     /// What the endpoint did not show.
-    gaps: BTreeSet<&'static str>,
+    missing: BTreeSet<&'static str>,
 }
 
 /// Writes the file, and returns warnings about what it lacks.
@@ -113,18 +113,21 @@ pub(crate) async fn write(
         bail!("--csv: nothing was written: {failure:#}");
     }
     let ledger = &losses.ledger;
-    let mut export = Export { network, ledger, known, later: BTreeMap::new(), rows: Vec::new(), gaps: BTreeSet::new() };
-    export.gaps.extend(losses.is_incomplete.then_some("some runs or outcomes"));
-    export.read_later().await;
+    let mut export =
+        Export { network, ledger, known, owner_bookings: BTreeMap::new(), rows: Vec::new(), missing: BTreeSet::new() };
+    if losses.is_incomplete {
+        export.missing.insert("some runs or outcomes");
+    }
+    export.read_owner_bookings().await;
     for run in &ledger.runs {
         export.add_run(run).await;
     }
-    let Export { mut rows, gaps, .. } = export;
+    let Export { mut rows, missing, .. } = export;
     rows.extend(losses.given_up.iter().flat_map(rows_of_events));
     rows.extend(losses.progress.iter().flat_map(open_rows));
-    rows.extend(ledger.reverts.iter().map(|operation| Row::of_fee(operation, "the operation reverted")));
+    rows.extend(ledger.reverts.iter().map(|operation| Row::fee_only(operation, "the operation reverted")));
     let warnings =
-        Vec::from_iter(gaps.iter().map(|gap| format!("the file lacks {gap}, which the endpoint does not show")));
+        Vec::from_iter(missing.iter().map(|part| format!("the file lacks {part}, which the endpoint does not show")));
     let unknown = Outcome::Unknown.code();
     rows.extend(warnings.iter().map(|warning| Row { outcome: unknown, reason: warning.clone(), ..Row::default() }));
     let file = encode(network, rows).await.context("--csv: nothing was written")?;
@@ -133,15 +136,15 @@ pub(crate) async fn write(
 }
 
 impl Export<'_> {
-    async fn read_later(&mut self) {
+    async fn read_owner_bookings(&mut self) {
         let found = receipts::owner_transactions(self.network, self.ledger).await;
         for one in found.iter().flatten() {
             let booking = Booking { transaction: one.hash, block: one.block, fee: one.fee };
-            self.later.extend(one.items.iter().copied().zip(booking.shares(one.items.len())));
+            self.owner_bookings.extend(one.items.iter().copied().zip(booking.shares(one.items.len())));
         }
         let mut paid = self.ledger.runs.iter().flat_map(|run| run.with(Outcome::PaidLater));
-        if found.is_err() || paid.any(|item| !self.later.contains_key(&item.payment)) {
-            self.gaps.insert("transactions of the owner");
+        if found.is_err() || paid.any(|item| !self.owner_bookings.contains_key(&item.payment)) {
+            self.missing.insert("transactions of the owner");
         }
     }
 
@@ -169,24 +172,31 @@ impl Export<'_> {
             let keys = Vec::from_iter(executed.iter().map(|item| &item.key));
             match receipts::operation_payments(self.network, self.ledger.nonces, operation, &keys).await {
                 Ok(found) => paid = found,
-                Err(_) => self.gaps.extend(["some amounts"]),
+                // The file is still useful without them, and says what it lacks.
+                Err(_) => {
+                    self.missing.insert("some amounts");
+                }
             }
         }
-        let free = Booking { fee: U256::ZERO, ..Booking::of(operation) };
-        for (item, share) in executed.iter().zip(Booking::of(operation).shares(executed.len())) {
+        let without_fee = Booking { fee: U256::ZERO, ..Booking::new(operation) };
+        for (item, share) in executed.iter().zip(Booking::new(operation).shares(executed.len())) {
             let row = self.row(run, item);
             self.rows.push(Row { payment: row.payment.or(paid.by_key.remove(&item.key)), booking: Some(share), ..row });
         }
         for item in run.items.iter().filter(is_own).filter(|item| item.skipped.is_some()) {
             let row = self.row(run, item);
-            self.rows.push(if item.outcome == Outcome::Skipped { Row { booking: Some(free), ..row } } else { row });
+            self.rows.push(if item.outcome == Outcome::Skipped {
+                Row { booking: Some(without_fee), ..row }
+            } else {
+                row
+            });
         }
         for payment in paid.others {
             let row = Row::new(run.due, "", "transfer", "it belongs to no single item");
-            self.rows.push(Row { payment: Some(payment), booking: Some(free), ..row });
+            self.rows.push(Row { payment: Some(payment), booking: Some(without_fee), ..row });
         }
         if executed.is_empty() {
-            self.rows.push(Row { due: Some(run.due), ..Row::of_fee(operation, "the operation executed no item") });
+            self.rows.push(Row { due: Some(run.due), ..Row::fee_only(operation, "the operation executed no item") });
         }
     }
 
@@ -194,7 +204,7 @@ impl Export<'_> {
         let reason = if item.operation.is_some() { item.reason(self.known) } else { reason(run.rest()).to_owned() };
         Row {
             payment: item.amount(self.ledger.nonces.account),
-            booking: self.later.get(&item.payment).copied(),
+            booking: self.owner_bookings.get(&item.payment).copied(),
             ..Row::new(run.due, &item.key.to_string(), item.outcome.code(), &reason)
         }
     }
@@ -216,7 +226,9 @@ fn rows_of_events(loss: &Loss) -> Vec<Row> {
     let mut rows = Vec::new();
     if loss.is_list_of_events() {
         rows.extend(loss.items.iter().map(|key| row(key, Outcome::GivenUp.code())));
-        rows.extend(loss.items.is_empty().then(|| row("", Outcome::GivenUp.code())));
+        if loss.items.is_empty() {
+            rows.push(row("", Outcome::GivenUp.code()));
+        }
     }
     rows.extend(loss.events.iter().map(|key| row(key, "expired")));
     rows

@@ -1,10 +1,9 @@
 //! Tools for workflow authors: `ditto-operator workflow new|import|check|run|build|publish`, and afterwards
 //! `list|status|watch|pause|resume|retry|cancel|revoke|withdraw`. Curators and their followers use `curate|curated`.
 //!
-//! A workflow is a directory with `workflow.ts` and `workflow.toml` ([`manifest`]), or only the latter if it
-//! declares its calls. [`check`] needs no chain, [`run`] makes one run in the real sandbox with any endpoint,
-//! [`publish`] adds the workflow to the registry, and [`watch`] monitors and stops it. Their errors give the problem,
-//! its location and the fix.
+//! A workflow is a directory with `workflow.ts` and `workflow.toml`, or only the latter if it declares its calls.
+//! [`check`] needs no chain, [`run`] makes one run in the real sandbox with any endpoint, [`publish`] adds the workflow
+//! to the registry, and [`watch`] monitors it. Their errors give the problem, its location and the fix.
 
 pub(crate) mod account;
 pub(crate) mod addresses;
@@ -40,7 +39,6 @@ pub(crate) mod publish;
 pub(crate) mod replay;
 mod retry;
 pub(crate) mod sending;
-pub(crate) mod shared;
 pub(crate) mod status;
 pub(crate) mod stop;
 mod test;
@@ -102,7 +100,7 @@ pub enum WorkflowCommand {
     Withdraw(crate::commands::withdraw::WithdrawOptions),
 }
 
-/// Runs the command. `false`: something is wrong with the workflow, and was printed.
+/// Runs the command. Returns `false` if it has printed a problem with the workflow.
 ///
 /// # Errors
 /// When the command failed.
@@ -115,12 +113,12 @@ impl WorkflowCommand {
     async fn run(self) -> anyhow::Result<bool> {
         match self {
             Self::Account(command) => Box::pin(account::run(&command)).await?,
-            Self::New(options) => shared::new(&options)?,
+            Self::New(options) => scaffold::new(&options)?,
             Self::Import(options) => return Box::pin(import::run(&options)).await,
-            Self::Check(options) => return shared::check(&options),
+            Self::Check(options) => return check::run(&options),
             Self::Network(flags) => Box::pin(dapp::describe(&flags)).await?,
             Self::Build(options) => build::run(&options)?,
-            Self::Run(options) => return Box::pin(shared::run(options)).await,
+            Self::Run(options) => return Box::pin(run::run(options)).await,
             Self::Publish(options) => Box::pin(publish::run(options)).await?,
             Self::Curate(options) => Box::pin(curate::run(options)).await?,
             Self::Curated(options) => Box::pin(curated::run(&options)).await?,

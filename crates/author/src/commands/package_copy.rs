@@ -14,10 +14,12 @@ const PLACES: [&str; 3] = ["../share/ditto-operator", "../npm", "."];
 const BUILT: &str = "sdk/engine/built";
 
 pub(super) fn write(project: &Path) -> io::Result<()> {
-    PACKAGE.iter().try_for_each(|(file, content)| system::write(&project.join(file), content))?;
+    for (file, content) in PACKAGE {
+        system::write(&project.join(file), content)?;
+    }
     let program = std::env::current_exe().unwrap_or_default();
     let Some(installed) = installed(&program) else {
-        // This copy runs the program instead.
+        // Without a built engine, the copy of the package calls this program.
         return system::write(&project.join("sdk/engine/.program"), program.as_os_str().as_encoded_bytes());
     };
     for entry in fs::read_dir(installed.join(BUILT))? {

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use crate::chain::chosen::Chosen;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
-use crate::commands::sending::{Extras, OwnerFlags, as_flag, can_send, nothing, send_and_report};
+use crate::commands::sending::{OwnerCalls, OwnerFlags, as_flag, can_send, nothing, send};
 use crate::model::units::date;
 use crate::send::closing::sharing;
 use crate::send::stopping::{self, Pause};
@@ -66,18 +66,20 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
     if is_unchanged && !can_send(flags) {
         return nothing(flags, &format!("workflow {id} is paused already"), found.workflow.account);
     }
-    let what = format!("pause workflow {id}{}", with_others(&network, &found).await);
-    let goes_on = match until {
+    let what = format!("pause workflow {id}{}", others_in_session(&network, &found).await);
+    let resumption = match until {
         Some(until) => format!("It resumes at {}", date(until)),
         None => format!("`{PROGRAM} resume {id}{}` resumes it", network.flags),
     };
-    let missed = match found.options().overlap {
-        true => "only the runs of the last slots before that are then retried",
-        false => "runs that were missed within `late_hours` before that are then made up for by one run",
+    let missed = if found.options().overlap {
+        "only the runs of the last slots before that are then retried"
+    } else {
+        "runs that were missed within `late_hours` before that are then made up for by one run"
     };
-    let next = format!("From this block on, nothing executes for it. {goes_on}; {missed}.");
-    let extras = Extras { fields: &[show_open_items(&network, flags, &found, false).await], once: false };
-    send_and_report(&network, flags, found.workflow.account, &what, calls, &next, extras).await
+    let next = format!("From this block on, nothing executes for it. {resumption}; {missed}.");
+    let fields = [show_open_items(&network, flags, &found, false).await];
+    let account = found.workflow.account;
+    send(&network, flags, OwnerCalls { account, what: &what, calls, next: &next, fields: &fields, once: false }).await
 }
 
 /// Resumes a workflow.
@@ -93,10 +95,11 @@ pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
     if calls.is_empty() {
         return nothing(flags, &format!("workflow {id} is not paused"), found.workflow.account);
     }
-    let what = format!("resume workflow {id}{}", with_others(&network, &found).await);
+    let what = format!("resume workflow {id}{}", others_in_session(&network, &found).await);
     let next = format!("It runs when it is due. `{PROGRAM} status {id}{}` shows when.", network.flags);
-    let extras = Extras { fields: &[show_open_items(&network, flags, &found, false).await], once: false };
-    send_and_report(&network, flags, found.workflow.account, &what, calls, &next, extras).await
+    let fields = [show_open_items(&network, flags, &found, false).await];
+    let account = found.workflow.account;
+    send(&network, flags, OwnerCalls { account, what: &what, calls, next: &next, fields: &fields, once: false }).await
 }
 
 /// Names the open items, and returns the JSON's field for them.
@@ -108,16 +111,18 @@ pub(super) async fn show_open_items(
 ) -> (&'static str, Value) {
     let notice = Notice::read(network, found, cancels).await;
     for warning in &notice.warnings {
-        match flags.json {
-            true => eprintln!("warning: {warning}"),
-            false => println!("{WARNING}warning{WARNING:#}  {}", hanging(warning, 9)),
+        if flags.json {
+            eprintln!("warning: {warning}");
+        } else {
+            println!("{WARNING}warning{WARNING:#}  {}", hanging(warning, 9));
         }
     }
     ("open_items", json!(notice.keys))
 }
 
 /// Names the other workflows that the session's pause concerns.
-async fn with_others(network: &Network, found: &Found) -> String {
+async fn others_in_session(network: &Network, found: &Found) -> String {
+    // This only adds to a description, so a failed read must not prevent a pause.
     let others = sharing(network, found).await.unwrap_or_default();
     let others: Vec<String> = others.iter().map(|other| other.id.to_string()).collect();
     if others.is_empty() { String::new() } else { format!(", and {}, which share its session", others.join(", ")) }

@@ -5,9 +5,9 @@ pub(crate) fn fill(template: &str, values: &[(&str, String)]) -> String {
     let mut filled = String::new();
     let mut rest = template;
     while let Some((before, after)) = rest.split_once('@') {
-        let known =
+        let placeholder =
             values.iter().find_map(|(key, value)| Some((value.as_str(), after.strip_prefix(key)?.strip_prefix('@')?)));
-        let (text, after) = known.unwrap_or(("@", after));
+        let (text, after) = placeholder.unwrap_or(("@", after));
         filled.push_str(before);
         filled.push_str(text);
         rest = after;

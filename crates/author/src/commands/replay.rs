@@ -78,13 +78,13 @@ pub fn run(options: &ReplayOptions) -> anyhow::Result<bool> {
     let limits = config.limits.clone();
     let sandbox =
         Sandbox::start_with(EDITION, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
-    let (mut runs, mut different) = (0, 0);
+    let mut runs = 0;
+    let mut different = 0;
     let mut built: Option<(PathBuf, String)> = None;
     loop {
         let mut line = Vec::new();
-        if (&mut file).take(MAX_RECORD).read_until(b'\n', &mut line).with_context(|| format!("cannot read {path}"))?
-            == 0
-        {
+        let read = (&mut file).take(MAX_RECORD).read_until(b'\n', &mut line);
+        if read.with_context(|| format!("cannot read {path}"))? == 0 {
             break;
         }
         if line.trim_ascii().is_empty() {

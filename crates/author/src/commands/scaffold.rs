@@ -7,10 +7,10 @@ use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BOLD, GOOD};
 
+use crate::commands::package_copy;
 use crate::commands::placeholders::fill;
 use crate::model::project::MANIFEST;
-use crate::system::println;
-use crate::system::{self, PROGRAM};
+use crate::system::{self, PROGRAM, println};
 use crate::trial::hazards::written::STAND_IN;
 
 const WORKFLOW: &str = include_str!("template/workflow.ts");
@@ -51,20 +51,17 @@ pub struct NewOptions {
     pub recipient: Option<Address>,
 }
 
-/// Writes the package `@ditto/workflow` into a project's `sdk/`.
-pub(crate) type CopyPackage = fn(&Path) -> std::io::Result<()>;
-
-/// Creates the directory.
+/// Creates a workflow's directory.
 ///
 /// # Errors
 /// When the directory is not empty or cannot be written.
-pub(crate) fn new(options: &NewOptions, copy_package: CopyPackage) -> anyhow::Result<()> {
+pub fn new(options: &NewOptions) -> anyhow::Result<()> {
     let path = &options.path;
     let network = options.network.as_deref().map(network).transpose()?.unwrap_or_else(Network::local);
     let table = options.recipient.map_or(TABLE.into(), |recipient| {
         TABLE.replace(STAND_IN_NOTE, "").replace(&STAND_IN.to_string(), &recipient.to_string())
     });
-    make(path, &network, options.account, WORKFLOW, &table, &[], copy_package)?;
+    make(path, &network, options.account, WORKFLOW, &table, &[])?;
     write(&path.join("workflow.test.ts"), TEST)?;
     println!("{GOOD}made{GOOD:#} {}", path.display());
     println!("  workflow.ts       what it does: the template keeps an account's balance above a floor");
@@ -79,7 +76,7 @@ pub(crate) fn new(options: &NewOptions, copy_package: CopyPackage) -> anyhow::Re
     Ok(())
 }
 
-/// Writes a workflow's directory: this script, and a manifest that contains everything known.
+/// Writes a workflow's directory: this script, its npm project, and the manifest from the template `table`.
 ///
 /// # Errors
 /// When the directory is not empty or cannot be written.
@@ -90,13 +87,15 @@ pub(crate) fn make(
     script: &str,
     table: &str,
     values: &[(&str, String)],
-    copy_package: CopyPackage,
 ) -> anyhow::Result<()> {
     make_manifest(path, network, account, table, values)?;
     let readme = fill(README, &[("PROGRAM", PROGRAM.to_owned())]);
     let files = [("workflow.ts", script), ("tsconfig.json", TSCONFIG), ("README.md", &readme)];
-    copy_package(path).with_context(|| format!("cannot write {}/sdk", path.display()))?;
-    files.iter().chain(&NPM).try_for_each(|(file, content)| write(&path.join(file), content))
+    package_copy::write(path).with_context(|| format!("cannot write {}/sdk", path.display()))?;
+    for (file, content) in files.iter().chain(&NPM) {
+        write(&path.join(file), content)?;
+    }
+    Ok(())
 }
 
 /// Writes a directory with only a manifest and its schema. `values` fill the table's own placeholders.
@@ -176,8 +175,9 @@ pub(crate) fn network(file: &Path) -> anyhow::Result<Network> {
     let slots = slots.into_iter().filter_map(|key| Some((key.to_owned(), network.get(key)?.clone()))).collect();
     let first_block = table.get("registry_first_block").and_then(toml::Value::as_integer);
     let chains = table.remove("chains").with_context(|| missing("chains"))?;
-    let known = chains.as_table().with_context(|| missing("chains"))?.keys().filter_map(|id| id.parse().ok()).collect();
+    let chain_ids =
+        chains.as_table().with_context(|| missing("chains"))?.keys().filter_map(|id| id.parse().ok()).collect();
     let kept =
         toml::Table::from_iter([("network".to_owned(), toml::Value::Table(slots)), ("chains".to_owned(), chains)]);
-    Ok(Network { target, first_block, tables: toml::to_string(&kept)?, chains: known })
+    Ok(Network { target, first_block, tables: toml::to_string(&kept)?, chains: chain_ids })
 }

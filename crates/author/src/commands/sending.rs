@@ -51,7 +51,7 @@ pub(crate) fn can_send(flags: &OwnerFlags) -> bool {
     flags.key.is_some() || system::variable(owner::VARIABLE).is_some() || flags.signing.file().is_some()
 }
 
-/// Words an error about a value as one about its flag. A workflow's id has none.
+/// Rewrites an error about a key so that it names the flag of that name. A workflow's id has no flag.
 pub(crate) fn as_flag(error: anyhow::Error) -> anyhow::Error {
     match error.downcast::<ManifestError>() {
         Ok(ManifestError { key, problem }) if key == "id" => anyhow::anyhow!(problem),
@@ -71,33 +71,28 @@ pub(crate) fn nothing(flags: &OwnerFlags, text: &str, account: Address) -> anyho
     Ok(())
 }
 
-/// Prints the operation, and sends it unless only printing was requested.
-pub(crate) async fn send(
-    network: &Network,
-    flags: &OwnerFlags,
-    account: Address,
-    what: &str,
-    calls: Vec<Call>,
-    next: &str,
-) -> anyhow::Result<()> {
-    send_and_report(network, flags, account, what, calls, next, Extras::default()).await
+/// Calls that an account makes at its owner's request, and the texts that report them.
+pub(crate) struct OwnerCalls<'a> {
+    pub account: Address,
+    /// What they do, such as `pause workflow 5`.
+    pub what: &'a str,
+    pub calls: Vec<Call>,
+    /// Printed after they were sent.
+    pub next: &'a str,
+    /// The command's own fields for the JSON output.
+    pub fields: &'a [(&'a str, Value)],
+    /// Whether to send nothing if the same calls were made recently. An unsigned file then gets nonces.
+    pub once: bool,
 }
 
-/// As [`send`], for calls that move funds. They are not sent if they were made recently, unless `again` is set.
-pub(crate) async fn pay(
-    network: &Network,
-    flags: &OwnerFlags,
-    account: Address,
-    what: &str,
-    mut calls: Vec<Call>,
-    next: &str,
-    again: bool,
-) -> anyhow::Result<()> {
+/// Like [`send`], for calls that move funds.
+pub(crate) async fn pay(network: &Network, flags: &OwnerFlags, mut request: OwnerCalls<'_>) -> anyhow::Result<()> {
     // An operation has the account's nonce, but a wallet may execute a file or printed calls twice.
     if flags.signing.file().is_some() || flags.dry_run {
-        calls = [revision::once(network, account, &operation::call_data(&calls)).await?, calls].concat();
+        let guard = revision::once(network, request.account, &operation::call_data(&request.calls)).await?;
+        request.calls = [guard, request.calls].concat();
     }
-    send_and_report(network, flags, account, what, calls, next, Extras { fields: &[], once: !again }).await
+    send(network, flags, request).await
 }
 
 /// Reports a recent operation with the same calls, and returns whether there is one.
@@ -110,34 +105,19 @@ async fn is_repetition(
     let Some(hash) = repeated::earlier_operation(network, account, &operation::call_data(calls)).await? else {
         return Ok(false);
     };
-    match flags.json {
-        true => {
-            println!("{:#}", json!({ "account": account, "transaction": Value::Null, "earlier_transaction": hash }))
-        }
-        false => println!(
+    if flags.json {
+        println!("{:#}", json!({ "account": account, "transaction": Value::Null, "earlier_transaction": hash }));
+    } else {
+        println!(
             "{WARNING}nothing was sent{WARNING:#}: transaction {hash} made the same payment. `--again` repeats it"
-        ),
+        );
     }
     Ok(true)
 }
 
-#[derive(Default)]
-pub(crate) struct Extras<'a> {
-    /// Further fields for the JSON.
-    pub(crate) fields: &'a [(&'a str, Value)],
-    /// Whether a repetition is refused.
-    pub(crate) once: bool,
-}
-
-pub(crate) async fn send_and_report(
-    network: &Network,
-    flags: &OwnerFlags,
-    account: Address,
-    what: &str,
-    calls: Vec<Call>,
-    next: &str,
-    Extras { fields: further, once }: Extras<'_>,
-) -> anyhow::Result<()> {
+/// Prints the operation, and sends it unless only printing was requested.
+pub(crate) async fn send(network: &Network, flags: &OwnerFlags, request: OwnerCalls<'_>) -> anyhow::Result<()> {
+    let OwnerCalls { account, what, ref calls, next, fields, once } = request;
     let Network { rpc, contracts, block, .. } = network;
     let mut wallet = Wallet::read(rpc, account, block.hash).await?;
     let mut owner = match wallet.maker {
@@ -148,10 +128,12 @@ pub(crate) async fn send_and_report(
         && wallet::is_detached(rpc, contracts.validator_module, account, block.hash).await?
         && modules::is_initialized(network, account).await?
     {
-        return send_plainly(network, flags, key, what, &calls, next, further).await;
+        return send_plainly(network, flags, key, &request).await;
     }
     operation::try_key(&mut wallet, rpc, owner.as_ref(), block.hash).await?;
-    owner.take_if(|_| !wallet.signs_here());
+    if !wallet.signs_here() {
+        owner = None;
+    }
     if owner.is_none() && !flags.dry_run && flags.signing.file().is_none() {
         let key = if wallet.maker == Maker::Safe { "" } else { " that does not accept this key" };
         bail!(
@@ -160,30 +142,32 @@ pub(crate) async fn send_and_report(
             wallet.maker
         );
     }
-    let (known, data) = (Decoder::standard(), operation::call_data(&calls));
+    let known = Decoder::standard();
+    let data = operation::call_data(calls);
     let gas = operation::estimate(rpc, contracts, account, &data).await;
     let gas = gas.map_err(|error| would_fail(what, error, &known))?;
-    let account_calls = in_json(&calls);
+    let account_calls = calls_to_json(calls);
     if flags.signing.file().is_some() {
-        let (from, intents) = crate::send::direct::account_calls(network, account, what, &calls).await?;
-        match once {
-            true => flags.signing.write_once(rpc, from, &intents, flags.json).await?,
-            false => flags.signing.write(rpc, from, &intents, flags.json).await?,
+        let (from, intents) = crate::send::direct::account_calls(network, account, what, calls).await?;
+        if once {
+            flags.signing.write_once(rpc, from, &intents, flags.json).await?;
+        } else {
+            flags.signing.write(rpc, from, &intents, flags.json).await?;
         }
         if !flags.json {
             return Ok(());
         }
     }
     let Some(owner) = owner else {
-        return unsigned(flags, account, what, &account_calls, gas, further);
+        return print_unsigned(flags, &request, &account_calls, gas);
     };
     let sender =
         Sender::new(rpc.clone(), owner.clone(), block.base_fee_per_gas.unwrap_or_default()).await?.for_command();
-    let free = Fees { max: 0, priority: 0 };
-    let draft = operation::Draft { account, call_data: data, call_gas: gas, fees: free };
+    let no_fees = Fees { max: 0, priority: 0 };
+    let draft = operation::Draft { account, call_data: data, call_gas: gas, fees: no_fees };
     let signed = operation::sign(network, draft, &owner, sender.address(), what.to_owned()).await?;
     // After signing: an earlier attempt that is mined from now on takes the nonce of this operation.
-    if once && is_repetition(network, flags, account, &calls).await? {
+    if once && is_repetition(network, flags, account, calls).await? {
         return Ok(());
     }
     signed.rehearse(rpc, sender.address()).await?;
@@ -208,11 +192,12 @@ pub(crate) async fn send_and_report(
         "account_calls": account_calls, "gas": signed.gas, "cost_wei": cost.to_string(), "transaction": Value::Null,
         "next": next,
     });
-    further.iter().for_each(|(field, value)| output[*field] = value.clone());
+    add_fields(&mut output, fields);
     if flags.dry_run {
-        match flags.json {
-            true => println!("{}", serde_json::to_string_pretty(&output)?),
-            false => println!("\n{DIM}nothing was sent (--dry-run){DIM:#}"),
+        if flags.json {
+            println!("{}", serde_json::to_string_pretty(&output)?);
+        } else {
+            println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
         }
         return Ok(());
     }
@@ -238,12 +223,9 @@ async fn send_plainly(
     network: &Network,
     flags: &OwnerFlags,
     key: &PrivateKeySigner,
-    what: &str,
-    calls: &[Call],
-    next: &str,
-    further: &[(&str, Value)],
+    request: &OwnerCalls<'_>,
 ) -> anyhow::Result<()> {
-    let account = key.address();
+    let OwnerCalls { account, what, ref calls, next, fields, .. } = *request;
     let sender = Sender::new(network.rpc.clone(), key.clone(), network.block.base_fee_per_gas.unwrap_or_default())
         .await?
         .for_command();
@@ -255,15 +237,17 @@ async fn send_plainly(
         bail!("nothing was sent");
     }
     let mut hashes = Vec::new();
-    for intent in intents.iter().filter(|_| !flags.dry_run) {
-        let gas = sender.estimate(intent).await.map_err(|error| would_fail(what, error, &Decoder::standard()))?;
-        hashes.push(sender.send(intent, gas).await?.transaction_hash);
+    if !flags.dry_run {
+        for intent in &intents {
+            let gas = sender.estimate(intent).await.map_err(|error| would_fail(what, error, &Decoder::standard()))?;
+            hashes.push(sender.send(intent, gas).await?.transaction_hash);
+        }
     }
     let mut output = json!({
-        "what": what, "account": account, "from": account, "account_calls": in_json(calls), "transaction": hashes.last(),
+        "what": what, "account": account, "from": account, "account_calls": calls_to_json(calls), "transaction": hashes.last(),
         "transactions": hashes, "next": next,
     });
-    further.iter().for_each(|(field, value)| output[*field] = value.clone());
+    add_fields(&mut output, fields);
     match hashes.last() {
         _ if flags.json => println!("{output:#}"),
         Some(hash) => println!("\n{GOOD}done{GOOD:#}  {hash}\n{next}"),
@@ -272,28 +256,29 @@ async fn send_plainly(
     Ok(())
 }
 
-fn in_json(calls: &[Call]) -> Vec<Value> {
+fn add_fields(output: &mut Value, fields: &[(&str, Value)]) {
+    for (field, value) in fields {
+        output[*field] = value.clone();
+    }
+}
+
+fn calls_to_json(calls: &[Call]) -> Vec<Value> {
     let one = |call: &Call| {
-        let (data, value) = (alloy::hex::encode_prefixed(&call.data), U256::from_be_bytes(call.value));
+        let data = alloy::hex::encode_prefixed(&call.data);
+        let value = U256::from_be_bytes(call.value);
         json!({ "to": Address::from(call.to), "data": data, "value": value.to_string() })
     };
     calls.iter().map(one).collect()
 }
 
 /// Prints the account's calls. Building a transaction needs the owner's key.
-fn unsigned(
-    flags: &OwnerFlags,
-    account: Address,
-    what: &str,
-    calls: &[Value],
-    gas: u64,
-    further: &[(&str, Value)],
-) -> anyhow::Result<()> {
+fn print_unsigned(flags: &OwnerFlags, request: &OwnerCalls<'_>, calls: &[Value], gas: u64) -> anyhow::Result<()> {
+    let OwnerCalls { account, what, fields, .. } = *request;
     if flags.json {
         let mut output = json!({
             "what": what, "account": account, "account_calls": calls, "gas": gas, "transaction": Value::Null,
         });
-        further.iter().for_each(|(field, value)| output[*field] = value.clone());
+        add_fields(&mut output, fields);
         println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(());
     }

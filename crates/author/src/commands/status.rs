@@ -89,7 +89,8 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     run_with(options, &CsvFlag::default(), false).await
 }
 
-pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag, only_active: bool) -> anyhow::Result<bool> {
+/// Like [`run`], with the flags that were added later. With `only_active`, a workflow that is not active always passes.
+pub(crate) async fn run_with(options: &StatusOptions, csv_flag: &CsvFlag, only_active: bool) -> anyhow::Result<bool> {
     // The run's own report contains its details.
     log_notes::collect();
     let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
@@ -103,11 +104,11 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag, only_acti
             None => Ok(None),
         }
     };
-    let searched_runs = if later.csv.is_some() { items_csv::RUNS } else { losses::RUNS };
+    let searched_runs = if csv_flag.csv.is_some() { items_csv::RUNS } else { losses::RUNS };
     let reading = FullStatus::read(&network, id, options.last.into(), &nearby, nodes, Some(searched_runs));
     let (full, runs) = futures::join!(reading, runs);
     let mut full = full?;
-    if let Some(path) = &later.csv {
+    if let Some(path) = &csv_flag.csv {
         let incomplete = items_csv::write(path, &network, &full.losses, &full.known).await?;
         full.add_warnings(Code::EndpointIncomplete.warnings(incomplete));
     }
@@ -186,9 +187,14 @@ fn show(network: &Network, full: &FullStatus) {
     for (index, trigger) in status.triggers.iter().enumerate() {
         entry(if index == 0 { "due" } else { "and" }, trigger);
     }
-    status.feeds.iter().for_each(|feed| entry("feed", &feed.in_words()));
-    let window = (status.valid_after.unwrap_or_default(), status.valid_until.unwrap_or_default());
-    describe::window(window).into_iter().for_each(|words| entry("valid", &words));
+    for feed in &status.feeds {
+        entry("feed", &feed.in_words());
+    }
+    if let Some(words) =
+        describe::window(status.valid_after.unwrap_or_default(), status.valid_until.unwrap_or_default())
+    {
+        entry("valid", &words);
+    }
     let dates: Vec<String> = status.next.iter().map(|next| dates.in_words(next.at)).collect();
     match status.state {
         State::Active if dates.is_empty() && losses.progress.as_ref().is_some_and(|run| !run.finished) => {
@@ -213,13 +219,13 @@ fn show(network: &Network, full: &FullStatus) {
         None => entry("executed", "not known without the network's slots ([network])"),
     }
     for execution in &status.executions {
-        println!("{:INDENT$} {}", "", hanging(&ending(execution), INDENT + 1));
+        println!("{:INDENT$} {}", "", hanging(&describe_execution(execution), INDENT + 1));
     }
     if status.executed_earlier > 0 {
         entry("before", &format!("{} by the versions that it continues", times(status.executed_earlier)));
     }
     for execution in &status.earlier_executions {
-        let text = format!("{} {DIM}(workflow {}){DIM:#}", ending(execution), execution.workflow);
+        let text = format!("{} {DIM}(workflow {}){DIM:#}", describe_execution(execution), execution.workflow);
         println!("{:INDENT$} {}", "", hanging(&text, INDENT + 1));
     }
     if status.uncounted > 0 {
@@ -229,10 +235,15 @@ fn show(network: &Network, full: &FullStatus) {
     if let Some(saved) = &status.saved_state {
         entry("state", saved);
     }
-    match status.armed.filter(|_| !status.state.is_over()) {
-        Some(true) => entry("crossing", "armed: it acts when the condition holds"),
-        Some(false) => entry("crossing", "fired: it waits for the value to return"),
-        None => {}
+    if let Some(is_armed) = status.armed
+        && !status.state.is_over()
+    {
+        let text = if is_armed {
+            "armed: it acts when the condition holds"
+        } else {
+            "fired: it waits for the value to return"
+        };
+        entry("crossing", text);
     }
     if let Some(missed) = &status.missed {
         entry("missed", &format!("{BAD}{missed}{BAD:#}"));
@@ -244,7 +255,8 @@ fn show(network: &Network, full: &FullStatus) {
         left if left > U256::from(1_000_000) => ": enough for more than a million runs".to_owned(),
         left => format!(": enough for about {left} runs at the present fee"),
     });
-    let (deposit, balance) = (Amount(status.deposit_wei).rounded(), Amount(status.balance_wei).rounded());
+    let deposit = Amount(status.deposit_wei).rounded();
+    let balance = Amount(status.balance_wei).rounded();
     let has = match status.paymaster {
         Some(Sponsor { address, deposit_wei }) => {
             format!("paymaster {address} pays, from a deposit of {} at the EntryPoint", Amount(deposit_wei).rounded())
@@ -252,13 +264,21 @@ fn show(network: &Network, full: &FullStatus) {
         None => format!("a deposit of {deposit} at the EntryPoint, and {balance} of its own"),
     };
     entry("gas", &format!("{has}{left}"));
-    full.headroom.iter().for_each(|headroom| entry("", &headroom.in_words()));
-    full.tip.iter().for_each(|tip| entry("tip", tip));
-    grant.iter().for_each(|grant| entry("grant", &grant.in_words));
-    let (end, now) = (status.session_until, network.block.timestamp);
-    let session = match status.session_open {
-        true => session::in_words(status.state, end, now, (status.workflow, &network.flags)),
-        false => "closed: operators cannot act under it".into(),
+    if let Some(headroom) = &full.headroom {
+        entry("", &headroom.in_words());
+    }
+    if let Some(tip) = &full.tip {
+        entry("tip", tip);
+    }
+    if let Some(grant) = grant {
+        entry("grant", &grant.in_words);
+    }
+    let end = status.session_until;
+    let now = network.block.timestamp;
+    let session = if status.session_open {
+        session::in_words(status.state, end, now, (status.workflow, &network.flags))
+    } else {
+        "closed: operators cannot act under it".into()
     };
     entry("session", &session);
     show_curator(network, status);
@@ -314,12 +334,14 @@ fn show_curator(network: &Network, status: &Status) {
     for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
         entry("changes", &format!("{WARNING}{change}{WARNING:#}"));
         let tried = next.attempt.as_ref().map(Attempt::in_words);
-        let not = next.not_tried.as_ref().map(|why| format!("a dry run was not possible: {why}"));
-        if let Some(text) = tried.or(not) {
+        let not_tried = next.not_tried.as_ref().map(|why| format!("a dry run was not possible: {why}"));
+        if let Some(text) = tried.or(not_tried) {
             entry("", &format!("version {} tried: {text}", next.version));
         }
         let calls = next.attempt.as_ref().map_or(&[][..], |attempt| &attempt.calls);
-        calls.iter().take(NAMED).for_each(|call| entry("", call));
+        for call in calls.iter().take(NAMED) {
+            entry("", call);
+        }
         if calls.len() > NAMED {
             entry("", &format!("and {} more; --json shows all", calls.len() - NAMED));
         }
@@ -352,7 +374,9 @@ fn show_findings(network: &Network, full: &FullStatus) {
             entry("", problem);
         }
     }
-    status.attempt.iter().flat_map(|attempt| &attempt.watching).for_each(|line| entry("idle", line));
+    for line in status.attempt.iter().flat_map(|attempt| &attempt.watching) {
+        entry("idle", line);
+    }
     for (index, run) in status.runs.iter().enumerate() {
         let reason = run.reason.as_deref().map_or_else(String::new, |reason| format!(": {reason}"));
         let text = format!("{} {}{reason}", date(run.at), run.state.replace('_', " "));
@@ -374,14 +398,17 @@ fn show_findings(network: &Network, full: &FullStatus) {
         Verdict::Refused { .. } => full.failed_read.as_ref().map(|gap| format!("{WARNING}{gap}{WARNING:#}")),
         Verdict::Unknown { reason } => Some(format!("{WARNING}{reason}{WARNING:#}")),
     };
-    conclusion.iter().for_each(|text| entry("status", text));
+    if let Some(text) = &conclusion {
+        entry("status", text);
+    }
     for blocker in &status.hindrances {
         let is_refused = matches!(&full.verdict, Verdict::Refused { reason } if reason.is_error());
         let style = if is_refused { BAD } else { DIM };
         let label = if is_refused { "error" } else { "status" };
         entry(label, &format!("{style}{blocker}{style:#}"));
     }
-    let (id, flags) = (status.workflow, &network.flags);
+    let id = status.workflow;
+    let flags = &network.flags;
     match status.state {
         State::Paused => println!("\n{DIM}resume:{DIM:#}   {PROGRAM} resume {id}{flags} --key FILE"),
         state if !state.is_over() => {
@@ -438,7 +465,7 @@ fn entry(name: &str, text: &str) {
     println!("  {DIM}{name:<9}{DIM:#} {}", hanging(text, INDENT));
 }
 
-fn ending(execution: &Execution) -> String {
+fn describe_execution(execution: &Execution) -> String {
     let due = date(execution.due);
     let paid = execution.cost_wei.map_or_else(String::new, |wei| format!(", for {} of gas", Amount(wei).rounded()));
     let suffix = execution.transaction.map_or_else(String::new, |hash| format!(" {DIM}{hash}{DIM:#}"));

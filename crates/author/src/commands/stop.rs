@@ -1,6 +1,6 @@
 //! `workflow cancel` and `workflow revoke`: let the account's owner end one workflow, or everything at once.
 //!
-//! Ending a workflow also closes its session ([`closing`](super::closing)).
+//! Ending a workflow also closes its session ([`closing`](crate::send::closing)).
 //!
 //! Both are operations of the account, like publishing. They offer no payment for their gas, because the owner's
 //! own account pays. So an account without a deposit can be stopped too.
@@ -18,7 +18,7 @@ use crate::chain::network::Network;
 use crate::chain::residence::Residence;
 use crate::chain::{open_grants, published};
 use crate::commands::pause::show_open_items;
-use crate::commands::sending::{Extras, OwnerFlags, can_send, nothing, send_and_report};
+use crate::commands::sending::{OwnerCalls, OwnerFlags, can_send, nothing, send};
 use crate::model::amount::Amount;
 use crate::model::units::counted;
 use crate::send::closing::Closing;
@@ -80,7 +80,7 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
             (format!("cancel workflow {id}{with}"), next)
         }
     };
-    send_and_report(&network, flags, account, &what, calls, &next, Extras { fields: &fields, once: false }).await
+    send(&network, flags, OwnerCalls { account, what: &what, calls, next: &next, fields: &fields, once: false }).await
 }
 
 /// Shows the grants that stay open when these workflows end, and returns the JSON's fields about them.
@@ -93,8 +93,10 @@ async fn grants_after(
     let (mut grants, unread) = open_grants::or_warning(network, account).await;
     open_grants::release(&mut grants, ends);
     let warnings = Vec::from_iter(grants.iter().map(|grant| grant.warning(&network.flags)).chain(unread));
-    for warning in warnings.iter().filter(|_| !flags.json) {
-        println!("{WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 9));
+    if !flags.json {
+        for warning in &warnings {
+            println!("{WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 9));
+        }
     }
     vec![("grants", grants.iter().map(open_grants::OpenGrant::to_json).collect()), ("diagnostics", json!(warnings))]
 }
@@ -111,13 +113,14 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         .or(network.account)
         .context("no account given. Name the smart account with `--account ADDRESS`")?;
     let Revocation { calls, sessions, ends_all, residence } = stopping::revoke(&network, account).await?;
+    // The deposit only adds a hint, so a failed read must not prevent the revocation.
     let deposit = crate::chain::network::deposit(&network, account).await.unwrap_or_default();
-    let remains = if deposit.is_zero() {
+    let deposit_hint = if deposit.is_zero() {
         String::new()
     } else {
-        let whose = options.account.map_or_else(String::new, |account| format!(" --account {account}"));
+        let account_flag = options.account.map_or_else(String::new, |account| format!(" --account {account}"));
         format!(
-            " The account still has {} at the EntryPoint: `{PROGRAM} withdraw{}{whose}` takes it out.",
+            " The account still has {} at the EntryPoint: `{PROGRAM} withdraw{}{account_flag}` takes it out.",
             Amount(deposit),
             network.flags
         )
@@ -126,7 +129,8 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
     let mut fields = grants_after(&network, flags, account, &|_| true).await;
     fields.push(("still_active", json!(active)));
     // Without a session, it still voids the files that were prepared to open one.
-    if sessions == 0 && !(ends_all && can_send(flags) && residence != Residence::Elsewhere) {
+    let voids_files = ends_all && can_send(flags) && residence != Residence::Elsewhere;
+    if sessions == 0 && !voids_files {
         if let Some(warning) = residence.warning() {
             let all = crate::chain::index::from_state(&network, account).await?;
             ensure!(all.iter().all(|one| one.cancelled), "nothing was revoked: {warning}");
@@ -146,7 +150,7 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
             "no published workflow has a session of this account; with a key, this voids prepared files",
             account,
         )?;
-        let text = format!("{}{remains}", warning.unwrap_or_default());
+        let text = format!("{}{deposit_hint}", warning.unwrap_or_default());
         if !text.is_empty() {
             println!("{WARNING}warning{WARNING:#}  {}", hanging(text.trim_start(), 9));
         }
@@ -159,8 +163,8 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
     };
     let next = format!(
         "From this block on operators execute no published workflow for the account. `workflow publish` opens a workflow's session \
-         again.{remains} What the account scheduled at a DittoEntryPoint goes on, until it calls `cancel` there. \
+         again.{deposit_hint} What the account scheduled at a DittoEntryPoint goes on, until it calls `cancel` there. \
          Allowances that its workflows approved stay: only `approve` with 0 ends them."
     );
-    send_and_report(&network, flags, account, &what, calls, &next, Extras { fields: &fields, once: false }).await
+    send(&network, flags, OwnerCalls { account, what: &what, calls, next: &next, fields: &fields, once: false }).await
 }

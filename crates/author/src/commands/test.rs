@@ -37,9 +37,13 @@ fn show(report: &Report) {
     if report.published {
         line(DIM, "setup", &format!("published as workflow {} of account {}", report.workflow, report.account));
     }
-    report.logs.iter().for_each(|log| line(DIM, "log", log));
+    for log in &report.logs {
+        line(DIM, "log", log);
+    }
     for operation in &report.operations {
-        operation.calls.iter().for_each(|call| line(DIM, "call", &report::in_words(call)));
+        for call in &operation.calls {
+            line(DIM, "call", &report::in_words(call));
+        }
         line(GOOD, "done", &operation.transaction.to_string());
     }
     for diagnostic in &report.diagnostics {

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use crate::chain::block::Block;
 use crate::chain::network::deposit;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{OwnerFlags, as_flag, nothing, pay};
+use crate::commands::sending::{OwnerCalls, OwnerFlags, as_flag, nothing, pay};
 use crate::model::amount::{Amount, with_unit};
 use crate::send::stopping;
 use crate::system::{PROGRAM, println};
@@ -45,13 +45,13 @@ pub struct WithdrawOptions {
 /// When the account is unknown, has less, or the transaction fails.
 pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
-    let whose = "no account given. Name the smart account with `--account ADDRESS`";
+    let no_account = "no account given. Name the smart account with `--account ADDRESS`";
     // A vault's owner knows this address, but not the network's.
     if let Some(registry) = sources::lone_entry_point(&flags.network).await? {
-        return without_deposit(flags, &registry.rpc, &registry.block, options.account.context(whose)?).await;
+        return without_deposit(flags, &registry.rpc, &registry.block, options.account.context(no_account)?).await;
     }
     let network = flags.network.open().await?;
-    let account = options.account.or(network.account).context(whose)?;
+    let account = options.account.or(network.account).context(no_account)?;
     let deposit = deposit(&network, account).await?;
     if deposit.is_zero() {
         return without_deposit(flags, &network.rpc, &network.block, account).await;
@@ -59,15 +59,16 @@ pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     let to = options.to.unwrap_or(account);
     let amount = options.amount.map_or(deposit, |amount| amount.0);
     let calls = vec![stopping::withdraw(&network, deposit, to, amount).map_err(as_flag)?];
-    let whom = if to == account { "the balance".to_owned() } else { to.to_string() };
-    let what = format!("withdraw {} of the deposit to {whom}", Amount(amount));
+    let destination = if to == account { "the balance".to_owned() } else { to.to_string() };
+    let what = format!("withdraw {} of the deposit to {destination}", Amount(amount));
     let next = if amount == deposit {
         "Nothing remains at the EntryPoint. The account's workflows can only run while it has ether of its own."
             .to_owned()
     } else {
         format!("{} remain at the EntryPoint for the account's gas.", Amount(deposit - amount))
     };
-    pay(&network, flags, account, &what, calls, &next, options.again || options.amount.is_none()).await
+    let once = !options.again && options.amount.is_some();
+    pay(&network, flags, OwnerCalls { account, what: &what, calls, next: &next, fields: &[], once }).await
 }
 
 /// Reports that there is no deposit, and how to withdraw the account's or vault's own ether.
@@ -75,7 +76,7 @@ async fn without_deposit(flags: &OwnerFlags, rpc: &Rpc, block: &Block, account: 
     let request = Request::new("eth_getBalance", &json!([account, at(block.hash)]));
     let balance: U256 = rpc.ask_for(request).await.context("cannot fetch the account's balance")?;
     let is_vault = entry_point_of(rpc, account, block.hash).await?.is_some();
-    let next = of_its_own(account, balance, is_vault);
+    let next = own_balance_advice(account, balance, is_vault);
     if flags.json {
         let text =
             json!({ "account": account, "transaction": Value::Null, "balance_wei": balance.to_string(), "next": next });
@@ -91,8 +92,11 @@ async fn without_deposit(flags: &OwnerFlags, rpc: &Rpc, block: &Block, account: 
 }
 
 /// Explains how an owner withdraws ether that is not a deposit; `None` if there is none.
-fn of_its_own(account: Address, balance: U256, is_vault: bool) -> Option<String> {
-    let has = (!balance.is_zero()).then_some(Amount(balance))?;
+fn own_balance_advice(account: Address, balance: U256, is_vault: bool) -> Option<String> {
+    if balance.is_zero() {
+        return None;
+    }
+    let has = Amount(balance);
     Some(if is_vault {
         format!(
             "{account} is a vault and has {has}. The owner of a RecurringVault takes it out with its own function, to any address, here \
@@ -110,13 +114,14 @@ mod tests {
 
     #[test]
     fn ether_outside_the_deposit_is_reported() {
-        let (account, wei) = (Address::repeat_byte(7), U256::from(500_000_000_000_000_000_u64));
-        assert_eq!(of_its_own(account, U256::ZERO, true), None);
-        let vault = of_its_own(account, wei, true).unwrap();
+        let account = Address::repeat_byte(7);
+        let wei = U256::from(500_000_000_000_000_000_u64);
+        assert_eq!(own_balance_advice(account, U256::ZERO, true), None);
+        let vault = own_balance_advice(account, wei, true).unwrap();
         assert!(
             vault.contains("has 0.5 ether") && vault.contains("\"withdraw(address,uint256)\" $TO 500000000000000000")
         );
-        assert!(of_its_own(account, wei, false).unwrap().contains("account send"));
+        assert!(own_balance_advice(account, wei, false).unwrap().contains("account send"));
     }
 
     #[test]

@@ -3,8 +3,10 @@
 use std::fmt;
 
 use alloy::primitives::U256;
-use alloy::primitives::utils::{format_ether, format_units, parse_units};
+use alloy::primitives::utils::parse_units;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::model::tokens::decimal;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, schemars::JsonSchema)]
 #[schemars(with = "String", inline, extend("type" = ["string", "integer"]))]
@@ -57,14 +59,13 @@ impl std::str::FromStr for Amount {
 
 impl fmt::Display for Amount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let trimmed = |text: String| text.trim_end_matches('0').trim_end_matches('.').to_owned();
         // Below 0.00001 ether, gwei are easier to read; below 0.001 gwei, wei.
         if self.0.is_zero() {
             f.write_str("0")
         } else if self.0 >= U256::from(10_u64.pow(13)) {
-            write!(f, "{} ether", trimmed(format_ether(self.0)))
+            write!(f, "{} ether", decimal(self.0, 18))
         } else if self.0 >= U256::from(10_u64.pow(6)) {
-            write!(f, "{} gwei", trimmed(format_units(self.0, "gwei").unwrap_or_default()))
+            write!(f, "{} gwei", decimal(self.0, 9))
         } else {
             write!(f, "{} wei", self.0)
         }

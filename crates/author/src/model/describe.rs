@@ -34,7 +34,7 @@ pub(crate) fn limits(manifest: &Manifest) -> Option<String> {
             .count
             .map(|count| format!("executes {} at most", counted(count.try_into().unwrap_or(usize::MAX), "time"))),
         manifest.interval.map(|seconds| format!("{seconds} s apart at least")),
-        window((manifest.valid_after.map_or(0, |at| at.0), manifest.valid_until.map_or(0, |at| at.0))),
+        window(manifest.valid_after.map_or(0, |at| at.0), manifest.valid_until.map_or(0, |at| at.0)),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     (!parts.is_empty()).then(|| parts.join(", "))
@@ -42,7 +42,7 @@ pub(crate) fn limits(manifest: &Manifest) -> Option<String> {
 
 /// The period of validity, from its first and last second; `None` without any.
 #[must_use]
-pub(crate) fn window((after, until): (u64, u64)) -> Option<String> {
+pub(crate) fn window(after: u64, until: u64) -> Option<String> {
     let parts = [(after, "from"), (until, "until")].map(|(at, word)| (at != 0).then(|| format!("{word} {}", date(at))));
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     (!parts.is_empty()).then(|| parts.join(", "))

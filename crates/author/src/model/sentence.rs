@@ -16,7 +16,7 @@ use crate::model::describe;
 use crate::model::erc20::{balanceOfCall, transferCall, transferFromCall};
 use crate::model::grant::Grant;
 use crate::model::tokens::Units;
-use crate::model::units::{counted, in_groups};
+use crate::model::units::{counted, in_groups, in_largest_unit};
 
 const DAY: i64 = 86_400;
 const WEEKDAYS: [&str; 7] = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
@@ -262,9 +262,8 @@ fn compared(condition: &Condition, known: &Decoder, unnamed: &str) -> String {
 
 /// Describes a period, such as `every 5 minutes`.
 pub(crate) fn every(seconds: u64) -> String {
-    let units = [(86_400, "day"), (3_600, "hour"), (60, "minute")];
-    let (length, name) = units.into_iter().find(|(length, _)| seconds.is_multiple_of(*length)).unwrap_or((1, "second"));
-    if seconds == length { format!("every {name}") } else { format!("every {} {name}s", seconds / length) }
+    let (count, unit) = in_largest_unit(seconds);
+    if count == 1 { format!("every {unit}") } else { format!("every {count} {unit}s") }
 }
 
 /// A field of a cron schedule, with a sample time for each of its values.

@@ -25,6 +25,13 @@ pub(crate) fn millis(time: Duration) -> String {
     if ms < 10.0 { format!("{ms:.1} ms") } else { format!("{} ms", grouped(ms.round() as u64)) }
 }
 
+/// A period as a number of the largest unit that divides it, such as `(90, "minute")`.
+pub(crate) fn in_largest_unit(seconds: u64) -> (u64, &'static str) {
+    let units = [(86_400, "day"), (3_600, "hour"), (60, "minute")];
+    let (length, name) = units.into_iter().find(|(length, _)| seconds.is_multiple_of(*length)).unwrap_or((1, "second"));
+    (seconds / length, name)
+}
+
 /// A number with its digits in groups of three.
 #[must_use]
 pub(crate) fn grouped(number: u64) -> String {

@@ -10,7 +10,7 @@ use super::transactions::{AccountFlags, Transactions};
 use crate::chain::network::Network;
 use crate::chain::open_grants::OpenGrant;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{Extras, OwnerFlags, as_flag, send_and_report};
+use crate::commands::sending::{self, OwnerCalls, OwnerFlags, as_flag};
 use crate::send::exit::Exit;
 use crate::system::println;
 use crate::trial::scheduled;
@@ -40,8 +40,10 @@ pub(super) async fn run(CloseOptions { to, token, keep_grants, flags }: &CloseOp
     let planned = exit.to_json();
     let mut transactions = Transactions::new(&network, &flags.owner).await?;
     for _ in 0..ATTEMPTS {
-        for sentence in exit.sentences().iter().filter(|_| !flags.owner.json) {
-            println!("{sentence}");
+        if !flags.owner.json {
+            for sentence in exit.sentences() {
+                println!("{sentence}");
+            }
         }
         let (from, groups) = exit.transactions(&network).await?;
         let mut intents = groups.concat();
@@ -73,14 +75,18 @@ pub(super) async fn run(CloseOptions { to, token, keep_grants, flags }: &CloseOp
     Ok(())
 }
 
-/// For an account that obeys only its owner's operations, such as a Nexus.
+/// Closes in one operation, for an account that obeys only its owner's operations, such as a Nexus.
 async fn as_operation(network: &Network, flags: &OwnerFlags, exit: &Exit) -> anyhow::Result<()> {
     let warnings = remaining(network, flags, exit).await;
-    let extras = Extras { fields: &[("diagnostics", json!(warnings))], once: false };
+    let fields = [("diagnostics", json!(warnings))];
     let what = "stop all workflows and return the funds";
-    send_and_report(network, flags, exit.account, what, exit.calls(), &rendered(&warnings).join("\n"), extras).await
+    let next = rendered(&warnings).join("\n");
+    let request =
+        OwnerCalls { account: exit.account, what, calls: exit.calls(), next: &next, fields: &fields, once: false };
+    sending::send(network, flags, request).await
 }
 
+/// Warnings about what stays after closing: funds, grants, and workflows at a DittoEntryPoint.
 async fn remaining(network: &Network, flags: &OwnerFlags, exit: &Exit) -> Vec<Diagnostic> {
     let mut warnings = exit.warnings();
     warnings.extend(exit.grants.iter().map(|grant| grant.warning(&network.flags)));

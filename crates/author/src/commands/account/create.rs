@@ -57,19 +57,24 @@ pub(crate) async fn run(options: &NewOptions) -> anyhow::Result<()> {
         }
         None => None,
     };
-    let (account, steps, already) = plan(&network, options, owner).await?;
+    let Plan { account, steps, already } = plan(&network, options, owner).await?;
     if !flags.json {
         println!("{BOLD}account {account}{BOLD:#} of {owner}, on chain {}\n", rpc.chain());
-        already.iter().for_each(|item| println!("  {GOOD}exists{GOOD:#}   {item}"));
-        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}     {}", step.what));
+        for item in &already {
+            println!("  {GOOD}exists{GOOD:#}   {item}");
+        }
+        for step in &steps {
+            println!("  {WARNING}send{WARNING:#}     {}", step.what);
+        }
     }
-    match steps.iter().all(|step| step.value.is_zero()) {
-        true => flags.signing.write(rpc, owner, &steps, flags.json).await?,
-        false => flags.signing.write_once(rpc, owner, &steps, flags.json).await?,
+    if steps.iter().all(|step| step.value.is_zero()) {
+        flags.signing.write(rpc, owner, &steps, flags.json).await?;
+    } else {
+        flags.signing.write_once(rpc, owner, &steps, flags.json).await?;
     }
-    let transactions = match sender.filter(|_| !steps.is_empty()) {
-        Some(sender) => send(&sender, &steps, flags).await?,
-        None => Vec::new(),
+    let transactions = match sender {
+        Some(sender) if !steps.is_empty() => send(&sender, &steps, flags).await?,
+        _ => Vec::new(),
     };
     if flags.json {
         let steps: Vec<&String> = steps.iter().map(|step| &step.what).collect();
@@ -85,12 +90,16 @@ pub(crate) async fn run(options: &NewOptions) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The account's address, the missing transactions, and what exists already.
-async fn plan(
-    network: &Network,
-    options: &NewOptions,
-    owner: Address,
-) -> anyhow::Result<(Address, Vec<Intent>, Vec<String>)> {
+struct Plan {
+    account: Address,
+    /// The missing transactions.
+    steps: Vec<Intent>,
+    /// Descriptions of what exists already.
+    already: Vec<String>,
+}
+
+/// Reads the chain, and plans what is missing.
+async fn plan(network: &Network, options: &NewOptions, owner: Address) -> anyhow::Result<Plan> {
     let Network { rpc, contracts, block, .. } = network;
     let factory = match options.factory {
         Some(factory) => factory,
@@ -104,10 +113,12 @@ async fn plan(
         salt: U256::from(options.salt).into(),
     };
     let (account, exists) = new.find(rpc, block.hash).await.map_err(as_flag)?;
-    let (mut steps, mut already) = (Vec::new(), Vec::new());
-    match exists {
-        true => already.push("the account; another `--salt` creates another one".to_owned()),
-        false => steps.push(new.intent()),
+    let mut steps = Vec::new();
+    let mut already = Vec::new();
+    if exists {
+        already.push("the account; another `--salt` creates another one".to_owned());
+    } else {
+        steps.push(new.intent());
     }
     if let Some(amount) = options.deposit.filter(|amount| !amount.0.is_zero()) {
         let deposit = repeated::deposit(contracts.entry_point, account, amount, factory);
@@ -127,13 +138,14 @@ async fn plan(
             }
         }
     }
-    Ok((account, steps, already))
+    Ok(Plan { account, steps, already })
 }
 
 /// Shows the cost, and sends the transactions unless this is a dry run.
 async fn send(sender: &Sender, steps: &[Intent], flags: &OwnerFlags) -> anyhow::Result<Vec<B256>> {
-    let (address, balance) = (sender.address(), sender.balance().await?);
-    let afford = |cost| {
+    let address = sender.address();
+    let balance = sender.balance().await?;
+    let check_balance = |cost| {
         ensure!(
             cost <= balance,
             "{address} has {}, and needs {}: send it ether",
@@ -144,13 +156,13 @@ async fn send(sender: &Sender, steps: &[Intent], flags: &OwnerFlags) -> anyhow::
     };
     let value: U256 = steps.iter().map(|step| step.value).sum();
     // Otherwise the estimate fails with the endpoint's own message.
-    afford(value)?;
+    check_balance(value)?;
     let mut limits = Vec::new();
     for step in steps {
         limits.push(sender.estimate(step).await.with_context(|| format!("{}: it would fail", step.what))?);
     }
     let cost = value + U256::from(limits.iter().sum::<u64>()) * U256::from(sender.fees().max);
-    afford(cost)?;
+    check_balance(cost)?;
     if !flags.json {
         println!("\n  {DIM}{address} pays at most {}{DIM:#}", Amount(cost).rounded());
     }
@@ -160,7 +172,7 @@ async fn send(sender: &Sender, steps: &[Intent], flags: &OwnerFlags) -> anyhow::
     }
     ensure!(flags.yes || flags.json || confirmed()?, "nothing was sent");
     for (step, gas) in steps.iter().zip(limits) {
-        // A transfer costs more once the account has code.
+        // A transfer costs more once the account has code. If this estimate fails, the earlier one serves.
         let gas = sender.estimate(step).await.map_or(gas, |now| now.max(gas));
         let hash = sender.send(step, gas).await?.transaction_hash;
         if !flags.json {

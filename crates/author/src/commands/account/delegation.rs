@@ -51,7 +51,9 @@ pub(crate) struct Delegation {
 impl Delegation {
     /// `None` if the wallet is prepared.
     pub(crate) async fn plan(network: &Network, account: Address, wallet: &Wallet) -> anyhow::Result<Option<Self>> {
-        let (rpc, block, module) = (&network.rpc, network.block.hash, network.contracts.validator_module);
+        let rpc = &network.rpc;
+        let block = network.block.hash;
+        let module = network.contracts.validator_module;
         let (delegate, code) = delegate(network.contracts.entry_point)?;
         if wallet.delegate == Some(delegate) && modules::is_installed(network, account).await? {
             return Ok(None);
@@ -71,17 +73,18 @@ impl Delegation {
                 !wallet::code(rpc, DEPLOYER, block).await?.is_empty(),
                 "this chain lacks the CREATE2 deployer {DEPLOYER}"
             );
-            let (what, data) =
-                ("deploy DittoAccount, once for all wallets on this chain".into(), [&[0; 32][..], &code].concat());
+            let what = "deploy DittoAccount, once for all wallets on this chain".into();
+            let data = [&[0; 32][..], &code].concat();
             steps.push(Intent { what, to: DEPLOYER, value: U256::ZERO, data: data.into() });
         }
         let call = |to: Address, data| Call { to: to.into(), value: [0; 32], data };
-        let (then, second) = match is_known {
-            true => ("end the sessions of an earlier delegation", call(module, revokeAllSessionsCall {}.abi_encode())),
-            false => ("install the DittoValidatorModule", call(account, modules::install(module, Bytes::new()))),
+        let (setup_what, setup_call) = if is_known {
+            ("end the sessions of an earlier delegation", call(module, revokeAllSessionsCall {}.abi_encode()))
+        } else {
+            ("install the DittoValidatorModule", call(account, modules::install(module, Bytes::new())))
         };
-        let data = operation::call_data(&[call(account, setOwnerCall { owner: account }.abi_encode()), second]);
-        let what = format!("delegate to DittoAccount {delegate} (EIP-7702), and {then}");
+        let data = operation::call_data(&[call(account, setOwnerCall { owner: account }.abi_encode()), setup_call]);
+        let what = format!("delegate to DittoAccount {delegate} (EIP-7702), and {setup_what}");
         steps.push(Intent { what, to: account, value: U256::ZERO, data });
         let mut warnings = vec![
             "the wallet keeps its address and key, and pays for runs with its ether. If a wallet app later switches it to \

@@ -14,7 +14,7 @@ use crate::chain::wallet::{Maker, Wallet};
 use crate::commands::account::delegation::{self, Delegation};
 use crate::commands::addresses::recipient;
 use crate::commands::export::Origin;
-use crate::commands::sending::OwnerFlags;
+use crate::commands::sending::{self, OwnerCalls, OwnerFlags};
 use crate::model::units::counted;
 use crate::send::modules::{installation, is_installed};
 use crate::send::sessions::Move;
@@ -45,15 +45,15 @@ pub(crate) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
     let supported = wallet.check(contracts.entry_point, block.rules.edition);
     if let Some(sessions) = Move::plan(&network, account).await? {
         supported?;
-        return move_here(&network, options, (account, &wallet), sessions).await;
+        return move_sessions(&network, options, account, &wallet, sessions).await;
     }
     if wallet.maker == Maker::Safe {
         supported?;
         let (steps, warnings) = safe::plan(&network, account, options.adapter, options.replace).await?;
-        return for_safe(&network, flags, account, &steps, &warnings).await;
+        return prepare_safe(&network, flags, account, &steps, &warnings).await;
     }
     if !wallet.has_code || (wallet.delegate.is_some() && options.replace) {
-        return for_plain_wallet(&network, flags, account, &wallet).await;
+        return prepare_plain_wallet(&network, flags, account, &wallet).await;
     }
     supported?;
     if !wallet.is_modular {
@@ -62,21 +62,23 @@ pub(crate) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
         bail!("--account: {account} {what} neither a Safe nor an ERC-7579 account. {}", wallet.alternative());
     }
     if is_installed(&network, account).await? {
-        return prepared(flags, account);
+        return report_already_prepared(flags, account);
     }
     // A delegation stays although the call in its transaction failed.
     if wallet.delegate == Some(delegation::delegate(contracts.entry_point)?.0) {
-        return for_plain_wallet(&network, flags, account, &wallet).await;
+        return prepare_plain_wallet(&network, flags, account, &wallet).await;
     }
     let calls = vec![installation(&network, account, &wallet)];
-    crate::commands::sending::send(&network, flags, account, "install the DittoValidatorModule", calls, &next(account))
-        .await
+    let what = "install the DittoValidatorModule";
+    let next = next_step(account);
+    sending::send(&network, flags, OwnerCalls { account, what, calls, next: &next, fields: &[], once: false }).await
 }
 
-async fn move_here(
+async fn move_sessions(
     network: &Network,
     options: &PrepareOptions,
-    (account, wallet): (Address, &Wallet),
+    account: Address,
+    wallet: &Wallet,
     sessions: Move,
 ) -> anyhow::Result<()> {
     let mut calls = vec![sessions.guard];
@@ -90,10 +92,11 @@ async fn move_here(
     let what = format!("move {} from the earlier network", counted(sessions.sessions, "session"));
     let table = toml::to_string(&network.contracts)?;
     let next = format!("Its workflows continue here. Give each workflow.toml these contracts:\n{table}");
-    crate::commands::sending::send(network, &options.flags, account, &what, calls, &next).await
+    let request = OwnerCalls { account, what: &what, calls, next: &next, fields: &[], once: false };
+    sending::send(network, &options.flags, request).await
 }
 
-async fn for_safe(
+async fn prepare_safe(
     network: &Network,
     flags: &OwnerFlags,
     safe: Address,
@@ -101,7 +104,7 @@ async fn for_safe(
     warnings: &[String],
 ) -> anyhow::Result<()> {
     if steps.is_empty() {
-        return prepared(flags, safe);
+        return report_already_prepared(flags, safe);
     }
     ensure!(
         flags.dry_run || flags.signing.file().is_some(),
@@ -114,7 +117,7 @@ async fn for_safe(
     Ok(())
 }
 
-async fn for_plain_wallet(
+async fn prepare_plain_wallet(
     network: &Network,
     flags: &OwnerFlags,
     account: Address,
@@ -129,7 +132,9 @@ async fn for_plain_wallet(
              smart account, it is not deployed on chain {chain} yet: make its first transaction with its own app"
         );
     }
-    let Some(plan) = Delegation::plan(network, account, wallet).await? else { return prepared(flags, account) };
+    let Some(plan) = Delegation::plan(network, account, wallet).await? else {
+        return report_already_prepared(flags, account);
+    };
     show(network, flags, account, &plan.steps, &plan.warnings);
     let origin = Origin { from: account, nonce: None, delegate: Some(plan.delegate) };
     flags.signing.write_as(&network.rpc, origin, &plan.steps, flags.json).await?;
@@ -141,19 +146,23 @@ async fn for_plain_wallet(
     Ok(())
 }
 
-fn prepared(flags: &OwnerFlags, account: Address) -> anyhow::Result<()> {
-    crate::commands::sending::nothing(flags, &format!("{account} is prepared already"), account)
+fn report_already_prepared(flags: &OwnerFlags, account: Address) -> anyhow::Result<()> {
+    sending::nothing(flags, &format!("{account} is prepared already"), account)
 }
 
-fn next(account: Address) -> String {
+fn next_step(account: Address) -> String {
     format!("in workflow.toml: account = \"{account}\"")
 }
 
 fn show(network: &Network, flags: &OwnerFlags, account: Address, steps: &[Intent], warnings: &[String]) {
     if !flags.json {
         println!("{BOLD}prepare {account}{BOLD:#} on chain {}\n", network.rpc.chain());
-        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}     {}", step.what));
-        warnings.iter().for_each(|warning| println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11)));
+        for step in steps {
+            println!("  {WARNING}send{WARNING:#}     {}", step.what);
+        }
+        for warning in warnings {
+            println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11));
+        }
     }
 }
 
@@ -167,6 +176,6 @@ fn report(flags: &OwnerFlags, account: Address, steps: &[Intent], warnings: &[St
     } else if flags.dry_run {
         println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
     } else if let Some(hash) = transaction {
-        println!("\n{GOOD}done{GOOD:#}  {hash}\n{}", next(account));
+        println!("\n{GOOD}done{GOOD:#}  {hash}\n{}", next_step(account));
     }
 }

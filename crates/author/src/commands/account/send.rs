@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::chain::network::Network;
 use crate::chain::rehearsal;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{OwnerFlags, as_flag, nothing, pay};
+use crate::commands::sending::{OwnerCalls, OwnerFlags, as_flag, nothing, pay};
 use crate::model::amount::{Amount, with_unit};
 use crate::model::erc20::balanceOfCall;
 use crate::send::transfer;
@@ -81,7 +81,8 @@ pub(crate) async fn run(options: &SendOptions) -> anyhow::Result<()> {
     }
     let deposit = if token.is_none() { " `workflow withdraw` takes out its deposit for gas." } else { "" };
     let next = format!("The account keeps {}.{deposit}", format(balance - amount));
-    pay(&network, flags, account, &what, vec![call], &next, options.again || all).await
+    let once = !options.again && !all;
+    pay(&network, flags, OwnerCalls { account, what: &what, calls: vec![call], next: &next, fields: &[], once }).await
 }
 
 /// Converts whole tokens to the smallest unit. Unlike alloy's parser, it refuses signs and never drops digits.
@@ -90,7 +91,7 @@ fn token_amount(text: &str, decimals: u8) -> Option<U256> {
     let padding = usize::from(decimals).checked_sub(fraction.len())?;
     let digits = format!("{whole}{fraction}{}", "0".repeat(padding));
     let is_number = !whole.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
-    U256::from_str_radix(&digits, 10).ok().filter(|_| is_number)
+    if is_number { U256::from_str_radix(&digits, 10).ok() } else { None }
 }
 
 #[cfg(test)]

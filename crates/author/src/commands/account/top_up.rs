@@ -36,7 +36,7 @@ pub(super) async fn run(TopUpOptions { amount, repeated, again, flags }: &TopUpO
     let intent = repeated::deposit(network.contracts.entry_point, account, amount, account);
     let earlier =
         if *again || repeated.is_some() { None } else { repeated::earlier_deposit(&network, account, &intent).await? };
-    let intents = Vec::from_iter(earlier.is_none().then_some(intent));
+    let intents = if earlier.is_none() { vec![intent] } else { Vec::new() };
     transactions.send(transactions.signer().unwrap_or(owner), &intents).await?;
     let repetition = earlier.map(|hash| {
         Code::Duplicate

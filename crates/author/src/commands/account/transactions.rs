@@ -63,7 +63,7 @@ impl<'a> Transactions<'a> {
         self.sender.as_ref().map(Sender::address)
     }
 
-    /// Asks only before the first transaction.
+    /// Sends the transactions, or writes them to the requested file. Asks for confirmation only once in a command.
     pub(crate) async fn send(&mut self, from: Address, intents: &[Intent]) -> anyhow::Result<()> {
         let flags = self.flags;
         if intents.is_empty() {
@@ -79,8 +79,9 @@ impl<'a> Transactions<'a> {
                 println!("  {WARNING}send{WARNING:#}     {what}");
             }
         }
-        let Some(sender) = self.sender.as_ref().filter(|_| !flags.dry_run) else {
-            return flags.signing.write_once(&self.network.rpc, from, intents, flags.json).await;
+        let sender = match &self.sender {
+            Some(sender) if !flags.dry_run => sender,
+            _ => return flags.signing.write_once(&self.network.rpc, from, intents, flags.json).await,
         };
         ensure!(self.is_confirmed || confirmed()?, "nothing was sent");
         self.is_confirmed = true;

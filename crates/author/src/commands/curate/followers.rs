@@ -44,13 +44,15 @@ pub(super) fn show(survey: &Survey) {
             Outcome::Unknown => (WARNING, "unknown", ""),
             Outcome::Stops => (BAD, "stops", ""),
         };
-        println!("  {style}{word:<8}{style:#} {}{meaning}", named(follower));
-        follower.problems.iter().for_each(|problem| println!("  {:<8} {}", "", hanging(problem, 11)));
+        println!("  {style}{word:<8}{style:#} {}{meaning}", describe(follower));
+        for problem in &follower.problems {
+            println!("  {:<8} {}", "", hanging(problem, 11));
+        }
     }
     println!();
 }
 
-fn named(follower: &Follower) -> String {
+fn describe(follower: &Follower) -> String {
     let who = match (follower.workflow, follower.account) {
         (Some(id), Some(account)) => format!("workflow {id} of {account}"),
         (Some(id), None) => format!("workflow {id}"),
@@ -59,7 +61,7 @@ fn named(follower: &Follower) -> String {
     follower.version.map_or_else(|| who.clone(), |version| format!("{who}, on version {version}"))
 }
 
-/// Summarizes what keeps the survey from being clear.
+/// Warns about followers that would stop or could not be tried, and about an incomplete list.
 pub(super) fn warnings(survey: &Survey) -> Vec<String> {
     let mut warnings = Vec::new();
     let stopped = survey.count(Outcome::Stops);

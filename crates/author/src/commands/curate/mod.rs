@@ -4,9 +4,9 @@
 //! The curator's own address sends all transactions, so its key controls the code that followers run after their notice
 //! periods.
 
-mod doubts;
 mod followers;
 mod plan;
+mod warnings;
 
 use std::path::PathBuf;
 
@@ -85,10 +85,10 @@ pub(crate) async fn run_with(options: CurateOptions, trials: &TrialFlags) -> any
     let text = options.name.as_ref().unwrap_or(&project.manifest.name).clone();
     let name = name(&text).context("--name: a name has 1 to 32 bytes")?;
     // Only dry runs need the other chains' endpoints.
-    let mut here = project.manifest.clone();
-    here.chains.retain(|id, _| *id == target);
+    let mut target_only = project.manifest.clone();
+    target_only.chains.retain(|id, _| *id == target);
     let key = owner::load_if_needed(options.dry_run, options.key.as_ref(), &options.signing)?;
-    let rpc = nodes::connect(&here).await?.remove(&target).context("the target chain is not connected")?;
+    let rpc = nodes::connect(&target_only).await?.remove(&target).context("the target chain is not connected")?;
     let block = nodes::block(&rpc, At::Latest).await?;
     let sender = match key {
         Some(key) => {
@@ -117,23 +117,34 @@ pub(crate) async fn run_with(options: CurateOptions, trials: &TrialFlags) -> any
         Some(number) => curated.withdrawal(number)?,
         None => Box::pin(curated.announcement(&project, trials, options.dry_run)).await?,
     };
-    let notes = Vec::from_iter(options.withdraw.is_none().then_some(doubts::NOT_PUBLISHED));
+    let notes = if options.withdraw.is_none() { vec![warnings::NOT_PUBLISHED] } else { Vec::new() };
     if !options.json {
-        survey.iter().for_each(followers::show);
-        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}     {}", step.what));
-        notes.iter().for_each(|note| println!("  {DIM}note{DIM:#}     {}", hanging(note, 11)));
-        warnings.iter().for_each(|output| println!("  {WARNING}warning{WARNING:#}  {}", hanging(output, 11)));
+        if let Some(survey) = &survey {
+            followers::show(survey);
+        }
+        for step in &steps {
+            println!("  {WARNING}send{WARNING:#}     {}", step.what);
+        }
+        for note in &notes {
+            println!("  {DIM}note{DIM:#}     {}", hanging(note, 11));
+        }
+        for warning in &warnings {
+            println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11));
+        }
     }
-    if let Some(survey) = survey.as_ref().filter(|survey| trials.strict && !survey.is_clear()) {
+    if trials.strict
+        && let Some(survey) = &survey
+        && !survey.is_clear()
+    {
         bail!("{}\nNothing was sent or written, because of `--strict`", followers::warnings(survey).join("\n"));
     }
     if options.signing.file().is_some() {
         let from = curator.context("name the address that will send the transactions: `--curator ADDRESS`")?;
         options.signing.write_once(&rpc, from, &steps, options.json).await?;
     }
-    let transactions = match sender.as_ref().filter(|_| !options.dry_run && !steps.is_empty()) {
-        Some(sender) => send(&rpc, sender, &steps, &options).await?,
-        None => Vec::new(),
+    let transactions = match &sender {
+        Some(sender) if !options.dry_run && !steps.is_empty() => send(&rpc, sender, &steps, &options).await?,
+        _ => Vec::new(),
     };
     let steps: Vec<&String> = steps.iter().map(|step| &step.what).collect();
 
@@ -148,7 +159,9 @@ pub(crate) async fn run_with(options: CurateOptions, trials: &TrialFlags) -> any
         println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
     } else if steps.is_empty() {
         println!("\n{GOOD}nothing to do: the last version has this code and policy{GOOD:#}");
-    } else if let Some(curator) = curator.filter(|_| options.withdraw.is_none()) {
+    } else if options.withdraw.is_none()
+        && let Some(curator) = curator
+    {
         println!(
             "\n{DIM}accounts follow it with this table in workflow.toml, and run updates after their own notice period:{DIM:#}"
         );
@@ -164,7 +177,7 @@ async fn send(rpc: &Rpc, sender: &Sender, steps: &[Intent], options: &CurateOpti
     }
     let mut transactions = Vec::new();
     for step in steps {
-        // Earlier steps are needed for later ones.
+        // A step can be estimated only after the earlier ones are mined.
         let gas = transaction_gas(rpc, step, sender.payer(), &Decoder::standard()).await?;
         let hash = sender.send(step, gas).await?.transaction_hash;
         if !options.json {

@@ -11,8 +11,8 @@ use ditto_tx::sender::Intent;
 use ditto_workflow::policy::Policy;
 use serde_json::json;
 
-use super::doubts;
 use super::followers::{self, TrialFlags};
+use super::warnings::{NOT_FOR_VAULTS, own_addresses};
 use crate::chain::block::{Block, Rules};
 use crate::chain::network::Network;
 use crate::model::manifest::{Form, Manifest};
@@ -27,7 +27,7 @@ use crate::trial::{ScriptRunner, expected};
 /// The notice period that followers are advised to sign: a week.
 pub(super) const NOTICE: u64 = 604_800;
 
-/// A curator's name, as the chain has it.
+/// A curator's name, with its versions on the chain.
 pub(super) struct Curated<'a> {
     pub network: &'a Network,
     /// `None` in a dry run without a key or an address.
@@ -67,15 +67,15 @@ impl Curated<'_> {
         trials: &TrialFlags,
         is_dry_run: bool,
     ) -> anyhow::Result<Plan> {
-        let wrong = hazards::find(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
-        if let Some(wrong) = wrong {
-            bail!("{}\n`{PROGRAM} check` shows where", wrong.problem);
+        let mistake = hazards::find(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
+        if let Some(mistake) = mistake {
+            bail!("{}\n`{PROGRAM} check` shows where", mistake.problem);
         }
-        let mut warnings = doubts::own_addresses(project, self.curator)?;
+        let mut warnings = own_addresses(project, self.curator)?;
         let built = match curated_steps::script(&project.manifest)? {
             None => build(project)?,
             Some(code) => {
-                warnings.push(doubts::NOT_FOR_VAULTS.to_owned());
+                warnings.push(NOT_FOR_VAULTS.to_owned());
                 let manifest = Manifest { publish: Form::Source, ..project.manifest.clone() };
                 build(&Project { code, declared: None, manifest, ..project.clone() })?
             }
@@ -84,7 +84,7 @@ impl Curated<'_> {
         let steps = self.transactions(&built, &policy).await?;
         if !steps.is_empty() {
             let block = &self.network.block;
-            warnings.extend(waiting(self.versions, block.timestamp));
+            warnings.extend(pending_versions(self.versions, block.timestamp));
             let expected = expected::estimate::<ScriptRunner>(project, block, Default::default(), false).await;
             warnings.extend(expected.warnings.iter().map(ToString::to_string));
         }
@@ -116,7 +116,7 @@ impl Curated<'_> {
         }
     }
 
-    /// Empty if the last version has this code and policy.
+    /// The transactions that announce this version. Empty if the last version has this code and policy.
     async fn transactions(&self, built: &Built, policy: &Policy) -> anyhow::Result<Vec<Intent>> {
         let Network { rpc, contracts, block, .. } = self.network;
         let registry = contracts.registry;
@@ -129,13 +129,14 @@ impl Curated<'_> {
             return Ok(Vec::new());
         }
         let mut steps = Vec::new();
-        let has =
+        // `codeOf` reverts for an unknown hash. A failed request counts as unknown too, and plans the upload.
+        let is_stored =
             async |hash| rpc.call(registry, &WorkflowRegistry::codeOfCall { codeHash: hash }, block.hash).await.is_ok();
-        if !has(built.hash).await {
+        if !is_stored(built.hash).await {
             let call = WorkflowRegistry::publishCodeCall { code: built.code.clone().into() }.abi_encode();
             steps.push(step("publish the code".into(), registry, call));
         }
-        if !has(policy_hash).await {
+        if !is_stored(policy_hash).await {
             let call = WorkflowRegistry::publishPolicyCall { policy }.abi_encode();
             steps.push(step("publish the policy".into(), registry, call));
         }
@@ -154,8 +155,8 @@ impl Curated<'_> {
     }
 }
 
-/// Earlier versions that followers will still run before a new one, because each has its own notice period.
-fn waiting(versions: &[Curators::Version], now: u64) -> Vec<String> {
+/// Warns about earlier versions that followers will still run before a new one, because each has its own notice period.
+fn pending_versions(versions: &[Curators::Version], now: u64) -> Vec<String> {
     let waits = |version: &Curators::Version| version.withdrawnAt == 0 && version.announcedAt + NOTICE > now;
     let numbered = (1..).zip(versions).skip(1).filter(|(_, version)| waits(version));
     numbered

@@ -184,15 +184,18 @@ fn select(json: &str, pointer: &str) -> Option<String> {
 /// A JSON number with an exponent, as the plain decimal that `parseUnits` and `BigInt` read.
 fn plain(number: &str) -> Option<String> {
     let (sign, number) = number.strip_prefix('-').map_or(("", number), |rest| ("-", rest));
-    let (digits, exponent) =
-        number.split_once(['e', 'E']).filter(|_| number.starts_with(|c: char| c.is_ascii_digit()))?;
+    if !number.starts_with(|c: char| c.is_ascii_digit()) {
+        return None;
+    }
+    let (digits, exponent) = number.split_once(['e', 'E'])?;
     let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
     // No double has a larger exponent.
     let exponent = exponent.parse::<isize>().ok().filter(|exponent| exponent.unsigned_abs() <= 324)?;
     let zeros = "0".repeat(exponent.unsigned_abs());
     let padded = format!("{zeros}{whole}{fraction}{zeros}");
     let (whole, fraction) = padded.split_at_checked((zeros.len() + whole.len()).checked_add_signed(exponent)?)?;
-    let (whole, fraction) = (whole.trim_start_matches('0'), fraction.trim_end_matches('0'));
+    let whole = whole.trim_start_matches('0');
+    let fraction = fraction.trim_end_matches('0');
     Some(format!("{sign}{whole:0>1}{}{fraction}", if fraction.is_empty() { "" } else { "." }))
 }
 

@@ -38,8 +38,9 @@ const KEY_VARIABLE: &str = "FEED_PRIVATE_KEY";
 const FETCH: u64 = 3;
 /// Seconds after its time at which a price is requested. In Pyth's examples, Hermes has the proof after two.
 const HERMES_LAG: u64 = 3;
-/// The first and the longest pause after a failure, in seconds.
-const RETRY: (u64, u64) = (1, 16);
+/// The pause after a failure doubles from the first to the longest.
+const FIRST_RETRY_SECONDS: u64 = 1;
+const LONGEST_RETRY_SECONDS: u64 = 16;
 
 #[derive(Args)]
 #[command(group(ArgGroup::new("from").required(true).args(["value", "url", "listen"])))]
@@ -132,7 +133,8 @@ fn signer(options: &FeedOptions, project: &Project, address: Address) -> anyhow:
     let secret =
         SecretSource { password_file: options.password_file.clone(), ..source }.load_key("--key", KeyKind::Ecdsa)?;
     let key = PrivateKeySigner::from_bytes(&B256::from(*secret.expose())).ok().context("--key: not a secp256k1 key")?;
-    let (name, period) = (&options.name, options.period.unwrap_or(PERIOD));
+    let name = &options.name;
+    let period = options.period.unwrap_or(PERIOD);
     ensure!(key.address() == address, "--key: it belongs to {}, but `feeds.{name}.signer` is {address}", key.address());
     let slot = project.manifest.network.map_or(0, |schedule| schedule.slot_seconds);
     ensure!(period >= slot, "--period: a value could fall between two slots: write at least {slot}");
@@ -142,12 +144,20 @@ fn signer(options: &FeedOptions, project: &Project, address: Address) -> anyhow:
 
 /// Repeats a step, which returns the Unix time of the next one.
 async fn poll(step: impl AsyncFn() -> anyhow::Result<u64>) -> anyhow::Result<()> {
-    let mut pause = RETRY.0;
+    let mut pause = FIRST_RETRY_SECONDS;
     loop {
-        let next = step().await.map_err(warn).ok();
-        let left = next.map(|next| next.saturating_mul(1_000).saturating_sub(SystemClock.now_ms()));
-        tokio::time::sleep(left.map_or(Duration::from_secs(pause), Duration::from_millis)).await;
-        pause = if next.is_some() { RETRY.0 } else { RETRY.1.min(2 * pause) };
+        match step().await {
+            Ok(next) => {
+                let left = next.saturating_mul(1_000).saturating_sub(SystemClock.now_ms());
+                tokio::time::sleep(Duration::from_millis(left)).await;
+                pause = FIRST_RETRY_SECONDS;
+            }
+            Err(error) => {
+                warn(error);
+                tokio::time::sleep(Duration::from_secs(pause)).await;
+                pause = LONGEST_RETRY_SECONDS.min(2 * pause);
+            }
+        }
     }
 }
 

@@ -65,7 +65,8 @@ async fn receive(
     let text = ditto_core::text::of(&body).context("the message").and_then(|message| signer.select(&message));
     let text = text.map_err(|error| (StatusCode::BAD_REQUEST, format!("{error:#}")))?;
     let accepted = |from, until| (StatusCode::ACCEPTED, Json(json!({ "validFrom": from, "validUntil": until })));
-    let (mut answered, hash) = (answered.lock().await, keccak256(&text));
+    let mut answered = answered.lock().await;
+    let hash = keccak256(&text);
     match key.and_then(|key| answered.get(key)) {
         Some(earlier) if earlier.text == hash => return Ok(accepted(earlier.from, earlier.until)),
         Some(_) => {

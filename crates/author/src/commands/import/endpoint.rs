@@ -14,7 +14,7 @@ pub(super) struct Endpoint(pub Rpc);
 
 impl Endpoint {
     /// The node that `--rpc` names, or else the network's.
-    pub(super) fn of(network: &Network, flags: &[RpcFlag]) -> anyhow::Result<Self> {
+    pub(super) fn new(network: &Network, flags: &[RpcFlag]) -> anyhow::Result<Self> {
         let tables: toml::Table = network.tables.parse()?;
         let chains = tables.get("chains").and_then(|chains| chains.get(network.target.to_string()));
         let chain = match nodes::url_for(flags, network.target) {

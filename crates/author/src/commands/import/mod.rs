@@ -135,14 +135,16 @@ pub async fn run(options: &ImportOptions) -> anyhow::Result<bool> {
     let mut taken = BTreeSet::new();
     let mut report = Vec::new();
     for file in documents(&options.from)? {
-        report.push(one(&file, options, network.as_ref(), &mut taken)?);
+        report.push(import_document(&file, options, network.as_ref(), &mut taken)?);
     }
     let good = report.iter().all(|report| report.refused.is_none());
     if options.json {
         println!("{}", serde_json::to_string_pretty(&serde_json::json!({ "ok": good, "documents": report }))?);
         return Ok(good);
     }
-    report.iter().for_each(print);
+    for document in &report {
+        print(document);
+    }
     let made: Vec<&JobReport> = report.iter().flat_map(|report| &report.workflows).collect();
     if let Some(first) = made.first() {
         println!("{}, next:", counted(made.len(), "workflow"));
@@ -177,7 +179,7 @@ fn read(file: &Path) -> anyhow::Result<Vec<u8>> {
     system::read_start(file, MAX_DOCUMENT as u64 + 1).with_context(|| format!("cannot read {}", file.display()))
 }
 
-fn one(
+fn import_document(
     file: &Path,
     options: &ImportOptions,
     network: Option<&Network>,
@@ -191,8 +193,8 @@ fn one(
         refused: None,
     };
     let document = read(file)?;
-    let (imports, parsed) = match understand(&document, network) {
-        Ok(understood) => understood,
+    let (imports, parsed) = match import_per_chain(&document, network) {
+        Ok(imported) => imported,
         Err(error) => {
             report.refused = Some(error.into());
             return Ok(report);
@@ -200,11 +202,11 @@ fn one(
     };
     report.owner = imports.first().map(|(_, import)| import.owner);
     let jobs = parsed["workflow"]["jobs"].as_array().map(Vec::as_slice).unwrap_or_default();
-    let at = |id: &str| jobs.iter().position(|job| job["id"] == id).unwrap_or_default();
+    let job_index = |id: &str| jobs.iter().position(|job| job["id"] == id).unwrap_or_default();
     let stem = file.file_stem().and_then(|stem| stem.to_str()).unwrap_or("workflow");
     for (chain, import) in &imports {
         for job in &import.jobs {
-            let index = at(&job.id);
+            let index = job_index(&job.id);
             let name = unique(if jobs.len() == 1 { name(stem) } else { name(&format!("{stem}-{}", job.id)) }, taken);
             let text = table::text(&table::Source {
                 name: &name,
@@ -217,8 +219,8 @@ fn one(
                 imported: job,
                 owner: import.owner,
             });
-            let here = options.out.as_os_str() == ".";
-            let directory = if here { PathBuf::from(&name) } else { options.out.join(&name) };
+            let is_current_dir = options.out.as_os_str() == ".";
+            let directory = if is_current_dir { PathBuf::from(&name) } else { options.out.join(&name) };
             match write(&directory, &text, job)? {
                 Ok(made) => report.workflows.push(JobReport { chain: *chain, added: import.added.clone(), ..made }),
                 Err(problem) => {
@@ -233,7 +235,7 @@ fn one(
             report.left_out.push(LeftOut {
                 job: left.id.clone(),
                 chain: left.chain_id,
-                path: format!("workflow.jobs[{}].chainId", at(&left.id)),
+                path: format!("workflow.jobs[{}].chainId", job_index(&left.id)),
                 advice: format!("import the document once more, with `--network` of chain {}'s network", left.chain_id),
             });
         }
@@ -241,8 +243,8 @@ fn one(
     Ok(report)
 }
 
-/// The document for each chain for which it is imported, and as JSON.
-fn understand(document: &[u8], network: Option<&Network>) -> Result<(Vec<(u64, Import)>, Value), ImportError> {
+/// Imports the document for the network's chain, or else for each chain of its jobs. Also returns its JSON.
+fn import_per_chain(document: &[u8], network: Option<&Network>) -> Result<(Vec<(u64, Import)>, Value), ImportError> {
     let chains = match network {
         Some(network) => vec![network.target],
         None => document::chains(document)?,
@@ -270,7 +272,7 @@ fn write(directory: &Path, text: &str, job: &ImportedJob) -> anyhow::Result<Resu
     let manifest = directory.join(MANIFEST);
     system::write(&manifest, text).with_context(|| format!("cannot write {}", manifest.display()))?;
     let opened = Project::open(directory, &[]).map_err(|error| format!("{error:#}"));
-    let made = opened.and_then(|project| same(&project, job).map(|()| report(&project, job, directory)));
+    let made = opened.and_then(|project| check_round_trip(&project, job).map(|()| report(&project, job, directory)));
     if made.is_err() {
         system::remove_dir(directory).with_context(|| format!("cannot remove {shown}"))?;
     }
@@ -278,7 +280,7 @@ fn write(directory: &Path, text: &str, job: &ImportedJob) -> anyhow::Result<Resu
 }
 
 /// Checks that the workflow publishes exactly the bytes of the document.
-fn same(project: &Project, job: &ImportedJob) -> Result<(), String> {
+fn check_round_trip(project: &Project, job: &ImportedJob) -> Result<(), String> {
     let manifest = &project.manifest;
     let triggers = publication::triggers(manifest).map_err(|error| error.to_string())?;
     let window = publication::window(manifest).map_err(|error| error.to_string())?;
@@ -332,7 +334,9 @@ fn unique(name: String, taken: &mut BTreeSet<String>) -> String {
 
 fn print(report: &DocumentReport) {
     let file = report.file.display();
-    if let Some(owner) = report.owner.filter(|_| !report.workflows.is_empty()) {
+    if let Some(owner) = report.owner
+        && !report.workflows.is_empty()
+    {
         println!("{GOOD}imported{GOOD:#} {file} {DIM}of {owner}{DIM:#}");
     }
     for made in &report.workflows {

@@ -153,14 +153,14 @@ fn overview(list: &List) -> String {
 }
 
 async fn read_token(token: Address, network: &Network, destination: &Destination) -> anyhow::Result<Token> {
-    let Endpoint(rpc) = Endpoint::of(network, &destination.rpc)?;
+    let Endpoint(rpc) = Endpoint::new(network, &destination.rpc)?;
     let block = nodes::block(&rpc, At::Latest).await?;
     Ok(Token::read(&rpc, token, block.hash).await?)
 }
 
 fn plain_name(text: &str) -> Result<String, &'static str> {
-    match text.trim().is_empty() || text.starts_with('.') || text.contains(['/', '\\']) {
-        true => Err("write a name such as contractors; `--out` takes a path"),
-        false => Ok(text.to_owned()),
+    if text.trim().is_empty() || text.starts_with('.') || text.contains(['/', '\\']) {
+        return Err("write a name such as contractors; `--out` takes a path");
     }
+    Ok(text.to_owned())
 }

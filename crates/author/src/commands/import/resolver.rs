@@ -13,7 +13,6 @@ use serde_json::json;
 
 use crate::commands::import::destination::{Destination, NO_GAS_PRICE, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
-use crate::commands::package_copy;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::checksum::checked_address;
@@ -63,7 +62,7 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
     ensure!(proxy != Some(target), "`--target` is the proxy: name the contract that the proxy calls");
     let checker_data = checker_data(flags)?;
     let network = destination.network()?;
-    let warnings = look(flags, &network, destination).await?;
+    let warnings = check_contracts(flags, &network, destination).await?;
     let called = flags.function.signature();
     let entry = match proxy {
         Some(proxy) => format!(
@@ -82,7 +81,7 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
     ];
     let script = SCRIPT.replace("\"@FUNCTION@\"", &json!(format!("function {called}")).to_string());
     let directory = destination.directory(&format!("resolver-{}", hex::encode(&resolver[..4])));
-    scaffold::make(&directory, &network, destination.account, &script, TABLE, &values, package_copy::write)?;
+    scaffold::make(&directory, &network, destination.account, &script, TABLE, &values)?;
     keep_if_valid(&directory)?;
     let through = proxy.map(|proxy| format!(" through {proxy}")).unwrap_or_default();
     let does = format!("it asks {resolver}, and calls {called} of {target}{through} when that says so");
@@ -120,9 +119,13 @@ fn checker_data(flags: &ResolverFlags) -> anyhow::Result<Bytes> {
 }
 
 /// Refuses addresses without a contract, and returns warnings.
-async fn look(flags: &ResolverFlags, network: &Network, destination: &Destination) -> anyhow::Result<Vec<String>> {
+async fn check_contracts(
+    flags: &ResolverFlags,
+    network: &Network,
+    destination: &Destination,
+) -> anyhow::Result<Vec<String>> {
     let unchecked = |error: anyhow::Error| Ok(vec![format!("the contracts were not checked: {error:#}")]);
-    let endpoint = match Endpoint::of(network, &destination.rpc) {
+    let endpoint = match Endpoint::new(network, &destination.rpc) {
         Ok(endpoint) => endpoint,
         Err(error) => return unchecked(error),
     };

@@ -9,6 +9,7 @@ use serde_json::Value;
 use crate::commands::scaffold::Network;
 use crate::model::amount::Amount;
 use crate::model::document::ImportedJob;
+use crate::model::units::date;
 use crate::system::PROGRAM;
 
 /// Gas that the policy allows a job's calls, as in the template. If there are many calls, each gets a minimum.
@@ -41,67 +42,72 @@ pub(crate) struct Source<'a> {
 }
 
 /// The text of the manifest.
-pub(crate) fn text(of: &Source<'_>) -> String {
+pub(crate) fn text(source: &Source<'_>) -> String {
     let mut text = String::new();
     // Writing to a string never fails.
-    let _written = write(of, &mut text);
+    let _written = write(source, &mut text);
     text
 }
 
-fn write(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
-    let file = of.file.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+fn write(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
+    let file = source.file.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     writeln!(
         out,
         "# Job {:?} of the Ditto workflow document {file:?}. It makes the calls under [[steps]] whenever it is",
-        of.imported.id
+        source.imported.id
     )?;
     writeln!(out, "# due, without a script. `{PROGRAM} check` says what is missing or wrong.\n")?;
-    writeln!(out, "name = {}", string(of.name))?;
-    match of.account {
+    writeln!(out, "name = {}", string(source.name))?;
+    match source.account {
         Some(account) => writeln!(out, "account = \"{account}\"")?,
         None => {
             writeln!(out, "# account = \"0x…\"                 # the smart account it acts for; publishing needs it.")?;
-            writeln!(out, "#                                   # The document names its owner, {}", of.owner)?;
+            writeln!(out, "#                                   # The document names its owner, {}", source.owner)?;
         }
     }
     writeln!(out)?;
-    noted(out, &format!("target_chain = {}", of.chain), "where the account is, and where its calls are made")?;
-    if let Some(first) = of.network.and_then(|network| network.first_block) {
+    write_with_note(
+        out,
+        &format!("target_chain = {}", source.chain),
+        "where the account is, and where its calls are made",
+    )?;
+    if let Some(first) = source.network.and_then(|network| network.first_block) {
         writeln!(out, "registry_first_block = {first}")?;
     }
-    for (key, seconds) in [("valid_after", of.imported.valid_after), ("valid_until", of.imported.valid_until)] {
+    for (key, seconds) in [("valid_after", source.imported.valid_after), ("valid_until", source.imported.valid_until)] {
         if seconds != 0 {
-            noted(out, &format!("{key} = {seconds}"), &date(seconds))?;
+            write_with_note(out, &format!("{key} = {seconds}"), &date(seconds))?;
         }
     }
     for (key, number, means) in [
-        ("count", of.imported.count, "executes this often at most"),
-        ("interval", of.imported.interval, "seconds between two executions at least"),
+        ("count", source.imported.count, "executes this often at most"),
+        ("interval", source.imported.interval, "seconds between two executions at least"),
     ] {
         if number != 0 {
-            noted(out, &format!("{key} = {number}"), means)?;
+            write_with_note(out, &format!("{key} = {number}"), means)?;
         }
     }
-    if of.imported.any_event {
-        noted(out, "any_event = true", "any one of the events is enough")?;
+    if source.imported.any_event {
+        write_with_note(out, "any_event = true", "any one of the events is enough")?;
     }
-    triggers(of, out)?;
-    steps(of, out)?;
-    policy(of, out)?;
-    chains(of, out)
+    triggers(source, out)?;
+    steps(source, out)?;
+    policy(source, out)?;
+    chains(source, out)
 }
 
-fn triggers(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
-    let together = if of.imported.any_event { "one of the events, and all else" } else { "all of them" };
+fn triggers(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
+    let together = if source.imported.any_event { "one of the events, and all else" } else { "all of them" };
     writeln!(out, "\n# When it runs. Several triggers: {together} must be due at once.")?;
-    let list = of.workflow["triggers"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let list = source.workflow["triggers"].as_array().map(Vec::as_slice).unwrap_or_default();
     if list.is_empty() {
         // Such documents run as soon as they are valid.
         writeln!(out, "[[triggers]]")?;
-        noted(out, "every = 1", "in every slot, until `count` is reached")?;
+        write_with_note(out, "every = 1", "in every slot, until `count` is reached")?;
     }
     for trigger in list {
-        let (params, kind) = (&trigger["params"], trigger["type"].as_str().unwrap_or_default());
+        let params = &trigger["params"];
+        let kind = trigger["type"].as_str().unwrap_or_default();
         writeln!(out, "[[triggers]]")?;
         match kind {
             "cron" => {
@@ -120,7 +126,7 @@ fn triggers(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
                     }
                 }
                 if let Some(result) = crate::model::document::implied_result(params) {
-                    noted(
+                    write_with_note(
                         out,
                         &format!("{kind}.result = {result}"),
                         "a document compares the first result: check that you mean it",
@@ -132,19 +138,19 @@ fn triggers(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
     Ok(())
 }
 
-fn steps(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
+fn steps(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
     writeln!(out, "\n# What it does, in this order; all of it or nothing.")?;
-    for step in of.job["steps"].as_array().map(Vec::as_slice).unwrap_or_default() {
+    for step in source.job["steps"].as_array().map(Vec::as_slice).unwrap_or_default() {
         writeln!(out, "[[steps]]")?;
         for key in ["target", "abi", "args", "value"] {
             let value = &step[key];
-            let nothing = match (key, value) {
+            let is_default = match (key, value) {
                 ("value", Value::String(text)) => text == "0",
                 ("value", Value::Number(number)) => number.as_u64() == Some(0),
                 ("args", Value::Array(items)) => items.is_empty() && step["abi"] == "",
                 _ => false,
             };
-            if let Some(value) = toml(value).filter(|_| !nothing) {
+            if !is_default && let Some(value) = toml(value) {
                 writeln!(out, "{key} = {value}")?;
             }
         }
@@ -152,15 +158,23 @@ fn steps(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
     Ok(())
 }
 
-fn policy(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
-    let calls = of.imported.calls.len() as u64;
+fn policy(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
+    let calls = source.imported.calls.len() as u64;
     let gas = LEAST_GAS.max(GAS_PER_CALL.saturating_mul(calls));
     writeln!(out, "\n# What it may do: its calls and nothing more.\n[policy]")?;
-    noted(out, &format!("max_value = \"{}\"", Amount(of.imported.value)), "that one execution sends in all")?;
-    noted(out, &format!("max_call_gas = {gas}"), "that its calls may burn; `workflow run` says what they do")?;
-    noted(out, "max_fee_per_gas = \"100 gwei\"", "leave it room: below the chain's fee nothing is sent")?;
-    let steps = of.job["steps"].as_array().map(Vec::as_slice).unwrap_or_default();
-    for rule in &of.imported.rules {
+    write_with_note(
+        out,
+        &format!("max_value = \"{}\"", Amount(source.imported.value)),
+        "that one execution sends in all",
+    )?;
+    write_with_note(
+        out,
+        &format!("max_call_gas = {gas}"),
+        "that its calls may burn; `workflow run` says what they do",
+    )?;
+    write_with_note(out, "max_fee_per_gas = \"100 gwei\"", "leave it room: below the chain's fee nothing is sent")?;
+    let steps = source.job["steps"].as_array().map(Vec::as_slice).unwrap_or_default();
+    for rule in &source.imported.rules {
         writeln!(out, "\n[[policy.allow]]\ntarget = \"{}\"", rule.target)?;
         if rule.selector != FixedBytes::ZERO {
             let named = steps
@@ -180,27 +194,27 @@ fn policy(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
     Ok(())
 }
 
-fn chains(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
+fn chains(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
     writeln!(out, "\n# The chains: how `run` and `publish` reach them. Not published.")?;
-    writeln!(out, "# A URL with a password goes into the environment instead: WORKFLOW_CHAINS__{}__RPC", of.chain)?;
-    if let Some(network) = of.network {
+    writeln!(out, "# A URL with a password goes into the environment instead: WORKFLOW_CHAINS__{}__RPC", source.chain)?;
+    if let Some(network) = source.network {
         return write!(out, "{}", network.tables);
     }
-    let triggers = of.workflow["triggers"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let triggers = source.workflow["triggers"].as_array().map(Vec::as_slice).unwrap_or_default();
     let mut read: Vec<u64> = triggers.iter().filter_map(|trigger| number(&trigger["params"]["chainId"])).collect();
-    read.push(of.chain);
+    read.push(source.chain);
     read.sort_unstable();
     read.dedup();
     for chain in read {
         writeln!(out, "[chains.{chain}]")?;
-        noted(out, "rpc = []", &format!("[\"https://…\"], or `--rpc {chain}=URL`"))?;
+        write_with_note(out, "rpc = []", &format!("[\"https://…\"], or `--rpc {chain}=URL`"))?;
     }
     writeln!(
         out,
         "\n# To publish: Ditto's contracts on the target chain, and when its slots begin. Your network's announcement has\n\
          # both; `workflow import --network FILE` copies them from a node's configuration.\n\
          # [chains.{}.contracts]\n# [network]",
-        of.chain
+        source.chain
     )
 }
 
@@ -209,13 +223,8 @@ fn number(value: &Value) -> Option<u64> {
     value.as_u64().or_else(|| value.as_str()?.parse().ok())
 }
 
-fn date(seconds: u64) -> String {
-    let time = i64::try_from(seconds).ok().and_then(|seconds| chrono::DateTime::from_timestamp(seconds, 0));
-    time.map_or_else(String::new, |time| time.format("%Y-%m-%d %H:%M:%S UTC").to_string())
-}
-
 /// A line with an explanation after it.
-fn noted(out: &mut String, line: &str, note: &str) -> std::fmt::Result {
+fn write_with_note(out: &mut String, line: &str, note: &str) -> std::fmt::Result {
     writeln!(out, "{line:<NOTES$} # {note}")
 }
 

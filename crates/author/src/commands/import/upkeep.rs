@@ -13,7 +13,6 @@ use crate::chain::nodes::RpcFlag;
 use crate::commands::import::ImportOptions;
 use crate::commands::import::destination::NO_GAS_PRICE;
 use crate::commands::import::endpoint::Endpoint;
-use crate::commands::package_copy;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::project::Project;
@@ -57,7 +56,7 @@ impl UpkeepFlags {
 
 /// The check function in a contract's code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Found {
+enum Interface {
     /// `checkUpkeep`.
     Conditional,
     /// `checkLog` alone.
@@ -65,7 +64,7 @@ enum Found {
     /// Neither. The contract may be behind a proxy, whose code does not show it.
     Unknown,
     /// There is no code.
-    Nothing,
+    NoCode,
 }
 
 /// Creates the workflow, and prints the next steps.
@@ -73,16 +72,16 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
     let UpkeepFlags { check_data, log_of, event, rpc } = &options.upkeep;
     let network = options.network.as_deref().map(scaffold::network).transpose()?.unwrap_or_else(Network::local);
     let mut warnings = Vec::new();
-    match look(&network, rpc, contract).await {
-        Ok(Found::Logs) if event.is_none() => bail!(
+    match inspect_contract(&network, rpc, contract).await {
+        Ok(Interface::Logs) if event.is_none() => bail!(
             "{contract} waits for logs (`checkLog`). Name them as its upkeep was registered: `--event SIGNATURE` \
              and, if another contract emits them, `--log-of ADDRESS`"
         ),
-        Ok(Found::Conditional) if event.is_some() => {
+        Ok(Interface::Conditional) if event.is_some() => {
             bail!("{contract} has `checkUpkeep` and no `checkLog`: remove `--event`")
         }
-        Ok(Found::Nothing) => bail!("there is no contract at {contract} on chain {}", network.target),
-        Ok(Found::Unknown) => warnings.push(format!(
+        Ok(Interface::NoCode) => bail!("there is no contract at {contract} on chain {}", network.target),
+        Ok(Interface::Unknown) => warnings.push(format!(
             "the code at {contract} does not contain `performUpkeep`. This is fine for a proxy; `workflow run` shows \
              whether it works"
         )),
@@ -111,7 +110,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
         ("CHECKDATA", check_data.clone().unwrap_or_default().to_string()),
     ];
     let script = if event.is_some() { LOGS } else { CONDITIONAL };
-    scaffold::make(&directory, &network, options.account, script, TABLE, &values, package_copy::write)?;
+    scaffold::make(&directory, &network, options.account, script, TABLE, &values)?;
     // Refuses an invalid signature now, instead of at publication.
     let project = Project::open(&directory, &[])?;
     if let Err(error) = publication::triggers(&project.manifest) {
@@ -141,18 +140,18 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
     Ok(true)
 }
 
-async fn look(network: &Network, flags: &[RpcFlag], contract: Address) -> anyhow::Result<Found> {
-    let code = Endpoint::of(network, flags)?.code(contract).await?;
-    Ok(if code.is_empty() { Found::Nothing } else { what_is(&code) })
+async fn inspect_contract(network: &Network, flags: &[RpcFlag], contract: Address) -> anyhow::Result<Interface> {
+    let code = Endpoint::new(network, flags)?.code(contract).await?;
+    Ok(if code.is_empty() { Interface::NoCode } else { classify(&code) })
 }
 
-fn what_is(code: &[u8]) -> Found {
+fn classify(code: &[u8]) -> Interface {
     let has = |selector: [u8; 4]| code.windows(4).any(|window| window == selector);
     match (has(PERFORM), has(CHECK), has(CHECK_LOG)) {
-        (false, ..) => Found::Unknown,
-        (true, true, _) => Found::Conditional,
-        (true, false, true) => Found::Logs,
-        (true, false, false) => Found::Unknown,
+        (false, ..) => Interface::Unknown,
+        (true, true, _) => Interface::Conditional,
+        (true, false, true) => Interface::Logs,
+        (true, false, false) => Interface::Unknown,
     }
 }
 
@@ -169,8 +168,8 @@ mod tests {
         let log = "checkLog((uint256,uint256,bytes32,uint256,bytes32,address,bytes32[],bytes),bytes)";
         assert_eq!(selector(log), Some(CHECK_LOG));
         let code = |selectors: &[[u8; 4]]| selectors.concat();
-        assert_eq!(what_is(&code(&[PERFORM, CHECK])), Found::Conditional);
-        assert_eq!(what_is(&code(&[PERFORM, CHECK_LOG])), Found::Logs);
-        assert_eq!(what_is(&[0x60; 40]), Found::Unknown);
+        assert_eq!(classify(&code(&[PERFORM, CHECK])), Interface::Conditional);
+        assert_eq!(classify(&code(&[PERFORM, CHECK_LOG])), Interface::Logs);
+        assert_eq!(classify(&[0x60; 40]), Interface::Unknown);
     }
 }

@@ -1,5 +1,4 @@
-//! `workflow list`: lists an account's published workflows, and with `--owner`, everything that an owner pays for
-//! ([`owner`]).
+//! `workflow list`: lists an account's published workflows, and with `--owner`, everything that an owner pays for.
 
 pub(crate) mod vaults;
 
@@ -70,10 +69,10 @@ pub(super) async fn run_and_check(options: &ListOptions) -> anyhow::Result<bool>
         eprintln!("{WARNING}warning{WARNING:#}: {warning}");
     }
     if let Some(owner) = options.owner {
-        return list(&sources, owner, options).await;
+        return list_owner(&sources, owner, options).await;
     }
-    let of_file = sources.network.as_ref().and_then(|network| network.account);
-    let account = options.account.or(of_file).context(
+    let default_account = sources.network.as_ref().and_then(|network| network.account);
+    let account = options.account.or(default_account).context(
         "no account given. Name the smart account with `--account ADDRESS`, or with `--owner ADDRESS` the owner of accounts and vaults",
     )?;
     let listed = match &sources.network {
@@ -95,7 +94,9 @@ pub(super) async fn run_and_check(options: &ListOptions) -> anyhow::Result<bool>
     }
     let has_published = listed.as_ref().is_some_and(|listed| !listed.is_empty());
     // "0 workflows" would be wrong for a vault.
-    if let Some(listed) = listed.as_ref().filter(|_| has_published || vaults.is_none()) {
+    if let Some(listed) = &listed
+        && (has_published || vaults.is_none())
+    {
         listed.show();
     }
     match vaults {
@@ -121,12 +122,12 @@ pub struct Listed {
 }
 
 impl Listed {
-    /// Reads them. `all`: also those that have ended.
+    /// Reads the account's workflows. With `all`, those that have ended are included.
     ///
     /// # Errors
     /// When the node does not respond.
     pub async fn read(network: &Network, account: Address, nearby: &Nearby, all: bool) -> anyhow::Result<Self> {
-        Ok(Self::of(network, account, entries(network, account, nearby, View::Plain).await?, all))
+        Ok(Self::new(network, account, entries(network, account, nearby, View::Plain).await?, all))
     }
 
     pub(crate) async fn with_options(
@@ -136,14 +137,14 @@ impl Listed {
         options: &ListOptions,
     ) -> anyhow::Result<Self> {
         let view = if options.no_run { View::Plain } else { View::DryRun };
-        Ok(Self::of(network, account, entries(network, account, nearby, view).await?, options.all))
+        Ok(Self::new(network, account, entries(network, account, nearby, view).await?, options.all))
     }
 
     fn passes_check(&self) -> bool {
         !self.entries.iter().any(Entry::fails_check)
     }
 
-    fn of(network: &Network, account: Address, found: Vec<Entry>, all: bool) -> Self {
+    fn new(network: &Network, account: Address, found: Vec<Entry>, all: bool) -> Self {
         let now = network.block.timestamp;
         let lines = found.iter().map(|entry| &entry.line);
         let left_open = lines.filter(|line| line.session_left_open).map(|line| line.workflow).collect();
@@ -176,12 +177,15 @@ impl Listed {
     }
 
     pub fn show(&self) {
-        let (Self { account, entries, hidden, left_open, flags }, lines) = (self, self.lines());
+        let Self { account, entries, hidden, left_open, flags } = self;
+        let lines = self.lines();
         println!("{BOLD}{account}{BOLD:#} has {}", counted(lines.len(), "workflow"));
         if *hidden > 0 {
             println!("{DIM}and {hidden} that have ended: `--all` shows them{DIM:#}");
         }
-        entries.iter().for_each(show);
+        for entry in entries {
+            show(entry);
+        }
         let mut seen = BTreeSet::new();
         for line in lines.iter().filter(|line| !line.state.is_over()) {
             if let Some(name) = line.name.as_ref().filter(|name| !name.is_empty() && !seen.insert(*name)) {
@@ -203,7 +207,7 @@ impl Listed {
     }
 }
 
-/// `5      top-up active`. Not every workflow has a name.
+/// A workflow's number, its name if it has one, and its state.
 fn heading(line: &Line, verdict: &Verdict) -> String {
     let style = if line.failing {
         BAD
@@ -223,7 +227,9 @@ fn show(entry: &Entry) {
     if let Some(next) = line.next {
         println!("         next {}", dates.in_words(next));
     }
-    if let Some(until) = line.valid_until.filter(|_| !line.state.is_over()) {
+    if let Some(until) = line.valid_until
+        && !line.state.is_over()
+    {
         println!("         until {}", date(until));
     }
     if let Some(ended) = line.ended {
@@ -234,8 +240,10 @@ fn show(entry: &Entry) {
         );
     }
     // For an ended workflow, the state is the reason.
-    for blocker in line.hindrances.iter().filter(|_| !line.state.is_over()) {
-        println!("         {}", hanging(&format!("{BAD}{blocker}{BAD:#}"), 9));
+    if !line.state.is_over() {
+        for blocker in &line.hindrances {
+            println!("         {}", hanging(&format!("{BAD}{blocker}{BAD:#}"), 9));
+        }
     }
     for loss in entry.losses() {
         println!("         {}", hanging(&format!("{WARNING}{loss}{WARNING:#}"), 9));
@@ -255,31 +263,32 @@ fn show(entry: &Entry) {
 ///
 /// # Errors
 /// When an endpoint does not respond.
-pub(crate) async fn list(sources: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<bool> {
-    let (of_registry, of_vaults) = sources.owned_by(owner).await?;
+pub(crate) async fn list_owner(sources: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<bool> {
+    let (owned_accounts, owned_vaults) = sources.owned_by(owner).await?;
     let mut accounts = Vec::new();
     if let Some(network) = &sources.network {
         let nearby = Nearby::of(&options.network);
-        for account in of_registry {
+        for account in owned_accounts {
             accounts.push(Listed::with_options(network, account, &nearby, options).await?);
         }
     }
     let passes = accounts.iter().all(Listed::passes_check);
-    let vaults = sources.vaults(&of_vaults, options.json).await?;
+    let vaults = sources.vaults(&owned_vaults, options.json).await?;
     if options.json {
         // `null` means unknown; an empty list means none.
         let accounts = sources.network.as_ref().map(|_| accounts.iter().map(Listed::as_json).collect::<Vec<Value>>());
         let mut output = json!({ "owner": owner, "accounts": accounts, "vaults": null });
         if let Some(vaults) = vaults {
-            (output["vaults"], output["runs_since_block"]) = (json!(vaults.vaults), json!(vaults.runs_since_block));
+            output["vaults"] = json!(vaults.vaults);
+            output["runs_since_block"] = json!(vaults.runs_since_block);
         }
         println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(passes);
     }
-    let of_registry =
+    let accounts_text =
         sources.network.as_ref().map(|_| counted(accounts.len(), "account") + " with published workflows");
-    let of_vaults = vaults.as_ref().map(|found| counted(found.vaults.len(), "vault"));
-    let all: Vec<String> = of_registry.into_iter().chain(of_vaults).collect();
+    let vaults_text = vaults.as_ref().map(|found| counted(found.vaults.len(), "vault"));
+    let all: Vec<String> = accounts_text.into_iter().chain(vaults_text).collect();
     println!("{BOLD}{owner}{BOLD:#} owns {}", all.join(" and "));
     for account in &accounts {
         println!();

@@ -6,7 +6,8 @@ use ditto_evaluator::internal::Code;
 
 use crate::chain::published::times;
 use crate::model::amount::{Amount, ether};
-use crate::model::units::{counted, date, grouped};
+use crate::model::sentence;
+use crate::model::units::{counted, date, grouped, in_largest_unit};
 use crate::system::println;
 use crate::trial::vaults::next::Next;
 use crate::trial::vaults::payments::{Projection, Tokens, Unpaid};
@@ -34,13 +35,15 @@ pub(crate) fn show(vaults: &Vaults, all: bool) {
         }
         // With one workflow, its own lines have the same information.
         if workflows.iter().filter(|one| one.payments_left.is_some()).count() > 1
-            && let Some(text) = together(foreseen)
+            && let Some(text) = shared_projection(foreseen)
         {
             println!("  {}", hanging(&text, 2));
         }
         let (shown, ended): (Vec<&VaultWorkflow>, Vec<&VaultWorkflow>) =
             workflows.iter().partition(|workflow| all || workflow.state != State::Ended);
-        shown.into_iter().for_each(workflow);
+        for workflow in shown {
+            show_workflow(workflow);
+        }
         if !ended.is_empty() {
             println!("  {DIM}and {} that have ended: `--all` shows them{DIM:#}", ended.len());
         }
@@ -53,17 +56,14 @@ pub(crate) fn show(vaults: &Vaults, all: bool) {
     }
 }
 
-/// `0.5 ether and 75 DEMO`.
+/// Lists a vault's funds, such as `0.5 ether and 75 DEMO`.
 fn money(wei: U256, tokens: &[Tokens]) -> String {
-    let all: Vec<String> =
-        std::iter::once(ether(Amount(wei))).chain(tokens.iter().map(|one| one.in_words.clone())).collect();
-    match all.split_last() {
-        Some((last, others)) if !others.is_empty() => format!("{} and {last}", others.join(", ")),
-        _ => all.concat(),
-    }
+    sentence::list(
+        std::iter::once(ether(Amount(wei))).chain(tokens.iter().map(|token| token.in_words.clone())).collect(),
+    )
 }
 
-fn workflow(workflow: &VaultWorkflow) {
+fn show_workflow(workflow: &VaultWorkflow) {
     let (style, word) = match workflow.state {
         State::Active if workflow.hindrance.is_none() => (GOOD, "active"),
         State::Active => (WARNING, "active"),
@@ -73,7 +73,7 @@ fn workflow(workflow: &VaultWorkflow) {
     println!("\n  {BOLD}{:<6}{BOLD:#} {style}{word}{style:#}", workflow.workflow);
     let line = |text: &str| println!("         {}", hanging(text, 9));
     if let Some(next) = &workflow.next {
-        line(&format!("{}, {}", next.call, often(next.left, next.every_seconds)));
+        line(&format!("{}, {}", next.call, remaining_runs(next.left, next.every_seconds)));
     }
     if let Some(scheduled) = &workflow.scheduled {
         line(&planned(scheduled));
@@ -89,17 +89,21 @@ fn workflow(workflow: &VaultWorkflow) {
     if let Some(message) = affordable(workflow) {
         line(&message);
     }
-    line(&ran(&workflow.runs, &cost(&workflow.paid)));
+    line(&runs_summary(&workflow.runs, &cost(&workflow.paid)));
     // A hash that is cut into lines cannot be copied.
-    workflow.runs.latest_runs.iter().take(RUNS).for_each(|run| println!("           {}", one_run(run)));
-    workflow.warnings.iter().for_each(|warning| line(&format!("{WARNING}{warning}{WARNING:#}")));
+    for run in workflow.runs.latest_runs.iter().take(RUNS) {
+        println!("           {}", describe_run(run));
+    }
+    for warning in &workflow.warnings {
+        line(&format!("{WARNING}{warning}{WARNING:#}"));
+    }
     if let Some(blocker) = &workflow.hindrance {
         line(&format!("{BAD}{blocker}{BAD:#}"));
     }
 }
 
 /// Describes the payments that a vault's ether covers, when several workflows share it.
-fn together(foreseen: &Projection) -> Option<String> {
+fn shared_projection(foreseen: &Projection) -> Option<String> {
     let Projection { payments_left, first_unpaid } = foreseen;
     let left = (*payments_left)?;
     let payments = match left {
@@ -130,7 +134,7 @@ fn affordable(workflow: &VaultWorkflow) -> Option<String> {
     }
     let Some(left) = workflow.payments_left else {
         return alone
-            .map(|left| format!("the vault can pay for {} such runs, if it pays for nothing else", many(left)));
+            .map(|left| format!("the vault can pay for {} such runs, if it pays for nothing else", run_count(left)));
     };
     let planned = workflow.next.as_ref().map_or(0, |next| u64::from(next.left));
     match (left, workflow.unpaid_from) {
@@ -150,8 +154,8 @@ fn affordable(workflow: &VaultWorkflow) -> Option<String> {
     }
 }
 
-/// `12 more times, every 3,600 s`.
-fn often(left: u32, every: u32) -> String {
+/// Describes the remaining runs, such as `12 more times, every hour`.
+fn remaining_runs(left: u32, every: u32) -> String {
     match left {
         1 => "once more".to_owned(),
         left => format!("{} more times, every {}", grouped(left.into()), period(every)),
@@ -168,7 +172,7 @@ fn planned(scheduled: &Next) -> String {
 }
 
 /// `2023-11-14 22:13:20 UTC succeeded 0x…`, with the transaction.
-fn one_run(run: &Run) -> String {
+fn describe_run(run: &Run) -> String {
     let when = match (run.at, run.block) {
         (Some(at), _) => date(at),
         (None, Some(block)) => format!("block {}", grouped(block)),
@@ -179,19 +183,16 @@ fn one_run(run: &Run) -> String {
     format!("{when} {ended}{transaction}")
 }
 
-/// Seconds in the largest unit that they fill.
+/// The words for a period that follow "every".
 fn period(seconds: u32) -> String {
-    let (length, unit) = match seconds {
-        0 => return "block".to_owned(),
-        _ if seconds.is_multiple_of(86_400) => (seconds / 86_400, "day"),
-        _ if seconds.is_multiple_of(3_600) => (seconds / 3_600, "hour"),
-        _ if seconds.is_multiple_of(60) => (seconds / 60, "minute"),
-        _ => (seconds, "second"),
-    };
-    if length == 1 { unit.to_owned() } else { format!("{} {unit}s", grouped(length.into())) }
+    if seconds == 0 {
+        return "block".to_owned();
+    }
+    let (count, unit) = in_largest_unit(seconds.into());
+    if count == 1 { unit.to_owned() } else { format!("{} {unit}s", grouped(count)) }
 }
 
-fn ran(runs: &Runs, cost: &str) -> String {
+fn runs_summary(runs: &Runs, cost: &str) -> String {
     let Runs { succeeded, failed, last_run, .. } = runs;
     if succeeded + failed == 0 {
         return "has not run yet".to_owned();
@@ -209,7 +210,7 @@ fn rounded(wei: U256) -> String {
     ether(Amount(wei).rounded())
 }
 
-fn many(runs: U256) -> String {
+fn run_count(runs: U256) -> String {
     match u64::try_from(runs) {
         Ok(runs) if runs < 1_000_000 => grouped(runs),
         _ => "more than a million".into(),
@@ -236,7 +237,7 @@ mod tests {
         };
         let tokens = |amount: u64| Some(Tokens::new(Address::repeat_byte(7), U256::from(amount)));
         let without_tokens = Unpaid { needs_tokens: tokens(25), has_tokens: tokens(10), ..unpaid.clone() };
-        let result_of = |left, first_unpaid| together(&Projection { payments_left: left, first_unpaid });
+        let result_of = |left, first_unpaid| shared_projection(&Projection { payments_left: left, first_unpaid });
         assert_eq!(
             result_of(Some(2), Some(unpaid)).unwrap(),
             "the ether is enough for the next 2 payments of all its workflows, and not for the one after: workflow 2 needs \
@@ -272,9 +273,9 @@ mod tests {
         assert_eq!(scheduled(0, 1), "0x07 receives 5 wei, scheduled once");
         assert_eq!(scheduled(60, 12), "0x07 receives 5 wei, scheduled 12 times, every minute");
         let run = |succeeded, at| Run { succeeded, block: Some(1_234), at, transaction: Some(B256::repeat_byte(9)) };
-        let text = one_run(&run(true, Some(1_700_000_000)));
+        let text = describe_run(&run(true, Some(1_700_000_000)));
         assert!(text.starts_with("2023-11-14 22:13:20 UTC ") && text.contains("0x0909"), "{text}");
-        assert!(one_run(&run(false, None)).starts_with("block 1,234 "));
+        assert!(describe_run(&run(false, None)).starts_with("block 1,234 "));
         let tokens = Tokens { in_words: "75 DEMO".into(), ..Tokens::new(Address::ZERO, U256::ONE) };
         assert_eq!(money(U256::ZERO, &[]), "0 ether");
         assert_eq!(money(U256::ZERO, &[tokens.clone(), tokens]), "0 ether, 75 DEMO and 75 DEMO");
@@ -282,13 +283,13 @@ mod tests {
 
     #[test]
     fn a_schedule_is_described() {
-        assert_eq!(often(1, 60), "once more");
-        assert_eq!(often(365, 86_400), "365 more times, every day");
+        assert_eq!(remaining_runs(1, 60), "once more");
+        assert_eq!(remaining_runs(365, 86_400), "365 more times, every day");
         assert_eq!([0, 5, 60, 7_200, 5_400].map(period), ["block", "5 seconds", "minute", "2 hours", "90 minutes"]);
         let latest_runs = Vec::new();
         let runs =
             Runs { succeeded: 2, failed: 1, last_run_block: Some(9), last_run: Some(1_700_000_000), latest_runs };
-        let text = ran(&runs, "0.1 ether");
+        let text = runs_summary(&runs, "0.1 ether");
         assert_eq!(
             text,
             "succeeded 2 times, and failed once, for 0.1 ether in all; the last run was 2023-11-14 22:13:20 UTC"

@@ -73,10 +73,10 @@ impl<'a> Action<'a> {
         let Some(released) = given().map(|flag| flag.get_id()).find(|id| *id == "json" || *id == "end-grants") else {
             return Ok(None);
         };
-        let known = Vec::from_iter(
+        let accepted = Vec::from_iter(
             COMMON_FLAGS.split(' ').chain(own_flags.split(' ')).filter(|id| (name, *id) != ("publish", "network")),
         );
-        if let Some(other) = given().find(|flag| !known.contains(&flag.get_id().as_str())) {
+        if let Some(other) = given().find(|flag| !accepted.contains(&flag.get_id().as_str())) {
             let instead = if released == "json" { "--format json" } else { "account end-grants" };
             bail!("`--{}` cannot be used with `--{released}`: use `{instead}`", other.get_long().unwrap_or_default());
         }
@@ -166,17 +166,19 @@ impl<'a> Action<'a> {
                 ("prepareClose", parameters)
             }
         };
-        let mut plan = call(&network, action, &parameters, sending.signer().filter(|_| !flags.dry_run)).await?;
+        let wallet = if flags.dry_run { None } else { sending.signer() };
+        let mut plan = call(&network, action, &parameters, wallet).await?;
         let sent = send(&mut sending, &plan, &flags).await;
         if self.name == "close" && !sending.hashes.is_empty() {
             // A last run or a token may have changed the balances.
-            parameters["tokens"] = joined(&parameters["tokens"], &plan["tokens"]);
+            parameters["tokens"] = concat_arrays(&parameters["tokens"], &plan["tokens"]);
             send(&mut sending, &call(&network, action, &parameters, None).await?, &flags).await?;
             let left = call(&network, action, &parameters, None).await?;
             if left["transactions"] != json!([]) {
-                plan["warnings"] = joined(&plan["warnings"], &json!(["The account is not empty yet: close it again."]));
+                plan["warnings"] =
+                    concat_arrays(&plan["warnings"], &json!(["The account is not empty yet: close it again."]));
             }
-            plan["stuck"] = joined(&left["stuck"], &left["returned"]);
+            plan["stuck"] = concat_arrays(&left["stuck"], &left["returned"]);
             plan["grants"] = left["grants"].clone();
             plan["allowances"] = left["allowances"].clone();
         } else {
@@ -268,14 +270,16 @@ fn id_of(workflow: &Value) -> Option<u64> {
     workflow["id"].as_str()?.parse().ok()
 }
 
-fn joined(first: &Value, second: &Value) -> Value {
+fn concat_arrays(first: &Value, second: &Value) -> Value {
     [first, second].into_iter().filter_map(Value::as_array).flatten().cloned().collect()
 }
 
 async fn send(sending: &mut Transactions<'_>, plan: &Value, flags: &OwnerFlags) -> anyhow::Result<()> {
     let Plan { from, transactions, permits, warnings } = Plan::deserialize(plan)?;
-    for sentence in permits.iter().chain(&warnings).filter(|_| !flags.json) {
-        println!("{}", sentence.replace(char::is_control, " "));
+    if !flags.json {
+        for sentence in permits.iter().chain(&warnings) {
+            println!("{}", sentence.replace(char::is_control, " "));
+        }
     }
     let intent = |Transaction { to, value, data }| Intent { what: format!("call {to}"), to, value: value.0, data };
     if flags.dry_run { Ok(()) } else { sending.send(from, &Vec::from_iter(transactions.into_iter().map(intent))).await }

@@ -18,8 +18,10 @@ use crate::system::{self, PROGRAM};
 /// Runs the host's arguments, and returns the exit code.
 pub async fn main() -> i32 {
     let arguments = Vec::from_iter(system::arguments().map(|argument| argument.to_string_lossy().into_owned()));
-    arguments.iter().for_each(|argument| exposed::typed(argument));
-    let matches = match command().try_get_matches_from(completed(arguments)) {
+    for argument in &arguments {
+        exposed::typed(argument);
+    }
+    let matches = match command().try_get_matches_from(complete_arguments(arguments)) {
         Ok(matches) => matches,
         Err(error) => {
             let print = if error.use_stderr() { system::print_error } else { system::print };
@@ -103,7 +105,7 @@ fn leaf<'a>(command: &'a Command, matches: &'a ArgMatches) -> (&'a Command, &'a 
 }
 
 /// Chooses between `status` and `list`, which were one command, and adds the variables, which clap cannot read here.
-fn completed(mut arguments: Vec<String>) -> Vec<String> {
+fn complete_arguments(mut arguments: Vec<String>) -> Vec<String> {
     let tree = command().ignore_errors(true);
     let parse = |arguments: &[String]| tree.clone().try_get_matches_from(arguments).unwrap_or_default();
     if let Some(("status" | "list", flags)) = parse(&arguments).subcommand()

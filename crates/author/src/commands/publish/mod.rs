@@ -32,7 +32,7 @@ use crate::send::operation;
 use crate::send::options::{PublishOptions, SigningFlags};
 use crate::send::plan::Plan;
 use crate::send::preparation::{Keys, Prepared};
-use crate::send::steps::{Step, Steps, operation_gas, transaction_gas};
+use crate::send::steps::{Step, operation_gas, transaction_gas};
 use crate::system::{PROGRAM, println};
 
 /// Publishes the workflow.
@@ -40,93 +40,78 @@ use crate::system::{PROGRAM, println};
 /// # Errors
 /// When a setting is missing or a step fails. The error gives the fix.
 pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
-    let Prepared { project, network, keys, found, plan, steps, known, permits, watching, warnings, twins } =
-        Prepared::read(&options).await?;
+    let prepared = Prepared::read(&options).await?;
+    let Prepared { project, network, keys, found, plan, steps, warnings, twins, .. } = &prepared;
     let Keys { owner, sender, payer } = keys;
     let rpc = network.rpc.clone();
     // If the account does not expose its owner, there is no balance to read.
-    let balance = match sender.is_none() && payer.address() == plan.wanted.account {
-        true => None,
-        false => Some(payer.balance().await?),
-    };
+    let balance =
+        if sender.is_none() && payer.address() == plan.wanted.account { None } else { Some(payer.balance().await?) };
     if !options.json {
-        summary::show(&project, (&plan, &steps), permits.as_ref(), &watching, &payer, balance);
-        for warning in &warnings {
+        summary::show(&prepared, balance);
+        for warning in warnings {
             println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 11));
         }
     }
-    risks::accept(&options, &plan, &warnings)?;
-    if let Some(balance) = balance.filter(|_| sender.is_some() || options.dry_run) {
+    risks::accept(&options, plan, warnings)?;
+    if let Some(balance) = balance
+        && (sender.is_some() || options.dry_run)
+    {
         steps.check_balance(balance)?;
     }
     // Before anything is sent, checks whether the account would accept it. Without code and deposit this cannot be
     // tried yet.
     let can_try = found.has_code && options.deposit.is_none() && steps.sends_operation;
-    if let Some((sender, owner)) = sender.as_ref().zip(owner.as_ref()).filter(|_| can_try) {
+    if can_try
+        && let Some(sender) = sender
+        && let Some(owner) = owner
+    {
         for step in &steps.all {
             let Step::Operation { what, calls, gas } = step else { continue };
             let account = plan.wanted.account;
             let data = operation::call_data(calls);
             let fees = steps.operation_fees;
             let draft = operation::Draft { account, call_data: data, call_gas: *gas, fees };
-            let signed = operation::sign(&network, draft, owner, sender.address(), what.clone()).await?;
+            let signed = operation::sign(network, draft, owner, sender.address(), what.clone()).await?;
             signed.rehearse(&rpc, sender.address()).await?;
         }
     }
     if steps.all.is_empty() || options.dry_run {
         // A file from an earlier run must not be sent again.
-        write_file(&network, (&plan, &steps), &options.signing, false, true).await?;
+        write_file(&prepared, &options.signing, false, true).await?;
         if options.json {
-            println!(
-                "{}",
-                serde_json::to_string_pretty(&summary::report(
-                    (&plan, &steps),
-                    permits.as_ref(),
-                    &warnings,
-                    &[],
-                    plan.published
-                ))?
-            );
+            println!("{}", serde_json::to_string_pretty(&summary::report(&prepared, &[], plan.published))?);
         } else if options.dry_run && !steps.all.is_empty() {
             println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
         } else if let Some(id) = plan.published {
-            afterwards(&project, &options, network, id).await;
+            print_next_steps(&prepared.project, &options, prepared.network, id).await;
         }
         return Ok(());
     }
     let asks = !options.yes && !options.json;
-    if !asks && !options.beside && adds_workflow(&network, &plan, &found) && !twins.is_empty() {
+    if !asks && !options.beside && adds_workflow(network, plan, found) && !twins.is_empty() {
         bail!(
             "{}\nNothing was sent: `--yes` does not stand for a second workflow that does the same. To have both, add `--beside`",
-            rendered(&twins).join("\n")
+            rendered(twins).join("\n")
         );
     }
     if asks && sender.is_some() && !confirmed()? {
         bail!("nothing was sent");
     }
-    let outcome = match &sender {
-        Some(sender) => carry_out((&plan, &steps), sender, owner.as_ref(), &network, &known, options.json).await?,
+    let outcome = match sender {
+        Some(sender) => send_steps(&prepared, sender, options.json).await?,
         None => Published { transactions: Vec::new(), id: plan.published },
     };
-    write_file(&network, (&plan, &steps), &options.signing, sender.is_none(), options.json).await?;
+    write_file(&prepared, &options.signing, sender.is_none(), options.json).await?;
     if options.json {
-        println!(
-            "{}",
-            serde_json::to_string_pretty(&summary::report(
-                (&plan, &steps),
-                permits.as_ref(),
-                &warnings,
-                &outcome.transactions,
-                outcome.id
-            ))?
-        );
+        println!("{}", serde_json::to_string_pretty(&summary::report(&prepared, &outcome.transactions, outcome.id))?);
     } else if !steps.sends_operation {
         if options.signing.file().is_none() {
-            summary::calls_for_the_wallet(&steps);
+            summary::calls_for_the_wallet(steps);
         }
     } else if let Some(id) = outcome.id {
         println!("\n{GOOD}{} is workflow {id}{GOOD:#} of account {}", project.manifest.name, plan.wanted.account);
-        afterwards(&project, &options, network, id).await;
+        print_next_steps(&prepared.project, &options, prepared.network, id).await;
     }
     Ok(())
 }
@@ -138,7 +123,7 @@ fn adds_workflow(network: &Network, plan: &Plan, found: &OnChain) -> bool {
 }
 
 /// Prints when the workflow is due next, or why it is not, and how to watch and stop it.
-async fn afterwards(project: &Project, options: &PublishOptions, mut network: Network, id: u64) {
+async fn print_next_steps(project: &Project, options: &PublishOptions, mut network: Network, id: u64) {
     let flags = network.flags.clone();
     let rpc = network.rpc.clone();
     let key = options.key.as_ref().map_or_else(String::new, |key| format!(" --key {}", key.display()));
@@ -147,13 +132,16 @@ async fn afterwards(project: &Project, options: &PublishOptions, mut network: Ne
     if let Ok(blocks) = nodes::blocks(&[(chain, rpc)].into(), chain, At::Latest, &[]).await {
         network.block = Block { rules: network.block.rules, ..blocks[&chain] };
     }
-    let status = inspect::one(&network, id, 0, &Decoder::standard()).await.ok();
+    let status = inspect::one(&network, id, 0, &Decoder::standard()).await;
     match status {
-        None => println!("  {DIM}due{DIM:#}    {}", hanging(&describe::triggers(&project.manifest).join(", and "), 9)),
-        Some(status) if status.state.goes_on() && status.unfinished.is_some() => {
+        // The workflow is published, so this is no failure of the command. The manifest still says when it is due.
+        Err(_) => {
+            println!("  {DIM}due{DIM:#}    {}", hanging(&describe::triggers(&project.manifest).join(", and "), 9))
+        }
+        Ok(status) if status.state.goes_on() && status.unfinished.is_some() => {
             println!("  {DIM}due{DIM:#}    now: it continues the run in progress");
         }
-        Some(status) if status.state.goes_on() => {
+        Ok(status) if status.state.goes_on() => {
             let next = status.next(&network, 3);
             let dates = status.found.due_dates();
             let by_clock = publication::triggers(&project.manifest).ok().and_then(|triggers| {
@@ -169,7 +157,7 @@ async fn afterwards(project: &Project, options: &PublishOptions, mut network: Ne
             };
             println!("  {DIM}due{DIM:#}    {}", hanging(&text, 9));
         }
-        Some(status) => {
+        Ok(status) => {
             let why = status.hindrances.join("; ");
             println!("  {DIM}due{DIM:#}    {}", hanging(&format!("{WARNING}not as it is{WARNING:#}: {why}"), 9));
         }
@@ -184,14 +172,8 @@ struct Published {
     id: Option<u64>,
 }
 
-async fn carry_out(
-    (plan, steps): (&Plan, &Steps),
-    sender: &Sender,
-    owner: Option<&alloy::signers::local::PrivateKeySigner>,
-    network: &Network,
-    known: &Decoder,
-    quiet: bool,
-) -> anyhow::Result<Published> {
+async fn send_steps(prepared: &Prepared, sender: &Sender, quiet: bool) -> anyhow::Result<Published> {
+    let Prepared { network, keys, plan, steps, known, .. } = prepared;
     let Network { rpc, contracts, .. } = network;
     let mut published = Published { transactions: Vec::new(), id: plan.published };
     if !quiet {
@@ -205,7 +187,10 @@ async fn carry_out(
                 sender.send(intent, gas).await?
             }
             Step::Operation { what, calls, gas: _ } => {
-                let Some(owner) = owner.filter(|_| steps.sends_operation) else { continue };
+                if !steps.sends_operation {
+                    continue;
+                }
+                let Some(owner) = &keys.owner else { continue };
                 let account = plan.wanted.account;
                 let data = operation::call_data(calls);
                 let gas = operation_gas(network, account, what, &data, known).await?;
@@ -215,7 +200,7 @@ async fn carry_out(
                 signed.rehearse(rpc, sender.address()).await?;
                 let receipt = sender.send(&signed.intent, signed.gas).await?;
                 signed.succeeded(&receipt, known)?;
-                published.id = id(&receipt, contracts).or(published.id);
+                published.id = published_id(&receipt, contracts).or(published.id);
                 receipt
             }
         };
@@ -229,10 +214,10 @@ async fn carry_out(
     Ok(published)
 }
 
-/// Writes the account's calls for a wallet, if that is requested; `with_content`: and the transactions before them.
+/// Writes the account's calls for a wallet, if that is requested. With `with_content`, the transactions that precede
+/// them are written too.
 async fn write_file(
-    network: &Network,
-    (plan, steps): (&Plan, &Steps),
+    prepared: &Prepared,
     signing: &SigningFlags,
     with_content: bool,
     quiet: bool,
@@ -240,11 +225,13 @@ async fn write_file(
     if signing.file().is_none() {
         return Ok(());
     }
+    let Prepared { network, plan, steps, .. } = prepared;
     let mut intents = Vec::new();
     let mut operation = ("", &[][..]);
     for step in &steps.all {
         match step {
-            Step::Transaction { intent, .. } => intents.extend(with_content.then(|| intent.clone())),
+            Step::Transaction { intent, .. } if with_content => intents.push(intent.clone()),
+            Step::Transaction { .. } => {}
             Step::Operation { what, calls, .. } => operation = (what, calls),
         }
     }
@@ -254,7 +241,7 @@ async fn write_file(
     signing.write_once(&network.rpc, from, &intents, quiet).await
 }
 
-fn id(receipt: &TransactionReceipt, contracts: &ContractsConfig) -> Option<u64> {
+fn published_id(receipt: &TransactionReceipt, contracts: &ContractsConfig) -> Option<u64> {
     let logs = receipt.logs().iter().filter(|log| log.address() == contracts.registry);
     logs.filter_map(|log| WorkflowRegistry::WorkflowPublished::decode_log(&log.inner).ok()).map(|event| event.id).last()
 }

@@ -2,16 +2,14 @@
 
 use alloy::primitives::{B256, U256};
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::internal::{Diagnostic, rendered};
+use ditto_evaluator::internal::rendered;
 use ditto_tx::sender::{Payer, REPLACEMENT_NOTE};
 use serde_json::{Value, json};
 
 use crate::chain::feeds;
 use crate::model::amount::Amount;
-use crate::model::project::Project;
 use crate::model::units::grouped;
-use crate::send::permits::Permits;
-use crate::send::plan::Plan;
+use crate::send::preparation::Prepared;
 use crate::send::steps::{Step, Steps};
 use crate::system::println;
 
@@ -23,26 +21,27 @@ const WATCHING: &str = "free while the session is open and one run can be paid. 
     payers, and check slow scripts and heavy conditions last.";
 
 /// Shows the plan. `balance` is the sender's, if its address is known.
-pub(crate) fn show(
-    project: &Project,
-    (plan, steps): (&Plan, &Steps),
-    permits: Option<&Permits>,
-    watching: &[String],
-    payer: &Payer,
-    balance: Option<U256>,
-) {
+pub(crate) fn show(prepared: &Prepared, balance: Option<U256>) {
+    let Prepared { project, plan, steps, permits, watching, keys, .. } = prepared;
+    let payer = &keys.payer;
     println!("{BOLD}{}{BOLD:#} for account {}", project.manifest.name, plan.wanted.account);
     entry("kind", &plan.wanted.wallet.in_words());
     entry("code", &plan.wanted.code_hash.to_string());
     entry("policy", &plan.wanted.policy_hash.to_string());
     entry("session", &plan.wanted.session_key.to_string());
     entry("watching", WATCHING);
-    watching.iter().for_each(|line| entry("", line));
-    feeds::in_words(&project.manifest.feeds).for_each(|feed| entry("feed", &feed));
+    for line in watching {
+        entry("", line);
+    }
+    for feed in feeds::in_words(&project.manifest.feeds) {
+        entry("feed", &feed);
+    }
     if let Some(follows) = &plan.wanted.follows {
         entry("follows", &follows.in_words());
     }
-    if let Some(first) = plan.first_run.as_ref().filter(|_| !plan.is_empty()) {
+    if let Some(first) = &plan.first_run
+        && !plan.is_empty()
+    {
         entry("start", &format!("the first run {}", first.text));
     }
     if let Some(permits) = permits {
@@ -93,18 +92,20 @@ fn payments(steps: &Steps, payer: &Payer, balance: Option<U256>) -> Vec<String> 
         Some(_) => format!("the sender ({})", payer.address()),
         None => "the account's owner".to_owned(),
     };
-    let (own, accounts) = (Amount(steps.owner_pays()).rounded(), Amount(steps.account_pays()).rounded());
+    let owner_pays = Amount(steps.owner_pays()).rounded();
+    let account_pays = Amount(steps.account_pays()).rounded();
     let mut lines = Vec::new();
-    if !own.0.is_zero() {
-        lines.push(format!("to publish, {owner} pays at most {own}"));
+    if !owner_pays.0.is_zero() {
+        lines.push(format!("to publish, {owner} pays at most {owner_pays}"));
     }
-    if !accounts.0.is_zero() {
+    if !account_pays.0.is_zero() {
         lines.push(format!(
-            "to publish, the account pays at most {accounts} for its own operation, from its deposit: it refunds that transaction to the sender"
+            "to publish, the account pays at most {account_pays} for its own operation, from its deposit: it refunds that transaction to the sender"
         ));
     }
     if let Some(balance) = balance {
-        let (needs, has) = (Amount(steps.cost()).rounded(), Amount(balance).rounded());
+        let needs = Amount(steps.cost()).rounded();
+        let has = Amount(balance).rounded();
         let until = if steps.operation_fees.max == 0 { "" } else { " until it is refunded" };
         lines.push(format!("sending takes at most {needs}{until}; the sender has {has}"));
         lines.push(REPLACEMENT_NOTE.to_owned());
@@ -131,13 +132,8 @@ fn text(value: &Value) -> &str {
 
 /// The plan and its result as JSON.
 #[must_use]
-pub(crate) fn report(
-    (plan, steps): (&Plan, &Steps),
-    permits: Option<&Permits>,
-    warnings: &[Diagnostic],
-    transactions: &[(String, B256)],
-    id: Option<u64>,
-) -> Value {
+pub(crate) fn report(prepared: &Prepared, transactions: &[(String, B256)], id: Option<u64>) -> Value {
+    let Prepared { plan, steps, permits, warnings, .. } = prepared;
     let shown: Vec<_> = steps.all.iter().map(|step| json!({ "what": step.what(), "gas": step.gas() })).collect();
     let account_calls: Vec<_> = steps.all.iter().flat_map(Step::account_calls).collect();
     let transactions: Vec<_> =

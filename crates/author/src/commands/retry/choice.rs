@@ -36,13 +36,13 @@ const NO_CALLS: &str = "its calls are not recorded; pay it by hand, and record t
 
 pub(super) struct Choice<'a> {
     pub chosen: Vec<(&'a Run, &'a Item)>,
-    /// With the reason.
+    /// The items that are left out, each with the reason.
     pub left: Vec<(&'a Item, String)>,
 }
 
 impl<'a> Choice<'a> {
     /// Chooses the items that operators cannot execute any more, even after a reorganisation.
-    pub(super) async fn of_final(
+    pub(super) async fn finalized(
         network: &Network,
         account: Address,
         items: Vec<(&'a Run, &'a Item)>,
@@ -80,7 +80,7 @@ impl<'a> Choice<'a> {
     /// Keeps as many items as one transaction can settle.
     pub(super) async fn keep_fitting(&mut self, network: &Network, account: Address) {
         let gas = self.chosen.iter().take(MAX_ITEMS).map(|_| ITEM_GAS + network.block.rules.storage.0);
-        let count = fitting(gas, most_gas(network, account).await).min(self.chosen.len());
+        let count = count_fitting(gas, gas_limit(network, account).await).min(self.chosen.len());
         self.left.extend(self.chosen.drain(count..).map(|(_, item)| (item, NO_ROOM.to_owned())));
     }
 
@@ -101,7 +101,7 @@ impl<'a> Choice<'a> {
         let Some(Terms { policy, limits }) = permits.by_version.values().next() else { return Ok(()) };
         let policy = Arc::new(policy.clone());
         let chain = Assumed { rpc, block, contracts: *contracts, policy, limits: limits.clone(), session: None };
-        let most_gas = most_gas(network, account).await;
+        let gas_limit = gas_limit(network, account).await;
         let mut untried = std::mem::take(&mut self.chosen);
         // Failing items have no effect, so the search continues behind them until some can be paid.
         while !untried.is_empty() && self.chosen.is_empty() {
@@ -109,11 +109,10 @@ impl<'a> Choice<'a> {
             let outcomes = chain.try_items(account, &item_meter_call(&calls, GAS, None)).await?;
             ensure!(!outcomes.is_empty(), "the endpoint gives a call too little gas to try an item");
             let overhead = ITEM_GAS + block.rules.storage.0;
-            let gas = outcomes.iter().take(calls.len()).map(|outcome| match outcome.ok {
-                true => outcome.gasUsed.saturating_to::<u64>().saturating_add(overhead),
-                false => 0,
+            let gas = outcomes.iter().take(calls.len()).map(|outcome| {
+                if outcome.ok { outcome.gasUsed.saturating_to::<u64>().saturating_add(overhead) } else { 0 }
             });
-            let count = fitting(gas, most_gas);
+            let count = count_fitting(gas, gas_limit);
             for ((run, item), outcome) in untried.drain(..count).zip(outcomes) {
                 if outcome.returnedFalse {
                     self.left.push((item, "the token still returns false".to_owned()));
@@ -140,7 +139,8 @@ impl<'a> Choice<'a> {
     }
 }
 
-/// The module does not check the owner's calls, and did not check those that a skip has recorded.
+/// The policies and limits that items must satisfy. They are checked here, because the module does not check the
+/// owner's calls, and did not check those that a skip has recorded.
 struct Permits {
     by_version: BTreeMap<WorkflowId, Terms>,
     present: Option<Terms>,
@@ -175,8 +175,9 @@ impl Permits {
         // The owner may have widened the policy for an item that it forbade.
         let was_forbidden = item.skipped.as_ref().is_some_and(|skipped| skipped.failure == Failure::NotAllowed);
         let own = versions(run, item).map(|version| &self.by_version[&version]);
+        let present = if was_forbidden { self.present.as_ref() } else { None };
         let mut refusal = None;
-        for Terms { policy, limits } in own.into_iter().chain(self.present.iter().filter(|_| was_forbidden)) {
+        for Terms { policy, limits } in own.into_iter().chain(present) {
             refusal = Some(match policy.check(&item.calls, &self.privileged) {
                 Err(breach) => format!("the policy refuses it: {breach}"),
                 Ok(_) if totals_after(policy, limits, &run.spent, &together).is_ok() => return None,
@@ -187,15 +188,15 @@ impl Permits {
     }
 }
 
-async fn most_gas(network: &Network, account: Address) -> u64 {
+async fn gas_limit(network: &Network, account: Address) -> u64 {
     let base_fee = network.block.base_fee_per_gas.unwrap_or_default();
     let tip = Payer::new(network.rpc.clone(), account, base_fee).await.fees().priority;
     Pool::new(&network.rpc).cap.planned_gas(base_fee, tip.into())
 }
 
 /// How many of the first items fit a transaction with this gas limit, with the estimate's margin. At least one.
-fn fitting(items: impl Iterator<Item = u64>, most_gas: u64) -> usize {
-    let room = most_gas.saturating_sub(FIXED_GAS) / 4 * 3;
+fn count_fitting(items: impl Iterator<Item = u64>, gas_limit: u64) -> usize {
+    let room = gas_limit.saturating_sub(FIXED_GAS) / 4 * 3;
     let remaining = items.scan(room, |room, gas| room.checked_sub(gas).map(|rest| *room = rest));
     remaining.count().max(1)
 }
@@ -211,7 +212,7 @@ mod tests {
 
     #[test]
     fn a_high_fee_leaves_items_for_another_transaction() {
-        let count = |most_gas| fitting([250_000; MAX_ITEMS].into_iter(), most_gas);
+        let count = |gas_limit| count_fitting([250_000; MAX_ITEMS].into_iter(), gas_limit);
         assert_eq!([u64::MAX, 9_000_000, 0].map(count), [MAX_ITEMS, 24, 1]);
     }
 

@@ -20,7 +20,7 @@ use crate::chain::chosen::Chosen;
 use crate::chain::items::{Item, Ledger, Outcome, Run, Stage};
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
-use crate::commands::sending::{Extras, OwnerFlags, nothing, send_and_report};
+use crate::commands::sending::{OwnerCalls, OwnerFlags, nothing, send};
 use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, timestamp};
@@ -67,13 +67,14 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let found = published::find(&network, options.id.id(&network).await?).await?;
     let account = found.workflow.account;
     let mut known = Decoder::standard();
+    // The code only provides names for calls and errors, so a failed read leaves them in hexadecimal.
     if let Ok(code) = published::code(&network, &found).await {
         known.learn_code(&String::from_utf8_lossy(&code));
     }
     let mut ledger = Ledger::read(&network, &found, usize::MAX).await?;
     let has_events = found.for_operators().events().next().is_some();
     // A later run of a list may have paid what an earlier one left, so only its owner can choose an earlier run.
-    let latest = ledger.latest(found.id).filter(|_| !has_events).map(|run| run.due);
+    let latest = if has_events { None } else { ledger.latest(found.id).map(|run| run.due) };
     let due = options.due.map(|due| slot_start(&network, due.timestamp().unsigned_abs())).or(latest);
     let is_chosen = |run: &Run| due.map_or(has_events, |due| run.due == due) && !run.is_bare();
     for run in ledger.runs.iter_mut().filter(|run| is_chosen(run) && matches!(run.stage, Stage::Closed { .. })) {
@@ -93,7 +94,7 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     }
     items.retain(|(run, item)| !is_withheld(run, item.outcome));
     let selects_all = options.items.is_empty() && !runs.iter().any(|run| is_withheld(run, Outcome::GivenUp));
-    let mut choice = Choice::of_final(&network, account, items).await?;
+    let mut choice = Choice::finalized(&network, account, items).await?;
     if options.settled {
         choice.keep_fitting(&network, account).await;
     } else {
@@ -138,7 +139,7 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let keys: Vec<String> = choice.chosen.iter().map(|(_, item)| item.key.to_string()).collect();
     let left = choice.left.iter().map(|(item, reason)| json!({ "key": item.key.to_string(), "reason": reason }));
     let fields = [(done, json!(keys)), ("left", left.collect())];
-    send_and_report(&network, flags, account, &what, calls, &next, Extras { fields: &fields, once: false }).await
+    send(&network, flags, OwnerCalls { account, what: &what, calls, next: &next, fields: &fields, once: false }).await
 }
 
 /// A run's due time is the start of the slot that contains its schedule's time.
@@ -179,7 +180,9 @@ fn warn_of_other_runs(ledger: &Ledger, others: &[&Run]) {
             counted(run.unpaid(), "unpaid item")
         ));
     }
-    ledger.runs.iter().filter_map(open_items::in_words).for_each(|open| warn(&open));
+    for open in ledger.runs.iter().filter_map(open_items::in_words) {
+        warn(&open);
+    }
 }
 
 /// Only the owner knows whether a later run's item with the same key was another payment, as in a payroll.

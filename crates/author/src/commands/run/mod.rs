@@ -2,21 +2,41 @@
 
 mod show;
 
+use std::path::PathBuf;
+
 use anyhow::{Context, bail};
+use clap::Args;
 
 use crate::chain::{following, nodes};
 use crate::model::outcome::WithDiagnostics;
 use crate::model::project::Project;
+use crate::send::network_override;
 use crate::system::println;
-use crate::trial::notes::Notes;
-use crate::trial::runner::Runner;
 use crate::trial::simulation::{RunOptions, simulate};
+use crate::trial::{ScriptRunner, log_notes};
+
+#[derive(Args, Default)]
+pub(super) struct NetworkFlag {
+    /// Run on the network of this file instead of the manifest's: a workflow's directory, or a node's configuration
+    #[arg(long, value_name = "FILE")]
+    network: Option<PathBuf>,
+}
 
 /// Runs the workflow, prints the report, and returns whether operators would continue with the result.
 ///
 /// # Errors
 /// When nothing ran: the manifest is wrong, or no endpoint answers.
-pub(crate) async fn run<R: Runner>(mut project: Project, options: RunOptions, notes: &Notes) -> anyhow::Result<bool> {
+pub async fn run(options: RunOptions) -> anyhow::Result<bool> {
+    run_with(options, &NetworkFlag::default()).await
+}
+
+/// Like [`run`], with the flag that was added later.
+pub(super) async fn run_with(options: RunOptions, flag: &NetworkFlag) -> anyhow::Result<bool> {
+    let notes = log_notes::collect();
+    let mut project = Project::open(&options.path, &options.overrides)?;
+    if let Some(file) = &flag.network {
+        network_override::apply(&mut project.manifest, file, &options.rpc).await?;
+    }
     nodes::apply(&mut project.manifest, &options.rpc)?;
     if let Some(account) = options.account {
         project.set_account(account)?;
@@ -28,7 +48,7 @@ pub(crate) async fn run<R: Runner>(mut project: Project, options: RunOptions, no
         }
         project.manifest.args = serde_json::from_str(args).context("--args: not a JSON object")?;
     }
-    let run = simulate::<R>(&project, &options, notes).await?;
+    let run = simulate::<ScriptRunner>(&project, &options, &notes).await?;
     if options.json {
         let output = WithDiagnostics { report: &run.report, diagnostics: &run.diagnostics() };
         println!("{}", serde_json::to_string_pretty(&output)?);

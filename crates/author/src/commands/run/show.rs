@@ -1,7 +1,6 @@
 //! Displays a run's report for people.
 
 use alloy::primitives::U256;
-use chrono::DateTime;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde_json::Value;
 
@@ -11,7 +10,7 @@ use crate::model::amount::Amount;
 use crate::model::decoder::bytes as hex;
 use crate::model::project::Project;
 use crate::model::tokens::is_ether;
-use crate::model::units::{bytes, counted, grouped};
+use crate::model::units::{bytes, counted, date, grouped};
 use crate::system::{IS_NATIVE, println};
 use crate::trial::dry_run::DryRun;
 use crate::trial::report::{CallReport, Cost, ReadReport, RunReport, Trial, Verdict, in_words};
@@ -28,7 +27,7 @@ const DEEPEST: usize = 8;
 /// Displays a run.
 pub(crate) fn run(project: &Project, run: &DryRun) {
     let report = &run.report;
-    headline(run);
+    show_headline(run);
     if !report.logs.is_empty() {
         println!();
         for line in &report.logs {
@@ -37,14 +36,18 @@ pub(crate) fn run(project: &Project, run: &DryRun) {
     }
     if !report.reads.is_empty() {
         println!();
-        report.reads.iter().take(READS).for_each(read);
+        for read in report.reads.iter().take(READS) {
+            show_read(read);
+        }
         if report.reads.len() > READS {
             entry("", &format!("and {} more; --json shows all", counted(report.reads.len() - READS, "read")));
         }
     }
     if !report.calls.is_empty() {
         println!();
-        report.calls.iter().take(CALLS).for_each(call);
+        for call in report.calls.iter().take(CALLS) {
+            show_call(call);
+        }
         if report.calls.len() > CALLS {
             entry("", &format!("and {} more; --json shows all", counted(report.calls.len() - CALLS, "call")));
         }
@@ -79,22 +82,26 @@ pub(crate) fn run(project: &Project, run: &DryRun) {
     }
     println!();
     if !report.blocks.is_empty() {
-        used(report, !run.keys.is_empty());
+        show_usage(report, !run.keys.is_empty());
     }
     for words in &report.session_limits {
         entry("limits", &hanging(words, INDENT));
     }
     if let Some(verdict) = &report.policy {
-        policy(verdict, run.reaches_limit());
+        show_policy(verdict, run.reaches_limit());
     }
     if let Some(trial) = &report.trial {
-        chain(trial);
+        show_trial(trial);
     }
     if let Some(cost) = &report.cost {
-        costs(cost);
+        show_cost(cost);
     }
-    report.triggers.iter().for_each(trigger);
-    report.watching.iter().for_each(|line| entry("idle", &hanging(line, INDENT)));
+    for trigger in &report.triggers {
+        show_trigger(trigger);
+    }
+    for line in &report.watching {
+        entry("idle", &hanging(line, INDENT));
+    }
     for mistake in &report.mistakes {
         entry("wrong", &hanging(&format!("{BAD}{mistake}{BAD:#}"), INDENT));
     }
@@ -103,7 +110,7 @@ pub(crate) fn run(project: &Project, run: &DryRun) {
     }
 }
 
-fn costs(cost: &Cost) {
+fn show_cost(cost: &Cost) {
     let run = Amount(cost.run_wei).rounded();
     let has = match (cost.paymaster, cost.deposit_wei.is_zero(), cost.balance_wei.is_zero()) {
         (Some(Sponsor { address, deposit_wei }), ..) => {
@@ -116,9 +123,10 @@ fn costs(cost: &Cost) {
         (None, true, false) => format!("the account's {} pay for {}", Amount(cost.balance_wei), runs(cost.runs)),
         (None, false, _) => format!("the account's deposit and balance pay for {}", runs(cost.runs)),
     };
-    let most = match cost.most_wei.is_zero() {
-        true => String::new(),
-        false => format!(", and {} at most, by the policy's limits", Amount(cost.most_wei).rounded()),
+    let most = if cost.most_wei.is_zero() {
+        String::new()
+    } else {
+        format!(", and {} at most, by the policy's limits", Amount(cost.most_wei).rounded())
     };
     entry("cost", &hanging(&format!("usually {run} of gas at the present fee{most}; {has}"), INDENT));
 }
@@ -130,7 +138,7 @@ fn runs(runs: U256) -> String {
     }
 }
 
-fn trigger(held: &Holding) {
+fn show_trigger(held: &Holding) {
     let text = match held.holds {
         Some(true) => format!("{GOOD}holds{GOOD:#}"),
         Some(false) => format!("{WARNING}not now{WARNING:#}"),
@@ -140,15 +148,13 @@ fn trigger(held: &Holding) {
     entry("due", &hanging(&format!("{text}: {}{detail}", held.trigger), INDENT));
 }
 
-fn headline(run: &DryRun) {
+fn show_headline(run: &DryRun) {
     let report = &run.report;
     let (good, ended) = ended(report, run.reaches_limit());
     let style = if good { GOOD } else { BAD };
     println!("{style}{ended}{style:#}");
     for at in &report.blocks {
-        let time = i64::try_from(at.block.timestamp).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
-        let time = time.map_or_else(String::new, |time| format!(", {}", time.format("%Y-%m-%d %H:%M:%S UTC")));
-        println!("{DIM}at block {} of chain {}{time}{DIM:#}", at.block.number, at.chain);
+        println!("{DIM}at block {} of chain {}, {}{DIM:#}", at.block.number, at.chain, date(at.block.timestamp));
     }
     if !report.blocks.is_empty() {
         let slot = match report.slot {
@@ -190,7 +196,7 @@ fn entry(name: &str, text: &str) {
     println!("  {DIM}{name:<7}{DIM:#} {text}");
 }
 
-fn read(read: &ReadReport) {
+fn show_read(read: &ReadReport) {
     let target = read.params.get(0);
     let request = match (&read.decoded, read.method.as_str()) {
         (Some(call), _) => format!("{} {call}", text(target.and_then(|call| call.get("to")))),
@@ -238,11 +244,11 @@ fn text(value: Option<&Value>) -> String {
     }
 }
 
-fn call(call: &CallReport) {
+fn show_call(call: &CallReport) {
     println!("  {BOLD}{:<7}{BOLD:#} {}", "call", hanging(&in_words(call), INDENT));
 }
 
-fn used(report: &RunReport, is_list: bool) {
+fn show_usage(report: &RunReport, is_list: bool) {
     if report.declared {
         entry("used", "no script: operators make the declared calls as they are, whenever the workflow is due");
         return;
@@ -272,7 +278,7 @@ fn used(report: &RunReport, is_list: bool) {
     entry("used", &hanging(&line, INDENT));
 }
 
-fn policy(verdict: &Verdict, reaches_limit: bool) {
+fn show_policy(verdict: &Verdict, reaches_limit: bool) {
     match &verdict.breach {
         None if reaches_limit => entry("policy", &format!("{BAD}does not cover the whole list{BAD:#}: see below")),
         None => entry("policy", &format!("{GOOD}allows it{GOOD:#}")),
@@ -288,7 +294,7 @@ fn policy(verdict: &Verdict, reaches_limit: bool) {
     }
 }
 
-fn chain(trial: &Trial) {
+fn show_trial(trial: &Trial) {
     let (style, word) = match trial.works {
         Some(true) => (GOOD, "works"),
         Some(false) => (BAD, "fails"),

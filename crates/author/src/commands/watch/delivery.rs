@@ -56,8 +56,8 @@ pub(super) fn notifications(
 
 pub(super) fn with_codes(messages: impl IntoIterator<Item = Message>, codes: &[Code]) -> Vec<Notification> {
     let notification = |message: Message| {
-        let codes = codes.iter().filter(|_| message.trouble.is_some()).map(|code| code.name().to_owned());
-        Notification { codes: codes.collect(), message }
+        let codes = if message.trouble.is_some() { codes } else { &[] };
+        Notification { codes: codes.iter().map(|code| code.name().to_owned()).collect(), message }
     };
     messages.into_iter().map(notification).collect()
 }
@@ -95,8 +95,8 @@ pub(super) fn read(path: &Path) -> anyhow::Result<SavedState> {
 }
 
 /// Replaces the file atomically, so that a crash leaves no partial file.
-pub(super) fn write(path: &Path, kept: &SavedState) -> anyhow::Result<()> {
-    system::replace(path, &serde_json::to_vec(kept)?).context("--state")
+pub(super) fn write(path: &Path, state: &SavedState) -> anyhow::Result<()> {
+    system::replace(path, &serde_json::to_vec(state)?).context("--state")
 }
 
 /// This test needs real time, because a webhook's timeout is fixed.

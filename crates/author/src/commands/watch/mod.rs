@@ -51,13 +51,13 @@ use crate::trial::{attempt, summary, vaults};
 
 /// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
 /// look healthy.
-const BLIND: usize = 3;
+const MAX_FAILED_CHECKS: usize = 3;
 /// Seconds after which a due run of a vault counts as missed: several turns of executors on every chain.
 const VAULT_GRACE_SECONDS: u64 = 600;
 /// Without a new operation, the search for expired events and due times is repeated after this many seconds.
 const LOSSES_SECONDS: u64 = 600;
 
-/// Messages about the watcher itself.
+/// The watcher's own name in messages, and the text for its recovery.
 const WATCHER: (&str, &str) = ("the watcher", "can read the chain again");
 
 /// Options of `workflow watch`.
@@ -112,41 +112,45 @@ pub struct WatchOptions {
 pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
     log_notes::collect();
     let webhook = options.webhook.as_deref().map(Webhook::new).transpose()?;
-    let mut kept = options.state.as_deref().map(read).transpose()?.unwrap_or_default();
+    let mut saved = options.state.as_deref().map(read).transpose()?.unwrap_or_default();
     let mut watcher = Watcher::new(&options);
     // One listener for the whole loop, so that no signal is lost between two waits.
     let mut interrupted = pin!(async { if options.once { pending().await } else { system::interrupted().await } });
     loop {
-        let checked =
-            match select(pin!(watcher.look(&mut kept.open, &mut kept.governance, &mut kept.waiting)), &mut interrupted)
-                .await
-            {
-                Either::Left((checked, _)) => checked,
-                Either::Right(_) => return Ok(true),
-            };
-        let is_blind = kept.open.record_check(WATCHER_KEY, checked.is_ok(), BLIND);
+        let checked = match select(
+            pin!(watcher.check(&mut saved.open, &mut saved.governance, &mut saved.waiting)),
+            &mut interrupted,
+        )
+        .await
+        {
+            Either::Left((checked, _)) => checked,
+            Either::Right(_) => return Ok(true),
+        };
+        let is_blind = saved.open.record_check(WATCHER_KEY, checked.is_ok(), MAX_FAILED_CHECKS);
         match &checked {
-            Ok(()) => kept.waiting.extend(with_codes(kept.open.update(None, WATCHER, Vec::new()), &[])),
+            Ok(()) => saved.waiting.extend(with_codes(saved.open.update(None, WATCHER, Vec::new()), &[])),
             Err(error) if is_blind => {
                 let text = format!("cannot read the chain, so it would miss problems: {}", with_causes(error));
-                let blind = kept.open.update(None, WATCHER, vec![(Kind::Blind, text)]);
-                kept.waiting.extend(with_codes(blind, &[Code::NotTried]));
+                let blind = saved.open.update(None, WATCHER, vec![(Kind::Blind, text)]);
+                saved.waiting.extend(with_codes(blind, &[Code::NotTried]));
             }
             Err(_) => {}
         }
-        deliver(webhook.as_ref(), &mut kept.waiting).await;
+        deliver(webhook.as_ref(), &mut saved.waiting).await;
         if let Some(path) = &options.state {
-            write(path, &kept)?;
+            write(path, &saved)?;
         }
         match checked {
             // After a successful check, errors of the endpoint or the network are temporary.
-            Err(error) if watcher.looked => eprintln!("{DIM}the check failed: {}{DIM:#}", with_causes(&error)),
+            Err(error) if watcher.has_checked => eprintln!("{DIM}the check failed: {}{DIM:#}", with_causes(&error)),
             checked => checked?,
         }
         if options.once {
             // With `--state`, nothing else shows an update that was reported before.
-            watcher.updates.iter().for_each(|update| println!("{WARNING}an update waits{WARNING:#}: {update}"));
-            return Ok(watcher.well);
+            for update in &watcher.updates {
+                println!("{WARNING}an update waits{WARNING:#}: {update}");
+            }
+            return Ok(watcher.is_well);
         }
         let pause = pin!(system::sleep(Duration::from_secs(options.every)));
         if let Either::Right(_) = select(pause, &mut interrupted).await {
@@ -156,12 +160,28 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
 }
 
 /// Reports each pause after reverts once. The failure that precedes it is already open.
-fn pause(status: &WorkflowStatus, name: &str, open: &mut Open) -> Vec<Notification> {
+fn report_revert_pause(status: &WorkflowStatus, name: &str, open: &mut Open) -> Vec<Notification> {
     let pause = status.diagnostics.iter().find(|found| found.code == Code::RevertPause);
     let message = pause.zip(status.reverts.pause_end).and_then(|(pause, end)| {
         open.once(status.found.id, &format!("pause {end}"), Kind::Failed, format!("{name}: {pause}"))
     });
     with_codes(message, &[Code::RevertPause])
+}
+
+/// A workflow's losses are searched again when any of these changes.
+#[derive(PartialEq, Eq)]
+struct SearchKey {
+    last_operation: Option<u64>,
+    /// The time, in units of [`LOSSES_SECONDS`].
+    period: u64,
+    state: State,
+}
+
+/// The addresses whose workflows are watched.
+#[derive(Clone)]
+struct Targets {
+    accounts: Vec<Address>,
+    vaults: Vec<Address>,
 }
 
 struct Watcher<'a> {
@@ -170,14 +190,16 @@ struct Watcher<'a> {
     memory: BTreeMap<WorkflowId, Memory>,
     /// The codes of what was printed about each workflow's last check.
     printed: BTreeMap<WorkflowId, Vec<Code>>,
-    /// The last operation, the period and the state at each workflow's last search for losses.
-    searched: BTreeMap<WorkflowId, (Option<u64>, u64, State)>,
-    looked: bool,
-    well: bool,
+    /// The key of each workflow's last complete search for losses.
+    searched: BTreeMap<WorkflowId, SearchKey>,
+    /// Whether any check has succeeded.
+    has_checked: bool,
+    /// Whether the last check found no problem.
+    is_well: bool,
     /// Updates of curators and of governance that do not apply yet.
     updates: Vec<String>,
     /// The accounts and vaults, once they are found.
-    whose: Option<(Vec<Address>, Vec<Address>)>,
+    targets: Option<Targets>,
 }
 
 impl<'a> Watcher<'a> {
@@ -189,36 +211,39 @@ impl<'a> Watcher<'a> {
             memory: BTreeMap::new(),
             printed: BTreeMap::new(),
             searched: BTreeMap::new(),
-            looked: false,
-            well: true,
+            has_checked: false,
+            is_well: true,
             updates: Vec::new(),
-            whose: None,
+            targets: None,
         }
     }
 
-    /// A check that fails halfway keeps its `messages`, because `open` already has their problems.
-    async fn look(
+    /// Checks everything once. A check that fails halfway keeps its `messages`, because `open` already has their
+    /// problems.
+    async fn check(
         &mut self,
         open: &mut Open,
         reported: &mut governance::Reported,
         messages: &mut impl Extend<Notification>,
     ) -> anyhow::Result<()> {
         let mut sources = Sources::find(&self.options.network, self.options.entry_point).await?;
-        let whose = match self.whose.take() {
-            Some(whose) => whose,
-            None => self.find(&sources).await?,
+        let targets = match self.targets.take() {
+            Some(targets) => targets,
+            None => self.find_targets(&sources).await?,
         };
-        let (accounts, vaults) = self.whose.insert(whose).clone();
-        if let (Some(account), true) = (self.options.account, self.options.ids.is_empty()) {
+        let Targets { accounts, vaults } = self.targets.insert(targets).clone();
+        if let Some(account) = self.options.account
+            && self.options.ids.is_empty()
+        {
             sources.has_vault(account).await?;
         }
-        self.well = true;
+        self.is_well = true;
         self.updates.clear();
         let mut watched = Vec::new();
         let mut pending = None;
         if let Some(network) = &sources.network {
             pending = Some(governance::read(network).await.context("cannot read governance's pending changes")?);
-            if !self.looked
+            if !self.has_checked
                 && let Some(warning) = pruning::warning(network).await
             {
                 eprintln!("{WARNING}warning{WARNING:#}: {warning}");
@@ -232,22 +257,22 @@ impl<'a> Watcher<'a> {
         let changes = pending.iter().flat_map(|pending| reported.update(pending));
         messages.extend(with_codes(changes, &[Code::GovernanceChange]));
         self.updates.extend(reported.pending.iter().cloned());
-        self.looked = true;
+        self.has_checked = true;
         Ok(())
     }
 
     /// The accounts and the vaults to watch.
-    async fn find(&self, sources: &Sources) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
+    async fn find_targets(&self, sources: &Sources) -> anyhow::Result<Targets> {
         if let Some(owner) = self.options.owner {
             let (accounts, vaults) = sources.owned_by(owner).await?;
             if accounts.is_empty() && vaults.is_empty() {
-                // Silence would look healthy.
+                // Otherwise the watcher would stay silent, which looks healthy.
                 bail!("--owner: {}", sources.owns_nothing(owner));
             }
-            return Ok((accounts, vaults));
+            return Ok(Targets { accounts, vaults });
         }
-        let of_file = sources.network.as_ref().and_then(|network| network.account);
-        let account = match (self.options.account.or(of_file), self.options.ids.first(), &sources.network) {
+        let default_account = sources.network.as_ref().and_then(|network| network.account);
+        let account = match (self.options.account.or(default_account), self.options.ids.first(), &sources.network) {
             (Some(account), ..) => account,
             (None, Some(chosen), Some(network)) => {
                 let id = chosen.id(network).await?;
@@ -257,7 +282,7 @@ impl<'a> Watcher<'a> {
                 "which account? Name it with `--account ADDRESS` or its owner with `--owner`, or name a workflow's id"
             ),
         };
-        Ok((vec![account], vec![account]))
+        Ok(Targets { accounts: vec![account], vaults: vec![account] })
     }
 
     async fn check_vaults(
@@ -266,31 +291,39 @@ impl<'a> Watcher<'a> {
         vaults: &[Address],
         open: &mut Open,
     ) -> anyhow::Result<Vec<Notification>> {
-        let Some(registry) = sources.entry_point.as_ref().filter(|_| self.options.ids.is_empty()) else {
+        // Ids and names select only published workflows.
+        if !self.options.ids.is_empty() {
             return Ok(Vec::new());
-        };
+        }
+        let Some(registry) = &sources.entry_point else { return Ok(Vec::new()) };
         let mut known = Decoder::standard();
         let found = registry.read_active(vaults, &mut known).await?;
         let all = || found.iter().flat_map(|vault| vault.workflows.iter().map(|workflow| (vault.vault, workflow)));
-        if !self.looked && all().next().is_some() {
+        if !self.has_checked && all().next().is_some() {
             println!("watching {} of vaults", counted(all().count(), "workflow"));
         }
         // A vault's workflow is run by the next executor on duty, or at the latest by the one after.
-        let (patience, now) = (self.options.patience.unwrap_or(VAULT_GRACE_SECONDS), registry.block.timestamp);
+        let patience = self.options.patience.unwrap_or(VAULT_GRACE_SECONDS);
+        let now = registry.block.timestamp;
         let mut messages = Vec::new();
         for (vault, workflow) in all() {
             let mut troubles = vaults::troubles(workflow, now, self.options.low, patience);
             let key = vault_key(vault, workflow.workflow);
             let is_lost = open.has_lost_schedule(&key, workflow.next.is_some());
-            let gap = workflow
+            let failed_read = workflow
                 .failed_read()
                 .map(ToString::to_string)
                 .or(is_lost.then(|| "its schedule cannot be read".into()));
-            let is_blind = open.record_check(&key, gap.is_none(), BLIND);
-            self.well &= troubles.is_empty() && gap.is_none();
-            if let Some(gap) = gap {
-                eprintln!("{WARNING}warning{WARNING:#}: workflow {} of vault {vault}: {gap}", workflow.workflow);
-                troubles.extend(is_blind.then(|| (Kind::Blind, format!("cannot be checked: {gap}"))));
+            let is_blind = open.record_check(&key, failed_read.is_none(), MAX_FAILED_CHECKS);
+            self.is_well &= troubles.is_empty() && failed_read.is_none();
+            if let Some(failed_read) = failed_read {
+                eprintln!(
+                    "{WARNING}warning{WARNING:#}: workflow {} of vault {vault}: {failed_read}",
+                    workflow.workflow
+                );
+                if is_blind {
+                    troubles.push((Kind::Blind, format!("cannot be checked: {failed_read}")));
+                }
                 open.carry_over(&key, &mut troubles);
             }
             messages
@@ -313,39 +346,40 @@ impl<'a> Watcher<'a> {
         let _cache = Cache::open(network);
         let mut found = published(rpc, contracts.registry, block, *first_block, account).await?;
         let wanted = &self.options.ids;
-        let is = |chosen: &Chosen, publication: &Publication| chosen.is(publication.id, &publication.workflow);
-        if let Some(chosen) = wanted.iter().find(|chosen| !found.iter().any(|publication| is(chosen, publication))) {
+        let selects = |chosen: &Chosen, publication: &Publication| chosen.is(publication.id, &publication.workflow);
+        if let Some(chosen) = wanted.iter().find(|chosen| !found.iter().any(|publication| selects(chosen, publication)))
+        {
             bail!("account {account} has published no workflow {chosen}");
         }
         // An edit gets a new number, and keeps its session.
-        let named = found.iter().filter(|publication| wanted.iter().any(|chosen| is(chosen, publication)));
+        let named = found.iter().filter(|publication| wanted.iter().any(|chosen| selects(chosen, publication)));
         let named = Vec::from_iter(named.map(|publication| (publication.id, publication.workflow.sessionKey)));
         let is_version =
-            |of: &Publication| named.iter().any(|(id, key)| *id <= of.id && *key == of.workflow.sessionKey);
+            |other: &Publication| named.iter().any(|(id, key)| *id <= other.id && *key == other.workflow.sessionKey);
         found.retain(|publication| wanted.is_empty() || is_version(publication));
         let mut status = inspect::all(network, account, found, summary::REPEATED, &self.nearby.known).await?;
         let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
-        if !self.looked {
-            let going = status.iter().filter(|status| !is_over(status)).count();
-            println!("watching {} of account {account}", counted(going, "workflow"));
+        if !self.has_checked {
+            let running = status.iter().filter(|status| !is_over(status)).count();
+            println!("watching {} of account {account}", counted(running, "workflow"));
         }
         watched.extend(status.iter().map(|status| status.found.id));
         let mut messages = Vec::new();
         for status in &mut status {
-            let now = self.troubles(network, status, open).await;
-            self.well &= now.is_empty();
+            let current = self.troubles(network, status, open).await;
+            self.is_well &= current.is_empty();
             let id = status.found.id;
             let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
             let subject = format!("workflow {id}{name}");
-            messages.extend(pause(status, &subject, open));
+            messages.extend(report_revert_pause(status, &subject, open));
             // A run also stops being overdue when it expires.
             let was_missed = open.has(id, Kind::Missed);
-            if was_missed && now.is_empty() {
+            if was_missed && current.is_empty() {
                 self.searched.remove(&id);
             }
             let losses = self.losses(network, status, &subject, open).await;
             let has_given_up = losses.iter().any(|loss| loss.message.trouble == Some(Kind::Missed));
-            let well = match status.state {
+            let recovery = match status.state {
                 State::Cancelled => "is cancelled",
                 State::Done => "is complete: it has executed `count` times",
                 State::Paused => "is paused",
@@ -355,7 +389,7 @@ impl<'a> Watcher<'a> {
                 }
                 _ => "is well again",
             };
-            let changes = open.update(Some(id), (&subject, well), now);
+            let changes = open.update(Some(id), (&subject, recovery), current);
             messages.extend(notifications(changes, &status.diagnostics));
             messages.extend(losses);
             let follows = if is_over(status) { None } else { Following::of_workflow(network, &status.found).await };
@@ -389,8 +423,8 @@ impl<'a> Watcher<'a> {
     ) -> Vec<Notification> {
         let id = status.found.id;
         let period = if status.state.is_over() { 0 } else { network.block.timestamp / LOSSES_SECONDS };
-        let seen = (status.last_operation(), period, status.state);
-        if status.state == State::Cancelled || self.searched.get(&id) == Some(&seen) {
+        let search_key = SearchKey { last_operation: status.last_operation(), period, state: status.state };
+        if status.state == State::Cancelled || self.searched.get(&id) == Some(&search_key) {
             return Vec::new();
         }
         let is_overdue = status.diagnostics.iter().any(|found| found.code == Code::Overdue);
@@ -399,23 +433,25 @@ impl<'a> Watcher<'a> {
         // A workflow that has ended is not searched again in the next period.
         let next_search = if status.state.is_over() { u64::MAX } else { network.block.timestamp + LOSSES_SECONDS };
         if !losses.is_incomplete && !losses.has_deadline_by(next_search) {
-            self.searched.insert(id, seen);
+            self.searched.insert(id, search_key);
         }
         let mut messages = Vec::new();
-        for run in losses.ledger.runs.iter().filter(|_| status.state == State::Paused) {
-            let Some(waiting) = open_items::in_words(run) else { continue };
-            let text = format!("{name} is paused, and {waiting}");
-            let message = open.once(id, &format!("paused {}", run.due), Kind::Missed, text);
-            messages.extend(with_codes(message, &[Code::Paused]));
+        if status.state == State::Paused {
+            for run in &losses.ledger.runs {
+                let Some(waiting) = open_items::in_words(run) else { continue };
+                let text = format!("{name} is paused, and {waiting}");
+                let message = open.once(id, &format!("paused {}", run.due), Kind::Missed, text);
+                messages.extend(with_codes(message, &[Code::Paused]));
+            }
         }
-        for of_run in losses.skipped.chunk_by(|one, other| one.due == other.due) {
-            let first = &of_run[0];
+        for items in losses.skipped.chunk_by(|one, other| one.due == other.due) {
+            let first = &items[0];
             // Another run may be the latest by the time that somebody reads this.
-            let advice = retry_advice(of_run, &format!("workflow retry {id}{}", first.due_flag));
+            let advice = retry_advice(items, &format!("workflow retry {id}{}", first.due_flag));
             let text = format!(
                 "{name} skipped {} in the run that was due at {}, first {:?}: {}. `workflow status {id} --csv FILE` lists \
                  all, and {advice}",
-                counted(of_run.len(), "item"),
+                counted(items.len(), "item"),
                 date(first.due),
                 first.key,
                 first.reason.replace(char::is_control, " "),
@@ -430,7 +466,7 @@ impl<'a> Watcher<'a> {
             let message = open.once(id, &what, Kind::Missed, format!("{name}: {}", loss.text));
             messages.extend(with_codes(message, &[Code::GivenUp]));
         }
-        self.well &= messages.is_empty();
+        self.is_well &= messages.is_empty();
         messages
     }
 
@@ -454,32 +490,36 @@ impl<'a> Watcher<'a> {
         assessment.add_to(status);
         let mut found = match status.state {
             State::Cancelled | State::Done => Vec::new(),
-            _ => troubles::of(self.options, network, status, &assessment).await,
+            _ => troubles::find(self.options, network, status, &assessment).await,
         };
-        let gap = assessment.failed_read.as_ref().filter(|_| !status.state.is_over());
-        if open.record_check(id, gap.is_none(), BLIND) {
-            found.extend(gap.map(|gap| (Kind::Blind, format!("cannot be checked: {gap}"))));
+        let failed_read = if status.state.is_over() { None } else { assessment.failed_read.as_ref() };
+        if open.record_check(id, failed_read.is_none(), MAX_FAILED_CHECKS) {
+            found.extend(failed_read.map(|failed_read| (Kind::Blind, format!("cannot be checked: {failed_read}"))));
         }
         let lacks_report = self.options.operator.is_some() && found.iter().any(|(kind, _)| *kind == Kind::Blind);
-        let may_be_low = open.has(id, Kind::Low) && assessment.summary.as_ref().is_some_and(|of| of.lacks_payments);
+        let may_be_low =
+            open.has(id, Kind::Low) && assessment.summary.as_ref().is_some_and(|summary| summary.lacks_payments);
         let missing_endpoint = assessment.verdict.missing_endpoint();
         let may_be_overdue = missing_endpoint.is_some() && open.has(id, Kind::Missed);
         if assessment.failed_read.is_some() || lacks_report || may_be_low || may_be_overdue {
             open.carry_over(id, &mut found);
         }
-        self.well &= gap.is_none();
+        self.is_well &= failed_read.is_none();
 
         let remarks = assessment
             .predicted
             .iter()
             .filter(|problem| !troubles::is_about_funds(problem))
-            .chain(gap.or(missing_endpoint));
+            .chain(failed_read.or(missing_endpoint));
         let printed = self.printed.insert(id, remarks.clone().map(|remark| remark.code).collect()).unwrap_or_default();
         for remark in remarks.filter(|remark| !printed.contains(&remark.code)) {
             let lead = if remark.is_error() { " would fail if it ran now" } else { "" };
             eprintln!("{WARNING}warning{WARNING:#}: workflow {id}{lead}: {remark}");
         }
-        if let Some(headroom) = status.headroom(network).filter(|_| !self.looked && status.state == State::Active) {
+        if !self.has_checked
+            && status.state == State::Active
+            && let Some(headroom) = status.headroom(network)
+        {
             eprintln!("{DIM}workflow {id}: {}{DIM:#}", headroom.in_words());
         }
         found

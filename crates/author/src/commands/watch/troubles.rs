@@ -1,4 +1,4 @@
-//! Words an assessment as the problems that `watch` reports.
+//! Converts an assessment into the problems that `watch` reports.
 
 use alloy::primitives::U256;
 use ditto_core::terminal::with_causes;
@@ -15,7 +15,8 @@ use crate::model::trouble::Kind;
 use crate::model::units::date;
 use crate::trial::assessment::{Assessment, Verdict};
 
-pub(super) async fn of(
+/// A workflow's current problems, each with its text. Adds their diagnostics to `status`.
+pub(super) async fn find(
     options: &WatchOptions,
     network: &Network,
     status: &mut WorkflowStatus,
@@ -38,7 +39,9 @@ pub(super) async fn of(
         found.extend(feed_trouble(options, status).await);
     }
     found.extend(low_funds(options, network, status, assessment).map(|text| (Kind::Low, text)));
-    if let Some(headroom) = status.headroom(network).filter(|_| status.state == State::Active) {
+    if status.state == State::Active
+        && let Some(headroom) = status.headroom(network)
+    {
         // `--low 0` asks for no advance warning.
         if options.low > 0 {
             fees::check_funds(&headroom, status, &mut found);
@@ -76,7 +79,9 @@ fn low_funds(
     assessment: &Assessment,
 ) -> Option<String> {
     let is_low = |left: &U256| *left < U256::from(options.low) && !status.ends_within(network, left.saturating_to());
-    if let Some(left) = status.runs_left().filter(is_low).filter(|_| !status.state.is_over()) {
+    if !status.state.is_over()
+        && let Some(left) = status.runs_left().filter(is_low)
+    {
         let payer = status
             .found
             .paymaster

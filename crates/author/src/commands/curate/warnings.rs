@@ -17,10 +17,11 @@ pub(super) const NOT_FOR_VAULTS: &str = "the steps name \"$account\", so they ar
 /// Reports the steps and lines of code that contain the curator's account, or the address of its key.
 pub(super) fn own_addresses(project: &Project, curator: Option<Address>) -> Result<Vec<String>, ManifestError> {
     let account = project.manifest.account;
-    // The placeholder becomes an address that is nobody's.
+    // The placeholder becomes the zero address, so that it is not reported.
     let calls = calls_for(&project.manifest, Address::ZERO)?;
     let mut warnings = Vec::new();
-    for (address, what) in [(account, "your account"), (curator.filter(|_| curator != account), "your key's address")] {
+    let key = if curator == account { None } else { curator };
+    for (address, what) in [(account, "your account"), (key, "your key's address")] {
         let Some(address) = address.filter(|address| !address.is_zero()) else { continue };
         let mut places = Vec::from_iter(in_steps(&calls, address).map(|index| format!("`steps[{index}]`")));
         places.extend(in_code(&project.code, address).map(|line| project.place(line)));
@@ -35,7 +36,7 @@ pub(super) fn own_addresses(project: &Project, curator: Option<Address>) -> Resu
     Ok(warnings)
 }
 
-/// It may be at any offset, as in a nested call or a packed path.
+/// The indexes of the calls that contain the address. It may be at any offset, as in a nested call or a packed path.
 fn in_steps(calls: &[Call], address: Address) -> impl Iterator<Item = usize> {
     let contains = move |call: &Call| {
         address == Address::from(call.to) || call.data.windows(20).any(|bytes| bytes == address.as_slice())
