@@ -38,10 +38,10 @@ impl QuorumRule {
     /// Whether approval and rejection exclude each other, as a valid rule must guarantee.
     #[must_use]
     pub fn is_exclusive(&self) -> bool {
-        let approve_num = u64::from(self.approve_numerator);
-        let approve_den = u64::from(self.approve_denominator);
-        let reject_num = u64::from(self.reject_numerator);
-        let reject_den = u64::from(self.reject_denominator);
+        let approve_num = u128::from(self.approve_numerator);
+        let approve_den = u128::from(self.approve_denominator);
+        let reject_num = u128::from(self.reject_numerator);
+        let reject_den = u128::from(self.reject_denominator);
         let are_fractions = approve_den > 0
             && reject_den > 0
             && approve_num < approve_den

@@ -16,6 +16,7 @@ use ditto_workflow::registry::options::{Successes, Takeover};
 use crate::chain::executions::Ended;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
+use crate::chain::owners::optional;
 use crate::chain::{inspect, publication_time, published};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
@@ -102,7 +103,7 @@ pub(crate) async fn takeover(
             "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
              the last handled one, within `late_hours`"
         );
-        if has_other_events && !(rules.cursors && records_cursors(network).await) {
+        if has_other_events && !(rules.cursors && records_cursors(network).await?) {
             warning.push_str(
                 ". This network records no cursors, so during a backlog, other triggers repeat or skip events: wait until it has ended",
             );
@@ -207,10 +208,10 @@ pub(crate) async fn unexpired_since(network: &Network, old: &EarlierVersion) -> 
     Ok(Some(expired(past.success)))
 }
 
-/// Whether the network's module records event cursors. An earlier release's module lacks this function, and a failed
-/// request counts as that too.
-pub(crate) async fn records_cursors(network: &Network) -> bool {
-    network.rpc.call(network.contracts.validator_module, &recordsCursorsCall {}, network.block.hash).await.is_ok()
+/// Whether the network's module records event cursors. An earlier release's module lacks this function.
+pub(crate) async fn records_cursors(network: &Network) -> anyhow::Result<bool> {
+    let answer = network.rpc.call(network.contracts.validator_module, &recordsCursorsCall {}, network.block.hash).await;
+    Ok(optional(answer)?.is_some())
 }
 
 /// The successes of a version and of all before it. They are carried as a sum once the list of versions is full.

@@ -105,7 +105,7 @@ impl Plan {
         let found = inputs.found;
         let contracts = &inputs.network.contracts;
         if let Some(key) = inputs.manifest.waiting_key()
-            && !succession::records_cursors(inputs.network).await
+            && !succession::records_cursors(inputs.network).await?
         {
             let problem = "this network's module is from an earlier release, and cannot record which events still wait";
             anyhow::bail!(ManifestError::new(key, problem));
