@@ -1,4 +1,4 @@
-//! Released paths of items that have moved or have another name (docs/promises.md).
+//! Released paths of items that have moved or have another name (docs/design/compatibility.md).
 //!
 //! They exist for programs that use this library; the operator itself does not use them. `testing/released` names each
 //! of them.

@@ -45,7 +45,7 @@ fn advice(error: &str) -> &'static str {
         "MinimumPowerUnderCap" => "set `minimum_power` or `max_attesters` to 0",
         "TermsInvalid" => "use `minimum_power` up to `maximum_power`, 1 to 512 `members`, and a share up to 10000",
         "DittoEntryPoint_ParamsOutOfBounds" => "use at least 8 `slot_blocks`, and epochs of 1 slot to 2^24 blocks",
-        _ => "docs/contracts.md lists the bounds of each setting",
+        _ => "docs/spec/contracts.md lists the bounds of each setting",
     }
 }
 

@@ -1,4 +1,4 @@
-//! The gas terms that Glamsterdam's storage prices require: docs/contracts.md.
+//! The gas terms that Glamsterdam's storage prices require: docs/spec/contracts.md.
 
 use ditto_protocol::internal::CHAINS;
 

@@ -1,4 +1,4 @@
-//! Signed values from outside the chain, as an operator holds them (`docs/decisions/0033-one-value-for-a-time.md`).
+//! Signed values from outside the chain, as an operator holds them (`docs/spec/decisions/0033-one-value-for-a-time.md`).
 //!
 //! Values arrive over HTTP, by gossip and in proposals. The operator never fetches one.
 

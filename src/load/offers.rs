@@ -1,5 +1,5 @@
 //! Lets overloaded operators agree on one [quota](crate::load::quota). The operator does not use this module; it is kept
-//! for programs that do (docs/promises.md).
+//! for programs that do (docs/design/compatibility.md).
 //!
 //! An operator that defers work sends its peers an offer: how much it can do in the next slot. The agreed quota is
 //! the largest number that a quorum can do, according to the offers. An operator without an offer counts as

@@ -1,5 +1,5 @@
 //! Estimates how many runs a slot has time for. The operator does not use this module; it is kept for programs that do
-//! (docs/promises.md).
+//! (docs/design/compatibility.md).
 //!
 //! A burst gets no quota. If the overload continues, the quota is what the caller has been finishing: a little less while
 //! it is behind, and more while it is ahead. Operators can [agree](crate::load::offers) on the number.

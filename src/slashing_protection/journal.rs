@@ -323,7 +323,7 @@ impl Journal {
         if let Err(error) = &verified
             && !failed.is_cancelled()
         {
-            tracing::error!(%error, "the journal has vanished: restore `state_dir`, or see docs/troubleshooting.md");
+            tracing::error!(%error, "the journal has vanished: restore `state_dir`, or see docs/operator/troubleshooting.md");
             failed.cancel();
         }
         verified

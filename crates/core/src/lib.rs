@@ -60,7 +60,7 @@ pub mod internal {
     }
 }
 
-// Released paths of modules that are in other crates or have another name: docs/promises.md.
+// Released paths of modules that are in other crates or have another name: docs/design/compatibility.md.
 #[doc(hidden)]
 #[cfg(not(target_family = "wasm"))]
 pub use {

@@ -12,7 +12,7 @@
 //!    again through `Script` if a run's events do not fit one operation.
 //!
 //! A run that needs several operations keeps its progress on the chain, in each operation's `Trailer`. The crate has no
-//! state, clock or I/O of its own, and compiles to WebAssembly. `docs/protocol.md` specifies its rules.
+//! state, clock or I/O of its own, and compiles to WebAssembly. `docs/spec/protocol.md` specifies its rules.
 
 #![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]

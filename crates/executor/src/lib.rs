@@ -1,8 +1,8 @@
 //! Runs the workflows that vaults register at the `DittoEntryPoint`, and is paid for it.
 //!
 //! One executor is on duty in each slot of blocks. At every block it finds the workflows that would succeed in the next
-//! one, and sends them in one transaction. See [`pipeline`] for the flow, `docs/executors-guide.md` for running an
-//! executor, and `docs/entry-point.md` for the contract.
+//! one, and sends them in one transaction. See [`pipeline`] for the flow, `docs/operator/executor.md` for running an
+//! executor, and `docs/workflows/vaults.md` for the contract.
 //!
 //! Two rules prevent a workflow from running twice:
 //!

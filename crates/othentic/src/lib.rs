@@ -1,4 +1,4 @@
-//! Certificates that Othentic's deployed AttestationCenter and OBLS accept: docs/othentic.md.
+//! Certificates that Othentic's deployed AttestationCenter and OBLS accept: crates/othentic/README.md.
 //!
 //! Those contracts verify BLS signatures on BN254. Ditto's own network uses BLS12-381, and does not depend on this
 //! crate.

@@ -1,4 +1,4 @@
-//! How the operations of a batch pay for its certificate: `docs/protocol.md`, "The price of a batch".
+//! How the operations of a batch pay for its certificate: `docs/spec/protocol.md`, "The price of a batch".
 //!
 //! An operator builds an operation before it knows the batch, with the terms' `preVerificationGas`. That is the *usual*
 //! amount. The performer then adds a surcharge in a small batch, or subtracts a discount in a large one.

@@ -1,4 +1,4 @@
-//! What Ditto assumes about each chain that it knows. docs/chains.md names the sources, read in December 2026.
+//! What Ditto assumes about each chain that it knows. docs/spec/chains.md names the sources, read in December 2026.
 //!
 //! When a chain changes its block time, values counted in blocks change their meaning; `doctor` checks for that. The
 //! depths of reorganisations are observed ones; they only decide when an outcome counts as final, and delay no execution.

@@ -1,4 +1,4 @@
-//! Editions of the protocol, and the rules that each one brings: `docs/editions.md`.
+//! Editions of the protocol, and the rules that each one brings: `docs/spec/editions.md`.
 //!
 //! Code asks for a rule, and never compares editions. A later edition then keeps every rule that it does not change.
 

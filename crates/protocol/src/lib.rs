@@ -3,7 +3,7 @@
 //! In every slot, operators run the workflows that are due, and vote on the operations that result. When enough of
 //! them sign the same verdicts, one aggregated signature makes a *certificate*, and the contracts execute the
 //! operations. This crate is the specification in code: pure functions and types, without a network, a runtime or an
-//! RPC client. `docs/protocol.md` specifies the same rules in prose, with their reasons; § is its section.
+//! RPC client. `docs/spec/protocol.md` specifies the same rules in prose, with their reasons; § is its section.
 //!
 //! The rules, in the order in which they apply to an operation:
 //!

@@ -1,4 +1,4 @@
-//! Released names of methods (docs/promises.md).
+//! Released names of methods (docs/design/compatibility.md).
 
 use std::path::PathBuf;
 

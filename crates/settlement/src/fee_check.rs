@@ -75,7 +75,7 @@ pub async fn examine_room(
     match BlockSpace::read(&rpc, BlockNumHash::new(head.number, head.hash)).await {
         Ok(space) => match space.congestion() {
             Some(detail) => {
-                findings.warn("network", WHAT, detail, "Nothing is wrong on this machine: see docs/full-chain.md.")
+                findings.warn("network", WHAT, detail, "Nothing is wrong on this machine: see docs/workflows/costs.md.")
             }
             None => findings.ok("network", WHAT, format!("recent blocks are {}% full", space.used_percent())),
         },

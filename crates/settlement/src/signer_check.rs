@@ -21,7 +21,7 @@ pub async fn examine(findings: &mut Findings, section: &'static str, signer: &Si
         }
         Ok(time) => findings.ok(section, WHAT, format!("a signature took {} ms", time.as_millis())),
         Err(error) => {
-            let fix = "Until it signs, this node sends no proposal or transaction: docs/remote-signer.md.";
+            let fix = "Until it signs, this node sends no proposal or transaction: docs/operator/keys.md.";
             findings.fail(section, WHAT, error.to_string(), fix);
         }
     }

@@ -1,4 +1,4 @@
-//! The state machine of a submission: a pure function, identical to the table in `docs/submission.md`.
+//! The state machine of a submission: a pure function, identical to the table in `docs/spec/submission.md`.
 //!
 //! ```text
 //!              signed, on disk      a node took it       receipt         deep enough

@@ -1,4 +1,4 @@
-//! Released names and signatures of items that have changed (docs/promises.md).
+//! Released names and signatures of items that have changed (docs/design/compatibility.md).
 
 use std::sync::Arc;
 

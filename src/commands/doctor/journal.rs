@@ -67,7 +67,7 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&N
             findings.warn(SECTION, WHAT, error.to_string(), fix);
         }
         error => {
-            let fix = "Do what it says; docs/troubleshooting.md has more, under \"The journal\". Until then `run` does not start.";
+            let fix = "Do what it says; docs/operator/troubleshooting.md has more, under \"The journal\". Until then `run` does not start.";
             findings.fail(SECTION, WHAT, error.to_string(), fix);
         }
     }

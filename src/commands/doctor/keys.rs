@@ -27,12 +27,12 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option
         Err(error) => {
             let message = with_causes(&error);
             let fix = if error.is::<ditto_tx::web3signer::Error>() {
-                "See docs/remote-signer.md."
+                "See docs/operator/keys.md."
             } else if error.downcast_ref().is_some_and(is_about_password) {
                 "Correct the password or its file. Make no new keys: a registered key cannot be exchanged."
             } else if Journal::path(&config.state_dir).exists() {
                 "This operator has run before: correct `keys` in the configuration, or put the keys' files back from your backup. Make no \
-                 new ones: a registered consensus key cannot be exchanged (\"Keys\" in docs/operators-guide.md)."
+                 new ones: a registered consensus key cannot be exchanged (\"Keys\" in docs/operator/join.md)."
             } else {
                 "Correct `keys` in the configuration, or put the keys' files back from your backup. Only a new operator without keys creates \
                  them, with `ditto-operator generate`."

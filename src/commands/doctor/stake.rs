@@ -64,11 +64,11 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Opt
                 let fix = match own.fault {
                     0 | 1 => {
                         "Stop it: two processes may have its key, or an old journal was restored. If our software was at fault, \
-                         governance can refuse the conviction: docs/runbook.md#dittoconvicted"
+                         governance can refuse the conviction: docs/reference/runbook.md#dittoconvicted"
                     }
                     _ => {
                         "Its votes still count. Compare its endpoint with another one, and ask governance to refuse the \
-                         conviction before it is final: docs/slashing.md#the-optional-penalties"
+                         conviction before it is final: docs/operator/stake.md#the-optional-penalties"
                     }
                 };
                 let detail = format!("convicted of {what} in slot {}; final from {}", own.slot, clock(own.finalFrom));

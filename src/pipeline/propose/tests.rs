@@ -1,5 +1,5 @@
 //! Which rank proposes when, which tasks it leaves out, and how it divides them into batches: sections 6 and 7 of
-//! `docs/protocol.md`.
+//! `docs/spec/protocol.md`.
 
 mod competition;
 mod prices;

@@ -1,5 +1,5 @@
 //! Prepares a running network for a delegator: tokens, an operator to choose, and the shell variables that
-//! `docs/delegators-guide.md` uses.
+//! `docs/network/delegate.md` uses.
 
 use alloy::primitives::U256;
 use alloy::signers::local::PrivateKeySigner;
@@ -47,7 +47,7 @@ pub async fn prepare(restaking: &Restaking, network: &Network, staker: &PrivateK
 pub fn introduce(variables: &[(&str, String)]) -> String {
     let exports: Vec<String> = variables.iter().map(|(name, value)| format!("\x20 export {name}='{value}'")).collect();
     format!(
-        "Stake {TOKENS} tokens, delegate them to an operator, and leave, by the commands of docs/delegators-guide.md:\n{}",
+        "Stake {TOKENS} tokens, delegate them to an operator, and leave, by the commands of docs/network/delegate.md:\n{}",
         exports.join("\n")
     )
 }

@@ -1,4 +1,4 @@
-//! `--no-nodes`: founds a network for a script, which starts the nodes itself. See docs/test-network.md.
+//! `--no-nodes`: founds a network for a script, which starts the nodes itself. See scenarios/README.md.
 
 use std::num::NonZeroU64;
 use std::path::Path;

@@ -18,7 +18,7 @@ pub struct ProxyOptions {
     /// The proxy's address. Its control routes are always on loopback.
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:0")]
     listen: SocketAddr,
-    /// The first faults, such as '{"round_trip_ms": 100}'. docs/test-network.md lists them.
+    /// The first faults, such as '{"round_trip_ms": 100}'. scenarios/README.md lists them.
     #[arg(long, value_name = "JSON", default_value = "{}", value_parser = parse_faults)]
     faults: Faults,
 }

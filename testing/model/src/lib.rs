@@ -1,4 +1,4 @@
-//! The reference model of workflows, from the fourth edition on. `docs/protocol.md` states the same rules in prose.
+//! The reference model of workflows, from the fourth edition on. `docs/spec/protocol.md` states the same rules in prose.
 //!
 //! [`History`] holds the final chains and the authors' actions. `owed` computes from scratch which run a workflow is
 //! owed in a slot, or why none is. `ledger` records what the executions have settled, `expiry` how long events wait, and

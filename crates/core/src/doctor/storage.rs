@@ -11,7 +11,7 @@ use ditto_protocol::network::NetworkConfig;
 
 const SECTION: &str = "network";
 const WHAT: &str = "gas terms";
-/// The least `reserveBase` and `alone` of the gas terms, if a new slot costs 110,020 gas (docs/contracts.md).
+/// The least `reserveBase` and `alone` of the gas terms, if a new slot costs 110,020 gas (docs/spec/contracts.md).
 const MIN_RESERVE_BASE: u64 = 170_000;
 const MIN_ALONE: u64 = 320_000;
 
@@ -36,7 +36,7 @@ pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &
             findings.ok(SECTION, WHAT, format!("{cost}, and the contracts' gas terms fit it"));
         }
         Ok(_) | Err(_) => {
-            let fix = "Ask governance to call `setGasTerms` with the values in docs/contracts.md. There is nothing \
+            let fix = "Ask governance to call `setGasTerms` with the values in docs/spec/contracts.md. There is nothing \
                 to do on this machine.";
             findings.warn(SECTION, WHAT, format!("{cost}, but the contracts' gas terms are for cheaper storage"), fix);
         }

@@ -219,7 +219,10 @@ pub async fn remaining_faults(
             .push("a batch can execute after a reorganisation, and a new quorum needs less than seven days of notice");
     }
     if !faults.is_empty() {
-        return Ok(Some(format!("the contracts are an earlier release's: {} (docs/upgrading.md)", faults.join("; "))));
+        return Ok(Some(format!(
+            "the contracts are an earlier release's: {} (docs/operator/upgrading.md)",
+            faults.join("; ")
+        )));
     }
     let obls = rpc.call(center, &oblsCall {}, block).await?;
     let (deployer, source) =

@@ -1,4 +1,4 @@
-//! The rules of `docs/protocol.md`, sections 3 and 5, on chains in memory. The simulator's seeds cover networks as a whole.
+//! The rules of `docs/spec/protocol.md`, sections 3 and 5, on chains in memory. The simulator's seeds cover networks as a whole.
 //!
 //! `make mutants` builds and runs only this binary, once for each mutant. So it instantiates the evaluator with one type
 //! for each of its traits.

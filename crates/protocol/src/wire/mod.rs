@@ -19,7 +19,7 @@ pub use split::{MAX_SPLIT_BYTES, Split};
 pub use vote::{MAX_VOTE_BYTES, Vote};
 
 /// The protocol version of this code; others are refused, with both numbers in the error. Every change of a
-/// message's format, or of what its signature covers, needs a new version: `docs/protocol.md`, section 17.
+/// message's format, or of what its signature covers, needs a new version: `docs/spec/protocol.md`, section 17.
 pub const VERSION: u8 = 3;
 
 /// Why bytes are not a valid message.

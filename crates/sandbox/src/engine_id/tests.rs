@@ -90,7 +90,7 @@ fn names_the_pinned_versions() {
     assert!(lock.contains(&format!("name = \"alloy-dyn-abi\"\nversion = \"{DYN_ABI}\"")));
     assert_eq!(lock.matches("name = \"alloy-dyn-abi\"").count(), 1);
     // The first edition cannot use another engine: that would need a separate executable
-    // (docs/decisions/0014-editions.md).
+    // (docs/spec/decisions/0014-editions.md).
     for version in [DENO_CORE, BACKEND, V8X, OXC, DYN_ABI, LIBM] {
         assert!(FIRST.contains(version), "{version}");
     }

@@ -7,7 +7,7 @@
 //! their next try. The stage also fills gaps among the nonces, and leaves an endpoint that is behind for the next
 //! one. When the chain's time has passed a batch's validity, the stage searches the EntryPoint's events once more,
 //! whoever sent the operations, and records the tasks that were not executed as failed. So every recorded task ends
-//! here exactly once, if the chain answers, and is forgotten after a while. `docs/submission.md` describes the
+//! here exactly once, if the chain answers, and is forgotten after a while. `docs/spec/submission.md` describes the
 //! states and the transitions between them.
 
 mod ends;

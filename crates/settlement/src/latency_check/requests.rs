@@ -29,7 +29,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// Its most requests in an idle slot, with a subscription: docs/endpoints.md.
+    /// Its most requests in an idle slot, with a subscription: docs/operator/endpoints.md.
     fn requests_per_slot(self) -> f64 {
         match self {
             Self::Operator => 5.0,

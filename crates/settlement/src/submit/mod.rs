@@ -2,7 +2,7 @@
 //!
 //! It first dry-runs the submission at the latest block ([`trial`]). One that would revert or settle nothing is not
 //! sent, nor is one whose [`pin`] was replaced, and the reason is recorded. Submissions follow the state machine of [`ditto_tx::Stage`], which
-//! `docs/submission.md` describes, and each is on disk before it is sent. Several are prepared at once, while nonces
+//! `docs/spec/submission.md` describes, and each is on disk before it is sent. Several are prepared at once, while nonces
 //! are assigned one at a time ([`Account`]), and only while the chain has room ([`Backlog`]).
 //! An order is tried once, and waits only briefly for its pin: a [`SubmitError`]
 //! goes to the stage that watches the chain ([`crate::confirm`]), which sends orders to retry, to raise the fee, to

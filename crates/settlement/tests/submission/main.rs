@@ -1,4 +1,4 @@
-//! Tests the guarantees of `docs/submission.md`, against anvil and through endpoints that misbehave. Blocks are
+//! Tests the guarantees of `docs/spec/submission.md`, against anvil and through endpoints that misbehave. Blocks are
 //! mined only on demand, so that nothing depends on the speed of the machine.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 

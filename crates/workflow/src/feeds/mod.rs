@@ -1,4 +1,4 @@
-//! Feeds: signed values from outside the chain (`docs/feeds.md`).
+//! Feeds: signed values from outside the chain (`docs/workflows/scripts.md`).
 //!
 //! Every value has a period, and the periods of an honest source do not overlap. A run uses the value whose period contains
 //! its slot's pin time, so no operator can choose among values.

@@ -1,4 +1,4 @@
-//! The `preVerificationGas` that a performer proposes: "The price of a batch" in `docs/protocol.md`.
+//! The `preVerificationGas` that a performer proposes: "The price of a batch" in `docs/spec/protocol.md`.
 
 use ditto_protocol::internal::CertificateCost;
 use ditto_protocol::terms::Terms;

@@ -1,4 +1,4 @@
-//! The public paths of each release (docs/promises.md). The lists only have to compile. The newest one contains those since 0.3.
+//! The public paths of each release (docs/design/compatibility.md). The lists only have to compile. The newest one contains those since 0.3.
 
 #![expect(clippy::too_many_lines, reason = "generated lists")]
 

@@ -1,4 +1,4 @@
-//! The proxy that tests, the devnet and scripts put in front of a node: docs/test-network.md.
+//! The proxy that tests, the devnet and scripts put in front of a node: scenarios/README.md.
 //!
 //! A request is counted, held and delayed. It is then refused, or given to the proxy's hook. The hook usually passes it to
 //! [`Upstream::forward`], which applies the faults that change an answer.

@@ -1,4 +1,4 @@
-//! The gossip verdicts on proposals: section 7 of `docs/protocol.md`, row by row. Forwarders of rejected messages
+//! The gossip verdicts on proposals: section 7 of `docs/spec/protocol.md`, row by row. Forwarders of rejected messages
 //! are penalised, so nothing is rejected that an honest operator may have considered valid.
 
 use ditto_p2p::PeerId;
