@@ -180,12 +180,7 @@ pub(crate) async fn send(network: &Network, flags: &OwnerFlags, request: OwnerCa
         println!("  {DIM}to{DIM:#}     {}, the EntryPoint", signed.intent.to);
         println!("  {DIM}calls{DIM:#}  {} of the account", calls.len());
         println!("  {DIM}gas{DIM:#}    {} at most", grouped(signed.gas));
-        println!(
-            "  {DIM}cost{DIM:#}   {} at most; the owner has {}",
-            Amount(cost).rounded(),
-            Amount(balance).rounded()
-        );
-        println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}");
+        print_cost(cost, balance);
     }
     let mut output = json!({
         "what": what, "account": account, "from": sender.address(), "to": signed.intent.to, "data": signed.intent.data,
@@ -216,6 +211,11 @@ pub(crate) async fn send(network: &Network, flags: &OwnerFlags, request: OwnerCa
         println!("\n{GOOD}done{GOOD:#}  {}\n{next}", receipt.transaction_hash);
     }
     Ok(())
+}
+
+fn print_cost(cost: U256, balance: U256) {
+    println!("  {DIM}cost{DIM:#}   {} at most; the owner has {}", Amount(cost).rounded(), Amount(balance).rounded());
+    println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}");
 }
 
 /// Sends each call as a transaction of the wallet itself, which needs no code at its address.

@@ -210,6 +210,50 @@ fn show(network: &Network, full: &FullStatus) {
         State::Active | State::Waiting => entry("next", &dates.join(", ")),
         _ => {}
     }
+    show_executions(network, status);
+    show_losses(network, status, losses);
+    if let Some(saved) = &status.saved_state {
+        entry("state", saved);
+    }
+    if let Some(is_armed) = status.armed
+        && !status.state.is_over()
+    {
+        let text = if is_armed {
+            "armed: it acts when the condition holds"
+        } else {
+            "fired: it waits for the value to return"
+        };
+        entry("crossing", text);
+    }
+    if let Some(missed) = &status.missed {
+        entry("missed", &format!("{BAD}{missed}{BAD:#}"));
+    }
+    if let Some(congestion) = &status.congestion {
+        entry("chain", &format!("{WARNING}{congestion}{WARNING:#}"));
+    }
+    show_gas_funds(status);
+    if let Some(headroom) = &full.headroom {
+        entry("", &headroom.in_words());
+    }
+    if let Some(tip) = &full.tip {
+        entry("tip", tip);
+    }
+    if let Some(grant) = grant {
+        entry("grant", &grant.in_words);
+    }
+    let end = status.session_until;
+    let now = network.block.timestamp;
+    let session = if status.session_open {
+        session::in_words(status.state, end, now, (status.workflow, &network.flags))
+    } else {
+        "closed: operators cannot act under it".into()
+    };
+    entry("session", &session);
+    show_curator(network, status);
+    show_findings(network, full);
+}
+
+fn show_executions(network: &Network, status: &Status) {
     match network.schedule {
         Some(_) if status.executed == 0 && status.executed_earlier > 0 => {
             entry("executed", "no run began under this version")
@@ -231,26 +275,9 @@ fn show(network: &Network, full: &FullStatus) {
     if status.uncounted > 0 {
         entry("uncounted", &format!("{}, only to save state, re-arm or discard events", times(status.uncounted)));
     }
-    show_losses(network, status, losses);
-    if let Some(saved) = &status.saved_state {
-        entry("state", saved);
-    }
-    if let Some(is_armed) = status.armed
-        && !status.state.is_over()
-    {
-        let text = if is_armed {
-            "armed: it acts when the condition holds"
-        } else {
-            "fired: it waits for the value to return"
-        };
-        entry("crossing", text);
-    }
-    if let Some(missed) = &status.missed {
-        entry("missed", &format!("{BAD}{missed}{BAD:#}"));
-    }
-    if let Some(congestion) = &status.congestion {
-        entry("chain", &format!("{WARNING}{congestion}{WARNING:#}"));
-    }
+}
+
+fn show_gas_funds(status: &Status) {
     let left = status.runs_left.map_or_else(String::new, |left| match left {
         left if left > U256::from(1_000_000) => ": enough for more than a million runs".to_owned(),
         left => format!(": enough for about {left} runs at the present fee"),
@@ -264,25 +291,6 @@ fn show(network: &Network, full: &FullStatus) {
         None => format!("a deposit of {deposit} at the EntryPoint, and {balance} of its own"),
     };
     entry("gas", &format!("{has}{left}"));
-    if let Some(headroom) = &full.headroom {
-        entry("", &headroom.in_words());
-    }
-    if let Some(tip) = &full.tip {
-        entry("tip", tip);
-    }
-    if let Some(grant) = grant {
-        entry("grant", &grant.in_words);
-    }
-    let end = status.session_until;
-    let now = network.block.timestamp;
-    let session = if status.session_open {
-        session::in_words(status.state, end, now, (status.workflow, &network.flags))
-    } else {
-        "closed: operators cannot act under it".into()
-    };
-    entry("session", &session);
-    show_curator(network, status);
-    show_findings(network, full);
 }
 
 fn show_losses(network: &Network, status: &Status, losses: &Losses) {
