@@ -224,7 +224,7 @@ mod tests {
 
     fn noted(chain: &[(BlockNumHash, Box<RawValue>)]) -> Headers {
         let headers = Headers::new(1);
-        chain.iter().for_each(|(_, json)| headers.insert(json));
+        for (_, json) in &chain { headers.insert(json); }
         headers
     }
 

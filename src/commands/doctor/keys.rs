@@ -32,7 +32,7 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option
                 "Correct the password or its file. Make no new keys: a registered key cannot be exchanged."
             } else if Journal::path(&config.state_dir).exists() {
                 "This operator has run before: correct `keys` in the configuration, or put the keys' files back from your backup. Make no \
-                 new ones: a registered consensus key cannot be exchanged (\"Keys\" in docs/operator/join.md)."
+                 new ones: a registered consensus key cannot be exchanged (docs/operator/keys.md)."
             } else {
                 "Correct `keys` in the configuration, or put the keys' files back from your backup. Only a new operator without keys creates \
                  them, with `ditto-operator generate`."
