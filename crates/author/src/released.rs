@@ -1,4 +1,4 @@
-//! The released paths of this crate's items (docs/promises.md). The layers themselves are private.
+//! The released paths of this crate's items (docs/design/compatibility.md). The layers themselves are private.
 
 /// The time of a block, in Unix seconds; `None` if it cannot be read.
 pub async fn time_of(rpc: &ditto_chain::Rpc, block: u64) -> Option<u64> {
@@ -186,7 +186,7 @@ pub mod workflow {
                     let OverdueCheck { network, nodes, patience, .. } = *check;
                     let scope = Scope {
                         network,
-                        known: &Decoder::standard(),
+                        decoder: &Decoder::standard(),
                         nodes,
                         patience,
                         script: Some(attempt::for_assessment),

@@ -224,7 +224,9 @@ mod tests {
 
     fn noted(chain: &[(BlockNumHash, Box<RawValue>)]) -> Headers {
         let headers = Headers::new(1);
-        for (_, json) in &chain { headers.insert(json); }
+        for (_, json) in chain {
+            headers.insert(json);
+        }
         headers
     }
 

@@ -199,7 +199,9 @@ impl Simulation {
         let due = self.verify.vote_pool.due(&self.verify.config, &self.verify.governance, now_ms());
         meanwhile(&self.verify.governance);
         let any = !due.is_empty();
-        for job in due { self.take(job); }
+        for job in due {
+            self.take(job);
+        }
         any
     }
 

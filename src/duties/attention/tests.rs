@@ -35,7 +35,9 @@ fn an_operator_that_ran_a_batch_knows_when_to_be_silent() {
     };
     attention.set_rule(Some(Rule::always(2)));
     assert_eq!(silent(&attention, &verdicts), 0, "the proposal alone does not reveal it");
-    for (task, run) in &runs { attention.note(task, run); }
+    for (task, run) in &runs {
+        attention.note(task, run);
+    }
     assert!((10..=54).contains(&silent(&attention, &verdicts)), "about half: {}", silent(&attention, &verdicts));
     assert_eq!(silent(&attention, &VerdictVector(vec![Verdict::Reject(Reason::Reverts); 3])), 0);
 

@@ -49,7 +49,7 @@ pub(super) fn foundry_out(dir: &Path) -> anyhow::Result<Option<PathBuf>> {
 }
 
 /// Adds the errors of all artifacts below a directory.
-pub(super) fn learn_errors(known: &mut Decoder, out: &Path) -> anyhow::Result<()> {
+pub(super) fn learn_errors(decoder: &mut Decoder, out: &Path) -> anyhow::Result<()> {
     let mut pending = vec![out.to_owned()];
     let mut entries = 0;
     while let Some(path) = pending.pop() {
@@ -61,7 +61,7 @@ pub(super) fn learn_errors(known: &mut Decoder, out: &Path) -> anyhow::Result<()
         } else if path.extension().is_some_and(|ending| ending == "json")
             && let Ok(Interface { abi }) = serde_json::from_slice(&system::read(&path)?)
         {
-            known.learn_abi(abi.iter().filter(|item| item["type"] == "error"));
+            decoder.learn_abi(abi.iter().filter(|item| item["type"] == "error"));
         }
     }
     Ok(())

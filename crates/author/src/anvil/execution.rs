@@ -101,7 +101,7 @@ pub(crate) struct Operation {
 struct Test<'a> {
     options: &'a TestOptions,
     installed: Installed,
-    known: Decoder,
+    decoder: Decoder,
     /// Artifacts can be large, so they are read only when something fails.
     unread_artifacts: Option<PathBuf>,
     report: Report,
@@ -116,9 +116,9 @@ pub(crate) async fn run(options: &TestOptions, notes: &Notes) -> anyhow::Result<
         Some(dir) => Some(dir.clone()),
         None => artifacts::foundry_out(&project.dir)?,
     };
-    let known = Decoder::gather(&project.manifest, &project.code);
+    let decoder = Decoder::gather(&project.manifest, &project.code);
     let installed = Installed::new(project, &options.rpc).await?;
-    let publication = Box::pin(installed.publish(&known)).await?;
+    let publication = Box::pin(installed.publish(&decoder)).await?;
     let report = Report {
         name: installed.project.manifest.name.clone(),
         workflow: publication.id,
@@ -127,7 +127,7 @@ pub(crate) async fn run(options: &TestOptions, notes: &Notes) -> anyhow::Result<
         diagnostics: publication.warnings,
         ..Report::default()
     };
-    let mut test = Test { options, installed, known, unread_artifacts, report };
+    let mut test = Test { options, installed, decoder, unread_artifacts, report };
     // Each operation handles at least one item.
     for _ in 0..MAX_ITEMS {
         if !Box::pin(test.run_slot(notes)).await? {
@@ -178,7 +178,7 @@ impl Test<'_> {
             Evaluation::Refused(refusal) => {
                 self.read_artifacts()?;
                 self.report.outcome = Outcome::Refused;
-                self.report.diagnostics.extend(evaluated.problems(refusal, &self.installed.project, &self.known));
+                self.report.diagnostics.extend(evaluated.problems(refusal, &self.installed.project, &self.decoder));
             }
             _ if !self.report.operations.is_empty() => {}
             _ => {
@@ -268,8 +268,8 @@ impl Test<'_> {
         if let Some(failure) = executed.failure {
             self.read_artifacts()?;
             let reason = match failure {
-                OperationFailure::Calls(data) | OperationFailure::Paymaster(data) => self.known.revert(&data),
-                OperationFailure::NoReason => self.known.revert(&[]),
+                OperationFailure::Calls(data) | OperationFailure::Paymaster(data) => self.decoder.revert(&data),
+                OperationFailure::NoReason => self.decoder.revert(&[]),
             };
             let reverted =
                 Code::Reverts.error(format!("the operation of transaction {transaction} reverted: {reason}"));
@@ -278,16 +278,16 @@ impl Test<'_> {
         }
         for skipped in built.trailer.part.iter().flat_map(|part| &part.skipped) {
             self.read_artifacts()?;
-            self.report.diagnostics.push(skip_warning(skipped, &self.known));
+            self.report.diagnostics.push(skip_warning(skipped, &self.decoder));
         }
-        let calls = report::of_calls(&built.calls, &self.known);
+        let calls = report::of_calls(&built.calls, &self.decoder);
         self.report.operations.push(Operation { transaction, calls, fee_wei: executed.gas_cost });
         Ok(Outcome::Executed)
     }
 
     fn read_artifacts(&mut self) -> anyhow::Result<()> {
         let Some(out) = self.unread_artifacts.take() else { return Ok(()) };
-        artifacts::learn_errors(&mut self.known, &out).with_context(|| format!("cannot read {}", out.display()))
+        artifacts::learn_errors(&mut self.decoder, &out).with_context(|| format!("cannot read {}", out.display()))
     }
 }
 

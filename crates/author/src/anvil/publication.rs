@@ -76,7 +76,7 @@ impl Installed {
     }
 
     /// Publishes the project or its edit, and moves the clock to where it may act.
-    pub(super) async fn publish(&self, known: &Decoder) -> anyhow::Result<Publication> {
+    pub(super) async fn publish(&self, decoder: &Decoder) -> anyhow::Result<Publication> {
         let Self { anvil, project, account } = self;
         let mut warnings = Vec::from_iter(hazards::find(project).iter().map(|hazard| hazard.diagnostic(project)));
         if let Some(mistake) = warnings.iter().find(|warning| warning.is_error()) {
@@ -87,7 +87,7 @@ impl Installed {
             deployment::prepare_account(anvil, &network, *account).await?;
             network = self.network().await?;
         }
-        let plan = self.plan(&network, known).await?;
+        let plan = self.plan(&network, decoder).await?;
         // A session ends after its workflow, and the plan would open it again.
         let has_ended = plan.session_until != 0 && plan.session_until <= network.block.timestamp;
         if let Some(id) = plan.published
@@ -116,13 +116,13 @@ impl Installed {
         Ok(Publication { id: found.id, is_new: true, warnings })
     }
 
-    async fn plan(&self, network: &Network, known: &Decoder) -> anyhow::Result<Plan> {
+    async fn plan(&self, network: &Network, decoder: &Decoder) -> anyhow::Result<Plan> {
         let _cache = Cache::open(network);
         let manifest = &self.project.manifest;
         let wallet = Wallet::read(&network.rpc, self.account, network.block.hash).await?;
         let wanted = plan::wanted(manifest, build(&self.project)?.code, None, wallet)?;
         let found = onchain::read(network, &wanted.lookup()).await?;
-        let inputs = Inputs { network, manifest, choices: Choices::default(), found: &found, known, script: None };
+        let inputs = Inputs { network, manifest, choices: Choices::default(), found: &found, decoder, script: None };
         Box::pin(Plan::make(inputs, wanted)).await
     }
 }

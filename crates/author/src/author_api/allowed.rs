@@ -26,12 +26,12 @@ pub(crate) struct Allowed {
 }
 
 impl Allowed {
-    pub(crate) async fn read(network: &Network, session: SessionId, known: Decoder) -> Result<Self, RpcError> {
-        let permissions = Permissions::read(network, session, known).await?;
+    pub(crate) async fn read(network: &Network, session: SessionId, decoder: Decoder) -> Result<Self, RpcError> {
+        let permissions = Permissions::read(network, session, decoder).await?;
         let mut allowed = Self { permissions, account: session.account, registry: network.contracts.registry };
         let tokens =
             Vec::from_iter(allowed.permissions.limits.rules.iter().filter_map(|rule| allowed.swapped(rule)).flatten());
-        allowed.permissions.known.units.learn(&network.rpc, network.block.hash, tokens).await;
+        allowed.permissions.decoder.units.learn(&network.rpc, network.block.hash, tokens).await;
         Ok(allowed)
     }
 
@@ -68,7 +68,7 @@ impl Allowed {
         if let Some(action) = token_action(rule.selector.0, &self.token(rule.target), parties) {
             return action;
         }
-        match self.permissions.known.name(rule.selector.0) {
+        match self.permissions.decoder.name(rule.selector.0) {
             Some("saveState") if rule.target == self.registry => "remember values between runs".to_owned(),
             Some(name) => format!("use “{name}” of the contract {}", short(rule.target)),
             None => format!("use a function of the contract {}", short(rule.target)),
@@ -78,7 +78,7 @@ impl Allowed {
     /// The limits whose unit is known.
     pub(crate) fn limits(&self, rule: &CallRule) -> Vec<String> {
         let mut all = Vec::new();
-        let words = self.permissions.known.words(rule.selector.0);
+        let words = self.permissions.decoder.words(rule.selector.0);
         for argument in &rule.arguments {
             let is_number = words.get(usize::from(argument.number)).is_some_and(|(_, kind)| kind.starts_with("uint"));
             let (bound, value) =
@@ -113,9 +113,9 @@ impl Allowed {
         if word == ETHER || rule.target.is_zero() {
             return Some(ether(value));
         }
-        let known = &self.permissions.known;
-        let token = permissions::token(rule, word, known).filter(|token| known.units.here(*token).is_some())?;
-        Some(sentence::amount(Some(token), value, &known.units))
+        let decoder = &self.permissions.decoder;
+        let token = permissions::token(rule, word, decoder).filter(|token| decoder.units.here(*token).is_some())?;
+        Some(sentence::amount(Some(token), value, &decoder.units))
     }
 
     /// The tokens that a swap sells and buys, if the rule fixes both.
@@ -125,11 +125,11 @@ impl Allowed {
     }
 
     fn position(&self, rule: &CallRule, argument: &str) -> Option<u16> {
-        self.permissions.known.words(rule.selector.0).iter().position(|(name, _)| name == argument)?.try_into().ok()
+        self.permissions.decoder.words(rule.selector.0).iter().position(|(name, _)| name == argument)?.try_into().ok()
     }
 
     fn token(&self, token: Address) -> String {
-        let symbol = self.permissions.known.units.here(token).and_then(|unit| unit.symbol.clone());
+        let symbol = self.permissions.decoder.units.here(token).and_then(|unit| unit.symbol.clone());
         symbol.unwrap_or_else(|| format!("the token {}", short(token)))
     }
 

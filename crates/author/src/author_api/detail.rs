@@ -50,15 +50,15 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     let found = published::find(network, id).await?;
     let session = SessionId { account: full.status.account, session_key: full.status.session_key };
     let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };
-    report.explain(network, id, session, &full.known).await;
+    report.explain(network, id, session, &full.decoder).await;
     full.add_hindrances(layout::stalled(&report.runs));
     full.add_report(report);
-    let known = full.known.clone();
+    let decoder = full.decoder.clone();
     let summary = match full.summary.take() {
         Some(summary) => summary,
-        None => Summary::read(network, &inspect::at(network, found.clone(), REPEATED, &known).await?, &known).await,
+        None => Summary::read(network, &inspect::at(network, found.clone(), REPEATED, &decoder).await?, &decoder).await,
     };
-    let mut allowed = Allowed::read(network, session, known).await?;
+    let mut allowed = Allowed::read(network, session, decoder).await?;
     full.diagnostics.extend(findings::spent_budget(&full.diagnostics, &summary, &allowed.permissions));
     let status = &full.status;
     let balances = Balances::read(network, status.account).await?;
@@ -84,18 +84,18 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     }
     let tokens: Vec<Address> =
         total.0.keys().flatten().copied().chain(calls.iter().map(|call| call.to.into())).collect();
-    allowed.permissions.known.units.learn(&network.rpc, network.block.hash, tokens).await;
+    allowed.permissions.decoder.units.learn(&network.rpc, network.block.hash, tokens).await;
 
-    let known = &allowed.permissions.known;
+    let decoder = &allowed.permissions.decoder;
     // The state has a line of its own.
     let calls = Store { registry: network.contracts.registry, session_key: status.session_key }.split(calls).0;
     let body = html! {
         (render_header(&full, &summary, allowed.purpose().as_deref()))
         section { h2 { "The account's balances" } (balances.render()) (render_fees(status)) (layout::account_buttons(status.account, false)) }
         section { h2 { "What it may do" } (render_permissions(status, &found, &allowed)) }
-        section { h2 { "What it moved" } (render_history(network, id, &history, &total, known)) }
+        section { h2 { "What it moved" } (render_history(network, id, &history, &total, decoder)) }
         h2 { "For developers" }
-        details { summary { "Its exact calls" } p { (intro) } (render_calls(calls, known)) @if calls.len() > CALLS { "… and more." } }
+        details { summary { "Its exact calls" } p { (intro) } (render_calls(calls, decoder)) @if calls.len() > CALLS { "… and more." } }
         (render_exact_limits(&found, &allowed))
         (render_source(&script, &found, status))
         @if !full.losses.skipped.is_empty() {
@@ -134,11 +134,11 @@ fn render_header(full: &FullStatus, summary: &Summary, purpose: Option<&str>) ->
     }
 }
 
-fn render_calls(calls: &[Call], known: &Decoder) -> Markup {
+fn render_calls(calls: &[Call], decoder: &Decoder) -> Markup {
     // The sentence above describes a grant.
     let calls: Vec<Call> =
         calls.iter().filter(|call| Grant::redeemed_by(call).is_none()).take(CALLS).cloned().collect();
-    layout::list(report::of_calls(&calls, known).iter().map(|call| match &call.decoded {
+    layout::list(report::of_calls(&calls, decoder).iter().map(|call| match &call.decoded {
         Some(words) if call.value.is_zero() => html! { code { (Text(words)) } br; small { "of " (call.to) } },
         _ => html! { (Text(report::in_words(call))) },
     }))
@@ -213,7 +213,7 @@ fn render_exact_limits(found: &Found, allowed: &Allowed) -> Markup {
     let mut rules = permissions.in_words();
     if rules.is_empty() {
         let policy = found.policy.as_ref().map(crate::model::restored::policy).unwrap_or_default();
-        rules.extend(policy.allow.iter().map(|allow| (permits::allowed(allow, &permissions.known), Vec::new())));
+        rules.extend(policy.allow.iter().map(|allow| (permits::allowed(allow, &permissions.decoder), Vec::new())));
     }
     let shown = rules.iter().map(|(call, conditions)| {
         html! { (prose(call)) (layout::list(conditions.iter().map(|condition| prose(condition)))) }
@@ -226,16 +226,16 @@ fn render_history(
     id: WorkflowId,
     history: &[(&Execution, Option<Moved>)],
     total: &Changes,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> Markup {
     if history.is_empty() {
         return html! { p { "Nothing yet." } };
     }
-    let totals = total.in_words(&known.units);
+    let totals = total.in_words(&decoder.units);
     let is_partial = history.iter().any(|(execution, moved)| moved.is_none() && execution.ended != Ended::Reverted);
     let executions = history.iter().map(|(execution, moved)| {
         html! {
-            (date(execution.due)) " " (render_result(execution, moved.as_ref(), known)) br;
+            (date(execution.due)) " " (render_result(execution, moved.as_ref(), decoder)) br;
             small {
                 @if execution.workflow != id { "An earlier version. " }
                 @if let Some(wei) = execution.cost_wei { "Network fee: " (ether(wei)) ". " }
@@ -260,13 +260,14 @@ fn render_history(
     }
 }
 
-fn render_result(execution: &Execution, moved: Option<&Moved>, known: &Decoder) -> Markup {
+fn render_result(execution: &Execution, moved: Option<&Moved>, decoder: &Decoder) -> Markup {
     match (&execution.ended, moved) {
         (Ended::Succeeded, Some(moved)) => {
-            let amounts: Vec<_> = moved.changes.in_words(&known.units).into_iter().map(|(amount, _)| amount).collect();
+            let amounts: Vec<_> =
+                moved.changes.in_words(&decoder.units).into_iter().map(|(amount, _)| amount).collect();
             // Payments from a wallet change none of the account's balances.
             let changes = if amounts.is_empty() {
-                sentence::paid(&moved.calls, &known.units).unwrap_or_default()
+                sentence::paid(&moved.calls, &decoder.units).unwrap_or_default()
             } else {
                 amounts.join(", ")
             };

@@ -72,9 +72,9 @@ pub(crate) async fn page(
     if !found.is_empty()
         && let Some(registry) = registry
     {
-        let mut known = Decoder::standard();
-        known.units = Units::on(network.rpc.chain());
-        vaults = registry.read_active(&found, &mut known).await?;
+        let mut decoder = Decoder::standard();
+        decoder.units = Units::on(network.rpc.chain());
+        vaults = registry.read_active(&found, &mut decoder).await?;
     }
     let warnings =
         Code::GovernanceChange.warnings(governance::read(network).await.iter().flat_map(governance::describe));
@@ -117,7 +117,7 @@ async fn read_account(network: &Network, address: Address, recent: &Recent) -> a
             && !summary.is_certain
             && !line.state.is_over()
         {
-            let allowed = Allowed::read(network, session, summary.known.clone()).await?;
+            let allowed = Allowed::read(network, session, summary.decoder.clone()).await?;
             diagnostics.extend(findings::spent_budget(diagnostics, summary, &allowed.permissions));
             purposes.extend(allowed.purpose().map(|purpose| (line.workflow, purpose)));
         }

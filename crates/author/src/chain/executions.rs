@@ -187,7 +187,7 @@ impl Operations {
         schedule: SlotSchedule,
         occurrence: Occurrence,
         session_key: Address,
-        known: &Decoder,
+        decoder: &Decoder,
     ) -> Execution {
         let marks = marks(occurrence, session_key);
         let found = self.inputs.iter().find_map(|(hash, input)| {
@@ -215,7 +215,7 @@ impl Operations {
                     "it probably ran out of gas: its calls had {} gas, and gave no reason (`spare_call_gas` adds more)",
                     grouped(limit)
                 )),
-                None => outcome.failure.as_ref().map(|failure| reason(failure, known)),
+                None => outcome.failure.as_ref().map(|failure| reason(failure, decoder)),
             };
         }
         execution
@@ -276,11 +276,11 @@ fn exhausted_limit(input: &[u8], log: &Log, outcome: &OperationOutcome) -> Optio
 }
 
 /// Why an operation reverted.
-fn reason(failure: &OperationFailure, known: &Decoder) -> String {
+fn reason(failure: &OperationFailure, decoder: &Decoder) -> String {
     match failure {
-        OperationFailure::Calls(data) => known.revert(data),
+        OperationFailure::Calls(data) => decoder.revert(data),
         OperationFailure::Paymaster(data) => {
-            format!("the paymaster failed after the calls, and that undid them: {}", known.revert(data))
+            format!("the paymaster failed after the calls, and that undid them: {}", decoder.revert(data))
         }
         OperationFailure::NoReason => "it ran out of gas".into(),
     }

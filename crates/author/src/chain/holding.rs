@@ -57,7 +57,7 @@ pub(crate) async fn triggers(
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
     slot: u64,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> Vec<Holding> {
     // `check` and `publish` report invalid triggers.
     let Ok(published) = publication::triggers(manifest) else { return Vec::new() };
@@ -70,11 +70,11 @@ pub(crate) async fn triggers(
     for ((mut words, one), table) in describe::triggers(manifest).into_iter().zip(&published).zip(&manifest.triggers) {
         let Ok(trigger) = Trigger::parse(one.kind, &one.data) else { continue };
         let unit = match &trigger {
-            Trigger::Condition(condition) => describe::unit(condition, known),
+            Trigger::Condition(condition) => describe::unit(condition, decoder),
             _ => None,
         };
         if unit.is_some() || table.published.is_some() {
-            words = describe::published(one.kind, &one.data, known) + &describe::crossing(table);
+            words = describe::published(one.kind, &one.data, decoder) + &describe::crossing(table);
         }
         let at = |chain: u64| chains.get(&chain).zip(blocks.get(&chain));
         let mut is_broken = false;

@@ -232,21 +232,21 @@ impl WorkflowStatus {
 ///
 /// # Errors
 /// When no workflow has this id, or the endpoint does not respond.
-pub async fn one(network: &Network, id: WorkflowId, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
+pub async fn one(network: &Network, id: WorkflowId, last: usize, decoder: &Decoder) -> anyhow::Result<WorkflowStatus> {
     let found = published::find(network, id).await?;
-    at(network, found, last, known).await
+    at(network, found, last, decoder).await
 }
 
 /// Reads the remaining state of a workflow that is already loaded.
 ///
 /// # Errors
 /// When the node does not respond.
-pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
+pub async fn at(network: &Network, found: Found, last: usize, decoder: &Decoder) -> anyhow::Result<WorkflowStatus> {
     let _cache = Cache::open(network);
     let account = found.workflow.account;
     let history = ExecutionHistory::read(network, &found).await?;
     let operations = operations(network, account, std::iter::once((&found, &history)), last).await;
-    let mut status = evaluate(network, found, history, &operations, last, known);
+    let mut status = evaluate(network, found, history, &operations, last, decoder);
     add_account_problems(network, account, std::slice::from_mut(&mut status)).await?;
     Ok(status)
 }
@@ -270,7 +270,7 @@ pub async fn all(
     account: Address,
     published: Vec<Publication>,
     last: usize,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> anyhow::Result<Vec<WorkflowStatus>> {
     let _cache = Cache::open(network);
     let inspect = |publication: Publication| async move {
@@ -289,7 +289,8 @@ pub async fn all(
         stream::iter(published).map(inspect).buffered(CONCURRENCY).try_collect().await?;
     let both = loaded.iter().map(|(found, history)| (found, history));
     let operations = operations(network, account, both, last).await;
-    let status = loaded.into_iter().map(|(found, history)| evaluate(network, found, history, &operations, last, known));
+    let status =
+        loaded.into_iter().map(|(found, history)| evaluate(network, found, history, &operations, last, decoder));
     let mut status: Vec<_> = status.collect();
     add_account_problems(network, account, &mut status).await?;
     Ok(status)
@@ -307,8 +308,8 @@ pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> any
         outcome.failure.is_some()
     })
     .await;
-    let known = Decoder::default();
-    let endings = occurrences.iter().map(|one| failed.ending(schedule, *one, workflow.sessionKey, &known).ended);
+    let decoder = Decoder::default();
+    let endings = occurrences.iter().map(|one| failed.ending(schedule, *one, workflow.sessionKey, &decoder).ended);
     Ok(elsewhere.saturating_add(endings.filter(|ended| *ended != Ended::Reverted).count() as u64))
 }
 
@@ -474,10 +475,10 @@ fn evaluate(
     history: ExecutionHistory,
     operations: &Operations,
     shown: usize,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> WorkflowStatus {
     let ending = |occurrence: &Occurrence| {
-        Some(operations.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
+        Some(operations.ending(network.schedule?, *occurrence, found.workflow.sessionKey, decoder))
     };
     let mut continued: BTreeMap<Slot, Vec<Execution>> = BTreeMap::new();
     let whole_run = |first: &Occurrence| {

@@ -48,11 +48,11 @@ impl Report {
     }
 
     /// Adds names to the reasons, and marks the operations that do not count as executions.
-    pub(crate) async fn explain(&mut self, network: &Network, id: WorkflowId, session: SessionId, known: &Decoder) {
+    pub(crate) async fn explain(&mut self, network: &Network, id: WorkflowId, session: SessionId, decoder: &Decoder) {
         // The further operations of a run do not count either, but they make calls.
         let has_parts = self.has_parts(network, session.account, id).await;
         for run in &mut self.runs {
-            run.reason = run.reason.as_ref().map(|reason| known.with_names(reason));
+            run.reason = run.reason.as_ref().map(|reason| decoder.with_names(reason));
             // If the chain cannot be read, the operator's own report stands.
             if run.state == "executed"
                 && !has_parts

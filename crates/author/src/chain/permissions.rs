@@ -21,7 +21,7 @@ pub(crate) struct Permissions {
     /// Each budget's spending since midnight (UTC).
     pub today: Vec<U256>,
     /// With the units of the tokens that the rules name.
-    pub known: Decoder,
+    pub decoder: Decoder,
 }
 
 /// Why a session's limits refuse a run.
@@ -34,7 +34,7 @@ pub(crate) struct Refusal {
 }
 
 impl Permissions {
-    pub(crate) async fn read(network: &Network, session: SessionId, mut known: Decoder) -> Result<Self, RpcError> {
+    pub(crate) async fn read(network: &Network, session: SessionId, mut decoder: Decoder) -> Result<Self, RpcError> {
         let Network { rpc, block, .. } = network;
         let module = network.contracts.validator_module;
         let request = limitsOfCall { account: session.account, sessionKey: session.session_key };
@@ -47,11 +47,11 @@ impl Permissions {
         let mut tokens: Vec<Address> = Vec::new();
         for rule in &limits.rules {
             let words = rule.arguments.iter().map(|argument| argument.number).chain([rule.amountArgument]);
-            tokens.extend(words.filter_map(|word| token(rule, word, &known)));
+            tokens.extend(words.filter_map(|word| token(rule, word, &decoder)));
         }
-        known.units = Units::on(rpc.chain());
-        known.units.learn(rpc, block.hash, tokens).await;
-        Ok(Self { limits, today, known })
+        decoder.units = Units::on(rpc.chain());
+        decoder.units.learn(rpc, block.hash, tokens).await;
+        Ok(Self { limits, today, decoder })
     }
 
     /// Why the module would refuse an operation with these calls and this prefund.
@@ -81,7 +81,7 @@ impl Permissions {
     }
 
     fn call(&self, rule: &CallRule) -> String {
-        match self.known.name(rule.selector.0) {
+        match self.decoder.name(rule.selector.0) {
             _ if rule.target.is_zero() => "pay for gas".to_owned(),
             _ if rule.selector.is_zero() => format!("send ether to {}", rule.target),
             Some(name) => format!("call `{name}` of {}", rule.target),
@@ -111,7 +111,7 @@ impl Permissions {
             });
         }
         if let Some(InnerCall { offset_word, selector, .. }) = inner {
-            let function = self.known.signature(selector.0).unwrap_or_else(|| format!("function {selector}"));
+            let function = self.decoder.signature(selector.0).unwrap_or_else(|| format!("function {selector}"));
             all.push(format!("{} is a call of {function}", self.name(rule, offset_word)));
         }
         if all.is_empty() && !rule.selector.is_zero() {
@@ -136,16 +136,16 @@ impl Permissions {
     }
 
     fn name(&self, rule: &CallRule, word: u16) -> String {
-        match self.known.words(rule.selector.0).get(usize::from(word)) {
+        match self.decoder.words(rule.selector.0).get(usize::from(word)) {
             Some((name, _)) if !name.is_empty() => format!("`{name}`"),
             _ => format!("word {} of its arguments", u32::from(word) + 1),
         }
     }
 
     fn value(&self, rule: &CallRule, word: u16, value: U256) -> String {
-        let words = self.known.words(rule.selector.0);
+        let words = self.decoder.words(rule.selector.0);
         let kind = words.get(usize::from(word)).map_or("", |(_, kind)| kind);
-        match token(rule, word, &self.known).and_then(|token| self.known.units.here(token)) {
+        match token(rule, word, &self.decoder).and_then(|token| self.decoder.units.here(token)) {
             _ if word == ETHER => Amount(value).to_string(),
             _ if kind == "address" && value.bit_len() <= 160 => Address::from_word(value.into()).to_string(),
             Some(unit) => unit.in_words(value),
@@ -157,11 +157,11 @@ impl Permissions {
 }
 
 /// The token in which an argument counts: the called one, or the one that the rule fixes for a swap or a loan.
-pub(crate) fn token(rule: &CallRule, word: u16, known: &Decoder) -> Option<Address> {
-    if counts_token(known.name(rule.selector.0)?) {
+pub(crate) fn token(rule: &CallRule, word: u16, decoder: &Decoder) -> Option<Address> {
+    if counts_token(decoder.name(rule.selector.0)?) {
         return Some(rule.target);
     }
-    let words = known.words(rule.selector.0);
+    let words = decoder.words(rule.selector.0);
     let named = match words.get(usize::from(word))?.0.as_str() {
         "amountIn" | "amountInMaximum" => "tokenIn",
         "amountOut" | "amountOutMinimum" => "tokenOut",
@@ -192,7 +192,7 @@ mod tests {
         let manifest = load(&GOOD.replace("\"transfer(address to, uint256 amount)\"", entry)).unwrap();
         let conditions = |code| {
             let limits = crate::model::limits::from_policy(&manifest).unwrap().encoded;
-            let permissions = Permissions { limits, today: Vec::new(), known: Decoder::gather(&manifest, code) };
+            let permissions = Permissions { limits, today: Vec::new(), decoder: Decoder::gather(&manifest, code) };
             permissions.in_words().remove(1).1
         };
         assert_eq!(conditions(""), ["`value` is 0", "`data` is a call of function 0x30f3f0db"]);
@@ -201,8 +201,8 @@ mod tests {
 
     #[test]
     fn a_swap_counts_in_a_token_only_if_the_rule_fixes_it() {
-        let mut known = Decoder::standard();
-        known.learn_code(
+        let mut decoder = Decoder::standard();
+        decoder.learn_code(
             r#""function swap((address tokenIn, address tokenOut, uint256 amountIn, uint256 amountOut) params)""#,
         );
         let rule = CallRule {
@@ -217,6 +217,6 @@ mod tests {
             budget: 0,
             amountArgument: 0,
         };
-        assert_eq!([2, 3, 9].map(|word| token(&rule, word, &known)), [Some(Address::with_last_byte(7)), None, None]);
+        assert_eq!([2, 3, 9].map(|word| token(&rule, word, &decoder)), [Some(Address::with_last_byte(7)), None, None]);
     }
 }

@@ -43,7 +43,7 @@ pub(crate) async fn refusal(
     entry_point: Address,
     block: B256,
     operation: &UserOperation,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> Result<Option<String>, RpcError> {
     let Some(paymaster) = &operation.paymaster else { return Ok(None) };
     let cost = U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee));
@@ -78,7 +78,7 @@ pub(crate) async fn refusal(
     };
     let answer = match validate(AMPLE_GAS).await {
         Ok(answer) => answer,
-        Err(RpcError::Reverted(data)) => return Ok(Some(known.revert(&data))),
+        Err(RpcError::Reverted(data)) => return Ok(Some(decoder.revert(&data))),
         Err(error) => return Err(error),
     };
     let Ok(answer) = validatePaymasterUserOpCall::abi_decode_returns(&answer) else {

@@ -250,12 +250,12 @@ fn policy(project: &Project) -> Finding {
 
 /// The declared calls as text, and whether the policy allows them. For a script, only a run shows this.
 fn steps(project: &Project, declared: &Declared) -> Finding {
-    let known = Decoder::gather(&project.manifest, "");
+    let decoder = Decoder::gather(&project.manifest, "");
     let calls: Vec<String> =
-        report::of_calls(&declared.calls, &known).iter().map(crate::trial::report::in_words).collect();
+        report::of_calls(&declared.calls, &decoder).iter().map(crate::trial::report::in_words).collect();
     let verdict = publication::policy(&project.manifest)
         .ok()
-        .map(|policy| policy_check::policy(&project.manifest, &policy, &declared.calls, &known))
+        .map(|policy| policy_check::policy(&project.manifest, &policy, &declared.calls, &decoder))
         .filter(|verdict| !verdict.allowed);
     match verdict {
         Some(verdict) => {

@@ -1,6 +1,6 @@
 //! The command line of `ditto-operator workflow` and `ditto-workflow`: the released commands, and later additions.
 //!
-//! Released types cannot gain variants or fields (docs/promises.md). So additions have private types, which are attached
+//! Released types cannot gain variants or fields (docs/design/compatibility.md). So additions have private types, which are attached
 //! to the released commands here.
 
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, Subcommand};

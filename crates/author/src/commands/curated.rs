@@ -98,12 +98,12 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
         version.with_context(|| format!("there is no version {number}; the last one is {}", versions.len()))?;
     let code = following::content(rpc, registry, block, version.codeHash).await?;
     let allowed = policy::read(&following::content(rpc, registry, block, version.policyHash).await?)?;
-    let mut known = Decoder::standard();
+    let mut decoder = Decoder::standard();
     let (script, declared) = crate::model::restored::text_or_calls(&code)?;
-    known.learn_code(&script);
+    decoder.learn_code(&script);
     let permitted: Vec<String> =
-        crate::model::restored::policy(&allowed).allow.iter().map(|allow| permits::allowed(allow, &known)).collect();
-    let calls = declared.map(|declared| report::of_calls(&declared.calls, &known));
+        crate::model::restored::policy(&allowed).allow.iter().map(|allow| permits::allowed(allow, &decoder)).collect();
+    let calls = declared.map(|declared| report::of_calls(&declared.calls, &decoder));
     if options.json {
         let output = json!({ "version": number, "code": script, "calls": calls, "permits": permitted });
         println!("{}", serde_json::to_string_pretty(&output)?);

@@ -30,7 +30,7 @@ pub(crate) async fn engine() -> anyhow::Result<()> {
     std::thread::spawn(move || {
         let read = std::io::stdin().lines().try_for_each(|line| anyhow::Ok(receiving.receive(&line?)?));
         // The receiver is gone if the session has ended first.
-        let _ = input_end_tx.send(read);
+        drop(input_end_tx.send(read));
     });
     tokio::select! {
         biased;

@@ -90,7 +90,7 @@ impl Row {
 struct Export<'a> {
     network: &'a Network,
     ledger: &'a Ledger,
-    known: &'a Decoder,
+    decoder: &'a Decoder,
     /// The owner's payments and settlements, by the item's nonce key.
     owner_bookings: BTreeMap<Address, Booking>,
     rows: Vec<Row>,
@@ -103,7 +103,7 @@ pub(crate) async fn write(
     path: &Path,
     network: &Network,
     losses: &Losses,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> anyhow::Result<Vec<String>> {
     ensure!(
         network.schedule.is_some(),
@@ -113,8 +113,14 @@ pub(crate) async fn write(
         bail!("--csv: nothing was written: {failure:#}");
     }
     let ledger = &losses.ledger;
-    let mut export =
-        Export { network, ledger, known, owner_bookings: BTreeMap::new(), rows: Vec::new(), missing: BTreeSet::new() };
+    let mut export = Export {
+        network,
+        ledger,
+        decoder,
+        owner_bookings: BTreeMap::new(),
+        rows: Vec::new(),
+        missing: BTreeSet::new(),
+    };
     if losses.is_incomplete {
         export.missing.insert("some runs or outcomes");
     }
@@ -201,7 +207,7 @@ impl Export<'_> {
     }
 
     fn row(&self, run: &Run, item: &Item) -> Row {
-        let reason = if item.operation.is_some() { item.reason(self.known) } else { reason(run.rest()).to_owned() };
+        let reason = if item.operation.is_some() { item.reason(self.decoder) } else { reason(run.rest()).to_owned() };
         Row {
             payment: item.amount(self.ledger.nonces.account),
             booking: self.owner_bookings.get(&item.payment).copied(),

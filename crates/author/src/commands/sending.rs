@@ -142,10 +142,10 @@ pub(crate) async fn send(network: &Network, flags: &OwnerFlags, request: OwnerCa
             wallet.maker
         );
     }
-    let known = Decoder::standard();
+    let decoder = Decoder::standard();
     let data = operation::call_data(calls);
     let gas = operation::estimate(rpc, contracts, account, &data).await;
-    let gas = gas.map_err(|error| would_fail(what, error, &known))?;
+    let gas = gas.map_err(|error| would_fail(what, error, &decoder))?;
     let account_calls = calls_to_json(calls);
     if flags.signing.file().is_some() {
         let (from, intents) = crate::send::direct::account_calls(network, account, what, calls).await?;
@@ -203,7 +203,7 @@ pub(crate) async fn send(network: &Network, flags: &OwnerFlags, request: OwnerCa
         bail!("nothing was sent");
     }
     let receipt = sender.send(&signed.intent, signed.gas).await?;
-    signed.succeeded(&receipt, &known)?;
+    signed.succeeded(&receipt, &decoder)?;
     if flags.json {
         output["transaction"] = json!(receipt.transaction_hash);
         println!("{}", serde_json::to_string_pretty(&output)?);

@@ -109,7 +109,7 @@ pub(crate) async fn run_with(options: &StatusOptions, csv_flag: &CsvFlag, only_a
     let (full, runs) = futures::join!(reading, runs);
     let mut full = full?;
     if let Some(path) = &csv_flag.csv {
-        let incomplete = items_csv::write(path, &network, &full.losses, &full.known).await?;
+        let incomplete = items_csv::write(path, &network, &full.losses, &full.decoder).await?;
         full.add_warnings(Code::EndpointIncomplete.warnings(incomplete));
     }
     if let Some(mut report) = runs? {
@@ -118,7 +118,7 @@ pub(crate) async fn run_with(options: &StatusOptions, csv_flag: &CsvFlag, only_a
                 &network,
                 id,
                 SessionId { account: full.status.account, session_key: full.status.session_key },
-                &full.known,
+                &full.decoder,
             )
             .await;
         full.add_report(report);
@@ -156,7 +156,7 @@ async fn warnings(network: &Network, full: &FullStatus) -> Vec<Diagnostic> {
     let permissions = Permissions::read(
         network,
         SessionId { account: status.account, session_key: status.session_key },
-        full.known.clone(),
+        full.decoder.clone(),
     )
     .await;
     if !status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {

@@ -101,7 +101,7 @@ fn own_balance_advice(account: Address, balance: U256, is_vault: bool) -> Option
         format!(
             "{account} is a vault and has {has}. The owner of a RecurringVault takes it out with its own function, to any address, here \
              all of it:\n  cast send --rpc-url $RPC --interactive {account} \"withdraw(address,uint256)\" $TO {balance}\nIts workflows \
-             cannot pay after that: docs/entry-point.md says how to cancel them, and how to get tokens."
+             cannot pay after that: docs/workflows/vaults.md says how to cancel them, and how to get tokens."
         )
     } else {
         format!("{account} has {has} itself. `{PROGRAM} account send` takes it out.")

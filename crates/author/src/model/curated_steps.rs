@@ -123,9 +123,9 @@ mod tests {
         let data = hex::decode(data.replace(['"', '+', ' ', '\n'], "")).unwrap();
         assert_eq!(data, declared(&nested(&follower.to_string())).unwrap().unwrap().calls[0].data);
 
-        let mut known = Decoder::default();
-        known.learn_code(&code);
-        assert!(known.call(&data).unwrap().ends_with(&format!("refund: {follower})")));
+        let mut decoder = Decoder::default();
+        decoder.learn_code(&code);
+        assert!(decoder.call(&data).unwrap().ends_with(&format!("refund: {follower})")));
         let elsewhere = Manifest { account: None, ..nested("$account") };
         assert_eq!(script(&elsewhere), Ok(Some(code)), "the curator's account is not part of it");
     }

@@ -78,26 +78,26 @@ impl Decoder {
     /// The common signatures.
     #[must_use]
     pub fn standard() -> Self {
-        let mut known = Self::default();
+        let mut decoder = Self::default();
         for text in STANDARD {
-            known.learn(text, &Structs::default());
+            decoder.learn(text, &Structs::default());
         }
-        known
+        decoder
     }
 
     /// The common signatures, and those in the manifest's policy and steps and in the code.
     #[must_use]
     pub fn gather(manifest: &Manifest, code: &str) -> Self {
-        let mut known = Self::standard();
+        let mut decoder = Self::standard();
         let in_policy = manifest.policy.allow.iter().filter_map(|allow| function(allow.call.as_deref()?));
         let in_steps = manifest.steps.iter().filter_map(function_of);
         for function in in_policy.chain(in_steps) {
-            known.functions.insert(function.selector().0, function);
+            decoder.functions.insert(function.selector().0, function);
         }
-        known.learn_triggers(manifest);
+        decoder.learn_triggers(manifest);
         // The code's signatures come last, because they contain return types, which a policy does not.
-        known.learn_code(code);
-        known
+        decoder.learn_code(code);
+        decoder
     }
 
     /// Adds the signatures that appear in a script.
@@ -106,7 +106,7 @@ impl Decoder {
         let texts = signature_literals(code);
         for text in texts.iter().filter(|text| text.starts_with("struct ")) {
             // An invalid struct only leaves its signatures unknown. The compiler reports it to the author.
-            let _ = structs.declare(text);
+            drop(structs.declare(text));
         }
         for text in &texts {
             self.learn(text, &structs);
@@ -453,7 +453,7 @@ mod tests {
     "#;
     const OWNER: Address = address!("00000000000000000000000000000000000000aa");
 
-    fn known() -> Decoder {
+    fn decoder() -> Decoder {
         Decoder::gather(&load(GOOD).unwrap(), CODE)
     }
 
@@ -463,94 +463,94 @@ mod tests {
 
     #[test]
     fn calls_and_answers_are_shown_in_words() {
-        let known = known();
+        let decoder = decoder();
         let call = data("balanceOf(address)", &OWNER.abi_encode());
-        assert_eq!(known.call(&call).unwrap(), format!("balanceOf(owner: {OWNER})"));
-        assert_eq!(known.answer(&call, &U256::from(7).abi_encode()).unwrap(), "7");
-        assert_eq!(known.answer(&call, &[1]), None);
+        assert_eq!(decoder.call(&call).unwrap(), format!("balanceOf(owner: {OWNER})"));
+        assert_eq!(decoder.answer(&call, &U256::from(7).abi_encode()).unwrap(), "7");
+        assert_eq!(decoder.answer(&call, &[1]), None);
         let latest = data("latest()", &[]);
         let returned = (I256::MINUS_ONE, vec![7_u8; 64]).abi_encode_params();
-        let shown = known.answer(&latest, &returned).unwrap();
+        let shown = decoder.answer(&latest, &returned).unwrap();
         assert!(shown.starts_with("price: -1, data: 0x0707") && shown.ends_with("(64 bytes)"), "{shown}");
         // From the policy; no ABI in the code contains it.
         let transfer = data("transfer(address,uint256)", &(OWNER, U256::from(5)).abi_encode_params());
-        assert_eq!(known.call(&transfer).unwrap(), format!("transfer(to: {OWNER}, amount: 5)"));
-        assert_eq!(known.call(&[1, 2, 3, 4]), None);
+        assert_eq!(decoder.call(&transfer).unwrap(), format!("transfer(to: {OWNER}, amount: 5)"));
+        assert_eq!(decoder.call(&[1, 2, 3, 4]), None);
         assert_eq!(
-            known.with_names(&hex::encode_prefixed(data("Paused(uint256)", &7_u64.abi_encode()))),
+            decoder.with_names(&hex::encode_prefixed(data("Paused(uint256)", &7_u64.abi_encode()))),
             "Paused(since: 7)"
         );
-        let text = known.with_names("call 0: no rule allows 0xa9059cbb on 0x01");
+        let text = decoder.with_names("call 0: no rule allows 0xa9059cbb on 0x01");
         assert_eq!(text, "call 0: no rule allows transfer(address,uint256) on 0x01");
     }
 
     #[test]
     fn a_token_s_amounts_have_its_unit_and_other_numbers_do_not() {
-        let known = known();
+        let decoder = decoder();
         let unit = Unit::new(6, "USDC");
         let call = data("transfer(address,uint256)", &(OWNER, U256::from(1_500_000)).abi_encode_params());
-        assert_eq!(known.call_in(&call, Some(&unit)).unwrap(), format!("transfer(to: {OWNER}, amount: 1.5 USDC)"));
+        assert_eq!(decoder.call_in(&call, Some(&unit)).unwrap(), format!("transfer(to: {OWNER}, amount: 1.5 USDC)"));
         let request = data("balanceOf(address)", &OWNER.abi_encode());
-        assert_eq!(known.answer_in(&request, &U256::from(5).abi_encode(), Some(&unit)).unwrap(), "0.000005 USDC");
+        assert_eq!(decoder.answer_in(&request, &U256::from(5).abi_encode(), Some(&unit)).unwrap(), "0.000005 USDC");
         let topics = [alloy::primitives::keccak256("Transfer(address,address,uint256)"), OWNER.into_word(), B256::ZERO];
-        assert!(known.log_in(&topics, &U256::MAX.abi_encode(), Some(&unit)).unwrap().ends_with("value: unlimited)"));
+        assert!(decoder.log_in(&topics, &U256::MAX.abi_encode(), Some(&unit)).unwrap().ends_with("value: unlimited)"));
         let decimals = data("decimals()", &[]);
-        assert_eq!(known.answer_in(&decimals, &U256::from(6).abi_encode(), Some(&unit)).unwrap(), "6");
+        assert_eq!(decoder.answer_in(&decimals, &U256::from(6).abi_encode(), Some(&unit)).unwrap(), "6");
     }
 
     #[test]
     fn structs_are_shown_with_all_their_fields_by_name() {
         let code = r#"parseAbi(["struct Fee { address to; uint24 share; }", "function fill(Fee[] fees, (uint8 a, bool b) flags)"])"#;
-        let known = Decoder::gather(&load(GOOD).unwrap(), code);
+        let decoder = Decoder::gather(&load(GOOD).unwrap(), code);
         let call = function("fill((address,uint24)[],(uint8,bool))").unwrap();
         let fee = DynSolValue::Tuple(vec![OWNER.into(), DynSolValue::Uint(U256::from(7), 24)]);
         let flags = DynSolValue::Tuple(vec![DynSolValue::Uint(U256::from(1), 8), true.into()]);
         let data = call.abi_encode_input(&[DynSolValue::Array(vec![fee]), flags]).unwrap();
         assert_eq!(
-            known.call(&data).unwrap(),
+            decoder.call(&data).unwrap(),
             format!("fill(fees: [(to: {OWNER}, share: 7)], flags: (a: 1, b: true))")
         );
-        assert_eq!(known.signature(call.selector().0).unwrap(), "fill((address,uint24)[],(uint8,bool))");
+        assert_eq!(decoder.signature(call.selector().0).unwrap(), "fill((address,uint24)[],(uint8,bool))");
     }
 
     #[test]
     fn standard_token_signatures_are_built_in() {
-        let known = Decoder::gather(&load(GOOD).unwrap(), "import { erc20Abi } from \"viem\";");
+        let decoder = Decoder::gather(&load(GOOD).unwrap(), "import { erc20Abi } from \"viem\";");
         let transfer = alloy::primitives::keccak256("Transfer(address,address,uint256)");
         let topics = [transfer, OWNER.into_word(), Address::ZERO.into_word()];
-        let text = known.log(&topics, &U256::from(5).abi_encode()).unwrap();
+        let text = decoder.log(&topics, &U256::from(5).abi_encode()).unwrap();
         assert_eq!(text, format!("Transfer(from: {OWNER}, to: {}, value: 5)", Address::ZERO));
         let unique = [topics.as_slice(), &[B256::with_last_byte(9)]].concat();
-        assert!(known.log(&unique, &[]).unwrap().ends_with("value: 9)"), "a transfer of an ERC-721 token");
-        assert_eq!(known.log(&[B256::ZERO], &[]), None);
+        assert!(decoder.log(&unique, &[]).unwrap().ends_with("value: 9)"), "a transfer of an ERC-721 token");
+        assert_eq!(decoder.log(&[B256::ZERO], &[]), None);
     }
 
     #[test]
     fn an_abi_that_build_put_into_the_code_is_known() {
         let item = r#"{"type":"function","name":"harvest","stateMutability":"view","inputs":[],"outputs":[{"name":"won","type":"uint256"}]}"#;
-        let known = Decoder::gather(&load(GOOD).unwrap(), &format!("const abi_json = [{item}];\n"));
-        assert_eq!(known.call(&data("harvest()", &[])).unwrap(), "harvest()");
-        assert_eq!(known.answer(&data("harvest()", &[]), &U256::from(7).abi_encode()).unwrap(), "won: 7");
+        let decoder = Decoder::gather(&load(GOOD).unwrap(), &format!("const abi_json = [{item}];\n"));
+        assert_eq!(decoder.call(&data("harvest()", &[])).unwrap(), "harvest()");
+        assert_eq!(decoder.answer(&data("harvest()", &[]), &U256::from(7).abi_encode()).unwrap(), "won: 7");
     }
 
     #[test]
     fn reverts_are_shown_in_words() {
-        let known = known();
-        assert_eq!(known.revert(&Revert::from("too late").abi_encode()), "\"too late\"");
+        let decoder = decoder();
+        assert_eq!(decoder.revert(&Revert::from("too late").abi_encode()), "\"too late\"");
         let paused = Error::parse("error Paused(uint256 since)").unwrap();
         let data = [paused.selector().as_slice(), &U256::from(9).abi_encode()].concat();
-        assert_eq!(known.revert(&data), "Paused(since: 9)");
-        assert_eq!(known.revert(&[1, 2]), "0x0102");
-        assert!(known.revert(&[1, 2, 3, 4]).starts_with("0x01020304, an error of the contract"));
-        assert_eq!(known.revert(&[]), "without saying why");
+        assert_eq!(decoder.revert(&data), "Paused(since: 9)");
+        assert_eq!(decoder.revert(&[1, 2]), "0x0102");
+        assert!(decoder.revert(&[1, 2, 3, 4]).starts_with("0x01020304, an error of the contract"));
+        assert_eq!(decoder.revert(&[]), "without saying why");
     }
 
     proptest! {
         #[test]
         fn arbitrary_code_and_data_never_panic(code: String, data: Vec<u8>) {
-            let known = Decoder::gather(&load(GOOD).unwrap(), &code);
+            let decoder = Decoder::gather(&load(GOOD).unwrap(), &code);
             let topic = [B256::ZERO];
-            let _shown = (known.call(&data), known.answer(&data, &data), known.revert(&data), known.log(&topic, &data));
+            let _shown = (decoder.call(&data), decoder.answer(&data, &data), decoder.revert(&data), decoder.log(&topic, &data));
         }
     }
 }

@@ -91,15 +91,15 @@ fn once_per_crossing(level: Option<String>) -> String {
 }
 
 /// Describes the triggers of a published workflow.
-pub(crate) fn all_published(workflow: &WorkflowRegistry::Workflow, known: &Decoder) -> impl Iterator<Item = String> {
+pub(crate) fn all_published(workflow: &WorkflowRegistry::Workflow, decoder: &Decoder) -> impl Iterator<Item = String> {
     let crossing = Options::read(&String::from_utf8_lossy(&workflow.args)).unwrap_or_default().crossing;
     (0..=u8::MAX).zip(&workflow.triggers).map(move |(index, one)| {
-        let mut text = published(one.kind, &one.data, known);
+        let mut text = published(one.kind, &one.data, decoder);
         if let Some(crossing) = crossing.as_ref().filter(|crossing| crossing.trigger == index)
             && let Ok(condition) = Condition::parse(&one.data)
         {
             text += &once_per_crossing(
-                crossing.rearm_at.map(|level| value(condition.reading, &level.0, unit(&condition, known))),
+                crossing.rearm_at.map(|level| value(condition.reading, &level.0, unit(&condition, decoder))),
             );
         }
         text
@@ -108,7 +108,7 @@ pub(crate) fn all_published(workflow: &WorkflowRegistry::Workflow, known: &Decod
 
 /// Describes a published trigger, in hexadecimal if its signature is unknown.
 #[must_use]
-pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
+pub(crate) fn published(kind: u8, data: &[u8], decoder: &Decoder) -> String {
     match Trigger::parse(kind, data) {
         Ok(Trigger::Cron(_)) => format!("by the clock: {} (UTC)", String::from_utf8_lossy(data)),
         Ok(Trigger::Calendar(calendar)) => {
@@ -119,16 +119,16 @@ pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
         Ok(Trigger::Interval { every, phase: 0 }) => format!("every {every} slots"),
         Ok(Trigger::Interval { every, phase }) => format!("every {every} slots, phase {phase}"),
         Ok(Trigger::Event(event)) => {
-            let name = known.event(event.signature).unwrap_or_else(|| format!("event {}", event.signature));
+            let name = decoder.event(event.signature).unwrap_or_else(|| format!("event {}", event.signature));
             let filtered = if event.topics.is_empty() { "" } else { ", of certain parameters" };
             format!("on {name} of {} on chain {}{filtered}", event.emitter, event.chain_id)
         }
         Ok(Trigger::Condition(condition)) => {
-            let call = known.call(&condition.data).unwrap_or_else(|| format!("call {}", bytes(&condition.data)));
+            let call = decoder.call(&condition.data).unwrap_or_else(|| format!("call {}", bytes(&condition.data)));
             let target = condition.target;
             let chain = condition.chain_id;
             let word = if condition.position == 0 { String::new() } else { format!("word {} of ", condition.position) };
-            format!("while {word}{call} of {target} on chain {chain} {}", threshold(&condition, known))
+            format!("while {word}{call} of {target} on chain {chain} {}", threshold(&condition, decoder))
         }
         Ok(Trigger::Limit(limit)) => {
             let count = usize::try_from(limit.count).unwrap_or(usize::MAX);
@@ -142,17 +142,17 @@ pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
 }
 
 /// Describes a condition's comparison, such as `is below 2000`.
-pub(crate) fn threshold(condition: &Condition, known: &Decoder) -> String {
-    let unit = unit(condition, known);
+pub(crate) fn threshold(condition: &Condition, decoder: &Decoder) -> String {
+    let unit = unit(condition, decoder);
     let wanted = condition.operands.iter().take(LISTED).map(|operand| value(condition.reading, operand, unit));
     format!("{} {}", comparison(condition.comparison), Vec::from_iter(wanted).join(", "))
 }
 
 /// The unit of the amounts that a condition compares, if it is a token's.
 #[must_use]
-pub(crate) fn unit<'a>(condition: &Condition, known: &'a Decoder) -> Option<&'a Unit> {
-    let is_token_amount = known.name(*condition.data.first_chunk::<4>()?).is_some_and(counts_token);
-    if is_token_amount { known.units.get(condition.chain_id, condition.target) } else { None }
+pub(crate) fn unit<'a>(condition: &Condition, decoder: &'a Decoder) -> Option<&'a Unit> {
+    let is_token_amount = decoder.name(*condition.data.first_chunk::<4>()?).is_some_and(counts_token);
+    if is_token_amount { decoder.units.get(condition.chain_id, condition.target) } else { None }
 }
 
 /// The value in a call's result that a condition compares.

@@ -4,13 +4,13 @@
 const REPLACEMENTS: [(&[&str], &str); 6] = [
     (
         &["@gelatonetwork/"],
-        "Ditto has no SDK of Gelato: docs/porting.md shows how to change a Web3 Function into a workflow.",
+        "Ditto has no SDK of Gelato: docs/workflows/migrate.md shows how to change a Web3 Function into a workflow.",
     ),
     (
         &["ethers", "@ethersproject/", "web3", "viem/accounts", "@openzeppelin/defender-sdk", "defender-relay-client"],
         "There is no provider, no wallet and no key: `await ctx.chain(id).readContract({ address, abi, functionName, args })` reads, and \
          what `run` returns is sent by your account: `[{ to, data: encodeFunctionData({ abi, functionName, args }) }]`, with viem. \
-         docs/porting.md has an example.",
+         docs/workflows/migrate.md has an example.",
     ),
     (
         &["node-cron", "cron", "node-schedule", "croner"],
@@ -18,7 +18,7 @@ const REPLACEMENTS: [(&[&str], &str); 6] = [
     ),
     (
         &["axios", "node-fetch", "got", "ky", "undici", "http", "https", "node:http", "node:https"],
-        "A run reads chains and nothing else, so that all operators see the same. Prices come from feeds and pools: docs/slippage.md.",
+        "A run reads chains and nothing else, so that all operators see the same. Prices come from feeds and pools: docs/workflows/policy.md.",
     ),
     (
         &["dotenv"],

@@ -135,8 +135,8 @@ pub(crate) fn grant(grant: &Grant, units: &Units) -> String {
 }
 
 /// One sentence about a workflow. `steps` are its calls, unless a script decides them.
-pub(crate) fn exact(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64, known: &Decoder) -> String {
-    with_conditions(workflow, steps, slot_seconds, known, &|condition| exact_condition(condition, known))
+pub(crate) fn exact(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64, decoder: &Decoder) -> String {
+    with_conditions(workflow, steps, slot_seconds, decoder, &|condition| exact_condition(condition, decoder))
 }
 
 /// Like [`exact`], without the numbers whose unit is unknown. `prices` has the names of price feeds.
@@ -144,23 +144,23 @@ pub(crate) fn plain(
     workflow: &Workflow,
     steps: Option<&[Call]>,
     slot_seconds: u64,
-    known: &Decoder,
+    decoder: &Decoder,
     prices: &BTreeMap<Address, String>,
 ) -> String {
-    with_conditions(workflow, steps, slot_seconds, known, &|condition| plain_condition(condition, known, prices))
+    with_conditions(workflow, steps, slot_seconds, decoder, &|condition| plain_condition(condition, decoder, prices))
 }
 
 fn with_conditions(
     workflow: &Workflow,
     steps: Option<&[Call]>,
     slot_seconds: u64,
-    known: &Decoder,
+    decoder: &Decoder,
     describe_condition: &dyn Fn(&Condition) -> String,
 ) -> String {
-    let what = match (steps, steps.and_then(|steps| paid(steps, &known.units))) {
+    let what = match (steps, steps.and_then(|steps| paid(steps, &decoder.units))) {
         (_, Some(payments)) => format!("Pays {payments}"),
         (Some([call]), None) => {
-            let name = call.data.first_chunk().and_then(|selector| known.name(*selector));
+            let name = call.data.first_chunk().and_then(|selector| decoder.name(*selector));
             format!("Calls {}{}", name.map(|name| format!("{name} of ")).unwrap_or_default(), short(call.to.into()))
         }
         (Some(calls), None) => format!("Makes {}", counted(calls.len(), "call")),
@@ -179,7 +179,7 @@ fn with_conditions(
             Trigger::Cron(cron) => calendars.push((cron.as_str(), "UTC")),
             Trigger::Calendar(calendar) => calendars.push((calendar.fields(), calendar.zone())),
             Trigger::Event(event) => {
-                let name = known.event(event.signature).unwrap_or_else(|| "an event".to_owned());
+                let name = decoder.event(event.signature).unwrap_or_else(|| "an event".to_owned());
                 when.push(format!("after {} of {}", name.split('(').next().unwrap_or_default(), short(event.emitter)));
             }
             Trigger::Condition(condition) => {
@@ -222,10 +222,13 @@ pub(crate) fn reads_price(condition: &Condition) -> bool {
     }
 }
 
-fn plain_condition(condition: &Condition, known: &Decoder, prices: &BTreeMap<Address, String>) -> String {
+fn plain_condition(condition: &Condition, decoder: &Decoder, prices: &BTreeMap<Address, String>) -> String {
     let is_price = reads_price(condition);
-    let unit =
-        if is_price { known.units.get(condition.chain_id, condition.target) } else { describe::unit(condition, known) };
+    let unit = if is_price {
+        decoder.units.get(condition.chain_id, condition.target)
+    } else {
+        describe::unit(condition, decoder)
+    };
     let level = match &condition.operands[..] {
         // The highest bit is a sign.
         [only] => U256::try_from_be_slice(only).filter(|level| !level.bit(255)),
@@ -241,19 +244,19 @@ fn plain_condition(condition: &Condition, known: &Decoder, prices: &BTreeMap<Add
         (Some(name), _) if is_price => format!("the price of {name}"),
         (None, _) if is_price => format!("the price at {}", short(condition.target)),
         (_, Ok(balanceOfCall { account })) if unit.is_some() => format!("the balance of {}", short(account)),
-        _ => compared(condition, known, "a reading"),
+        _ => compared(condition, decoder, "a reading"),
     };
     format!("{subject} {} {level}", describe::comparison(condition.comparison))
 }
 
-fn exact_condition(condition: &Condition, known: &Decoder) -> String {
-    format!("{} {}", compared(condition, known, "a value"), describe::threshold(condition, known))
+fn exact_condition(condition: &Condition, decoder: &Decoder) -> String {
+    format!("{} {}", compared(condition, decoder, "a value"), describe::threshold(condition, decoder))
 }
 
 /// The function and the contract that a condition reads.
-fn compared(condition: &Condition, known: &Decoder, unnamed: &str) -> String {
-    let name = condition.data.first_chunk().and_then(|selector| known.name(*selector)).unwrap_or(unnamed);
-    let subject = match known.arguments(&condition.data).as_ref().map(|(_, arguments)| &arguments[..]) {
+fn compared(condition: &Condition, decoder: &Decoder, unnamed: &str) -> String {
+    let name = condition.data.first_chunk().and_then(|selector| decoder.name(*selector)).unwrap_or(unnamed);
+    let subject = match decoder.arguments(&condition.data).as_ref().map(|(_, arguments)| &arguments[..]) {
         Some([DynSolValue::Address(holder), ..]) => format!("{} at ", short(*holder)),
         _ => String::new(),
     };
@@ -416,12 +419,15 @@ mod tests {
             comparison: Comparison::LessThan,
             operands: vec![U256::from(250_000_000_000_u64).to_be_bytes::<32>().into()],
         };
-        let mut known = Decoder::standard();
-        known.units.asked.insert((1, feed), Some(Unit { decimals: 8, symbol: None }));
+        let mut decoder = Decoder::standard();
+        decoder.units.asked.insert((1, feed), Some(Unit { decimals: 8, symbol: None }));
         let prices = [(feed, "ETH/USD".to_owned())].into();
-        assert_eq!(plain_condition(&condition, &known, &prices), "the price of ETH/USD is below 2,500");
+        assert_eq!(plain_condition(&condition, &decoder, &prices), "the price of ETH/USD is below 2,500");
         condition.position = 3;
-        assert_eq!(plain_condition(&condition, &known, &prices), "a reading of 0x3333…3333 is below the chosen value");
+        assert_eq!(
+            plain_condition(&condition, &decoder, &prices),
+            "a reading of 0x3333…3333 is below the chosen value"
+        );
     }
 
     #[test]

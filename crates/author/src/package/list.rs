@@ -34,16 +34,16 @@ pub(super) struct Listing {
 
 pub(super) async fn workflows(network: &Network, Listing { account, all }: Listing) -> anyhow::Result<Vec<Value>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
-    let known = Decoder::standard();
+    let decoder = Decoder::standard();
     let mut published = index::published(rpc, contracts.registry, block, *first_block, account).await?;
     published.retain(|publication| all || !publication.cancelled);
     let mut listed = Vec::new();
-    for mut status in inspect::all(network, account, published, HISTORY, &known).await? {
-        let assessment = assess(&Scope::new(network, &known), &status, &mut Memory::default()).await;
+    for mut status in inspect::all(network, account, published, HISTORY, &decoder).await? {
+        let assessment = assess(&Scope::new(network, &decoder), &status, &mut Memory::default()).await;
         assessment.add_all_to(&mut status);
         let mut summary = match assessment.summary {
             Some(summary) => summary,
-            None => Summary::read(network, &status, &known).await,
+            None => Summary::read(network, &status, &decoder).await,
         };
         let history = history(network, &status, &mut summary).await;
         let diagnostics = for_dapp(status.diagnostics.clone());
@@ -64,7 +64,7 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
             "validAfter": found.window().0,
             "validUntil": found.window().1,
             "description": summary.sentence,
-            "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.known.units),
+            "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.decoder.units),
             "next": next(network, &status, assessment.renewal),
             "assessment": assessment.verdict.for_dapp(),
             "history": history,
@@ -100,7 +100,7 @@ async fn history(network: &Network, status: &WorkflowStatus, summary: &mut Summa
     let tokens = Vec::from_iter(
         calls.iter().flatten().chain(&summary.calls).filter_map(|call| Transfer::from_call(call)?.token),
     );
-    let units = &mut summary.known.units;
+    let units = &mut summary.decoder.units;
     units.learn(&network.rpc, network.block.hash, tokens).await;
     let described = runs.iter().zip(&calls).map(|(run, calls)| {
         json!({

@@ -116,8 +116,8 @@ async fn earlier_versions(network: &Network, account: Address, key: Address) -> 
         let previous = found(previous);
         reads.push(read(async {
             let previous = previous.await?;
-            let known = Decoder::default();
-            let history = read(inspect::at(network, previous.clone(), 1, &known));
+            let decoder = Decoder::default();
+            let history = read(inspect::at(network, previous.clone(), 1, &decoder));
             join_all(vec![history, read(published::published_at(network, &previous))]).await;
             anyhow::Ok(())
         }));

@@ -104,7 +104,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     publication::check_edition(manifest, block.rules.edition)?;
     let is_new = after.as_ref().is_some_and(|after| !after.transactions.is_empty());
     let draft = Draft { project: &project, written: &written, pending_grant };
-    let (network, known, mistakes) = read_ahead(network, description, draft, is_new).await;
+    let (network, decoder, mistakes) = read_ahead(network, description, draft, is_new).await;
     let network = &network;
     let wallet = Wallet::read(rpc, account, block.hash).await?;
     wallet.check(contracts.entry_point, block.rules.edition)?;
@@ -114,10 +114,10 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
 
     // A dapp's users could do nothing about an earlier deployment that their wallet's endpoint does not search.
     let Existing { found, mut warnings, .. } =
-        checks::existing(network, manifest, &wanted, creation.is_some(), &known).await?;
+        checks::existing(network, manifest, &wanted, creation.is_some(), &decoder).await?;
     warnings.extend(unsupported);
     let choices = Choices { reset_state, keep_state, ..Choices::default() };
-    let inputs = Inputs { network, manifest, choices, found: &found, known: &known, script: None };
+    let inputs = Inputs { network, manifest, choices, found: &found, decoder: &decoder, script: None };
     let plan = Plan::make(inputs, wanted).await?;
     warnings.extend(plan.warnings.iter().cloned().chain(checks::compare(inputs, &plan, &Nearby::nothing()).await.0));
 
@@ -145,8 +145,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let steps = project.declared.as_ref();
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         let edition = plan.edition(network).await;
-        planned.permits.push(sentence::exact(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &known));
-        planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits(), edition)?);
+        planned.permits.push(sentence::exact(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &decoder));
+        planned.permits.extend(permitted::sentences(manifest, &decoder.units, plan.enforced.limits(), edition)?);
         planned.permits.push(format!("The first run {}.", first_run.text));
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
         warnings.extend(checks::lacks_gas(inputs, missing));
@@ -159,7 +159,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         }
     }
     if let Some(own) = manifest.granted() {
-        let text = sentence::grant(&own, &known.units);
+        let text = sentence::grant(&own, &decoder.units);
         planned.grants.push(OpenGrant { grant: own, workflows: Vec::from_iter(plan.published), text }.to_json());
     }
     warnings.extend(checks::shared_grant(manifest, &plan, &grants));
@@ -196,16 +196,16 @@ async fn read_ahead(
     let mut reads = reads.unwrap_or_default();
     reads.extend(manifest.granted().map(|grant| prefetch::read(OpenGrant::read(network, grant, Vec::new()))));
     let checks = async {
-        let mut known = Decoder::gather(manifest, &project.code);
-        known.units = Units::on(rpc.chain());
+        let mut decoder = Decoder::gather(manifest, &project.code);
+        decoder.units = Units::on(rpc.chain());
         let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
         let tokens: Vec<Address> = manifest.granted().and_then(|grant| grant.token).into_iter().chain(called).collect();
         let (rules, ()) =
-            futures::join!(block.rules.with_prices(rpc, block.hash), known.units.learn(rpc, block.hash, tokens));
+            futures::join!(block.rules.with_prices(rpc, block.hash), decoder.units.learn(rpc, block.hash, tokens));
         let mut priced = network.clone();
         priced.block.rules = rules;
-        let mistakes = Box::pin(mistakes(&priced, description, draft, known.clone())).await;
-        (priced, known, mistakes)
+        let mistakes = Box::pin(mistakes(&priced, description, draft, decoder.clone())).await;
+        (priced, decoder, mistakes)
     };
     futures::join!(checks, join_all(reads)).0
 }
@@ -227,7 +227,7 @@ async fn mistakes(
     network: &Network,
     description: &Description,
     draft: Draft<'_>,
-    mut known: Decoder,
+    mut decoder: Decoder,
 ) -> anyhow::Result<Findings> {
     let Draft { project, written, pending_grant } = draft;
     let Network { rpc, block, .. } = network;
@@ -237,12 +237,12 @@ async fn mistakes(
         Code::ScriptFails.warnings(broken.map(|error| format!("operators cannot run the code: {error}")));
     warnings.extend(hazards::find_with_written(project, written).iter().map(|hazard| hazard.diagnostic(project)));
     warnings.extend(hazards::editions::skipping_manifest(manifest, &project.code, block.rules.edition));
-    let mut for_triggers = known.clone();
+    let mut for_triggers = decoder.clone();
     let (doubts, of_network, of_triggers, tried) = futures::join!(
         checks::doubts(network, manifest),
         hazards::chain::check_network(manifest, written, rpc, block, Some(&description.chains)),
         try_triggers(network, project, &mut for_triggers),
-        async { if pending_grant { Ok(Findings::default()) } else { dry_run(network, project, &mut known).await } }
+        async { if pending_grant { Ok(Findings::default()) } else { dry_run(network, project, &mut decoder).await } }
     );
     let doubts = doubts?;
     let tried = tried?;
@@ -250,20 +250,20 @@ async fn mistakes(
 }
 
 /// Tries the triggers on the target chain.
-async fn try_triggers(network: &Network, project: &Project, known: &mut Decoder) -> Vec<Diagnostic> {
+async fn try_triggers(network: &Network, project: &Project, decoder: &mut Decoder) -> Vec<Diagnostic> {
     let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
     let chains = [(rpc.chain(), rpc.clone())].into();
     let blocks = [(rpc.chain(), *block)].into();
     let mut warnings =
         Code::InvalidTrigger.warnings(hazards::events::check_signatures(manifest, &chains, &blocks).await);
-    let triggers = holding::triggers(manifest, &chains, &blocks, 0, known).await;
+    let triggers = holding::triggers(manifest, &chains, &blocks, 0, decoder).await;
     warnings.extend(triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
     warnings
 }
 
 /// Tries the declared calls. Only the command line has a sandbox for scripts.
-async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> anyhow::Result<Findings> {
+async fn dry_run(network: &Network, project: &Project, decoder: &mut Decoder) -> anyhow::Result<Findings> {
     let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
     let mut warnings = Vec::new();
@@ -283,7 +283,7 @@ async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> a
             // If the evaluation fails, `check_calls` warns that the operation is unchecked.
             futures::join!(
                 evaluation,
-                prefetch::read(call_check::check(manifest, &declared.calls, None, &policy, known, &context))
+                prefetch::read(call_check::check(manifest, &declared.calls, None, &policy, decoder, &context))
             )
             .0
             .unwrap_or_default()
@@ -291,9 +291,9 @@ async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> a
         None => None,
     };
     let checked =
-        evaluation::check_calls(manifest, &declared.calls, evaluated.as_ref(), &policy, known, &context).await;
-    let own = hazards::echo::own_events(manifest, &declared.calls, &checked.events, known);
-    warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, known)));
+        evaluation::check_calls(manifest, &declared.calls, evaluated.as_ref(), &policy, decoder, &context).await;
+    let own = hazards::echo::own_events(manifest, &declared.calls, &checked.events, decoder);
+    warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, decoder)));
     warnings.extend(call_check::refusal_warning(
         manifest,
         checked.refusal,

@@ -41,7 +41,7 @@ pub(crate) async fn existing(
     manifest: &Manifest,
     wanted: &Target,
     is_new: bool,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> anyhow::Result<Existing> {
     let Network { rpc, contracts, block, .. } = network;
     hazards::payments::check(manifest, rpc, block.hash).await?;
@@ -71,7 +71,7 @@ pub(crate) async fn existing(
         wanted.follows.is_none() || network.block.rules.edition.rules().curators,
         "`follow`: this network follows the first edition of the protocol, in which operators know no curators"
     );
-    let suspended = suspended::find(network, &found, wanted, known).await;
+    let suspended = suspended::find(network, &found, wanted, decoder).await;
     found.suspended = suspended.iter().map(|version| version.id).collect();
     Ok(Existing {
         found,
@@ -108,7 +108,7 @@ pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Re
 
 /// Compares the plan with the account's other workflows. Returns all warnings, and separately those about duplicates.
 pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> (Vec<Diagnostic>, Vec<Diagnostic>) {
-    let Inputs { network, manifest, found, known, .. } = inputs;
+    let Inputs { network, manifest, found, decoder, .. } = inputs;
     let twins = twins::warnings(network, &plan.wanted, &found.others, nearby).await;
     let (alike, twins): (Vec<u64>, Vec<Diagnostic>) = twins.into_iter().unzip();
     let mut warnings = twins.clone();
@@ -124,10 +124,10 @@ pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) ->
     warnings.extend(Code::Outdated.warnings(outdated));
     if plan.publishes.is_some() {
         warnings.extend(similar::warnings(network, &plan.wanted, &found.others, nearby, &alike).await);
-        warnings.extend(Code::Replaces.warnings(replaced::warnings(network, plan, known).await));
+        warnings.extend(Code::Replaces.warnings(replaced::warnings(network, plan, decoder).await));
     }
-    warnings.extend(Code::InFlight.warnings(in_flight::warnings(network, plan, known).await));
-    warnings.extend(used_up(network, plan, found, known).await);
+    warnings.extend(Code::InFlight.warnings(in_flight::warnings(network, plan, decoder).await));
+    warnings.extend(used_up(network, plan, found, decoder).await);
     (warnings, twins)
 }
 
@@ -150,9 +150,9 @@ pub(crate) fn shared_grant(manifest: &Manifest, plan: &Plan, grants: &[OpenGrant
 }
 
 /// Reports that it and its earlier versions have already executed `count` times.
-async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decoder) -> Option<Diagnostic> {
+async fn used_up(network: &Network, plan: &Plan, found: &OnChain, decoder: &Decoder) -> Option<Diagnostic> {
     // `FirstRun::estimate` reports a failure of the same read.
-    let Ok(status) = first_run::planned_status(network, plan, found, known).await else { return None };
+    let Ok(status) = first_run::planned_status(network, plan, found, decoder).await else { return None };
     if status.state != State::Done {
         return None;
     }

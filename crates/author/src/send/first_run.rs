@@ -19,10 +19,10 @@ const AFTER_GRANT: &str = "needs a new permission from the wallet, because this 
 
 impl FirstRun {
     pub(crate) async fn estimate(inputs: Inputs<'_>, plan: &Plan) -> Self {
-        let Inputs { network, found, known, .. } = inputs;
+        let Inputs { network, found, decoder, .. } = inputs;
         let undated = |text: &str| Self { at: None, text: text.to_owned() };
         let now = network.block.timestamp;
-        let status = match planned_status(network, plan, found, known).await {
+        let status = match planned_status(network, plan, found, decoder).await {
             Ok(status) => status,
             Err(error) => {
                 return undated(&format!(
@@ -99,7 +99,7 @@ pub(super) async fn planned_status(
     network: &Network,
     plan: &Plan,
     found: &OnChain,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> anyhow::Result<WorkflowStatus> {
     let unchanged = found.earlier.iter().find(|earlier| Some(earlier.id) == plan.published);
     let (id, workflow) = match unchanged {
@@ -119,5 +119,5 @@ pub(super) async fn planned_status(
         balance,
         paymaster: None,
     };
-    Box::pin(inspect::at(network, new, 0, known)).await
+    Box::pin(inspect::at(network, new, 0, decoder)).await
 }

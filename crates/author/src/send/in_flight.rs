@@ -13,14 +13,14 @@ use crate::send::onchain::EarlierVersion;
 use crate::send::plan::Plan;
 
 /// Reports the earlier versions that may act once more.
-pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
+pub(crate) async fn warnings(network: &Network, plan: &Plan, decoder: &Decoder) -> Vec<String> {
     let waits = network.block.rules.edition.rules().one_in_flight;
     let mut messages = Vec::new();
     for EarlierVersion { id, workflow } in &plan.replaced {
         let found = published::surrounded(network, *id, workflow.clone(), false, None).await;
         // If its state is unknown, it may be active.
         let state = match found {
-            Ok(found) => inspect::at(network, found, 0, known).await.map_or(State::Active, |status| status.state),
+            Ok(found) => inspect::at(network, found, 0, decoder).await.map_or(State::Active, |status| status.state),
             Err(_) => State::Active,
         };
         if state == State::Active {

@@ -36,7 +36,7 @@ pub(crate) struct PermitInputs<'a> {
     /// Whether operators retry a run that reverts.
     pub repeats: bool,
     pub enforced: &'a Enforced,
-    pub known: &'a Decoder,
+    pub decoder: &'a Decoder,
 }
 
 /// The permissions and costs of a session.
@@ -85,7 +85,7 @@ pub(crate) struct Permits {
 impl Permits {
     #[must_use]
     pub(crate) fn new(inputs: PermitInputs<'_>) -> Self {
-        let PermitInputs { manifest, account, until, found, expected, block, repeats, enforced, known } = inputs;
+        let PermitInputs { manifest, account, until, found, expected, block, repeats, enforced, decoder } = inputs;
         let session_limits = limits::explicit(manifest).ok().flatten().map(|limits| limits.in_units(&expected.units));
         let in_words = session_limits.as_ref().map(|limits| limits.in_words());
         let on_chain = enforced.limits().map(|limits| {
@@ -126,7 +126,7 @@ impl Permits {
             Some(grant) if allow.target == MANAGER => {
                 format!("taking {}, into the account", sentence::grant(grant, &units))
             }
-            _ => allowed(allow, known),
+            _ => allowed(allow, decoder),
         };
         Self {
             account,
@@ -272,12 +272,12 @@ impl Permits {
 
 /// Describes an entry of the policy.
 #[must_use]
-pub(crate) fn allowed(allow: &AllowTable, known: &Decoder) -> String {
+pub(crate) fn allowed(allow: &AllowTable, decoder: &Decoder) -> String {
     let value = ether(allow.max_value);
     let Some(call) = &allow.call else {
         return format!("transfers of ether to {}, {value} each at most", allow.target);
     };
-    let by_selector = || known.signature(crate::model::manifest::selector(allow).ok()?.0);
+    let by_selector = || decoder.signature(crate::model::manifest::selector(allow).ok()?.0);
     let name = crate::model::manifest::function(call).map(|function| function.signature()).or_else(by_selector);
     let name = name.unwrap_or_else(|| call.clone());
     let with = if allow.max_value.0.is_zero() { String::new() } else { format!(", with {value} each at most") };
@@ -345,7 +345,7 @@ mod tests {
             block: &block,
             repeats: true,
             enforced: &enforced,
-            known: &Decoder::standard(),
+            decoder: &Decoder::standard(),
         })
     }
 

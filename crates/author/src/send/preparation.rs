@@ -57,7 +57,7 @@ pub(crate) struct Prepared {
     pub found: OnChain,
     pub plan: Plan,
     pub steps: Steps,
-    pub known: Decoder,
+    pub decoder: Decoder,
     /// `None` if there is nothing to send.
     pub permits: Option<Permits>,
     /// What operators watch while it sleeps.
@@ -102,15 +102,15 @@ impl Prepared {
         anyhow::ensure!(followed.is_some() || !code.is_empty(), "{} has no code", project.code_path.display());
         let wanted = plan::wanted(manifest, code, followed, wallet)?;
         let keys = Keys::confirm(&network, wanted.account, owner, payer_key).await?;
-        let mut known = Decoder::gather(manifest, &project.code);
+        let mut decoder = Decoder::gather(manifest, &project.code);
         if !options.json
             && let Some(declared) = &project.declared
         {
-            known.units = Units::on(rpc.chain());
-            known.units.learn(&rpc, block.hash, declared.calls.iter().map(|call| call.to.into())).await;
+            decoder.units = Units::on(rpc.chain());
+            decoder.units.learn(&rpc, block.hash, declared.calls.iter().map(|call| call.to.into())).await;
         }
         let Existing { mut found, warnings: suspended, unsearched } =
-            checks::existing(&network, manifest, &wanted, false, &known).await?;
+            checks::existing(&network, manifest, &wanted, false, &decoder).await?;
         let (outdated, notes) = renewal::outdated(&network, &project, &found, &wanted, options.renew).await;
         found.outdated = outdated;
         let PublishOptions { reset_state, keep_state, keep_earlier, .. } = *options;
@@ -120,7 +120,7 @@ impl Prepared {
             manifest,
             choices,
             found: &found,
-            known: &known,
+            decoder: &decoder,
             script: Some(attempt::for_assessment),
         };
         let mut plan = Plan::make(inputs, wanted).await?;
@@ -155,7 +155,7 @@ impl Prepared {
             found,
             plan,
             steps,
-            known,
+            decoder,
             permits: None,
             watching: Vec::new(),
             warnings,
@@ -184,7 +184,7 @@ impl Prepared {
 
     /// Makes a dry run on all of its chains, and compares the session's permissions with the result.
     async fn try_run(&mut self, with_all_chains: &Project, options: &PublishOptions) -> anyhow::Result<()> {
-        let Self { project, network, found, plan, steps, known, warnings, .. } = self;
+        let Self { project, network, found, plan, steps, decoder, warnings, .. } = self;
         let Network { rpc, block, .. } = &*network;
         let mut expected =
             expected::estimate::<ScriptRunner>(with_all_chains, block, options.feeds.clone(), plan.resets_state).await;
@@ -220,7 +220,7 @@ impl Prepared {
             block: &priced,
             repeats,
             enforced: &plan.enforced,
-            known,
+            decoder,
         });
         let deposit = found.deposit.saturating_add(options.added_deposit(found.deposit));
         // The account pays for publishing from its deposit first.

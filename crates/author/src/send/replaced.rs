@@ -24,7 +24,7 @@ const LISTED: usize = 4;
 const SHOWN: usize = 60;
 
 /// Describes each replaced workflow that had another recipient, target or arguments.
-pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
+pub(crate) async fn warnings(network: &Network, plan: &Plan, decoder: &Decoder) -> Vec<String> {
     let own = policy::read(&plan.wanted.policy).ok();
     let wanted = Fingerprint::new(&plan.wanted.workflow, &plan.wanted.code, own.as_ref());
     let mut messages = Vec::new();
@@ -38,7 +38,7 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) ->
             before.parties.clear();
         }
         let mut arguments = changed_arguments(&workflow.args, &plan.wanted.workflow.args);
-        arguments.extend(changed_steps(&code, &plan.wanted.code, known));
+        arguments.extend(changed_steps(&code, &plan.wanted.code, decoder));
         let differences = differences(&before, &wanted, arguments);
         if !differences.is_empty() {
             messages.push(format!(
@@ -100,12 +100,12 @@ fn changed_arguments(before: &[u8], now: &[u8]) -> Vec<String> {
 }
 
 /// The declared calls that differ. They contain the arguments of a workflow without a script.
-fn changed_steps(before: &[u8], now: &[u8], known: &Decoder) -> Vec<String> {
+fn changed_steps(before: &[u8], now: &[u8], decoder: &Decoder) -> Vec<String> {
     let read = |code: &[u8]| -> Vec<String> {
         let mut calls = declared_calls(code).and_then(Result::ok).unwrap_or_default();
         // The author did not write this step.
         calls.retain(|call| Grant::redeemed_by(call).is_none());
-        report::of_calls(&calls, known).iter().map(crate::trial::report::in_words).collect()
+        report::of_calls(&calls, decoder).iter().map(crate::trial::report::in_words).collect()
     };
     let before = read(before);
     let now = read(now);

@@ -18,7 +18,7 @@ use crate::system::PROGRAM;
 pub(crate) async fn session_to_remove(
     network: &Network,
     account: Address,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> anyhow::Result<Option<Address>> {
     let Network { rpc, contracts, block, first_block, flags, .. } = network;
     let module = contracts.validator_module;
@@ -37,7 +37,7 @@ pub(crate) async fn session_to_remove(
     publications.retain(|publication| keys.contains(&publication.workflow.sessionKey));
     let candidates: Vec<Address> = publications.iter().map(|publication| publication.workflow.sessionKey).collect();
     publications.retain(|publication| !publication.cancelled);
-    let statuses = inspect::all(network, account, publications, 0, known).await?;
+    let statuses = inspect::all(network, account, publications, 0, decoder).await?;
     let is_used = |key: &Address| {
         statuses.iter().any(|status| status.found.workflow.sessionKey == *key && !status.state.is_over())
     };

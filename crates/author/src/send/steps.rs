@@ -92,14 +92,14 @@ impl Steps {
         options: &PublishOptions,
         payer: &Payer,
     ) -> anyhow::Result<Self> {
-        let Inputs { network, found, known, .. } = inputs;
+        let Inputs { network, found, decoder, .. } = inputs;
         let account = plan.wanted.account;
         let storage = network.block.rules.storage;
         let mut all = Vec::new();
         for upload in &plan.uploads {
             all.push(Step::Transaction {
                 intent: upload.intent.clone(),
-                gas: upload_gas(upload, network, payer, known).await?,
+                gas: upload_gas(upload, network, payer, decoder).await?,
             });
         }
         let mut operation_fees = payer.fees();
@@ -107,7 +107,7 @@ impl Steps {
             let data = operation::call_data(&plan.calls);
             // The registry accepts a workflow only if it has the code. Until then the endpoint cannot estimate the gas.
             let gas = if found.has_code {
-                operation_gas(network, account, &plan.what, &data, known).await?
+                operation_gas(network, account, &plan.what, &data, decoder).await?
             } else {
                 gas::operation(storage, data.len())
             };
@@ -254,7 +254,7 @@ impl Steps {
     }
 }
 
-async fn upload_gas(upload: &Upload, network: &Network, payer: &Payer, known: &Decoder) -> anyhow::Result<u64> {
+async fn upload_gas(upload: &Upload, network: &Network, payer: &Payer, decoder: &Decoder) -> anyhow::Result<u64> {
     let storage = network.block.rules.storage;
     let Upload { content: what, intent } = upload;
     let estimate = gas::content(storage, intent.data.len());
@@ -266,14 +266,19 @@ async fn upload_gas(upload: &Upload, network: &Network, payer: &Payer, known: &D
             grouped(TRANSACTION_GAS)
         );
     }
-    transaction_gas(&network.rpc, intent, payer, known).await
+    transaction_gas(&network.rpc, intent, payer, decoder).await
 }
 
 /// The gas limit of a transaction that may store content.
-pub(crate) async fn transaction_gas(rpc: &Rpc, intent: &Intent, payer: &Payer, known: &Decoder) -> anyhow::Result<u64> {
+pub(crate) async fn transaction_gas(
+    rpc: &Rpc,
+    intent: &Intent,
+    payer: &Payer,
+    decoder: &Decoder,
+) -> anyhow::Result<u64> {
     match gas_limit::large_upload_limit(rpc, intent).await? {
         Some(gas) => Ok(gas),
-        None => payer.estimate(intent).await.map_err(|error| would_fail(&intent.what, error, known)),
+        None => payer.estimate(intent).await.map_err(|error| would_fail(&intent.what, error, decoder)),
     }
 }
 
@@ -283,7 +288,7 @@ pub(crate) async fn operation_gas(
     account: Address,
     what: &str,
     data: &Bytes,
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> anyhow::Result<u64> {
     let estimate = operation::estimate(&network.rpc, &network.contracts, account, data).await;
     estimate.map_err(|error| match error {
@@ -292,7 +297,7 @@ pub(crate) async fn operation_gas(
             let most = gas::operation(network.block.rules.storage, data.len());
             anyhow::anyhow!("{what}: it would run out of gas, and may need {}. {}", grouped(most), gas::LIMITS)
         }
-        error => would_fail(what, error, known),
+        error => would_fail(what, error, decoder),
     })
 }
 
@@ -315,9 +320,9 @@ async fn deposit(plan: &mut Plan, inputs: Inputs<'_>, options: &PublishOptions) 
 }
 
 /// Explains an endpoint's refusal to estimate gas.
-pub(crate) fn would_fail(what: &str, error: RpcError, known: &Decoder) -> anyhow::Error {
+pub(crate) fn would_fail(what: &str, error: RpcError, decoder: &Decoder) -> anyhow::Error {
     match error {
-        RpcError::Reverted(data) => anyhow::anyhow!("{what}: it would revert: {}", known.revert(&data)),
+        RpcError::Reverted(data) => anyhow::anyhow!("{what}: it would revert: {}", decoder.revert(&data)),
         error => anyhow::Error::new(error).context(format!("{what}: the endpoint does not estimate it")),
     }
 }

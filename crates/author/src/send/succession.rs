@@ -29,7 +29,7 @@ pub(crate) async fn takeover(
     network: &Network,
     old: &EarlierVersion,
     new: &WorkflowRegistry::Workflow,
-    known: &Decoder,
+    decoder: &Decoder,
     script: Option<RunScript>,
 ) -> anyhow::Result<(Option<Takeover>, Option<Diagnostic>)> {
     let id = old.id;
@@ -38,7 +38,7 @@ pub(crate) async fn takeover(
         return Ok((None, Some(drops(id, message))));
     };
     let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;
-    let status = inspect::at(network, found, 1, known).await?;
+    let status = inspect::at(network, found, 1, decoder).await?;
     let is_done = status.state == State::Done;
     let now = network.block.timestamp;
     let rules = network.block.rules.edition.rules();
@@ -93,7 +93,7 @@ pub(crate) async fn takeover(
     if has_events && new.valid_after > now {
         return Ok((takeover, dropped("the new version's `valid_after` is later")));
     }
-    let scope = Scope { script, ..Scope::new(network, known) };
+    let scope = Scope { script, ..Scope::new(network, decoder) };
     let open = if is_done { Ok(None) } else { Box::pin(open_run(&scope, &status)).await };
     let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
     if takeover.is_some_and(|takeover| takeover.events_since.is_some())
@@ -215,8 +215,8 @@ pub(crate) async fn records_cursors(network: &Network) -> anyhow::Result<bool> {
 }
 
 /// The successes of a version and of all before it. They are carried as a sum once the list of versions is full.
-pub(crate) async fn successes_until(network: &Network, id: WorkflowId, known: &Decoder) -> anyhow::Result<Successes> {
-    let status = inspect::one(network, id, 0, known)
+pub(crate) async fn successes_until(network: &Network, id: WorkflowId, decoder: &Decoder) -> anyhow::Result<Successes> {
+    let status = inspect::one(network, id, 0, decoder)
         .await
         .with_context(|| format!("cannot count the executions of workflow {id}"))?;
     let last = network.schedule.zip(status.last_success()).map_or(0, |(schedule, slot)| schedule.start_seconds(slot));

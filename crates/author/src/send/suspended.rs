@@ -22,13 +22,13 @@ pub(crate) struct Suspended {
 
 /// The suspended versions among those that equal the wanted one. A version whose results cannot be read from the chain
 /// counts as running.
-pub(crate) async fn find(network: &Network, found: &OnChain, wanted: &Target, known: &Decoder) -> Vec<Suspended> {
+pub(crate) async fn find(network: &Network, found: &OnChain, wanted: &Target, decoder: &Decoder) -> Vec<Suspended> {
     let mut suspended = Vec::new();
     for earlier in found.earlier.iter().filter(|earlier| plan::is_same(&earlier.workflow, &wanted.workflow)) {
         let Ok(found) = published::surrounded(network, earlier.id, earlier.workflow.clone(), false, None).await else {
             continue;
         };
-        let Ok(status) = inspect::at(network, found, 1, known).await else { continue };
+        let Ok(status) = inspect::at(network, found, 1, decoder).await else { continue };
         if status.state == State::Resting {
             let why = status.executions.first().and_then(|execution| execution.reason.clone());
             suspended.push(Suspended {

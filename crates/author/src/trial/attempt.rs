@@ -191,9 +191,9 @@ async fn check_session(
     report: &RunReport,
     operation: Option<&Built>,
 ) -> Result<Refusal, RpcError> {
-    let mut known = Decoder::standard();
-    known.learn_code(code);
-    let permissions = Permissions::read(network, SessionId::from(&found.workflow), known).await?;
+    let mut decoder = Decoder::standard();
+    decoder.learn_code(code);
+    let permissions = Permissions::read(network, SessionId::from(&found.workflow), decoder).await?;
     if let Some(built) = operation {
         let calls = built.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
         return Ok(permissions.refusal(calls, Some(cost::lone_prefund(built))));

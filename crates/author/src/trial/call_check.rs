@@ -98,14 +98,14 @@ pub(crate) async fn check(
     calls: &[Call],
     measured: Option<u64>,
     policy: &Policy,
-    known: &mut Decoder,
+    decoder: &mut Decoder,
     context: &RunContext<'_>,
 ) -> CheckedCalls {
     let RunContext { rpc, block, .. } = *context;
     let explanation = "`account` is not set in the manifest".to_owned();
     let mut checked = CheckedCalls {
-        policy: policy_check::policy(manifest, policy, calls, known),
-        breaks_limits: !policy_check::limit_breaches(manifest, calls, known).is_empty(),
+        policy: policy_check::policy(manifest, policy, calls, decoder),
+        breaks_limits: !policy_check::limit_breaches(manifest, calls, decoder).is_empty(),
         trial: Trial { works: None, gas: None, explanation, failure: Vec::new() },
         needed_gas: None,
         refusal: Code::Reverts,
@@ -127,7 +127,7 @@ pub(crate) async fn check(
             measured,
         };
         let operation::Tried { mut trial, code, logs, changes, failed_request } =
-            operation::trial(&at, calls, known).await;
+            operation::trial(&at, calls, decoder).await;
         checked.refusal = code;
         let call_gas = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
         if trial.works != Some(true) {
@@ -138,15 +138,15 @@ pub(crate) async fn check(
             }
         }
         if trial.works != Some(false)
-            && let Some(explanation) = paymaster_refusal(manifest, context, account, call_gas, calls, known).await
+            && let Some(explanation) = paymaster_refusal(manifest, context, account, call_gas, calls, decoder).await
         {
             trial.works = Some(false);
             trial.explanation = explanation;
             checked.refusal = Code::PaymasterRefuses;
         }
-        known.units.learn(rpc, block.hash, logs.iter().map(|log| log.address)).await;
+        decoder.units.learn(rpc, block.hash, logs.iter().map(|log| log.address)).await;
         checked.trial = trial;
-        checked.events = report::events(&logs, known);
+        checked.events = report::events(&logs, decoder);
         checked.changes = changes;
         // Without an EntryPoint at its usual address, the cost is unknown too. The report then has none, and is incomplete.
         checked.cost = estimate_cost(manifest, context, account, call_gas, calls).await.ok();
@@ -303,7 +303,7 @@ async fn paymaster_refusal(
     account: Address,
     gas: u64,
     calls: &[Call],
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> Option<String> {
     let paymaster = manifest.paymaster.as_ref()?;
     let data = ditto_workflow::policy::account::execute(calls);
@@ -312,7 +312,7 @@ async fn paymaster_refusal(
     let entry_point = entry_point(manifest);
     let block = context.block.hash;
     // A failed request says nothing about the paymaster.
-    let Ok(Some(refusal)) = sponsor::refusal(context.rpc, entry_point, block, &operation, known).await else {
+    let Ok(Some(refusal)) = sponsor::refusal(context.rpc, entry_point, block, &operation, decoder).await else {
         return None;
     };
     Some(format!("paymaster {} would not pay: {refusal}", paymaster.address))

@@ -215,7 +215,7 @@ fn exception_advice(message: &str, text: &str, facts: &Facts<'_>) -> String {
     }
     if message.contains("is not defined") {
         return "A run has JavaScript, @ditto/workflow and viem, and nothing of a browser or Node: no fetch, process, \
-                setTimeout or require. Data from an API arrives as signed values (docs/feeds.md)."
+                setTimeout or require. Data from an API arrives as signed values (docs/workflows/scripts.md)."
             .into();
     }
     if facts.reads.iter().any(is_empty_call) {

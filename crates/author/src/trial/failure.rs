@@ -5,18 +5,18 @@ use crate::system::{End, TracedCall};
 use crate::trial::report::Failed;
 
 /// The call path to the failure, outermost first. Empty if the traced call succeeds.
-pub(crate) fn call_path(steps: &[TracedCall], known: &Decoder) -> Vec<Failed> {
+pub(crate) fn call_path(steps: &[TracedCall], decoder: &Decoder) -> Vec<Failed> {
     let mut path: Vec<Failed> = Vec::new();
     let mut rest = steps;
     while let Some((step, inner)) = rest.split_first() {
         let reason = match &step.end {
             End::Returned => break,
-            End::Reverted(data) => known.revert(data),
+            End::Reverted(data) => decoder.revert(data),
             End::Halted(why) => (*why).to_owned(),
         };
         // Skip a proxy's call to its implementation: it adds no information.
         if step.code.is_none_or(|code| code == step.to) {
-            let call = known.call(&step.data).unwrap_or_else(|| bytes(&step.data));
+            let call = decoder.call(&step.data).unwrap_or_else(|| bytes(&step.data));
             if let Some(caller) = path.last_mut().filter(|caller| caller.reason == reason) {
                 caller.is_own = false;
             }

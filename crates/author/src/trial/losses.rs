@@ -214,9 +214,14 @@ fn naming_note(named: Option<&OpenItems>) -> &'static str {
 }
 
 impl Losses {
-    pub(crate) async fn read(network: &Network, status: &WorkflowStatus, known: &Decoder, search: Search<'_>) -> Self {
+    pub(crate) async fn read(
+        network: &Network,
+        status: &WorkflowStatus,
+        decoder: &Decoder,
+        search: Search<'_>,
+    ) -> Self {
         let mut losses = Self::default();
-        losses.failure = Box::pin(losses.search(network, status, known, search)).await.err();
+        losses.failure = Box::pin(losses.search(network, status, decoder, search)).await.err();
         losses.is_incomplete |= losses.failure.is_some();
         losses
     }
@@ -225,7 +230,7 @@ impl Losses {
         &mut self,
         network: &Network,
         status: &WorkflowStatus,
-        known: &Decoder,
+        decoder: &Decoder,
         search: Search<'_>,
     ) -> anyhow::Result<()> {
         let found = &status.found;
@@ -255,7 +260,7 @@ impl Losses {
                 .extend(Loss::unhandled_items(run).map(|loss| Loss { text: format!("{}{note}", loss.text), ..loss }));
         }
         self.is_incomplete = ledger.is_incomplete;
-        self.add_runs(status, &ledger, known);
+        self.add_runs(status, &ledger, decoder);
         self.ledger = ledger;
         if chains.workflow.events().next().is_some() {
             self.add_events(network, status, chains, &code, search).await;
@@ -400,7 +405,7 @@ impl Losses {
         skipped.chain(self.given_up.iter().map(given_up)).chain(unknown).collect()
     }
 
-    fn add_runs(&mut self, status: &WorkflowStatus, ledger: &Ledger, known: &Decoder) {
+    fn add_runs(&mut self, status: &WorkflowStatus, ledger: &Ledger, decoder: &Decoder) {
         let has_events = status.found.for_operators().events().next().is_some();
         let latest = ledger.latest(status.found.id).map(|run| run.due);
         for run in &ledger.runs {
@@ -411,7 +416,7 @@ impl Losses {
                     due: run.due,
                     key: item.key.to_string(),
                     code: skipped.failure.code(),
-                    reason: item.reason(known),
+                    reason: item.reason(decoder),
                     due_flag: if has_events { String::new() } else { format!(" --due {}", timestamp(run.due)) },
                     is_of_latest_run: latest == Some(run.due),
                     skipped_in_run,

@@ -72,9 +72,9 @@ impl Tried {
 }
 
 /// Simulates the calls. If they fail, it also checks whether the account has the ether that they send.
-pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
+pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], decoder: &Decoder) -> Tried {
     let TrialContext { rpc, block, account, .. } = context;
-    let tried = execute(context, calls, known).await;
+    let tried = execute(context, calls, decoder).await;
     let sum = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
     // A grant of ether arrives before the other calls.
     let granted = calls.iter().filter_map(Grant::redeemed_by).filter(|(grant, _)| grant.token.is_none());
@@ -92,18 +92,18 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &De
     }
 }
 
-async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
+async fn execute(context: &TrialContext<'_>, calls: &[Call], decoder: &Decoder) -> Tried {
     let TrialContext { rpc, block, account, .. } = context;
     let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
     // An account that does not exist yet accepts any call, so the evaluator's result says nothing about these.
     if code.as_ref().is_ok_and(|code| code.is_empty()) {
-        return simulate_in_order(&TrialContext { measured: None, ..*context }, calls, known, None).await;
+        return simulate_in_order(&TrialContext { measured: None, ..*context }, calls, decoder, None).await;
     }
     if let Some(gas) = context.measured {
-        return simulate_in_order(context, calls, known, Some(success(gas))).await;
+        return simulate_in_order(context, calls, decoder, Some(success(gas))).await;
     }
     let metered = match context.contracts {
-        Some(contracts) if code.is_ok() => Some(meter(context, contracts, calls, known).await),
+        Some(contracts) if code.is_ok() => Some(meter(context, contracts, calls, decoder).await),
         _ => None,
     };
     if let (Some(refused), Some(contracts)) = (&metered, context.contracts)
@@ -111,12 +111,12 @@ async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) ->
     {
         let mut tried = Tried::without_effects(refused.works, refused.gas, refused.explanation.clone());
         if system::IS_NATIVE {
-            locate_failure(context, contracts, calls, known, &mut tried.trial).await;
+            locate_failure(context, contracts, calls, decoder, &mut tried.trial).await;
         }
         tried.trial.explanation += &approval_hint(context, calls).await.unwrap_or_default();
         return tried;
     }
-    simulate_in_order(context, calls, known, metered).await
+    simulate_in_order(context, calls, decoder, metered).await
 }
 
 fn success(gas: u64) -> Trial {
@@ -133,13 +133,13 @@ async fn locate_failure(
     context: &TrialContext<'_>,
     contracts: ContractsConfig,
     calls: &[Call],
-    known: &Decoder,
+    decoder: &Decoder,
     trial: &mut Trial,
 ) {
     let data = account::execute(calls);
     let call = json!({ "from": contracts.entry_point, "to": context.account, "data": data, "gas": U64::from(GAS) });
     let traced = Request::new("eth_call", &json!([call, at(context.block)])).anchored(Anchor::Hash(context.block));
-    trial.failure = call_path(&system::trace(context.rpc, &traced).await, known);
+    trial.failure = call_path(&system::trace(context.rpc, &traced).await, decoder);
     if trial.failure.len() > 1 {
         // The account's own function, which makes the calls.
         trial.failure.remove(0);
@@ -156,7 +156,7 @@ fn metered_gas(storage: StoragePrice, bytes: usize) -> u64 {
 }
 
 /// Explains calls that the evaluator has not accepted: has the account execute them without the policy's limit on gas.
-async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], known: &Decoder) -> Trial {
+async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], decoder: &Decoder) -> Trial {
     let TrialContext { rpc, block, account, storage, .. } = *context;
     let call_data = account::execute(calls);
     let cap = metered_gas(storage, call_data.len());
@@ -172,7 +172,7 @@ async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[
     });
     let (works, explanation) = match metered {
         Ok(tried) if tried.ok => return success(tried.gasUsed.saturating_to()),
-        Ok(tried) => (Some(false), reverts(&known.revert(&tried.reason))),
+        Ok(tried) => (Some(false), reverts(&decoder.revert(&tried.reason))),
         Err(error) => (None, format!("the endpoint does not support calls with state overrides: {error}")),
     };
     Trial { works, gas: None, explanation, failure: Vec::new() }
@@ -182,7 +182,7 @@ async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[
 async fn simulate_in_order(
     context: &TrialContext<'_>,
     calls: &[Call],
-    known: &Decoder,
+    decoder: &Decoder,
     metered: Option<Trial>,
 ) -> Tried {
     let made: Vec<SentCall> = calls.iter().map(|call| SentCall { from: context.account, call: call.clone() }).collect();
@@ -191,12 +191,12 @@ async fn simulate_in_order(
         Ok(results) => results,
         Err(error) => {
             let is_outage = is_outage(context, &error).await;
-            let tried = without_simulation(context, calls, known, metered, &error).await;
+            let tried = without_simulation(context, calls, decoder, metered, &error).await;
             return Tried { failed_request: is_outage.then_some(error), ..tried };
         }
     };
     if let Some((index, failed)) = late.iter().enumerate().find(|(_, result)| !result.works()) {
-        let reason = known.revert(&failed.reason());
+        let reason = decoder.revert(&failed.reason());
         let early = rehearsal::simulate(context.rpc, context.block, context.time + 1, &made).await;
         let works_early = early.as_ref().is_ok_and(|results| results.iter().all(rehearsal::Simulated::works));
         let explanation = if works_early {
@@ -257,7 +257,7 @@ fn returned_false(index: usize, call: &Call) -> Tried {
 async fn without_simulation(
     context: &TrialContext<'_>,
     calls: &[Call],
-    known: &Decoder,
+    decoder: &Decoder,
     metered: Option<Trial>,
     why: &RpcError,
 ) -> Tried {
@@ -273,14 +273,14 @@ async fn without_simulation(
         match call_alone(context, call).await {
             Ok(_) => {}
             Err(RpcError::Reverted(data)) if index == 0 => {
-                let explanation = format!("call 0 reverts from {}: {}", context.account, known.revert(&data));
+                let explanation = format!("call 0 reverts from {}: {}", context.account, decoder.revert(&data));
                 return Tried::without_effects(Some(false), None, explanation);
             }
             Err(RpcError::Reverted(data)) => {
                 let explanation = format!(
                     "call {index} reverts by itself ({}), and may need the effects of the calls before it: this endpoint does not try them \
                      together ({why}). Try another endpoint, or set [chains.….contracts]",
-                    known.revert(&data)
+                    decoder.revert(&data)
                 );
                 return Tried::without_effects(None, None, explanation);
             }

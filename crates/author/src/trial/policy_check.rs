@@ -16,7 +16,7 @@ const GWEI: u128 = 1_000_000_000;
 
 /// Checks every call, and all of them together.
 #[must_use]
-pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known: &Decoder) -> Verdict {
+pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], decoder: &Decoder) -> Verdict {
     let privileged = publication::privileged(manifest);
     let without_total = Policy { maxValuePerOp: U256::MAX, ..policy.clone() };
     let mut breaches = Vec::new();
@@ -38,10 +38,10 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
             }
             _ => {}
         }
-        breaches.push(in_words(&with_index(breach, at), known));
+        breaches.push(in_words(&with_index(breach, at), decoder));
     }
     breaches.extend(manifest.store().and_then(|store| store.check(calls).err()).map(|error| error.to_string()));
-    breaches.extend(limit_breaches(manifest, calls, known));
+    breaches.extend(limit_breaches(manifest, calls, decoder));
     let total = calls.iter().fold(U256::ZERO, |sum, call| sum.saturating_add(U256::from_be_bytes(call.value)));
     let mut lines = Vec::new();
     if total > policy.maxValuePerOp {
@@ -49,13 +49,13 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
         lines.push(format!("# in [policy]\nmax_value = \"{}\"", Amount(total)));
     }
     for ((target, selector), value) in raised {
-        let calls = if selector.is_zero() { "plain transfers".into() } else { function_name(selector, known) };
+        let calls = if selector.is_zero() { "plain transfers".into() } else { function_name(selector, decoder) };
         lines.push(format!("# in [[policy.allow]] of {target}, {calls}\nmax_value = \"{}\"", Amount(value)));
     }
     lines.extend(missing.into_iter().map(|((target, selector), value)| {
         let mut table = format!("[[policy.allow]]\ntarget = \"{target}\"");
         if !selector.is_zero() {
-            table.push_str(&format!("\ncall = \"{}\"", function_name(selector, known)));
+            table.push_str(&format!("\ncall = \"{}\"", function_name(selector, decoder)));
         }
         if !value.is_zero() {
             table.push_str(&format!("\nmax_value = \"{}\"", Amount(value)));
@@ -68,10 +68,10 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
 }
 
 /// How the calls break the manifest's `where` and `budget`.
-pub(crate) fn limit_breaches(manifest: &Manifest, calls: &[Call], known: &Decoder) -> Vec<String> {
+pub(crate) fn limit_breaches(manifest: &Manifest, calls: &[Call], decoder: &Decoder) -> Vec<String> {
     // Errors in the limits are reported where the policy is read.
     let limits = limits::explicit(manifest).ok().flatten();
-    let limits = limits.map(|limits| limits.in_units(&known.units.all_here()));
+    let limits = limits.map(|limits| limits.in_units(&decoder.units.all_here()));
     limits.map(|limits| limits.breaches(calls)).unwrap_or_default()
 }
 
@@ -105,10 +105,10 @@ pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, lea
 }
 
 /// A breach, with the name of the function if that is known.
-pub(super) fn in_words(breach: &Breach, known: &Decoder) -> String {
+pub(super) fn in_words(breach: &Breach, decoder: &Decoder) -> String {
     match breach {
         Breach::NotAllowed { index, target, selector } if !selector.is_zero() => {
-            format!("call {index}: no rule allows {} on {target}", function_name(*selector, known))
+            format!("call {index}: no rule allows {} on {target}", function_name(*selector, decoder))
         }
         breach => breach.to_string(),
     }
@@ -118,8 +118,8 @@ fn selector(call: &Call) -> FixedBytes<4> {
     call.data.first_chunk::<4>().map_or(FixedBytes::ZERO, FixedBytes::from)
 }
 
-fn function_name(selector: FixedBytes<4>, known: &Decoder) -> String {
-    known.signature(selector.0).unwrap_or_else(|| selector.to_string())
+fn function_name(selector: FixedBytes<4>, decoder: &Decoder) -> String {
+    decoder.signature(selector.0).unwrap_or_else(|| selector.to_string())
 }
 
 /// A breach of one call that was checked alone, with its index among all calls.
@@ -147,19 +147,19 @@ mod tests {
     fn all_missing_rules_are_reported_at_once() {
         let manifest = load(GOOD).unwrap();
         let allowed = publication::policy(&manifest).unwrap();
-        let known = Decoder::gather(&manifest, "");
+        let decoder = Decoder::gather(&manifest, "");
         let transfer = [0xa9, 0x05, 0x9c, 0xbb];
         let approve = [0x09, 0x5e, 0xa7, 0xb3];
         let calls =
             [call(2, 0, &transfer), call(7, 5, &[]), call(8, 0, &approve), call(7, 9, &[]), call(2, 1, &transfer)];
-        let verdict = policy(&manifest, &allowed, &calls, &known);
+        let verdict = policy(&manifest, &allowed, &calls, &decoder);
         assert!(!verdict.allowed);
         assert_eq!(verdict.breach.unwrap().lines().count(), 4);
         let fix = verdict.fix.unwrap();
         assert_eq!(fix.matches("[[policy.allow]]\ntarget").count(), 2, "one table for each kind of call: {fix}");
         assert!(fix.contains("max_value = \"9 wei\"") && fix.contains("approve(address,uint256)"), "{fix}");
         assert!(fix.starts_with("# in [[policy.allow]] of"), "{fix}");
-        assert!(policy(&manifest, &allowed, &calls[..1], &known).allowed);
+        assert!(policy(&manifest, &allowed, &calls[..1], &decoder).allowed);
     }
 
     #[test]

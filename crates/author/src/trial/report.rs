@@ -250,31 +250,31 @@ impl RunReport {
 
 /// The calls of an outcome.
 #[must_use]
-pub fn calls(outcome: &Outcome, known: &Decoder) -> Vec<CallReport> {
+pub fn calls(outcome: &Outcome, decoder: &Decoder) -> Vec<CallReport> {
     let Outcome::Calls(calls) = outcome else { return Vec::new() };
-    of_calls(calls, known)
+    of_calls(calls, decoder)
 }
 
 /// Describes calls, as text if the functions are known.
 #[must_use]
-pub fn of_calls(calls: &[ditto_sandbox_api::Call], known: &Decoder) -> Vec<CallReport> {
+pub fn of_calls(calls: &[ditto_sandbox_api::Call], decoder: &Decoder) -> Vec<CallReport> {
     let report = |call: &ditto_sandbox_api::Call| CallReport {
         to: call.to.into(),
         value: U256::from_be_bytes(call.value),
         data: call.data.clone().into(),
-        decoded: known.call_in(&call.data, known.units.here(call.to.into())),
+        decoded: decoder.call_in(&call.data, decoder.units.here(call.to.into())),
     };
     calls.iter().map(report).collect()
 }
 
 /// Describes logs, as text if the events are known.
 #[must_use]
-pub fn events(logs: &[Log], known: &Decoder) -> Vec<EventReport> {
+pub fn events(logs: &[Log], decoder: &Decoder) -> Vec<EventReport> {
     let report = |log: &Log| EventReport {
         address: log.address,
         topics: log.topics.clone(),
         data: log.data.clone(),
-        decoded: known.log_in(&log.topics, &log.data, known.units.here(log.address)),
+        decoded: decoder.log_in(&log.topics, &log.data, decoder.units.here(log.address)),
     };
     logs.iter().map(report).collect()
 }
@@ -288,23 +288,23 @@ pub fn target(recorded: &RecordedRead) -> Option<Address> {
 
 /// Describes a read, as text if the function is known.
 #[must_use]
-pub fn read(recorded: &RecordedRead, known: &Decoder) -> ReadReport {
+pub fn read(recorded: &RecordedRead, decoder: &Decoder) -> ReadReport {
     let params: Value = serde_json::from_str(&recorded.request.params).unwrap_or(Value::Null);
     let called = params.get(0).and_then(|call| call.get("data")).and_then(Value::as_str);
     let called: Option<Bytes> = called.and_then(|data| data.parse().ok());
-    let unit = target(recorded).and_then(|to| known.units.get(recorded.request.chain_id, to));
-    let decoded = called.as_ref().and_then(|data| known.call_in(data, unit));
+    let unit = target(recorded).and_then(|to| decoder.units.get(recorded.request.chain_id, to));
+    let decoded = called.as_ref().and_then(|data| decoder.call_in(data, unit));
     let (status, answer, answer_decoded) = match &recorded.answer {
         Some(ReadAnswer::Ok(json)) => {
             let answer: Value = serde_json::from_str(json).unwrap_or(Value::Null);
             let returned: Option<Bytes> = answer.as_str().and_then(|text| text.parse().ok());
             let words =
-                called.as_ref().zip(returned).and_then(|(call, returned)| known.answer_in(call, &returned, unit));
-            let words = words.or_else(|| logs_in_words(recorded.request.chain_id, &answer, known));
+                called.as_ref().zip(returned).and_then(|(call, returned)| decoder.answer_in(call, &returned, unit));
+            let words = words.or_else(|| logs_in_words(recorded.request.chain_id, &answer, decoder));
             ("ok", answer, words)
         }
         Some(ReadAnswer::Reverted(data)) => {
-            ("reverted", Value::String(alloy::hex::encode_prefixed(data)), Some(known.revert(data)))
+            ("reverted", Value::String(alloy::hex::encode_prefixed(data)), Some(decoder.revert(data)))
         }
         Some(ReadAnswer::Failed) => ("failed", Value::Null, None),
         None => ("unanswered", Value::Null, None),
@@ -316,13 +316,13 @@ pub fn read(recorded: &RecordedRead, known: &Decoder) -> ReadReport {
 }
 
 /// Describes the logs of an answer; `None` when it holds no logs, or an unknown one.
-fn logs_in_words(chain: u64, answer: &Value, known: &Decoder) -> Option<String> {
+fn logs_in_words(chain: u64, answer: &Value, decoder: &Decoder) -> Option<String> {
     /// Of many logs, a workflow usually looks for the last ones.
     const SHOWN: usize = 5;
     let logs = answer.as_array().filter(|logs| !logs.is_empty())?;
     let words = |log: &Value| {
         let log: Log = serde_json::from_value(log.clone()).ok()?;
-        known.log_in(&log.topics, &log.data, known.units.get(chain, log.address))
+        decoder.log_in(&log.topics, &log.data, decoder.units.get(chain, log.address))
     };
     let mut messages: Vec<String> = logs.iter().rev().take(SHOWN).map(words).collect::<Option<_>>()?;
     messages.reverse();

@@ -41,14 +41,14 @@ pub(crate) fn warning(ids: Option<&[U256]>) -> Option<String> {
     let Some(ids) = ids else {
         return Some(format!(
             "If it is a vault, or has scheduled workflows at a DittoEntryPoint, these still run and pay: its owner ends each \
-             with `cancel(id)` (docs/entry-point.md), and `{PROGRAM} list --owner ADDRESS` shows them."
+             with `cancel(id)` (docs/workflows/vaults.md), and `{PROGRAM} list --owner ADDRESS` shows them."
         ));
     };
     let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
     (!ids.is_empty()).then(|| {
         format!(
             "Its workflows at a DittoEntryPoint still run, and it pays for them: {}. Its owner ends each with `cancel(id)` \
-             (docs/entry-point.md).",
+             (docs/workflows/vaults.md).",
             ids.join(", ")
         )
     })

@@ -122,6 +122,10 @@ pub(crate) struct Published {
     pub at: At,
 }
 
+fn pins(blocks: &BTreeMap<u64, Block>) -> Vec<Pin> {
+    blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect()
+}
+
 /// As [`simulate`], also for a published workflow.
 pub(crate) async fn simulate_with<R: Runner>(
     project: &Project,
@@ -130,11 +134,11 @@ pub(crate) async fn simulate_with<R: Runner>(
     published: Option<Published>,
 ) -> anyhow::Result<DryRun> {
     let manifest = &project.manifest;
-    let mut known = Decoder::gather(manifest, &project.code);
+    let mut decoder = Decoder::gather(manifest, &project.code);
     let policy = publication::policy_in_force(manifest)?;
     let limits = Limits::default();
 
-    if let Some(failed) = compile_failure::<R>(project, &known, notes, &limits) {
+    if let Some(failed) = compile_failure::<R>(project, &decoder, notes, &limits) {
         return Ok(failed);
     }
     let mut chains = nodes::connect(manifest).await?;
@@ -142,8 +146,7 @@ pub(crate) async fn simulate_with<R: Runner>(
     let mut blocks = nodes::blocks(&chains, manifest.target_chain, target, &options.block).await?;
     read_rules(manifest, &chains, &mut blocks).await?;
     let mut warnings = later::advance(&mut chains, &mut blocks, target).await?;
-    let pins: Vec<Pin> =
-        blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
+    let pins = pins(&blocks);
     let edition = blocks[&manifest.target_chain].rules.edition;
     publication::check_edition(manifest, edition)?;
     let rpc = &chains[&manifest.target_chain];
@@ -190,11 +193,11 @@ pub(crate) async fn simulate_with<R: Runner>(
         recorded.report.outcome = Outcome::NothingToDo;
     }
     if !options.json {
-        known.units = Units::on(manifest.target_chain);
-        learn_units(manifest, &mut known.units, &recorded, &chains, &blocks).await;
+        decoder.units = Units::on(manifest.target_chain);
+        learn_units(manifest, &mut decoder.units, &recorded, &chains, &blocks).await;
     }
-    let mut described = describe_run::<R>(project, &recorded, &pinned, &known, notes, &limits);
-    described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
+    let mut described = describe_run::<R>(project, &recorded, &pinned, &decoder, notes, &limits);
+    described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &decoder).await;
     described.watching = runner.watching(manifest, &recorded, &blocks).await;
     described.watching.extend(subject.as_ref().and_then(|subject| longest_wait(subject, edition)));
     described.discards = discards;
@@ -206,18 +209,15 @@ pub(crate) async fn simulate_with<R: Runner>(
     if let Outcome::Calls(calls) = &recorded.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);
         let mut checked =
-            evaluation::check_calls(manifest, returned, evaluated.as_ref(), &policy, &mut known, &context).await;
+            evaluation::check_calls(manifest, returned, evaluated.as_ref(), &policy, &mut decoder, &context).await;
         refuser = checked.attribute(manifest, calls, block);
-        let own = hazards::echo::own_events(manifest, calls, &checked.events, &known);
+        let own = hazards::echo::own_events(manifest, calls, &checked.events, &decoder);
         if !own.is_empty() && (project.declared.is_some() || script.reacts_to(&own, block).await?) {
-            warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &known)));
+            warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &decoder)));
         }
         if project.declared.is_none() {
-            warnings.extend(Code::SwapWithoutMinimum.warnings(hazards::swaps::check_calls(
-                calls,
-                &recorded.reads,
-                &known,
-            )));
+            let unprotected = hazards::swaps::check_calls(calls, &recorded.reads, &decoder);
+            warnings.extend(Code::SwapWithoutMinimum.warnings(unprotected));
         }
         warnings.extend(checked.warnings);
         refusal = checked.refusal;
@@ -252,7 +252,7 @@ async fn read_rules(
 }
 
 /// The report for code that does not compile, which needs no endpoint.
-fn compile_failure<R: Runner>(project: &Project, known: &Decoder, notes: &Notes, limits: &Limits) -> Option<DryRun> {
+fn compile_failure<R: Runner>(project: &Project, decoder: &Decoder, notes: &Notes, limits: &Limits) -> Option<DryRun> {
     if project.declared.is_some() || project.code.len() > limits.code_bytes as usize {
         return None;
     }
@@ -262,7 +262,7 @@ fn compile_failure<R: Runner>(project: &Project, known: &Decoder, notes: &Notes,
             project,
             &RecordedRun::without_run(outcome),
             &Pinned::default(),
-            known,
+            decoder,
             notes,
             limits,
         ),
@@ -463,7 +463,7 @@ fn describe_run<R: Runner>(
     project: &Project,
     recorded: &RecordedRun,
     pinned: &Pinned,
-    known: &Decoder,
+    decoder: &Decoder,
     notes: &Notes,
     limits: &Limits,
 ) -> RunReport {
@@ -471,7 +471,7 @@ fn describe_run<R: Runner>(
     let notes = notes.take();
     let facts =
         Facts { code: &project.code, args: &project.manifest.args, limits, wall: report.wall, reads, notes: &notes };
-    let calls = report::calls(&report.outcome, known);
+    let calls = report::calls(&report.outcome, decoder);
     let problem = explain(&report.outcome, &facts).map(|explanation| Problem {
         message: explanation.headline,
         line: explanation.line,
@@ -499,11 +499,11 @@ fn describe_run<R: Runner>(
             code_bytes: project.code_bytes().len(),
             log_lines: report.logs.len(),
         },
-        reads: reads.iter().map(|read| report::read(read, known)).collect(),
+        reads: reads.iter().map(|read| report::read(read, decoder)).collect(),
         logs: report.logs.clone(),
         calls,
         limits: limits.clone(),
-        session_limits: session_limits(&project.manifest, known),
+        session_limits: session_limits(&project.manifest, decoder),
         policy: None,
         trial: None,
         events: Vec::new(),
@@ -517,9 +517,9 @@ fn describe_run<R: Runner>(
 }
 
 /// The limits that the chain enforces, as text.
-fn session_limits(manifest: &Manifest, known: &Decoder) -> Vec<String> {
+fn session_limits(manifest: &Manifest, decoder: &Decoder) -> Vec<String> {
     let limits = limits::explicit(manifest).ok().flatten();
-    limits.map(|limits| limits.in_units(&known.units.all_here()).in_words()).unwrap_or_default()
+    limits.map(|limits| limits.in_units(&decoder.units.all_here()).in_words()).unwrap_or_default()
 }
 
 #[cfg(test)]

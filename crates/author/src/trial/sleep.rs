@@ -1,4 +1,4 @@
-//! Describes how operators watch a workflow while it is idle (docs/idle-workflows.md).
+//! Describes how operators watch a workflow while it is idle (docs/design/architecture.md).
 
 use std::collections::BTreeMap;
 

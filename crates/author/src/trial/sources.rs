@@ -86,11 +86,11 @@ impl Sources {
     /// When the endpoint does not respond.
     pub(crate) async fn vaults(&self, vaults: &[Address], for_programs: bool) -> anyhow::Result<Option<Vaults>> {
         let Some(registry) = &self.entry_point else { return Ok(None) };
-        let mut known = Decoder::standard();
+        let mut decoder = Decoder::standard();
         if !for_programs {
-            known.units = Units::on(registry.rpc.chain());
+            decoder.units = Units::on(registry.rpc.chain());
         }
-        registry.read(vaults, &mut known).await.map(Some)
+        registry.read(vaults, &mut decoder).await.map(Some)
     }
 }
 

@@ -160,7 +160,7 @@ pub(crate) struct FullStatus {
     /// All of its findings.
     pub diagnostics: Vec<Diagnostic>,
     /// The names that the workflow's code contains.
-    pub known: Decoder,
+    pub decoder: Decoder,
     pub grant: Option<GrantStatus>,
     pub dates: DueDates,
     pub losses: Losses,
@@ -188,20 +188,20 @@ impl FullStatus {
         let _cache = Cache::open(network);
         let found = published::find(network, id).await?;
         let code = published::code(network, &found).await;
-        let mut known = nearby.known.clone();
+        let mut decoder = nearby.known.clone();
         if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
-            known.learn_code(text);
+            decoder.learn_code(text);
         }
         let saved = read_saved_state(network, &found).await;
         let mut follows = Following::of_workflow(network, &found).await;
-        let mut status = inspect::at(network, found, last.max(REPEATED), &known).await?;
+        let mut status = inspect::at(network, found, last.max(REPEATED), &decoder).await?;
         let saved = match saved {
             Err(error) if error.is::<RpcError>() => return Err(error),
             saved => saved,
         };
         status.add_hindrances(saved.as_ref().err().map(|error| Code::SavedState.error(error.to_string())));
         let script = nodes.map(|_| attempt::for_assessment as RunScript);
-        let scope = Scope { nodes: nodes.map_or(&[], Vec::as_slice), script, ..Scope::new(network, &known) };
+        let scope = Scope { nodes: nodes.map_or(&[], Vec::as_slice), script, ..Scope::new(network, &decoder) };
         let mut assessment = assess(&scope, &status, &mut Memory::default()).await;
         assessment.add_to(&mut status);
         // A workflow that has ended may have given up items too.
@@ -219,7 +219,7 @@ impl FullStatus {
         let Assessment { mut verdict, overdue: missed, failed_read, summary, budgets_renew, .. } = assessment;
         let search = |runs| Search { runs, nodes: nodes_for_losses, names_items: true, is_overdue: missed.is_some() };
         let mut losses = match searched_runs {
-            Some(runs) => Losses::read(network, &status, &known, search(runs)).await,
+            Some(runs) => Losses::read(network, &status, &decoder, search(runs)).await,
             None => Losses::default(),
         };
         if let (Some(progress), Some(Ok(tried))) = (&mut losses.progress, &tried)
@@ -264,14 +264,14 @@ impl FullStatus {
             missed: missed.map(|missed| missed.after_name().to_string()),
             congestion,
             warnings: rendered(&warnings),
-            ..assemble(network, status, &known, nearby, attempt)
+            ..assemble(network, status, &decoder, nearby, attempt)
         };
         Ok(Self {
             status,
             verdict,
             failed_read,
             diagnostics,
-            known,
+            decoder,
             grant,
             dates,
             losses,
@@ -419,7 +419,7 @@ async fn read_saved_state(network: &Network, found: &Found) -> anyhow::Result<Op
 fn assemble(
     network: &Network,
     status: WorkflowStatus,
-    known: &Decoder,
+    decoder: &Decoder,
     nearby: &Nearby,
     attempt: Option<anyhow::Result<Attempt>>,
 ) -> Status {
@@ -445,7 +445,7 @@ fn assemble(
         session_key: found.workflow.sessionKey,
         session_open: session.is_some(),
         session_until: session.map(|session| session.validUntil.to::<u64>()).filter(|end| *end != 0),
-        triggers: describe::with_feeds(describe::all_published(&found.workflow, known), &found.options()),
+        triggers: describe::with_feeds(describe::all_published(&found.workflow, decoder), &found.options()),
         feeds: Vec::new(),
         valid_after: (after != 0).then_some(after),
         valid_until: (until != 0).then_some(until),

@@ -61,21 +61,21 @@ pub(crate) struct Summary {
     /// Its declared calls, or else those of its last success.
     pub calls: Vec<Call>,
     /// The workflow's functions and tokens.
-    pub known: Decoder,
+    pub decoder: Decoder,
 }
 
 impl Summary {
     /// Describes a workflow that has ended. It leaves out what the endpoint does not return.
-    pub(crate) async fn read(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
+    pub(crate) async fn read(network: &Network, status: &WorkflowStatus, decoder: &Decoder) -> Self {
         let code = published::code(network, &status.found).await.unwrap_or_default();
-        Self::with_code(network, status, known, &code, false).await
+        Self::with_code(network, status, decoder, &code, false).await
     }
 
     /// If a run `is_expected`, this also checks the funds for its payments.
     pub(super) async fn with_code(
         network: &Network,
         status: &WorkflowStatus,
-        known: &Decoder,
+        decoder: &Decoder,
         code: &[u8],
         is_expected: bool,
     ) -> Self {
@@ -104,9 +104,9 @@ impl Summary {
         let may_repeat = steps.is_none() && unreverted >= REPEATED && status.continued.is_empty();
         let lacks_payments = may_repeat && runs.len() < REPEATED && runs.iter().all(|run| paid(&run.calls).is_some());
 
-        let mut known = known.clone();
-        known.learn_code(&script);
-        known.units = Units::on(rpc.chain());
+        let mut decoder = decoder.clone();
+        decoder.learn_code(&script);
+        decoder.units = Units::on(rpc.chain());
         let moved = runs.iter().take(1).flat_map(|last| last.changes.0.keys());
         let tokens = expected.iter().flat_map(|payments| payments.sums.keys()).chain(moved).flatten().copied();
         let read = workflow
@@ -116,17 +116,17 @@ impl Summary {
         let calls = steps.into_iter().flatten().chain(runs.iter().take(1).flat_map(|last| &last.calls));
         let taken = calls.filter(|call| call.data.starts_with(&transferFromCall::SELECTOR)).map(|call| call.to.into());
         let granted = status.grant.as_ref().and_then(|grant| grant.token);
-        known.units.learn(rpc, block.hash, tokens.chain(taken).chain(read).chain(granted).collect::<Vec<_>>()).await;
+        decoder.units.learn(rpc, block.hash, tokens.chain(taken).chain(read).chain(granted).collect::<Vec<_>>()).await;
 
-        let last = runs.first().and_then(|last| match sentence::paid(store.split(&last.calls).0, &known.units) {
+        let last = runs.first().and_then(|last| match sentence::paid(store.split(&last.calls).0, &decoder.units) {
             Some(payments) => Some(format!("paid {payments}")),
             None => {
-                let changes = last.changes.in_words(&known.units).into_iter().map(|(amount, _)| amount);
+                let changes = last.changes.in_words(&decoder.units).into_iter().map(|(amount, _)| amount);
                 changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
             }
         });
         let shortfall = match expected {
-            Some(payments) if is_checked => Payer::new(network, status).shortfall(&payments, &known.units).await,
+            Some(payments) if is_checked => Payer::new(network, status).shortfall(&payments, &decoder.units).await,
             _ => Ok(None),
         };
         let describe_shortfall = |lack: String| match steps {
@@ -136,10 +136,10 @@ impl Summary {
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         let prices = price_names(network, &workflow).await;
         Self {
-            sentence: sentence::plain(&workflow, steps, slot_seconds, &known, &prices),
+            sentence: sentence::plain(&workflow, steps, slot_seconds, &decoder, &prices),
             calls: steps.or(runs.first().map(|last| &last.calls[..])).unwrap_or_default().to_vec(),
-            known: known.clone(),
-            grant: status.grant.as_ref().map(|grant| describe_grant(grant, &known.units)),
+            decoder: decoder.clone(),
+            grant: status.grant.as_ref().map(|grant| describe_grant(grant, &decoder.units)),
             last,
             next: status.next(network, 1).first().map(|next| found.due_dates().in_words(next.at)),
             is_disarmed: status.is_armed() == Some(false),

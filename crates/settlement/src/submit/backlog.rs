@@ -244,7 +244,9 @@ mod tests {
     fn on_a_slow_chain_an_outbid_transaction_yields_and_queues_for_one_block() {
         let fast = space(30_000_000, &[1, 99, 99]);
         let mut blocks = fast.blocks().to_vec();
-        for block in &mut blocks { block.timestamp *= 12; }
+        for block in &mut blocks {
+            block.timestamp *= 12;
+        }
         let slow = view(BlockSpace::new(blocks), 0);
         assert_eq!([101_000, 106_000].map(|now_ms| slow.yields_for(BID.tip, now_ms)), [5_000, 0]);
         assert_eq!([slow.yields_for(99, 101_000), view(fast, 0).yields_for(BID.tip, 100_000)], [0, 0]);

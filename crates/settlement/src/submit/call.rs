@@ -279,7 +279,9 @@ mod tests {
         let tasks: Vec<Task> = (1..=2).map(task).collect();
         let long = |bytes: usize| {
             let mut tasks = tasks.clone();
-            for task in &mut tasks { task.op.call_data = vec![1; bytes].into(); }
+            for task in &mut tasks {
+                task.op.call_data = vec![1; bytes].into();
+            }
             network().fits(&tasks)
         };
         assert!(long(62_000) && !long(MAX_CALL_DATA), "geth takes 128 KiB");

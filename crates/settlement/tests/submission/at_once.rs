@@ -53,7 +53,11 @@ pub async fn certificates_wait_without_a_nonce_for_the_balance_and_for_a_delegat
         fixture.executes(&rig, &measured).await;
         rig.crash().await;
         let for_one = U256::from(sent.gas) * U256::from(sent.signed[0].max_fee / 4 * 5);
-        let (method, limiting, usual) = if is_delegated { ("anvil_setCode", json!(format!("0xef0100{}", "ab".repeat(20))), json!("0x")) } else { ("anvil_setBalance", json!(for_one), json!(U256::from(10_u128.pow(21)))) };
+        let (method, limiting, usual) = if is_delegated {
+            ("anvil_setCode", json!(format!("0xef0100{}", "ab".repeat(20))), json!("0x"))
+        } else {
+            ("anvil_setBalance", json!(for_one), json!(U256::from(10_u128.pow(21))))
+        };
         fixture.chain.ask(method, json!([fixture.chain.submitter.address(), limiting])).await;
         // A submitter reads its account once for each head, so the change needs a block.
         let rig = rig_at_a_fixed_base_fee(fixture).await;

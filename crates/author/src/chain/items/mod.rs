@@ -159,16 +159,16 @@ impl Run {
 
 impl Item {
     /// Why it was skipped; empty if it was not.
-    pub(crate) fn reason(&self, known: &Decoder) -> String {
-        self.skipped.as_ref().map(|skipped| reason(skipped, known)).unwrap_or_default()
+    pub(crate) fn reason(&self, decoder: &Decoder) -> String {
+        self.skipped.as_ref().map(|skipped| reason(skipped, decoder)).unwrap_or_default()
     }
 }
 
 /// Why an item or event is skipped.
-pub(crate) fn reason(skipped: &Skipped, known: &Decoder) -> String {
+pub(crate) fn reason(skipped: &Skipped, decoder: &Decoder) -> String {
     match skipped.failure {
         Failure::Reverted if skipped.data.is_empty() => "a call reverts without a reason".to_owned(),
-        Failure::Reverted => format!("a call reverts: {}", known.revert(&skipped.data)),
+        Failure::Reverted => format!("a call reverts: {}", decoder.revert(&skipped.data)),
         Failure::ReturnedFalse => "the token returns false".to_owned(),
         Failure::NotAllowed => "the policy or the session's limits do not allow its calls".to_owned(),
         Failure::TooLarge => "it needs more gas than `max_call_gas` or an operation allows".to_owned(),

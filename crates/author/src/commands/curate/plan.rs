@@ -15,6 +15,7 @@ use super::followers::{self, TrialFlags};
 use super::warnings::{NOT_FOR_VAULTS, own_addresses};
 use crate::chain::block::{Block, Rules};
 use crate::chain::network::Network;
+use crate::chain::owners::optional;
 use crate::model::manifest::{Form, Manifest};
 use crate::model::project::Project;
 use crate::model::{curated_steps, publication};
@@ -129,14 +130,16 @@ impl Curated<'_> {
             return Ok(Vec::new());
         }
         let mut steps = Vec::new();
-        // `codeOf` reverts for an unknown hash. A failed request counts as unknown too, and plans the upload.
-        let is_stored =
-            async |hash| rpc.call(registry, &WorkflowRegistry::codeOfCall { codeHash: hash }, block.hash).await.is_ok();
-        if !is_stored(built.hash).await {
+        // `codeOf` reverts for an unknown hash.
+        let is_stored = async |hash| {
+            let answer = rpc.call(registry, &WorkflowRegistry::codeOfCall { codeHash: hash }, block.hash).await;
+            optional(answer).map(|content| content.is_some())
+        };
+        if !is_stored(built.hash).await? {
             let call = WorkflowRegistry::publishCodeCall { code: built.code.clone().into() }.abi_encode();
             steps.push(step("publish the code".into(), registry, call));
         }
-        if !is_stored(policy_hash).await {
+        if !is_stored(policy_hash).await? {
             let call = WorkflowRegistry::publishPolicyCall { policy }.abi_encode();
             steps.push(step("publish the policy".into(), registry, call));
         }

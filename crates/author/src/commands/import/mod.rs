@@ -302,7 +302,7 @@ fn check_round_trip(project: &Project, job: &ImportedJob) -> Result<(), String> 
 }
 
 fn report(project: &Project, job: &ImportedJob, directory: &Path) -> JobReport {
-    let known = Decoder::gather(&project.manifest, "");
+    let decoder = Decoder::gather(&project.manifest, "");
     JobReport {
         job: job.id.clone(),
         directory: directory.to_owned(),
@@ -310,7 +310,7 @@ fn report(project: &Project, job: &ImportedJob, directory: &Path) -> JobReport {
         due: describe::triggers(&project.manifest),
         limits: describe::limits(&project.manifest),
         added: Vec::new(),
-        calls: report::of_calls(&job.calls, &known),
+        calls: report::of_calls(&job.calls, &decoder),
         code_hash: job.code_hash,
         code_bytes: job.code.len(),
     }

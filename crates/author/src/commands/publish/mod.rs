@@ -173,7 +173,7 @@ struct Published {
 }
 
 async fn send_steps(prepared: &Prepared, sender: &Sender, quiet: bool) -> anyhow::Result<Published> {
-    let Prepared { network, keys, plan, steps, known, .. } = prepared;
+    let Prepared { network, keys, plan, steps, decoder, .. } = prepared;
     let Network { rpc, contracts, .. } = network;
     let mut published = Published { transactions: Vec::new(), id: plan.published };
     if !quiet {
@@ -183,7 +183,7 @@ async fn send_steps(prepared: &Prepared, sender: &Sender, quiet: bool) -> anyhow
         let receipt = match step {
             Step::Transaction { intent, .. } => {
                 // Earlier steps may have changed the cost.
-                let gas = transaction_gas(rpc, intent, sender.payer(), known).await?;
+                let gas = transaction_gas(rpc, intent, sender.payer(), decoder).await?;
                 sender.send(intent, gas).await?
             }
             Step::Operation { what, calls, gas: _ } => {
@@ -193,13 +193,13 @@ async fn send_steps(prepared: &Prepared, sender: &Sender, quiet: bool) -> anyhow
                 let Some(owner) = &keys.owner else { continue };
                 let account = plan.wanted.account;
                 let data = operation::call_data(calls);
-                let gas = operation_gas(network, account, what, &data, known).await?;
+                let gas = operation_gas(network, account, what, &data, decoder).await?;
                 let fees = steps.operation_fees;
                 let draft = operation::Draft { account, call_data: data, call_gas: gas, fees };
                 let signed = operation::sign(network, draft, owner, sender.address(), what.clone()).await?;
                 signed.rehearse(rpc, sender.address()).await?;
                 let receipt = sender.send(&signed.intent, signed.gas).await?;
-                signed.succeeded(&receipt, known)?;
+                signed.succeeded(&receipt, decoder)?;
                 published.id = published_id(&receipt, contracts).or(published.id);
                 receipt
             }

@@ -16,7 +16,7 @@ use crate::system::println;
 /// Columns before the text of an entry.
 const INDENT: usize = 11;
 
-/// The rule for checks that produce no operation: docs/idle-workflows.md.
+/// The rule for checks that produce no operation: docs/design/architecture.md.
 const WATCHING: &str = "free while the session is open and one run can be paid. Busy operators share their time equally between \
     payers, and check slow scripts and heavy conditions last.";
 

@@ -90,7 +90,7 @@ impl<'a> Choice<'a> {
         network: &Network,
         found: &Found,
         ledger: &Ledger,
-        known: &Decoder,
+        decoder: &Decoder,
     ) -> anyhow::Result<()> {
         let Network { rpc, contracts, block, .. } = network;
         let account = found.workflow.account;
@@ -117,7 +117,7 @@ impl<'a> Choice<'a> {
                 if outcome.returnedFalse {
                     self.left.push((item, "the token still returns false".to_owned()));
                 } else if !outcome.ok {
-                    self.left.push((item, format!("it still reverts: {}", known.revert(&outcome.reason))));
+                    self.left.push((item, format!("it still reverts: {}", decoder.revert(&outcome.reason))));
                 } else if let Some(refusal) = permits.refusal(run, item, &self.chosen) {
                     self.left.push((item, refusal));
                 } else {

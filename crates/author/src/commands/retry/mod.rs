@@ -66,10 +66,10 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let _cache = Cache::open(&network);
     let found = published::find(&network, options.id.id(&network).await?).await?;
     let account = found.workflow.account;
-    let mut known = Decoder::standard();
+    let mut decoder = Decoder::standard();
     // The code only provides names for calls and errors, so a failed read leaves them in hexadecimal.
     if let Ok(code) = published::code(&network, &found).await {
-        known.learn_code(&String::from_utf8_lossy(&code));
+        decoder.learn_code(&String::from_utf8_lossy(&code));
     }
     let mut ledger = Ledger::read(&network, &found, usize::MAX).await?;
     let has_events = found.for_operators().events().next().is_some();
@@ -101,14 +101,14 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
         if options.items.is_empty() {
             choice.keep_current_addresses(&ledger);
         }
-        Box::pin(choice.keep_payable(&network, &found, &ledger, &known)).await?;
+        Box::pin(choice.keep_payable(&network, &found, &ledger, &decoder)).await?;
         warn_of_old_addresses(&choice, &ledger);
     }
     if !flags.json {
-        known.units = Units::on(network.rpc.chain());
+        decoder.units = Units::on(network.rpc.chain());
         let called = choice.chosen.iter().flat_map(|(_, item)| item.calls.iter().map(|call| call.to.into()));
-        known.units.learn(&network.rpc, network.block.hash, called).await;
-        show(&choice, options.settled, &known);
+        decoder.units.learn(&network.rpc, network.block.hash, called).await;
+        show(&choice, options.settled, &decoder);
     } else if choice.chosen.is_empty() {
         // No report follows that could give the reasons.
         for (item, reason) in &choice.left {
@@ -230,14 +230,14 @@ async fn warn_of_removed_items(network: &Network, found: &Found, ledger: &Ledger
     }
 }
 
-fn show(choice: &Choice<'_>, settles: bool, known: &Decoder) {
+fn show(choice: &Choice<'_>, settles: bool, decoder: &Decoder) {
     for (run, item) in &choice.chosen {
         let name = format!("{:?}, due at {}", item.key.to_string(), timestamp(run.due));
         if settles {
             println!("  {DIM}settle{DIM:#} {name}, without a payment");
             continue;
         }
-        for call in report::of_calls(&item.calls, known) {
+        for call in report::of_calls(&item.calls, decoder) {
             println!("  {DIM}pay{DIM:#}    {name}: {}", report::in_words(&call));
         }
     }

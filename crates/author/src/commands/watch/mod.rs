@@ -296,8 +296,8 @@ impl<'a> Watcher<'a> {
             return Ok(Vec::new());
         }
         let Some(registry) = &sources.entry_point else { return Ok(Vec::new()) };
-        let mut known = Decoder::standard();
-        let found = registry.read_active(vaults, &mut known).await?;
+        let mut decoder = Decoder::standard();
+        let found = registry.read_active(vaults, &mut decoder).await?;
         let all = || found.iter().flat_map(|vault| vault.workflows.iter().map(|workflow| (vault.vault, workflow)));
         if !self.has_checked && all().next().is_some() {
             println!("watching {} of vaults", counted(all().count(), "workflow"));
@@ -481,7 +481,7 @@ impl<'a> Watcher<'a> {
         let patience = self.options.patience.unwrap_or_else(|| patience(network));
         let scope = Scope {
             network,
-            known: &self.nearby.known,
+            decoder: &self.nearby.known,
             nodes: &self.options.rpc,
             patience,
             script: Some(attempt::for_assessment),

@@ -155,9 +155,9 @@ fn exceeded_limits_are_reported() {
     let broken = in_units.breaches(&[transfer(0x11, 100_000_001)]);
     assert!(broken[0].contains("`amount` is 100.000001 USDC"), "{broken:?}");
 
-    let known = crate::model::decoder::Decoder::gather(&manifest, "");
+    let decoder = crate::model::decoder::Decoder::gather(&manifest, "");
     let policy = publication::policy(&manifest).unwrap();
-    let verdict = crate::trial::policy_check::policy(&manifest, &policy, &[transfer(0x13, 1)], &known);
+    let verdict = crate::trial::policy_check::policy(&manifest, &policy, &[transfer(0x13, 1)], &decoder);
     assert!(!verdict.allowed && verdict.breach.unwrap().contains("session's limits"));
 }
 

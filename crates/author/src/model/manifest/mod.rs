@@ -40,7 +40,7 @@ const PREFIX: &str = "WORKFLOW_";
 /// Stands for the workflow's account, in the arguments of steps and in `where`.
 pub(crate) const ACCOUNT: &str = "$account";
 
-// Every field must be public, because users write `Manifest { interval, ..other }` (docs/promises.md).
+// Every field must be public, because users write `Manifest { interval, ..other }` (docs/design/compatibility.md).
 #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Manifest {

@@ -58,22 +58,22 @@ impl Signed {
     ///
     /// # Errors
     /// When the calls reverted. The error gives the reason.
-    pub(crate) fn succeeded(&self, receipt: &TransactionReceipt, known: &Decoder) -> anyhow::Result<()> {
+    pub(crate) fn succeeded(&self, receipt: &TransactionReceipt, decoder: &Decoder) -> anyhow::Result<()> {
         let logs = receipt.logs().iter().map(|log| log.inner.clone());
-        let Some(why) = self.failure(logs, known)? else { return Ok(()) };
+        let Some(why) = self.failure(logs, decoder)? else { return Ok(()) };
         bail!("{}: the account's calls reverted: {why}", self.intent.what)
     }
 
     /// Why the account's calls failed, according to the transaction's logs.
-    fn failure(&self, logs: impl Iterator<Item = Log>, known: &Decoder) -> anyhow::Result<Option<String>> {
-        let mut decoder = OutcomeDecoder::default();
+    fn failure(&self, logs: impl Iterator<Item = Log>, decoder: &Decoder) -> anyhow::Result<Option<String>> {
+        let mut outcomes = OutcomeDecoder::default();
         let outcome = logs
             .filter(|log| log.address == self.entry_point)
-            .filter_map(|log| decoder.decode(log.topics(), &log.data.data))
+            .filter_map(|log| outcomes.decode(log.topics(), &log.data.data))
             .find(|outcome| outcome.operation == self.hash)
             .context("the transaction's logs hold no result of the operation from the EntryPoint")?;
         Ok(outcome.failure.map(|failure| match failure {
-            OperationFailure::Calls(data) | OperationFailure::Paymaster(data) => known.revert(&data),
+            OperationFailure::Calls(data) | OperationFailure::Paymaster(data) => decoder.revert(&data),
             OperationFailure::NoReason => "it ran out of gas".to_owned(),
         }))
     }

@@ -58,7 +58,7 @@ impl Plan {
 
     /// The calls that open or change the session, and their purposes.
     async fn session_calls(&mut self, inputs: Inputs<'_>) -> anyhow::Result<(Vec<Call>, Vec<String>)> {
-        let Inputs { network, found, known, .. } = inputs;
+        let Inputs { network, found, decoder, .. } = inputs;
         let wanted = &self.wanted;
         let module = network.contracts.validator_module;
         let keep_earlier = inputs.choices.keep_earlier;
@@ -71,7 +71,7 @@ impl Plan {
         }
         let revoke = |key| call_to(module, revokeSessionCall { sessionKey: key }.abi_encode());
         if found.session.is_none()
-            && let Some(key) = room::session_to_remove(network, wanted.account, known).await?
+            && let Some(key) = room::session_to_remove(network, wanted.account, decoder).await?
         {
             calls.push(revoke(key));
             parts.push(format!("remove the unused session {key}"));
@@ -179,14 +179,14 @@ impl Plan {
         replaces: Vec<WorkflowId>,
         counted: Successes,
     ) -> anyhow::Result<WorkflowRegistry::Workflow> {
-        let Inputs { network, manifest, known, .. } = inputs;
+        let Inputs { network, manifest, decoder, .. } = inputs;
         let unlisted = replaces.get(MAX_REPLACES).copied();
         let named = network.block.rules.edition.rules().second_sdk;
         let args = publication::published_args(manifest, Beside { replaces, counted, named })?;
         let mut options = read_options(args.as_bytes());
         let mut run_options = RunOptions::read(&args);
         if let Some(id) = unlisted {
-            let Successes { count, last } = succession::successes_until(network, id, known).await?;
+            let Successes { count, last } = succession::successes_until(network, id, decoder).await?;
             options.earlier = Successes {
                 count: count.max(options.earlier.count),
                 last: last.max(options.earlier.last).max(counted.last),
@@ -216,7 +216,7 @@ impl Plan {
         }
         if let Some(old) = self.replaced.last() {
             let (takeover, warning) =
-                succession::takeover(network, old, &self.wanted.workflow, known, inputs.script).await?;
+                succession::takeover(network, old, &self.wanted.workflow, decoder, inputs.script).await?;
             options.takes_over = takeover.map(Box::new);
             self.warnings.extend(warning);
             if takeover.is_some_and(|takeover| takeover.events_since.is_some()) {

@@ -58,7 +58,7 @@ pub(crate) struct Inputs<'a> {
     pub manifest: &'a Manifest,
     pub choices: Choices,
     pub found: &'a OnChain,
-    pub known: &'a Decoder,
+    pub decoder: &'a Decoder,
     /// `None` where scripts cannot run.
     pub script: Option<RunScript>,
 }

@@ -18,7 +18,7 @@ pub(super) async fn check_payment(
     status: &WorkflowStatus,
     summary: &Summary,
 ) -> Result<Option<Diagnostic>, RpcError> {
-    let units = &summary.known.units;
+    let units = &summary.decoder.units;
     let warning = |lack: String| Code::LacksFunds.warning(format!("its next payment needs {lack}"));
     if let Some(grant) = status.grant.as_ref().filter(|grant| grant.balance < grant.per_run) {
         let [needed, has] = [grant.per_run, grant.balance].map(|amount| sentence::amount(grant.token, amount, units));

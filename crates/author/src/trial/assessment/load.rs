@@ -59,7 +59,7 @@ impl<'a> Loader<'a> {
 
         let code =
             published::code(network, &status.found).await.map_err(|error| FailedRead::Code(rpc_cause(&error)))?;
-        let summary = Summary::with_code(network, status, scope.known, &code, self.facts.outlook.is_expected).await;
+        let summary = Summary::with_code(network, status, scope.decoder, &code, self.facts.outlook.is_expected).await;
         self.facts.summary = Some(summary.clone());
         self.facts.steps = self.check_steps(&summary).await?;
         if !summary.is_certain && status.state == State::Active {
@@ -85,7 +85,7 @@ impl<'a> Loader<'a> {
         let outlook = self.facts.outlook;
         let simulates = outlook.is_expected && self.is_granted() && !self.is_refused() && summary.shortfall.is_none();
         let calls = if summary.is_certain { &summary.calls[..] } else { &[] };
-        let steps = Steps { network: scope.network, found: &status.found, policy, calls, known: &summary.known };
+        let steps = Steps { network: scope.network, found: &status.found, policy, calls, decoder: &summary.decoder };
         let judged = Box::pin(steps.judge(simulates)).await?;
         let lasting = judged.problems.into_iter().find(|problem| !outlook.may_pass(problem, calls));
         let mut findings = Vec::from_iter(lasting.map(|problem| self.explain(problem)));

@@ -38,7 +38,7 @@ use crate::trial::summary::Summary;
 #[derive(Clone, Copy)]
 pub(crate) struct Scope<'a> {
     pub network: &'a Network,
-    pub known: &'a Decoder,
+    pub decoder: &'a Decoder,
     /// Endpoints of other chains.
     pub nodes: &'a [RpcFlag],
     /// The seconds after which an owed run is overdue.
@@ -50,8 +50,8 @@ pub(crate) struct Scope<'a> {
 impl<'a> Scope<'a> {
     /// Uses the default patience, and runs no scripts.
     #[must_use]
-    pub(crate) fn new(network: &'a Network, known: &'a Decoder) -> Self {
-        Self { network, known, nodes: &[], patience: overdue::patience(network), script: None }
+    pub(crate) fn new(network: &'a Network, decoder: &'a Decoder) -> Self {
+        Self { network, decoder, nodes: &[], patience: overdue::patience(network), script: None }
     }
 }
 

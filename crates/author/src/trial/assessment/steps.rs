@@ -29,7 +29,7 @@ pub(super) struct Steps<'a> {
     pub found: &'a Found,
     pub policy: &'a Policy,
     pub calls: &'a [Call],
-    pub known: &'a Decoder,
+    pub decoder: &'a Decoder,
 }
 
 #[derive(Default)]
@@ -44,7 +44,7 @@ pub(super) struct Judged {
 impl Steps<'_> {
     /// Unless it `simulates` the calls, this finds only what prevents a run in any state of the chain.
     pub(super) async fn judge(&self, simulates: bool) -> Result<Judged, FailedRead> {
-        let Self { network, found, policy, calls, known } = *self;
+        let Self { network, found, policy, calls, decoder } = *self;
         let Network { rpc, block, .. } = network;
         let single =
             |problem: Option<Diagnostic>| Ok(Judged { problems: Vec::from_iter(problem), ..Judged::default() });
@@ -52,7 +52,7 @@ impl Steps<'_> {
             return single(Some(self.breach(Code::Policy, &breach).await));
         }
         let session = SessionId::from(&found.workflow);
-        let permissions = Permissions::read(network, session, known.clone()).await?;
+        let permissions = Permissions::read(network, session, decoder.clone()).await?;
         let session_calls = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
         let least_prefund = found.prefund(block, cost::LEAST_CALL_GAS, &[]);
         let lasting = permissions.refusal(session_calls.clone(), Some(least_prefund)).on_any_day;
@@ -99,7 +99,7 @@ impl Steps<'_> {
                 Some(self.breach(Code::CallGas, &Breach::Gas { gas, cap: policy.maxCallGas }).await)
             }
             (Some(refusal @ Refusal::Policy(breach)), None) => Some(self.breach(refusal.code(), breach).await),
-            (Some(refusal), None) => Some(refusal.code().error(evaluation::in_words(refusal, &permissions.known))),
+            (Some(refusal), None) => Some(refusal.code().error(evaluation::in_words(refusal, &permissions.decoder))),
             (None, _) => found.lacks_prefund(network, prefund),
         });
         let too_large = built.and_then(|built| size::above_limit(rpc.chain(), &built.task.op.call_data));
@@ -120,11 +120,11 @@ impl Steps<'_> {
             account: self.found.workflow.account,
             measured,
         };
-        Box::pin(operation::trial(&context, self.calls, self.known)).await
+        Box::pin(operation::trial(&context, self.calls, self.decoder)).await
     }
 
     async fn breach(&self, code: Code, breach: &Breach) -> Diagnostic {
-        let message = format!("the policy refuses its calls: {}", policy_check::in_words(breach, self.known));
+        let message = format!("the policy refuses its calls: {}", policy_check::in_words(breach, self.decoder));
         let refusal = code.error(message).remedy(Join::Sentence, "Correct the policy, and publish again");
         let call_gas = if let Breach::Gas { gas, .. } = breach { *gas } else { 0 };
         let demand = Demand { calls: self.calls, call_gas, fee_per_gas: 0 };

@@ -24,8 +24,8 @@ pub(crate) struct Failing {
 }
 
 impl Failing {
-    pub(crate) fn in_words(&self, known: &Decoder) -> String {
-        let reason = self.revert.as_ref().map_or("the token returns false".to_owned(), |data| known.revert(data));
+    pub(crate) fn in_words(&self, decoder: &Decoder) -> String {
+        let reason = self.revert.as_ref().map_or("the token returns false".to_owned(), |data| decoder.revert(data));
         format!("{:?}: {reason}", self.key)
     }
 }

@@ -29,7 +29,7 @@ pub(crate) async fn check_calls(
     returned: &[Call],
     evaluated: Option<&Evaluated>,
     policy: &Policy,
-    known: &mut Decoder,
+    decoder: &mut Decoder,
     context: &RunContext<'_>,
 ) -> CheckedCalls {
     let list = List::read(returned);
@@ -48,11 +48,12 @@ pub(crate) async fn check_calls(
     let measured = accepted.map(|built| built.call_gas_used);
     let mut checked = match tried {
         [] => CheckedCalls::without_calls(),
-        tried => call_check::check(manifest, tried, measured, policy, known, context).await,
+        tried => call_check::check(manifest, tried, measured, policy, decoder, context).await,
     };
     if let Some(list) = &list {
         let tries_all = tried.len() == list.items.iter().map(|item| item.calls.len()).sum::<usize>();
-        add_whole_list(&mut checked, &ListCheck { manifest, list, tries_all, evaluated, policy, context }, known).await;
+        add_whole_list(&mut checked, &ListCheck { manifest, list, tries_all, evaluated, policy, context }, decoder)
+            .await;
         if !tries_all && matches!(evaluation, Some(Evaluation::Refused(_))) {
             // One item's cost says nothing about the run's.
             checked.cost = None;
@@ -66,8 +67,8 @@ pub(crate) async fn check_calls(
         return checked;
     };
     match &evaluated.evaluation {
-        Evaluation::Operation(built) => add_operation(&mut checked, evaluated, built, known, context),
-        Evaluation::Refused(refusal) => add_refusal(&mut checked, evaluated, refusal, returned.len(), known),
+        Evaluation::Operation(built) => add_operation(&mut checked, evaluated, built, decoder, context),
+        Evaluation::Refused(refusal) => add_refusal(&mut checked, evaluated, refusal, returned.len(), decoder),
         Evaluation::Nothing | Evaluation::Trouble(_) => {}
     }
     checked.warnings.extend(evaluated.call_gas.warning(&evaluated.evaluation));
@@ -86,12 +87,12 @@ struct ListCheck<'a> {
 }
 
 /// Checks what applies to all of a list's operations together: the policy's amounts, and the funds.
-async fn add_whole_list(checked: &mut CheckedCalls, check: &ListCheck<'_>, known: &Decoder) {
+async fn add_whole_list(checked: &mut CheckedCalls, check: &ListCheck<'_>, decoder: &Decoder) {
     let ListCheck { manifest, list, tries_all, evaluated, policy, context } = *check;
     let calls = plain_calls(&list.calls());
     let executed = add_limits(checked, check).await;
     if executed.is_none() {
-        let whole = policy_check::policy(manifest, policy, &calls, known);
+        let whole = policy_check::policy(manifest, policy, &calls, decoder);
         if !whole.allowed {
             checked.policy = whole;
             checked.refusal = Code::Policy;
@@ -247,7 +248,7 @@ fn add_operation(
     checked: &mut CheckedCalls,
     evaluated: &Evaluated,
     built: &Built,
-    known: &Decoder,
+    decoder: &Decoder,
     context: &RunContext<'_>,
 ) {
     if !evaluated.is_validated && checked.trial.works == Some(true) {
@@ -277,18 +278,18 @@ fn add_operation(
     }
     if evaluated.skips_failures {
         for failing in evaluated.later.iter().take(MAX_NAMED) {
-            let message = format!("a later operation would skip {}", failing.in_words(known));
+            let message = format!("a later operation would skip {}", failing.in_words(decoder));
             checked.warnings.push(Code::ItemsSkipped.warning(message).with("key", failing.key.clone()));
         }
     } else if let Some(first) = evaluated.later.first() {
         let run = run_name(evaluated.has_begun);
-        let stops = Code::Reverts.warning(format!("{run} would stop and wait at {}", first.in_words(known)));
+        let stops = Code::Reverts.warning(format!("{run} would stop and wait at {}", first.in_words(decoder)));
         let remedy = "`on_failure = \"skip\"` lets the others continue";
         checked.warnings.push(stops.with("key", first.key.clone()).remedy(Join::Semicolon, remedy));
     }
     for skipped in part.skipped.iter().take(MAX_NAMED) {
         let key = skipped.key.to_string();
-        let message = format!("it would skip {key:?}: {}", items::reason(skipped, known));
+        let message = format!("it would skip {key:?}: {}", items::reason(skipped, decoder));
         checked.warnings.push(Code::ItemsSkipped.warning(message).with("key", key));
     }
     if part.skipped.len() > MAX_NAMED {
@@ -297,7 +298,7 @@ fn add_operation(
     }
 }
 
-fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refusal, calls: usize, known: &Decoder) {
+fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refusal, calls: usize, decoder: &Decoder) {
     let advice = evaluated.fitting.map(|fitting| {
         format!(
             "One operation takes the first {fitting} of these {calls} calls. Calls that are returned together are atomic: \
@@ -323,7 +324,7 @@ fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refu
     // The dry run of atomic calls has more details about a revert.
     if evaluated.is_divisible || checked.trial.works != Some(false) {
         checked.trial.works = Some(false);
-        checked.trial.explanation = describe_wait(refusal, evaluated.has_begun, evaluated.skips_failures, known);
+        checked.trial.explanation = describe_wait(refusal, evaluated.has_begun, evaluated.skips_failures, decoder);
         // The warning about the whole list has the same cause, with amounts and a remedy.
         if let Some(index) = checked.warnings.iter().position(|warning| warning.code == refusal.code()) {
             let warning = checked.warnings.remove(index);
@@ -337,10 +338,10 @@ fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refu
 }
 
 /// As [`in_words`], with the item at which the run waits.
-fn describe_wait(refusal: &Refusal, has_begun: bool, skips_failures: bool, known: &Decoder) -> String {
+fn describe_wait(refusal: &Refusal, has_begun: bool, skips_failures: bool, decoder: &Decoder) -> String {
     let (key, cause) = match refusal {
         Refusal::At { key, cause } if !key.is_opening() => (key.to_string(), &**cause),
-        other => return in_words(other, known),
+        other => return in_words(other, decoder),
     };
     let is_own = matches!(cause, Refusal::Reverts { .. } | Refusal::ReturnsFalse { .. });
     let remedy = match (is_own, skips_failures) {
@@ -351,15 +352,15 @@ fn describe_wait(refusal: &Refusal, has_begun: bool, skips_failures: bool, known
         }
     };
     let waits = if has_begun { "waits" } else { "would wait" };
-    format!("{} {waits} at {}: {}{remedy}", run_name(has_begun), item_key(&key), in_words(cause, known))
+    format!("{} {waits} at {}: {}{remedy}", run_name(has_begun), item_key(&key), in_words(cause, decoder))
 }
 
 /// Describes a refusal, with its revert data decoded.
-pub(crate) fn in_words(refusal: &Refusal, known: &Decoder) -> String {
+pub(crate) fn in_words(refusal: &Refusal, decoder: &Decoder) -> String {
     match refusal {
-        Refusal::Reverts { data, .. } if !data.is_empty() => format!("a call reverts: {}", known.revert(data)),
+        Refusal::Reverts { data, .. } if !data.is_empty() => format!("a call reverts: {}", decoder.revert(data)),
         Refusal::Validation { .. } => format!("the account's validation refuses the operation: {refusal}"),
-        Refusal::Policy(breach) => policy_check::in_words(breach, known),
+        Refusal::Policy(breach) => policy_check::in_words(breach, decoder),
         other => other.to_string(),
     }
 }

@@ -60,9 +60,9 @@ pub(super) async fn try_update(
     // A later run may make calls that this one did not.
     let refused = Vec::from_iter(updated.newly_refused(&present.curator));
     if !refused.is_empty() && follower.outcome < Outcome::Failing {
-        let mut known = Decoder::standard();
-        known.learn_code(&String::from_utf8_lossy(update.code));
-        let calls = known.rules(&refused);
+        let mut decoder = Decoder::standard();
+        decoder.learn_code(&String::from_utf8_lossy(update.code));
+        let calls = decoder.rules(&refused);
         follower.problems.push(format!("its own policy refuses any run that makes the newly allowed {calls}"));
         follower.outcome = Outcome::Unknown;
     }

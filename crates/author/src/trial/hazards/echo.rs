@@ -20,14 +20,14 @@ pub(crate) fn own_events(
     manifest: &Manifest,
     calls: &[Call],
     emitted: &[EventReport],
-    known: &Decoder,
+    decoder: &Decoder,
 ) -> Vec<EventReport> {
     let transfer = |call: &Call| {
         let transferCall { to, amount } = transferCall::abi_decode(&call.data).ok()?;
         let topics = vec![TRANSFER, manifest.account?.into_word(), to.into_word()];
         Some(Log { address: call.to.into(), topics, data: amount.abi_encode().into() })
     };
-    let transfers = report::events(&Vec::from_iter(calls.iter().filter_map(transfer)), known);
+    let transfers = report::events(&Vec::from_iter(calls.iter().filter_map(transfer)), decoder);
     let emitted = if emitted.is_empty() { &transfers } else { emitted };
     let matching = |filter: EventFilter| -> Vec<&EventReport> {
         // Calls on the target chain emit nothing on another one.
@@ -45,10 +45,10 @@ pub(crate) fn own_events(
 
 /// The warning for these events of the workflow's own.
 #[must_use]
-pub(crate) fn in_words(manifest: &Manifest, own: &[EventReport], known: &Decoder) -> Option<String> {
+pub(crate) fn in_words(manifest: &Manifest, own: &[EventReport], decoder: &Decoder) -> Option<String> {
     let first = own.first()?;
     let event = first.decoded.clone().unwrap_or_else(|| "an event".to_owned());
-    let remedy = receiver(manifest, own, known).map_or_else(
+    let remedy = receiver(manifest, own, decoder).map_or_else(
         || {
             "Narrow the trigger's `filter` so that it leaves the workflow's own events out, which works for indexed parameters \
              only; or have the code skip them and return nothing when no other is left"
@@ -70,12 +70,12 @@ pub(crate) fn in_words(manifest: &Manifest, own: &[EventReport], known: &Decoder
 
 /// The indexed address parameter that equals the account in third-party events but not in the workflow's own, such as a
 /// payment's recipient. `None` if the trigger already has a filter.
-fn receiver(manifest: &Manifest, own: &[EventReport], known: &Decoder) -> Option<(String, Address)> {
+fn receiver(manifest: &Manifest, own: &[EventReport], decoder: &Decoder) -> Option<(String, Address)> {
     let account = manifest.account?;
     if publication::event_filters(manifest).any(|filter| !filter.topics.is_empty()) {
         return None;
     }
-    let indexed = known.indexed(*own.first()?.topics.first()?);
+    let indexed = decoder.indexed(*own.first()?.topics.first()?);
     let mut positions = indexed.into_iter().enumerate().filter(|(_, (_, kind))| *kind == DynSolType::Address);
     positions.find_map(|(at, (name, _))| {
         let is_other = own.iter().all(|event| event.topics.get(at + 1).is_some_and(|one| *one != account.into_word()));

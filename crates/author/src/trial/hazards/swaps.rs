@@ -20,8 +20,8 @@ const ORACLE_READS: [&str; 7] =
 
 /// Checks declared calls.
 pub(crate) fn check_steps(manifest: &Manifest, calls: &[Call]) -> Vec<Hazard> {
-    let known = Decoder::gather(manifest, "");
-    check_calls(calls, &[], &known)
+    let decoder = Decoder::gather(manifest, "");
+    check_calls(calls, &[], &decoder)
         .into_iter()
         .map(|problem| Hazard::new(Severity::Warning, Code::SwapWithoutMinimum, problem))
         .collect()
@@ -29,14 +29,14 @@ pub(crate) fn check_steps(manifest: &Manifest, calls: &[Call]) -> Vec<Hazard> {
 
 /// Checks the calls of a run against its earlier reads.
 #[must_use]
-pub(crate) fn check_calls(calls: &[Call], reads: &[RecordedRead], known: &Decoder) -> Vec<String> {
-    let called: Vec<&str> = reads.iter().filter_map(|read| called_function(read, known)).collect();
+pub(crate) fn check_calls(calls: &[Call], reads: &[RecordedRead], decoder: &Decoder) -> Vec<String> {
+    let called: Vec<&str> = reads.iter().filter_map(|read| called_function(read, decoder)).collect();
     let first_read =
         |names: &[&str]| called.iter().copied().find(|function| names.iter().any(|name| function.starts_with(name)));
     let from_pool = if first_read(&ORACLE_READS).is_some() { None } else { first_read(&POOL_QUOTES) };
     let mut found = Vec::new();
     for (index, call) in calls.iter().enumerate() {
-        let Some((function, values)) = known.arguments(&call.data) else { continue };
+        let Some((function, values)) = decoder.arguments(&call.data) else { continue };
         let Some((name, is_zero)) = minimum(&function.inputs, &values) else { continue };
         if is_zero {
             found.push(format!(
@@ -56,10 +56,10 @@ pub(crate) fn check_calls(calls: &[Call], reads: &[RecordedRead], known: &Decode
 }
 
 /// The function that a read called.
-fn called_function<'k>(read: &RecordedRead, known: &'k Decoder) -> Option<&'k str> {
+fn called_function<'k>(read: &RecordedRead, decoder: &'k Decoder) -> Option<&'k str> {
     let params: Value = serde_json::from_str(&read.request.params).ok()?;
     let data = alloy::hex::decode(params.get(0)?.get("data")?.as_str()?).ok()?;
-    known.name(*data.first_chunk()?)
+    decoder.name(*data.first_chunk()?)
 }
 
 /// The parameter with the minimum that a swap accepts, at any depth, and whether it is zero.
@@ -106,7 +106,7 @@ mod tests {
 
     fn warnings_for(minimum: u64, read: &str) -> Vec<String> {
         let code = format!("parseAbi([\"{SWAP}\", \"function {read}() view returns (uint256)\"])");
-        let known = Decoder::gather(&load(GOOD).unwrap(), &code);
+        let decoder = Decoder::gather(&load(GOOD).unwrap(), &code);
         let structs = crate::model::document::signature::Structs::default();
         let function = |text: &str| crate::model::document::signature::function(text, &structs).unwrap();
         let number = |number: u64| DynSolValue::Uint(U256::from(number), 256);
@@ -115,7 +115,7 @@ mod tests {
         let request =
             ReadRequest { chain_id: 1, method: "eth_call".into(), params: format!("[{{\"data\":\"{asked}\"}}]") };
         let reads = [RecordedRead { request, answer: None, took: std::time::Duration::ZERO }];
-        check_calls(&[Call { to: [1; 20], value: [0; 32], data }], &reads, &known)
+        check_calls(&[Call { to: [1; 20], value: [0; 32], data }], &reads, &decoder)
     }
 
     #[test]

@@ -148,13 +148,13 @@ impl DueRun<'_> {
 
 impl Evaluated {
     /// Explains the evaluation's refusal.
-    pub(crate) fn problems(&self, refusal: &Refusal, project: &Project, known: &Decoder) -> Vec<Diagnostic> {
+    pub(crate) fn problems(&self, refusal: &Refusal, project: &Project, decoder: &Decoder) -> Vec<Diagnostic> {
         if let Some(failure) = &self.failure
             && refusal.code() == Code::ScriptFails
         {
-            return self.script_problems(failure, project, known);
+            return self.script_problems(failure, project, decoder);
         }
-        let cause = in_words(refusal.cause(), known);
+        let cause = in_words(refusal.cause(), decoder);
         if let Refusal::At { key, .. } = refusal {
             let key = key.to_string();
             return vec![
@@ -166,11 +166,11 @@ impl Evaluated {
     }
 
     /// Reports where the script failed, and its last read that reverted.
-    fn script_problems(&self, failure: &Explanation, project: &Project, known: &Decoder) -> Vec<Diagnostic> {
+    fn script_problems(&self, failure: &Explanation, project: &Project, decoder: &Decoder) -> Vec<Diagnostic> {
         let place = failure.line.map_or_else(|| project.code_name(), |line| project.place(line));
         let failed = Code::ScriptFails.error(format!("{place}: {}", failure.headline));
         let reverted = self.run.reads.iter().rev().find_map(|read| match &read.answer {
-            Some(ReadAnswer::Reverted(data)) => Some(format!("a read reverted: {}", known.revert(data))),
+            Some(ReadAnswer::Reverted(data)) => Some(format!("a read reverted: {}", decoder.revert(data))),
             _ => None,
         });
         [vec![failed.remedy(Join::Line, &failure.advice)], Code::Reverts.warnings(reverted)].concat()
@@ -178,9 +178,9 @@ impl Evaluated {
 }
 
 /// Reports an item that an operation has skipped.
-pub(crate) fn skip_warning(skipped: &Skipped, known: &Decoder) -> Diagnostic {
+pub(crate) fn skip_warning(skipped: &Skipped, decoder: &Decoder) -> Diagnostic {
     let key = skipped.key.to_string();
     Code::ItemsSkipped
-        .warning(format!("skipped {}: {}", item_key(&key), items::reason(skipped, known)))
+        .warning(format!("skipped {}: {}", item_key(&key), items::reason(skipped, decoder)))
         .with("key", key)
 }

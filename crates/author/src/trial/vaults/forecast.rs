@@ -80,7 +80,7 @@ impl Executors {
         vault: Address,
         balance: U256,
         workflow: &mut VaultWorkflow,
-        known: &Decoder,
+        decoder: &Decoder,
     ) -> anyhow::Result<()> {
         let id = workflow.workflow;
         let sent = workflow.next.as_ref().map_or(U256::ZERO, |next| next.value_wei);
@@ -115,7 +115,7 @@ impl Executors {
             decision => decision,
         };
         let refused = match &decision {
-            Ok(decision) => self.refusal(decision, balance, workflow, known),
+            Ok(decision) => self.refusal(decision, balance, workflow, decoder),
             // Executors have better endpoints.
             Err(error) => Some(Code::NotTried.error(format!("unknown, because the endpoint cannot try it: {error}"))),
         };
@@ -164,7 +164,7 @@ impl Executors {
         decision: &Decision,
         balance: U256,
         workflow: &mut VaultWorkflow,
-        known: &Decoder,
+        decoder: &Decoder,
     ) -> Option<Diagnostic> {
         let sent = workflow.next.as_ref().map_or(U256::ZERO, |next| next.value_wei);
         let reason = match decision {
@@ -191,7 +191,7 @@ impl Executors {
             let unfunded = Code::NoGasFunds.error(message).with("has_wei", balance.to_string());
             return Some(unfunded.with("needed_wei", needed.to_string()).remedy(Join::Colon, "send it ether"));
         }
-        let why = explain_revert(reason, known)?;
+        let why = explain_revert(reason, decoder)?;
         // With a known gas limit, it is known that the vault has enough.
         let may_lack_ether = !sent.is_zero() && workflow.next.as_ref().is_none_or(|next| next.gas_limit == 0);
         let hint = "Does the vault have the ether that the call sends, besides the run's cost?";
@@ -307,7 +307,7 @@ fn increase(now: &Situation, announced: &announcedTermsReturn) -> Option<Diagnos
 }
 
 /// Why a run would not succeed; `None` if the workflow only waits.
-fn explain_revert(reason: &[u8], known: &Decoder) -> Option<Diagnostic> {
+fn explain_revert(reason: &[u8], decoder: &Decoder) -> Option<Diagnostic> {
     if NotDue::abi_decode(reason).is_ok() {
         return None;
     }
@@ -325,7 +325,7 @@ fn explain_revert(reason: &[u8], known: &Decoder) -> Option<Diagnostic> {
     } else if NotRunnable::abi_decode(reason).is_ok() {
         Code::InFlight.error("it has run in this block already")
     } else {
-        Code::Reverts.error(format!("the run reverts: {}", known.revert(reason)))
+        Code::Reverts.error(format!("the run reverts: {}", decoder.revert(reason)))
     })
 }
 

@@ -201,25 +201,25 @@ impl VaultRegistry {
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub(crate) async fn read(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vaults> {
+    pub(crate) async fn read(&self, vaults: &[Address], decoder: &mut Decoder) -> anyhow::Result<Vaults> {
         let history = runs::read(self, vaults).await?;
-        self.with_runs(vaults, history, known).await
+        self.with_runs(vaults, history, decoder).await
     }
 
     /// Reads the next calls of these vaults' active workflows, without their history.
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub(crate) async fn read_active(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vec<Vault>> {
-        Ok(self.with_runs(vaults, History::default(), known).await?.vaults)
+    pub(crate) async fn read_active(&self, vaults: &[Address], decoder: &mut Decoder) -> anyhow::Result<Vec<Vault>> {
+        Ok(self.with_runs(vaults, History::default(), decoder).await?.vaults)
     }
 
-    async fn with_runs(&self, vaults: &[Address], history: History, known: &mut Decoder) -> anyhow::Result<Vaults> {
+    async fn with_runs(&self, vaults: &[Address], history: History, decoder: &mut Decoder) -> anyhow::Result<Vaults> {
         let active = owned::active(self).await?;
         let executors = Executors::at(self).await?;
         let mut found = Vec::with_capacity(vaults.len());
         let stalled = &stalled_chain(&self.rpc, self.block).await;
-        let decoder = &*known;
+        let shared_decoder = &*decoder;
         for vault in vaults {
             // Each active workflow has its place in the entry point's list.
             let mut ids: BTreeMap<U256, Option<usize>> = history.ids(*vault).map(|id| (id, None)).collect();
@@ -260,7 +260,7 @@ impl VaultRegistry {
                         if let Some(warning) = stalled {
                             workflow.add(warning.clone());
                         }
-                        executors.forecast(self, *vault, balance_wei, &mut workflow, decoder).await?;
+                        executors.forecast(self, *vault, balance_wei, &mut workflow, shared_decoder).await?;
                     } else if let Some(registration) = history.registration(*vault, id) {
                         workflow.scheduled = next::scheduled(self, registration).await;
                     }
@@ -276,7 +276,7 @@ impl VaultRegistry {
             let paid = workflows.iter().map(|workflow| workflow.paid).sum();
             found.push(Vault { vault: *vault, balance_wei, credit_wei, tokens, foreseen, paid, workflows });
         }
-        self.put_into_words(&mut found, known).await;
+        self.put_into_words(&mut found, decoder).await;
         Ok(Vaults { vaults: found, runs_since_block: history.since })
     }
 
@@ -300,25 +300,25 @@ impl VaultRegistry {
     }
 
     /// Describes the calls, with token amounts in their units if `known` has units enabled.
-    async fn put_into_words(&self, vaults: &mut [Vault], known: &mut Decoder) {
+    async fn put_into_words(&self, vaults: &mut [Vault], decoder: &mut Decoder) {
         let all = vaults.iter().flat_map(|vault| &vault.workflows);
         let calls = all.flat_map(|workflow| workflow.next.iter().chain(&workflow.scheduled));
         let targets: Vec<Address> = calls.map(|next| next.target).collect();
-        known.units.learn(&self.rpc, self.block.hash, targets).await;
+        decoder.units.learn(&self.rpc, self.block.hash, targets).await;
         for vault in vaults {
             for tokens in &mut vault.tokens {
-                tokens.put_into_words(known);
+                tokens.put_into_words(decoder);
             }
             if let Some(unpaid) = &mut vault.foreseen.first_unpaid {
                 for tokens in unpaid.needs_tokens.iter_mut().chain(&mut unpaid.has_tokens) {
-                    tokens.put_into_words(known);
+                    tokens.put_into_words(decoder);
                 }
             }
             for workflow in &mut vault.workflows {
                 for next in workflow.next.iter_mut().chain(&mut workflow.scheduled) {
-                    next.call = next.in_words(known);
+                    next.call = next.in_words(decoder);
                     if let Some(pays) = &mut next.pays {
-                        pays.put_into_words(known);
+                        pays.put_into_words(decoder);
                     }
                 }
                 workflow.name_missing_tokens(&vault.tokens);

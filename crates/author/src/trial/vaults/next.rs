@@ -92,13 +92,13 @@ impl From<RecurringCall> for Next {
 impl Next {
     /// The call as text.
     #[must_use]
-    pub(crate) fn in_words(&self, known: &Decoder) -> String {
+    pub(crate) fn in_words(&self, decoder: &Decoder) -> String {
         if let Ok(CuratedCalls::runCall { curator, name }) = CuratedCalls::runCall::abi_decode(&self.data) {
             let curated = format!("{curator}/{}", name_as_text(name));
             return format!("the calls of {curated}, which `{PROGRAM} curated {curated}` shows");
         }
         let call = Call { to: self.target.into(), value: self.value_wei.to_be_bytes(), data: self.data.to_vec() };
-        report::of_calls(&[call], known).iter().map(report::in_words).collect()
+        report::of_calls(&[call], decoder).iter().map(report::in_words).collect()
     }
 
     /// Warnings about probable mistakes that the contracts accept.
@@ -205,12 +205,12 @@ mod tests {
 
     #[test]
     fn the_next_call_is_described() {
-        let known = Decoder::standard();
+        let decoder = Decoder::standard();
         let target = Address::repeat_byte(7);
-        assert_eq!(next(Vec::new()).in_words(&known), format!("{target} receives 0.5 ether"));
+        assert_eq!(next(Vec::new()).in_words(&decoder), format!("{target} receives 0.5 ether"));
         let curator = Address::repeat_byte(9);
         let run = CuratedCalls::runCall { curator, name: B256::right_padding_from(b"saver\x1b") };
-        let text = next(run.abi_encode()).in_words(&known);
+        let text = next(run.abi_encode()).in_words(&decoder);
         assert!(text.starts_with(&format!("the calls of {curator}/saver\u{fffd}, which")), "{text}");
     }
 

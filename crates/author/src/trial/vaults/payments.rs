@@ -32,8 +32,8 @@ impl Tokens {
     }
 
     /// Writes it in the token's unit, if `known` has that.
-    pub(crate) fn put_into_words(&mut self, known: &Decoder) {
-        if let Some(unit) = known.units.here(self.token) {
+    pub(crate) fn put_into_words(&mut self, decoder: &Decoder) {
+        if let Some(unit) = decoder.units.here(self.token) {
             self.in_words = unit.in_words(self.amount);
         }
     }

@@ -64,7 +64,9 @@ impl Node {
             let logs_bloom = bloom_of(&logs);
             let header = Header::new(Inner { number, parent_hash, gas_used: 1, logs_bloom, ..Inner::default() });
             parent_hash = header.hash;
-            for log in &mut logs { log.block_hash = Some(header.hash); }
+            for log in &mut logs {
+                log.block_hash = Some(header.hash);
+            }
             (header, logs)
         };
         Arc::new(Self { chain, blocks: (0..=HEAD).map(block).collect(), habits: Mutex::new(habits) })

@@ -27,7 +27,9 @@ fn failing_on(bad: u64, outcome: Outcome) -> Run {
 /// A run of `count` events, of which only some have a call.
 fn sparse(count: usize, calls: &[(usize, Call)]) -> Run {
     let mut all = vec![Vec::new(); count];
-    for (index, call) in calls { all[*index].push(call.clone()); }
+    for (index, call) in calls {
+        all[*index].push(call.clone());
+    }
     Run::of_events(all)
 }
 

@@ -35,7 +35,9 @@ fn add(scenario: &mut Scenario, slot: Slot, share: Share, part: Part) {
 /// A run of three orders up to block 2,020, whose first operation has paid one in slot 202.
 fn events(triggers: &[Trigger], options: Value) -> Scenario {
     let mut scenario = Scenario::new(triggers, options);
-    for block in [1_990, 1_995, 2_020] { scenario.emit(block, 1); }
+    for block in [1_990, 1_995, 2_020] {
+        scenario.emit(block, 1);
+    }
     scenario.succeed_with_part(202, Share::Part, cursor(1_995, 0), Part { end: cursor(2_021, 0), ..first_part() });
     scenario
 }

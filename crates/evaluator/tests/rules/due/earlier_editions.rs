@@ -27,7 +27,9 @@ fn share(scenario: &Scenario, slot: Slot) -> (usize, bool, bool) {
 fn events_count_from_the_last_successs_pin() {
     let without_logs = Scenario { logs_trailers: false, ..Scenario::of(&[orders()]) };
     for mut scenario in [third_edition(24), without_logs] {
-        for block in [1_000, 1_100, 1_101] { scenario.emit(block, 1); }
+        for block in [1_000, 1_100, 1_101] {
+            scenario.emit(block, 1);
+        }
         assert_eq!(scenario.blocks(120), [1_100, 1_101]);
         scenario.succeed(110);
         assert_eq!(scenario.blocks(120), [1_101]);

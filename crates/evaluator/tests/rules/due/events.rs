@@ -17,7 +17,9 @@ fn on_both(target: u64, other: u64) -> Cursor {
 
 fn with_orders(blocks: &[u64]) -> Scenario {
     let mut scenario = Scenario::of(&[orders()]);
-    for block in blocks { scenario.emit(*block, 1); }
+    for block in blocks {
+        scenario.emit(*block, 1);
+    }
     scenario
 }
 

@@ -75,7 +75,9 @@ fn case() -> impl Strategy<Value = Case> {
 fn earned(cases: &[Case], powers: &[u128], rates: &Rates) -> Sums {
     let set = set(powers);
     let (mut epoch, mut sums) = (Epoch::default(), Sums::default());
-    for case in &cases { epoch.add(&case.certified(), &set, rates); }
+    for case in cases {
+        epoch.add(&case.certified(), &set, rates);
+    }
     epoch.close(&mut sums);
     sums
 }
