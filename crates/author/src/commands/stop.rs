@@ -125,7 +125,8 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
             network.flags
         )
     };
-    let active = scheduled::active(&network, &flags.network, account).await;
+    // A failed read must not prevent a revocation. The warning then covers any workflows that the account may have.
+    let active = scheduled::active(&network, &flags.network, account).await.unwrap_or_default();
     let mut fields = grants_after(&network, flags, account, &|_| true).await;
     fields.push(("still_active", json!(active)));
     // Without a session, it still voids the files that were prepared to open one.

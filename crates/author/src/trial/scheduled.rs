@@ -25,14 +25,18 @@ pub(crate) async fn entry_point_of(rpc: &Rpc, vault: Address, block: B256) -> Re
     Ok(answer.filter(|address| !address.is_zero()))
 }
 
-/// The account's active workflows there. `None` if neither the vault nor the network's file names the `DittoEntryPoint`, or it cannot be
-/// read.
-pub(crate) async fn active(network: &Network, flags: &NetworkFlags, account: Address) -> Option<Vec<VaultWorkflow>> {
-    let Ok(answer) = entry_point_of(&network.rpc, account, network.block.hash).await else { return None };
-    let entry_point = answer.or_else(|| flags.entry_point())?;
-    let registry = VaultRegistry::open(network.chains.get(&network.rpc.chain())?, entry_point).await.ok()?;
-    let vaults = registry.read_active(&[account], &mut Decoder::standard()).await.ok()?;
-    Some(vaults.into_iter().flat_map(|vault| vault.workflows).collect())
+/// The account's active workflows there. `None` if neither the vault nor the network's file names the `DittoEntryPoint`.
+pub(crate) async fn active(
+    network: &Network,
+    flags: &NetworkFlags,
+    account: Address,
+) -> anyhow::Result<Option<Vec<VaultWorkflow>>> {
+    let of_vault = entry_point_of(&network.rpc, account, network.block.hash).await?;
+    let Some(entry_point) = of_vault.or_else(|| flags.entry_point()) else { return Ok(None) };
+    let Some(chain) = network.chains.get(&network.rpc.chain()) else { return Ok(None) };
+    let registry = VaultRegistry::open(chain, entry_point).await?;
+    let vaults = registry.read_active(&[account], &mut Decoder::standard()).await?;
+    Ok(Some(vaults.into_iter().flat_map(|vault| vault.workflows).collect()))
 }
 
 /// A warning that they keep running, and how to end them; `None` if there are none. `ids`: the active ones, if known.

@@ -90,8 +90,14 @@ async fn as_operation(network: &Network, flags: &OwnerFlags, exit: &Exit) -> any
 async fn remaining(network: &Network, flags: &OwnerFlags, exit: &Exit) -> Vec<Diagnostic> {
     let mut warnings = exit.warnings();
     warnings.extend(exit.grants.iter().map(|grant| grant.warning(&network.flags)));
-    let in_vaults = scheduled::active(network, &flags.network, exit.account).await.unwrap_or_default();
-    let ids = Vec::from_iter(in_vaults.iter().map(|one| one.workflow));
-    warnings.extend(Code::SessionOpen.warnings(scheduled::warning(Some(&ids))));
+    let still_running = match scheduled::active(network, &flags.network, exit.account).await {
+        Ok(active) => {
+            let ids = Vec::from_iter(active.iter().flatten().map(|one| one.workflow));
+            scheduled::warning(Some(&ids))
+        }
+        Err(error) => scheduled::warning(None)
+            .map(|advice| format!("Its scheduled workflows cannot be read: {error:#}. {advice}")),
+    };
+    warnings.extend(Code::SessionOpen.warnings(still_running));
     warnings
 }
