@@ -75,7 +75,7 @@ impl Occurrences {
         let mut versions = predecessors.iter().map(|publication| publication.id).chain([workflow.id]);
         // A record of this very slot may be the scheduler's, which full evaluation must be able to contradict.
         let recorded = if due_slot == slot { due_slot + 1 } else { due_slot };
-        is_attempt && !versions.any(|id| self.in_flight.is_over(id, recorded))
+        is_attempt && !versions.any(|id| self.in_flight.had_nothing_to_do(id, recorded))
     }
 
     /// Whether a run whose last success has the slot `last` is attempted in a slot.

@@ -11,7 +11,7 @@ use super::Occurrences;
 use crate::feeds::{Feeds, Inputs};
 use crate::slot_state::context::SlotContext;
 
-/// A slot's proposals are judged until the middle of the next one, when the one after that may be planned already.
+/// Values are kept for this many earlier slots. While slot `n + 2` is planned, proposals of slot `n` may still be judged.
 const JUDGED_SLOTS: Slot = 2;
 
 impl Occurrences {
@@ -29,7 +29,7 @@ impl Occurrences {
         self
     }
 
-    /// Updates the store for a slot with these workflows.
+    /// Drops the values that are too old for this slot, and tells the store which feeds its workflows read, and who pays for each.
     pub(crate) fn follow_feeds<'a>(&self, workflows: impl Iterator<Item = &'a Arc<Workflow>>, context: &SlotContext) {
         let slot = context.slot;
         self.feeds.advance(self.feed_time(slot), self.feed_time(slot.saturating_sub(JUDGED_SLOTS)));
@@ -53,17 +53,18 @@ impl Occurrences {
         }
         workflow.feed_triggers().all(|feed| {
             let Ok(value) = self.feeds.at(feed, self.feed_time(slot)) else { return false };
-            let first = self.pin_times(self.network.target_chain).first_showing(value.from);
-            !self.in_flight.is_over(workflow.id, first) && !is_served(first)
+            let first_slot = self.pin_times(self.network.target_chain).first_showing(value.from);
+            !self.in_flight.had_nothing_to_do(workflow.id, first_slot) && !is_served(first_slot)
         })
     }
 
-    /// Whether only new values decide when a workflow is checked. Such a value stays new while its other triggers do not fire.
+    /// Whether only new values decide when a workflow is checked. A value then stays unhandled until the workflow's other
+    /// triggers fire too.
     pub(super) fn follows_values(&self, workflow: &Workflow, due_slot: Slot) -> bool {
         workflow.feed_triggers().next().is_some() && self.is_continuous(workflow, due_slot)
     }
 
-    /// The target chain's pin time. No operator plans a slot before it, so a value that is delivered by then is in time.
+    /// The time that selects the slot's reference block on the target chain. No operator plans a slot before it, so a value that is delivered by then is in time.
     fn feed_time(&self, slot: Slot) -> u64 {
         self.pin_times(self.network.target_chain).at(slot)
     }

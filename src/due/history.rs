@@ -220,7 +220,7 @@ impl History for Indexed<'_> {
     }
 
     fn had_nothing_to_do(&self, workflow: WorkflowId, due_slot: Slot) -> bool {
-        self.occurrences.in_flight.is_over(workflow, due_slot)
+        self.occurrences.in_flight.had_nothing_to_do(workflow, due_slot)
     }
 
     fn is_attempted(&self, workflow: &Workflow, due_slot: Slot, could_act: Slot, executed: Option<Slot>) -> bool {

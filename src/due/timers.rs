@@ -68,7 +68,7 @@ impl Occurrences {
         // Until an execution is settled, a reorganisation may reopen its due time.
         let is_settled = |slot| schedule.start_seconds(slot) + SETTLED_SECONDS < context.start_seconds;
         let is_open = |due_slot: &Slot| {
-            !self.in_flight.is_over(workflow.id, *due_slot)
+            !self.in_flight.had_nothing_to_do(workflow.id, *due_slot)
                 && !self.executions.served_in(workflow, *due_slot, context).is_some_and(is_settled)
         };
         let open = self.open_due_time(workflow, context.slot).filter(is_open);

@@ -1,4 +1,4 @@
-//! Lets overloaded operators agree on one [quota](crate::load::quota). The operator does not use this module; it is kept
+//! Lets overloaded operators agree on one [quota](crate::load::quota). `ditto-operator` does not use this module; it is kept
 //! for programs that do (docs/design/compatibility.md).
 //!
 //! An operator that defers work sends its peers an offer: how much it can do in the next slot. The agreed quota is

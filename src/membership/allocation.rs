@@ -35,7 +35,7 @@ impl Position {
     /// strategies without shares, so that a later delegator's stake counts.
     ///
     /// # Errors
-    /// When there is no such strategy, or other services have the only stake that would change.
+    /// When there is no such strategy, or when nothing changes because the stake is allocated to other services.
     pub fn allocate(&self, strategy: Option<Address>, percent: u8) -> anyhow::Result<Vec<Step>> {
         Ok(self.allocate_available(strategy, percent)?.0)
     }
@@ -49,7 +49,7 @@ impl Position {
         self.require_operator()?;
         let mut holdings = self.select_holdings(strategy)?;
         if strategy.is_none() {
-            // A strategy without weight gives no power, and is on its way out.
+            // A strategy without weight gives no power, so it is included only if it is allocated already.
             holdings.retain(|holding| holding.weight > 0 || holding.future_magnitude() > 0);
         }
         let (free, taken): (Vec<_>, Vec<_>) =

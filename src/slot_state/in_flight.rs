@@ -292,7 +292,7 @@ impl InFlight {
     }
 
     /// Whether there was nothing to do at this due time, or at a later one.
-    pub(crate) fn is_over(&self, workflow: WorkflowId, due_slot: Slot) -> bool {
+    pub(crate) fn had_nothing_to_do(&self, workflow: WorkflowId, due_slot: Slot) -> bool {
         self.last_empty(workflow) >= Some(due_slot)
     }
 
@@ -393,8 +393,12 @@ mod tests {
         in_flight.record_empty_run(8, 100);
         drop(in_flight);
         let in_flight = open();
-        assert!(in_flight.is_over(7, 100) && in_flight.is_over(7, 90) && !in_flight.is_over(7, 101));
-        assert!(!in_flight.is_over(8, 100), "a crash may lose the last slot");
+        assert!(
+            in_flight.had_nothing_to_do(7, 100)
+                && in_flight.had_nothing_to_do(7, 90)
+                && !in_flight.had_nothing_to_do(7, 101)
+        );
+        assert!(!in_flight.had_nothing_to_do(8, 100), "a crash may lose the last slot");
     }
 
     #[test]
@@ -406,8 +410,12 @@ mod tests {
         in_flight.close(9, 99, 99);
         in_flight.approved(6, 100);
         assert_eq!(in_flight.forget_from(100), [8, 7, 6]);
-        assert!(in_flight.is_over(7, 90) && in_flight.is_over(9, 99));
-        assert!(!in_flight.is_over(7, 100) && !in_flight.is_over(8, 95) && in_flight.last_approved(6).is_none());
+        assert!(in_flight.had_nothing_to_do(7, 90) && in_flight.had_nothing_to_do(9, 99));
+        assert!(
+            !in_flight.had_nothing_to_do(7, 100)
+                && !in_flight.had_nothing_to_do(8, 95)
+                && in_flight.last_approved(6).is_none()
+        );
     }
 
     #[test]

@@ -30,7 +30,7 @@ const PREFACES: [&str; 3] = [
     "execution halted: reason=",
     "transaction processing could not be completed due to an exception",
 ];
-/// The first letters of their reasons, and of geth's and Erigon's, for an exceptional halt other than lack of gas.
+/// How clients' reasons for an exceptional halt other than lack of gas begin, in lower case and with only their letters.
 const HALTS: [&str; 16] = [
     "invalidopcode",
     "badinstruction",
@@ -89,7 +89,7 @@ impl NodeError {
 fn classify(error: &ErrorPayload) -> Kind {
     let message = error.message.to_lowercase();
     let mentions = |phrases: &[&str]| phrases.iter().any(|phrase| message.contains(phrase));
-    // alloy compares its phrases in lower case only.
+    // alloy searches for its lower-case phrases case-sensitively.
     let lowered = ErrorPayload::<()> { code: error.code, message: message.clone().into(), data: None };
     if let Some(data) = reverted(error) {
         Kind::Reverted(data)
@@ -133,6 +133,7 @@ fn reverted(error: &ErrorPayload) -> Option<Bytes> {
     }
     let letters = |text: &str| text.to_lowercase().replace(|letter: char| !letter.is_ascii_lowercase(), "");
     let reason = match PREFACES.iter().find_map(|preface| message.strip_prefix(preface)).map(letters) {
+        // After a bare preface, `data` has the revert's bytes or the reason.
         Some(rest) if rest.is_empty() && data.starts_with("0x") => return Some(bytes()),
         Some(rest) if rest.is_empty() => letters(&data),
         rest => rest.unwrap_or_else(|| letters(&message)),

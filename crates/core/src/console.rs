@@ -16,6 +16,7 @@ const PRINT_FAILURE: &str = "failed printing to stdout";
 fn exit_on_output_failure(binary: &'static str) {
     let previous_hook = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
+        // The caller of `quietly` reports this panic itself.
         if panics::are_caught() {
             return;
         }
@@ -47,6 +48,7 @@ pub fn begin(binary: &'static str) {
         if is_verify_command && typed.starts_with("0x") {
             continue;
         }
+        // Messages hide any key that is recorded here.
         exposed::typed(&typed);
         if holds_key(&typed) {
             eprintln!(
@@ -62,7 +64,7 @@ pub fn begin(binary: &'static str) {
     }
 }
 
-/// Whether an argument, its value, or the last part of a path is a key. No command accepts a hash.
+/// Whether an argument, its value, or the last part of a path is a key. Only `workflow verify` accepts a hash as an argument.
 fn holds_key(argument: &str) -> bool {
     argument.split(['=', '/']).next_back().is_some_and(exposed::is_key)
 }

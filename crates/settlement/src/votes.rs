@@ -12,7 +12,7 @@ use parking_lot::RwLock;
 
 use crate::batch::Batch;
 
-/// A screened vote, with its batch.
+/// A vote that has passed all checks except that of its signature, with its batch.
 #[derive(Clone, Debug)]
 pub struct ScreenedVote {
     pub batch: Arc<Batch>,
@@ -34,7 +34,7 @@ pub enum VoteOrigin {
     ByGossip,
 }
 
-/// Why a vote is refused or postponed. The label counts it.
+/// Why a vote is refused or postponed. Each variant is a label of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub enum VoteRejection {
@@ -62,7 +62,7 @@ pub enum VoteRejection {
     Duplicate,
     /// It contradicts the attester's earlier vote.
     Equivocation,
-    /// The attester already voted, and this part of its vote was not requested.
+    /// The attester already voted, and no [`SplitRequest`] has asked for this further vote.
     Unasked,
     /// The signature is not a point of the curve.
     NoPoint,
@@ -129,7 +129,8 @@ pub struct Contradiction {
     pub second: SignedStatement,
 }
 
-/// A request for votes: attesters sign each vector that matches their verdicts.
+/// Asks again when attesters disagree about some of a batch's tasks. Each vector has verdicts for a part of the tasks,
+/// and attesters sign every vector that matches their own verdicts.
 #[derive(Clone, Debug)]
 pub struct SplitRequest {
     pub batch: Arc<Batch>,
@@ -139,7 +140,7 @@ pub struct SplitRequest {
     pub vectors: Vec<VerdictVector>,
 }
 
-/// The requested vectors by batch, at most two per task. Clones share them.
+/// The requested vectors by batch. The stage that asks limits them to two per task. Clones share them.
 #[derive(Clone, Debug, Default)]
 pub struct RequestedParts(Arc<RwLock<HashMap<BatchId, HashSet<VerdictVector>>>>);
 

@@ -36,7 +36,7 @@ pub struct Faults {
     pub behind_at: Option<u64>,
     /// Accepts transactions without passing them on.
     pub swallows: bool,
-    /// Mines the next transaction, and reports its nonce as used.
+    /// Mines the next transaction, and reports its nonce as used, as a node does when a lost request is repeated.
     pub loses_answer: bool,
     /// Refuses this many transactions as geth does for a low tip.
     pub below_minimum: usize,

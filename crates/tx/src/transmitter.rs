@@ -63,10 +63,11 @@ impl<S: Store> Transmitter<'_, S> {
     /// Adds a transaction to the submission and sends it. While it is underpriced, offers more as the rule allows.
     ///
     /// `guard` is released as soon as the transaction is stored, so that other senders do not wait for the endpoint.
-    /// A caller that wants the nonce back after a refusal keeps its guard instead.
+    /// A caller that wants the nonce back after a refusal keeps its guard, and passes `None`.
     ///
     /// # Errors
-    /// When a transaction cannot be signed or stored. It is then neither sent nor part of the submission.
+    /// When a transaction cannot be signed or stored. It is then neither sent nor part of the submission. If only a
+    /// replacement cannot be signed, the result is the refusal of the underpriced transaction, whose nonce stays in use.
     pub async fn send(
         &self,
         mut guard: Option<NonceGuard<'_>>,
@@ -95,6 +96,7 @@ impl<S: Store> Transmitter<'_, S> {
             }
             let answer = self.broadcast.send(&[&signed]).await.pop();
             let error = answer.as_ref().and_then(|answer| answer.as_ref().err().cloned());
+            // Without an answer, the transaction is not known to be accepted.
             let reply = answer.map_or(NodeReply::No, |answer| NodeReply::said(&signed, answer));
             match Pool::new(&self.broadcast.rpc).replacement(self.rule, fees, &signed, call.gas) {
                 Some(higher) if reply == NodeReply::Underpriced && retries > 0 => {
@@ -105,6 +107,7 @@ impl<S: Store> Transmitter<'_, S> {
             }
             underpriced = Some(Response { reply, error });
         };
+        // The stage that follows once a pool has accepted the transaction.
         let stage = submission.stage.after(&Seen::Taken);
         if response.reply == NodeReply::Yes && stage != submission.stage {
             submission.stage = stage;

@@ -125,7 +125,7 @@ impl Plan {
 fn is_closed(workflow: &Workflow, slot: Slot, schedule: &SlotSchedule, in_flight: &InFlight) -> bool {
     let mut ids = workflow.predecessors.iter().map(|publication| publication.id).chain([workflow.id]);
     let due_slot = workflow.last_due_time(slot.saturating_sub(workflow.late_slots(schedule)), slot, schedule);
-    due_slot.is_some_and(|due_slot| ids.any(|id| in_flight.is_over(id, due_slot)))
+    due_slot.is_some_and(|due_slot| ids.any(|id| in_flight.had_nothing_to_do(id, due_slot)))
 }
 
 /// Records that there was nothing to do at these due times, so that they are not retried. Waits for the slot's proposals

@@ -56,6 +56,7 @@ impl Recorder for Collector {
     }
 
     fn describe_gauge(&self, name: KeyName, unit: Option<Unit>, help: SharedString) {
+        // It is recorded as a gauge, because counters hold only integers, and exported as a counter.
         let kind = if name.as_str() == CPU_SECONDS { "counter" } else { "gauge" };
         self.note(kind, &name, unit, &help);
     }

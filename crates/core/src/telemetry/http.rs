@@ -80,8 +80,8 @@ impl Serving {
         self.address
     }
 
-    /// Stops accepting requests, finishes the open ones, and ends. Call it last in a shutdown, so that the draining
-    /// can be watched.
+    /// Stops accepting requests, finishes the open ones, and ends. Call it last in a shutdown, so that the metrics
+    /// stay available while the pipeline drains.
     pub async fn shutdown(self) {
         self.stopping.cancel();
         if timeout(SHUTDOWN_TIMEOUT, self.server).await.is_err() {
