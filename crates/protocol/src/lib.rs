@@ -29,7 +29,7 @@
 //!
 //! ```
 
-#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+#![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![doc = include_str!("../tests/all/certificate.rs")]
 //! ```
 

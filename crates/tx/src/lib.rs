@@ -13,7 +13,7 @@
 //! stores them in its ledger, while the executor has one in memory. [`sender::Sender`] is the loop for callers that
 //! send one transaction and wait for it.
 
-#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+#![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 

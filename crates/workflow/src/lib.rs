@@ -10,7 +10,7 @@
 //!
 //! It links no JavaScript engine.
 
-#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+#![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
