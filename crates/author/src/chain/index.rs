@@ -6,7 +6,6 @@
 
 use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
-use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{SolCall, SolError, SolEvent};
@@ -17,7 +16,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry::{
 };
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_protocol::task::WorkflowId;
-use futures::TryFutureExt;
+use futures::FutureExt;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
@@ -124,11 +123,11 @@ pub(crate) async fn from_state(network: &Network, account: Address) -> anyhow::R
         let ids = registry_scan::ids(rpc, registry, block.hash, account, count).await?;
         read_ids(rpc, registry, block, *first_block, &ids).await
     };
-    let scan = scan.map_err(Arc::<anyhow::Error>::new);
+    // If the scan fails, the search of logs follows, and reports its own error.
+    let scan = scan.map(Result::ok);
     match cache::once(network, Key::Publications(account), Box::pin(scan)).await {
-        Ok(all) => Ok(all),
-        // The search of logs reports its own error.
-        Err(_) => Box::pin(publications(rpc, registry, block, *first_block, account)).await,
+        Some(all) => Ok(all),
+        None => Box::pin(publications(rpc, registry, block, *first_block, account)).await,
     }
 }
 

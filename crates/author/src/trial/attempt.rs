@@ -243,7 +243,7 @@ pub(crate) fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::
         table.once_per_crossing = Some(true);
     }
     manifest.policy = found.policy.as_ref().map(policy).unwrap_or_default();
-    manifest.paymaster = if found.paymaster.is_some() { found.options().paymaster } else { None };
+    manifest.paymaster = found.active_paymaster();
     let (text, declared) = text_or_calls(code)?;
     Ok(Project {
         dir: PathBuf::new(),

@@ -242,7 +242,7 @@ mod tests {
         let order = [
             FailedRead::HeadBehind { timestamp: 1, now: 1_000 },
             FailedRead::Progress,
-            FailedRead::Events,
+            FailedRead::Events(None),
             FailedRead::Request(None),
             FailedRead::DryRun("crashed".into()),
             FailedRead::Lateness,

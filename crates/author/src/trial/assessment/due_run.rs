@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ditto_chain::RpcError;
 use ditto_evaluator::internal::{Decided, Owed, Past, Unknown};
 use ditto_protocol::clock::Slot;
 
@@ -11,6 +12,7 @@ use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::nodes;
 use crate::chain::published::{self, Found};
+use crate::chain::read_error::ReadError;
 use crate::trial::first_attempt::Version;
 
 const HOUR: u64 = 3_600;
@@ -62,7 +64,7 @@ impl<'a> DueRun<'a> {
         let latest = network.block.timestamp.saturating_sub(scope.patience);
         let due = Self::evaluate(&chains, &found, latest).await?;
         if chains.lacks_events() && due.as_ref().is_none_or(|due| due.is_late != Ok(true)) {
-            return Err(FailedRead::Events);
+            return Err(FailedRead::Events(failed_request(&chains)));
         }
         let Some(mut due) = due else { return Ok(None) };
         let expires = due.since.saturating_add(found.options().late_hours * HOUR);
@@ -91,12 +93,11 @@ impl<'a> DueRun<'a> {
         let workflow = &chains.workflow;
         let schedule = chains.rules.schedule();
         let latest = schedule.slot_at_ms(latest.saturating_mul(1_000)).unwrap_or_default();
-        let past = chains.past().await.or(Err(FailedRead::LastResult(None)))?;
-        let failed_read =
-            if workflow.events().next().is_some() { FailedRead::Events } else { FailedRead::Triggers(None) };
+        let past = chains.past().await.map_err(|Unknown| FailedRead::LastResult(failed_request(chains)))?;
+        let failed_read = if workflow.events().next().is_some() { FailedRead::Events } else { FailedRead::Triggers };
         // An operation that only re-arms a crossing is no run.
         let acting = |decided: Option<Decided>| decided.filter(|decided| !decided.owed.rearms);
-        let present = acting(chains.due_now(&past).await.or(Err(failed_read))?);
+        let present = acting(chains.due_now(&past).await.map_err(|Unknown| failed_read(failed_request(chains)))?);
         let reads_chain = workflow.chains().next().is_some();
         let owed = present.as_ref().map(|present| &present.owed);
         let has_begun = owed.and_then(|owed| owed.progress.as_ref()).is_some_and(|progress| progress.first.is_some());
@@ -126,7 +127,7 @@ impl<'a> DueRun<'a> {
         let mut is_late = match chains.due_by(&past, latest).await.map(acting) {
             Ok(Some(earlier)) => return Ok(Some(run(earlier.due_slot, Ok(true)))),
             Ok(None) => Ok(false),
-            Err(Unknown) if present.is_none() => return Err(FailedRead::Triggers(None)),
+            Err(Unknown) if present.is_none() => return Err(FailedRead::Triggers(failed_request(chains))),
             Err(Unknown) => Err(FailedRead::Lateness),
         };
         if workflow.is_scheduled() && reads_chain && is_late.is_ok() {
@@ -137,5 +138,13 @@ impl<'a> DueRun<'a> {
             }
         }
         Ok(present.as_ref().map(|present| run(present.due_slot, is_late)))
+    }
+}
+
+/// The request whose failure has left the evaluator without a result.
+fn failed_request(chains: &Chains<'_>) -> Option<RpcError> {
+    match chains.failure()? {
+        ReadError::Request(error) => Some(error),
+        _ => None,
     }
 }

@@ -14,7 +14,7 @@ const CLOCK_TOLERANCE_SECONDS: u64 = 120;
 /// The diagnostic's value `unknown` for [`FailedRead::OtherChain`].
 pub(super) const OTHER_CHAIN: &str = "chain";
 
-/// A fact that could not be read. A variant has the request's error if the failed step reports one; the evaluator does not.
+/// A fact that could not be read. A variant has the request's error if a request has failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum FailedRead {
     #[error("it is unknown whether it has missed a run, because the endpoint fails, or does not serve enough history")]
@@ -28,7 +28,7 @@ pub(crate) enum FailedRead {
     )]
     Progress,
     #[error("it is unknown which events wait for it, because the endpoint fails, or does not serve enough history")]
-    Events,
+    Events(Option<RpcError>),
     #[error("it is unknown whether it is due, because the endpoint fails, or does not serve enough history")]
     Triggers(Option<RpcError>),
     #[error("it is unknown whether it is due, because there is no endpoint for a trigger's chain")]
@@ -70,6 +70,7 @@ impl FailedRead {
         let message = match self {
             Self::Publication(ReadError::Request(error))
             | Self::LastResult(Some(error))
+            | Self::Events(Some(error))
             | Self::Triggers(Some(error))
             | Self::Code(Some(error))
             | Self::Request(Some(error)) => {
@@ -87,7 +88,7 @@ impl FailedRead {
             Self::Publication(_) => lacks_history("publication"),
             Self::LastResult(_) => lacks_history("result"),
             Self::Progress => lacks_history("progress"),
-            Self::Events => lacks_history("events"),
+            Self::Events(_) => lacks_history("events"),
             Self::Triggers(_) => lacks_history("triggers"),
             Self::Lateness => lacks_history("lateness"),
             Self::OtherChain => unknown(OTHER_CHAIN).command(Join::Colon, "name one with `--rpc CHAIN=URL`"),

@@ -104,7 +104,7 @@ mod tests {
         assert!(!unknown(FailedRead::OtherChain).is_well());
         for failed in [
             FailedRead::Triggers(None),
-            FailedRead::Events,
+            FailedRead::Events(None),
             FailedRead::Request(None),
             FailedRead::HeadBehind { timestamp: 0, now: 1_000 },
         ] {
