@@ -11,7 +11,6 @@
 use clap as _;
 use clap_complete as _;
 use clap_mangen as _;
-use ditto_system as _;
 
 mod add_target;
 mod announcement;

@@ -6,7 +6,7 @@
 //! The crate also compiles to WebAssembly for the npm package, without the modules that need a listening socket or the sandbox.
 //! Dapps call only `package`, and the linker removes the rest from their module.
 
-#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+#![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 // Callers name concrete types, whose futures show whether they are `Send`.
 #![allow(async_fn_in_trait)]

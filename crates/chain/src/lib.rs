@@ -5,7 +5,7 @@
 //! ([`Batcher`], [`Rpc`]). A call that reverts returns its revert data, never a client's error text. With several
 //! endpoints per chain, all answers of a slot are about the block that most endpoints have ([`Rpc::agree`]).
 
-#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+#![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]

@@ -14,7 +14,7 @@
 //! A run that needs several operations keeps its progress on the chain, in each operation's `Trailer`. The crate has no
 //! state, clock or I/O of its own, and compiles to WebAssembly. `docs/spec/protocol.md` specifies its rules.
 
-#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+#![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 // Callers name concrete types, whose futures show whether they are `Send`.
 #![allow(async_fn_in_trait)]

@@ -17,7 +17,7 @@
 //! them. [`turn`] detects missed turns, and [`skip_reason`] lists the causes. [`schedule`] tracks the turns that pass
 //! while no block arrives.
 
-#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+#![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 

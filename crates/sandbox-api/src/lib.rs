@@ -1,7 +1,7 @@
 //! The sandbox's interface, without a JavaScript engine: jobs, their limits, the chain reads that a run may make, and
 //! outcomes. Code that only describes runs depends on this crate; `ditto-sandbox` executes them.
 
-#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+#![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 
 pub mod edition;

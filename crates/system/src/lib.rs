@@ -1,7 +1,7 @@
 //! Files, time and the terminal, for code that runs both natively and as WebAssembly. In WebAssembly the standard library's
 //! functions for them compile, but fail or panic.
 
-#![cfg_attr(not(test), warn(unused_crate_dependencies))]
+#![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 
 mod common;
 mod entry;

@@ -1,5 +1,7 @@
 //! What all commands share: connecting, finding the network, and delivering a plan.
 
+use std::io::{IsTerminal, stdin};
+
 use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail, ensure};
@@ -182,9 +184,11 @@ pub fn load_key(delivery: &Delivery) -> anyhow::Result<Option<PrivateKeySigner>>
     PrivateKeySigner::from_bytes(&B256::from(*secret.expose())).map(Some).context("`--key` is not a secp256k1 key")
 }
 
+/// Always asks on standard error, because standard output may be JSON.
 fn confirm(count: usize) -> anyhow::Result<bool> {
-    let question =
-        format!("Gas prices may change, and {}.\nSend {count} transactions?", ditto_tx::sender::REPLACEMENT_NOTE);
-    ditto_system::internal::confirm(&question)?
-        .context("nothing was sent, because there is no terminal to confirm on; add `--yes`")
+    ensure!(stdin().is_terminal(), "nothing was sent, because there is no terminal to confirm on; add `--yes`");
+    eprint!("Gas prices may change, and {}.\nSend {count} transactions? [y/N] ", ditto_tx::sender::REPLACEMENT_NOTE);
+    let mut answer = String::new();
+    stdin().read_line(&mut answer)?;
+    Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
 }

@@ -100,7 +100,8 @@ pub async fn report_exit(
         Ok(None) => return false,
         Err(error) => {
             findings.skip(SECTION, "leaving", error.to_string());
-            return false;
+            // It may be leaving, so the caller must not blame the key.
+            return true;
         }
     };
     let rejoin = match leaving {

@@ -435,11 +435,9 @@ impl Evm {
         {
             let seconds = backoff.as_secs();
             tracing::info!(
-            chain = self.chain,
-            seconds,
-            %cause,
-                            "no endpoint delivers state for calls; they run at the node for a while"
-                        );
+                chain = self.chain, seconds, %cause,
+                "no endpoint delivers state for calls; they run at the node for a while"
+            );
         }
     }
 

@@ -68,8 +68,7 @@ impl Review {
 
 impl Deployer {
     /// Derives the address from the founder and the name in an announcement. False ones only lead to a deployer that
-    /// has
-    /// no record.
+    /// has no record.
     pub(super) fn derive(chain: u64, text: &str) -> Self {
         let address = || {
             let mut artifact: serde_json::Value = serde_json::from_str(DEPLOYER).ok()?;
