@@ -174,7 +174,11 @@ impl Fleet {
             Ok::<(), ExchangeError>(())
         };
         // Whatever the cause, the worker gets no work until it answers discovery again. The roster logs a lasting silence.
-        if exchange.await.is_err() && Instant::now() < until {
+        let result = exchange.await;
+        if let Err(error) = result
+            && Instant::now() < until
+        {
+            tracing::debug!(worker = worker.name, %error, "a request to a worker failed");
             self.roster.lock().mark_silent(&worker.name);
         } else if request.workflows.len() >= MIN_SCRIPTS_TO_PAUSE && until - began >= interval * MISSED_REPLIES {
             self.roster.lock().pause_if_stuck(&worker.name, began, until + self.slot * PAUSE_SLOTS);
