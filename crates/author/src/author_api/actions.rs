@@ -9,7 +9,6 @@
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
 use ditto_chain::internal::Intent;
 use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
@@ -138,7 +137,8 @@ async fn close(network: &Network, request: &Request) -> anyhow::Result<Step> {
     let calls = match groups.len() {
         1 => exit.calls(),
         _ if exit.stop.is_empty() => exit.returns,
-        _ => exit.stop,
+        // A Safe that makes one call in each step would repeat a call that removes no session.
+        _ => remaining_revocations(network, request.account).await?,
     };
     match groups.into_iter().find(|group| !group.is_empty()) {
         Some(group) if sender == from => Ok(send_all(network, from, group)),
@@ -244,11 +244,11 @@ async fn remaining_revocations(network: &Network, account: Address) -> anyhow::R
         calls.retain(|call| Address::from(call.to) != network.contracts.validator_module);
     }
     if let Residence::Predecessor(old) = residence {
-        let keys = network.rpc.call(old, &sessionKeysOfCall { account }, network.block.hash).await?;
-        if keys.is_empty() {
+        let old_sessions = residence.old_sessions(network, account).await?;
+        if old_sessions == 0 {
             calls.retain(|call| Address::from(call.to) != old);
         }
-        sessions += keys.len();
+        sessions += old_sessions;
     }
     Ok(if sessions == 0 { Vec::new() } else { calls })
 }

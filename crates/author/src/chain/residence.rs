@@ -2,7 +2,9 @@
 
 use alloy::primitives::Address;
 use ditto_chain::RpcError;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{isInitializedCall, predecessorCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
+    isInitializedCall, predecessorCall, sessionKeysOfCall,
+};
 use ditto_evaluator::internal::predecessors;
 
 use crate::chain::cache::{self, Key};
@@ -29,6 +31,13 @@ impl Residence {
             return Ok(Self::Predecessor(old));
         }
         Ok(if uses(module).await? { Self::Here } else { Self::Elsewhere })
+    }
+
+    /// The number of the account's sessions at the preceding network's module; zero unless it still uses that.
+    pub(crate) async fn old_sessions(self, network: &Network, account: Address) -> Result<usize, RpcError> {
+        let Self::Predecessor(old) = self else { return Ok(0) };
+        let keys = network.rpc.call(old, &sessionKeysOfCall { account }, network.block.hash).await?;
+        Ok(keys.len())
     }
 
     /// Why this network's sessions do not show whether the account's workflows run.

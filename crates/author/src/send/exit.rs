@@ -113,7 +113,7 @@ impl Exit {
         exit.add_allowances(network, owner, &named).await;
         let running = publications.iter().filter(|one| !one.cancelled);
         exit.returns.extend(running.map(|one| revision::call(contracts.registry, &cancelCall { id: one.id })));
-        let has_sessions = revocation.sessions > 0 || matches!(revocation.residence, Residence::Predecessor(_));
+        let has_sessions = revocation.sessions > 0 || revocation.residence.old_sessions(network, account).await? > 0;
         // Wallet apps refuse a call with data to the wallet's own address.
         if wallet.is_modular && !is_plain && !exit.returns.is_empty() {
             let mut data = policy::account::execute(&exit.returns).to_vec();

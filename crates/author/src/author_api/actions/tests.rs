@@ -7,7 +7,7 @@ use alloy::sol_types::SolValue;
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     enableSessionCall, isInitializedCall, predecessorCall, restrictSessionCall, revisionOfCall, revokeAllSessionsCall,
-    revokeSessionCall, setSessionStartCall,
+    revokeSessionCall, sessionKeysOfCall, setSessionStartCall,
 };
 
 use super::*;
