@@ -19,6 +19,7 @@ use crate::author_api::layout::{self, badge, buttons, link, title};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::operator::Report;
+use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{Maker, Wallet};
 use crate::chain::{governance, published};
@@ -97,7 +98,9 @@ async fn read_account(network: &Network, address: Address, recent: &Recent) -> a
     let nearby = Nearby::nothing();
     let mut entries = listing::entries(network, address, &nearby, View::Page).await?;
     let sessions = rpc.call(contracts.validator_module, &sessionKeysOfCall { account: address }, block.hash).await?;
-    if entries.is_empty() && sessions.is_empty() {
+    let has_sessions =
+        !sessions.is_empty() || Residence::read(network, address).await?.old_sessions(network, address).await? > 0;
+    if entries.is_empty() && !has_sessions {
         return Ok(None);
     }
     let mut purposes = BTreeMap::new();
@@ -128,7 +131,7 @@ async fn read_account(network: &Network, address: Address, recent: &Recent) -> a
         Wallet { maker, .. } => format!("{maker:?}"),
     };
     let balances = Balances::read(network, address).await?;
-    Ok(Some(Account { address, kind, entries, has_sessions: !sessions.is_empty(), balances, purposes }))
+    Ok(Some(Account { address, kind, entries, has_sessions, balances, purposes }))
 }
 
 fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Diagnostic]) -> Markup {
