@@ -152,7 +152,7 @@ pub(crate) fn threshold(condition: &Condition, decoder: &Decoder) -> String {
 #[must_use]
 pub(crate) fn unit<'a>(condition: &Condition, decoder: &'a Decoder) -> Option<&'a Unit> {
     let is_token_amount = decoder.name(*condition.data.first_chunk::<4>()?).is_some_and(counts_token);
-    if is_token_amount { decoder.units.get(condition.chain_id, condition.target) } else { None }
+    if is_token_amount { decoder.units.of(condition.chain_id, condition.target) } else { None }
 }
 
 /// The value in a call's result that a condition compares.

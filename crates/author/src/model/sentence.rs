@@ -225,7 +225,7 @@ pub(crate) fn reads_price(condition: &Condition) -> bool {
 fn plain_condition(condition: &Condition, decoder: &Decoder, prices: &BTreeMap<Address, String>) -> String {
     let is_price = reads_price(condition);
     let unit = if is_price {
-        decoder.units.get(condition.chain_id, condition.target)
+        decoder.units.of(condition.chain_id, condition.target)
     } else {
         describe::unit(condition, decoder)
     };

@@ -45,14 +45,14 @@ impl Units {
 
     /// The unit of a token.
     #[must_use]
-    pub fn get(&self, chain: u64, token: Address) -> Option<&Unit> {
+    pub fn of(&self, chain: u64, token: Address) -> Option<&Unit> {
         self.asked.get(&(chain, token))?.as_ref()
     }
 
     /// The unit of a token on the target chain.
     #[must_use]
     pub fn here(&self, token: Address) -> Option<&Unit> {
-        self.get(self.target?, token)
+        self.of(self.target?, token)
     }
 
     /// All units of the target chain's tokens.

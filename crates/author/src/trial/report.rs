@@ -292,7 +292,7 @@ pub fn read(recorded: &RecordedRead, decoder: &Decoder) -> ReadReport {
     let params: Value = serde_json::from_str(&recorded.request.params).unwrap_or(Value::Null);
     let called = params.get(0).and_then(|call| call.get("data")).and_then(Value::as_str);
     let called: Option<Bytes> = called.and_then(|data| data.parse().ok());
-    let unit = target(recorded).and_then(|to| decoder.units.get(recorded.request.chain_id, to));
+    let unit = target(recorded).and_then(|to| decoder.units.of(recorded.request.chain_id, to));
     let decoded = called.as_ref().and_then(|data| decoder.call_in(data, unit));
     let (status, answer, answer_decoded) = match &recorded.answer {
         Some(ReadAnswer::Ok(json)) => {
@@ -322,7 +322,7 @@ fn logs_in_words(chain: u64, answer: &Value, decoder: &Decoder) -> Option<String
     let logs = answer.as_array().filter(|logs| !logs.is_empty())?;
     let words = |log: &Value| {
         let log: Log = serde_json::from_value(log.clone()).ok()?;
-        decoder.log_in(&log.topics, &log.data, decoder.units.get(chain, log.address))
+        decoder.log_in(&log.topics, &log.data, decoder.units.of(chain, log.address))
     };
     let mut messages: Vec<String> = logs.iter().rev().take(SHOWN).map(words).collect::<Option<_>>()?;
     messages.reverse();
