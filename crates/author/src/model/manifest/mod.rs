@@ -503,7 +503,7 @@ mod tests {
         for (from, to, named) in [
             ("name =", "nmae =", "did you mean `name`"),
             ("cron =", "corn =", "cron"),
-            ("\"0.1 ether\"\n        max_fee", "\"a lot\"\n        max_fee", "policy.max_value"),
+            ("\"0.1 ether\"\n    max_fee", "\"a lot\"\n    max_fee", "policy.max_value"),
             ("2030-01-31T12:00:00Z", "\"tomorrow\"", "valid_until"),
             ("target_chain = 31337", "", "target_chain"),
             ("0x0000000000000000000000000000000000000002", "0x02", "target"),
