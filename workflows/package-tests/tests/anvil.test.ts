@@ -258,7 +258,7 @@ test("a script's failure names its line, and the error of its read", async () =>
   const set = { args: { chainId: 31337, stipend: "0x5FbDB2315678afecb367f032d93F642f64180aa3" } };
   const { outcome, diagnostics } = await runOnAnvil(dir, { rpc, set, artifacts: `${example}/out` });
   expect(outcome).toBe("refused");
-  expect(diagnostics.map(({ message }) => message).join()).toMatch(/workflow\.ts:13.*TooEarly\(nextPayment: \d+\)/s);
+  expect(diagnostics.map(({ message }) => message).join()).toMatch(/workflow\.ts:15.*TooEarly\(nextPayment: \d+\)/s);
 });
 
 test("a script gets a feed's value, and an empty account is named as the cause", async () => {
