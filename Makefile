@@ -179,7 +179,7 @@ forks: setup
 	cd contracts && $(FORGE) test --match-contract ForksTest
 	cargo test --workspace --lib --test all -- $(IGNORED) hot_paths:: other_paths:: transfer_prices:: fork_tests::
 
-# The commands of docs/network/found.md and docs/network/found.md.
+# The commands of docs/network/found.md.
 .PHONY: guide
 guide: programs
 	cargo test --workspace $(FOUNDERS) -- --ignored the_guide_leads_from_an_empty_chain
