@@ -3,9 +3,9 @@
 use alloy::consensus::Transaction;
 use alloy::network::TransactionResponse;
 use alloy::providers::Provider;
-use alloy::sol_types::SolEvent;
+use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_chain::bindings::attestation_center::AttestationCenter::TaskRejected;
+use ditto_chain::bindings::attestation_center::AttestationCenter::{TaskRejected, submitCall, submitWithSchemeCall};
 use ditto_chain::bindings::hook::DittoHook::OperationFailed;
 use ditto_devnet::setup::Network;
 
@@ -36,6 +36,11 @@ pub async fn wasted(network: &Network) -> Vec<String> {
     for block in 0..=provider.get_block_number().await.unwrap() {
         let full = provider.get_block_by_number(block.into()).full().await.unwrap().unwrap();
         for transaction in full.transactions.into_transactions().filter(|sent| sent.to() == Some(center)) {
+            // Governance's transactions go to this contract too.
+            let selectors = [submitCall::SELECTOR, submitWithSchemeCall::SELECTOR];
+            if !selectors.iter().any(|selector| transaction.input().starts_with(selector)) {
+                continue;
+            }
             let receipt = provider.get_transaction_receipt(transaction.tx_hash()).await.unwrap().unwrap();
             let (mut executed, mut came_back, mut rejected) = (0, 0, 0);
             for log in receipt.logs() {
