@@ -14,7 +14,7 @@ use crate::reads::none_if_reverted;
 use crate::target::seats;
 use crate::{ChainState, L1Block, L1State, Message, Seat, follows, plan};
 
-/// A waiting set is replaced once it has lost one in this many of its power. A replacement waits anew and raises no
+/// A waiting set is replaced once it has lost one in this many of its power. A replacement waits again and raises no
 /// power.
 const LOSS_TO_REPLACE: u128 = 10;
 

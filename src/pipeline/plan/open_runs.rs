@@ -72,7 +72,7 @@ impl Search<'_> {
         futures::stream::iter(entries).for_each_concurrent(CONCURRENT, inspect).await;
     }
 
-    /// Takes this slot's entries from the queue, which is filled anew whenever the index has lost blocks.
+    /// Takes this slot's entries from the queue, which is refilled whenever the index has lost blocks.
     fn next_entries(&self, gaps: u64, context: &SlotContext) -> Vec<Entry> {
         let state = &mut *self.open_runs.0.lock();
         if state.gaps.replace(gaps) != Some(gaps) {

@@ -107,6 +107,7 @@ pub(super) async fn dry_run_with_policy(
     let feeds = FeedFlags { values: Vec::new(), operator: network.operator.clone() };
     // Programs read the calls of `status --json`.
     let options = RunOptions { id: found.id, slot, feeds, json: true, ..RunOptions::default() };
+    // If the workflow's own SDK cannot be read, the dry run uses that of the network's edition.
     let sdk = if project.declared.is_none() { sdk::for_workflow(network, found.id).await.ok() } else { None };
     let limits = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
     // The module of the first deployment has no limits.
