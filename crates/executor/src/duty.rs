@@ -142,8 +142,12 @@ impl Duty {
             let hashes = flight.submission.hashes();
             match ditto_tx::receipts(self.node.chain.rpc(), &hashes).await {
                 Ok(receipts) => receipts.iter().flatten().all(|receipt| receipt.status != 0),
-                // The nonce is used, so the run counts unless a receipt shows that it reverted.
-                Err(_) => true,
+                Err(error) => {
+                    let (epoch, slot) = before.turn();
+                    tracing::warn!(epoch, slot, %error, "cannot read the receipt of a turn's run; not counting the turn");
+                    self.turn.discard();
+                    return;
+                }
             }
         } else {
             // It has just been sent, and can land in this executor's next turn.

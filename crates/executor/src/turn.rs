@@ -155,6 +155,11 @@ impl Turn {
         Some(Ended { epoch, slot, missed })
     }
 
+    /// Ends the current turn without a result, because it is unknown whether its run succeeded.
+    pub(crate) fn discard(&self) {
+        self.0.state.lock().current = None;
+    }
+
     /// Records a turn that passed without a block arriving. The node has recovered, so the next turn may succeed.
     pub fn unseen(&self, turn: (u32, u64), why: SkipReason) -> Ended {
         let (epoch, slot) = turn;
@@ -386,6 +391,21 @@ mod tests {
         turn.hindered(SkipReason::Silent("no answer".into()));
         turn.sent();
         assert_eq!((turn.at(None), turn.at(None)), (ended(2, 4, None), None));
+    }
+
+    #[test]
+    fn a_discarded_turn_is_neither_run_nor_missed() {
+        let ready = Readiness::new();
+        let turn = turn(&ready, Address::ZERO);
+        turn.at(Some((1, 1)));
+        turn.wanted();
+        assert_eq!(turn.at(Some((1, 2))), ended(1, 1, Some(SkipReason::Late)));
+        turn.wanted();
+        turn.discard();
+        assert_eq!(turn.at(Some((1, 3))), None);
+        turn.wanted();
+        assert_eq!(turn.at(None), ended(1, 3, Some(SkipReason::Late)));
+        assert!(ready.line().contains("the last 2 turns were missed"), "{}", ready.line());
     }
 
     #[test]
