@@ -156,8 +156,34 @@ impl Situation {
             },
             nonce: read::<U64>(chain, next())?.to(),
             balance: read(chain, next())?,
-            // Some nodes lack the method. Then the configured tip applies.
-            tip: read::<U256>(chain, next()).map_or(0, |tip| u64::try_from(tip).unwrap_or(u64::MAX)),
+            tip: suggested_tip(read(chain, next()))?,
         })
+    }
+}
+
+/// The tip that the node suggests. It is 0 if the node answers without one, so that the configured tip applies.
+fn suggested_tip(answer: Result<U256, RpcError>) -> Result<u64, RpcError> {
+    match answer {
+        Ok(tip) => Ok(tip.saturating_to()),
+        // Nodes that lack the method do not agree on an error code.
+        Err(error @ (RpcError::Node { .. } | RpcError::Shape { .. })) => {
+            tracing::debug!(%error, "the node suggests no tip; using the configured one");
+            Ok(0)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unanswered_request_is_not_a_tip_of_zero() {
+        assert_eq!(suggested_tip(Ok(U256::from(7))), Ok(7));
+        let unsupported = RpcError::Node { chain: 1, code: -32_601, message: "method not found".into() };
+        assert_eq!(suggested_tip(Err(unsupported)), Ok(0));
+        let unanswered = RpcError::Transport { chain: 1, urls: "node.test".into(), cause: "timed out".into() };
+        assert_eq!(suggested_tip(Err(unanswered.clone())), Err(unanswered));
     }
 }
