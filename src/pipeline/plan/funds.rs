@@ -58,15 +58,18 @@ pub(super) async fn unaffordable(
     unfunded
 }
 
-/// Returns the payers that are known to lack the funds for an operation.
+/// Returns the payers that lack the funds for an operation; `None` if their funds cannot be read.
 pub(super) async fn unfunded_payers(
     node: &Batcher,
     contracts: ContractsConfig,
     payers: BTreeSet<Payer>,
     context: &SlotContext,
-) -> BTreeSet<Payer> {
-    let funds = read(node, contracts, payers, context).await.unwrap_or_default();
-    funds.into_iter().filter(|(_, funds)| *funds < least_prefund(context)).map(|(payer, _)| payer).collect()
+) -> Option<BTreeSet<Payer>> {
+    if !context.edition.rules().checks_funds || payers.is_empty() {
+        return Some(BTreeSet::new());
+    }
+    let funds = read(node, contracts, payers, context).await?;
+    Some(funds.into_iter().filter(|(_, funds)| *funds < least_prefund(context)).map(|(payer, _)| payer).collect())
 }
 
 /// Whether a payer is known to have the funds for an operation, or funds do not matter.

@@ -291,11 +291,12 @@ impl Plan {
         registry.sync(&self.target, pin, progress).await
     }
 
-    /// Tells the store of signed values which payers can pay, for the next few of them.
+    /// Tells the store of signed values which payers can pay, for the next few of them. After a failed read, they keep
+    /// their status, and the next slot reads them again.
     pub(super) async fn read_funds_of_feeds(&self, context: &SlotContext) {
         let payers = self.feeds.next_payers(funds::PAYERS_PER_CALL);
         let reading = funds::unfunded_payers(&self.target, self.contracts, payers.clone(), context);
-        if let Some(unfunded) = context.end.within(reading).await {
+        if let Some(unfunded) = context.end.within(reading).await.flatten() {
             self.feeds.set_funded(payers.into_iter().map(|payer| (payer, !unfunded.contains(&payer))));
         }
     }
