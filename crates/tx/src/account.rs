@@ -184,8 +184,12 @@ impl Account {
                 gaps.retain(|nonce| *nonce >= mined && !self.nonces().is_open(*nonce));
                 gaps
             }
-            // The endpoint is behind or does not answer. The caller's next call tries again.
-            Ok(_) | Err(_) => Vec::new(),
+            // The endpoint is behind. The caller's next call tries again.
+            Ok(_) => Vec::new(),
+            Err(error) => {
+                tracing::warn!(?gaps, %error, "cannot check whether nonces are unused; trying again later");
+                Vec::new()
+            }
         }
     }
 

@@ -100,8 +100,11 @@ impl Convictions {
                         Ok(Step::Sign(call)) if is_final => slashings.calls.push(call),
                         Ok(Step::Done) if is_final => progress = Progress::Over,
                         Err(error) if is_final => return Err(error),
-                        // A later round reviews it again, also after a failed read.
-                        Ok(_) | Err(_) => {}
+                        Err(error) => {
+                            tracing::warn!(%manager, number, %error, "cannot review a conviction; the next round tries again");
+                        }
+                        // A later round reviews it again.
+                        Ok(_) => {}
                     }
                 }
                 // The block with a refusal may be replaced until the conviction would be final.
