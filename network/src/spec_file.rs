@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use alloy::primitives::Address;
+use ditto_chain::RpcError;
 use ditto_core::config::Layers;
 use ditto_core::config::presets::Preset;
 use ditto_core::internal::{NOTICE_SECONDS, needs_notice};
@@ -86,8 +87,12 @@ fn submission(builders: &[&str]) -> String {
 pub(crate) fn is_local_node(planner: &mut Planner) -> Result<bool> {
     let remote = planner.fork(planner.target_chain())?.remote();
     let request = remote.rpc.ask_for::<String>(ditto_chain::Request::new("web3_clientVersion", &serde_json::json!([])));
-    // A node that does not answer this counts as a public one.
-    let client = tokio::runtime::Handle::current().block_on(request).unwrap_or_default().to_lowercase();
+    let client = match tokio::runtime::Handle::current().block_on(request) {
+        Ok(client) => client.to_lowercase(),
+        // Some providers withhold the client's name. Development nodes never do.
+        Err(RpcError::Node { .. } | RpcError::Shape { .. }) => return Ok(false),
+        Err(error) => return Err(error.into()),
+    };
     Ok(["anvil", "hardhat"].iter().any(|name| client.starts_with(name)))
 }
 
