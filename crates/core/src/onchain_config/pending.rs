@@ -90,10 +90,8 @@ pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Res
     let mut all = announcement.noticed(now);
     if let Some(change) = all.iter_mut().find(|change| change.kind == "registry")
         && let Some(registry) = announcement.texts().last().map(|newest| newest.content.announced.registry)
-        // A predecessor's hook can be any contract, and must not make the report fail.
-        && !announcement.is_trusted_registry(rpc, registry, block).await.unwrap_or(false)
     {
-        change.detail += ", which the network's deployer has NOT created from a release's code";
+        change.detail += origin_warning(announcement.is_trusted_registry(rpc, registry, block).await);
     }
     if let Some(grace) = call_if_supported(rpc, announcement.obls, OBLS::nextGraceSecondsCall {}, block).await? {
         let detail = format!("a replaced operator set stays accepted for {} seconds", grace.next);
@@ -120,6 +118,20 @@ pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Res
         all.push(Noticed { kind: "rescue", detail, from: rescue.from });
     }
     Ok(all)
+}
+
+/// The warning about a new registry's origin; empty if it is trusted. A predecessor's hook can be any contract, so a
+/// failed check must not make the report fail.
+fn origin_warning(is_trusted: Result<bool, RpcError>) -> &'static str {
+    match is_trusted {
+        Ok(true) => "",
+        Ok(false) | Err(RpcError::Reverted(_)) => ", which the network's deployer has NOT created from a release's code",
+        Err(error) => {
+            // The report can be public, so the endpoint's text goes only to the log.
+            tracing::warn!(%error, "cannot check the origin of the announced registry");
+            ", whose origin is NOT verified, because a request to the endpoint failed"
+        }
+    }
 }
 
 /// Calls the power source, but only if it is a release's handler. Any other contract could make the call fail, and with
@@ -300,5 +312,19 @@ impl Announcement {
             "the announcement changes rules of past slots; nodes apply those rules only to later slots"
         };
         (from > now).then(|| Noticed { kind: "announcement", detail: detail.to_owned(), from })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_read_is_no_verdict_on_a_registry() {
+        assert_eq!(origin_warning(Ok(true)), "");
+        assert!(origin_warning(Ok(false)).contains("has NOT created"));
+        assert!(origin_warning(Err(RpcError::Reverted(Default::default()))).contains("has NOT created"));
+        let warning = origin_warning(Err(RpcError::Late { chain: 1 }));
+        assert!(warning.contains("a request to the endpoint failed") && !warning.contains("created"), "{warning}");
     }
 }
