@@ -5,6 +5,7 @@
 //! tried again every ten minutes, with a warning.
 
 use std::collections::HashMap;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -21,7 +22,7 @@ use tokio_util::sync::CancellationToken;
 use super::budget::{Budget, ChallengesConfig};
 use super::challenger::{Answer, Challenger, is_of_network, rank};
 use super::slasher::SlasherClient;
-use crate::evidence::files::{RecordFile, record_paths};
+use crate::evidence::files::{FileError, RecordFile, record_paths};
 use crate::evidence::record::Record;
 
 /// Longest interval between two scans of the directory.
@@ -107,8 +108,16 @@ impl Watcher {
         has_waited: bool,
         budgets: &mut Budgets,
     ) -> Result<Option<Instant>, SetError> {
-        // A file without a valid proof is skipped for good.
-        let RecordFile { record: Ok(record), proven: Ok(()), .. } = RecordFile::read(path) else { return Ok(None) };
+        let record = match RecordFile::read(path) {
+            RecordFile { record: Ok(record), proven: Ok(()), .. } => record,
+            // `InvalidData` means that the file was read, and is not text.
+            RecordFile { record: Err(FileError::Io(error)), .. } if error.kind() != ErrorKind::InvalidData => {
+                tracing::warn!(file = %path.display(), %error, "cannot read a record; trying again later");
+                return Ok(Some(Instant::now() + RETRY_DELAY));
+            }
+            // A file without a valid proof is skipped for good.
+            _ => return Ok(None),
+        };
         // An honest operator can commit the other faults, so a person decides about those.
         if !record.kind().is_double_signing() || !is_of_network(&record, &self.chain, self.contracts) {
             return Ok(None);
@@ -183,4 +192,48 @@ impl Watcher {
 fn intent(record: &Record, to: Address, data: Bytes) -> Intent {
     let what = format!("prove that {} contradicted itself in slot {}", record.operator, record.slot);
     Intent { what, to, value: U256::ZERO, data }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use std::fs;
+
+    use alloy::signers::local::PrivateKeySigner;
+    use ditto_chain::ChainConfig;
+
+    use super::*;
+    use crate::evidence::files::directory;
+
+    #[tokio::test]
+    async fn an_unreadable_file_is_tried_again_but_an_invalid_one_is_not() {
+        let state_dir = tempfile::tempdir().unwrap();
+        let records = directory(state_dir.path());
+        // Reading a directory fails, even for root.
+        fs::create_dir_all(records.join("unreadable.json")).unwrap();
+        fs::write(records.join("binary.json"), [0x80]).unwrap();
+        fs::write(records.join("empty.json"), "{}").unwrap();
+        let watcher = Watcher {
+            // None of these files leads to a request.
+            chain: Arc::new(Rpc::new(31_337, &ChainConfig::new(vec!["http://node.test".into()])).unwrap()),
+            contracts: ContractsConfig {
+                attestation_center: Address::ZERO,
+                obls: Address::ZERO,
+                hook: Address::ZERO,
+                validator_module: Address::ZERO,
+                registry: Address::ZERO,
+                entry_point: Address::ZERO,
+            },
+            slasher: None,
+            state_dir: state_dir.path().to_owned(),
+            step: CHECK_INTERVAL,
+            signer: PrivateKeySigner::from_slice(&[1; 32]).unwrap().into(),
+            account: None,
+            config: ChallengesConfig::default(),
+        };
+        let mut turns = SendTimes::new();
+        watcher.poll(&mut turns, &mut Budgets::new()).await;
+        let is_retried = |name: &str| turns[&records.join(name)].is_some();
+        assert_eq!(["unreadable.json", "binary.json", "empty.json"].map(is_retried), [true, false, false]);
+    }
 }
