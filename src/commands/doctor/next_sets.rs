@@ -115,8 +115,81 @@ pub async fn report_exit(
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use super::*;
+    use alloy::primitives::aliases::U96;
+    use alloy::primitives::{B256, Bytes, U256};
+    use alloy::sol_types::{SolCall, SolValue};
+    use ditto_chain::{Head, SetReader};
     use ditto_core::doctor::Status;
+    use ditto_protocol::bls::SecretKey;
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::duties::stake::scripted::{Script, node};
+
+    /// An OBLS whose previous set has this key as its only member, and is no longer accepted.
+    struct Obls {
+        key: Bytes,
+        /// The selector of the call that fails.
+        failing: Option<[u8; 4]>,
+    }
+
+    impl Script for Obls {
+        fn answer(&mut self, method: &str, params: &Value) -> Result<Value, &'static str> {
+            if method != "eth_call" {
+                return Ok(json!({ "number": "0x1", "hash": B256::ZERO, "timestamp": "0x1" }));
+            }
+            let data: Bytes = serde_json::from_value(params[0]["data"].clone()).unwrap();
+            let selector = *data.first_chunk::<4>().unwrap();
+            if self.failing == Some(selector) {
+                return Err("internal error");
+            }
+            let encoded = match selector {
+                OBLS::isAcceptedCall::SELECTOR => false.abi_encode(),
+                OBLS::setOfCall::SELECTOR => OBLS::setOfCall::abi_encode_returns(&OBLS::Set {
+                    createdAtBlock: 1,
+                    supersededAt: 0,
+                    size: 1,
+                    totalPower: U96::from(5),
+                    keys: Vec::new(),
+                    randomness: B256::ZERO,
+                }),
+                OBLS::jailedOfCall::SELECTOR => OBLS::jailedOfCall::abi_encode_returns(&vec![U256::ZERO]),
+                OBLS::membersOfCall::SELECTOR => OBLS::membersOfCall::abi_encode_returns(&vec![OBLS::Member {
+                    controller: Address::repeat_byte(1),
+                    signer: Address::repeat_byte(2),
+                    power: U96::from(5),
+                    key: self.key.clone(),
+                }]),
+                other => panic!("{other:?}"),
+            };
+            Ok(json!(Bytes::from(encoded)))
+        }
+    }
+
+    #[tokio::test]
+    async fn unreadable_sets_are_no_reason_to_stop_the_operator() {
+        let secret = SecretKey::derive(&[1; 32]).unwrap();
+        let own = secret.public();
+        let report = async |failing: Option<[u8; 4]>| {
+            let (rpc, _) = node(1, Obls { key: own.to_eip2537().to_vec().into(), failing });
+            let obls = Address::repeat_byte(3);
+            let sets = SetReader::new(rpc.clone(), obls, 0);
+            let head = Head { number: 9, hash: B256::ZERO, parent: B256::ZERO, timestamp: 9, base_fee: 0 };
+            let view = OblsView { rpc: &rpc, obls, sets: &sets, head: &head };
+            let mut findings = Findings::default();
+            assert!(report_exit(&mut findings, &view, &own, 2, "register").await);
+            let mut list = findings.list();
+            assert_eq!(list.len(), 1, "{list:?}");
+            list.remove(0)
+        };
+        assert!(report(None).await.fix.unwrap().starts_with("Stop the service"));
+        for failing in [OBLS::membersOfCall::SELECTOR, OBLS::jailedOfCall::SELECTOR, OBLS::isAcceptedCall::SELECTOR] {
+            let finding = report(Some(failing)).await;
+            assert_eq!(finding.status, Status::Skip);
+            assert!(finding.detail.contains("internal error"), "{finding:?}");
+            assert_eq!(finding.fix, None);
+        }
+    }
 
     #[test]
     fn each_step_of_a_signer_s_change_has_its_own_advice() {

@@ -27,7 +27,7 @@ mod on_l1;
 mod report;
 mod rounds;
 #[cfg(test)]
-mod scripted;
+pub(crate) mod scripted;
 mod stakers;
 mod suspensions;
 mod verdicts;
