@@ -20,6 +20,7 @@ pub mod text;
 
 cfg_if::cfg_if! {
     if #[cfg(not(target_family = "wasm"))] {
+        mod amount;
         pub mod console;
         pub mod doctor;
         pub mod hardening;
@@ -47,6 +48,7 @@ pub mod internal {
 
     cfg_if::cfg_if! {
         if #[cfg(not(target_family = "wasm"))] {
+            pub use crate::amount::{exact_ether, exact_gwei};
             pub use crate::doctor::listener::Listener;
             pub use crate::http_server::serve_http;
             pub use crate::instance::{InstanceCommand, Role, as_service};

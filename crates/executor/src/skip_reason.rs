@@ -1,7 +1,7 @@
 //! Reasons why an executor cannot run due workflows, and their remedies.
 
-use alloy::primitives::utils::{format_ether, format_units};
 use alloy::primitives::{Address, U256};
+use ditto_core::internal::{exact_ether, exact_gwei};
 
 use crate::config::ExecutorConfig;
 use crate::packing::LEAST_GAS;
@@ -83,17 +83,16 @@ impl SkipReason {
     /// Describes the cause.
     #[must_use]
     pub fn cause(&self) -> String {
-        let gwei = |wei: &u64| trimmed(format_units(*wei, "gwei").unwrap_or_default());
         match self {
             Self::NoFunds { signer, balance, needed } => {
-                let has = trimmed(format_ether(*balance));
-                let needs = trimmed(format_ether(*needed));
+                let has = exact_ether(*balance);
+                let needs = exact_ether(*needed);
                 format!("the signer {signer} has {has} ether, and must own {needs} to send a transaction")
             }
             Self::TooDear { asked, most } => format!(
                 "a transaction must offer {} gwei per gas now, and `executor.max_fee_wei` allows {}",
-                gwei(asked),
-                gwei(most)
+                exact_gwei(u128::from(*asked)),
+                exact_gwei(u128::from(*most))
             ),
             Self::Silent(why) | Self::Inactive(why) => why.clone(),
             Self::NotSimulated(why) => format!("the node cannot simulate the next block: {why}"),
@@ -111,7 +110,7 @@ impl SkipReason {
             Self::NoFunds { signer, needed, .. } => {
                 // Enough for several transactions, and for periods of higher fees.
                 let enough = needed.saturating_mul(U256::from(10)).max(U256::from(INITIAL_BALANCE));
-                format!("send {} ether to {signer}", trimmed(format_ether(enough)))
+                format!("send {} ether to {signer}", exact_ether(enough))
             }
             Self::TooDear { .. } => "raise the limit if vaults pay such prices, or wait".into(),
             Self::Silent(_) => "check the node, or use another one".into(),
@@ -135,11 +134,6 @@ impl std::fmt::Display for SkipReason {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}: {}", self.cause(), self.remedy())
     }
-}
-
-/// Removes trailing zeros from a decimal number.
-fn trimmed(number: String) -> String {
-    if number.contains('.') { number.trim_end_matches('0').trim_end_matches('.').to_owned() } else { number }
 }
 
 // Released names.

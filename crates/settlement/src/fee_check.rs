@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::utils::format_units;
 use ditto_chain::{ChainConfig, Head, Rpc};
 use ditto_core::config::presets::Preset;
 use ditto_core::doctor::Findings;
+use ditto_core::internal::exact_gwei;
 use ditto_protocol::network::NetworkConfig;
 
 use crate::block_space::BlockSpace;
@@ -25,8 +25,11 @@ pub fn examine(
 ) {
     let base = head.base_fee;
     let ceiling_wei = u128::from(submission.ceiling(base));
-    let detail =
-        format!("the chain's fee is {} gwei per gas; the submitter offers at most {}", gwei(base), gwei(ceiling_wei));
+    let detail = format!(
+        "the chain's fee is {} gwei per gas; the submitter offers at most {}",
+        exact_gwei(base),
+        exact_gwei(ceiling_wei)
+    );
     let key = format!("{table}.max_fee_wei");
     if base.saturating_add(u128::from(submission.min_priority_fee_wei)) > ceiling_wei {
         let fix = format!("Raise `{key}`. Otherwise nothing is submitted until the fee falls.");
@@ -42,16 +45,16 @@ pub fn examine(
     let preset = Preset::of(network.target_chain);
     let preset_tip = preset.and_then(|preset| preset.submission.iter().find(|(key, _)| *key == "min_priority_fee_wei"));
     if let Some((_, least)) = preset_tip.filter(|(_, least)| submission.min_priority_fee_wei < *least) {
-        let configured = gwei(submission.min_priority_fee_wei.into());
-        let least = gwei((*least).into());
+        let configured = exact_gwei(submission.min_priority_fee_wei.into());
+        let least = exact_gwei((*least).into());
         let detail = format!("{configured} gwei; this chain's nodes refuse transactions below about {least}");
         let key = format!("{table}.min_priority_fee_wei");
         let fix = format!("Raise `{key}`, or remove it, so that the chain's preset applies.");
         findings.warn(SECTION, key, detail, fix);
     }
     if network.priority_fee_wei < submission.min_priority_fee_wei {
-        let paid = gwei(network.priority_fee_wei.into());
-        let offered = gwei(submission.min_priority_fee_wei.into());
+        let paid = exact_gwei(network.priority_fee_wei.into());
+        let offered = exact_gwei(submission.min_priority_fee_wei.into());
         let detail = format!(
             "operations pay a tip of {paid} gwei, but a submission pays {offered}: the submitter loses the \
                 difference"
@@ -81,11 +84,6 @@ pub async fn examine_room(
         },
         Err(error) => findings.skip("network", WHAT, format!("cannot read recent blocks: {error}")),
     }
-}
-
-fn gwei(wei: u128) -> String {
-    let text = format_units(wei, "gwei").unwrap_or_default();
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
 #[cfg(test)]

@@ -3,13 +3,13 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter::taskDefinitionCall;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Request, Rpc, RpcError, SetError, SetReader, at, task_rule};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
+use ditto_core::internal::exact_ether;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::{Member, OperatorSet};
 use serde_json::json;
@@ -252,7 +252,7 @@ async fn check_balance(findings: &mut Findings, rpc: &Rpc, keys: &NodeKeys, bloc
     match rpc.ask_for::<U256>(request).await {
         Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Look at the node."),
         Ok(wei) => {
-            let detail = format!("the signer {signer} has {} ether", trim_zeros(&format_ether(wei)));
+            let detail = format!("the signer {signer} has {} ether", exact_ether(wei));
             if wei < U256::from(GOOD_BALANCE) {
                 let fix = "Send it some: 0.05 ether pays for submitting when the aggregator is silent.";
                 findings.warn(SECTION, "balance", detail, fix);
@@ -261,8 +261,4 @@ async fn check_balance(findings: &mut Findings, rpc: &Rpc, keys: &NodeKeys, bloc
             }
         }
     }
-}
-
-fn trim_zeros(text: &str) -> &str {
-    text.trim_end_matches('0').trim_end_matches('.')
 }

@@ -6,13 +6,13 @@ mod vaults;
 
 use std::net::SocketAddr;
 
-use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, U256};
 use anstream::println;
 use anyhow::anyhow;
 use clap::Args;
 use ditto_chain::{Rpc, Still, still};
 use ditto_core::doctor::ports;
+use ditto_core::internal::exact_ether;
 use ditto_core::telemetry::STARTING;
 use ditto_core::telemetry::status::Status;
 use ditto_executor::config::ExecutorConfig;
@@ -187,9 +187,9 @@ fn print_process(listen_address: SocketAddr, running: Option<&Status>) {
     println!();
 }
 
-/// Formats an amount without trailing zeros.
+/// Formats an amount with its unit.
 fn ether(wei: U256) -> String {
-    format!("{} ether", format_ether(wei).trim_end_matches('0').trim_end_matches('.'))
+    format!("{} ether", exact_ether(wei))
 }
 
 /// Prints a row of a table.

@@ -125,7 +125,9 @@ pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Res
 fn origin_warning(is_trusted: Result<bool, RpcError>) -> &'static str {
     match is_trusted {
         Ok(true) => "",
-        Ok(false) | Err(RpcError::Reverted(_)) => ", which the network's deployer has NOT created from a release's code",
+        Ok(false) | Err(RpcError::Reverted(_)) => {
+            ", which the network's deployer has NOT created from a release's code"
+        }
         Err(error) => {
             // The report can be public, so the endpoint's text goes only to the log.
             tracing::warn!(%error, "cannot check the origin of the announced registry");
