@@ -18,7 +18,7 @@ use crate::chain::headroom::GasFunds;
 use crate::chain::holding::{self, Holding};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
-use crate::chain::open_grants::{self, OpenGrant};
+use crate::chain::open_grants::OpenGrant;
 use crate::chain::run_gas::RunGas;
 use crate::chain::wallet::Wallet;
 use crate::model::amount::Amount;
@@ -31,7 +31,8 @@ use crate::model::{bundle, publication, sentence, urgency};
 use crate::send::checks::{self, Existing};
 use crate::send::gas_limit;
 use crate::send::onchain::Lookup;
-use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
+use crate::send::plan::{self, Choices, Inputs, Plan};
+use crate::send::preparation::Review;
 use crate::trial::call_check::{self, RunContext};
 use crate::trial::evaluation::{self, Case, Subject};
 use crate::trial::hazards;
@@ -119,11 +120,9 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     let choices = Choices { reset_state, keep_state, ..Choices::default() };
     let inputs = Inputs { network, manifest, choices, found: &found, decoder: &decoder, script: None };
     let plan = Plan::make(inputs, wanted).await?;
-    warnings.extend(plan.warnings.iter().cloned().chain(checks::compare(inputs, &plan, &Nearby::nothing()).await.0));
-
-    let first_run = FirstRun::estimate(inputs, &plan).await;
-    let (grants, unread) =
-        if creation.is_some() { Default::default() } else { open_grants::or_warning(network, account).await };
+    warnings.extend(plan.warnings.iter().cloned());
+    let review = Box::pin(Review::read(inputs, &plan, &Nearby::nothing(), creation.is_some())).await;
+    warnings.extend(review.compared);
 
     let mut planned = match creation {
         Some(creation) => after_creation(creation, &plan),
@@ -147,7 +146,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let edition = plan.edition(network).await;
         planned.permits.push(sentence::exact(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &decoder));
         planned.permits.extend(permitted::sentences(manifest, &decoder.units, plan.enforced.limits(), edition)?);
-        planned.permits.push(format!("The first run {}.", first_run.text));
+        planned.permits.push(format!("The first run {}.", review.first_run.text));
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
         warnings.extend(checks::lacks_gas(inputs, missing));
         let checked = mistakes?;
@@ -162,10 +161,10 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let text = sentence::grant(&own, &decoder.units);
         planned.grants.push(OpenGrant { grant: own, workflows: Vec::from_iter(plan.published), text }.to_json());
     }
-    warnings.extend(checks::shared_grant(manifest, &plan, &grants));
-    warnings.extend(planned.add_grants(&checks::other_grants(manifest, &plan, grants), end_grants));
-    warnings.extend(unread);
-    let mut details = json!({ "firstRun": first_run.at });
+    warnings.extend(review.shared_grant);
+    warnings.extend(planned.add_grants(&review.other_grants, end_grants));
+    warnings.extend(review.unread_grants);
+    let mut details = json!({ "firstRun": review.first_run.at });
     if pending_grant {
         details["fees"] = fees(&network.block, found.deposit.saturating_add(missing).saturating_add(found.balance));
     }

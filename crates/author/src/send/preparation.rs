@@ -18,9 +18,10 @@ use crate::chain::headroom::GasFunds;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
+use crate::chain::open_grants::{self, OpenGrant};
 use crate::chain::pruning;
 use crate::chain::wallet::{self, Wallet};
-use crate::chain::{following, open_grants, rehearsal, sdk};
+use crate::chain::{following, rehearsal, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{Form, Manifest};
 use crate::model::project::Project;
@@ -65,6 +66,36 @@ pub(crate) struct Prepared {
     pub warnings: Vec<Diagnostic>,
     /// The warnings about workflows that do the same.
     pub twins: Vec<Diagnostic>,
+}
+
+/// How a plan relates to the account's other workflows and grants, and when it runs first. The command line and the
+/// package each report the warnings in their own order.
+pub(crate) struct Review {
+    /// The warnings from comparing it with the other workflows.
+    pub compared: Vec<Diagnostic>,
+    /// Those of them about workflows that do the same.
+    pub twins: Vec<Diagnostic>,
+    pub first_run: FirstRun,
+    /// A warning that another workflow draws on the manifest's grant.
+    pub shared_grant: Option<Diagnostic>,
+    /// The open grants besides the manifest's own.
+    pub other_grants: Vec<OpenGrant>,
+    /// A warning that the grants cannot be read.
+    pub unread_grants: Option<Diagnostic>,
+}
+
+impl Review {
+    /// `is_new`: an earlier transaction of the same plan creates the account, so it has no grants to read.
+    pub(crate) async fn read(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby, is_new: bool) -> Self {
+        let Inputs { network, manifest, .. } = inputs;
+        let (compared, twins) = checks::compare(inputs, plan, nearby).await;
+        let first_run = FirstRun::estimate(inputs, plan).await;
+        let (grants, unread_grants) =
+            if is_new { Default::default() } else { open_grants::or_warning(network, plan.wanted.account).await };
+        let shared_grant = checks::shared_grant(manifest, plan, &grants);
+        let other_grants = checks::other_grants(manifest, plan, grants);
+        Self { compared, twins, first_run, shared_grant, other_grants, unread_grants }
+    }
 }
 
 impl Prepared {
@@ -130,13 +161,12 @@ impl Prepared {
         );
         warnings.extend(Code::FeeLimit.warnings(steps.above_fee_cap(&network)));
         warnings.extend(Code::EndpointIncomplete.warnings(pruning::warning(&network).await));
-        let (compared, twins) = checks::compare(inputs, &plan, &Nearby::around(&project.dir)).await;
-        warnings.extend(compared);
-        let (grants, unread) = open_grants::or_warning(&network, plan.wanted.account).await;
-        warnings.extend(checks::shared_grant(manifest, &plan, &grants));
-        let others = checks::other_grants(manifest, &plan, grants);
-        warnings.extend(others.iter().map(|other| other.warning(&network.flags)).chain(unread));
-        plan.first_run = Some(FirstRun::estimate(inputs, &plan).await);
+        let review = Box::pin(Review::read(inputs, &plan, &Nearby::around(&project.dir), false)).await;
+        warnings.extend(review.compared);
+        warnings.extend(review.shared_grant);
+        warnings.extend(review.other_grants.iter().map(|other| other.warning(&network.flags)));
+        warnings.extend(review.unread_grants);
+        plan.first_run = Some(review.first_run);
         if !plan.is_empty() {
             warnings.extend(checks::lacks_gas(inputs, options.added_deposit(found.deposit)));
         }
@@ -159,7 +189,7 @@ impl Prepared {
             permits: None,
             watching: Vec::new(),
             warnings,
-            twins,
+            twins: review.twins,
         };
         if !prepared.steps.all.is_empty() {
             prepared.try_run(&with_all_chains, options).await?;
