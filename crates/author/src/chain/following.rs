@@ -15,7 +15,7 @@ use crate::chain::nodes::{self, At};
 use crate::model::manifest::FollowedPolicy;
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
-use crate::model::units::{counted, date};
+use crate::model::units::{counted, date, in_largest_unit};
 use crate::system::PROGRAM;
 
 /// Seconds of a day.
@@ -108,7 +108,11 @@ impl Following {
         let Self { curator, name, version, .. } = self;
         let updates = match self.notice_seconds {
             NEVER.. => "updates never apply".to_owned(),
-            notice => format!("an update applies {} after its announcement", period(notice)),
+            notice => {
+                let (count, unit) = in_largest_unit(notice);
+                let period = counted(usize::try_from(count).unwrap_or(usize::MAX), unit);
+                format!("an update applies {period} after its announcement")
+            }
         };
         format!("version {version} of {curator}/{name}; {updates}")
     }
@@ -146,7 +150,7 @@ impl Following {
         if self.notice_seconds < DAY {
             warnings.push(format!(
                 "`follow.notice`: an update applies {} after its announcement. That is all the time that you have to read it, and to leave",
-                period(self.notice_seconds)
+                counted(self.notice_seconds as usize, "second")
             ));
         }
         if self.any_calls && self.notice_seconds < NEVER {
@@ -156,14 +160,6 @@ impl Following {
         }
         warnings
     }
-}
-
-/// A duration in days if that is a whole number, and otherwise in seconds.
-fn period(seconds: u64) -> String {
-    if seconds != 0 && seconds.is_multiple_of(DAY) {
-        return counted(usize::try_from(seconds / DAY).unwrap_or(usize::MAX), "day");
-    }
-    counted(usize::try_from(seconds).unwrap_or(usize::MAX), "second")
 }
 
 /// Fills a follower's project with the code and policy in force, so that it can be run like any other. Returns the
@@ -297,11 +293,17 @@ mod tests {
         assert!(following.in_words().contains("/vault; an update applies 1 day after"), "{}", following.in_words());
         let text = following.changes("`cancel`");
         assert!(text[0].contains("version 4 applies from 1970-01-02 00:05:00 UTC"), "{text:?}");
-        assert_eq!(period(3_601), "3601 seconds");
         assert!(following.withdrawal().unwrap().contains("withdrew version 2 at 1970-01-01 00:06:40"));
         let following = Following { withdrawn_at: None, ..following };
         assert!(following.doubts().is_empty(), "a day, and calls of the owner's own");
         assert_eq!(Following { any_calls: true, notice_seconds: 1, ..following }.doubts().len(), 2);
+    }
+
+    #[test]
+    fn a_short_notice_is_described_in_its_largest_unit_and_warned_of_in_seconds() {
+        let (_, following) = Following::at(&follow(7_200), &[], 0);
+        assert!(following.in_words().contains("applies 2 hours after"), "{}", following.in_words());
+        assert!(following.doubts()[0].contains("applies 7200 seconds after"), "{:?}", following.doubts());
     }
 
     #[test]
