@@ -1,6 +1,7 @@
 //! Certificates that arrive too late, or cost too much.
 
 use axum::response::IntoResponse;
+use ditto_support::proxy::provider::Provider;
 
 use super::*;
 
@@ -111,9 +112,9 @@ pub async fn a_transaction_not_mined_in_time_is_cancelled(fixture: &mut Fixture)
 }
 
 pub async fn outcomes_from_a_downtime_are_found(fixture: &Fixture, done: &Certified, before: u64) {
-    let proxy = Proxy::start(&fixture.chain.anvil.url).await;
     let most = 40;
-    proxy.set(Fault::RefusesRangesAbove(most));
+    let provider = Some(Provider { log_blocks: Some(most), ..Provider::default() });
+    let proxy = proxy::with_faults(&fixture.chain.anvil.url, Faults { provider, ..Faults::default() }).await;
     fixture.mine(most).await;
     // If a request covers more blocks than the endpoint searches at once, the aggregator finds the limit.
     for log_blocks in [most, 2_000] {

@@ -26,6 +26,7 @@ use ditto_protocol::operators::OperatorSet;
 use ditto_settlement::batch::Certified;
 use ditto_settlement::config::{StandbyConfig, SubmissionConfig};
 use ditto_settlement::tx::Stage;
+use ditto_support::proxy::Faults;
 use proxy::{Fault, Proxy};
 use rig::{PATIENCE, Rig, Setting, certified, head, nonce, quick};
 use serde_json::json;
@@ -306,11 +307,13 @@ async fn nodes_that_are_down_slow_deaf_or_behind_lose_nothing() {
     at_once::the_next_submission_does_not_wait_for_a_nodes_answer(&mut fixture, &first).await;
 
     // The first endpoint knows only the first block, and reports it as the latest: the second one is used.
-    first.set(Fault::BehindAt(0));
+    let faults = Faults { newest_block: Some(0), ..Faults::default() };
+    let behind = proxy::with_faults(&fixture.chain.anvil.url, faults).await;
+    let endpoints = vec![behind.url.clone(), second.url.clone()];
     let config = SubmissionConfig { max_head_age_seconds: 2, ..quick() };
     let born = seconds_of(&fixture.chain, "0x0").await * 1000;
     tokio::time::sleep(Duration::from_millis((born + 4_000).saturating_sub(now_ms()).min(4_000))).await;
-    let rig = Rig::start(&fixture.chain, &Setting { config, ..setting });
+    let rig = Rig::start(&fixture.chain, &Setting { config, endpoints, ..setting });
     let certificate = fixture.certificate();
     rig.submit(&certificate).await;
     rig.until("the reason is noted", || {

@@ -4,8 +4,7 @@ use super::*;
 
 /// geth does this while it indexes its blocks: a transaction that it does not find may still be in one.
 pub async fn a_transaction_without_a_receipt_is_resent(fixture: &mut Fixture) {
-    let node = Proxy::start(&fixture.chain.anvil.url).await;
-    node.set(Fault::TellsNoReceipts);
+    let node = proxy::with_faults(&fixture.chain.anvil.url, Faults { indexing: true, ..Faults::default() }).await;
     let endpoints = vec![node.url.clone()];
     let rig = Rig::start(&fixture.chain, &Setting { endpoints, ..Setting::of(&fixture.chain) });
     let certificate = fixture.certificate();
@@ -15,24 +14,24 @@ pub async fn a_transaction_without_a_receipt_is_resent(fixture: &mut Fixture) {
     fixture.executed += 1;
     fixture.mines_until_it_happens().await;
     assert_eq!(rig.state(&certificate), "submitted", "no node reports the receipt");
-    node.set(Fault::None);
+    node.control.change(|faults| faults.indexing = false);
     rig.until_executed(&certificate).await;
 }
 
 /// The endpoint has the block and the account's new nonce, but not yet the receipt.
 pub async fn a_late_receipt_does_not_lose_the_nonce(fixture: &mut Fixture) {
-    let node = Proxy::start(&fixture.chain.anvil.url).await;
+    let node = proxy::with_faults(&fixture.chain.anvil.url, Faults::default()).await;
     let endpoints = vec![node.url.clone()];
     let rig = Rig::start(&fixture.chain, &Setting { endpoints, ..Setting::of(&fixture.chain) });
     let certificate = fixture.certificate();
     rig.submit(&certificate).await;
     until_sent(&rig, &certificate).await;
-    node.set(Fault::BehindAt(head(&fixture.chain).await.0 + 1));
+    node.control.change(|faults| faults.late_receipts = 1);
     fixture.mine(1).await;
     // Many polls.
     tokio::time::sleep(Duration::from_secs(2)).await;
     assert_eq!(rig.submission(&certificate).map(|s| (s.stage, s.attempt)), Some((Stage::Sent, 1)));
-    node.set(Fault::None);
+    node.control.change(|faults| faults.late_receipts = 0);
     fixture.executes(&rig, &certificate).await;
 }
 

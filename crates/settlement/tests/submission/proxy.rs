@@ -1,13 +1,20 @@
-//! A JSON-RPC proxy that misbehaves on demand.
+//! A JSON-RPC proxy that misbehaves on demand, in ways that the shared proxy does not.
 
+use std::net::Ipv4Addr;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
 use axum::body::Bytes;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use ditto_support::proxy::{self, Upstream};
+use ditto_support::proxy::{self, Faults, Upstream};
 use serde_json::{Value, json};
+
+/// Starts the shared proxy. It refuses subscriptions, because its faults would not change them.
+pub async fn with_faults(upstream: &str, faults: Faults) -> proxy::Proxy {
+    let faults = Faults { no_subscriptions: true, ..faults };
+    proxy::Proxy::with_faults(upstream, (Ipv4Addr::LOCALHOST, 0).into(), faults).await.unwrap()
+}
 
 /// How the proxy misbehaves.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,10 +27,6 @@ pub enum Fault {
     Hangs,
     /// Forwards everything, but never answers requests with transactions.
     LosesTheAnswerToTransactions,
-    /// Knows no block after this one.
-    BehindAt(u64),
-    /// Searches at most this many blocks at once.
-    RefusesRangesAbove(u64),
     /// Has forgotten everything before this block.
     ForgotAllBefore(u64),
     /// Never answers a search that begins before this block.
@@ -31,8 +34,6 @@ pub enum Fault {
     /// Reports the latest block, but answers requests by number as if this block were the last: several machines
     /// share one address.
     SearchesUpTo(u64),
-    /// Does not report whether a transaction is in a block.
-    TellsNoReceipts,
     /// Refuses transactions, and counts them.
     TakesNoTransactions,
     /// Refuses transactions of more than a kilobyte because of their total fee, as endpoints do by default above
@@ -88,18 +89,9 @@ async fn answer(proxy: Proxy, upstream: Upstream, body: Bytes) -> Response {
     let body = match fault {
         Fault::Down => return StatusCode::SERVICE_UNAVAILABLE.into_response(),
         Fault::Hangs => std::future::pending().await,
-        Fault::BehindAt(block) => changed(&body, |request| of_the_past(request, block)),
-        Fault::RefusesRangesAbove(blocks) => {
-            changed(&body, |request| refuse_ranges(request, |from, to| to.saturating_sub(from) >= blocks))
-        }
-        Fault::ForgotAllBefore(block) => changed(&body, |request| refuse_ranges(request, |from, _| from < block)),
+        Fault::ForgotAllBefore(block) => changed(&body, |request| refuse_search_before(request, block)),
         Fault::IsLostBefore(block) if searches_before(&body, block) => std::future::pending().await,
         Fault::SearchesUpTo(block) => changed(&body, |request| search_up_to(request, block)),
-        Fault::TellsNoReceipts => changed(&body, |request| {
-            if request["method"] == "eth_getTransactionReceipt" {
-                request["method"] = json!("transaction_indexing_is_in_progress");
-            }
-        }),
         Fault::None
         | Fault::LosesTheAnswerToTransactions
         | Fault::IsLostBefore(_)
@@ -124,21 +116,6 @@ fn changed(body: &[u8], change: impl Fn(&mut Value)) -> Bytes {
     Bytes::from(serde_json::to_vec(&asked).unwrap())
 }
 
-/// Redirects a request about the latest block to an old one.
-fn of_the_past(request: &mut Value, block: u64) {
-    let past = json!(format!("{block:#x}"));
-    if request["method"] == "eth_getTransactionReceipt" {
-        // It has not seen that block.
-        *request = json!({ "jsonrpc": "2.0", "id": request["id"], "method": "eth_getTransactionReceipt",
-            "params": [format!("0x{}", "00".repeat(32))] });
-    }
-    for parameter in request["params"].as_array_mut().into_iter().flatten() {
-        if *parameter == "latest" {
-            *parameter = past.clone();
-        }
-    }
-}
-
 fn number(text: &Value) -> Option<u64> {
     u64::from_str_radix(text.as_str()?.strip_prefix("0x")?, 16).ok()
 }
@@ -149,12 +126,9 @@ fn searches_before(body: &[u8], block: u64) -> bool {
     asked.as_array().map_or_else(|| begins(&asked), |batch| batch.iter().any(begins))
 }
 
-/// Replaces searches over such ranges with a request that the endpoint answers with an error.
-fn refuse_ranges(request: &mut Value, refused: impl Fn(u64, u64) -> bool) {
-    let filter = &request["params"][0];
-    if let (Some(from), Some(to)) = (number(&filter["fromBlock"]), number(&filter["toBlock"]))
-        && refused(from, to)
-    {
+/// Replaces a search that begins before this block with a request that the endpoint answers with an error.
+fn refuse_search_before(request: &mut Value, block: u64) {
+    if number(&request["params"][0]["fromBlock"]).is_some_and(|from| from < block) {
         request["method"] = json!("query_exceeds_max_block_range");
     }
 }

@@ -34,6 +34,8 @@ pub struct Faults {
     pub late_logs: u64,
     /// This many newest blocks have no receipts.
     pub late_receipts: u64,
+    /// `eth_getTransactionReceipt` gets the error that geth returns while it indexes its blocks.
+    pub indexing: bool,
     /// Only this many blocks have logs and receipts. Older ones are silently omitted.
     pub pruned_logs: Option<u64>,
     /// Logs that the chain does not have.
@@ -71,6 +73,6 @@ impl Faults {
     /// Whether some blocks, logs or receipts may be missing.
     pub(super) fn hides_data(&self) -> bool {
         let delays = [self.blocks_behind, self.lagging_backend, self.late_logs, self.late_receipts];
-        delays != [0; 4] || self.newest_block.is_some() || self.kept_logs().is_some()
+        delays != [0; 4] || self.indexing || self.newest_block.is_some() || self.kept_logs().is_some()
     }
 }

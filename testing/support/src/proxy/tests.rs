@@ -144,6 +144,16 @@ async fn a_node_that_is_behind_lacks_the_newest_blocks() {
 }
 
 #[tokio::test]
+async fn a_node_that_is_indexing_refuses_only_receipts() {
+    let fixture = Fixture::start().await;
+    fixture.set(json!({ "indexing": true })).await;
+    let receipt = request(1, "eth_getTransactionReceipt", json!([format!("0x{}", "11".repeat(32))]));
+    let answers = fixture.client.ask(&json!([receipt, request(2, "eth_chainId", json!([]))])).await.unwrap();
+    assert_eq!(answers[0]["error"]["message"], "transaction indexing is in progress");
+    assert_eq!(answers[1]["result"], "0x7a69");
+}
+
+#[tokio::test]
 async fn a_source_adds_its_logs_or_its_error_for_its_topic() {
     let fixture = Fixture::start().await;
     let script = async |axum::Json(asked): axum::Json<Value>| {

@@ -41,6 +41,8 @@ impl<'a> View<'a> {
             let method = requests.counterpart(answer).and_then(|request| request["method"].as_str());
             if refused.contains(&answer["id"]) {
                 *answer = failure(answer, -32_000, "header for hash not found");
+            } else if self.faults.indexing && method == Some("eth_getTransactionReceipt") {
+                *answer = failure(answer, -32_000, "transaction indexing is in progress");
             } else if let Some((method, result)) = method.zip(answer.get_mut("result")) {
                 self.remove_missing(method, result);
             }
