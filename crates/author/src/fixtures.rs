@@ -1,4 +1,4 @@
-//! A manifest, a published workflow and an endpoint for this crate's tests.
+//! A manifest, a published workflow, an endpoint and a network for this crate's tests.
 
 #![allow(clippy::unwrap_used)]
 
@@ -9,15 +9,21 @@ use alloy::sol_types::SolValue;
 use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_chain::{CallsAt, ChainConfig, MockTransport, Rpc, StoragePrice};
+use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, MockTransport, Rpc, StoragePrice};
 use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT};
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
+use crate::chain::block::{Block, Rules};
+use crate::chain::network::Network;
 use crate::chain::published::Found;
 use crate::model::manifest::Manifest;
 
 pub(crate) const GLAMSTERDAM: StoragePrice = StoragePrice(110_020);
+
+pub(crate) const MODULE: Address = Address::repeat_byte(1);
+pub(crate) const ENTRY_POINT: Address = Address::repeat_byte(3);
+pub(crate) const NOW: u64 = 1_000;
 
 pub(crate) const GOOD: &str = r#"
     name = "top-up"
@@ -118,6 +124,28 @@ pub(crate) fn endpoint(answer: impl Fn(&str, &Value) -> Result<Value, Value> + S
     let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".into()]);
     config.evm.calls = CallsAt::Node;
     Rpc::playing(1, &config, Arc::new(Endpoint(answer))).unwrap()
+}
+
+/// A network with [`MODULE`] and [`ENTRY_POINT`], at the time [`NOW`].
+pub(crate) fn network(rpc: Rpc) -> Network {
+    Network {
+        rpc: Arc::new(rpc),
+        contracts: ContractsConfig {
+            attestation_center: Address::ZERO,
+            obls: Address::ZERO,
+            hook: Address::ZERO,
+            validator_module: MODULE,
+            registry: Address::ZERO,
+            entry_point: ENTRY_POINT,
+        },
+        schedule: None,
+        first_block: 0,
+        block: Block { number: 1, hash: B256::ZERO, timestamp: NOW, base_fee_per_gas: None, rules: Rules::default() },
+        operator: None,
+        chains: [].into(),
+        account: None,
+        flags: String::new(),
+    }
 }
 
 /// An endpoint's error for a call that reverts.

@@ -1,25 +1,22 @@
 #![allow(clippy::unwrap_used)]
 
-use std::sync::Arc;
-
 use alloy::primitives::Uint;
 use alloy::sol_types::SolValue;
-use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     enableSessionCall, isInitializedCall, predecessorCall, restrictSessionCall, revisionOfCall, revokeAllSessionsCall,
     revokeSessionCall, sessionKeysOfCall, setSessionStartCall,
 };
+use ditto_workflow::history::recent::Recent;
 
 use super::*;
-use crate::chain::block::{Block, Rules};
-use crate::fixtures::{endpoint, revert, twice};
+use crate::author_api::directory::Directory;
+use crate::author_api::overview;
+use crate::fixtures::{self, ENTRY_POINT, MODULE, NOW, endpoint, revert, twice};
 use crate::model::session::NEVER;
 
 const ACCOUNT: Address = Address::repeat_byte(0xaa);
-const MODULE: Address = Address::repeat_byte(1);
 const OLD_MODULE: Address = Address::repeat_byte(2);
-const ENTRY_POINT: Address = Address::repeat_byte(3);
-const NOW: u64 = 1_000;
+const SIGNER: Address = Address::repeat_byte(0xbb);
 
 /// The account's state at the network's module.
 #[derive(Clone, Copy, Default)]
@@ -31,8 +28,15 @@ struct Module {
     is_first_release: bool,
 }
 
+/// A network without workflows. The account is a Safe without funds or an adapter, and has one signer.
 fn network(module: Module) -> Network {
-    let rpc = endpoint(move |_, params| {
+    let rpc = endpoint(move |method, params| {
+        match method {
+            "eth_call" => {}
+            "eth_getCode" => return Ok(json!("0x00")),
+            "eth_getBalance" => return Ok(json!("0x0")),
+            _ => return Err(json!({ "code": -32_601, "message": "method not found" })),
+        }
         let to: Address = serde_json::from_value(params[0]["to"].clone()).unwrap();
         let data: Bytes = serde_json::from_value(params[0]["data"].clone()).unwrap();
         let selector: [u8; 4] = data[..4].try_into().unwrap();
@@ -48,33 +52,18 @@ fn network(module: Module) -> Network {
             }
             predecessorCall::SELECTOR => OLD_MODULE.abi_encode(),
             isInitializedCall::SELECTOR => (to == MODULE || module.old_sessions.is_some()).abi_encode(),
+            getOwnersCall::SELECTOR => vec![SIGNER].abi_encode(),
+            getThresholdCall::SELECTOR => U256::ONE.abi_encode(),
             _ => U256::ZERO.abi_encode(),
         };
         Ok(json!(Bytes::from(answer)))
     });
-    Network {
-        rpc: Arc::new(rpc),
-        contracts: ContractsConfig {
-            attestation_center: Address::ZERO,
-            obls: Address::ZERO,
-            hook: Address::ZERO,
-            validator_module: MODULE,
-            registry: Address::ZERO,
-            entry_point: ENTRY_POINT,
-        },
-        schedule: None,
-        first_block: 0,
-        block: Block { number: 1, hash: B256::ZERO, timestamp: NOW, base_fee_per_gas: None, rules: Rules::default() },
-        operator: None,
-        chains: [].into(),
-        account: None,
-        flags: String::new(),
-    }
+    fixtures::network(rpc)
 }
 
-/// The transactions that "Revoke all" asks of the account's own wallet; empty if it is done.
-async fn revoke_all(module: Module) -> Vec<Value> {
-    let request = json!({ "action": "revoke", "account": ACCOUNT, "from": ACCOUNT });
+/// The transactions that an action for the whole account asks of this wallet; empty if it is done.
+async fn transactions(module: Module, action: &str, from: Address) -> Vec<Value> {
+    let request = json!({ "action": action, "account": ACCOUNT, "from": from });
     match next(&network(module), &serde_json::from_value(request).unwrap()).await.unwrap() {
         Step::Done => Vec::new(),
         Step::Send { transaction, further } => [vec![transaction], further].concat(),
@@ -82,9 +71,17 @@ async fn revoke_all(module: Module) -> Vec<Value> {
     }
 }
 
-async fn revocation_targets(module: Module) -> Vec<Address> {
-    let transactions = revoke_all(module).await;
+/// The transactions that "Revoke all" asks of the account's own wallet.
+async fn revoke_all(module: Module) -> Vec<Value> {
+    transactions(module, "revoke", ACCOUNT).await
+}
+
+fn targets(transactions: &[Value]) -> Vec<Address> {
     transactions.iter().map(|transaction| serde_json::from_value(transaction["to"].clone()).unwrap()).collect()
+}
+
+async fn revocation_targets(module: Module) -> Vec<Address> {
+    targets(&revoke_all(module).await)
 }
 
 #[tokio::test]
@@ -96,6 +93,39 @@ async fn revoking_all_reaches_each_module_with_sessions_and_then_is_done() {
     assert_eq!(revocation_targets(module(0, Some(1))).await, [OLD_MODULE, ENTRY_POINT]);
     assert_eq!(revocation_targets(module(1, Some(0))).await, [MODULE, ENTRY_POINT]);
     assert!(revocation_targets(module(0, Some(0))).await.is_empty(), "the old module stays installed");
+}
+
+/// An account that has not moved from the preceding network.
+fn at_predecessor(old_sessions: u8) -> Module {
+    Module { old_sessions: Some(old_sessions), ..Module::default() }
+}
+
+#[tokio::test]
+async fn revoking_all_is_offered_while_only_the_predecessor_has_sessions() {
+    for (old_sessions, is_offered) in [(1, true), (0, false)] {
+        let network = network(at_predecessor(old_sessions));
+        let (page, _) =
+            overview::page(&network, ACCOUNT, &Directory::default(), None, &Recent::default()).await.unwrap();
+        assert_eq!(page.contains(">Revoke all</button>"), is_offered, "{page}");
+    }
+}
+
+#[tokio::test]
+async fn closing_ends_the_predecessor_s_sessions_and_then_is_done() {
+    let closing = transactions(at_predecessor(1), "close", ACCOUNT).await;
+    assert_eq!(targets(&closing), [MODULE, OLD_MODULE, ENTRY_POINT]);
+    assert!(transactions(at_predecessor(0), "close", ACCOUNT).await.is_empty(), "the old module stays installed");
+}
+
+#[tokio::test]
+async fn a_safe_that_closes_call_by_call_skips_the_module_without_sessions() {
+    let closing = transactions(at_predecessor(1), "close", SIGNER).await;
+    assert_eq!(targets(&closing), [ACCOUNT]);
+    let data: Bytes = serde_json::from_value(closing[0]["data"].clone()).unwrap();
+    let executed = execTransactionCall::abi_decode(&data).unwrap();
+    assert_eq!(executed.to, OLD_MODULE);
+    assert_eq!(executed.data[..], revokeAllSessionsCall::SELECTOR);
+    assert!(transactions(at_predecessor(0), "close", SIGNER).await.is_empty());
 }
 
 #[tokio::test]
