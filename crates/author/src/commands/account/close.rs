@@ -101,3 +101,39 @@ async fn remaining(network: &Network, flags: &OwnerFlags, exit: &Exit) -> Vec<Di
     warnings.extend(Code::SessionOpen.warnings(still_running));
     warnings
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::Value;
+
+    use super::*;
+    use crate::chain::locate::NetworkFlags;
+    use crate::fixtures::{endpoint, network, revert};
+    use crate::send::options::SigningFlags;
+
+    /// The warnings after closing an empty account, if the endpoint answers every request with this error.
+    async fn warnings(error: Value) -> Vec<Diagnostic> {
+        let flags = OwnerFlags {
+            key: None,
+            signing: SigningFlags::default(),
+            network: NetworkFlags::default(),
+            dry_run: false,
+            yes: false,
+            json: false,
+        };
+        remaining(&network(endpoint(move |_, _| Err(error.clone()))), &flags, &Exit::default()).await
+    }
+
+    #[tokio::test]
+    async fn closing_warns_if_the_scheduled_workflows_cannot_be_read() {
+        let found = warnings(json!({ "code": -32_000, "message": "the node is syncing" })).await;
+        let [warning] = &found[..] else { panic!("{found:?}") };
+        assert_eq!(warning.code, Code::SessionOpen);
+        for part in ["Its scheduled workflows cannot be read", "the node is syncing", "`cancel(id)`"] {
+            assert!(warning.message.contains(part), "{}", warning.message);
+        }
+
+        let found = warnings(revert(&[])).await;
+        assert!(found.is_empty(), "a revert only shows that the account is no vault: {found:?}");
+    }
+}
