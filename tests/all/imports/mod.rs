@@ -133,6 +133,31 @@ fn portable_crates_do_not_take_unix_for_native() {
     assert_eq!(mentions(&files, &["unix"]), [""; 0], "write `not(target_family = \"wasm\")`");
 }
 
+/// The modules of `ditto-author` outside `system` that differ between the native program and WebAssembly.
+const SELECTING_A_TARGET: [&str; 9] = [
+    // The crate's root.
+    "",
+    "chain::http",
+    "commands",
+    "commands::command_line",
+    "commands::dapp",
+    "package",
+    "trial",
+    "trial::log_notes",
+    "trial::vaults::forecast",
+];
+
+#[test]
+fn only_system_and_the_listed_authors_modules_select_a_target() {
+    let mut files = sources_of("author");
+    let has_path = |file: &&Source| file.text.contains("#[path") || file.text.contains(", path = ");
+    assert_eq!(files.iter().filter(has_path).map(|file| file.name.as_str()).collect::<Vec<_>>(), [""; 0]);
+
+    files.retain(|file| file.module != ["system"] && !SELECTING_A_TARGET.contains(&file.module.join("::").as_str()));
+    let found = mentions(&files, &["target_family", "target_arch", "target_os"]);
+    assert_eq!(found, [""; 0], "put the difference into `system`");
+}
+
 /// The places where one of these conditions of `cfg` occurs. A part of a path or a method's name does not count.
 fn mentions(files: &[Source], conditions: &[&str]) -> Vec<String> {
     let mut found = Vec::new();
