@@ -7,12 +7,12 @@ use ditto_evaluator::internal::{Decided, Owed, Past, Unknown};
 use ditto_protocol::clock::Slot;
 
 use super::Scope;
-use super::failed_read::{FailedRead, rpc_cause};
+use super::failed_read::FailedRead;
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::nodes;
 use crate::chain::published::{self, Found};
-use crate::chain::read_error::ReadError;
+use crate::chain::read_error::{ReadError, rpc_cause};
 use crate::trial::first_attempt::Version;
 
 const HOUR: u64 = 3_600;

@@ -5,7 +5,7 @@ use ditto_evaluator::internal::{Code, Diagnostic, Join};
 
 use crate::chain::block::Block;
 use crate::chain::nodes::{self, At};
-use crate::chain::read_error::ReadError;
+use crate::chain::read_error::{ReadError, public_cause};
 use crate::model::due;
 use crate::model::units::date;
 
@@ -100,26 +100,6 @@ impl FailedRead {
     }
 }
 
-/// The failed request among an error's causes.
-pub(super) fn rpc_cause(error: &anyhow::Error) -> Option<RpcError> {
-    error.chain().find_map(|cause| cause.downcast_ref::<RpcError>()).cloned()
-}
-
-/// Describes an error without any of its text. `RpcError` omits a URL's credentials, but it has the host and the endpoint's
-/// own message, and an operator's public page must not reveal its private endpoint.
-fn public_cause(error: &RpcError) -> String {
-    match error {
-        RpcError::Reverted(_) => "a call reverted".to_owned(),
-        RpcError::Node { .. } if error.is_pruned() => "the endpoint has pruned that history".to_owned(),
-        RpcError::Node { code, .. } => format!("the endpoint answered with error {code}"),
-        RpcError::Transport { .. } => "no endpoint answered".to_owned(),
-        RpcError::TooLarge { .. } => "an answer was too long".to_owned(),
-        RpcError::NoBlock { .. } => "no endpoint has the block".to_owned(),
-        RpcError::Late { .. } => "the request waited too long".to_owned(),
-        RpcError::Shape { .. } => "the endpoint gave an unexpected answer".to_owned(),
-    }
-}
-
 /// Reports a head whose timestamp is far from the clock.
 pub(super) async fn check_head(rpc: &Rpc, block: Block) -> Option<FailedRead> {
     if block.timestamp.abs_diff(due::now()) <= CLOCK_TOLERANCE_SECONDS {
@@ -146,6 +126,7 @@ pub(crate) async fn stalled_chain(rpc: &Rpc, block: Block) -> Option<Diagnostic>
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::chain::read_error::rpc_cause;
 
     #[test]
     fn a_cause_names_neither_the_endpoint_nor_its_message() {

@@ -5,7 +5,7 @@ use ditto_workflow::internal::RunOptions;
 
 use super::due_run::DueRun;
 use super::facts::{Due, Facts, ScriptCheck, StepsCheck};
-use super::failed_read::{FailedRead, check_head, rpc_cause};
+use super::failed_read::{FailedRead, check_head};
 use super::memory::{CachedRun, Memory};
 use super::outlook::Outlook;
 use super::script::{Attempted, ScriptRun, Work};
@@ -15,6 +15,7 @@ use crate::chain::executions::Ended;
 use crate::chain::grant::GrantState;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::published;
+use crate::chain::read_error::rpc_cause;
 use crate::model::state::State;
 use crate::trial::first_attempt::closed_note;
 use crate::trial::hazards::old_state;

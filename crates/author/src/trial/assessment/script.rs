@@ -9,10 +9,11 @@ use ditto_sandbox_api::outcome::Outcome;
 use futures::future::BoxFuture;
 
 use super::due_run::DueRun;
-use super::failed_read::{FailedRead, rpc_cause};
+use super::failed_read::FailedRead;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found};
+use crate::chain::read_error::rpc_cause;
 use crate::chain::run_gas::RunGas;
 use crate::model::outcome::Attempt;
 use crate::trial::first_attempt::{Attempts, EarlierRun, FirstAttempt, first_attempt};

@@ -8,7 +8,8 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::internal::with_margin;
 use ditto_workflow::policy::{Breach, Policy};
 
-use super::failed_read::{FailedRead, rpc_cause};
+use super::failed_read::FailedRead;
+use crate::chain::read_error::rpc_cause;
 use crate::chain::cost;
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
