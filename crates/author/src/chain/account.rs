@@ -7,6 +7,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::internal::Intent;
 use ditto_chain::{Rpc, RpcError};
 
+use crate::chain::owners::optional;
 use crate::chain::wallet;
 use crate::model::manifest::ManifestError;
 
@@ -58,8 +59,10 @@ impl NewAccount {
         if wallet::code(rpc, account, block).await?.is_empty() {
             return Ok((account, false));
         }
+        let current = optional(owner(rpc, account, block).await)
+            .with_context(|| format!("cannot check who owns the existing account {account}"))?;
         // The creation's owner is assumed unless the account shows another one.
-        if let Ok(Some(current)) = owner(rpc, account, block).await
+        if let Some(current) = current.flatten()
             && current != self.owner
         {
             bail!(ManifestError::new(
@@ -86,4 +89,42 @@ impl NewAccount {
 pub(crate) async fn owner(rpc: &Rpc, account: Address, block: B256) -> Result<Option<Address>, RpcError> {
     let owner = rpc.call(account, &signerCall {}, block).await?;
     Ok((!owner.is_zero()).then_some(owner))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::fixtures::{endpoint, revert};
+
+    const ACCOUNT: Address = Address::repeat_byte(0xaa);
+    const OWNER: Address = Address::repeat_byte(1);
+
+    /// Finds an existing account that gives this answer about its signer.
+    async fn find(signer: Result<Value, Value>) -> anyhow::Result<(Address, bool)> {
+        let rpc = endpoint(move |method, params| match method {
+            "eth_getCode" => Ok(json!("0x01")),
+            _ if params[0]["to"] == json!(ACCOUNT) => signer.clone(),
+            _ => Ok(json!(ACCOUNT.into_word())),
+        });
+        let new = NewAccount {
+            factory: Address::repeat_byte(2),
+            owner: OWNER,
+            module: Address::ZERO,
+            sessions: Vec::new(),
+            salt: B256::ZERO,
+        };
+        new.find(&rpc, B256::ZERO).await
+    }
+
+    #[tokio::test]
+    async fn a_failed_request_does_not_confirm_the_owner() {
+        assert_eq!(find(Ok(json!(OWNER.into_word()))).await.unwrap(), (ACCOUNT, true));
+        assert_eq!(find(Err(revert(&[]))).await.unwrap(), (ACCOUNT, true));
+        let transferred = find(Ok(json!(B256::with_last_byte(9)))).await.unwrap_err();
+        assert!(transferred.to_string().contains("now belongs to"), "{transferred}");
+        let failed = find(Err(json!({ "code": -32_603, "message": "internal error" }))).await.unwrap_err();
+        assert!(failed.to_string().starts_with("cannot check who owns") && failed.is::<RpcError>(), "{failed:#}");
+    }
 }
