@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use crate::chain::chosen::Chosen;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
+use crate::chain::read_error::brief_cause;
 use crate::commands::sending::{OwnerCalls, OwnerFlags, as_flag, can_send, nothing, send};
 use crate::model::units::date;
 use crate::send::closing::sharing;
@@ -66,7 +67,7 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
     if is_unchanged && !can_send(flags) {
         return nothing(flags, &format!("workflow {id} is paused already"), found.workflow.account);
     }
-    let what = format!("pause workflow {id}{}", others_in_session(&network, &found).await);
+    let what = format!("pause workflow {id}{}", others_in_session(&network, flags, &found).await);
     let resumption = match until {
         Some(until) => format!("It resumes at {}", date(until)),
         None => format!("`{PROGRAM} resume {id}{}` resumes it", network.flags),
@@ -95,7 +96,7 @@ pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
     if calls.is_empty() {
         return nothing(flags, &format!("workflow {id} is not paused"), found.workflow.account);
     }
-    let what = format!("resume workflow {id}{}", others_in_session(&network, &found).await);
+    let what = format!("resume workflow {id}{}", others_in_session(&network, flags, &found).await);
     let next = format!("It runs when it is due. `{PROGRAM} status {id}{}` shows when.", network.flags);
     let fields = [show_open_items(&network, flags, &found, false).await];
     let account = found.workflow.account;
@@ -111,19 +112,31 @@ pub(super) async fn show_open_items(
 ) -> (&'static str, Value) {
     let notice = Notice::read(network, found, cancels).await;
     for warning in &notice.warnings {
-        if flags.json {
-            eprintln!("warning: {warning}");
-        } else {
-            println!("{WARNING}warning{WARNING:#}  {}", hanging(warning, 9));
-        }
+        warn(flags, warning);
     }
     ("open_items", json!(notice.keys))
 }
 
-/// Names the other workflows that the session's pause concerns.
-async fn others_in_session(network: &Network, found: &Found) -> String {
-    // This only adds to a description, so a failed read must not prevent a pause.
-    let others = sharing(network, found).await.unwrap_or_default();
+fn warn(flags: &OwnerFlags, warning: &str) {
+    if flags.json {
+        eprintln!("warning: {warning}");
+    } else {
+        println!("{WARNING}warning{WARNING:#}  {}", hanging(warning, 9));
+    }
+}
+
+/// Names the other workflows that the session's pause concerns. A failed read only warns, because it must not prevent a pause.
+async fn others_in_session(network: &Network, flags: &OwnerFlags, found: &Found) -> String {
+    let others = match sharing(network, found).await {
+        Ok(others) => others,
+        Err(error) => {
+            let cause = brief_cause(&error);
+            let warning =
+                format!("it is unknown whether other workflows share its session ({cause}). This applies to all that do");
+            warn(flags, &warning);
+            return String::new();
+        }
+    };
     let others: Vec<String> = others.iter().map(|other| other.id.to_string()).collect();
     if others.is_empty() { String::new() } else { format!(", and {}, which share its session", others.join(", ")) }
 }
