@@ -23,6 +23,7 @@ use ditto_tx::Fees;
 use serde_json::Value;
 
 use crate::chain::headroom;
+use crate::chain::read_error::public_cause;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::units::{counted, date, grouped};
@@ -114,11 +115,20 @@ impl Executors {
             Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error.into()),
             decision => decision,
         };
-        let refused = match &decision {
-            Ok(decision) => self.refusal(decision, balance, workflow, decoder),
+        let suspension = (workflow.state == State::Resting)
+            .then(|| Suspension { failures: record.failures.saturating_to(), until_block: rests_until });
+        let decision = match decision {
+            Ok(decision) => decision,
             // Executors have better endpoints.
-            Err(error) => Some(Code::NotTried.error(format!("unknown, because the endpoint cannot try it: {error}"))),
+            Err(error) => {
+                workflow.add(Code::NotTried.error(Untried::NextRun(error).to_string()));
+                if let Some(suspension) = suspension {
+                    workflow.add(suspension.diagnostic(None));
+                }
+                return Ok(());
+            }
         };
+        let refused = self.refusal(&decision, balance, workflow, decoder);
         // A higher limit may help against these.
         let may_lack_gas =
             refused.as_ref().is_none_or(|refused| matches!(refused.code, Code::Reverts | Code::Unprofitable));
@@ -130,9 +140,8 @@ impl Executors {
             }
             _ => Ok(None),
         };
-        // The error is left out: it may name the endpoint, and the public page is built from these diagnostics.
-        let too_low = too_low.unwrap_or_else(|_| {
-            workflow.add(Code::NotTried.warning("the endpoint cannot try whether its gas limit covers its last run"));
+        let too_low = too_low.unwrap_or_else(|error| {
+            workflow.add(Code::NotTried.warning(Untried::LastRun(error).to_string()));
             None
         });
         let refused = match (refused, too_low) {
@@ -143,17 +152,10 @@ impl Executors {
             }
             (refused, None) => refused,
         };
-        let rests = (workflow.state == State::Resting).then(|| {
-            let failures = counted(record.failures.saturating_to::<usize>(), "failure");
-            format!("after {failures} in a row it is suspended until block {}", grouped(rests_until))
-        });
-        match (rests, refused) {
-            (Some(rests), Some(refused)) => {
-                workflow.add(refused.prefixed(&format!("{rests}. Then it would fail again: ")))
-            }
-            (Some(rests), None) => workflow.add(Code::Suspended.error(rests).with("until_block", rests_until)),
-            (None, Some(refused)) => workflow.add(refused),
-            (None, None) => {}
+        if let Some(suspension) = suspension {
+            workflow.add(suspension.diagnostic(refused));
+        } else if let Some(refused) = refused {
+            workflow.add(refused);
         }
         Ok(())
     }
@@ -262,6 +264,38 @@ fn missing_prefund(reason: &[u8]) -> Option<U256> {
         .filter(|wei| !wei.is_zero())
 }
 
+/// A dry run that the endpoint did not answer. The public page shows these messages, so they have none of the endpoint's text.
+#[derive(Debug, thiserror::Error)]
+enum Untried {
+    #[error("it is unknown whether its next run works, because the endpoint cannot try it ({})", public_cause(.0))]
+    NextRun(RpcError),
+    #[error("the endpoint cannot try whether its gas limit covers its last run ({})", public_cause(.0))]
+    LastRun(RpcError),
+}
+
+/// The entry point's pause after consecutive failures.
+struct Suspension {
+    failures: usize,
+    until_block: u64,
+}
+
+impl Suspension {
+    /// `refused` is the reason why the next run would fail, if it would. It keeps its code and its remedy.
+    fn diagnostic(&self, refused: Option<Diagnostic>) -> Diagnostic {
+        let failures = counted(self.failures, "failure");
+        let block = grouped(self.until_block);
+        let Some(mut refused) = refused else {
+            let message = format!("after {failures} in a row it is suspended until block {block}");
+            return Code::Suspended.error(message).with("until_block", self.until_block);
+        };
+        refused.message = format!(
+            "after {failures} in a row it is suspended until block {block}. Then it would fail again: {}",
+            refused.message
+        );
+        refused
+    }
+}
+
 /// A gas limit below the one that the last run needs.
 struct LowLimit {
     limit: u64,
@@ -362,5 +396,29 @@ mod tests {
              it and schedule the remaining runs with a higher limit"
         );
         assert_eq!(result_of(Revert::from("closed").abi_encode()), "the run reverts: \"closed\"");
+    }
+
+    #[test]
+    fn an_untried_run_names_its_cause_without_the_endpoint_s_text() {
+        let error = RpcError::Node { chain: 1, code: -32_603, message: "https://private.example".into() };
+        for untried in [Untried::NextRun(error.clone()), Untried::LastRun(error)] {
+            let message = untried.to_string();
+            assert!(message.ends_with("(the endpoint answered with error -32603)"), "{message}");
+            assert!(!message.contains("private"), "{message}");
+        }
+    }
+
+    #[test]
+    fn a_suspension_keeps_the_next_run_s_refusal() {
+        let suspension = Suspension { failures: 3, until_block: 70 };
+        assert_eq!(suspension.diagnostic(None).code, Code::Suspended);
+        let refused = Code::NoGasFunds.error("the vault has no ether").remedy(Join::Colon, "send it ether");
+        let found = suspension.diagnostic(Some(refused));
+        assert_eq!(found.code, Code::NoGasFunds);
+        assert_eq!(
+            found.to_string(),
+            "after 3 failures in a row it is suspended until block 70. Then it would fail again: the vault has no ether: \
+             send it ether"
+        );
     }
 }
