@@ -164,7 +164,7 @@ async fn entry(
         let is_overdue = assessment.overdue.is_some();
         let search = Search { runs: losses::RUNS, nodes: runs_script.then_some(&[]), names_items: false, is_overdue };
         let losses = Box::pin(Losses::read(network, &status, &nearby.known, search)).await;
-        status.diagnostics.extend(losses.diagnostics());
+        status.diagnostics.extend(losses.diagnostics(status.found.id));
     }
     let mut summary = assessment.summary;
     let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);

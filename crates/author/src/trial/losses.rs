@@ -2,6 +2,7 @@
 
 use ditto_evaluator::internal::{Code, Diagnostic, Join, Key, Owed, Progress, Unknown};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::event::{Event, next_run};
 use ditto_workflow::registry::declared_calls;
 use serde::Serialize;
@@ -383,13 +384,14 @@ impl Losses {
         self.ledger.runs.iter().any(|run| matches!(run.stage, Stage::Open { until } if until <= time))
     }
 
-    pub(crate) fn diagnostics(&self) -> Vec<Diagnostic> {
+    pub(crate) fn diagnostics(&self, id: WorkflowId) -> Vec<Diagnostic> {
         let skipped = self.skipped.chunk_by(|one, other| one.due == other.due).map(|items| {
             let due = items[0].due;
             let message =
                 format!("it skipped {} in the run that was due at {}", counted(items.len(), "item"), date(due));
             let skipped = Code::ItemsSkipped.warning(message).with("due", due).with("count", items.len());
-            skipped.command(Join::Semicolon, retry_advice(items, &format!("workflow retry{}", items[0].retry_flags())))
+            let command = format!("workflow retry {id}{}", items[0].retry_flags());
+            skipped.command(Join::Semicolon, retry_advice(items, &command))
         });
         let given_up = |loss: &Loss| {
             Code::GivenUp
@@ -541,5 +543,12 @@ mod tests {
         assert!(waiting.contains("199 open") && waiting.ends_with(&date(300)), "{waiting}");
         let ended = RunSummary { open: 199, finished: true, ..RunSummary::default() }.in_words();
         assert!(ended.ends_with("199 not handled"), "{ended}");
+    }
+
+    #[test]
+    fn the_advised_retry_names_the_workflow() {
+        let item = SkippedItem { due_flag: " --due 2027-01-15T08:00:00Z".into(), ..SkippedItem::default() };
+        let advice = Losses { skipped: vec![item], ..Losses::default() }.diagnostics(4)[0].to_string();
+        assert!(advice.ends_with("`workflow retry 4 --due 2027-01-15T08:00:00Z` pays them"), "{advice}");
     }
 }

@@ -249,7 +249,7 @@ impl FullStatus {
 
         let mut diagnostics = std::mem::take(&mut status.diagnostics);
         diagnostics.extend(missed.as_ref().map(Overdue::diagnostic));
-        diagnostics.extend(losses.diagnostics());
+        diagnostics.extend(losses.diagnostics(id));
         diagnostics.extend(Code::Congestion.warnings(congestion.clone()));
         if let Some(Err(error)) = &attempt {
             diagnostics.push(Code::NotTried.note(format!("a dry run was not possible: {error:#}")));
