@@ -446,6 +446,9 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
             (WARNING, "it runs only with signed values: see `feed` above")
         }
         Some(attempt) if attempt.has_broken_condition => (WARNING, "it does not run while its condition has no value"),
+        Some(attempt) if attempt.has_failed_read() => {
+            (WARNING, "no problem was found, but its dry run did not finish: see `tried` above")
+        }
         Some(attempt) if !attempt.works && !full.budget_renews => {
             (WARNING, failed_attempt(&full.verdict, status.by_clock))
         }

@@ -39,9 +39,17 @@ pub struct Attempt {
 }
 
 impl Attempt {
+    /// Whether an endpoint did not answer one of the script's reads. Such a run says nothing about the script.
+    pub(crate) fn has_failed_read(&self) -> bool {
+        self.outcome == "read_failed"
+    }
+
     /// A one-line summary without the problems.
     #[must_use]
     pub fn in_words(&self) -> String {
+        if self.has_failed_read() {
+            return format!("at block {}, its result is unknown, because one of its reads failed", self.block);
+        }
         let came_to = match self.outcome {
             "calls" if self.works => format!("makes {}, which works", counted(self.calls.len(), "call")),
             "calls" => format!("returns {}, but the run would not complete", counted(self.calls.len(), "call")),
@@ -50,5 +58,29 @@ impl Attempt {
         };
         let when = if self.tells { "" } else { ", though it is not due" };
         format!("at block {}{when}, it {came_to}", self.block)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ditto_sandbox_api::outcome::Outcome;
+
+    use super::*;
+
+    #[test]
+    fn a_failed_read_is_no_failure_of_the_script() {
+        let attempt = Attempt {
+            block: 7,
+            outcome: Outcome::ReadFailed.kind(),
+            calls: Vec::new(),
+            works: false,
+            problems: Vec::new(),
+            tells: true,
+            warnings: Vec::new(),
+            watching: Vec::new(),
+            has_broken_condition: false,
+        };
+        assert_eq!(attempt.in_words(), "at block 7, its result is unknown, because one of its reads failed");
+        assert_eq!(Attempt { outcome: "threw", ..attempt }.in_words(), "at block 7, it fails");
     }
 }

@@ -10,8 +10,9 @@ use anyhow::bail;
 use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
-use ditto_evaluator::internal::{Built, Code, Severity, rendered};
+use ditto_evaluator::internal::{Built, Code, Join, Severity, rendered};
 use ditto_protocol::clock::Slot;
+use ditto_sandbox_api::Edition as Sdk;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::options::for_script;
@@ -27,6 +28,7 @@ use crate::chain::nodes::{self, At, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::{self, Found};
+use crate::chain::read_error::ReadError;
 use crate::chain::session_id::SessionId;
 use crate::chain::{cost, curators, sdk};
 use crate::model::decoder::Decoder;
@@ -107,8 +109,10 @@ pub(super) async fn dry_run_with_policy(
     let feeds = FeedFlags { values: Vec::new(), operator: network.operator.clone() };
     // Programs read the calls of `status --json`.
     let options = RunOptions { id: found.id, slot, feeds, json: true, ..RunOptions::default() };
-    // If the workflow's own SDK cannot be read, the dry run uses that of the network's edition.
-    let sdk = if project.declared.is_none() { sdk::for_workflow(network, found.id).await.ok() } else { None };
+    let (sdk, unknown_sdk) = match own_sdk(network, found, &project).await {
+        Ok(sdk) => (sdk, None),
+        Err(cause) => (None, Some(cause)),
+    };
     let limits = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
     // The module of the first deployment has no limits.
     let limits = optional(network.rpc.call(network.contracts.validator_module, &limits, network.block.hash).await)?;
@@ -122,7 +126,20 @@ pub(super) async fn dry_run_with_policy(
     let published = Some(Published { sdk, subject, is_owed, at: At::Hash(network.block.hash) });
     let run = simulate_with::<ScriptRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
-    let DryRun { mut report, mut warnings, keys, operation, gas, is_incomplete, .. } = run;
+    let DryRun { mut report, mut warnings, keys, operation, gas, mut is_incomplete, .. } = run;
+    if report.outcome == Outcome::ReadFailed.kind()
+        && let Some(failed) = &report.problem
+    {
+        problems = vec![Code::NotTried.error(plain(&failed.message)).remedy(Join::Sentence, plain(&failed.advice))];
+        is_incomplete = true;
+    }
+    if let Some(cause) = unknown_sdk {
+        warnings.push(Code::EndpointIncomplete.warning(format!(
+            "the dry run may have used another SDK than operators do, because the time of publication is unknown ({})",
+            cause.public_cause()
+        )));
+        is_incomplete = true;
+    }
     let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));
     problems.extend(stops.map(|stop| stop.with_severity(Severity::Error)));
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < named_chains {
@@ -169,6 +186,17 @@ pub(super) async fn dry_run_with_policy(
     let drops_events = has_events && (report.discards || has_more_events);
     let is_empty = report.outcome == Outcome::NothingToDo.kind() && !drops_events;
     Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei, gas, is_incomplete, is_empty })
+}
+
+/// The SDK with which operators run the script. `None` for steps, and for a version that is not published yet.
+async fn own_sdk(network: &Network, found: &Found, project: &Project) -> Result<Option<Sdk>, ReadError> {
+    if project.declared.is_some() {
+        return Ok(None);
+    }
+    match sdk::for_workflow(network, found.id).await {
+        Err(ReadError::NotPublished) => Ok(None),
+        sdk => sdk.map(Some),
+    }
 }
 
 /// The published terms of a workflow that follows a curator, as a manifest's table.

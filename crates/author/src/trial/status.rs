@@ -332,11 +332,12 @@ async fn example_run(
         attempt::dry_run(ScriptRun { network, nodes, found: &status.found, code, slot: None, owed: None }).await?;
     let works = tried.attempt.works;
     let has_events = status.found.for_operators().events().next().is_some();
-    let is_replay =
+    let is_replay = !tried.attempt.has_failed_read() &&
         has_events && !assessment.is_expected && assessment.failed_read.is_none() && status.last_success().is_some();
     // Its failures and a list's funds would be those of events that are handled.
     anyhow::ensure!(!is_replay || (works && tried.keys.is_empty()), "no new event is due since its last execution");
-    tried.attempt.tells = assessment.is_expected && (works || matches!(assessment.verdict, Verdict::Refused { .. }));
+    let confirms_refusal = !tried.attempt.has_failed_read() && matches!(assessment.verdict, Verdict::Refused { .. });
+    tried.attempt.tells = assessment.is_expected && (works || confirms_refusal);
     Ok(tried)
 }
 

@@ -1,8 +1,7 @@
 //! Runs a published script for an assessment. Most due runs have nothing to do, and leave no trace on the chain.
 
 use alloy::primitives::U256;
-use anyhow::ensure;
-use ditto_evaluator::internal::{Diagnostic, Owed};
+use ditto_evaluator::internal::{Code, Diagnostic, Owed};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::outcome::Outcome;
@@ -77,6 +76,9 @@ impl Attempted {
         if !self.is_incomplete {
             return Ok(());
         }
+        if let Some(unknown) = self.warnings.iter().find(|found| found.code == Code::EndpointIncomplete) {
+            return Err(FailedRead::DryRun(unknown.to_string()));
+        }
         Err(match self.attempt.problems.first() {
             Some(problem) => FailedRead::DryRun(problem.clone()),
             None => FailedRead::Request(None),
@@ -120,7 +122,7 @@ impl ScriptRun<'_> {
     async fn first_attempt(&self, run: RunScript, due: &DueRun<'_>, slot: Slot) -> Result<FirstAttempt, FailedRead> {
         let attempts = NetworkAttempts { input: self, run };
         let attempt = Box::pin(first_attempt(&attempts, due.version(self.found), slot, self.nodes));
-        attempt.await.map_err(|error| FailedRead::Request(rpc_cause(&error)))
+        attempt.await.map_err(|error| error.downcast::<FailedRead>().unwrap_or_else(|other| FailedRead::Request(rpc_cause(&other))))
     }
 }
 
@@ -151,7 +153,9 @@ impl Attempts for NetworkAttempts<'_> {
         };
         let owed = (!owed.logs.is_empty()).then(|| owed.clone());
         let repeated = (self.run)(ScriptRun { network, nodes, found, code, slot: Some(slot), owed }).await?;
-        ensure!(repeated.attempt.outcome != Outcome::ReadFailed.kind(), "a read of the script has failed");
+        if repeated.attempt.has_failed_read() {
+            repeated.ensure_complete()?;
+        }
         Ok(repeated.is_empty)
     }
 }
