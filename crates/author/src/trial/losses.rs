@@ -18,7 +18,7 @@ use crate::model::state::State;
 use crate::model::units::{counted, date, timestamp};
 use crate::trial::assessment::ScriptRun;
 use crate::trial::attempt;
-use crate::trial::open_items::{self, OpenItems, OpenList};
+use crate::trial::open_items::{self, Naming, OpenList};
 use crate::trial::overdue::patience;
 
 /// A report usually covers the time since this many runs ago.
@@ -204,13 +204,13 @@ fn advice(run: &Run) -> String {
     }
 }
 
-fn naming_note(named: Option<&OpenItems>) -> &'static str {
+fn naming_note(named: &Naming) -> String {
     match named {
-        None => ". The items cannot be named, because the script could not return that list again",
-        Some(open) if open.is_from_present => {
-            ". The keys are from the script's present list, which may have changed since"
+        Err(unnamed) => format!(". {unnamed}"),
+        Ok(open) if open.is_from_present => {
+            ". The keys are from the script's present list, which may have changed since".to_owned()
         }
-        Some(_) => "",
+        Ok(_) => String::new(),
     }
 }
 
@@ -250,12 +250,12 @@ impl Losses {
             // The next attempt names the items of a run that continues.
             let is_wanted =
                 (search.names_items || run.hides_settled) && !(run.is_open() && status.state == State::Active);
-            let mut note = "";
+            let mut note = String::new();
             if let Some(nodes) = search.nodes
                 && is_wanted
                 && run.unnamed > 0
             {
-                note = naming_note(open_items::name(network, found, ledger.nonces, run, nodes).await?.as_ref());
+                note = naming_note(&open_items::name(network, found, ledger.nonces, run, nodes).await?);
             }
             self.given_up
                 .extend(Loss::unhandled_items(run).map(|loss| Loss { text: format!("{}{note}", loss.text), ..loss }));
@@ -304,7 +304,7 @@ impl Losses {
         for loss in &mut self.given_up {
             let Some(list) = &loss.list else { continue };
             let named = list.items(network, &chains, nodes).await;
-            loss.text += naming_note(named.as_ref());
+            loss.text += &naming_note(&named);
             loss.items = named.map(|open| open.keys).unwrap_or_default();
         }
     }
@@ -526,6 +526,8 @@ fn had_time(network: &Network, chains: &Chains<'_>, due: u64) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use ditto_chain::RpcError;
+
     use super::*;
 
     #[test]
@@ -550,5 +552,11 @@ mod tests {
         let item = SkippedItem { due_flag: " --due 2027-01-15T08:00:00Z".into(), ..SkippedItem::default() };
         let advice = Losses { skipped: vec![item], ..Losses::default() }.diagnostics(4)[0].to_string();
         assert!(advice.ends_with("`workflow retry 4 --due 2027-01-15T08:00:00Z` pays them"), "{advice}");
+    }
+
+    #[test]
+    fn a_failed_request_is_named_as_the_reason_for_unnamed_items() {
+        let note = naming_note(&Err(anyhow::Error::from(RpcError::Late { chain: 1 }).into()));
+        assert!(note.ends_with("the search for them failed (the request waited too long)"), "{note}");
     }
 }

@@ -19,6 +19,7 @@ use crate::chain::items::{Ledger, Outcome, Run, Stage};
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found};
+use crate::chain::read_error::{ReadError, brief_cause};
 use crate::chain::versions;
 use crate::model::units::{counted, date};
 use crate::system;
@@ -47,6 +48,31 @@ pub(crate) struct OpenItems {
     pub is_from_present: bool,
 }
 
+/// Why only the number of a list's open items is known.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum Unnamed {
+    #[error("The items cannot be named, because the script could not return that list again")]
+    NotReturned,
+    #[error("The items cannot be named, because the search for them failed ({0})")]
+    Failed(String),
+}
+
+impl From<anyhow::Error> for Unnamed {
+    fn from(error: anyhow::Error) -> Self {
+        Self::Failed(plain(&brief_cause(&error)))
+    }
+}
+
+/// The result of an attempt to name open items. A report goes on without the names.
+pub(crate) type Naming = Result<OpenItems, Unnamed>;
+
+/// The keys of a script's open items. Fails if the script did not get an answer to a read.
+async fn returned_keys(run: ScriptRun<'_>) -> anyhow::Result<Vec<String>> {
+    let tried = attempt::dry_run(run).await?;
+    anyhow::ensure!(!tried.attempt.has_failed_read(), "{}", tried.attempt.problems.join("; "));
+    Ok(tried.keys)
+}
+
 /// The keys with which the workflow's current version would begin a run now. Fails if its script cannot run.
 pub(crate) async fn present_keys(network: &Network, found: &Found) -> anyhow::Result<Vec<String>> {
     let current = versions::current(network, found.workflow.account, found.workflow.sessionKey).await?;
@@ -59,22 +85,22 @@ pub(crate) async fn present_keys(network: &Network, found: &Found) -> anyhow::Re
     Ok(tried.keys)
 }
 
-/// Names the unhandled items of a script's run without events. `None` if it has none, or the script does not return them.
+/// Names the unhandled items of a script's run without events.
 pub(crate) async fn name(
     network: &Network,
     found: &Found,
     nonces: Nonces,
     run: &mut Run,
     nodes: &[RpcFlag],
-) -> anyhow::Result<Option<OpenItems>> {
+) -> anyhow::Result<Naming> {
     if run.unnamed == 0 || run.stage == Stage::Handled {
-        return Ok(None);
+        return Ok(Err(Unnamed::NotReturned));
     }
-    let Some(last) = run.last else { return Ok(None) };
-    let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
+    let Some(last) = run.last else { return Ok(Err(Unnamed::NotReturned)) };
+    let Some(chains) = Chains::open(network, found).await? else { return Ok(Err(Unnamed::NotReturned)) };
     let list = OpenList { last, events: Vec::new(), open: run.unnamed };
     let named = Box::pin(list.items(network, &chains, nodes)).await;
-    if let Some(named) = &named {
+    if let Ok(named) = &named {
         run.name(network, nonces, &named.keys).await?;
     }
     Ok(named)
@@ -113,8 +139,8 @@ impl Notice {
             keys: None,
             warnings: vec![format!("it is unknown whether a run has open items ({cause}). {export}")],
         };
-        let runs = match read {
-            Either::Left((Ok(runs), _)) => runs,
+        let OpenRuns { runs, failure } = match read {
+            Either::Left((Ok(open), _)) => open,
             Either::Left((Err(error), _)) => return unknown(plain(&with_causes(&error))),
             Either::Right(_) => return unknown(format!("the search took longer than {} seconds", PATIENCE.as_secs())),
         };
@@ -125,33 +151,47 @@ impl Notice {
                 in_words(run).or_else(|| listed(run))
             }
         };
-        Self {
-            keys: Some(runs.iter().flat_map(|run| run.with(Outcome::Open)).map(|item| item.key.to_string()).collect()),
-            warnings: runs.iter().filter_map(describe).map(|text| format!("{text}. {export}")).collect(),
+        let mut warnings = Vec::from_iter(runs.iter().filter_map(describe).map(|text| format!("{text}. {export}")));
+        if let Some(failure) = failure {
+            warnings.push(failure.to_string());
+            return Self { keys: None, warnings };
         }
+        let keys = runs.iter().flat_map(|run| run.with(Outcome::Open)).map(|item| item.key.to_string()).collect();
+        Self { keys: Some(keys), warnings }
     }
 }
 
-async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<Vec<Run>> {
+#[derive(Default)]
+struct OpenRuns {
+    runs: Vec<Run>,
+    /// The failure that has left some of their items without names.
+    failure: Option<Unnamed>,
+}
+
+async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<OpenRuns> {
     let has_lists = network.block.rules.edition.rules().parts && !found.cancelled && !found.options().overlap;
     if !has_lists || declared_calls(&published::code(network, found).await?).is_some() {
-        return Ok(Vec::new());
+        return Ok(OpenRuns::default());
     }
     let Ledger { mut runs, nonces, is_incomplete, .. } = Ledger::read(network, found, 1).await?;
     anyhow::ensure!(!is_incomplete, "the endpoint lacks logs");
     runs.retain(|run| run.count(Outcome::Open) > 0);
+    let mut failure = None;
     for run in &mut runs {
         if run.is_open() {
-            name(network, found, nonces, run, &[]).await?;
+            if let Err(failed @ Unnamed::Failed(_)) = name(network, found, nonces, run, &[]).await? {
+                failure = Some(failed);
+            }
         } else if let Some(owed) = owed_events(network, found).await? {
             let code = published::code(network, found).await?;
-            let tried =
-                attempt::dry_run(ScriptRun { network, nodes: &[], found, code: &code, slot: None, owed: Some(owed) })
-                    .await?;
-            run.name(network, nonces, &tried.keys).await?;
+            let script = ScriptRun { network, nodes: &[], found, code: &code, slot: None, owed: Some(owed) };
+            match returned_keys(script).await {
+                Ok(keys) => run.name(network, nonces, &keys).await?,
+                Err(error) => failure = Some(Unnamed::from(error)),
+            }
         }
     }
-    Ok(runs)
+    Ok(OpenRuns { runs, failure })
 }
 
 async fn owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<Owed>> {
@@ -161,23 +201,29 @@ async fn owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<
 }
 
 impl OpenList {
-    /// `None` unless the script returns as many open items as the chain has recorded. Views then give only their number.
-    pub(super) async fn items(&self, network: &Network, chains: &Chains<'_>, nodes: &[RpcFlag]) -> Option<OpenItems> {
-        let progress = self.progress(chains).await.ok()?;
+    /// Fails unless the script returns as many open items as the chain has recorded. Views then give only their number.
+    pub(super) async fn items(&self, network: &Network, chains: &Chains<'_>, nodes: &[RpcFlag]) -> Naming {
+        let progress = self
+            .progress(chains)
+            .await
+            .map_err(|Unknown| Unnamed::Failed(chains.failure().unwrap_or(ReadError::MissingLog).public_cause()))?;
         let owed = Owed { logs: self.events[..].into(), progress: Some(progress.into()), ..Owed::default() };
         // An edit may have changed the list since.
-        let version = published::read(network, self.last.workflow).await.ok()?;
-        let code = published::code(network, &version).await.ok()?;
+        let version = published::read(network, self.last.workflow).await?;
+        let code = published::code(network, &version).await?;
+        let mut unnamed = Unnamed::NotReturned;
         for slot in [Some(self.last.slot), None] {
             let run = ScriptRun { network, nodes, found: &version, code: &code, slot, owed: Some(owed.clone()) };
-            // A run at the earlier slot fails if the endpoint has pruned its state, and the present one may still match.
-            if let Ok(tried) = attempt::dry_run(run).await
-                && tried.keys.len() as u64 == self.open
-            {
-                return Some(OpenItems { keys: tried.keys, is_from_present: slot.is_none() });
+            match returned_keys(run).await {
+                Ok(keys) if keys.len() as u64 == self.open => {
+                    return Ok(OpenItems { keys, is_from_present: slot.is_none() });
+                }
+                Ok(_) => {}
+                // A run at the earlier slot fails if the endpoint has pruned its state, and the present one may still match.
+                Err(error) => unnamed = Unnamed::from(error),
             }
         }
-        None
+        Err(unnamed)
     }
 
     /// The keys that the list's operations have handled.

@@ -25,7 +25,8 @@ use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, timestamp};
 use crate::system::{eprintln, println};
-use crate::trial::{open_items, report};
+use crate::trial::open_items::{self, Unnamed};
+use crate::trial::report;
 
 /// Most other runs that are named: a year of monthly ones.
 const NAMED_RUNS: usize = 12;
@@ -78,7 +79,9 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let due = options.due.map(|due| slot_start(&network, due.timestamp().unsigned_abs())).or(latest);
     let is_chosen = |run: &Run| due.map_or(has_events, |due| run.due == due) && !run.is_bare();
     for run in ledger.runs.iter_mut().filter(|run| is_chosen(run) && matches!(run.stage, Stage::Closed { .. })) {
-        open_items::name(&network, &found, ledger.nonces, run, &[]).await?;
+        if let Err(failed @ Unnamed::Failed(_)) = open_items::name(&network, &found, ledger.nonces, run, &[]).await? {
+            warn(&failed.to_string());
+        }
     }
     let (runs, others): (Vec<&Run>, Vec<&Run>) = ledger.runs.iter().partition(|run| is_chosen(run));
     let unknown = "nothing was sent: the endpoint does not show all of the workflow's history";
