@@ -277,6 +277,6 @@ fn render_result(execution: &Execution, moved: Option<&Moved>, decoder: &Decoder
         (Ended::Reverted, _) => {
             html! { span.bad { "failed" } " " details.inline { summary { "Why" } (Text(execution.reason.as_deref().unwrap_or_default())) } }
         }
-        (Ended::Unknown, _) => html! { "executed; its result is no longer known" },
+        (Ended::Unknown, _) => html! { "executed; its result could not be read" },
     }
 }

@@ -20,6 +20,7 @@ use serde_json::json;
 
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
+use crate::chain::read_error::ReadError;
 use crate::chain::session_id::SessionId;
 use crate::chain::spent::executed;
 use crate::chain::{block_search, logs, operation_logs};
@@ -48,7 +49,7 @@ pub enum Ended {
     Succeeded,
     /// Its calls reverted, and the account paid for the gas.
     Reverted,
-    /// The endpoint does not have such old events.
+    /// The endpoint did not return its event or its transaction.
     Unknown,
 }
 
@@ -94,6 +95,8 @@ pub struct Operations {
     inputs: BTreeMap<B256, Bytes>,
     /// Whether every revert among the wanted operations can be identified.
     has_all_reverts: bool,
+    /// The first read that failed.
+    failure: Option<ReadError>,
 }
 
 impl Operations {
@@ -120,7 +123,7 @@ impl Operations {
         let wanted = workflows.concat();
         let first = wanted.iter().map(|occurrence| occurrence.slot).min();
         let mut found = Vec::new();
-        let mut is_complete = true;
+        let mut failure = None;
         if let Some((schedule, first)) = network.schedule.zip(first) {
             if let Ok(events) = events(network, account, schedule.start_seconds(first), 0).await {
                 found = outcomes(events);
@@ -128,7 +131,7 @@ impl Operations {
                 // The endpoint does not search all blocks at once, so search near each operation.
                 for operations in workflows {
                     let located = operation_logs::find(network, account, operations).await;
-                    is_complete &= located.failure.is_none();
+                    failure = failure.or(located.failure);
                     found.extend(outcomes(located.logs));
                 }
                 found.sort_by_key(|(log, _)| (log.block_number, log.log_index));
@@ -142,13 +145,19 @@ impl Operations {
             let key = outcome.nonce >> 64;
             keys.contains(&key) || lane_of(module, key).is_none()
         });
-        is_complete &= found.len() >= wanted.len();
+        let is_complete = failure.is_none() && found.len() >= wanted.len();
         // With incomplete logs, an operation that is not among the reverts may be missing instead of successful. So all
         // are identified.
         let select = if is_complete { select } else { |_: &OperationOutcome| true };
         let mut operations = Self::identified(network, account, found, select).await;
         operations.has_all_reverts &= is_complete;
+        operations.failure = failure.or(operations.failure);
         operations
+    }
+
+    /// Why some operations end as [`Ended::Unknown`], if they do.
+    pub(crate) fn unknown_cause(&self) -> ReadError {
+        self.failure.clone().unwrap_or(ReadError::MissingLog)
     }
 
     /// Reads the transactions of the selected outcomes, whose inputs name the occurrences.
@@ -159,11 +168,11 @@ impl Operations {
         select: fn(&OperationOutcome) -> bool,
     ) -> Self {
         let selected = outcomes.iter().rev().filter(|(_, outcome)| select(outcome));
-        let inputs = inputs(network, selected.filter_map(|(log, _)| log.transaction_hash).collect()).await;
+        let (inputs, failure) = inputs(network, selected.filter_map(|(log, _)| log.transaction_hash).collect()).await;
         let has_input = |log: &Log| log.transaction_hash.is_some_and(|hash| inputs.contains_key(&hash));
         let has_all_reverts = outcomes.iter().all(|(log, outcome)| outcome.failure.is_none() || has_input(log));
         outcomes.retain(|(log, _)| has_input(log));
-        Self { account, outcomes, inputs, has_all_reverts }
+        Self { account, outcomes, inputs, has_all_reverts, failure }
     }
 
     /// Whether one of the wanted operations succeeded, if that is known.
@@ -286,26 +295,38 @@ fn reason(failure: &OperationFailure, decoder: &Decoder) -> String {
     }
 }
 
-/// The inputs of the first [`TRANSACTIONS`] of these transactions, as far as the endpoint has them.
-async fn inputs(network: &Network, mut hashes: Vec<B256>) -> BTreeMap<B256, Bytes> {
-    #[derive(Deserialize)]
-    struct Transaction {
-        input: Bytes,
-    }
+/// The inputs of the first [`TRANSACTIONS`] of these transactions, as far as the endpoint has them, and why one is missing.
+async fn inputs(network: &Network, mut hashes: Vec<B256>) -> (BTreeMap<B256, Bytes>, Option<ReadError>) {
     hashes.dedup();
+    let omitted = (hashes.len() > TRANSACTIONS).then_some(ReadError::TooManyRequests);
     hashes.truncate(TRANSACTIONS);
     let shared = cache::shared::<BTreeMap<B256, Bytes>>(network, Key::Inputs);
     let mut cached = shared.lock().await;
     let missing = Vec::from_iter(hashes.iter().copied().filter(|hash| !cached.contains_key(hash)));
     let asked = missing.iter().map(|hash| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
     let answers = network.rpc.ask_all(asked).await;
-    // An operation whose transaction cannot be read ends as `Ended::Unknown`.
-    let read = missing.into_iter().zip(answers).filter_map(|(hash, answer)| {
-        let transaction: Option<Transaction> = serde_json::from_str(answer.ok()?.get()).ok()?;
-        Some((hash, transaction?.input))
-    });
-    cached.extend(read);
-    hashes.into_iter().filter_map(|hash| Some((hash, cached.get(&hash)?.clone()))).collect()
+    let mut failure = None;
+    for (hash, answer) in missing.into_iter().zip(answers) {
+        match answer.map_err(ReadError::from).and_then(|json| parse_input(network.rpc.chain(), hash, json.get())) {
+            Ok(input) => {
+                cached.insert(hash, input);
+            }
+            Err(cause) => failure = failure.or(Some(cause)),
+        }
+    }
+    let inputs = hashes.into_iter().filter_map(|hash| Some((hash, cached.get(&hash)?.clone()))).collect();
+    (inputs, failure.or(omitted))
+}
+
+/// The input in an answer to `eth_getTransactionByHash`.
+fn parse_input(chain: u64, hash: B256, json: &str) -> Result<Bytes, ReadError> {
+    #[derive(Deserialize)]
+    struct Transaction {
+        input: Bytes,
+    }
+    let transaction: Option<Transaction> =
+        serde_json::from_str(json).map_err(|error| RpcError::shape(chain, error.to_string()))?;
+    Ok(transaction.ok_or(ReadError::MissingTransaction(hash))?.input)
 }
 
 /// The outcome of the operation whose signature begins with this mark: the last one before it in the input.

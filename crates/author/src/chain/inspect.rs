@@ -20,6 +20,7 @@ use crate::chain::index::Publication;
 use crate::chain::network::Network;
 use crate::chain::owed::Unfinished;
 use crate::chain::published::{self, Found, Past};
+use crate::chain::read_error::ReadError;
 use crate::chain::reverts::{self, Reverts};
 use crate::chain::run_gas::RunGas;
 use crate::chain::{cost, publication_time, recent, spent, wallet};
@@ -92,8 +93,8 @@ pub struct WorkflowStatus {
     pub unfinished: Option<Unfinished>,
     /// Whether a run may be in progress, and the endpoint does not serve the logs that would tell.
     pub(crate) may_be_unfinished: bool,
-    /// Whether an execution counts as a success only because its result is unknown.
-    pub(crate) has_unknown_results: bool,
+    /// Why an execution's result is unknown, if one is. It then counts as a success.
+    pub(crate) unknown_result: Option<ReadError>,
     /// The further operations of its latest runs, by the slot of their first.
     #[doc(hidden)]
     pub continued: BTreeMap<Slot, Vec<Execution>>,
@@ -258,7 +259,7 @@ pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
     }
     // A workflow whose history cannot be read may still run.
     let Ok(status) = Box::pin(at(network, found.clone(), COUNTED, &Decoder::default())).await else { return true };
-    !status.state.is_over() || (status.state == State::Done && status.has_unknown_results)
+    !status.state.is_over() || (status.state == State::Done && status.unknown_result.is_some())
 }
 
 /// Reads an account's publications, in order.
@@ -491,7 +492,7 @@ fn evaluate(
         Some(run)
     };
     let latest: Vec<Execution> = history.last(network, &found, shown).iter().rev().filter_map(whole_run).collect();
-    let has_unknown_results = latest.iter().any(|one| one.ended == Ended::Unknown);
+    let unknown_result = latest.iter().any(|one| one.ended == Ended::Unknown).then(|| operations.unknown_cause());
     let paid = latest.iter().filter_map(|execution| execution.cost_wei).max();
     let paymaster = found.active_paymaster();
     let run_wei = paid.unwrap_or_else(|| {
@@ -535,7 +536,7 @@ fn evaluate(
         uncounted: history.uncounted,
         unfinished: history.unfinished,
         may_be_unfinished: history.may_be_unfinished,
-        has_unknown_results,
+        unknown_result,
         continued,
         grant: None,
         run_wei,

@@ -13,6 +13,8 @@ pub(crate) enum ReadError {
     MissingBlock(u64),
     #[error("the endpoint did not return a log that should exist")]
     MissingLog,
+    #[error("the endpoint does not have transaction {0}")]
+    MissingTransaction(B256),
     #[error("the endpoint has pruned the logs")]
     PrunedLogs,
     #[error("the search needs too many requests at this endpoint")]
@@ -32,6 +34,14 @@ pub(crate) enum ReadError {
 }
 
 impl ReadError {
+    /// The request that failed, if one did.
+    pub(crate) fn request(&self) -> Option<RpcError> {
+        match self {
+            Self::Request(error) => Some(error.clone()),
+            _ => None,
+        }
+    }
+
     /// Says what went wrong, also on a public page.
     pub(crate) fn public_cause(&self) -> String {
         match self {

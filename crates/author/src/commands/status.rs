@@ -18,6 +18,7 @@ use crate::chain::nodes::RpcFlag;
 use crate::chain::permissions::Permissions;
 use crate::chain::pruning;
 use crate::chain::published::times;
+use crate::chain::read_error::ReadError;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::sponsor::Sponsor;
@@ -210,7 +211,7 @@ fn show(network: &Network, full: &FullStatus) {
         State::Active | State::Waiting => entry("next", &dates.join(", ")),
         _ => {}
     }
-    show_executions(network, status);
+    show_executions(network, status, full.unknown_result.as_ref());
     show_losses(network, status, losses);
     if let Some(saved) = &status.saved_state {
         entry("state", saved);
@@ -253,7 +254,7 @@ fn show(network: &Network, full: &FullStatus) {
     show_findings(network, full);
 }
 
-fn show_executions(network: &Network, status: &Status) {
+fn show_executions(network: &Network, status: &Status, unknown_result: Option<&ReadError>) {
     match network.schedule {
         Some(_) if status.executed == 0 && status.executed_earlier > 0 => {
             entry("executed", "no run began under this version")
@@ -263,13 +264,13 @@ fn show_executions(network: &Network, status: &Status) {
         None => entry("executed", "not known without the network's slots ([network])"),
     }
     for execution in &status.executions {
-        println!("{:INDENT$} {}", "", hanging(&describe_execution(execution), INDENT + 1));
+        println!("{:INDENT$} {}", "", hanging(&describe_execution(execution, unknown_result), INDENT + 1));
     }
     if status.executed_earlier > 0 {
         entry("before", &format!("{} by the versions that it continues", times(status.executed_earlier)));
     }
     for execution in &status.earlier_executions {
-        let text = format!("{} {DIM}(workflow {}){DIM:#}", describe_execution(execution), execution.workflow);
+        let text = format!("{} {DIM}(workflow {}){DIM:#}", describe_execution(execution, unknown_result), execution.workflow);
         println!("{:INDENT$} {}", "", hanging(&text, INDENT + 1));
     }
     if status.uncounted > 0 {
@@ -319,7 +320,7 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
         show_keys("events", &loss.events);
     }
     if losses.is_incomplete {
-        entry("given up", "not fully known: an endpoint is missing, or does not return the logs");
+        entry("given up", &format!("not fully known: {}", losses.incomplete_cause()));
     }
 }
 
@@ -476,7 +477,7 @@ fn entry(name: &str, text: &str) {
     println!("  {DIM}{name:<9}{DIM:#} {}", hanging(text, INDENT));
 }
 
-fn describe_execution(execution: &Execution) -> String {
+fn describe_execution(execution: &Execution, unknown_result: Option<&ReadError>) -> String {
     let due = date(execution.due);
     let paid = execution.cost_wei.map_or_else(String::new, |wei| format!(", for {} of gas", Amount(wei).rounded()));
     let suffix = execution.transaction.map_or_else(String::new, |hash| format!(" {DIM}{hash}{DIM:#}"));
@@ -486,12 +487,17 @@ fn describe_execution(execution: &Execution) -> String {
             let reason = execution.reason.as_deref().unwrap_or("without saying why");
             format!("{due} {BAD}reverted{BAD:#}: {reason}{paid}{suffix}")
         }
-        Ended::Unknown => format!("{due} executed; the node no longer has its result"),
+        Ended::Unknown => match unknown_result {
+            Some(cause) => format!("{due} executed; its result is unknown ({})", cause.public_cause()),
+            None => format!("{due} executed; its result is unknown"),
+        },
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use ditto_chain::RpcError;
+
     use super::*;
 
     #[test]
@@ -500,5 +506,22 @@ mod tests {
         assert!(failed_attempt(&owed, true).starts_with("it fails at present"));
         assert!(failed_attempt(&Verdict::Waiting, true).starts_with("if it were due now"));
         assert!(failed_attempt(&Verdict::Waiting, false).starts_with("it waits for its triggers"));
+    }
+
+    #[test]
+    fn an_unknown_result_names_its_cause() {
+        let execution = Execution {
+            workflow: 1,
+            slot: 1,
+            due: 0,
+            ended: Ended::Unknown,
+            reason: None,
+            transaction: None,
+            at: None,
+            cost_wei: None,
+        };
+        let failed = ReadError::from(RpcError::Node { chain: 1, code: -32_603, message: "internal error".into() });
+        let text = describe_execution(&execution, Some(&failed));
+        assert!(text.ends_with("its result is unknown (the endpoint answered with error -32603)"), "{text}");
     }
 }

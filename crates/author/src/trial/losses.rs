@@ -13,6 +13,7 @@ use crate::chain::items::{Ledger, Outcome, Run, Stage, beginnings};
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published;
+use crate::chain::read_error::{public_cause, rpc_cause};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::{counted, date, timestamp};
@@ -384,6 +385,14 @@ impl Losses {
         self.ledger.runs.iter().any(|run| matches!(run.stage, Stage::Open { until } if until <= time))
     }
 
+    /// Why the lists may lack entries. The public page shows this too.
+    pub(crate) fn incomplete_cause(&self) -> String {
+        match self.failure.as_ref().and_then(rpc_cause) {
+            Some(request) => public_cause(&request),
+            None => "an endpoint is missing, or does not return the logs".to_owned(),
+        }
+    }
+
     pub(crate) fn diagnostics(&self, id: WorkflowId) -> Vec<Diagnostic> {
         let skipped = self.skipped.chunk_by(|one, other| one.due == other.due).map(|items| {
             let due = items[0].due;
@@ -401,9 +410,10 @@ impl Losses {
                 .with("from", loss.from)
                 .with("uncertain", loss.is_uncertain)
         };
-        let unknown =
-            "what it skipped or gave up is not fully known: an endpoint is missing, or does not return the logs";
-        let unknown = self.is_incomplete.then(|| Code::EndpointIncomplete.note(unknown));
+        let unknown = self.is_incomplete.then(|| {
+            Code::EndpointIncomplete
+                .note(format!("what it skipped or gave up is not fully known: {}", self.incomplete_cause()))
+        });
         skipped.chain(self.given_up.iter().map(given_up)).chain(unknown).collect()
     }
 

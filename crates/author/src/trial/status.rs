@@ -26,6 +26,7 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found, is_failing};
+use crate::chain::read_error::ReadError;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{operator, outdated, saved_state};
 use crate::model::amount::Amount;
@@ -157,6 +158,8 @@ pub(crate) struct FullStatus {
     pub verdict: Verdict,
     /// What could not be checked, whatever the verdict.
     pub failed_read: Option<Diagnostic>,
+    /// Why an execution's result is unknown, if one is.
+    pub unknown_result: Option<ReadError>,
     /// All of its findings.
     pub diagnostics: Vec<Diagnostic>,
     /// The names that the workflow's code contains.
@@ -256,6 +259,7 @@ impl FullStatus {
         }
         let continued = std::mem::take(&mut status.continued);
         let grant = status.grant.take();
+        let unknown_result = status.unknown_result.take();
         let dates = status.found.due_dates();
         let status = Status {
             saved_state: saved.unwrap_or_default(),
@@ -270,6 +274,7 @@ impl FullStatus {
             status,
             verdict,
             failed_read,
+            unknown_result,
             diagnostics,
             decoder,
             grant,

@@ -12,7 +12,7 @@ use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::nodes;
 use crate::chain::published::{self, Found};
-use crate::chain::read_error::{ReadError, rpc_cause};
+use crate::chain::read_error::rpc_cause;
 use crate::trial::first_attempt::Version;
 
 const HOUR: u64 = 3_600;
@@ -143,8 +143,5 @@ impl<'a> DueRun<'a> {
 
 /// The request whose failure has left the evaluator without a result.
 fn failed_request(chains: &Chains<'_>) -> Option<RpcError> {
-    match chains.failure()? {
-        ReadError::Request(error) => Some(error),
-        _ => None,
-    }
+    chains.failure()?.request()
 }

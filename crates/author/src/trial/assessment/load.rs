@@ -199,9 +199,9 @@ fn unknown_past(status: &WorkflowStatus) -> Option<FailedRead> {
     if status.may_be_unfinished {
         return Some(FailedRead::Progress);
     }
-    let lacks_result = status.latest().is_some_and(|last| last.ended == Ended::Unknown)
-        || (status.state == State::Done && status.has_unknown_results);
-    lacks_result.then_some(FailedRead::LastResult(None))
+    let cause = status.unknown_result.as_ref()?;
+    let matters = status.state == State::Done || status.latest().is_some_and(|last| last.ended == Ended::Unknown);
+    matters.then(|| FailedRead::LastResult(cause.request()))
 }
 
 fn last_revert(status: &WorkflowStatus) -> Option<Diagnostic> {
