@@ -276,25 +276,31 @@ pub async fn all(
     let _cache = Cache::open(network);
     let inspect = |publication: Publication| async move {
         let Publication { id, workflow, block, cancelled } = publication;
-        let mut published_at = recent::block(network, block).await;
-        // On a network that has switched editions, the funds that a run needs depend on that time.
-        if published_at.is_none() && !cancelled && network.block.rules.binding_prices_since() > Some(0) {
-            // `Found::published_at` is zero if this fails.
-            published_at = publication_time::exact(network, id).await.ok();
-        }
-        let found = published::surrounded(network, id, workflow, cancelled, published_at).await?;
+        let time = match recent::block(network, block).await {
+            None if !cancelled && publication_time::affects_prices(network) => {
+                publication_time::exact(network, id).await.map(Some)
+            }
+            recent => Ok(recent),
+        };
+        let unknown_prices = time.as_ref().err().map(publication_time::unknown_prices);
+        let found = published::surrounded(network, id, workflow, cancelled, time.unwrap_or_default()).await?;
         let history = ExecutionHistory::read(network, &found).await?;
-        anyhow::Ok((found, history))
+        anyhow::Ok((found, history, unknown_prices))
     };
-    let loaded: Vec<(Found, ExecutionHistory)> =
+    let loaded: Vec<(Found, ExecutionHistory, Option<Diagnostic>)> =
         stream::iter(published).map(inspect).buffered(CONCURRENCY).try_collect().await?;
-    let both = loaded.iter().map(|(found, history)| (found, history));
+    let both = loaded.iter().map(|(found, history, _)| (found, history));
     let operations = operations(network, account, both, last).await;
-    let status =
-        loaded.into_iter().map(|(found, history)| evaluate(network, found, history, &operations, last, decoder));
-    let mut status: Vec<_> = status.collect();
-    add_account_problems(network, account, &mut status).await?;
-    Ok(status)
+    let mut statuses = Vec::new();
+    for (found, history, unknown_prices) in loaded {
+        let mut status = evaluate(network, found, history, &operations, last, decoder);
+        if !status.state.is_over() {
+            status.diagnostics.extend(unknown_prices);
+        }
+        statuses.push(status);
+    }
+    add_account_problems(network, account, &mut statuses).await?;
+    Ok(statuses)
 }
 
 /// A workflow's successes in its whole history. Its status reads the results of the latest executions only.

@@ -28,7 +28,7 @@ use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found, is_failing};
 use crate::chain::read_error::ReadError;
 use crate::chain::sponsor::Sponsor;
-use crate::chain::{operator, outdated, saved_state};
+use crate::chain::{operator, outdated, publication_time, saved_state};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::due_dates::DueDates;
@@ -232,6 +232,7 @@ impl FullStatus {
         }
         let (feeds, mut warnings) = check_outside_data(network, &status).await;
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
+        warnings.extend(unknown_prices(network, &status).await);
         warnings.extend(skipping_list(network, &status, code.as_ref().map_or(&[], |code| code)));
         status.diagnostics.extend(warnings.iter().cloned());
         warnings.extend(status.diagnostics.iter().filter(|found| found.code == Code::OldState).cloned());
@@ -382,6 +383,15 @@ async fn check_outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<
     )
     .await;
     (feeds, Code::Outdated.warnings(outdated))
+}
+
+/// Reports a time of publication that is needed for its prices, and could not be read. The command's cache has the cause.
+async fn unknown_prices(network: &Network, status: &WorkflowStatus) -> Option<Diagnostic> {
+    if status.state.is_over() || status.found.published_at != 0 || !publication_time::affects_prices(network) {
+        return None;
+    }
+    let time = publication_time::exact(network, status.found.id).await;
+    time.as_ref().err().map(publication_time::unknown_prices)
 }
 
 fn skipping_list(network: &Network, status: &WorkflowStatus, code: &[u8]) -> Option<Diagnostic> {
