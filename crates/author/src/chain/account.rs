@@ -93,6 +93,7 @@ pub(crate) async fn owner(rpc: &Rpc, account: Address, block: B256) -> Result<Op
 
 #[cfg(test)]
 mod tests {
+    use serde::Deserialize;
     use serde_json::{Value, json};
 
     use super::*;
@@ -105,7 +106,7 @@ mod tests {
     async fn find(signer: Result<Value, Value>) -> anyhow::Result<(Address, bool)> {
         let rpc = endpoint(move |method, params| match method {
             "eth_getCode" => Ok(json!("0x01")),
-            _ if params[0]["to"] == json!(ACCOUNT) => signer.clone(),
+            _ if Address::deserialize(&params[0]["to"]).unwrap() == ACCOUNT => signer.clone(),
             _ => Ok(json!(ACCOUNT.into_word())),
         });
         let new = NewAccount {

@@ -131,8 +131,9 @@ async fn others_in_session(network: &Network, flags: &OwnerFlags, found: &Found)
         Ok(others) => others,
         Err(error) => {
             let cause = brief_cause(&error);
-            let warning =
-                format!("it is unknown whether other workflows share its session ({cause}). This applies to all that do");
+            let warning = format!(
+                "it is unknown whether other workflows share its session ({cause}). This applies to all that do"
+            );
             warn(flags, &warning);
             return String::new();
         }

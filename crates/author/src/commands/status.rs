@@ -270,7 +270,8 @@ fn show_executions(network: &Network, status: &Status, unknown_result: Option<&R
         entry("before", &format!("{} by the versions that it continues", times(status.executed_earlier)));
     }
     for execution in &status.earlier_executions {
-        let text = format!("{} {DIM}(workflow {}){DIM:#}", describe_execution(execution, unknown_result), execution.workflow);
+        let text =
+            format!("{} {DIM}(workflow {}){DIM:#}", describe_execution(execution, unknown_result), execution.workflow);
         println!("{:INDENT$} {}", "", hanging(&text, INDENT + 1));
     }
     if status.uncounted > 0 {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::{Address, B256, U256};
+use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::internal::BlockSpace;
@@ -26,7 +26,7 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found, is_failing};
-use crate::chain::read_error::ReadError;
+use crate::chain::read_error::{ReadError, public_cause, rpc_cause};
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{operator, outdated, publication_time, saved_state};
 use crate::model::amount::Amount;
@@ -233,7 +233,7 @@ impl FullStatus {
         let (feeds, mut warnings) = check_outside_data(network, &status).await;
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
         warnings.extend(unknown_prices(network, &status).await);
-        warnings.extend(skipping_list(network, &status, code.as_ref().map_or(&[], |code| code)));
+        warnings.extend(skipping_list(network, &status, &code));
         status.diagnostics.extend(warnings.iter().cloned());
         warnings.extend(status.diagnostics.iter().filter(|found| found.code == Code::OldState).cloned());
         verdict.include(&status.diagnostics);
@@ -338,8 +338,11 @@ async fn example_run(
         attempt::dry_run(ScriptRun { network, nodes, found: &status.found, code, slot: None, owed: None }).await?;
     let works = tried.attempt.works;
     let has_events = status.found.for_operators().events().next().is_some();
-    let is_replay = !tried.attempt.has_failed_read() &&
-        has_events && !assessment.is_expected && assessment.failed_read.is_none() && status.last_success().is_some();
+    let is_replay = !tried.attempt.has_failed_read()
+        && has_events
+        && !assessment.is_expected
+        && assessment.failed_read.is_none()
+        && status.last_success().is_some();
     // Its failures and a list's funds would be those of events that are handled.
     anyhow::ensure!(!is_replay || (works && tried.keys.is_empty()), "no new event is due since its last execution");
     let confirms_refusal = !tried.attempt.has_failed_read() && matches!(assessment.verdict, Verdict::Refused { .. });
@@ -394,13 +397,20 @@ async fn unknown_prices(network: &Network, status: &WorkflowStatus) -> Option<Di
     time.as_ref().err().map(publication_time::unknown_prices)
 }
 
-fn skipping_list(network: &Network, status: &WorkflowStatus, code: &[u8]) -> Option<Diagnostic> {
+fn skipping_list(network: &Network, status: &WorkflowStatus, code: &anyhow::Result<Bytes>) -> Option<Diagnostic> {
     let workflow = status.found.for_operators();
     let skips_events = RunOptions::from_workflow(&workflow).skip_failures && workflow.events().next().is_some();
     if status.state.is_over() || !skips_events {
         return None;
     }
-    editions::skipping_list(&String::from_utf8_lossy(code), network.block.rules.edition)
+    match code {
+        Ok(code) => editions::skipping_list(&String::from_utf8_lossy(code), network.block.rules.edition),
+        Err(error) => {
+            let cause = public_cause(&rpc_cause(error)?);
+            let message = format!("its code was not checked for mistakes, because it cannot be read ({cause})");
+            Some(Code::EndpointIncomplete.note(message))
+        }
+    }
 }
 
 /// Describes the workflow's own priority fee, and when it is offered.

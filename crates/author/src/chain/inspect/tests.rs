@@ -10,8 +10,7 @@ fn execution(workflow: WorkflowId, slot: Slot, ended: Ended) -> Execution {
 
 #[test]
 fn reverted_executions_do_not_count_and_retries_are_limited() {
-    let mixed =
-        [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
+    let mixed = [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
     let text = past(4, 10, 2, &mixed, true);
     assert_eq!((text.counted, text.earlier, text.last), (11, 2, Some(7)));
     let first = past(4, 12, 0, &mixed, false);

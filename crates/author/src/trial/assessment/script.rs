@@ -122,7 +122,9 @@ impl ScriptRun<'_> {
     async fn first_attempt(&self, run: RunScript, due: &DueRun<'_>, slot: Slot) -> Result<FirstAttempt, FailedRead> {
         let attempts = NetworkAttempts { input: self, run };
         let attempt = Box::pin(first_attempt(&attempts, due.version(self.found), slot, self.nodes));
-        attempt.await.map_err(|error| error.downcast::<FailedRead>().unwrap_or_else(|other| FailedRead::Request(rpc_cause(&other))))
+        attempt.await.map_err(|error| {
+            error.downcast::<FailedRead>().unwrap_or_else(|other| FailedRead::Request(rpc_cause(&other)))
+        })
     }
 }
 

@@ -9,11 +9,11 @@ use ditto_workflow::internal::with_margin;
 use ditto_workflow::policy::{Breach, Policy};
 
 use super::failed_read::FailedRead;
-use crate::chain::read_error::rpc_cause;
 use crate::chain::cost;
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
 use crate::chain::published::{self, Found};
+use crate::chain::read_error::rpc_cause;
 use crate::chain::run_gas::RunGas;
 use crate::chain::session_id::SessionId;
 use crate::model::decoder::Decoder;

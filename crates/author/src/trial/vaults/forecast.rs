@@ -121,10 +121,10 @@ impl Executors {
             Ok(decision) => decision,
             // Executors have better endpoints.
             Err(error) => {
-                workflow.add(Code::NotTried.error(Untried::NextRun(error).to_string()));
                 if let Some(suspension) = suspension {
                     workflow.add(suspension.diagnostic(None));
                 }
+                workflow.add(Code::NotTried.error(Untried::NextRun(error).to_string()));
                 return Ok(());
             }
         };
