@@ -44,8 +44,7 @@ for bench in "${benches[@]}"; do
 done
 if wanted watchers; then
   programs
-  released=$(scripts/earlier-release.sh eb6ccadc optimised)
-  node benches/watchers/main.mjs --bin $bin --released "$released"
+  node benches/watchers/main.mjs --bin $bin
 fi
 if wanted runs; then
   programs

@@ -1,6 +1,6 @@
 // Runs one operator under one load.
 
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { id as hashOf, parseEther } from "ethers";
@@ -21,7 +21,6 @@ import { BOUND, HEAVY_SCRIPT, PUBLISHED, script, word } from "./workflows.mjs";
  * @property {boolean} [atNode] whether the node runs all calls
  * @property {boolean} [hostile] whether they are heavy, and their payers hold 0.01 ether
  * @property {boolean} [burst] whether all watch one value, and act at once
- * @property {boolean} [released] whether the operator is that of `eb6ccadc`, which cannot start with old workflows
  */
 
 const PAYERS = 1000;
@@ -32,12 +31,14 @@ const STILL_AWAKE = 3;
 const WARM_SLOTS = 5;
 /** Changes per slot that no workflow watches. */
 const OTHER_CHANGES = 300;
-/** The first watched key. The other changes use lower ones. */
-const FIRST_KEY = 1000;
-/** More entries than any load watches. */
-const NEVER_TRACE = 10_000_000;
+/** Keys of a load. Each load has its own. */
+const KEYS = 10_000_000;
 /** The kinds of the workflows that act, one in each measured slot. @type {Kind[]} */
 const ACTORS = ["condition", "event", "script"];
+
+/** The funded accounts, which loads of the same sort share. @type {Map<string, string[]>} */
+const payers = new Map();
+let loads = 0;
 
 /**
  * @template T
@@ -50,18 +51,21 @@ const inTurn = (items, index) => /** @type {T} */ (items[index % items.length]);
  * The watchers of a load, followed by those that act.
  * @param {Network} network
  * @param {Load} load
+ * @param {number} base the first key
  */
-async function watchersOf(network, load) {
+async function watchersOf(network, load, base) {
   const codes = load.hostile
     ? [HEAVY_SCRIPT]
     : Array.from({ length: load.distinct ? load.count : 1 }, (_, index) => script(index));
   await network.publishCodes([script(0), ...codes]);
   const hashes = codes.map(hashOf);
-  const accounts = await network.accounts(PAYERS, parseEther(load.hostile ? "0.01" : "10"));
+  const group = `${load.hostile} ${load.burst}`;
+  const accounts = payers.get(group) ?? (await network.accounts(PAYERS, parseEther(load.hostile ? "0.01" : "10")));
+  payers.set(group, accounts);
   const watchers = Array.from({ length: load.count }, (_, index) => {
     return {
       kind: inTurn(load.kinds, index),
-      key: FIRST_KEY + (load.burst ? 0 : index),
+      key: base + (load.burst ? 0 : index),
       account: inTurn(accounts, index),
       code: inTurn(hashes, index),
     };
@@ -70,7 +74,7 @@ async function watchersOf(network, load) {
   return watchers.concat(
     actors.map((account, index) => ({
       kind: inTurn(ACTORS, index),
-      key: FIRST_KEY + load.count + index,
+      key: base + load.count + index,
       account,
       code: hashOf(script(0)),
     })),
@@ -112,11 +116,14 @@ async function times(network, event, keys, fromBlock) {
  * @param {Load} load
  */
 export async function measure(network, binaries, load) {
-  const watchers = await watchersOf(network, load);
-  const { server, url } = await serve(network, watchers, load.released ? 7200 : 30 * 86_400);
+  loads += 1;
+  const base = KEYS * loads;
+  const watchers = await watchersOf(network, load, base);
+  const { server, url } = await serve(network, watchers, 30 * 86_400);
   const endpoint = await network.startProxy({ no_subscriptions: true, more_logs: { topic: PUBLISHED, url } });
+  for (const file of ["index.redb", "moments.redb"]) rmSync(join(network.operator.state_dir, file), { force: true });
   const config = join(network.directory, "measured.toml");
-  const tracing = load.released ? "" : `\n[watchers]\ntrace_from = ${load.reloads ? NEVER_TRACE : 0}\n`;
+  const tracing = `\n[watchers]\ntrace_from = ${load.reloads ? KEYS : 0}\n`;
   const settings = load.atNode ? network.config.replace('calls = "auto"', 'calls = "node"') : network.config;
   writeFileSync(config, settings.replace(network.url, endpoint.url) + tracing);
   // The pin has to reach the new count of workflows.
@@ -125,9 +132,8 @@ export async function measure(network, binaries, load) {
   const operator = new Process(
     join(binaries, "ditto-operator"),
     ["run", "--config", config],
-    join(network.directory, "operator.log"),
+    join(network.directory, `load-${loads}.log`),
   );
-  // A released operator searches the last 64 blocks for events in every slot, so it has to see them first.
   const isSettled = async () => {
     const sum = await scrape(network);
     return (
@@ -135,7 +141,7 @@ export async function measure(network, binaries, load) {
       sum('ditto_operator_watched_reads{state="stale"') === 0
     );
   };
-  await operator.until(load.released ? (load.kinds.includes("event") ? 64 : 10) : load.hostile ? 60 : 900, isSettled);
+  await operator.until(load.hostile ? 60 : 900, isSettled);
   const startSeconds = (Date.now() - began) / 1000;
 
   const sample = async () => ({ sum: await scrape(network), ms: operator.cpuMs(), at: Date.now() });
@@ -151,10 +157,10 @@ export async function measure(network, binaries, load) {
     if (step === 0) before = await sample();
     const round = step + WARM_SLOTS + 1;
     const changes = [
-      [FIRST_KEY + ((round * touched) % Math.max(load.count, 1)), touched, round],
+      [base + ((round * touched) % Math.max(load.count, 1)), touched, round],
       [0, OTHER_CHANGES, round],
-      [FIRST_KEY + load.count + step, Number(step >= 0), BOUND],
-      [FIRST_KEY, Number(step === 0 && load.burst === true), BOUND],
+      [base + load.count + step, Number(step >= 0), BOUND],
+      [base, Number(step === 0 && load.burst === true), BOUND],
     ];
     sent.push(
       network.callAll(

@@ -74,14 +74,13 @@ export class Network {
   /**
    * @param {string} binaries
    * @param {string} directory
-   * @param {string[]} flags further flags of `ditto-devnet`
    */
-  static async start(binaries, directory, flags) {
+  static async start(binaries, directory) {
     mkdirSync(directory, { recursive: true });
     const usual = `--no-nodes --publish --operators 1 --workflows 1 --age-days 31 --log info --block-gas ${BLOCK_GAS}`;
     // Anvil would otherwise keep a copy of its state for each of hundreds of blocks.
     const anvil = ["--anvil", ANVIL, "--anvil-arg=--prune-history=24", "--anvil-arg=--no-request-size-limit"];
-    const args = [...usual.split(" "), "--seed", String(process.pid), "--dir", directory, ...anvil, ...flags];
+    const args = [...usual.split(" "), "--seed", String(process.pid), "--dir", directory, ...anvil];
     const devnet = new Process(join(binaries, "ditto-devnet"), args, join(directory, "devnet.log"));
     const network = new Network(devnet, await devnet.description(), binaries, directory);
     await network.deploy();
