@@ -52,7 +52,7 @@ help:
 	@echo "make audit      licences, sources and security advisories of dependencies, by deny.toml"
 	@echo
 	@echo "make deb        Debian packages of the three binaries, in target/debian"
-	@echo "make packages-test   runs these packages under systemd in a clean Debian, upgrades from 0.4, and builds the image"
+	@echo "make packages-test   runs these packages under systemd in a clean Debian, upgrades earlier ones, and builds the image"
 	@echo "make release    builds the packages and the book, tests the packages, and assembles target/release-candidate"
 	@echo "make book       the manual as a web site, in target/book"
 

@@ -6,22 +6,25 @@
 #
 #   packaging/test.sh [suite]        by default bookworm, whose glibc 2.36 is the oldest that is promised
 #
-# PACKAGES and OLD_PACKAGES name directories with finished packages of this commit and of release 0.4.
+# PACKAGES, OLD_PACKAGES and LAST_PACKAGES name directories with finished packages of this commit, of release 0.4 and of
+# the last release.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 suite=${1:-bookworm}
 include=ca-certificates,curl,dbus,nats-server,procps,systemd,systemd-sysv
-release=f9175a91
+old_release=f9175a91
+last_release=9974996a
 base=target/debian-root-$suite-${include//,/-}.tar
 say() { echo "packaging/test.sh: $*" >&2; exit 1; }
 if [ -z "${DITTO_PACKAGES_INSIDE:-}" ]; then
   [ -n "${PACKAGES:-}" ] || scripts/deb.sh
-  [ -n "${OLD_PACKAGES:-}" ] || OLD_PACKAGES=$(scripts/earlier-release.sh $release packages)
-  export PACKAGES=${PACKAGES:-target/debian} OLD_PACKAGES
+  [ -n "${OLD_PACKAGES:-}" ] || OLD_PACKAGES=$(scripts/earlier-release.sh $old_release packages)
+  [ -n "${LAST_PACKAGES:-}" ] || LAST_PACKAGES=$(scripts/earlier-release.sh $last_release packages)
+  export PACKAGES=${PACKAGES:-target/debian} OLD_PACKAGES LAST_PACKAGES
   # The devnet is not in a package.
   [ -x target/debug/ditto-devnet ] || cargo build --workspace --bin ditto-devnet
   # It makes a root file system, and changes into it.
-  [ "$(id -u)" = 0 ] || exec sudo env PACKAGES="$PACKAGES" OLD_PACKAGES="$OLD_PACKAGES" "$PWD/packaging/test.sh" "$@"
+  [ "$(id -u)" = 0 ] || exec sudo --preserve-env=PACKAGES,OLD_PACKAGES,LAST_PACKAGES "$PWD/packaging/test.sh" "$@"
   if ! [ -s "$base" ]; then
     packaging/tools.sh mmdebstrap
     echo "making a clean $suite (once; needs a Debian mirror)"
@@ -29,7 +32,7 @@ if [ -z "${DITTO_PACKAGES_INSIDE:-}" ]; then
     mv "$base.new" "$base"
   fi
   command -v systemd-nspawn >/dev/null || packaging/tools.sh systemd-container
-  python3 -B -m scenarios.services "$base" "$PACKAGES" "$OLD_PACKAGES"
+  python3 -B -m scenarios.services "$base" "$PACKAGES" "$OLD_PACKAGES" "$LAST_PACKAGES"
   # The mounts disappear with this process, and nothing in it reaches a network.
   DITTO_PACKAGES_INSIDE=yes exec unshare --mount --net --pid --fork --kill-child --propagation private "$0" "$@"
 fi

@@ -3,12 +3,11 @@
 #
 #   scripts/earlier-release.sh COMMIT              its debug binaries
 #   scripts/earlier-release.sh COMMIT packages     its Debian packages, with debug binaries
-#   scripts/earlier-release.sh COMMIT optimised    its optimised binaries, for benchmarks
 set -euo pipefail
 fail() { echo "scripts/earlier-release.sh: $*" >&2; exit 1; }
-commit="${1:?usage: earlier-release.sh COMMIT [packages|optimised]}"
+commit="${1:?usage: earlier-release.sh COMMIT [packages]}"
 kind="${2:-debug}"
-[[ $kind =~ ^(debug|packages|optimised)$ ]] || fail "the second argument must be 'packages' or 'optimised', not '$kind'"
+[[ $kind =~ ^(debug|packages)$ ]] || fail "the second argument must be 'packages', not '$kind'"
 root="$(cd "$(dirname "$0")/.." && pwd)"
 result="$root/target/earlier/$commit-$kind"
 tree="$result.source"
@@ -17,16 +16,21 @@ tree="$result.source"
 build_packages() {
   mkdir -p "$root/target/tools"
   ln -sfn "$root/target/tools" target/tools
-  ln -sfn debug target/release
-  sed --in-place --expression 's/^cargo build --release /cargo build /' --expression 's/cargo-deb --no-build /&--fast /' scripts/deb.sh
-  grep -q '^cargo build --locked ' scripts/deb.sh || fail "the scripts/deb.sh of $commit differs from that of 0.4"
-  scripts/deb.sh
+  sed --in-place --expression 's/ --no-build / --no-build --fast /' scripts/deb.sh
+  if [ -e scripts/programs.sh ]; then
+    ln -sfn debug target/dev
+    PROFILE=dev scripts/deb.sh
+  else
+    # Release 0.4 has no choice of profile.
+    ln -sfn debug target/release
+    sed --in-place --expression 's/^cargo build --release /cargo build /' scripts/deb.sh
+    scripts/deb.sh
+  fi
   mv target/debian "$result"
 }
 
-# build_binaries PROFILE
 build_binaries() {
-  cargo build --locked --workspace --bins --profile "$1"
+  cargo build --locked --workspace --bins
   mkdir -p binaries
   find target -maxdepth 2 -type f -executable -name 'ditto-*' -exec cp {} binaries \;
   mv binaries "$result"
@@ -40,8 +44,7 @@ if [ ! -d "$result" ]; then
   cd "$tree"
   unset CARGO_TARGET_DIR
   case $kind in
-    debug) build_binaries dev ;;
-    optimised) build_binaries release ;;
+    debug) build_binaries ;;
     packages) build_packages ;;
   esac >&2
   rm -rf "$tree"

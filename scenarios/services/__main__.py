@@ -56,16 +56,22 @@ def main() -> None:
     parser.add_argument("root", type=Path, help="the archive of a clean Debian, which packaging/test.sh leaves in target/")
     parser.add_argument("packages", type=Path, help="directory with the packages to test")
     parser.add_argument("old_packages", type=Path, help="directory with the packages of release 0.4")
-    parser.add_argument("--only", choices=["new", "upgrade"], help="run one scenario")
+    parser.add_argument("last_packages", type=Path, help="directory with the packages of the last release")
+    parser.add_argument("--only", choices=["new", "old", "last"], help="run one scenario")
     options = parser.parse_args()
 
     def install_upgrade(network: Installation) -> None:
         upgrade.upgrade(network, options.packages)
 
-    if options.only != "upgrade":
-        run("new", options.root, options.packages, NEW_INSTALLATION)
-    if options.only != "new":
-        run("upgrade", options.root, options.old_packages, [upgrade.start_release, install_upgrade, upgrade.reinstall])
+    start_both_chains = [procedures.start_first_chain, procedures.add_second_chain]
+    scenarios: dict[str, tuple[Path, list[Step]]] = {
+        "new": (options.packages, NEW_INSTALLATION),
+        "old": (options.old_packages, [upgrade.start_release, install_upgrade, upgrade.reinstall]),
+        "last": (options.last_packages, [*start_both_chains, install_upgrade, procedures.back_up_and_restore]),
+    }
+    for name, (packages, steps) in scenarios.items():
+        if options.only in (None, name):
+            run(name, options.root, packages, steps)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Services of release 0.4, configured in the ways that its units allowed, and their upgrade."""
+"""The upgrade of running services, and services of release 0.4 that are configured in the ways that its units allowed."""
 
 from pathlib import Path
 
