@@ -11,13 +11,16 @@
 //! Blocks over 60% full are crowded. Then only the first standby submits, and only if the aggregator sends nothing. Its
 //! turn comes late, so for one slot it sends as much as fits the next block, and counts the gas of the network's other
 //! submitters as available.
+//!
+//! Standbys also wait while the latest block has `max_in_flight` certificates of other submitters. The missing batches
+//! are then next in such a submitter's queue, and it sends them at the same head as a standby would.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, U64};
+use alloy::primitives::{Address, B256, U64};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::{Head, LogEntry, LogFilter, LogPager, Request, Rpc, RpcError};
@@ -69,6 +72,8 @@ pub(super) struct ChainView {
 pub struct Backlog {
     /// Cached per head, so that a slot's batches share its requests.
     view: AtHead<Arc<ChainView>>,
+    /// The number of certificates in the head's block.
+    certificates: AtHead<usize>,
     /// The bids of sent transactions by nonce, with the head at which each was first seen mined.
     sent: Mutex<BTreeMap<u64, (Bid, Option<u64>)>>,
     /// The bids of certificates that wait for room, with the end of their validity.
@@ -93,6 +98,17 @@ impl Backlog {
             Ok(Arc::new(view))
         };
         self.view.cloned(Some(head.hash), read).await
+    }
+
+    /// The number of certificates in this block, from all submitters.
+    pub(super) async fn certificates_in(&self, rpc: &Rpc, center: Address, head: Head) -> Result<usize, RpcError> {
+        let read = async { Ok(submissions(rpc, center, head.number, head).await?.len()) };
+        self.certificates.get(Some(head.hash), read).await
+    }
+
+    /// The number of this submitter's transactions that were first seen mined at this block.
+    pub(super) fn mined_at(&self, block: u64) -> usize {
+        self.sent.lock().values().filter(|(_, mined_at)| *mined_at == Some(block)).count()
     }
 
     /// Notes which transactions are mined, and drops entries that are out of date.
@@ -178,14 +194,8 @@ impl ChainView {
     /// The gas of all submissions in the recent blocks.
     pub(super) async fn network_gas(&self, rpc: &Rpc, center: Address) -> Result<u64, RpcError> {
         let read = async || {
-            let to = self.head.number;
-            let topics = vec![vec![BatchCertified::SIGNATURE_HASH]];
-            let from = self.space.blocks().first().map_or(to, |block| block.number);
-            let filter = LogFilter { address: vec![center], topics, from, to };
-            let page = LogPager::default().page(rpc, BlockNumHash::new(to, self.head.hash), &filter).await?;
-            let mut hashes: Vec<_> =
-                page.logs.into_iter().filter_map(LogEntry::from_log).map(|log| log.transaction_hash).collect();
-            hashes.dedup();
+            let from = self.space.blocks().first().map_or(self.head.number, |block| block.number);
+            let hashes = submissions(rpc, center, from, self.head).await?;
             let receipts = ditto_tx::receipts(rpc, &hashes).await?;
             Ok(receipts.iter().flatten().map(|receipt| receipt.gas_used).fold(0, u64::saturating_add))
         };
@@ -201,9 +211,20 @@ impl ChainView {
     }
 }
 
+/// The hashes of the transactions that have certified a batch, from block `from` to the head.
+async fn submissions(rpc: &Rpc, center: Address, from: u64, head: Head) -> Result<Vec<B256>, RpcError> {
+    let topics = vec![vec![BatchCertified::SIGNATURE_HASH]];
+    let filter = LogFilter { address: vec![center], topics, from, to: head.number };
+    let page = LogPager::default().page(rpc, BlockNumHash::new(head.number, head.hash), &filter).await?;
+    let logs = page.logs.into_iter().filter_map(LogEntry::from_log);
+    let mut hashes: Vec<B256> = logs.map(|log| log.transaction_hash).collect();
+    hashes.dedup();
+    Ok(hashes)
+}
+
 #[cfg(test)]
 mod tests {
-    use alloy::primitives::{B256, U256};
+    use alloy::primitives::U256;
 
     use super::*;
     use crate::block_space::tests::space;
