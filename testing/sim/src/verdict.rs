@@ -77,7 +77,7 @@ impl World {
             // An edit waits for the old version's operations to expire.
             let edit_slots = if versions.clone().count() > 1 { self.chain.terms.network.attempt_every() } else { 0 };
             let urgent_slots = script.and_then(|script| setting.urgent_slots(script)).map(|slots| slots + edit_slots);
-            let rush_slots = workflow.name.parse().ok().and_then(Setting::rush_slots);
+            let rush_slots = workflow.name.parse().ok().and_then(|name| setting.rush_slots(name));
             let reads_source = versions.any(|(_, spec)| spec.reads(SOURCE));
             let is_listed = setting.abstainer.is_some_and(|(_, name)| name.to_string() == workflow.name);
             let lacks_operator = is_listed || (has_any_outage && reads_source);

@@ -4,6 +4,7 @@
 //! All of it is drawn last and from its own random numbers, so `--sixth-edition` replays a seed as it was without.
 
 use ditto_model::{Filter, Schedule};
+use ditto_settlement::config::SubmissionConfig;
 
 use super::{DETECTION_SLOTS, Setting, VALIDITY_SLOTS};
 use crate::age::{FIRST_SLOT, NEVER};
@@ -17,8 +18,13 @@ use crate::workflows::{Script, Spec};
 const SPEEDS: [u64; 4] = [45, 60, 120, 300];
 /// That of a rollup with slots of two seconds.
 const LONG_VALIDITY: u64 = 7;
-/// The workflows that become due together. They take the slowest machine two slots.
-const RUSH: u64 = 2 * SPEEDS[0];
+/// The slots that the slowest machine needs for the rush.
+const RUSH_WORK_SLOTS: u64 = 2;
+/// The workflows that become due together.
+const RUSH: u64 = RUSH_WORK_SLOTS * SPEEDS[0];
+/// From this base fee on, the pools' cap on a transaction's fee leaves room for one operation. A submitter's limit on unmined
+/// transactions then decides how long the rush takes.
+const LONE_OPERATION_FEE: u128 = 700_000_000_000;
 /// Their names follow those of all other stories.
 const FIRST_IN_RUSH: u64 = FIRST_NAME + 100;
 /// No other events have this topic.
@@ -58,8 +64,16 @@ impl Setting {
 
     /// The slots for which a workflow of the rush may stay owed.
     #[must_use]
-    pub fn rush_slots(name: u64) -> Option<u64> {
-        (FIRST_IN_RUSH..FIRST_IN_RUSH + RUSH).contains(&name).then_some(RUSH_PATIENCE)
+    pub fn rush_slots(&self, name: u64) -> Option<u64> {
+        if !(FIRST_IN_RUSH..FIRST_IN_RUSH + RUSH).contains(&name) {
+            return None;
+        }
+        if self.base_fee < LONE_OPERATION_FEE {
+            return Some(RUSH_PATIENCE);
+        }
+        let blocks = RUSH.div_ceil(SubmissionConfig::default().max_in_flight);
+        let mining_slots = (blocks * self.block_seconds).div_ceil(self.slot_seconds);
+        Some(RUSH_PATIENCE + mining_slots.saturating_sub(RUSH_WORK_SLOTS))
     }
 
     /// Makes many workflows due once, by a schedule or an event.
