@@ -91,7 +91,11 @@ pub(crate) fn is_local_node(planner: &mut Planner) -> Result<bool> {
         Ok(client) => client.to_lowercase(),
         // Some providers withhold the client's name. Development nodes never do.
         Err(RpcError::Node { .. } | RpcError::Shape { .. }) => return Ok(false),
-        Err(error) => return Err(error.into()),
+        Err(error) => {
+            planner
+                .note(format!("the endpoint counts as a public chain's, because it did not name its client: {error}"));
+            return Ok(false);
+        }
     };
     Ok(["anvil", "hardhat"].iter().any(|name| client.starts_with(name)))
 }

@@ -1,9 +1,9 @@
 //! Checks the submitter's key, its balance, and that it accepts the operations' fees.
 
-use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{Head, Request, Rpc, RpcError, at};
 use ditto_core::doctor::Findings;
+use ditto_core::internal::exact_ether;
 use ditto_settlement::signer_check;
 use serde_json::json;
 
@@ -36,9 +36,7 @@ pub async fn balance(findings: &mut Findings, config: &AggregatorConfig, address
     match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([address, at(head.hash)]))).await {
         Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Check the node."),
         Ok(wei) => {
-            let ether = format_ether(wei);
-            let detail =
-                format!("{address} has {} of chain {chain}'s coin", ether.trim_end_matches('0').trim_end_matches('.'));
+            let detail = format!("{address} has {} of chain {chain}'s coin", exact_ether(wei));
             if wei < U256::from(FAIL_BELOW_WEI) {
                 findings.fail(SECTION, "balance", detail, "Send it funds. Soon it cannot submit anything.");
             } else if wei < U256::from(WARN_BELOW_WEI) {

@@ -65,22 +65,20 @@ pub(super) async fn unfunded_payers(
     payers: BTreeSet<Payer>,
     context: &SlotContext,
 ) -> Option<BTreeSet<Payer>> {
-    if !context.edition.rules().checks_funds || payers.is_empty() {
-        return Some(BTreeSet::new());
-    }
     let funds = read(node, contracts, payers, context).await?;
     Some(funds.into_iter().filter(|(_, funds)| *funds < least_prefund(context)).map(|(payer, _)| payer).collect())
 }
 
 /// Whether a payer is known to have the funds for an operation, or funds do not matter.
 pub(super) async fn can_pay(node: &Batcher, contracts: ContractsConfig, payer: Payer, context: &SlotContext) -> bool {
-    let Some(funds) = read(node, contracts, [payer].into(), context).await else {
-        return !context.edition.rules().checks_funds;
-    };
+    if !context.edition.rules().checks_funds {
+        return true;
+    }
+    let Some(funds) = read(node, contracts, [payer].into(), context).await else { return false };
     funds.get(&payer).is_some_and(|funds| *funds >= least_prefund(context))
 }
 
-/// The payers' funds at the pin; `None` if they do not matter, or cannot be read in time. An endpoint's error is logged.
+/// The payers' funds at the pin; empty if they do not matter, and `None` if they cannot be read in time. An endpoint's error is logged.
 async fn read(
     node: &Batcher,
     contracts: ContractsConfig,
@@ -88,7 +86,7 @@ async fn read(
     context: &SlotContext,
 ) -> Option<Funds> {
     if !context.edition.rules().checks_funds || payers.is_empty() {
-        return None;
+        return Some(Funds::new());
     }
     let payers: Vec<Payer> = payers.into_iter().collect();
     let ContractsConfig { hook, entry_point, .. } = contracts;

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use ditto_evaluator::internal::Diagnostic;
+use ditto_sandbox_api::outcome::Outcome;
 
 use crate::model::units::counted;
 
@@ -41,7 +42,7 @@ pub struct Attempt {
 impl Attempt {
     /// Whether an endpoint did not answer one of the script's reads. Such a run says nothing about the script.
     pub(crate) fn has_failed_read(&self) -> bool {
-        self.outcome == "read_failed"
+        self.outcome == Outcome::ReadFailed.kind()
     }
 
     /// A one-line summary without the problems.
@@ -63,8 +64,6 @@ impl Attempt {
 
 #[cfg(test)]
 mod tests {
-    use ditto_sandbox_api::outcome::Outcome;
-
     use super::*;
 
     #[test]

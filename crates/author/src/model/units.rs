@@ -27,6 +27,9 @@ pub(crate) fn millis(time: Duration) -> String {
 
 /// A period as a number of the largest unit that divides it, such as `(90, "minute")`.
 pub(crate) fn in_largest_unit(seconds: u64) -> (u64, &'static str) {
+    if seconds == 0 {
+        return (0, "second");
+    }
     let units = [(86_400, "day"), (3_600, "hour"), (60, "minute")];
     let (length, name) = units.into_iter().find(|(length, _)| seconds.is_multiple_of(*length)).unwrap_or((1, "second"));
     (seconds / length, name)

@@ -138,7 +138,6 @@ pub(super) async fn dry_run_with_policy(
             "the dry run may have used another SDK than operators do, because the time of publication is unknown ({})",
             cause.public_cause()
         )));
-        is_incomplete = true;
     }
     let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));
     problems.extend(stops.map(|stop| stop.with_severity(Severity::Error)));

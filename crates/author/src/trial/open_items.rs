@@ -152,10 +152,7 @@ impl Notice {
             }
         };
         let mut warnings = Vec::from_iter(runs.iter().filter_map(describe).map(|text| format!("{text}. {export}")));
-        if let Some(failure) = failure {
-            warnings.push(failure.to_string());
-            return Self { keys: None, warnings };
-        }
+        warnings.extend(failure.map(|failure| failure.to_string()));
         let keys = runs.iter().flat_map(|run| run.with(Outcome::Open)).map(|item| item.key.to_string()).collect();
         Self { keys: Some(keys), warnings }
     }
@@ -218,7 +215,7 @@ impl OpenList {
                 Ok(keys) if keys.len() as u64 == self.open => {
                     return Ok(OpenItems { keys, is_from_present: slot.is_none() });
                 }
-                Ok(_) => {}
+                Ok(_) => unnamed = Unnamed::NotReturned,
                 // A run at the earlier slot fails if the endpoint has pruned its state, and the present one may still match.
                 Err(error) => unnamed = Unnamed::from(error),
             }

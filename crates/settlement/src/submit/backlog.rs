@@ -12,8 +12,8 @@
 //! turn comes late, so for one slot it sends as much as fits the next block, and counts the gas of the network's other
 //! submitters as available.
 //!
-//! Standbys also wait while the latest block has `max_in_flight` certificates of other submitters. The missing batches
-//! are then next in such a submitter's queue, and it sends them at the same head as a standby would.
+//! Standbys also wait while the latest block has as many certificates of other submitters as a pool accepts from one.
+//! The missing batches are then next in that submitter's queue, and it sends them at the same head as a standby would.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;

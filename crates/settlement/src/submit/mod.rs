@@ -62,7 +62,7 @@ use terms::Terms;
 
 use crate::batch::{Certified, PartId};
 use crate::block_times::BlockTimes;
-use crate::config::SubmissionConfig;
+use crate::config::{POOL_SLOTS_PER_SENDER, SubmissionConfig};
 use crate::ledger::{Ledger, LedgerError};
 
 /// Most times that one order replaces a nonce that the endpoint reports as used.
@@ -310,7 +310,7 @@ impl Submit {
     /// Waits for the next block if other submitters have sent as many of the head's `certificates` as a pool accepts.
     fn ensure_no_full_queue_elsewhere(&self, certificates: usize, head: Head) -> Result<(), SubmitError> {
         let by_others = certificates.saturating_sub(self.backlog.mined_at(head.number));
-        if by_others as u64 >= self.config.max_in_flight {
+        if by_others as u64 >= POOL_SLOTS_PER_SENDER {
             return Err(SubmitError::ChainFull { head: head.number });
         }
         Ok(())

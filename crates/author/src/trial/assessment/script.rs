@@ -1,7 +1,7 @@
 //! Runs a published script for an assessment. Most due runs have nothing to do, and leave no trace on the chain.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Code, Diagnostic, Owed};
+use ditto_evaluator::internal::{Diagnostic, Owed};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::outcome::Outcome;
@@ -75,9 +75,6 @@ impl Attempted {
     pub(super) fn ensure_complete(&self) -> Result<(), FailedRead> {
         if !self.is_incomplete {
             return Ok(());
-        }
-        if let Some(unknown) = self.warnings.iter().find(|found| found.code == Code::EndpointIncomplete) {
-            return Err(FailedRead::DryRun(unknown.to_string()));
         }
         Err(match self.attempt.problems.first() {
             Some(problem) => FailedRead::DryRun(problem.clone()),
@@ -156,7 +153,7 @@ impl Attempts for NetworkAttempts<'_> {
         let owed = (!owed.logs.is_empty()).then(|| owed.clone());
         let repeated = (self.run)(ScriptRun { network, nodes, found, code, slot: Some(slot), owed }).await?;
         if repeated.attempt.has_failed_read() {
-            repeated.ensure_complete()?;
+            return Err(FailedRead::DryRun(repeated.attempt.problems.join("; ")).into());
         }
         Ok(repeated.is_empty)
     }

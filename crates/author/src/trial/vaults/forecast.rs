@@ -283,15 +283,11 @@ impl Suspension {
     /// `refused` is the reason why the next run would fail, if it would. It keeps its code and its remedy.
     fn diagnostic(&self, refused: Option<Diagnostic>) -> Diagnostic {
         let failures = counted(self.failures, "failure");
-        let block = grouped(self.until_block);
+        let message = format!("after {failures} in a row it is suspended until block {}", grouped(self.until_block));
         let Some(mut refused) = refused else {
-            let message = format!("after {failures} in a row it is suspended until block {block}");
             return Code::Suspended.error(message).with("until_block", self.until_block);
         };
-        refused.message = format!(
-            "after {failures} in a row it is suspended until block {block}. Then it would fail again: {}",
-            refused.message
-        );
+        refused.message = format!("{message}. Then it would fail again: {}", refused.message);
         refused
     }
 }
