@@ -262,10 +262,18 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let events = passed.count + count;
         let is_divisible = count > 1;
         let work = Work { calls: calls.to_vec(), events, skipped, spent, is_divisible, reads, ..self.empty_work() };
-        let needs_trials = count > 1 || self.skips_failures() || own.iter().any(may_return_false);
+        let may_divide = count > 1 || self.skips_failures();
+        let up_to_last_token = own.iter().rposition(may_return_false).map_or(0, |last| last + 1);
+        let needs_trials = may_divide || up_to_last_token > 0;
         let each: Vec<&[Call]> = if needs_trials { own.iter().map(std::slice::from_ref).collect() } else { Vec::new() };
-        let (built, outcomes) = futures::join!(self.build(session, work), self.try_items(session, &each));
-        let outcomes = outcomes?;
+        // If the operation works, the trials only have to find a token's `false`. So a swap after its approval is not repeated.
+        let first = if may_divide { &each[..] } else { &each[..up_to_last_token] };
+        let (built, outcomes) = futures::join!(self.build(session, work), self.try_items(session, first));
+        let mut outcomes = outcomes?;
+        let may_blame_call = matches!(&built, Err(Failed::Refused(refusal)) if refusal.depends_on_calls());
+        if may_blame_call && first.len() < each.len() {
+            outcomes = self.try_items(session, &each).await?;
+        }
         let mut gas = 0;
         let mut fitting = 0;
         for outcome in outcomes.iter().take_while(|outcome| outcome.ok) {

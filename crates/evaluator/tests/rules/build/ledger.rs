@@ -96,6 +96,8 @@ pub struct Ledger {
     pub answers_dry_runs: bool,
     /// The operations that were passed to the EntryPoint.
     pub dry_runs: RefCell<Vec<UserOperation>>,
+    /// The number of items in each call of `ItemMeter`.
+    pub item_trials: RefCell<Vec<usize>>,
 }
 
 pub fn person(index: u64) -> Address {
@@ -188,6 +190,7 @@ impl Default for Ledger {
             validation_gas: 50_000,
             refusal: Box::new(|_| None),
             enough_gas: None,
+            item_trials: RefCell::default(),
             expected_call_gas: None,
             most_outcomes: usize::MAX,
             answers_dry_runs: true,
@@ -344,6 +347,7 @@ impl Simulator for Ledger {
     }
 
     async fn try_items(&self, _: Address, asked: &tryItemsCall) -> Result<Vec<Outcome>, RpcError> {
+        self.item_trials.borrow_mut().push(asked.items.len());
         let mut funds = self.funds();
         let mut left: u64 = asked.gasCap.to();
         let mut outcomes = Vec::new();
