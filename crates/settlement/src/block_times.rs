@@ -1,9 +1,16 @@
 //! Predicts the timestamps of a chain's next blocks, to compare them with the end of a batch's validity.
 
+use std::time::Duration;
+
 use ditto_chain::Heads;
 
 /// Number of recent block intervals that are considered.
 const PAUSES: u64 = 4;
+/// With blocks at least this far apart, a transaction can wait for half of that time and still reach the next one.
+pub(crate) const SLOW_BLOCK: Duration = Duration::from_secs(6);
+/// Turns that begin with one block are this many times closer together. Four seconds become one, in which a transaction
+/// reaches other nodes' pools.
+const STAGGER_DIVISOR: u32 = 4;
 
 /// All times are in seconds.
 #[derive(Clone, Copy, Debug)]
@@ -27,6 +34,22 @@ impl BlockTimes {
         self.latest.saturating_add(self.pause)
     }
 
+    /// How long a standby whose turn began at `turn` still waits, if the head arrived `elapsed` ago.
+    ///
+    /// Turns count in the chain's time, so several begin with the same slow block. The standbys then keep their order, behind
+    /// the aggregator, and each finds the earlier ones' transactions in the pool. None waits into the last quarter of the
+    /// pause.
+    pub fn stagger(self, turn: u64, elapsed: Duration, now_ms: u64) -> Duration {
+        let pause = Duration::from_secs(self.pause);
+        if pause < SLOW_BLOCK {
+            return Duration::ZERO;
+        }
+        let after_previous_block = pause.saturating_sub(Duration::from_secs(self.latest.saturating_sub(turn)));
+        let wanted = (after_previous_block / STAGGER_DIVISOR).saturating_sub(elapsed);
+        let last_chance = Duration::from_secs(self.latest) + pause * 3 / 4;
+        wanted.min(last_chance.saturating_sub(Duration::from_millis(now_ms)))
+    }
+
     /// The number of blocks up to the time `until` that may still arrive.
     ///
     /// A block counts as missed two thirds of a pause after its time. On Ethereum a timely block has arrived by then,
@@ -41,6 +64,16 @@ impl BlockTimes {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn turns_that_begin_with_one_slow_block_keep_their_order() {
+        let times = BlockTimes { latest: 100, pause: 12 };
+        let wait = |turn, elapsed, now_ms| times.stagger(turn, Duration::from_millis(elapsed), now_ms).as_millis();
+        assert_eq!([80, 95, 99].map(|turn| wait(turn, 0, 101_000)), [0, 1_750, 2_750]);
+        assert_eq!(wait(99, 2_000, 103_000), 750);
+        assert_eq!(wait(99, 0, 108_500), 500, "the block came late");
+        assert_eq!(BlockTimes { latest: 100, pause: 2 }.stagger(100, Duration::ZERO, 100_000), Duration::ZERO);
+    }
 
     #[test]
     fn a_late_block_is_awaited_and_an_empty_slot_is_not() {

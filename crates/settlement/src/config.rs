@@ -8,9 +8,6 @@ use ditto_runtime::stage::StageConfig;
 use ditto_runtime::store::WriterConfig;
 use serde::{Deserialize, Serialize};
 
-/// The unmined transactions that reth's pool accepts from one sender.
-pub(crate) const POOL_SLOTS_PER_SENDER: u64 = 16;
-
 /// The tables that configure the pipeline, wherever it runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tuning {
@@ -227,7 +224,7 @@ impl Default for SubmissionConfig {
             confirmations: 0,
             poll_ms: 250,
             gas_margin_percent: 15,
-            max_in_flight: POOL_SLOTS_PER_SENDER,
+            max_in_flight: 16,
             max_attempts: 3,
             retry_ms: 1_000,
             max_head_age_seconds: 60,

@@ -132,17 +132,24 @@ impl InvariantChecker {
         }
     }
 
-    /// The honest run that produced an operation's calls.
+    /// The honest run that produced an operation's calls. Runs with fewer events may return the same calls, and count only if
+    /// the operation leaves events.
     #[must_use]
     pub fn run_of(&self, executed: &Executed) -> Option<&Ran> {
-        self.runs.get(&(executed.workflow(), executed.slot))?.iter().rfind(|ran| match &ran.outcome {
+        let runs = self.runs.get(&(executed.workflow(), executed.slot))?;
+        let mut matching = runs.iter().filter(|ran| match &ran.outcome {
             // An operation takes some of a list's items.
             Outcome::Calls(calls) if List::is_list(calls) => executed.calls.iter().all(|call| calls.contains(call)),
             // A run's later operations leave out the call that redeems its grant.
             Outcome::Calls(calls) if calls.strip_prefix(&[token::redemption()]) == Some(&executed.calls[..]) => true,
             Outcome::Calls(calls) => **calls == *executed.calls,
             outcome => *outcome == Outcome::NothingToDo && executed.calls.is_empty(),
-        })
+        });
+        if executed.share().leaves_events() {
+            matching.next_back()
+        } else {
+            matching.max_by_key(|ran| ran.events.len())
+        }
     }
 
     /// Checks that an endpoint was sent a batch with these pins while they were part of the chain.

@@ -11,16 +11,13 @@
 //! Blocks over 60% full are crowded. Then only the first standby submits, and only if the aggregator sends nothing. Its
 //! turn comes late, so for one slot it sends as much as fits the next block, and counts the gas of the network's other
 //! submitters as available.
-//!
-//! Standbys also wait while the latest block has as many certificates of other submitters as a pool accepts from one.
-//! The missing batches are then next in that submitter's queue, and it sends them at the same head as a standby would.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, U64};
+use alloy::primitives::{Address, U64};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::{Head, LogEntry, LogFilter, LogPager, Request, Rpc, RpcError};
@@ -36,6 +33,7 @@ use super::stranded::Unmined;
 use super::{AtHead, SubmitError};
 use crate::batch::{Certified, PartId};
 use crate::block_space::BlockSpace;
+use crate::block_times::SLOW_BLOCK;
 
 /// The share of its remaining validity within which a transaction should be mined. The rest covers a drop in room.
 const HORIZON: f64 = 0.5;
@@ -44,8 +42,6 @@ const HORIZON: f64 = 0.5;
 const REFILL_ROUND_TRIPS: u32 = 5;
 /// The horizon, including those round trips, is at most this share of the remaining validity.
 const LONGEST_HORIZON: f64 = 0.8;
-/// With blocks at least this far apart, a transaction can wait for half of that time and still reach the next one.
-const SLOW_BLOCK: Duration = Duration::from_secs(6);
 
 /// A transaction's demand for block space.
 #[derive(Clone, Copy, Debug)]
@@ -72,8 +68,6 @@ pub(super) struct ChainView {
 pub struct Backlog {
     /// Cached per head, so that a slot's batches share its requests.
     view: AtHead<Arc<ChainView>>,
-    /// The number of certificates in the head's block.
-    certificates: AtHead<usize>,
     /// The bids of sent transactions by nonce, with the head at which each was first seen mined.
     sent: Mutex<BTreeMap<u64, (Bid, Option<u64>)>>,
     /// The bids of certificates that wait for room, with the end of their validity.
@@ -98,17 +92,6 @@ impl Backlog {
             Ok(Arc::new(view))
         };
         self.view.cloned(Some(head.hash), read).await
-    }
-
-    /// The number of certificates in this block, from all submitters.
-    pub(super) async fn certificates_in(&self, rpc: &Rpc, center: Address, head: Head) -> Result<usize, RpcError> {
-        let read = async { Ok(submissions(rpc, center, head.number, head).await?.len()) };
-        self.certificates.get(Some(head.hash), read).await
-    }
-
-    /// The number of this submitter's transactions that were first seen mined at this block.
-    pub(super) fn mined_at(&self, block: u64) -> usize {
-        self.sent.lock().values().filter(|(_, mined_at)| *mined_at == Some(block)).count()
     }
 
     /// Notes which transactions are mined, and drops entries that are out of date.
@@ -194,8 +177,14 @@ impl ChainView {
     /// The gas of all submissions in the recent blocks.
     pub(super) async fn network_gas(&self, rpc: &Rpc, center: Address) -> Result<u64, RpcError> {
         let read = async || {
-            let from = self.space.blocks().first().map_or(self.head.number, |block| block.number);
-            let hashes = submissions(rpc, center, from, self.head).await?;
+            let to = self.head.number;
+            let topics = vec![vec![BatchCertified::SIGNATURE_HASH]];
+            let from = self.space.blocks().first().map_or(to, |block| block.number);
+            let filter = LogFilter { address: vec![center], topics, from, to };
+            let page = LogPager::default().page(rpc, BlockNumHash::new(to, self.head.hash), &filter).await?;
+            let mut hashes: Vec<_> =
+                page.logs.into_iter().filter_map(LogEntry::from_log).map(|log| log.transaction_hash).collect();
+            hashes.dedup();
             let receipts = ditto_tx::receipts(rpc, &hashes).await?;
             Ok(receipts.iter().flatten().map(|receipt| receipt.gas_used).fold(0, u64::saturating_add))
         };
@@ -211,20 +200,9 @@ impl ChainView {
     }
 }
 
-/// The hashes of the transactions that have certified a batch, from block `from` to the head.
-async fn submissions(rpc: &Rpc, center: Address, from: u64, head: Head) -> Result<Vec<B256>, RpcError> {
-    let topics = vec![vec![BatchCertified::SIGNATURE_HASH]];
-    let filter = LogFilter { address: vec![center], topics, from, to: head.number };
-    let page = LogPager::default().page(rpc, BlockNumHash::new(head.number, head.hash), &filter).await?;
-    let logs = page.logs.into_iter().filter_map(LogEntry::from_log);
-    let mut hashes: Vec<B256> = logs.map(|log| log.transaction_hash).collect();
-    hashes.dedup();
-    Ok(hashes)
-}
-
 #[cfg(test)]
 mod tests {
-    use alloy::primitives::U256;
+    use alloy::primitives::{B256, U256};
 
     use super::*;
     use crate::block_space::tests::space;

@@ -37,7 +37,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
-use ditto_chain::{ContractsConfig, Head, Heads, Request, Rpc, RpcError};
+use ditto_chain::internal::head_arrival;
+use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
@@ -62,7 +63,7 @@ use terms::Terms;
 
 use crate::batch::{Certified, PartId};
 use crate::block_times::BlockTimes;
-use crate::config::{POOL_SLOTS_PER_SENDER, SubmissionConfig};
+use crate::config::SubmissionConfig;
 use crate::ledger::{Ledger, LedgerError};
 
 /// Most times that one order replaces a nonce that the endpoint reports as used.
@@ -261,11 +262,8 @@ impl Submit {
 
     /// The chain's room at the latest block.
     async fn view(&self) -> Result<Arc<ChainView>, SubmitError> {
-        Ok(self.backlog.view(&self.rpc, &self.account, self.latest_head()?).await?)
-    }
-
-    fn latest_head(&self) -> Result<Head, SubmitError> {
-        self.heads.latest().ok_or_else(|| SubmitError::Node("no endpoint has answered yet".into()))
+        let head = self.heads.latest().ok_or_else(|| SubmitError::Node("no endpoint has answered yet".into()))?;
+        Ok(self.backlog.view(&self.rpc, &self.account, head).await?)
     }
 
     /// Checks that pools accept a transaction with this nonce, and that blocks have room for it in time.
@@ -290,30 +288,17 @@ impl Submit {
         turn: u64,
         data: &Bytes,
     ) -> Result<Option<u64>, SubmitError> {
-        let head = self.latest_head()?;
-        let (view, certificates, pending) = tokio::join!(
-            self.backlog.view(&self.rpc, &self.account, head),
-            self.backlog.certificates_in(&self.rpc, self.contracts.attestation_center, head),
-            self.ensure_not_pending_elsewhere(turn, data),
-        );
-        let view = view?;
-        match certificates {
-            Ok(certificates) => self.ensure_no_full_queue_elsewhere(certificates, head)?,
-            // A duplicate only costs gas, whereas waiting may lose the batch.
-            Err(error) => tracing::debug!(%error, "cannot count the latest block's certificates"),
+        if let Some(arrival) = head_arrival(&self.heads) {
+            let wait = BlockTimes::from_heads(&self.heads).stagger(turn, arrival.elapsed(), self.clock.now_ms());
+            if !wait.is_zero() {
+                tokio::time::sleep(wait).await;
+            }
         }
+        let (view, pending) = tokio::join!(self.view(), self.ensure_not_pending_elsewhere(turn, data));
+        let view = view?;
         self.ensure_sole_submitter(certified, &view).await?;
         pending?;
         Ok(self.inherited_gas(turn, &view).await)
-    }
-
-    /// Waits for the next block if other submitters have sent as many of the head's `certificates` as a pool accepts.
-    fn ensure_no_full_queue_elsewhere(&self, certificates: usize, head: Head) -> Result<(), SubmitError> {
-        let by_others = certificates.saturating_sub(self.backlog.mined_at(head.number));
-        if by_others as u64 >= POOL_SLOTS_PER_SENDER {
-            return Err(SubmitError::ChainFull { head: head.number });
-        }
-        Ok(())
     }
 
     /// On a crowded chain, standbys take turns of one slot. During its own, a standby may use the gas of those before it.
@@ -358,7 +343,9 @@ impl Submit {
     /// Checks the age of the head. An endpoint that is behind would try the submission on an old state, and return used
     /// nonces.
     fn ensure_recent_head(&self) -> Result<(), SubmitError> {
-        let head = self.latest_head()?;
+        let Some(head) = self.heads.latest() else {
+            return Err(SubmitError::Node("no endpoint has answered yet".into()));
+        };
         let age = (self.clock.now_ms() / 1000).saturating_sub(head.timestamp);
         if age > self.config.max_head_age_seconds { Err(SubmitError::Behind(age)) } else { Ok(()) }
     }

@@ -49,11 +49,13 @@ fn a_proposal_is_simulated_after_those_of_overlapping_slots() {
     }
 }
 
-/// In this seed, high fees split a burst into more batches than the aggregator can submit before the standbys' turn.
+/// In these seeds, high fees make more batches than the aggregator can submit before the standbys' turn.
 #[test]
 fn standbys_do_not_repeat_the_queue_of_a_busy_aggregator() {
-    let text = sim(&["--seed", "9400392"]);
-    assert!(text.contains("seed 9400392: ") && !text.contains("BROKEN"), "{text}");
+    for seed in ["9400392", "9500255"] {
+        let text = sim(&["--seed", seed]);
+        assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+    }
 }
 
 #[test]
