@@ -1,6 +1,7 @@
 //! An endpoint of the chain: answers JSON-RPC requests from its view of the blocks.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use alloy::consensus::{Header, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
@@ -12,7 +13,7 @@ use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use super::storage::Storage;
-use super::{Block, Chain, Log, Receipt, Transaction, market};
+use super::{Block, Chain, Log, Receipt, State, Transaction, market};
 
 /// An endpoint's view of the chain.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -182,7 +183,10 @@ impl Chain {
             "eth_sendRawTransaction" => json!(self.take(&read::<Bytes>(&params[0])?)?),
             "eth_getLogs" => self.search(view, &params[0])?,
             "eth_call" => {
-                let block = self.block(view, &params[1]).ok_or_else(missing)?.clone();
+                let mut block = self.block(view, &params[1]).ok_or_else(missing)?.clone();
+                if params[1] == "pending" {
+                    block = self.with_pool(&block);
+                }
                 let (to, data): (Address, Bytes) = (read(&params[0]["to"])?, read(&params[0]["data"])?);
                 if let Some(loaded) = (Storage { terms: &self.terms, block: &block, lies: view.lies }).load(to, params)
                 {
@@ -204,6 +208,22 @@ impl Chain {
             }
             _ => return Err(refusal(-32_601, "the method does not exist")),
         })
+    }
+
+    /// A block with the state that it would have after the pool's submissions.
+    fn with_pool(&mut self, block: &Block) -> Block {
+        let mut state = State::clone(&block.state);
+        let mut waiting = self.pool.clone();
+        waiting.retain(|transaction| transaction.max_fee >= self.base_fee);
+        waiting.sort_by_key(|transaction| (transaction.from, transaction.nonce));
+        for transaction in waiting {
+            let mut after = state.clone();
+            if self.submit(&mut after, (block.number + 1, block.time + 1), transaction.from, &transaction.data).is_ok()
+            {
+                state = after;
+            }
+        }
+        Block { state: Arc::new(state), ..block.clone() }
     }
 
     /// Adds a transaction to the pool.
