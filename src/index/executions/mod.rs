@@ -327,7 +327,8 @@ impl Executions {
         let rpc = self.node.rpc();
         let is_on_chain =
             rpc.descends(anchor, pin(context)) == Some(true) || rpc.descends(pin(context), anchor) == Some(true);
-        is_on_chain.then(|| index.record(key))
+        let is_usable = is_on_chain && !index.awaits_confirmation(key, context.head.number);
+        is_usable.then(|| index.record(key))
     }
 
     /// For a serial workflow with executions outside its lane. The lane's nonce still limits that of its next operation.

@@ -56,6 +56,13 @@ fn standbys_do_not_repeat_the_queue_of_a_busy_aggregator() {
     assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
 }
 
+/// In this seed, slow endpoints give a nonce from the next block while operators fill their index from the bitmap.
+#[test]
+fn an_early_nonce_in_the_index_pays_no_event_twice() {
+    let text = sim(&["--seed", "9600131"]);
+    assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+}
+
 #[test]
 fn a_replay_with_its_log_is_the_same_run() {
     let [plain, logged] = [&["--seed", "7"][..], &["--seed", "7", "--log"]].map(sim);
