@@ -179,11 +179,10 @@ async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<OpenRuns>
             if let Err(failed @ Unnamed::Failed(_)) = name(network, found, nonces, run, &[]).await? {
                 failure = Some(failed);
             }
-        } else if let Some(owed) = owed_events(network, found).await? {
-            let code = published::code(network, found).await?;
-            let script = ScriptRun { network, nodes: &[], found, code: &code, slot: None, owed: Some(owed) };
-            match returned_keys(script).await {
-                Ok(keys) => run.name(network, nonces, &keys).await?,
+        } else {
+            match keys_for_owed_events(network, found).await {
+                Ok(Some(keys)) => run.name(network, nonces, &keys).await?,
+                Ok(None) => {}
                 Err(error) => failure = Some(Unnamed::from(error)),
             }
         }
@@ -191,10 +190,14 @@ async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<OpenRuns>
     Ok(OpenRuns { runs, failure })
 }
 
-async fn owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<Owed>> {
+/// The keys that the script returns for the events that are owed now, if there are any.
+async fn keys_for_owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<Vec<String>>> {
     let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
-    let Ok(chains) = chains.with_sources(&[]).await else { return Ok(None) };
-    Ok(chains.owed().await?)
+    let chains = chains.with_sources(&[]).await?;
+    let Some(owed) = chains.owed().await? else { return Ok(None) };
+    let code = published::code(network, found).await?;
+    let script = ScriptRun { network, nodes: &[], found, code: &code, slot: None, owed: Some(owed) };
+    returned_keys(script).await.map(Some)
 }
 
 impl OpenList {
