@@ -65,20 +65,21 @@ impl Setting {
     /// The slots for which a workflow of the rush may stay owed.
     #[must_use]
     pub fn rush_slots(&self, name: u64) -> Option<u64> {
-        if !(FIRST_IN_RUSH..FIRST_IN_RUSH + RUSH).contains(&name) {
-            return None;
-        }
+        (FIRST_IN_RUSH..FIRST_IN_RUSH + RUSH).contains(&name).then(|| self.rush_patience())
+    }
+
+    fn rush_patience(&self) -> u64 {
         if self.base_fee < LONE_OPERATION_FEE {
-            return Some(RUSH_PATIENCE);
+            return RUSH_PATIENCE;
         }
         let blocks = RUSH.div_ceil(SubmissionConfig::default().max_in_flight);
         let mining_slots = (blocks * self.block_seconds).div_ceil(self.slot_seconds);
-        Some(RUSH_PATIENCE + mining_slots.saturating_sub(RUSH_WORK_SLOTS))
+        RUSH_PATIENCE + mining_slots.saturating_sub(RUSH_WORK_SLOTS)
     }
 
     /// Makes many workflows due once, by a schedule or an event.
     fn add_rush(&mut self, random: &mut Random) {
-        self.slots = self.slots.max(RUSH_SLOT + RUSH_PATIENCE + 1);
+        self.slots = self.slots.max(RUSH_SLOT + self.rush_patience() + 1);
         let due = FIRST_SLOT + self.age.seconds / self.slot_seconds + RUSH_SLOT;
         for name in FIRST_IN_RUSH..FIRST_IN_RUSH + RUSH {
             let mut spec = Spec { script: Script::Pays, ..Spec::new(name) };
