@@ -16,6 +16,10 @@ tree="$result.source"
 build_packages() {
   mkdir -p "$root/target/tools"
   ln -sfn "$root/target/tools" target/tools
+  if [ -d "$root/target/wasm/rust" ]; then
+    mkdir -p target/wasm
+    ln -sfn "$root/target/wasm/rust" target/wasm/rust
+  fi
   sed --in-place --expression 's/ --no-build / --no-build --fast /' scripts/deb.sh
   if [ -e scripts/programs.sh ]; then
     ln -sfn debug target/dev
@@ -43,6 +47,8 @@ if [ ! -d "$result" ]; then
   ln -sfn "$root/node_modules" "$tree/node_modules"
   cd "$tree"
   unset CARGO_TARGET_DIR
+  # The tree lies in this checkout, whose commit its binaries would otherwise report.
+  export GIT_CEILING_DIRECTORIES="$root/target"
   case $kind in
     debug) build_binaries ;;
     packages) build_packages ;;
