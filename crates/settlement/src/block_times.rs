@@ -34,6 +34,11 @@ impl BlockTimes {
         self.latest.saturating_add(self.pause)
     }
 
+    /// Whether a block can include a transaction that arrives at this Unix time, and is valid until the second `until`.
+    pub fn can_include(self, arrival: Duration, until: u64) -> bool {
+        arrival < Duration::from_secs(until) && self.next() <= until
+    }
+
     /// How long a standby whose turn began at `turn` still waits, if the head arrived `elapsed` ago.
     ///
     /// Turns count in the chain's time, so several begin with the same slow block. The standbys then keep their order, behind
@@ -73,6 +78,14 @@ mod tests {
         assert_eq!(wait(99, 2_000, 103_000), 750);
         assert_eq!(wait(99, 0, 108_500), 500, "the block came late");
         assert_eq!(BlockTimes { latest: 100, pause: 2 }.stagger(100, Duration::ZERO, 100_000), Duration::ZERO);
+    }
+
+    #[test]
+    fn a_transaction_must_arrive_in_time_for_a_block_within_its_validity() {
+        let times = BlockTimes { latest: 100, pause: 12 };
+        assert!(times.can_include(Duration::from_millis(111_999), 112));
+        assert!(!times.can_include(Duration::from_secs(112), 112));
+        assert!(!times.can_include(Duration::from_secs(101), 111));
     }
 
     #[test]

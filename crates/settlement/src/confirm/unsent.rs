@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use ditto_chain::Head;
 use ditto_protocol::verdict::Verdict;
@@ -10,6 +11,7 @@ use ditto_runtime::stage::Deadline;
 use super::note::{Note, encoded};
 use super::{Confirm, PollError, count};
 use crate::batch::{Certified, PartId};
+use crate::block_times::BlockTimes;
 use crate::ledger::{LedgerError, Unfinished};
 use crate::submit::{Order, SubmitError};
 
@@ -24,11 +26,14 @@ impl Confirm {
     }
 
     /// Releases the claims of a certificate that failed or must wait, and schedules the certificates that waited for
-    /// it: those with the same operations, or with others for the same nonces.
+    /// it: those with the same operations, or with others for the same nonces. It leaves out those that are too late,
+    /// because two of them would schedule each other until their tasks end.
     pub(super) fn release_and_resume_twins(&mut self, failed: &Certified) -> Result<(), LedgerError> {
         self.claims.release(failed.id());
         let in_flight_ids: HashSet<PartId> =
             self.watched.flights.iter().filter_map(|flight| flight.in_flight.batch()).collect();
+        let block_times = BlockTimes::from_heads(&self.heads);
+        let now = Duration::from_millis(self.clock.now_ms());
         for id in self.ledger.twins(&failed.batch) {
             // The batch's other parts have other operations, and continue independently.
             let is_under_way =
@@ -40,6 +45,7 @@ impl Confirm {
             if let Some(certified) = other.certified
                 && certified.approves()
                 && other.submission.is_none()
+                && block_times.can_include(now, certified.batch.valid_until())
                 && self.claims.claim(&certified, self.clock.now_ms())
             {
                 tracing::info!(batch = %id, instead_of = %failed.id(), "submitting a certificate that waited for another one");

@@ -330,10 +330,9 @@ impl Submit {
 
     /// Whether its validity will be over when a transaction reaches the endpoint, or in the next block.
     fn is_too_late(&self, certified: &Certified) -> bool {
-        let until = certified.batch.valid_until();
         let one_way = ditto_chain::internal::round_trip(&self.rpc) / 2;
         let arrival = Duration::from_millis(self.clock.now_ms()) + one_way;
-        Duration::from_secs(until) <= arrival || until < BlockTimes::from_heads(&self.heads).next()
+        !BlockTimes::from_heads(&self.heads).can_include(arrival, certified.batch.valid_until())
     }
 
     fn ensure_in_time(&self, certified: &Certified) -> Result<(), SubmitError> {
