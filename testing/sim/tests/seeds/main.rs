@@ -56,6 +56,13 @@ fn standbys_do_not_repeat_the_queue_of_a_busy_aggregator() {
     assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
 }
 
+/// In this seed, the aggregator sends only the first batch of each proposal, for which the standbys then wait in vain.
+#[test]
+fn standbys_do_not_repeat_a_batch_that_was_sent_while_they_waited() {
+    let text = sim(&["--seed", "9500255"]);
+    assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+}
+
 /// In this seed, slow endpoints give a nonce from the next block while operators fill their index from the bitmap.
 #[test]
 fn an_early_nonce_in_the_index_pays_no_event_twice() {
