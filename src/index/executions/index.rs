@@ -92,9 +92,8 @@ impl Index {
 
     /// Whether a lane's record rests on a seed that is not yet confirmed for this pin.
     ///
-    /// A seed's nonce may be from the next block, while its executions are not, and a partial seed cannot show that by its count.
-    /// At a later pin that nonce is the right one, so the record would look complete, and the run would be paid again. The next
-    /// block's logs reveal such a seed.
+    /// A seed's nonce may be from the next block, while its executions are not. At a later pin that nonce is the right one, so
+    /// the record would look complete, and the run would be paid again. The next block's logs reveal such a seed.
     pub(super) fn awaits_confirmation(&self, key: Key, pin: u64) -> bool {
         let Some((seeded_at, Change::Seed(_))) = self.recent.get(&key).and_then(|changes| changes.last()) else {
             return false;
@@ -111,14 +110,13 @@ impl Index {
 
     /// Replaces a lane's record by the nonce and the bitmap at a block, if that is the tip. Returns whether it did.
     ///
-    /// A higher nonce must come with a further execution, and a whole record must have one for each operation. Otherwise the
-    /// nonce may be from the next block, and the record would hide that block's execution, so that the run is paid again.
+    /// A higher nonce must come with a further execution. Otherwise it may be from the next block, and the record would
+    /// hide that block's execution, so that the run is paid again.
     pub(super) fn seed(&mut self, key: Key, block: BlockNumHash, seed: Record) -> bool {
         let current = self.record(key);
         let is_explained =
             seed.next <= current.next || !seed.executed.recent.iter().all(|execution| current.has(execution));
-        let lacks_execution = !seed.is_partial && seed.executed.count < seed.next;
-        let is_taken = is_explained && !lacks_execution && self.tip() == Some(block);
+        let is_taken = is_explained && self.tip() == Some(block);
         if is_taken {
             self.add(key, block.number, Change::Seed(seed));
         }
@@ -172,24 +170,13 @@ mod tests {
         Execution { slot, share: Share::Whole, success: Some(true) }
     }
 
-    /// A seed at block 10. Its second execution is in block 11, so only the nonce shows it.
-    fn seed_with_early_nonce() -> Record {
+    #[test]
+    fn a_seed_with_the_next_block_s_nonce_never_serves_a_later_pin() {
+        let mut index = Index::new(Arc::default(), Some(block(10)));
+        // The second execution is in block 11, so only the nonce shows it.
         let mut seed = Record { next: 2, is_seeded: true, ..Record::default() };
         seed.executed.push(execution(5));
-        seed
-    }
-
-    #[test]
-    fn a_whole_seed_with_the_next_block_s_nonce_is_refused() {
-        let mut index = Index::new(Arc::default(), Some(block(10)));
-        assert!(!index.seed(KEY, block(10), seed_with_early_nonce()));
-        assert!(index.seed(KEY, block(10), Record { next: 1, ..seed_with_early_nonce() }));
-    }
-
-    #[test]
-    fn a_partial_seed_with_the_next_block_s_nonce_waits_for_that_block_s_logs() {
-        let mut index = Index::new(Arc::default(), Some(block(10)));
-        assert!(index.seed(KEY, block(10), Record { is_partial: true, ..seed_with_early_nonce() }));
+        assert!(index.seed(KEY, block(10), seed));
         assert!(!index.awaits_confirmation(KEY, 10));
         assert!(index.awaits_confirmation(KEY, 11));
 
