@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { measure } from "./measure.mjs";
 import { Network } from "./network.mjs";
+import { mineBlocks } from "./publications.mjs";
 import { ROOT } from "./repository.mjs";
 
 /** @typedef {import("./measure.mjs").Load} Load */
@@ -56,6 +57,7 @@ function scaled(load) {
 
 // All loads share one chain, which answers more slowly as its state grows. Every action must execute nevertheless.
 const network = await Network.start(binaries, directory);
+await mineBlocks(network, Math.max(...chosen.map(([, load]) => scaled(load).count)));
 const results = new Map();
 const rows = [];
 for (const [name, fullLoad] of chosen) {

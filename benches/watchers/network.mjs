@@ -78,7 +78,8 @@ export class Network {
   static async start(binaries, directory) {
     mkdirSync(directory, { recursive: true });
     const usual = `--no-nodes --publish --operators 1 --workflows 1 --age-days 31 --log info --block-gas ${BLOCK_GAS}`;
-    // Anvil would otherwise keep a copy of its state for each of hundreds of blocks.
+    // Anvil would otherwise write old states to disk. It still keeps 1,500 in memory, because `evm_setIntervalMining`
+    // overrides this limit.
     const anvil = ["--anvil", ANVIL, "--anvil-arg=--prune-history=24", "--anvil-arg=--no-request-size-limit"];
     const args = [...usual.split(" "), "--seed", String(process.pid), "--dir", directory, ...anvil];
     const devnet = new Process(join(binaries, "ditto-devnet"), args, join(directory, "devnet.log"));

@@ -14,6 +14,17 @@ const SPACING = 4;
 const FINAL_BLOCKS = 128;
 
 /**
+ * Mines the blocks for this many publications. Call it while the state is small: anvil copies that for each block.
+ * @param {import("./network.mjs").Network} network
+ * @param {number} count
+ */
+export async function mineBlocks(network, count) {
+  // One more block holds the workflows that act.
+  const blocks = Math.ceil(count / PER_BLOCK) + 1;
+  await network.rpc("anvil_mine", toQuantity(SPACING * blocks + FINAL_BLOCKS), "0x0");
+}
+
+/**
  * Serves these watchers as publications of this age. Returns the server and its URL.
  * @param {import("./network.mjs").Network} network
  * @param {import("./workflows.mjs").Watcher[]} watchers
@@ -28,9 +39,6 @@ export async function serve(network, watchers, ageSeconds) {
   /** @type {{ blockNumber: string, blockHash: string, first: number }[]} */
   const blocks = [];
   const start = Number(real.at(-1).blockNumber) + 1;
-  const end = start + SPACING * Math.ceil(watchers.length / PER_BLOCK) + FINAL_BLOCKS;
-  const missing = end - Number(await network.rpc("eth_blockNumber"));
-  if (missing > 0) await network.rpc("anvil_mine", toQuantity(missing), "0x0");
   for (let first = 0; first < watchers.length; first += PER_BLOCK) {
     const blockNumber = toQuantity(start + SPACING * blocks.length);
     blocks.push({
