@@ -195,10 +195,12 @@ impl Submit {
                 // A timeout is no error: an earlier certificate may never come, while this one's simulation ages.
                 let slot_part = Duration::from_secs(self.clock.schedule().slot_seconds) / ORDER_WAIT_DIVISOR;
                 let max_wait = Duration::from_millis(self.config.retry_ms).min(slot_part);
-                let has_timed_out =
-                    tokio::time::timeout(max_wait, place.until_first(next_block.is_some())).await.is_err();
+                let began = Instant::now();
+                drop(tokio::time::timeout(max_wait, place.until_first(next_block.is_some())).await);
                 // The previous standby may have waited as long, and sent the batch meanwhile.
-                if has_timed_out && let Some(turn) = turn {
+                if let Some(turn) = turn
+                    && began.elapsed() > max_wait / 2
+                {
                     self.ensure_not_pending_elsewhere(turn, &data).await?;
                 }
             }
