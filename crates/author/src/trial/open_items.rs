@@ -194,19 +194,22 @@ async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<OpenRuns>
 async fn keys_for_owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<Vec<String>>> {
     let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
     let chains = chains.with_sources(&[]).await?;
-    let Some(owed) = chains.owed().await? else { return Ok(None) };
+    let owed = chains.owed().await.map_err(|Unknown| anyhow::anyhow!(cause_of_unknown(&chains)))?;
+    let Some(owed) = owed else { return Ok(None) };
     let code = published::code(network, found).await?;
     let script = ScriptRun { network, nodes: &[], found, code: &code, slot: None, owed: Some(owed) };
     returned_keys(script).await.map(Some)
 }
 
+/// Why a read of the chains had no result.
+fn cause_of_unknown(chains: &Chains<'_>) -> String {
+    chains.failure().unwrap_or(ReadError::MissingLog).public_cause()
+}
+
 impl OpenList {
     /// Fails unless the script returns as many open items as the chain has recorded. Views then give only their number.
     pub(super) async fn items(&self, network: &Network, chains: &Chains<'_>, nodes: &[RpcFlag]) -> Naming {
-        let progress = self
-            .progress(chains)
-            .await
-            .map_err(|Unknown| Unnamed::Failed(chains.failure().unwrap_or(ReadError::MissingLog).public_cause()))?;
+        let progress = self.progress(chains).await.map_err(|Unknown| Unnamed::Failed(cause_of_unknown(chains)))?;
         let owed = Owed { logs: self.events[..].into(), progress: Some(progress.into()), ..Owed::default() };
         // An edit may have changed the list since.
         let version = published::read(network, self.last.workflow).await?;
