@@ -19,7 +19,7 @@ use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use tracing::Instrument;
 
 use crate::batch::{Certified, PartId};
-use crate::claims::Claims;
+use crate::claims::{Claim, Claims};
 use crate::governance::Governance;
 use crate::ledger::{Ledger, LedgerError, Recorded};
 use crate::report::Report;
@@ -102,10 +102,12 @@ impl Aggregate {
         if !certified.approves() {
             return "rejected";
         }
-        if !self.claims.claim(&certified, now_ms) {
-            return "superseded";
+        match self.claims.try_claim(&certified, now_ms) {
+            Claim::Refused => return "superseded",
+            Claim::New => self.send_to_submit(certified).await,
+            // The confirm stage has found it in the ledger meanwhile.
+            Claim::Held => {}
         }
-        self.send_to_submit(certified).await;
         "certified"
     }
 

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use ditto_chain::Heads;
+use ditto_chain::internal::round_trip;
+use ditto_chain::{Heads, Rpc};
 
 /// Number of recent block intervals that are considered.
 const PAUSES: u64 = 4;
@@ -11,6 +12,12 @@ pub(crate) const SLOW_BLOCK: Duration = Duration::from_secs(6);
 /// Turns that begin with one block are this many times closer together. Four seconds become one, in which a transaction
 /// reaches other nodes' pools.
 const STAGGER_DIVISOR: u32 = 4;
+
+/// Whether a validity that ends with the second `until` is over in the first block after a transaction reaches the endpoint.
+pub(crate) fn is_too_late(rpc: &Rpc, heads: &Heads, now_ms: u64, until: u64) -> bool {
+    let arrival = Duration::from_millis(now_ms) + round_trip(rpc) / 2;
+    !BlockTimes::from_heads(heads).can_include(arrival, until)
+}
 
 /// All times are in seconds.
 #[derive(Clone, Copy, Debug)]
@@ -29,14 +36,16 @@ impl BlockTimes {
         Self { latest: times.first().copied().unwrap_or_default(), pause: pause.unwrap_or_default() }
     }
 
-    /// The earliest possible time of the next block.
-    pub fn next(self) -> u64 {
-        self.latest.saturating_add(self.pause)
+    /// The time of the first block after this Unix time. Earlier blocks may have been missed, or not have arrived yet.
+    fn first_after(self, time: Duration) -> u64 {
+        let pause = self.pause.max(1);
+        let passed = time.as_secs().saturating_sub(self.latest) / pause;
+        self.latest.saturating_add(pause.saturating_mul(passed + 1))
     }
 
     /// Whether a block can include a transaction that arrives at this Unix time, and is valid until the second `until`.
-    pub fn can_include(self, arrival: Duration, until: u64) -> bool {
-        arrival < Duration::from_secs(until) && self.next() <= until
+    fn can_include(self, arrival: Duration, until: u64) -> bool {
+        self.first_after(arrival) <= until
     }
 
     /// How long a standby whose turn began at `turn` still waits, if the head arrived `elapsed` ago.
@@ -86,6 +95,11 @@ mod tests {
         assert!(times.can_include(Duration::from_millis(111_999), 112));
         assert!(!times.can_include(Duration::from_secs(112), 112));
         assert!(!times.can_include(Duration::from_secs(101), 111));
+        assert!(!times.can_include(Duration::from_secs(113), 123), "the block at 112 is late or was missed");
+        assert!(times.can_include(Duration::from_secs(113), 124));
+        let subsecond = BlockTimes { latest: 100, pause: 0 };
+        assert!(subsecond.can_include(Duration::from_millis(105_999), 106));
+        assert!(!subsecond.can_include(Duration::from_secs(106), 106));
     }
 
     #[test]

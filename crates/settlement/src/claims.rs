@@ -6,6 +6,7 @@
 //! them is in flight, another with nothing else to submit waits; it is submitted if the first one fails.
 
 use std::collections::HashMap;
+use std::collections::hash_map::Entry;
 use std::sync::Arc;
 
 use ditto_protocol::verdict::Verdict;
@@ -17,20 +18,42 @@ use crate::batch::{AccountNonce, Certified, PartId};
 #[derive(Clone, Debug, Default)]
 pub struct Claims(Arc<Mutex<HashMap<AccountNonce, (PartId, u64)>>>);
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Claim {
+    /// Other certificates have claimed all of its operations.
+    Refused,
+    /// It had no claim before, and has one now.
+    New,
+    /// It already had a claim, so a stage is at work on it.
+    Held,
+}
+
 impl Claims {
     /// Claims the operations that a certificate approves. Returns `false` if other certificates have claimed all of
     /// them.
     pub fn claim(&self, certified: &Certified, now_ms: u64) -> bool {
+        self.try_claim(certified, now_ms) != Claim::Refused
+    }
+
+    /// As [`Self::claim`]. Only the caller that gets [`Claim::New`] may submit a certificate for the first time.
+    pub(crate) fn try_claim(&self, certified: &Certified, now_ms: u64) -> Claim {
         let mut claims = self.0.lock();
         claims.retain(|_, (_, until)| until.saturating_mul(1000) > now_ms);
         let id = certified.id();
         let until = certified.batch.valid_until();
         let approved = certified.batch.nonces().zip(&certified.verdicts.0);
-        let mut holds_any = false;
+        let mut claim = Claim::Refused;
         for (nonce, _) in approved.filter(|(_, verdict)| **verdict == Verdict::Approve) {
-            holds_any |= claims.entry(nonce).or_insert((id, until)).0 == id;
+            match claims.entry(nonce) {
+                Entry::Vacant(free) => {
+                    free.insert((id, until));
+                    claim = claim.max(Claim::New);
+                }
+                Entry::Occupied(taken) if taken.get().0 == id => claim = Claim::Held,
+                Entry::Occupied(_) => {}
+            }
         }
-        holds_any
+        claim
     }
 
     /// Releases the claims of a certificate that failed or must wait: others may carry its operations.
@@ -78,6 +101,17 @@ mod tests {
         assert!(claims.claim(&certified(batch(1, 3), &[0, 0, 0]), now_ms()), "the batch has one more operation");
         let over = network().valid_until(SLOT) * 1000;
         assert!(claims.claim(&certified(batch(1, 2), &[0, 0]), over), "a claim ends with its batch");
+    }
+
+    #[test]
+    fn a_certificate_that_gains_a_further_claim_is_not_new() {
+        let claims = Claims::default();
+        let short = certified(batch(0, 1), &[0]);
+        let long = certified(batch(1, 2), &[0, 0]);
+        assert_eq!([&short, &long].map(|one| claims.try_claim(one, now_ms())), [Claim::New; 2]);
+        claims.release(short.id());
+        assert_eq!(claims.try_claim(&long, now_ms()), Claim::Held);
+        assert_eq!(claims.try_claim(&short, now_ms()), Claim::Refused);
     }
 
     #[test]

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
-use std::time::Duration;
 
 use ditto_chain::Head;
 use ditto_protocol::verdict::Verdict;
@@ -11,7 +10,8 @@ use ditto_runtime::stage::Deadline;
 use super::note::{Note, encoded};
 use super::{Confirm, PollError, count};
 use crate::batch::{Certified, PartId};
-use crate::block_times::BlockTimes;
+use crate::block_times::is_too_late;
+use crate::claims::Claim;
 use crate::ledger::{LedgerError, Unfinished};
 use crate::submit::{Order, SubmitError};
 
@@ -32,8 +32,7 @@ impl Confirm {
         self.claims.release(failed.id());
         let in_flight_ids: HashSet<PartId> =
             self.watched.flights.iter().filter_map(|flight| flight.in_flight.batch()).collect();
-        let block_times = BlockTimes::from_heads(&self.heads);
-        let now = Duration::from_millis(self.clock.now_ms());
+        let now_ms = self.clock.now_ms();
         for id in self.ledger.twins(&failed.batch) {
             // The batch's other parts have other operations, and continue independently.
             let is_under_way =
@@ -45,8 +44,8 @@ impl Confirm {
             if let Some(certified) = other.certified
                 && certified.approves()
                 && other.submission.is_none()
-                && block_times.can_include(now, certified.batch.valid_until())
-                && self.claims.claim(&certified, self.clock.now_ms())
+                && !is_too_late(&self.rpc, &self.heads, now_ms, certified.batch.valid_until())
+                && self.claims.try_claim(&certified, now_ms) == Claim::New
             {
                 tracing::info!(batch = %id, instead_of = %failed.id(), "submitting a certificate that waited for another one");
                 self.watched.waiting.at_once(certified, 1);

@@ -62,7 +62,7 @@ use pricing::Offer;
 use terms::Terms;
 
 use crate::batch::{Certified, PartId};
-use crate::block_times::BlockTimes;
+use crate::block_times::{BlockTimes, is_too_late};
 use crate::config::SubmissionConfig;
 use crate::ledger::{Ledger, LedgerError};
 
@@ -164,6 +164,8 @@ impl Submit {
     async fn submit(&self, certified: &Arc<Certified>, attempt: u32) -> Result<Submission, SubmitError> {
         self.ensure_in_time(certified)?;
         self.ensure_recent_head()?;
+        // Before the checks, which would otherwise age meanwhile.
+        self.wait_for_earlier(self.backlog.order.until_next(certified.batch.id)).await;
         let mut place = Some(self.backlog.order.join(certified.batch.id, certified.batch.valid_until()));
         let turn = self.ensure_may_submit(certified).await?;
         let data = call::submit(certified);
@@ -192,17 +194,7 @@ impl Submit {
                 return Err(SubmitError::Funds { submitter: self.account.address(), balance: sender.balance, needed });
             }
             if let Some(place) = &place {
-                // A timeout is no error: an earlier certificate may never come, while this one's simulation ages.
-                let slot_part = Duration::from_secs(self.clock.schedule().slot_seconds) / ORDER_WAIT_DIVISOR;
-                let max_wait = Duration::from_millis(self.config.retry_ms).min(slot_part);
-                let began = Instant::now();
-                drop(tokio::time::timeout(max_wait, place.until_first(next_block.is_some())).await);
-                // The previous standby may have waited as long, and sent the batch meanwhile.
-                if let Some(turn) = turn
-                    && began.elapsed() > max_wait / 2
-                {
-                    self.ensure_not_pending_elsewhere(turn, &data).await?;
-                }
+                self.wait_for_earlier(place.until_first(next_block.is_some())).await;
             }
             let guard = self.account.turn(&self.rpc).await?;
             drop(place.take());
@@ -265,6 +257,13 @@ impl Submit {
             return Ok(submission);
         }
         Err(SubmitError::Nonce)
+    }
+
+    /// Limits a wait for earlier certificates. A timeout is no error: they may never come, while this one ages.
+    async fn wait_for_earlier(&self, earlier: impl Future<Output = ()>) {
+        let slot_part = Duration::from_secs(self.clock.schedule().slot_seconds) / ORDER_WAIT_DIVISOR;
+        let max_wait = Duration::from_millis(self.config.retry_ms).min(slot_part);
+        drop(tokio::time::timeout(max_wait, earlier).await);
     }
 
     /// The chain's room at the latest block.
@@ -335,11 +334,8 @@ impl Submit {
         Err(SubmitError::ChainFull { head: view.head.number })
     }
 
-    /// Whether its validity will be over when a transaction reaches the endpoint, or in the next block.
     fn is_too_late(&self, certified: &Certified) -> bool {
-        let one_way = ditto_chain::internal::round_trip(&self.rpc) / 2;
-        let arrival = Duration::from_millis(self.clock.now_ms()) + one_way;
-        !BlockTimes::from_heads(&self.heads).can_include(arrival, certified.batch.valid_until())
+        is_too_late(&self.rpc, &self.heads, self.clock.now_ms(), certified.batch.valid_until())
     }
 
     fn ensure_in_time(&self, certified: &Certified) -> Result<(), SubmitError> {

@@ -23,6 +23,12 @@ struct State {
     tried: VecDeque<BatchId>,
 }
 
+impl State {
+    fn has_seen(&self, batch: BatchId) -> bool {
+        self.tried.contains(&batch) || self.preparing.iter().any(|entry| entry.batch == batch)
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Entry {
     batch: BatchId,
@@ -36,6 +42,16 @@ pub(super) struct Place<'a> {
 }
 
 impl NonceOrder {
+    /// Waits until the previous batch of the proposal has joined. The caller limits the wait, because that batch may get no
+    /// certificate. A batch that was tried before does not wait again.
+    pub async fn until_next(&self, batch: BatchId) {
+        let Some(index) = batch.index.checked_sub(1) else { return };
+        let previous = BatchId { index, ..batch };
+        let is_next = |state: &State| state.has_seen(previous) || state.has_seen(batch);
+        // `self` is the sender, so the wait cannot fail.
+        drop(self.0.subscribe().wait_for(is_next).await);
+    }
+
     pub fn join(&self, batch: BatchId, valid_until: u64) -> Place<'_> {
         let entry = Entry { batch, valid_until };
         self.0.send_modify(|state| state.preparing.push(entry));
@@ -44,19 +60,14 @@ impl NonceOrder {
 }
 
 impl Place<'_> {
-    /// Waits for the certificates that come first. The caller limits the wait, because a batch may get no certificate.
+    /// Waits until the certificates that come first have left their places.
     pub async fn until_first(&self, is_bundled: bool) {
         let Entry { batch, valid_until } = self.entry;
         let precedes = |other: &Entry| {
             (other.batch.proposal == batch.proposal && other.batch.index < batch.index)
                 || (is_bundled && other.valid_until < valid_until)
         };
-        let is_first = |state: &State| {
-            let was_tried = |index| state.tried.contains(&BatchId { index, ..batch });
-            // A batch that was tried before does not wait for its predecessor again.
-            let is_next = batch.index.checked_sub(1).is_none_or(was_tried) || was_tried(batch.index);
-            is_next && !state.preparing.iter().any(precedes)
-        };
+        let is_first = |state: &State| !state.preparing.iter().any(precedes);
         // The sender outlives this place, so the wait cannot fail.
         drop(self.order.0.subscribe().wait_for(is_first).await);
     }
@@ -101,12 +112,16 @@ mod tests {
     fn a_batch_waits_for_its_predecessor_even_before_that_is_certified() {
         let order = NonceOrder::default();
         let is_first = |place: &Place<'_>| place.until_first(false).now_or_never().is_some();
-        let second = order.join(batch(1, 1), 12);
+        let is_next = |index| order.until_next(batch(1, index)).now_or_never().is_some();
         drop(order.join(batch(2, 0), 12));
-        assert!(!is_first(&second));
+        assert_eq!([0, 1, 2].map(is_next), [true, false, false]);
         let first = order.join(batch(1, 0), 12);
+        assert_eq!([1, 2].map(is_next), [true, false]);
+        let second = order.join(batch(1, 1), 12);
         assert_eq!([&first, &second].map(is_first), [true, false]);
         drop(first);
         assert!(is_first(&second));
+        drop(order.join(batch(1, 5), 12));
+        assert_eq!([4, 5, 6].map(is_next), [false, true, true]);
     }
 }
