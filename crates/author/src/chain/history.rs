@@ -153,6 +153,11 @@ impl<'a> Chains<'a> {
         self.failure.lock().clone()
     }
 
+    /// The cause of an [`Unknown`] result. If no read has failed, the endpoint has left out a log.
+    pub(crate) fn cause_of_unknown(&self) -> ReadError {
+        self.failure().unwrap_or(ReadError::MissingLog)
+    }
+
     /// Keeps the cause of a failed read for [`Self::failure`].
     fn record_failure(&self, cause: impl Into<ReadError>) -> Unknown {
         *self.failure.lock() = Some(cause.into());

@@ -12,6 +12,7 @@ use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::triggers::Span;
 
 use crate::chain::history::{Before, Chains};
+use crate::chain::read_error::ReadError;
 
 /// A run that its last operation did not finish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,9 +37,12 @@ impl Chains<'_> {
     }
 
     /// The events and items of the operation that operators would attempt next; `None` if no run is due.
-    pub(crate) async fn owed(&self) -> Result<Option<Owed>, Unknown> {
-        let decided = self.due_now(&self.past().await?).await?;
-        if self.lacks_events() { Err(Unknown) } else { Ok(decided.map(|decided| decided.owed)) }
+    pub(crate) async fn owed(&self) -> Result<Option<Owed>, ReadError> {
+        let past = self.past().await.map_err(|Unknown| self.cause_of_unknown())?;
+        match self.due_now(&past).await {
+            Ok(decided) if !self.lacks_events() => Ok(decided.map(|decided| decided.owed)),
+            _ => Err(self.cause_of_unknown()),
+        }
     }
 
     /// The run that is due in the present slot. See [`Self::lacks_events`].

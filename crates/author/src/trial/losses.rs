@@ -539,6 +539,7 @@ mod tests {
     use ditto_chain::RpcError;
 
     use super::*;
+    use crate::chain::read_error::ReadError;
 
     #[test]
     fn no_plain_retry_is_advised_for_a_key_that_a_later_run_has_executed() {
@@ -566,7 +567,9 @@ mod tests {
 
     #[test]
     fn a_failed_request_is_named_as_the_reason_for_unnamed_items() {
-        let note = naming_note(&Err(anyhow::Error::from(RpcError::Late { chain: 1 }).into()));
+        let note = naming_note(&Err(anyhow::Error::from(ReadError::from(RpcError::Late { chain: 1 })).into()));
         assert!(note.ends_with("the search for them failed (the request waited too long)"), "{note}");
+        let note = naming_note(&Err(anyhow::Error::from(ReadError::PrunedLogs).into()));
+        assert!(note.ends_with("the search for them failed (the endpoint has pruned the logs)"), "{note}");
     }
 }

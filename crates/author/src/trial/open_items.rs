@@ -19,7 +19,7 @@ use crate::chain::items::{Ledger, Outcome, Run, Stage};
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found};
-use crate::chain::read_error::{ReadError, brief_cause};
+use crate::chain::read_error::brief_cause;
 use crate::chain::versions;
 use crate::model::units::{counted, date};
 use crate::system;
@@ -53,14 +53,8 @@ pub(crate) struct OpenItems {
 pub(crate) enum Unnamed {
     #[error("The items cannot be named, because the script could not return that list again")]
     NotReturned,
-    #[error("The items cannot be named, because the search for them failed ({0})")]
-    Failed(String),
-}
-
-impl From<anyhow::Error> for Unnamed {
-    fn from(error: anyhow::Error) -> Self {
-        Self::Failed(plain(&brief_cause(&error)))
-    }
+    #[error("The items cannot be named, because the search for them failed ({})", plain(&brief_cause(.0)))]
+    Failed(#[from] anyhow::Error),
 }
 
 /// The result of an attempt to name open items. A report goes on without the names.
@@ -194,22 +188,16 @@ async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<OpenRuns>
 async fn keys_for_owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<Vec<String>>> {
     let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
     let chains = chains.with_sources(&[]).await?;
-    let owed = chains.owed().await.map_err(|Unknown| anyhow::anyhow!(cause_of_unknown(&chains)))?;
-    let Some(owed) = owed else { return Ok(None) };
+    let Some(owed) = chains.owed().await? else { return Ok(None) };
     let code = published::code(network, found).await?;
     let script = ScriptRun { network, nodes: &[], found, code: &code, slot: None, owed: Some(owed) };
     returned_keys(script).await.map(Some)
 }
 
-/// Why a read of the chains had no result.
-fn cause_of_unknown(chains: &Chains<'_>) -> String {
-    chains.failure().unwrap_or(ReadError::MissingLog).public_cause()
-}
-
 impl OpenList {
     /// Fails unless the script returns as many open items as the chain has recorded. Views then give only their number.
     pub(super) async fn items(&self, network: &Network, chains: &Chains<'_>, nodes: &[RpcFlag]) -> Naming {
-        let progress = self.progress(chains).await.map_err(|Unknown| Unnamed::Failed(cause_of_unknown(chains)))?;
+        let progress = self.progress(chains).await?;
         let owed = Owed { logs: self.events[..].into(), progress: Some(progress.into()), ..Owed::default() };
         // An edit may have changed the list since.
         let version = published::read(network, self.last.workflow).await?;
@@ -230,13 +218,14 @@ impl OpenList {
     }
 
     /// The keys that the list's operations have handled.
-    async fn progress(&self, chains: &Chains<'_>) -> Result<Progress, Unknown> {
+    async fn progress(&self, chains: &Chains<'_>) -> anyhow::Result<Progress> {
         let mut progress = Progress::default();
         walk_run(&chains.now().history, chains.workflow.account, self.last, |part| {
             progress.handled.extend(part.keys().cloned());
             ControlFlow::Continue(())
         })
-        .await?;
+        .await
+        .map_err(|Unknown| chains.cause_of_unknown())?;
         Ok(progress)
     }
 }
