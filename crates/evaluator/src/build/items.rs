@@ -124,8 +124,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let mut tried = self.try_list(session, items).await?;
         let mut witnesses = Witnesses::default();
         if self.isolates_failures() {
-            let faults: Vec<Option<Fault>> = tried.iter().map(|tried| self.item_fault(session, tried)).collect();
-            witnesses = Box::pin(self.witnesses(session, list, events, &faults)).await?;
+            witnesses = Box::pin(self.witnesses(session, list, events, &tried)).await?;
             self.try_after_failures(session, items, &witnesses, &mut tried).await?;
         }
         // An operation with only the opening makes no progress. Earlier editions apply that rule only to a repeated opening,

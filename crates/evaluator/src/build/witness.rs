@@ -18,6 +18,7 @@ use futures::future::try_join_all;
 use super::failures::{Fault, estimated_limit};
 use super::session::Session;
 use super::simulator::{Script, Simulator, item_meter_call};
+use super::trials::ItemTrial;
 use super::{Evaluator, Failed, Ran};
 use crate::list::{Item, List};
 use crate::owed::Progress;
@@ -91,6 +92,8 @@ struct Search<'a> {
     found: Witnesses,
     /// The runs of the script that it may still make.
     runs_left: usize,
+    /// The gas of each page's second trial. From the seventh edition on, the opening's comes on top of the fraction.
+    reduced_gas: u64,
 }
 
 impl Search<'_> {
@@ -109,20 +112,23 @@ impl Search<'_> {
 }
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
-    /// Searches for the witnesses that the `faults` of a list's first items need. The script returned the list for this
-    /// many events.
+    /// Searches for the witnesses that the failures among a list's `tried` first items need. The script returned the list
+    /// for this many events.
     pub(super) async fn witnesses(
         &self,
         session: &Session,
         list: &List,
         events: usize,
-        faults: &[Option<Fault>],
+        tried: &[ItemTrial],
     ) -> Result<Witnesses, Failed> {
         let owed = self.run.owed;
         let is_by_contract = self.pricing.edition.rules().waiting_lists;
         let found = Witnesses { is_by_contract, ..Witnesses::default() };
-        let mut search = Search { session, faults: Vec::new(), found, runs_left: MAX_PAGES };
-        for (item, fault) in list.items.iter().zip(faults).filter(|(item, _)| !item.key.is_opening()) {
+        let faults = Vec::from_iter(tried.iter().map(|tried| self.item_fault(session, tried)));
+        let opening_gas = if is_by_contract { opening_gas(list, tried) } else { 0 };
+        let reduced_gas = session.gas.min(session.gas / GAS_FRACTION + opening_gas);
+        let mut search = Search { session, faults: Vec::new(), found, runs_left: MAX_PAGES, reduced_gas };
+        for (item, fault) in list.items.iter().zip(&faults).filter(|(item, _)| !item.key.is_opening()) {
             match fault {
                 Some(fault) if fault.needs_witness() => search.faults.push(fault),
                 Some(_) => {}
@@ -229,7 +235,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             return Ok(());
         }
         let full = item_meter_call(&calls, session.gas, session.payers.common());
-        let reduced = item_meter_call(&calls, session.gas / GAS_FRACTION, session.payers.common());
+        let reduced = item_meter_call(&calls, search.reduced_gas, session.payers.common());
         let (full, reduced) = futures::try_join!(
             self.chain.try_items(self.account(), &full),
             self.chain.try_items(self.account(), &reduced)
@@ -250,6 +256,14 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The sort key of an item or event in this slot's pseudo-random order.
     fn rank(&self, index: usize) -> B256 {
         keccak256([self.pricing.slot.to_be_bytes(), (index as u64).to_be_bytes()].concat())
+    }
+}
+
+/// The gas that a list's opening has used in its trial, if the list has one.
+fn opening_gas(list: &List, tried: &[ItemTrial]) -> u64 {
+    match (list.items.first(), tried.first()) {
+        (Some(item), Some(ItemTrial::Works(gas))) if item.key.is_opening() => *gas,
+        _ => 0,
     }
 }
 
