@@ -23,9 +23,9 @@ enum Consent {
     Pays,
     /// It accepted the last trial.
     Accepted,
-    /// It refused, and is not asked again before `until`. With `may_run`, the script may still run once, so that the
-    /// paymaster is asked about real calls.
-    Refused { until: Slot, pause: Slot, may_run: bool },
+    /// It refused, and is not asked again before `until`. The script may still run once, in the slot `run_in`,
+    /// so that the paymaster is asked about real calls.
+    Refused { until: Slot, pause: Slot, run_in: Option<Slot> },
 }
 
 /// What a sponsored workflow needs before its script runs.
@@ -43,9 +43,15 @@ impl Sponsors {
         matches!(self.0.get(&workflow), Some(Consent::Pays | Consent::Accepted))
     }
 
-    pub(crate) fn need(&self, workflow: WorkflowId, slot: Slot) -> Need {
+    /// Slots overlap, so the one unpaid run belongs to one of them. It passes to this slot if that one has ended without it.
+    pub(crate) fn need(&self, workflow: WorkflowId, slot: Slot, validity_slots: u64) -> Need {
         match self.0.get(&workflow) {
-            Some(Consent::Pays | Consent::Refused { may_run: true, .. }) => Need::Nothing,
+            Some(Consent::Pays) => Need::Nothing,
+            Some(Consent::Refused { run_in: Some(owner), .. }) if slot == owner => Need::Nothing,
+            Some(Consent::Refused { until, pause, run_in: Some(owner) }) if slot >= owner + validity_slots => {
+                self.0.insert(workflow, Consent::Refused { until, pause, run_in: Some(slot) });
+                Need::Nothing
+            }
             Some(Consent::Refused { until, .. }) if slot < until => Need::Funds,
             _ => Need::Trial,
         }
@@ -54,7 +60,7 @@ impl Sponsors {
     /// Records that a workflow's script runs.
     pub(crate) fn runs(&self, workflow: WorkflowId) {
         if let Some(Consent::Refused { until, pause, .. }) = self.0.get(&workflow) {
-            self.0.insert(workflow, Consent::Refused { until, pause, may_run: false });
+            self.0.insert(workflow, Consent::Refused { until, pause, run_in: None });
         }
     }
 
@@ -76,7 +82,7 @@ impl Sponsors {
                 Some(Consent::Refused { pause, .. }) => MAX_PAUSE.min(8 * pause),
                 _ => MAX_PAUSE / 8,
             };
-            Consent::Refused { until: slot + pause, pause, may_run }
+            Consent::Refused { until: slot + pause, pause, run_in: may_run.then_some(slot) }
         });
     }
 }
@@ -95,23 +101,26 @@ mod tests {
     #[test]
     fn trials_back_off_until_an_operation_is_accepted() {
         let sponsors = Sponsors::default();
-        let refuse = |slot: &Slot| (sponsors.need(7, *slot) == Need::Trial).then(|| sponsors.refused(7, *slot, false));
+        let refuse =
+            |slot: &Slot| (sponsors.need(7, *slot, 3) == Need::Trial).then(|| sponsors.refused(7, *slot, false));
         assert_eq!((0..700).filter(|slot| refuse(slot).is_some()).collect::<Vec<_>>(), [0, 40, 360, 680]);
         sponsors.has_paid(7);
         assert!(!sponsors.consents(7));
         sponsors.accepted(7, true);
         sponsors.runs(7);
-        assert!(sponsors.consents(7) && sponsors.need(7, 9_999) == Need::Nothing);
+        assert!(sponsors.consents(7) && sponsors.need(7, 9_999, 3) == Need::Nothing);
     }
 
     #[test]
     fn a_selective_paymaster_keeps_its_one_run_until_the_script_runs() {
         let sponsors = Sponsors::default();
         sponsors.refused(7, 0, true);
-        assert_eq!([1, 2].map(|slot| sponsors.need(7, slot)), [Need::Nothing; 2]);
+        sponsors.refused(7, 1, true);
+        let may_run = |slot: &Slot| sponsors.need(7, *slot, 3) == Need::Nothing;
+        assert_eq!((0..8).filter(may_run).collect::<Vec<_>>(), [0, 3, 6]);
         sponsors.runs(7);
-        sponsors.refused(7, 2, false);
-        assert_eq!([39, 40].map(|slot| sponsors.need(7, slot)), [Need::Funds, Need::Trial]);
+        sponsors.refused(7, 6, false);
+        assert_eq!([39, 40].map(|slot| sponsors.need(7, slot, 3)), [Need::Funds, Need::Trial]);
         let codes = [&b"AA33 reverted"[..], b"AA31 deposit", b"AA21 prefund", b""];
         assert_eq!(codes.map(is_refusal), [Some(true), Some(false), Some(false), None]);
     }

@@ -25,7 +25,7 @@ impl Plan {
         if due.evidence.is_err() {
             return true;
         }
-        let need = context.sponsors.need(workflow.id, context.slot);
+        let need = self.need(due, context);
         // Boxed, so that the checks of other workflows stay small.
         let asking = Box::pin(async {
             let has_consent = match need {
@@ -38,6 +38,10 @@ impl Plan {
             has_consent || funds::can_pay(&self.target, self.contracts, account, context).await
         });
         context.end.within(asking).await.unwrap_or(need != Need::Funds)
+    }
+
+    fn need(&self, due: &Candidate, context: &SlotContext) -> Need {
+        context.sponsors.need(due.workflow.id, context.slot, self.network.validity_in(context.slot))
     }
 
     /// Tries an operation without calls, and returns whether the script should run.
@@ -77,7 +81,7 @@ impl Plan {
             // A paymaster may accept only certain calls, so one run shows it those.
             context.sponsors.refused(workflow.id, context.slot, is_refusal.is_some());
         }
-        Ok(is_refusal == Some(true))
+        Ok(is_refusal == Some(true) && self.need(due, context) == Need::Nothing)
     }
 
     async fn has_open_session(&self, due: &Candidate, context: &SlotContext) -> Result<bool, RpcError> {
