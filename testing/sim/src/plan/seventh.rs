@@ -6,6 +6,7 @@
 use ditto_model::{Filter, Schedule};
 use ditto_settlement::config::SubmissionConfig;
 
+use super::sixth::LONE_OPERATION_FEE;
 use super::{DETECTION_SLOTS, Setting, VALIDITY_SLOTS};
 use crate::age::{FIRST_SLOT, NEVER};
 use crate::chain::TARGET;
@@ -22,9 +23,6 @@ const LONG_VALIDITY: u64 = 7;
 const RUSH_WORK_SLOTS: u64 = 2;
 /// The workflows that become due together.
 const RUSH: u64 = RUSH_WORK_SLOTS * SPEEDS[0];
-/// From this base fee on, the pools' cap on a transaction's fee leaves room for one operation. A submitter's limit on unmined
-/// transactions then decides how long the rush takes.
-const LONE_OPERATION_FEE: u128 = 700_000_000_000;
 /// Their names follow those of all other stories.
 const FIRST_IN_RUSH: u64 = FIRST_NAME + 100;
 /// No other events have this topic.
@@ -68,6 +66,7 @@ impl Setting {
         (FIRST_IN_RUSH..FIRST_IN_RUSH + RUSH).contains(&name).then(|| self.rush_patience())
     }
 
+    /// With one operation in a transaction, a submitter's limit on unmined transactions decides how long the rush takes.
     fn rush_patience(&self) -> u64 {
         if self.base_fee < LONE_OPERATION_FEE {
             return RUSH_PATIENCE;

@@ -15,7 +15,9 @@ use crate::story::Act;
 
 const GWEI: u128 = 1_000_000_000;
 /// At these base fees, the cap leaves an operation about seven, three and one of its twelve payments.
-const HIGH_FEES: [u128; 3] = [450 * GWEI, 550 * GWEI, 700 * GWEI];
+const HIGH_FEES: [u128; 3] = [450 * GWEI, 550 * GWEI, LONE_OPERATION_FEE];
+/// From this base fee on, the pools' cap on a transaction's fee leaves room for one operation.
+pub(super) const LONE_OPERATION_FEE: u128 = 700 * GWEI;
 /// At the first share of a block, the network's own transactions decide whether it is crowded.
 const CROWD_PERCENTS: [u64; 2] = [60, 65];
 /// More than a submitter bids at the usual fee, and less than owners tip.

@@ -10,6 +10,13 @@ fn sim(arguments: &[&str]) -> String {
     String::from_utf8(output.unwrap().stdout).unwrap()
 }
 
+/// Runs one seed, which must keep to the invariants. Returns its output.
+fn pass(seed: &str, flags: &[&str]) -> String {
+    let text = sim(&[&["--seed", seed], flags].concat());
+    assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+    text
+}
+
 /// These seeds edit a filter during a backlog. After a change of the stories, `--seeds 200 --third-edition` finds others.
 #[test]
 fn the_model_finds_the_faults_of_the_third_edition() {
@@ -35,39 +42,61 @@ fn a_workflow_that_has_run_before_takes_five_round_trips_if_the_node_runs_the_ca
 /// In this seed, operators accept a value for a new publication before they see the previous one's cancellation.
 #[test]
 fn a_value_survives_a_cancellation_that_operators_see_late() {
-    let text = sim(&["--seed", "6610274", "--log"]);
+    let text = pass("6610274", &["--log"]);
     assert!(text.contains("cancel 10000") && text.contains("workflow 10000: "), "{text}");
-    assert!(!text.contains("BROKEN"), "{text}");
 }
 
 /// In these seeds, the performers of several slots propose at almost the same time.
 #[test]
 fn a_proposal_is_simulated_after_those_of_overlapping_slots() {
     for seed in ["7700009", "7700045"] {
-        let text = sim(&["--seed", seed, "--sixth-edition"]);
-        assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+        pass(seed, &["--sixth-edition"]);
     }
 }
 
 /// In this seed, high fees make more batches than the aggregator can submit before the standbys' turn.
 #[test]
 fn standbys_do_not_repeat_the_queue_of_a_busy_aggregator() {
-    let text = sim(&["--seed", "9400392"]);
-    assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+    pass("9400392", &[]);
 }
 
 /// In this seed, the aggregator sends only the first batch of each proposal, for which the standbys then wait in vain.
 #[test]
 fn standbys_do_not_repeat_a_batch_that_was_sent_while_they_waited() {
-    let text = sim(&["--seed", "9500255"]);
-    assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+    let text = pass("9500255", &["--log"]);
+    // Two expired certificates for the same operations would resume each other at every poll.
+    let resumed = text.matches("waited for another one").count();
+    assert!(text.contains("ditto_settlement") && resumed < 20, "{resumed}");
+}
+
+/// In this seed, a certificate expires while the submit stage prepares another one for the same operations.
+#[test]
+fn a_certificate_that_is_being_prepared_is_not_sent_a_second_time() {
+    pass("9500489", &[]);
+}
+
+/// In this seed, the last block within a batch's validity has been mined, but has not reached the aggregator.
+#[test]
+fn a_late_head_does_not_make_a_batch_look_valid_for_another_block() {
+    pass("9600130", &[]);
+}
+
+/// In this seed, several slots ask a refusing paymaster before the first of them runs the script.
+#[test]
+fn overlapping_slots_share_one_unpaid_run() {
+    pass("9700070", &[]);
+}
+
+/// In this seed, a list redeems a grant, and 18 of its 19 items burn their gas.
+#[test]
+fn an_opening_leaves_gas_for_the_search_behind_failing_items() {
+    pass("9600299", &[]);
 }
 
 /// In this seed, slow endpoints give a nonce from the next block while operators fill their index from the bitmap.
 #[test]
 fn an_early_nonce_in_the_index_pays_no_event_twice() {
-    let text = sim(&["--seed", "9600131"]);
-    assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+    pass("9600131", &[]);
 }
 
 #[test]
