@@ -3,22 +3,29 @@ pragma solidity 0.8.37;
 
 /// The values that the benchmark's workflows watch.
 contract Watched {
-    mapping(uint256 key => uint256) public value;
+    /// Each load has this many keys. Loads share their storage, because anvil keeps 1,500 copies of its state.
+    uint256 private constant KEYS = 10_000_000;
+
+    mapping(uint256 position => uint256) private stored;
 
     event Changed(uint256 indexed key);
     event Acted(uint256 indexed key, uint256 slot);
 
+    function value(uint256 key) public view returns (uint256) {
+        return stored[key % KEYS];
+    }
+
     /// Sets the values of `count` consecutive keys.
     function set(uint256 first, uint256 count, uint256 to) external {
         for (uint256 key = first; key < first + count; ++key) {
-            value[key] = to;
+            stored[key % KEYS] = to;
             emit Changed(key);
         }
     }
 
     /// A value that grows with time, like a balance that earns interest.
     function accrued(uint256 key) external view returns (uint256) {
-        return value[key] + block.timestamp;
+        return value(key) + block.timestamp;
     }
 
     /// Burns some 25 million gas, and depends on the time.

@@ -31,8 +31,12 @@ const STILL_AWAKE = 3;
 const WARM_SLOTS = 5;
 /** Changes per slot that no workflow watches. */
 const OTHER_CHANGES = 300;
-/** Keys of a load. Each load has its own. */
+/** Keys of a load. Each load has its own, but they share their storage with the other loads': see Load.sol. */
 const KEYS = 10_000_000;
+/** The first position that no idle watcher uses. The other changes are there, and then the values that reach their bound. */
+const UNSHARED = KEYS / 2;
+/** Each load has this many such values, and as many numbers for its changes. */
+const PER_LOAD = 1000;
 /** The kinds of the workflows that act, one in each measured slot. @type {Kind[]} */
 const ACTORS = ["condition", "event", "script"];
 
@@ -51,9 +55,9 @@ const inTurn = (items, index) => /** @type {T} */ (items[index % items.length]);
  * The watchers of a load, followed by those that act.
  * @param {Network} network
  * @param {Load} load
- * @param {number} base the first key
+ * @param {{ idle: number, acting: number, burst: number }} keys the first of each sort
  */
-async function watchersOf(network, load, base) {
+async function watchersOf(network, load, keys) {
   const codes = load.hostile
     ? [HEAVY_SCRIPT]
     : Array.from({ length: load.distinct ? load.count : 1 }, (_, index) => script(index));
@@ -65,7 +69,7 @@ async function watchersOf(network, load, base) {
   const watchers = Array.from({ length: load.count }, (_, index) => {
     return {
       kind: inTurn(load.kinds, index),
-      key: base + (load.burst ? 0 : index),
+      key: load.burst ? keys.burst : keys.idle + index,
       account: inTurn(accounts, index),
       code: inTurn(hashes, index),
     };
@@ -74,7 +78,7 @@ async function watchersOf(network, load, base) {
   return watchers.concat(
     actors.map((account, index) => ({
       kind: inTurn(ACTORS, index),
-      key: base + load.count + index,
+      key: keys.acting + index,
       account,
       code: hashOf(script(0)),
     })),
@@ -117,8 +121,9 @@ async function times(network, event, keys, fromBlock) {
  */
 export async function measure(network, binaries, load) {
   loads += 1;
-  const base = KEYS * loads;
-  const watchers = await watchersOf(network, load, base);
+  const own = KEYS * loads + UNSHARED + PER_LOAD * loads;
+  const keys = { idle: KEYS * loads, acting: own, burst: own + SLOTS };
+  const watchers = await watchersOf(network, load, keys);
   const { server, url } = await serve(network, watchers, 30 * 86_400);
   const endpoint = await network.startProxy({ no_subscriptions: true, more_logs: { topic: PUBLISHED, url } });
   for (const file of ["index.redb", "moments.redb"]) rmSync(join(network.operator.state_dir, file), { force: true });
@@ -156,11 +161,12 @@ export async function measure(network, binaries, load) {
     await sleep(1000 * network.startOf(first + step) - Date.now());
     if (step === 0) before = await sample();
     const round = step + WARM_SLOTS + 1;
+    const value = PER_LOAD * loads + round;
     const changes = [
-      [base + ((round * touched) % Math.max(load.count, 1)), touched, round],
-      [0, OTHER_CHANGES, round],
-      [base + load.count + step, Number(step >= 0), BOUND],
-      [base, Number(step === 0 && load.burst === true), BOUND],
+      [keys.idle + ((round * touched) % Math.max(load.count, 1)), touched, value],
+      [UNSHARED, OTHER_CHANGES, value],
+      [keys.acting + step, Number(step >= 0), BOUND],
+      [keys.burst, Number(step === 0 && load.burst === true), BOUND],
     ];
     sent.push(
       network.callAll(
