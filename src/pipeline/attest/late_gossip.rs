@@ -11,7 +11,8 @@
 //! abstention, and gossips other votes only if none of the first standbys accepts them.
 //!
 //! Behind a remote endpoint, votes can come after the aggregator's deadline. The aggregator then gets a second and
-//! three round trips before the standbys are called, unless those would run out of time.
+//! three round trips before the standbys are called, unless those would run out of time. Calling them earlier would save
+//! some runs while the aggregator is down, but they would often repeat a working one's batch, and pay for the revert.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
@@ -102,9 +103,7 @@ pub async fn follow(mut reveal: Reveal, stop: CancellationToken) {
 impl Reveal {
     async fn check_votes(&self, head: Head) -> Result<(), RpcError> {
         let deadline = self.deadline.seconds(&self.rpc, self.attestation_center).await?;
-        let previous = self.heads.followed_by(1).map_or(head.timestamp, |parent| parent.timestamp);
-        let block_time = Duration::from_secs(head.timestamp.saturating_sub(previous));
-        let late = late_slots(&self.sent, head.timestamp, block_time, ditto_chain::internal::round_trip(&self.rpc));
+        let late = late_slots(&self.sent, head.timestamp, ditto_chain::internal::round_trip(&self.rpc));
         let is_past_deadline = |slot| {
             self.schedule.start_seconds(slot).saturating_add(deadline) <= head.timestamp && !late.contains(&slot)
         };
@@ -208,14 +207,13 @@ impl Reveal {
 }
 
 /// The slots whose votes came too late for a block of this time. Behind remote endpoints, standbys would otherwise race a
-/// working aggregator, and pay for transactions that revert. A vote that waits is checked again only with the next block, so
-/// it must leave time for a takeover after that.
-fn late_slots(sent: &Sent, block_seconds: u64, block_time: Duration, round_trip: Duration) -> HashSet<Slot> {
+/// working aggregator, and pay for transactions that revert.
+fn late_slots(sent: &Sent, block_seconds: u64, round_trip: Duration) -> HashSet<Slot> {
     if round_trip < REMOTE {
         return HashSet::new();
     }
     let submission = SUBMISSION + AGGREGATOR_ROUND_TRIPS * round_trip;
-    let takeover = block_time + SUBMISSION + STANDBY_ROUND_TRIPS * round_trip;
+    let takeover = SUBMISSION + STANDBY_ROUND_TRIPS * round_trip;
     sent.cast_after(Duration::from_secs(block_seconds).saturating_sub(submission), takeover)
 }
 
@@ -269,15 +267,11 @@ mod tests {
         let batch = Arc::new(ProposedBatch { tasks: vec![task], ..(*plain.batch).clone() });
         let sent = Sent::default();
         sent.note(Arc::new(Ballot { batch, ..plain }), Deadline::after(Duration::from_secs(1_000)));
-        let waits = |block, round_trip| {
-            late_slots(&sent, block, Duration::ZERO, Duration::from_millis(round_trip)).contains(&7)
-        };
+        let waits = |block, round_trip| late_slots(&sent, block, Duration::from_millis(round_trip)).contains(&7);
         assert!(waits(9_002, 500));
         assert!(!waits(9_100, 500), "the aggregator has had its time");
         assert!(!waits(9_000, 0), "the endpoint is local");
         assert!(!waits(9_002, 300_000), "standbys need the remaining time");
-        let late = late_slots(&sent, 9_002, Duration::from_secs(1_000), Duration::from_millis(500));
-        assert!(late.is_empty(), "the next block comes too late for them");
     }
 
     /// Records gossip. Peers answer a vote with the given result, or never.
