@@ -54,13 +54,19 @@ def keys_and_databases(network: Installation) -> list[tuple[str, str]]:
     return found
 
 
+def versions(network: Installation) -> set[str]:
+    return {network.host.run(f"{service.split('@')[0]} --version") for service in network.services}
+
+
 def upgrade(network: Installation, packages: Path) -> None:
     host = network.host
     before = keys_and_databases(network)
     processes = {unit_property(network, service, "MainPID") for service in network.services}
     first_config = host.path("/etc/ditto/operator.toml").read_bytes()
+    old_versions = versions(network)
     network.download(packages)
     host.follow("operator/upgrading.md", "Every upgrade")
+    expect(old_versions.isdisjoint(versions(network)), "every service's program to have a new version")
     restarted = {unit_property(network, service, "MainPID") for service in network.services}
     expect(processes.isdisjoint(restarted), "every service to restart")
     network.expect_work()

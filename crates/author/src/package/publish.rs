@@ -32,7 +32,7 @@ use crate::send::checks::{self, Existing};
 use crate::send::gas_limit;
 use crate::send::onchain::Lookup;
 use crate::send::plan::{self, Choices, Inputs, Plan};
-use crate::send::preparation::Review;
+use crate::send::preparation::{AccountState, Review};
 use crate::trial::call_check::{self, RunContext};
 use crate::trial::evaluation::{self, Case, Subject};
 use crate::trial::hazards;
@@ -121,7 +121,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     let inputs = Inputs { network, manifest, choices, found: &found, decoder: &decoder, script: None };
     let plan = Plan::make(inputs, wanted).await?;
     warnings.extend(plan.warnings.iter().cloned());
-    let review = Box::pin(Review::read(inputs, &plan, &Nearby::nothing(), creation.is_some())).await;
+    let state = if creation.is_some() { AccountState::Planned } else { AccountState::Deployed };
+    let review = Box::pin(Review::read(inputs, &plan, &Nearby::nothing(), state)).await;
     warnings.extend(review.compared);
 
     let mut planned = match creation {

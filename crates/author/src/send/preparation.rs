@@ -84,14 +84,23 @@ pub(crate) struct Review {
     pub unread_grants: Option<Diagnostic>,
 }
 
+/// Whether a plan's account is on the chain.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum AccountState {
+    Deployed,
+    /// An earlier transaction of the same plan creates it, so it has no grants to read.
+    Planned,
+}
+
 impl Review {
-    /// `is_new`: an earlier transaction of the same plan creates the account, so it has no grants to read.
-    pub(crate) async fn read(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby, is_new: bool) -> Self {
+    pub(crate) async fn read(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby, account: AccountState) -> Self {
         let Inputs { network, manifest, .. } = inputs;
         let (compared, twins) = checks::compare(inputs, plan, nearby).await;
         let first_run = FirstRun::estimate(inputs, plan).await;
-        let (grants, unread_grants) =
-            if is_new { Default::default() } else { open_grants::or_warning(network, plan.wanted.account).await };
+        let (grants, unread_grants) = match account {
+            AccountState::Deployed => open_grants::or_warning(network, plan.wanted.account).await,
+            AccountState::Planned => Default::default(),
+        };
         let shared_grant = checks::shared_grant(manifest, plan, &grants);
         let other_grants = checks::other_grants(manifest, plan, grants);
         Self { compared, twins, first_run, shared_grant, other_grants, unread_grants }
@@ -161,7 +170,7 @@ impl Prepared {
         );
         warnings.extend(Code::FeeLimit.warnings(steps.above_fee_cap(&network)));
         warnings.extend(Code::EndpointIncomplete.warnings(pruning::warning(&network).await));
-        let review = Box::pin(Review::read(inputs, &plan, &Nearby::around(&project.dir), false)).await;
+        let review = Box::pin(Review::read(inputs, &plan, &Nearby::around(&project.dir), AccountState::Deployed)).await;
         warnings.extend(review.compared);
         warnings.extend(review.shared_grant);
         warnings.extend(review.other_grants.iter().map(|other| other.warning(&network.flags)));
