@@ -7,6 +7,9 @@
 //!
 //! A lane is checked a part at a time, when it runs low. So a backlog costs little, and nothing has to predict how much
 //! a slot can do. An occurrence that is in both lanes is checked once, and begins in the one that reaches it first.
+//!
+//! Proposed runs begin in the order of the own list, which all operators share, and not in that of their arrival. Attesters
+//! that cannot finish a proposal would otherwise run different batches, and none of those would get a quorum.
 
 use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::ops::{Index, IndexMut};
@@ -53,6 +56,8 @@ pub(super) struct RunQueue {
 struct State {
     own: Lane,
     proposed: Lane,
+    /// The position of each occurrence in the own list.
+    positions: HashMap<Occurrence, usize>,
     /// The occurrences whose checks have begun.
     claimed: HashSet<Occurrence>,
     /// The checks of proposed occurrences that the own lane had claimed. They are needed if it skips them.
@@ -75,9 +80,17 @@ struct Lane {
     /// The number of runs that all checks have found, including late ones.
     found: usize,
     /// The order in which its runs begin.
-    places: HashMap<Occurrence, usize>,
+    places: HashMap<Occurrence, Place>,
     /// Its ready runs, by place.
-    ready: BTreeMap<usize, Occurrence>,
+    ready: BTreeMap<Place, Occurrence>,
+}
+
+/// A run's place in a lane.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Place {
+    position: usize,
+    /// Orders those with the same position.
+    arrival: usize,
 }
 
 /// The rest of the own lane, when the slot has no time or room for it.
@@ -107,10 +120,17 @@ impl IndexMut<Origin> for State {
 }
 
 impl Lane {
-    /// Gives an occurrence the next place. Returns `false` if it has one.
-    fn place(&mut self, occurrence: Occurrence) -> bool {
-        let next = self.places.len();
+    /// Gives an occurrence the next place at this position. Returns `false` if it has one.
+    fn place(&mut self, occurrence: Occurrence, position: usize) -> bool {
+        let next = Place { position, arrival: self.places.len() };
         *self.places.entry(occurrence).or_insert(next) == next
+    }
+
+    /// Adds the check of an occurrence that has its place.
+    fn add_unchecked(&mut self, check: TriggerCheck) {
+        let place = self.places.get(&check.occurrence);
+        let index = self.unchecked.partition_point(|other| self.places.get(&other.occurrence) < place);
+        self.unchecked.insert(index, check);
     }
 
     fn add_ready(&mut self, occurrence: Occurrence) {
@@ -195,7 +215,11 @@ impl RunQueue {
 
     /// Adds checks to the end of the own lane.
     pub(super) fn list(&self, checks: Vec<TriggerCheck>) {
-        self.change(|state| state.own.unchecked.extend(checks));
+        self.change(|state| {
+            let positions = checks.iter().map(|check| check.occurrence).zip(state.positions.len()..);
+            state.positions.extend(positions);
+            state.own.unchecked.extend(checks);
+        });
     }
 
     /// Records that the own lane gets no more.
@@ -209,13 +233,14 @@ impl RunQueue {
         let unanswered = self.change(|state| {
             let mut unanswered = Vec::new();
             for (occurrence, check) in proposed {
-                if !state.proposed.place(occurrence) {
+                let position = state.positions.get(&occurrence).copied().unwrap_or(usize::MAX);
+                if !state.proposed.place(occurrence, position) {
                     continue;
                 }
                 if state.ready.contains_key(&occurrence) {
                     state.proposed.add_ready(occurrence);
                 } else if let Some(check) = check {
-                    state.proposed.unchecked.push_back(check);
+                    state.proposed.add_unchecked(check);
                 } else if state.claimed.insert(occurrence) {
                     unanswered.push(occurrence);
                 }
@@ -260,7 +285,8 @@ impl RunQueue {
             part.sort_by_cached_key(|check| go_last(&check.workflow));
             let lane = &mut state[origin];
             for check in &part {
-                lane.place(check.occurrence);
+                // Proposed ones have their places already.
+                lane.place(check.occurrence, 0);
             }
             lane.checking += part.len();
             part
@@ -292,10 +318,10 @@ impl RunQueue {
     /// Gives up the own lane's claims on occurrences for which it has neither a run nor a result.
     pub(super) fn release(&self, occurrences: &[Occurrence]) {
         self.change(|state| {
-            for occurrence in occurrences.iter().rev() {
+            for occurrence in occurrences {
                 state.claimed.remove(occurrence);
                 if let Some(check) = state.spare.remove(occurrence) {
-                    state.proposed.unchecked.push_front(check);
+                    state.proposed.add_unchecked(check);
                 }
             }
         });

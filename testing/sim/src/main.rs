@@ -102,6 +102,9 @@ struct Options {
     #[arg(long, conflicts_with_all = ["seed", "seeds", "overload"])]
     full_chain: bool,
     /// Wake this many stop-losses at once, behind remote endpoints, and print how many slots they took.
+    ///
+    /// `by_slot` counts the sales by the slot of their proposal, and `by_inclusion` by that of their block. The total of
+    /// executed operations includes those of a list that runs beside them.
     #[arg(long, requires = "seed", conflicts_with_all = ["workflows", "scenario", "count_round_trips", "shrink"])]
     burst: Option<u64>,
     /// With `--burst`, what wakes them.
@@ -155,7 +158,7 @@ struct Options {
     /// Never begin the fifth edition, and draw none of its jobs and faults.
     #[arg(long, conflicts_with = "third_edition")]
     fourth_edition: bool,
-    /// Never begin the seventh edition, and draw neither speeds nor a longer validity.
+    /// Never begin the seventh edition. Seeds then draw neither speeds nor a longer validity.
     #[arg(long, conflicts_with_all = ["third_edition", "fourth_edition"])]
     sixth_edition: bool,
 }

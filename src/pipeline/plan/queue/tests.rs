@@ -99,3 +99,15 @@ async fn proposed_runs_of_a_slot_that_is_about_to_end_come_last() {
     }
     assert_eq!(begin(&queues, Origin::Proposed, 2), [11, 12]);
 }
+
+#[test]
+fn proposed_runs_begin_in_the_order_of_the_list_however_their_batches_arrive() {
+    let queues = Queues::default();
+    let queue = queues.open(Arc::new(SlotContext::bare(10)));
+    queue.list(checks(&queue, 0..30));
+    for batch in [40..42, 20..26, 0..6, 10..16] {
+        propose(&queue, batch);
+    }
+    assert_eq!(check(&queue, Origin::Proposed, |_| true), [0, 1, 2, 3, 4, 5, 10, 11]);
+    assert_eq!(begin(&queues, Origin::Proposed, 7), [0, 1, 2, 3, 4, 5, 10]);
+}

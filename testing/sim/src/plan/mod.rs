@@ -100,7 +100,7 @@ impl FaultEvent {
 pub enum Scenario {
     /// Twice as much is due.
     Twice,
-    /// Nothing else.
+    /// Four times as much is due.
     FourTimes,
     /// Ten times as much is due.
     TenTimes,

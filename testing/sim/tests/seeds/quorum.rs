@@ -6,9 +6,11 @@ use super::burst;
 
 const ETHEREUM: &str = "--slot-seconds 12";
 const ROLLUP: &str = "--slot-seconds 1 --validity 14";
+const OP_MAINNET: &str = "--slot-seconds 2 --validity 7";
 const TRIGGERS: [&str; 3] = ["--trigger condition", "--trigger event", "--trigger schedule"];
 /// Runs in a slot, where 0 is an operator that is down. Each quorum needs one that does 40.
-const QUORUMS: [&str; 5] = ["40,40,40,0", "40,120,120,0", "40,400,400,0", "40,40,120,120", "40,40,120,120,400,0,0"];
+const QUORUMS: [&str; 6] =
+    ["40,40,40,0", "40,120,120,0", "40,400,400,0", "40,400,40,0", "40,40,120,120", "40,40,120,120,400,0,0"];
 /// The first operator's endpoint is far away, or also has a rate limit.
 const ENDPOINTS: [&str; 2] = ["--first-remote 200", "--first-remote 200 --rate 25"];
 /// A steady load is measured after its first quarter. On a rollup, an overloaded quorum's operations take ten slots.
@@ -52,6 +54,12 @@ fn faster_operators_do_not_slow_a_burst() {
     assert_eq!(too_slow(&["40,40,120,120"], ROLLUP, burst_rate), [""; 0]);
 }
 
+/// Neither of the slow operators can finish the fast one's proposal, and both are needed.
+#[test]
+fn slow_attesters_work_on_the_same_batches() {
+    assert_eq!(too_slow(&["40,400,40,0"], OP_MAINNET, burst_rate), [""; 0]);
+}
+
 #[test]
 fn the_sixth_edition_gains_too() {
     assert_eq!(too_slow(&["40,120,120,0"], &format!("{ETHEREUM} --sixth-edition"), burst_rate), [""; 0]);
@@ -62,7 +70,7 @@ fn the_sixth_edition_gains_too() {
 fn every_quorum_reaches_most_of_the_needed_operators_rate() {
     let steady = |speeds: &str, flags: &str| steady_rate(400, speeds, flags);
     let mut missed = Vec::new();
-    for chain in [ETHEREUM, ROLLUP] {
+    for chain in [ETHEREUM, ROLLUP, OP_MAINNET] {
         let cases = TRIGGERS.map(|trigger| (&QUORUMS[..], trigger)).into_iter();
         for (quorums, flags) in cases.chain(ENDPOINTS.map(|endpoint| (&QUORUMS[1..2], endpoint))) {
             let flags = format!("{chain} {flags}");
