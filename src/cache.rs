@@ -35,6 +35,14 @@ impl<K: Eq + Hash, V: Clone, const CAPACITY: usize> Cache<K, V, CAPACITY> {
         let value = new(entries.get(&key));
         entries.insert(key, value)
     }
+
+    /// Changes a key's value if it has one, and returns the result.
+    pub(crate) fn modify(&self, key: &K, change: impl FnOnce(&mut V)) -> Option<V> {
+        let mut entries = self.0.lock();
+        let value = entries.get_mut(key)?;
+        change(value);
+        Some(value.clone())
+    }
 }
 
 #[cfg(test)]

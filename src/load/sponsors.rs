@@ -43,15 +43,18 @@ impl Sponsors {
         matches!(self.0.get(&workflow), Some(Consent::Pays | Consent::Accepted))
     }
 
-    /// Slots overlap, so the one unpaid run belongs to one of them. It passes to this slot if that one has ended without it.
-    pub(crate) fn need(&self, workflow: WorkflowId, slot: Slot, validity_slots: u64) -> Need {
-        match self.0.get(&workflow) {
+    /// Slots overlap, so the unpaid run belongs to one slot. If that slot has expired without the run, this slot takes it.
+    pub(crate) fn admit(&self, workflow: WorkflowId, slot: Slot, validity_slots: u64) -> Need {
+        let take_over = |consent: &mut Consent| {
+            if let Consent::Refused { run_in: Some(owner), .. } = consent
+                && slot >= *owner + validity_slots
+            {
+                *owner = slot;
+            }
+        };
+        match self.0.modify(&workflow, take_over) {
             Some(Consent::Pays) => Need::Nothing,
             Some(Consent::Refused { run_in: Some(owner), .. }) if slot == owner => Need::Nothing,
-            Some(Consent::Refused { until, pause, run_in: Some(owner) }) if slot >= owner + validity_slots => {
-                self.0.insert(workflow, Consent::Refused { until, pause, run_in: Some(slot) });
-                Need::Nothing
-            }
             Some(Consent::Refused { until, .. }) if slot < until => Need::Funds,
             _ => Need::Trial,
         }
@@ -59,9 +62,11 @@ impl Sponsors {
 
     /// Records that a workflow's script runs.
     pub(crate) fn runs(&self, workflow: WorkflowId) {
-        if let Some(Consent::Refused { until, pause, .. }) = self.0.get(&workflow) {
-            self.0.insert(workflow, Consent::Refused { until, pause, run_in: None });
-        }
+        self.0.modify(&workflow, |consent| {
+            if let Consent::Refused { run_in, .. } = consent {
+                *run_in = None;
+            }
+        });
     }
 
     /// Records that the chain shows an operation that the paymaster paid for. Later answers take precedence.
@@ -102,13 +107,13 @@ mod tests {
     fn trials_back_off_until_an_operation_is_accepted() {
         let sponsors = Sponsors::default();
         let refuse =
-            |slot: &Slot| (sponsors.need(7, *slot, 3) == Need::Trial).then(|| sponsors.refused(7, *slot, false));
+            |slot: &Slot| (sponsors.admit(7, *slot, 3) == Need::Trial).then(|| sponsors.refused(7, *slot, false));
         assert_eq!((0..700).filter(|slot| refuse(slot).is_some()).collect::<Vec<_>>(), [0, 40, 360, 680]);
         sponsors.has_paid(7);
         assert!(!sponsors.consents(7));
         sponsors.accepted(7, true);
         sponsors.runs(7);
-        assert!(sponsors.consents(7) && sponsors.need(7, 9_999, 3) == Need::Nothing);
+        assert!(sponsors.consents(7) && sponsors.admit(7, 9_999, 3) == Need::Nothing);
     }
 
     #[test]
@@ -116,11 +121,11 @@ mod tests {
         let sponsors = Sponsors::default();
         sponsors.refused(7, 0, true);
         sponsors.refused(7, 1, true);
-        let may_run = |slot: &Slot| sponsors.need(7, *slot, 3) == Need::Nothing;
+        let may_run = |slot: &Slot| sponsors.admit(7, *slot, 3) == Need::Nothing;
         assert_eq!((0..8).filter(may_run).collect::<Vec<_>>(), [0, 3, 6]);
         sponsors.runs(7);
         sponsors.refused(7, 6, false);
-        assert_eq!([39, 40].map(|slot| sponsors.need(7, slot, 3)), [Need::Funds, Need::Trial]);
+        assert_eq!([39, 40].map(|slot| sponsors.admit(7, slot, 3)), [Need::Funds, Need::Trial]);
         let codes = [&b"AA33 reverted"[..], b"AA31 deposit", b"AA21 prefund", b""];
         assert_eq!(codes.map(is_refusal), [Some(true), Some(false), Some(false), None]);
     }

@@ -37,6 +37,7 @@ impl BlockTimes {
     }
 
     /// The time of the first block after this Unix time. Earlier blocks may have been missed, or not have arrived yet.
+    /// If blocks come at irregular times, it can be one pause too late, which costs a retry but no fee.
     fn first_after(self, time: Duration) -> u64 {
         let pause = self.pause.max(1);
         let passed = time.as_secs().saturating_sub(self.latest) / pause;

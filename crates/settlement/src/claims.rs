@@ -18,7 +18,7 @@ use crate::batch::{AccountNonce, Certified, PartId};
 #[derive(Clone, Debug, Default)]
 pub struct Claims(Arc<Mutex<HashMap<AccountNonce, (PartId, u64)>>>);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Claim {
     /// Other certificates have claimed all of its operations.
     Refused,
@@ -35,7 +35,7 @@ impl Claims {
         self.try_claim(certified, now_ms) != Claim::Refused
     }
 
-    /// As [`Self::claim`]. Only the caller that gets [`Claim::New`] may submit a certificate for the first time.
+    /// As [`Self::claim`]. If two stages find the same waiting certificate, only one gets [`Claim::New`].
     pub(crate) fn try_claim(&self, certified: &Certified, now_ms: u64) -> Claim {
         let mut claims = self.0.lock();
         claims.retain(|_, (_, until)| until.saturating_mul(1000) > now_ms);
@@ -47,7 +47,9 @@ impl Claims {
             match claims.entry(nonce) {
                 Entry::Vacant(free) => {
                     free.insert((id, until));
-                    claim = claim.max(Claim::New);
+                    if claim == Claim::Refused {
+                        claim = Claim::New;
+                    }
                 }
                 Entry::Occupied(taken) if taken.get().0 == id => claim = Claim::Held,
                 Entry::Occupied(_) => {}

@@ -25,7 +25,7 @@ impl Plan {
         if due.evidence.is_err() {
             return true;
         }
-        let need = self.need(due, context);
+        let need = self.admit_sponsored(due, context);
         // Boxed, so that the checks of other workflows stay small.
         let asking = Box::pin(async {
             let has_consent = match need {
@@ -40,8 +40,8 @@ impl Plan {
         context.end.within(asking).await.unwrap_or(need != Need::Funds)
     }
 
-    fn need(&self, due: &Candidate, context: &SlotContext) -> Need {
-        context.sponsors.need(due.workflow.id, context.slot, self.network.validity_in(context.slot))
+    fn admit_sponsored(&self, due: &Candidate, context: &SlotContext) -> Need {
+        context.sponsors.admit(due.workflow.id, context.slot, self.network.validity_in(context.slot))
     }
 
     /// Tries an operation without calls, and returns whether the script should run.
@@ -81,7 +81,7 @@ impl Plan {
             // A paymaster may accept only certain calls, so one run shows it those.
             context.sponsors.refused(workflow.id, context.slot, is_refusal.is_some());
         }
-        Ok(is_refusal == Some(true) && self.need(due, context) == Need::Nothing)
+        Ok(is_refusal == Some(true) && self.admit_sponsored(due, context) == Need::Nothing)
     }
 
     async fn has_open_session(&self, due: &Candidate, context: &SlotContext) -> Result<bool, RpcError> {

@@ -154,7 +154,7 @@ impl<'a> Chains<'a> {
     }
 
     /// The cause of an [`Unknown`] result. If no read has failed, the endpoint has left out a log.
-    pub(crate) fn cause_of_unknown(&self) -> ReadError {
+    pub(crate) fn unknown_cause(&self) -> ReadError {
         self.failure().unwrap_or(ReadError::MissingLog)
     }
 

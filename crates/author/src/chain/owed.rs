@@ -38,10 +38,10 @@ impl Chains<'_> {
 
     /// The events and items of the operation that operators would attempt next; `None` if no run is due.
     pub(crate) async fn owed(&self) -> Result<Option<Owed>, ReadError> {
-        let past = self.past().await.map_err(|Unknown| self.cause_of_unknown())?;
+        let past = self.past().await.map_err(|Unknown| self.unknown_cause())?;
         match self.due_now(&past).await {
             Ok(decided) if !self.lacks_events() => Ok(decided.map(|decided| decided.owed)),
-            _ => Err(self.cause_of_unknown()),
+            _ => Err(self.unknown_cause()),
         }
     }
 

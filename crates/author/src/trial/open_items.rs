@@ -225,7 +225,7 @@ impl OpenList {
             ControlFlow::Continue(())
         })
         .await
-        .map_err(|Unknown| chains.cause_of_unknown())?;
+        .map_err(|Unknown| chains.unknown_cause())?;
         Ok(progress)
     }
 }

@@ -92,7 +92,7 @@ struct Search<'a> {
     found: Witnesses,
     /// The runs of the script that it may still make.
     runs_left: usize,
-    /// The gas of each page's second trial. From the seventh edition on, the opening's comes on top of the fraction.
+    /// The gas of each page's second trial. From the seventh edition on, the first list's opening adds its gas to the fraction.
     reduced_gas: u64,
 }
 
@@ -122,11 +122,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         tried: &[ItemTrial],
     ) -> Result<Witnesses, Failed> {
         let owed = self.run.owed;
-        let is_by_contract = self.pricing.edition.rules().waiting_lists;
-        let found = Witnesses { is_by_contract, ..Witnesses::default() };
+        let waiting_lists = self.pricing.edition.rules().waiting_lists;
+        let found = Witnesses { is_by_contract: waiting_lists, ..Witnesses::default() };
         let faults = Vec::from_iter(tried.iter().map(|tried| self.item_fault(session, tried)));
-        let opening_gas = if is_by_contract { opening_gas(list, tried) } else { 0 };
-        let reduced_gas = session.gas.min(session.gas / GAS_FRACTION + opening_gas);
+        let extra_gas = if waiting_lists { opening_gas(list, tried) } else { 0 };
+        let reduced_gas = session.gas.min(session.gas / GAS_FRACTION + extra_gas);
         let mut search = Search { session, faults: Vec::new(), found, runs_left: MAX_PAGES, reduced_gas };
         for (item, fault) in list.items.iter().zip(&faults).filter(|(item, _)| !item.key.is_opening()) {
             match fault {
@@ -136,7 +136,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             }
         }
         // In the sixth edition, the list of earlier events needs no proof once later events wait for its end.
-        if !is_by_contract && owed.more && self.progress().is_some_and(|progress| !progress.listed_until.is_empty()) {
+        if !waiting_lists && owed.more && self.progress().is_some_and(|progress| !progress.listed_until.is_empty()) {
             search.found.has_working_item = true;
         }
         if search.is_done() {
@@ -149,7 +149,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         } else {
             search.found.add_callers(&list.items);
         }
-        if is_by_contract {
+        if waiting_lists {
             self.search_later_events(&mut search, &[&owed.logs[events..], &owed.later].concat()).await?;
         }
         if !search.is_done() {

@@ -164,9 +164,10 @@ impl Submit {
     async fn submit(&self, certified: &Arc<Certified>, attempt: u32) -> Result<Submission, SubmitError> {
         self.ensure_in_time(certified)?;
         self.ensure_recent_head()?;
+        let place = self.backlog.order.join(certified.batch.id, certified.batch.valid_until());
         // Before the checks, which would otherwise age meanwhile.
-        self.wait_for_earlier(self.backlog.order.until_next(certified.batch.id)).await;
-        let mut place = Some(self.backlog.order.join(certified.batch.id, certified.batch.valid_until()));
+        self.wait_for_earlier(place.until_no_gap()).await;
+        let mut place = Some(place);
         let turn = self.ensure_may_submit(certified).await?;
         let data = call::submit(certified);
         let inherited = match turn {

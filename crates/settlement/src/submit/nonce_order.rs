@@ -24,8 +24,18 @@ struct State {
 }
 
 impl State {
-    fn has_seen(&self, batch: BatchId) -> bool {
-        self.tried.contains(&batch) || self.preparing.iter().any(|entry| entry.batch == batch)
+    /// Whether no batch is missing between this one and the last one of its proposal that was tried.
+    fn has_no_gap(&self, batch: BatchId) -> bool {
+        for index in (0..=batch.index).rev() {
+            let earlier = BatchId { index, ..batch };
+            if self.tried.contains(&earlier) {
+                return true;
+            }
+            if !self.preparing.iter().any(|entry| entry.batch == earlier) {
+                return false;
+            }
+        }
+        true
     }
 }
 
@@ -42,16 +52,6 @@ pub(super) struct Place<'a> {
 }
 
 impl NonceOrder {
-    /// Waits until the previous batch of the proposal has joined. The caller limits the wait, because that batch may get no
-    /// certificate. A batch that was tried before does not wait again.
-    pub async fn until_next(&self, batch: BatchId) {
-        let Some(index) = batch.index.checked_sub(1) else { return };
-        let previous = BatchId { index, ..batch };
-        let is_next = |state: &State| state.has_seen(previous) || state.has_seen(batch);
-        // `self` is the sender, so the wait cannot fail.
-        drop(self.0.subscribe().wait_for(is_next).await);
-    }
-
     pub fn join(&self, batch: BatchId, valid_until: u64) -> Place<'_> {
         let entry = Entry { batch, valid_until };
         self.0.send_modify(|state| state.preparing.push(entry));
@@ -60,6 +60,13 @@ impl NonceOrder {
 }
 
 impl Place<'_> {
+    /// Waits for the certificates of its proposal's earlier batches. The caller limits the wait, because a batch may get none.
+    /// A batch that was tried before does not wait again.
+    pub async fn until_no_gap(&self) {
+        // The sender outlives this place, so the wait cannot fail.
+        drop(self.order.0.subscribe().wait_for(|state| state.has_no_gap(self.entry.batch)).await);
+    }
+
     /// Waits until the certificates that come first have left their places.
     pub async fn until_first(&self, is_bundled: bool) {
         let Entry { batch, valid_until } = self.entry;
@@ -112,16 +119,16 @@ mod tests {
     fn a_batch_waits_for_its_predecessor_even_before_that_is_certified() {
         let order = NonceOrder::default();
         let is_first = |place: &Place<'_>| place.until_first(false).now_or_never().is_some();
-        let is_next = |index| order.until_next(batch(1, index)).now_or_never().is_some();
+        let has_no_gap = |place: &Place<'_>| place.until_no_gap().now_or_never().is_some();
+        let [second, third] = [1, 2].map(|index| order.join(batch(1, index), 12));
         drop(order.join(batch(2, 0), 12));
-        assert_eq!([0, 1, 2].map(is_next), [true, false, false]);
+        assert_eq!([&second, &third].map(has_no_gap), [false, false]);
         let first = order.join(batch(1, 0), 12);
-        assert_eq!([1, 2].map(is_next), [true, false]);
-        let second = order.join(batch(1, 1), 12);
+        assert_eq!([&first, &second, &third].map(has_no_gap), [true; 3]);
         assert_eq!([&first, &second].map(is_first), [true, false]);
         drop(first);
         assert!(is_first(&second));
         drop(order.join(batch(1, 5), 12));
-        assert_eq!([4, 5, 6].map(is_next), [false, true, true]);
+        assert_eq!([4, 5, 6].map(|index| has_no_gap(&order.join(batch(1, index), 12))), [false, true, true]);
     }
 }

@@ -149,7 +149,7 @@ async fn session_end(network: &Network, found: &Found) -> anyhow::Result<Option<
 async fn last_counted(network: &Network, id: WorkflowId) -> anyhow::Result<Slot> {
     let found = published::read(network, id).await?;
     let Some(chains) = Chains::open(network, &found).await? else { return Ok(0) };
-    let past = chains.past().await.map_err(|_| chains.cause_of_unknown());
+    let past = chains.past().await.map_err(|_| chains.unknown_cause());
     let past = past.context("the endpoint does not show the results of the last runs")?;
     Ok(if past.is_used_up(&chains.workflow) { past.success.unwrap_or_default() } else { Slot::MAX })
 }
