@@ -36,7 +36,7 @@ impl<K: Eq + Hash, V: Clone, const CAPACITY: usize> Cache<K, V, CAPACITY> {
         entries.insert(key, value)
     }
 
-    /// Changes a key's value if it has one, and returns the result.
+    /// Changes a key's value if it has one, and returns the new value.
     pub(crate) fn modify(&self, key: &K, change: impl FnOnce(&mut V)) -> Option<V> {
         let mut entries = self.0.lock();
         let value = entries.get_mut(key)?;

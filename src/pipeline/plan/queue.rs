@@ -8,8 +8,8 @@
 //! A lane is checked a part at a time, when it runs low. So a backlog costs little, and nothing has to predict how much
 //! a slot can do. An occurrence that is in both lanes is checked once, and begins in the one that reaches it first.
 //!
-//! Proposed runs begin in the order of the own list, which all operators share, and not in that of their arrival. Attesters
-//! that cannot finish a proposal would otherwise run different batches, and none of those would get a quorum.
+//! Proposed runs begin in the order of their batches' indices, and not in that of their arrival. Attesters that cannot finish a
+//! proposal would otherwise run different batches, and none of those would get a quorum.
 
 use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::ops::{Index, IndexMut};
@@ -56,8 +56,6 @@ pub(super) struct RunQueue {
 struct State {
     own: Lane,
     proposed: Lane,
-    /// The position of each occurrence in the own list.
-    positions: HashMap<Occurrence, usize>,
     /// The occurrences whose checks have begun.
     claimed: HashSet<Occurrence>,
     /// The checks of proposed occurrences that the own lane had claimed. They are needed if it skips them.
@@ -85,11 +83,11 @@ struct Lane {
     ready: BTreeMap<Place, Occurrence>,
 }
 
-/// A run's place in a lane.
+/// A run's place in a lane, ordered by its fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Place {
-    position: usize,
-    /// Orders those with the same position.
+    /// `None` in the own lane.
+    batch_index: Option<u16>,
     arrival: usize,
 }
 
@@ -120,17 +118,14 @@ impl IndexMut<Origin> for State {
 }
 
 impl Lane {
-    /// Gives an occurrence the next place at this position. Returns `false` if it has one.
-    fn place(&mut self, occurrence: Occurrence, position: usize) -> bool {
-        let next = Place { position, arrival: self.places.len() };
+    /// Gives an occurrence the next place with this batch index. Returns `false` if it has a place.
+    fn place(&mut self, occurrence: Occurrence, batch_index: Option<u16>) -> bool {
+        let next = Place { batch_index, arrival: self.places.len() };
         *self.places.entry(occurrence).or_insert(next) == next
     }
 
-    /// Adds the check of an occurrence that has its place.
-    fn add_unchecked(&mut self, check: TriggerCheck) {
-        let place = self.places.get(&check.occurrence);
-        let index = self.unchecked.partition_point(|other| self.places.get(&other.occurrence) < place);
-        self.unchecked.insert(index, check);
+    fn sort_unchecked(&mut self) {
+        self.unchecked.make_contiguous().sort_by_cached_key(|check| self.places.get(&check.occurrence).copied());
     }
 
     fn add_ready(&mut self, occurrence: Occurrence) {
@@ -215,11 +210,7 @@ impl RunQueue {
 
     /// Adds checks to the end of the own lane.
     pub(super) fn list(&self, checks: Vec<TriggerCheck>) {
-        self.change(|state| {
-            let positions = checks.iter().map(|check| check.occurrence).zip(state.positions.len()..);
-            state.positions.extend(positions);
-            state.own.unchecked.extend(checks);
-        });
+        self.change(|state| state.own.unchecked.extend(checks));
     }
 
     /// Records that the own lane gets no more.
@@ -233,18 +224,18 @@ impl RunQueue {
         let unanswered = self.change(|state| {
             let mut unanswered = Vec::new();
             for (occurrence, check) in proposed {
-                let position = state.positions.get(&occurrence).copied().unwrap_or(usize::MAX);
-                if !state.proposed.place(occurrence, position) {
+                if !state.proposed.place(occurrence, self.context.hints.batch_index(occurrence)) {
                     continue;
                 }
                 if state.ready.contains_key(&occurrence) {
                     state.proposed.add_ready(occurrence);
                 } else if let Some(check) = check {
-                    state.proposed.add_unchecked(check);
+                    state.proposed.unchecked.push_back(check);
                 } else if state.claimed.insert(occurrence) {
                     unanswered.push(occurrence);
                 }
             }
+            state.proposed.sort_unchecked();
             unanswered
         });
         self.ready.notify_waiters();
@@ -283,12 +274,13 @@ impl RunQueue {
                 }
             }
             part.sort_by_cached_key(|check| go_last(&check.workflow));
-            let lane = &mut state[origin];
-            for check in &part {
-                // Proposed ones have their places already.
-                lane.place(check.occurrence, 0);
+            // Proposed runs have got their places on arrival.
+            if origin == Origin::Own {
+                for check in &part {
+                    state.own.place(check.occurrence, None);
+                }
             }
-            lane.checking += part.len();
+            state[origin].checking += part.len();
             part
         }))
     }
@@ -318,10 +310,10 @@ impl RunQueue {
     /// Gives up the own lane's claims on occurrences for which it has neither a run nor a result.
     pub(super) fn release(&self, occurrences: &[Occurrence]) {
         self.change(|state| {
-            for occurrence in occurrences {
+            for occurrence in occurrences.iter().rev() {
                 state.claimed.remove(occurrence);
                 if let Some(check) = state.spare.remove(occurrence) {
-                    state.proposed.add_unchecked(check);
+                    state.proposed.unchecked.push_front(check);
                 }
             }
         });

@@ -24,7 +24,7 @@ struct State {
 }
 
 impl State {
-    /// Whether no batch is missing between this one and the last one of its proposal that was tried.
+    /// Whether no batch is missing between this one and the last one of its proposal that was tried, or the proposal's start.
     fn has_no_gap(&self, batch: BatchId) -> bool {
         for index in (0..=batch.index).rev() {
             let earlier = BatchId { index, ..batch };

@@ -48,6 +48,7 @@ impl OpenSlot {
         let without_result = batch.tasks.iter().filter(|task| !self.results.contains_key(&task.occurrence));
         let occurrences: Vec<_> = without_result.map(|task| (task.occurrence, task.inputs.clone())).collect();
         self.due.extend(occurrences.iter().map(|(occurrence, _)| occurrence));
+        context.hints.proposed_in(batch.index, occurrences.iter().map(|(occurrence, _)| *occurrence));
         if !occurrences.is_empty() && plan.try_send(Unplanned { context: context.clone(), occurrences }).is_err() {
             tracing::warn!("no room to request the runs of a proposed batch");
         }

@@ -101,13 +101,13 @@ async fn proposed_runs_of_a_slot_that_is_about_to_end_come_last() {
 }
 
 #[test]
-fn proposed_runs_begin_in_the_order_of_the_list_however_their_batches_arrive() {
+fn proposed_runs_begin_in_the_order_of_their_batches_however_those_arrive() {
     let queues = Queues::default();
     let queue = queues.open(Arc::new(SlotContext::bare(10)));
-    queue.list(checks(&queue, 0..30));
-    for batch in [40..42, 20..26, 0..6, 10..16] {
+    for (index, batch) in [(3, 0..2), (2, 20..26), (0, 30..36), (1, 10..16)] {
+        queue.context.hints.proposed_in(index, batch.clone().map(|workflow| Occurrence { workflow, slot: 10 }));
         propose(&queue, batch);
     }
-    assert_eq!(check(&queue, Origin::Proposed, |_| true), [0, 1, 2, 3, 4, 5, 10, 11]);
-    assert_eq!(begin(&queues, Origin::Proposed, 7), [0, 1, 2, 3, 4, 5, 10]);
+    assert_eq!(check(&queue, Origin::Proposed, |_| true), [30, 31, 32, 33, 34, 35, 10, 11]);
+    assert_eq!(begin(&queues, Origin::Proposed, 7), [30, 31, 32, 33, 34, 35, 10]);
 }
