@@ -124,7 +124,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let mut tried = self.try_list(session, items).await?;
         let mut witnesses = Witnesses::default();
         if self.isolates_failures() {
-            witnesses = Box::pin(self.witnesses(session, list, events, &tried)).await?;
+            let faults: Vec<Option<Fault>> = tried.iter().map(|tried| self.item_fault(session, tried)).collect();
+            witnesses = Box::pin(self.witnesses(session, list, events, &faults, opening_gas(list, &tried))).await?;
             self.try_after_failures(session, items, &witnesses, &mut tried).await?;
         }
         // An operation with only the opening makes no progress. Earlier editions apply that rule only to a repeated opening,
@@ -207,4 +208,12 @@ pub(super) fn reduced_count(count: usize, refusal: &Refusal, attempt: u32) -> us
         None => count >> attempt,
     };
     reduced.clamp(1, count - 1)
+}
+
+/// The gas that a list's opening has used in its trial, if the list has one.
+fn opening_gas(list: &List, tried: &[ItemTrial]) -> u64 {
+    match (list.items.first(), tried.first()) {
+        (Some(item), Some(ItemTrial::Works(gas))) if item.key.is_opening() => *gas,
+        _ => 0,
+    }
 }

@@ -18,7 +18,6 @@ use futures::future::try_join_all;
 use super::failures::{Fault, estimated_limit};
 use super::session::Session;
 use super::simulator::{Script, Simulator, item_meter_call};
-use super::trials::ItemTrial;
 use super::{Evaluator, Failed, Ran};
 use crate::list::{Item, List};
 use crate::owed::Progress;
@@ -112,23 +111,23 @@ impl Search<'_> {
 }
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
-    /// Searches for the witnesses that the failures among a list's `tried` first items need. The script returned the list
-    /// for this many events.
+    /// Searches for the witnesses that the `faults` of a list's first items need. The script returned the list for this
+    /// many events, and its opening has used `opening_gas`.
     pub(super) async fn witnesses(
         &self,
         session: &Session,
         list: &List,
         events: usize,
-        tried: &[ItemTrial],
+        faults: &[Option<Fault>],
+        opening_gas: u64,
     ) -> Result<Witnesses, Failed> {
         let owed = self.run.owed;
         let waiting_lists = self.pricing.edition.rules().waiting_lists;
         let found = Witnesses { is_by_contract: waiting_lists, ..Witnesses::default() };
-        let faults = Vec::from_iter(tried.iter().map(|tried| self.item_fault(session, tried)));
-        let extra_gas = if waiting_lists { opening_gas(list, tried) } else { 0 };
+        let extra_gas = if waiting_lists { opening_gas } else { 0 };
         let reduced_gas = session.gas.min(session.gas / GAS_FRACTION + extra_gas);
         let mut search = Search { session, faults: Vec::new(), found, runs_left: MAX_PAGES, reduced_gas };
-        for (item, fault) in list.items.iter().zip(&faults).filter(|(item, _)| !item.key.is_opening()) {
+        for (item, fault) in list.items.iter().zip(faults).filter(|(item, _)| !item.key.is_opening()) {
             match fault {
                 Some(fault) if fault.needs_witness() => search.faults.push(fault),
                 Some(_) => {}
@@ -256,14 +255,6 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The sort key of an item or event in this slot's pseudo-random order.
     fn rank(&self, index: usize) -> B256 {
         keccak256([self.pricing.slot.to_be_bytes(), (index as u64).to_be_bytes()].concat())
-    }
-}
-
-/// The gas that a list's opening has used in its trial, if the list has one.
-fn opening_gas(list: &List, tried: &[ItemTrial]) -> u64 {
-    match (list.items.first(), tried.first()) {
-        (Some(item), Some(ItemTrial::Works(gas))) if item.key.is_opening() => *gas,
-        _ => 0,
     }
 }
 
