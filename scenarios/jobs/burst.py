@@ -48,9 +48,8 @@ class Burst:
         self.used = self.processor_times()
 
     def processor_times(self) -> dict[str, float]:
-        # The devnet's child is anvil. The proxy in front of it delays the requests, and is part of the endpoint.
-        names = {name: name for name in self.network.nodes} | {"devnet": "chain", f"proxy-{self.network.chain_id}": "proxy"}
-        names = {name: shown for name, shown in names.items() if name in self.network.processes}
+        # The devnet's child is anvil.
+        names = {name: name for name in self.network.nodes if name in self.network.processes} | {"devnet": "chain"}
         return {shown: processor_seconds(self.network.processes[name].pid) for name, shown in names.items()}
 
     def figures(self, accounts: Collection[str]) -> Figures:

@@ -161,7 +161,7 @@ enum Release {
 #[serde(untagged)]
 enum SubmissionTable {
     Mute { max_fee_wei: u64, min_priority_fee_wei: u64 },
-    AnvilPool { max_in_flight: u64, rebroadcast_ms: u64 },
+    LargePool { max_in_flight: u64 },
 }
 
 /// An operator's `[sandbox]` table.
@@ -358,11 +358,8 @@ impl Writer<'_> {
             submission: match name {
                 // Less than the base fee of any block, so that certificates wait for ever.
                 AGGREGATOR if self.mute => Some(SubmissionTable::Mute { max_fee_wei: 1, min_priority_fee_wei: 1 }),
-                // anvil's pool has no limit, and the benchmarks' blocks hold a whole proposal. It drops a transaction that fits
-                // the rest of a block if the previous one does not, so that must be sent again before the next block.
-                AGGREGATOR if self.network.pool.is_none() => {
-                    Some(SubmissionTable::AnvilPool { max_in_flight: 128, rebroadcast_ms: 500 })
-                }
+                // anvil's pool has no limit, and the benchmarks' blocks hold a whole proposal.
+                AGGREGATOR if self.network.pool.is_none() => Some(SubmissionTable::LargePool { max_in_flight: 128 }),
                 _ => None,
             },
             // All operators share this machine's cores.
