@@ -14,6 +14,9 @@ use super::known::{KnownEvents, event};
 const FIRST_BLOCKS: u64 = 256;
 /// The factor by which the range grows with each query. Five queries cover a month of the fastest chain.
 const GROWTH: u64 = 16;
+/// Most pages of one step of a short search. A step that outlasts its check is lost, so at an endpoint with small pages and
+/// a rate limit, the whole range would begin again in every slot.
+const SHORT_PAGES: u64 = 8;
 
 pub(super) struct OwnSearch<'a> {
     node: &'a Batcher,
@@ -37,7 +40,11 @@ impl<'a> OwnSearch<'a> {
         let short_blocks = if known.logs.is_empty() { LOG_RANGE_BLOCKS.min(page_blocks(rpc)) } else { 0 };
         let is_short = tip.number - known.to <= short_blocks.max(FIRST_BLOCKS);
         // New triggers begin together, and their short searches share a request.
-        let shared = if is_short { Some(self.node.logs(tip, &filter).await) } else { None };
+        let mut shared = None;
+        if is_short {
+            filter.to = filter.to.min(known.to.saturating_add(page_blocks(rpc).saturating_mul(SHORT_PAGES)));
+            shared = Some(self.node.logs(tip, &filter).await);
+        }
         let logs = match shared {
             None | Some(Err(RpcError::TooLarge { .. })) => {
                 filter.to = filter.to.min(known.to.saturating_add(self.blocks));

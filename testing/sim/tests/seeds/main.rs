@@ -93,6 +93,12 @@ fn an_opening_leaves_gas_for_the_search_behind_failing_items() {
     pass("9600299", &[]);
 }
 
+/// In this seed, a trigger searches 250 blocks by itself, at an endpoint with pages of five blocks and a rate limit.
+#[test]
+fn a_search_for_events_keeps_its_progress_between_slots() {
+    pass("9900539", &[]);
+}
+
 /// In this seed, slow endpoints give a nonce from the next block while operators fill their index from the bitmap.
 #[test]
 fn an_early_nonce_in_the_index_pays_no_event_twice() {
