@@ -124,8 +124,11 @@ impl Lane {
         *self.places.entry(occurrence).or_insert(next) == next
     }
 
-    fn sort_unchecked(&mut self) {
-        self.unchecked.make_contiguous().sort_by_cached_key(|check| self.places.get(&check.occurrence).copied());
+    /// Adds a check to those that wait, in the order of their places.
+    fn add_unchecked(&mut self, check: TriggerCheck) {
+        let place = self.places.get(&check.occurrence);
+        let index = self.unchecked.partition_point(|other| self.places.get(&other.occurrence) < place);
+        self.unchecked.insert(index, check);
     }
 
     fn add_ready(&mut self, occurrence: Occurrence) {
@@ -230,12 +233,11 @@ impl RunQueue {
                 if state.ready.contains_key(&occurrence) {
                     state.proposed.add_ready(occurrence);
                 } else if let Some(check) = check {
-                    state.proposed.unchecked.push_back(check);
+                    state.proposed.add_unchecked(check);
                 } else if state.claimed.insert(occurrence) {
                     unanswered.push(occurrence);
                 }
             }
-            state.proposed.sort_unchecked();
             unanswered
         });
         self.ready.notify_waiters();
@@ -310,10 +312,10 @@ impl RunQueue {
     /// Gives up the own lane's claims on occurrences for which it has neither a run nor a result.
     pub(super) fn release(&self, occurrences: &[Occurrence]) {
         self.change(|state| {
-            for occurrence in occurrences.iter().rev() {
+            for occurrence in occurrences {
                 state.claimed.remove(occurrence);
                 if let Some(check) = state.spare.remove(occurrence) {
-                    state.proposed.unchecked.push_front(check);
+                    state.proposed.add_unchecked(check);
                 }
             }
         });
