@@ -87,6 +87,8 @@ impl Finish {
         let refuse = |why: &str| stats.record(occurrence, slot, || Event::Refused { why: why.to_owned() });
         if !matches!(ending, Ending::Result(_)) {
             tracing::debug!(slot, %occurrence, ?ending, "not run");
+        } else if let Ending::Result(LocalResult::Trouble(trouble)) = &ending {
+            tracing::debug!(slot, %occurrence, ?trouble, "abstaining");
         }
         match ending {
             Ending::NotDue(_) => LocalResult::Refused(Reason::NotDue),
