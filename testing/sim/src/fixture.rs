@@ -80,7 +80,11 @@ impl Process {
             Program::Starting => false,
             Program::Failed => true,
             Program::Aggregator(aggregator) => aggregator.service.ledger.failed().is_cancelled(),
-            Program::Operator(operator) => operator.journal_failed.is_cancelled(),
+            Program::Operator(operator) => {
+                let has_standby_failed =
+                    operator.standby.as_ref().is_some_and(|standby| standby.failed().is_cancelled());
+                operator.journal_failed.is_cancelled() || has_standby_failed
+            }
         }
     }
 }

@@ -99,6 +99,12 @@ fn a_search_for_events_keeps_its_progress_between_slots() {
     pass("9900539", &[]);
 }
 
+/// In this seed, a disk fails while only the standby's ledger is written, and then the aggregator is down.
+#[test]
+fn an_operator_whose_standby_ledger_fails_is_started_again() {
+    pass("10100129", &[]);
+}
+
 /// In this seed, slow endpoints give a nonce from the next block while operators fill their index from the bitmap.
 #[test]
 fn an_early_nonce_in_the_index_pays_no_event_twice() {
