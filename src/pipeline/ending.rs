@@ -85,10 +85,10 @@ impl Finish {
         let slot = context.slot;
         let occurrence = run.occurrence;
         let refuse = |why: &str| stats.record(occurrence, slot, || Event::Refused { why: why.to_owned() });
-        if !matches!(ending, Ending::Result(_)) {
-            tracing::debug!(slot, %occurrence, ?ending, "not run");
-        } else if let Ending::Result(LocalResult::Trouble(trouble)) = &ending {
-            tracing::debug!(slot, %occurrence, ?trouble, "abstaining");
+        match &ending {
+            Ending::Result(LocalResult::Trouble(trouble)) => tracing::debug!(slot, %occurrence, ?trouble, "abstaining"),
+            Ending::Result(_) => {}
+            _ => tracing::debug!(slot, %occurrence, ?ending, "not run"),
         }
         match ending {
             Ending::NotDue(_) => LocalResult::Refused(Reason::NotDue),

@@ -49,8 +49,8 @@ struct State {
     sleepers: HashMap<WorkflowId, Sleep>,
     added: HashSet<Occurrence>,
     listed: HashMap<Occurrence, Address>,
-    /// The index of the first batch that has proposed each occurrence without a result. The judge's request for the runs
-    /// is a released type, which has no field for it.
+    /// The index of the first batch that has proposed each occurrence without a result. `Unplanned` is a released
+    /// type, so it cannot get a field for it.
     batches: HashMap<Occurrence, u16>,
     built: Vec<WorkflowId>,
 }

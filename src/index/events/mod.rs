@@ -303,7 +303,7 @@ impl EventIndex {
                 is_kept = true;
             }
             // With a remote endpoint, the index would advance during every query, and the trigger would never catch up.
-            // So the guard is held during the last query.
+            // So the guard is held from the pin until the search reaches the tip.
             catching_up = (is_kept && (pin.number..tip.number).contains(&known.to)).then_some(no_advance);
             let handled = known.logs.partition_point(|log| Position::from_event(log) < from);
             if (known.to >= pin.number && catching_up.is_none()) || are_enough(&known.logs[handled..], runs) {

@@ -14,8 +14,8 @@ use super::known::{KnownEvents, event};
 const FIRST_BLOCKS: u64 = 256;
 /// The factor by which the range grows with each query. Five queries cover a month of the fastest chain.
 const GROWTH: u64 = 16;
-/// Most pages of one step of a short search. A step that outlasts its check is lost, so at an endpoint with small pages and
-/// a rate limit, the whole range would begin again in every slot.
+/// Most pages that one step of a short search requests. A cancelled check loses its current step. Without this limit, a slow
+/// endpoint with small pages would restart the whole range in every slot. Merged steps of several triggers can be longer.
 const SHORT_PAGES: u64 = 8;
 
 pub(super) struct OwnSearch<'a> {
@@ -30,7 +30,7 @@ impl<'a> OwnSearch<'a> {
         Self { node, trigger, pager: Pager::default(), blocks: FIRST_BLOCKS }
     }
 
-    /// Adds the next page on the chain that ends in `tip`.
+    /// Adds the next blocks on the chain that ends in `tip`.
     pub(super) async fn extend(&mut self, known: &mut KnownEvents, tip: BlockNumHash) -> Result<(), RpcError> {
         let rpc = self.node.rpc();
         let from = known.to + 1;

@@ -70,6 +70,7 @@ struct State {
 
 #[derive(Default)]
 struct Lane {
+    /// Sorted by place in the proposed lane. In the own lane, a check gets its place when it begins.
     unchecked: VecDeque<TriggerCheck>,
     /// The number of checks in progress.
     checking: usize,
@@ -124,7 +125,7 @@ impl Lane {
         *self.places.entry(occurrence).or_insert(next) == next
     }
 
-    /// Adds a check to those that wait, in the order of their places.
+    /// Inserts a check that has a place.
     fn add_unchecked(&mut self, check: TriggerCheck) {
         let place = self.places.get(&check.occurrence);
         let index = self.unchecked.partition_point(|other| self.places.get(&other.occurrence) < place);

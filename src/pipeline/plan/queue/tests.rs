@@ -88,6 +88,19 @@ fn what_the_own_lane_leaves_out_still_runs_if_it_is_proposed() {
     assert!(begin(&queues, Origin::Own, 100).is_empty());
 }
 
+#[test]
+fn released_checks_return_to_their_places() {
+    let queues = Queues::default();
+    let queue = queues.open(Arc::new(SlotContext::bare(10)));
+    queue.list(checks(&queue, 0..2));
+    check(&queue, Origin::Own, |_| false);
+    propose(&queue, 0..2);
+    assert!(check(&queue, Origin::Proposed, |_| true).is_empty());
+    propose(&queue, 2..4);
+    queue.release(&[0, 1].map(|workflow| Occurrence { workflow, slot: 10 }));
+    assert_eq!(check(&queue, Origin::Proposed, |_| true), [0, 1, 2, 3]);
+}
+
 #[tokio::test]
 async fn proposed_runs_of_a_slot_that_is_about_to_end_come_last() {
     let queues = Queues::default();
