@@ -65,7 +65,20 @@ impl Setting {
     #[must_use]
     pub fn postponed_after(&self) -> Option<u64> {
         let (time, _) = self.happenings.iter().find(|(_, event)| matches!(event, FaultEvent::Postpone(_)))?;
-        Some(time.div_ceil(self.slot_seconds * 1_000) + NOTICE_SLOTS)
+        Some(self.after_halts(*time).div_ceil(self.slot_seconds * 1_000) + NOTICE_SLOTS)
+    }
+
+    /// The time of a transaction, or the end of a halt of the chain that it has to wait for. Both are in milliseconds.
+    fn after_halts(&self, sent: u64) -> u64 {
+        let mut time = sent;
+        for (begins, event) in &self.happenings {
+            if let FaultEvent::Halts(seconds) = event
+                && *begins <= time + self.block_seconds * 1_000
+            {
+                time = time.max(begins + seconds * 1_000);
+            }
+        }
+        time
     }
 }
 

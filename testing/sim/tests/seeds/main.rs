@@ -105,6 +105,12 @@ fn an_operator_whose_standby_ledger_fails_is_started_again() {
     pass("10100129", &[]);
 }
 
+/// In this seed, governance sends the postponement while the chain stands still for eleven slots.
+#[test]
+fn an_edition_is_postponed_across_a_halt_of_the_chain() {
+    pass("10100968", &[]);
+}
+
 /// In this seed, slow endpoints give a nonce from the next block while operators fill their index from the bitmap.
 #[test]
 fn an_early_nonce_in_the_index_pays_no_event_twice() {
