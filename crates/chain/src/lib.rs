@@ -139,6 +139,7 @@ pub mod internal {
         log_search::batched_logs,
         obstacle::Obstacle,
         outage::is_filters_fault,
+        pager::batch_blocks,
         pruning::{has_pruned_logs, require_logs},
         reading::ContractCall,
         registration::registration,

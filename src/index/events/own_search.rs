@@ -3,7 +3,7 @@
 //! Used when the range is short, or when the trigger has more events than the index keeps.
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::internal::{Pager, page_blocks, require_logs};
+use ditto_chain::internal::{Pager, batch_blocks, page_blocks, require_logs};
 use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
 use ditto_sandbox::LOG_RANGE_BLOCKS;
 use ditto_workflow::registry::triggers::EventFilter;
@@ -14,9 +14,6 @@ use super::known::{KnownEvents, event};
 const FIRST_BLOCKS: u64 = 256;
 /// The factor by which the range grows with each query. Five queries cover a month of the fastest chain.
 const GROWTH: u64 = 16;
-/// Most pages that one step of a short search requests. A cancelled check loses its current step. Without this limit, a slow
-/// endpoint with small pages would restart the whole range in every slot. Merged steps of several triggers can be longer.
-const SHORT_PAGES: u64 = 8;
 
 pub(super) struct OwnSearch<'a> {
     node: &'a Batcher,
@@ -42,7 +39,8 @@ impl<'a> OwnSearch<'a> {
         // New triggers begin together, and their short searches share a request.
         let mut shared = None;
         if is_short {
-            filter.to = filter.to.min(known.to.saturating_add(page_blocks(rpc).saturating_mul(SHORT_PAGES)));
+            // A cancelled check loses its current step.
+            filter.to = filter.to.min(known.to.saturating_add(batch_blocks(rpc)));
             shared = Some(self.node.logs(tip, &filter).await);
         }
         let logs = match shared {

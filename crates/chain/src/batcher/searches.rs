@@ -19,7 +19,7 @@ use super::widening::{ALTERNATIVES, Wide, Widening};
 use crate::arrivals::{Arrivals, Hold};
 use crate::log_reader::Unverified;
 use crate::outage::is_filters_fault;
-use crate::pager::page_blocks;
+use crate::pager::{batch_blocks, page_blocks};
 use crate::{Batcher, LogFilter, RpcError};
 
 /// How long a search waits for others.
@@ -67,7 +67,7 @@ impl Searches {
     }
 
     async fn answer(&self, node: &Batcher, anchor: BlockNumHash, searches: Vec<Search>) {
-        let groups = groups(searches);
+        let groups = groups(searches, batch_blocks(node.rpc()));
         let filters: Vec<&LogFilter> = groups.iter().map(|group| &group.filter).collect();
         let wide = self.widening.lock().widen(&filters, anchor.number, page_blocks(node.rpc()));
         let mut members = Vec::new();
@@ -112,10 +112,10 @@ struct Group {
     searches: Vec<Search>,
 }
 
-fn groups(searches: Vec<Search>) -> Vec<Group> {
+fn groups(searches: Vec<Search>, most_blocks: u64) -> Vec<Group> {
     let mut groups: Vec<Group> = Vec::new();
     for search in searches {
-        match groups.iter_mut().find_map(|group| Some((join(&group.filter, &search.filter)?, group))) {
+        match groups.iter_mut().find_map(|group| Some((join(&group.filter, &search.filter, most_blocks)?, group))) {
             Some((filter, group)) => {
                 group.filter = filter;
                 group.searches.push(search);
@@ -171,14 +171,15 @@ impl Group {
     }
 }
 
-/// A filter that matches everything that these two match, and little else.
-fn join(one: &LogFilter, other: &LogFilter) -> Option<LogFilter> {
+/// A filter that matches everything that these two match, and little else. Joining extends no range beyond `most_blocks`.
+fn join(one: &LogFilter, other: &LogFilter, most_blocks: u64) -> Option<LogFilter> {
     let from = one.from.min(other.from);
     let to = one.to.max(other.to);
     let blocks = |from: u64, to: u64| (to - from.min(to)).saturating_add(1);
-    if one.topics.len() != other.topics.len()
-        || blocks(from, to) > blocks(one.from, one.to).saturating_add(blocks(other.from, other.to))
-    {
+    let own_blocks = blocks(one.from, one.to);
+    let other_blocks = blocks(other.from, other.to);
+    let longest = own_blocks.saturating_add(other_blocks).min(most_blocks).max(own_blocks).max(other_blocks);
+    if one.topics.len() != other.topics.len() || blocks(from, to) > longest {
         return None;
     }
     let mut differing = 0;
@@ -218,15 +219,34 @@ mod tests {
     #[test]
     fn filters_that_differ_in_one_list_are_joined() {
         let of = |account: &[u8], range| filter(&[1], [&[2], account], range);
-        assert_eq!(join(&of(&[5], (10, 12)), &of(&[4], (11, 14))), Some(of(&[4, 5], (10, 14))));
-        assert_eq!(join(&of(&[5], (10, 12)), &of(&[], (10, 12))), Some(of(&[], (10, 12))));
-        assert_eq!(join(&of(&[5], (10, 12)), &of(&[4], (18, 20))), None, "the blocks between them are many");
-        assert_eq!(join(&of(&[5], (10, 12)), &filter(&[3], [&[2], &[4]], (10, 12))), None);
+        assert_eq!(join(&of(&[5], (10, 12)), &of(&[4], (11, 14)), u64::MAX), Some(of(&[4, 5], (10, 14))));
+        assert_eq!(join(&of(&[5], (10, 12)), &of(&[], (10, 12)), u64::MAX), Some(of(&[], (10, 12))));
+        assert_eq!(join(&of(&[5], (10, 12)), &of(&[4], (18, 20)), u64::MAX), None, "the blocks between them are many");
+        assert_eq!(join(&of(&[5], (10, 12)), &filter(&[3], [&[2], &[4]], (10, 12)), u64::MAX), None);
         let many: Vec<u8> = (0..=u8::MAX).collect();
         let mut large = of(&many, (1, 1));
         large.topics[1].extend((0..=u8::MAX).map(B256::with_last_byte));
-        assert_eq!(join(&large, &filter(&[1], [&[2], &[]], (1, 1))).map(|joined| joined.topics[1].len()), Some(0));
-        assert_eq!(join(&large, &filter(&[1], [&[2], &[7]], (1, 1))), None, "no node accepts so many values");
+        assert_eq!(
+            join(&large, &filter(&[1], [&[2], &[]], (1, 1)), u64::MAX).map(|joined| joined.topics[1].len()),
+            Some(0)
+        );
+        assert_eq!(join(&large, &filter(&[1], [&[2], &[7]], (1, 1)), u64::MAX), None, "no node accepts so many values");
+    }
+
+    #[test]
+    fn overlapping_steps_do_not_grow_into_one_long_search() {
+        let steps = [(1, 40), (1, 40), (31, 70), (61, 100), (71, 100), (101, 300), (201, 300)];
+        let ranges = |most_blocks| {
+            let searches = steps.map(|range| Search {
+                anchor: BlockNumHash::default(),
+                filter: filter(&[1], [&[2], &[3]], range),
+                reply_to: oneshot::channel().0,
+            });
+            let groups = groups(searches.into(), most_blocks);
+            groups.iter().map(|group| (group.filter.from, group.filter.to)).collect::<Vec<_>>()
+        };
+        assert_eq!(ranges(40), [(1, 40), (31, 70), (61, 100), (101, 300)]);
+        assert_eq!(ranges(80_000), [(1, 300)]);
     }
 
     proptest! {
@@ -234,6 +254,7 @@ mod tests {
         fn a_joined_filter_matches_the_logs_of_both(
             filters in prop::collection::vec((0u8..3, 0u8..3, 0u8..3, 0u64..20, 0u64..5), 2),
             (address, topic, other, block_number) in (1u8..3, 1u8..3, 1u8..3, 0u64..25),
+            most_blocks in 1u64..12,
         ) {
             let list = |byte: u8| if byte == 0 { Vec::new() } else { vec![byte] };
             let filters: Vec<LogFilter> = filters
@@ -244,7 +265,7 @@ mod tests {
                 .collect();
             let (address, topics) = (Address::repeat_byte(address), [topic, other].map(B256::repeat_byte).to_vec());
             let admits = |filter: &LogFilter| filter.matches(block_number, address, &topics);
-            if let Some(joined) = join(&filters[0], &filters[1]) {
+            if let Some(joined) = join(&filters[0], &filters[1], most_blocks) {
                 prop_assert!(admits(&joined) || !filters.iter().any(admits));
                 let blocks = |filter: &LogFilter| filter.to - filter.from + 1;
                 prop_assert!(blocks(&joined) <= filters.iter().map(blocks).sum::<u64>());
