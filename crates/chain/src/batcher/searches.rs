@@ -171,15 +171,17 @@ impl Group {
     }
 }
 
-/// A filter that matches everything that these two match, and little else. Joining extends no range beyond `most_blocks`.
+/// A filter that matches everything that these two match, and little else. Its range is at most `most_blocks` long, unless
+/// one filter's range contains the other's.
 fn join(one: &LogFilter, other: &LogFilter, most_blocks: u64) -> Option<LogFilter> {
     let from = one.from.min(other.from);
     let to = one.to.max(other.to);
     let blocks = |from: u64, to: u64| (to - from.min(to)).saturating_add(1);
     let own_blocks = blocks(one.from, one.to);
     let other_blocks = blocks(other.from, other.to);
-    let longest = own_blocks.saturating_add(other_blocks).min(most_blocks).max(own_blocks).max(other_blocks);
-    if one.topics.len() != other.topics.len() || blocks(from, to) > longest {
+    let is_nested = blocks(from, to) == own_blocks.max(other_blocks);
+    let is_short = blocks(from, to) <= own_blocks.saturating_add(other_blocks).min(most_blocks);
+    if one.topics.len() != other.topics.len() || !(is_nested || is_short) {
         return None;
     }
     let mut differing = 0;
@@ -269,6 +271,7 @@ mod tests {
                 prop_assert!(admits(&joined) || !filters.iter().any(admits));
                 let blocks = |filter: &LogFilter| filter.to - filter.from + 1;
                 prop_assert!(blocks(&joined) <= filters.iter().map(blocks).sum::<u64>());
+                prop_assert!(blocks(&joined) <= filters.iter().map(blocks).fold(most_blocks, u64::max));
             }
         }
     }
