@@ -105,7 +105,7 @@ impl History {
             let run = owed.ok().filter(|run| can_execute && is_open(run));
             waiting_for = run.as_ref().map(|run| run.due);
             match run {
-                Some(run) if waited == patience.slots => {
+                Some(run) if waited >= run.patience(patience.slots) => {
                     return Err(Violation::Lost { slot, due: run.due, events: run.events.len() + run.items.len() });
                 }
                 Some(run) if slot <= run.due + waited && self.is_passed_over(workflow, &run, slot + 1, patience) => {

@@ -99,6 +99,18 @@ impl Run {
                 .any(|payee| self.needs_proof(*payee) && !self.has_witness(*payee) && !self.is_reached_later(*payee))
     }
 
+    /// The slots for which it may stay owed, if an ordinary run may for `slots`. The specification promises only that an
+    /// attempt tries a sample of the later events for a witness. The fewer of them work, the more attempts it needs.
+    pub(crate) fn patience(&self, slots: u64) -> u64 {
+        let payees = self.payees();
+        let working = payees.iter().filter(|payee| !self.fails(**payee)).count();
+        let needs_witness = payees.first().is_some_and(|first| self.needs_proof(*first));
+        if self.version.payments != Payments::PerEvent || !needs_witness || working == 0 {
+            return slots;
+        }
+        slots.max(slots * payees.len() as u64 / (working * SAMPLED_EVENTS) as u64)
+    }
+
     /// Whether a payment that works comes before this one.
     fn is_reached_later(&self, payee: u64) -> bool {
         self.payees().iter().take_while(|other| **other != payee).any(|other| !self.fails(*other))

@@ -42,3 +42,22 @@ fn reverts_on_the_chain_skip_only_the_item_that_caused_them() {
     assert_eq!(with(1), Ok(()));
     assert_eq!(with(9), Err(Violation::SkippedWithoutFault { slot: 36, payee: 1 }));
 }
+
+#[test]
+fn a_run_may_wait_longer_only_if_a_sample_of_its_events_may_lack_a_witness() {
+    let lost_in = |working_one_in| {
+        let version = Version { payments: Payments::PerEvent, skips_failures: true, ..on(&[0]) };
+        let actions = [
+            publish(0, 1, version),
+            (GENESIS, Action::Lapsed(working_one_in)),
+            (GENESIS, Action::Paused(true)),
+            (GENESIS + 40, Action::Paused(false)),
+        ];
+        let history = History { sixth: Some(0), seventh: Some(0), ..fifth(0, &Vec::from_iter(1..=32)) };
+        match history.judge(&workflow(&actions, &[]), &PATIENCE) {
+            Err(Violation::Lost { slot, .. }) => slot,
+            other => panic!("{other:?}"),
+        }
+    };
+    assert_eq!([2, 8, 16, 32].map(lost_in), [48, 48, 56, 72]);
+}
