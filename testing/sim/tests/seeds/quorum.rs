@@ -11,8 +11,8 @@ const TRIGGERS: [&str; 3] = ["--trigger condition", "--trigger event", "--trigge
 /// Runs in a slot, where 0 is an operator that is down. Each quorum needs one that does 40.
 const QUORUMS: [&str; 6] =
     ["40,40,40,0", "40,120,120,0", "40,400,400,0", "40,400,40,0", "40,40,120,120", "40,40,120,120,400,0,0"];
-/// The first operator's endpoint is far away, or also has a rate limit.
-const ENDPOINTS: [&str; 2] = ["--first-remote 200", "--first-remote 200 --rate 25"];
+/// The first operator's endpoint is far away.
+const REMOTE: &str = "--first-remote 200";
 /// A steady load is measured after its first quarter. On a rollup, an overloaded quorum's operations take ten slots.
 const STEADY_SLOTS: usize = 48;
 
@@ -48,6 +48,14 @@ fn too_slow(quorums: &[&str], flags: &str, rate: impl Fn(&str, &str) -> f64) -> 
     missed
 }
 
+/// As [`too_slow`], in a burst and under a steady load.
+fn too_slow_under_any_load(quorums: &[&str], flags: &str) -> Vec<String> {
+    let mut missed = too_slow(quorums, flags, burst_rate);
+    let steady = too_slow(quorums, flags, |speeds, flags| steady_rate(400, speeds, flags));
+    missed.extend(steady.into_iter().map(|line| format!("steady {line}")));
+    missed
+}
+
 #[test]
 fn faster_operators_do_not_slow_a_burst() {
     assert_eq!(too_slow(&["40,400,400,0"], &format!("{ETHEREUM} --trigger event"), burst_rate), [""; 0]);
@@ -68,15 +76,23 @@ fn the_sixth_edition_gains_too() {
 #[test]
 #[ignore = "takes minutes: make quorum"]
 fn every_quorum_reaches_most_of_the_needed_operators_rate() {
-    let steady = |speeds: &str, flags: &str| steady_rate(400, speeds, flags);
     let mut missed = Vec::new();
     for chain in [ETHEREUM, ROLLUP, OP_MAINNET] {
-        let cases = TRIGGERS.map(|trigger| (&QUORUMS[..], trigger)).into_iter();
-        for (quorums, flags) in cases.chain(ENDPOINTS.map(|endpoint| (&QUORUMS[1..2], endpoint))) {
-            let flags = format!("{chain} {flags}");
-            missed.extend(too_slow(quorums, &flags, burst_rate));
-            missed.extend(too_slow(quorums, &flags, steady).into_iter().map(|line| format!("steady {line}")));
+        for trigger in TRIGGERS {
+            missed.extend(too_slow_under_any_load(&QUORUMS, &format!("{chain} {trigger}")));
         }
+        missed.extend(too_slow_under_any_load(&QUORUMS[1..2], &format!("{chain} {REMOTE}")));
+    }
+    assert_eq!(missed, [""; 0]);
+}
+
+/// A separate test, because a burst that does not finish ends it.
+#[test]
+#[ignore = "takes minutes: make quorum"]
+fn a_quorum_reaches_most_of_a_rate_limited_operators_rate() {
+    let mut missed = Vec::new();
+    for chain in [ETHEREUM, OP_MAINNET, ROLLUP] {
+        missed.extend(too_slow_under_any_load(&QUORUMS[1..2], &format!("{chain} {REMOTE} --rate 25")));
     }
     assert_eq!(missed, [""; 0]);
 }
