@@ -86,7 +86,7 @@ fn every_quorum_reaches_most_of_the_needed_operators_rate() {
     assert_eq!(missed, [""; 0]);
 }
 
-/// A separate test, because a burst that does not finish ends it.
+/// An unfinished burst panics, which would hide other results. So this test is separate, and `ROLLUP` comes last.
 #[test]
 #[ignore = "takes minutes: make quorum"]
 fn a_quorum_reaches_most_of_a_rate_limited_operators_rate() {
