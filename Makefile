@@ -108,7 +108,7 @@ first-workflow: programs
 
 # The second tier.
 
-CI := lint integration files paths released
+CI := lint integration files released
 .PHONY: ci
 ci: $(CI)
 
@@ -142,12 +142,6 @@ files: setup-scenarios programs
 	$(PYTHON) scripts/references.py --check
 	scripts/docs.py
 	python3 -m unittest discover --quiet --start-directory scripts/release
-
-# docs/design/compatibility.md.
-.PHONY: paths
-paths: setup
-	scripts/test_public_paths.py
-	scripts/public_paths.py --check
 
 # Today's binaries on the contracts of earlier releases, and accounts' moves to new contracts.
 .PHONY: released

@@ -53,18 +53,10 @@ pub mod workers;
 #[doc(hidden)]
 pub use released::*;
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::commands::verify::{VerifyOptions, verify};
-    pub use crate::load::sponsors::Sponsors;
-    pub use crate::pipeline::ending::Finish;
-
-    /// `doctor --require-votes`, for which the released options have no field.
-    pub fn doctor_requiring_votes(
-        options: &crate::commands::doctor::DoctorOptions,
-        config: anyhow::Result<ditto_core::config::Loaded<crate::config::OperatorConfig>>,
-    ) -> anyhow::Result<bool> {
-        crate::commands::doctor::run_with(options, config, true)
-    }
+/// `doctor --require-votes`, for which the released options have no field.
+pub fn doctor_requiring_votes(
+    options: &crate::commands::doctor::DoctorOptions,
+    config: anyhow::Result<ditto_core::config::Loaded<crate::config::OperatorConfig>>,
+) -> anyhow::Result<bool> {
+    crate::commands::doctor::run_with(options, config, true)
 }

@@ -6,20 +6,22 @@ use std::process::ExitCode;
 use anyhow::Context;
 use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
-use ditto_author::internal::AuthorCommand;
+use ditto_author::AuthorCommand;
 use ditto_core::console::{self, display_error};
 use ditto_core::hardening::forbid_dumps;
-use ditto_core::internal::{ConfigCommand, InstanceCommand, Role, with_priority};
 use ditto_core::telemetry::catalog::{catalog, table};
 use ditto_core::terminal::with_causes;
+use ditto_core::{ConfigCommand, InstanceCommand, Role, with_priority};
 use ditto_operator::commands::journal::{self, JournalCommand};
 use ditto_operator::commands::keys::{entry_point, epoch};
 use ditto_operator::commands::source::Source;
 use ditto_operator::commands::trace::{self, TraceOptions};
 use ditto_operator::commands::worker::{self, WorkerOptions};
-use ditto_operator::commands::{arguments, challenge, doctor, executor, keys, rewards, run, stake, status, top};
+use ditto_operator::commands::{
+    VerifyOptions, arguments, challenge, doctor, executor, keys, rewards, run, stake, status, top, verify,
+};
 use ditto_operator::config::OperatorConfig;
-use ditto_operator::internal::{VerifyOptions, doctor_requiring_votes, verify};
+use ditto_operator::doctor_requiring_votes;
 use ditto_operator::observe::metrics;
 use ditto_sandbox::HostAllocator;
 use mimalloc::MiMalloc;

@@ -15,7 +15,7 @@ use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_executor::contracts::DittoEntryPoint::DittoEntryPointErrors;
 use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors;
 use ditto_stake::bindings::treasury::Rewards::RewardsErrors;
-use ditto_stake::internal::explain_revert;
+use ditto_stake::explain_revert;
 use ditto_tx::Signer;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -304,7 +304,7 @@ pub(crate) fn refused(error: RpcError, contract: &str) -> anyhow::Error {
 }
 
 pub(crate) fn confirmed(json: bool) -> anyhow::Result<bool> {
-    let answer = if json { None } else { ditto_system::internal::confirm("Send?")? };
+    let answer = if json { None } else { ditto_system::confirm("Send?")? };
     answer.context("pass `--yes` to send: cannot ask for confirmation here")
 }
 

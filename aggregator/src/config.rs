@@ -9,16 +9,16 @@ use alloy::signers::Signer as _;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
-use ditto_core::internal::{Role, find_state_dir, own_layers, read_with_state};
 use ditto_core::keystore::KeyKind;
-use ditto_core::onchain_config::{Announcement, ContractFlags};
+use ditto_core::onchain_config::{Announcement, ContractFlags, read_with_state};
 use ditto_core::secret::{SecretError, SecretSource};
 use ditto_core::telemetry::TelemetryConfig;
+use ditto_core::{Role, find_state_dir, own_layers};
 use ditto_p2p::P2pConfig;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
-use ditto_settlement::internal::ChallengesConfig;
+use ditto_settlement::ChallengesConfig;
 use ditto_tx::Signer;
 use ditto_tx::web3signer::{self, Web3Signer};
 use serde::{Deserialize, Serialize};
@@ -207,7 +207,7 @@ impl AggregatorConfig {
 
     fn from_layers(mut layers: Layers, announcement: Option<&Announcement>) -> Result<Loaded<Self>, ConfigError> {
         if let Some(announcement) = announcement {
-            ditto_core::internal::with_any_registry(announcement).lay(&mut layers)?;
+            ditto_core::onchain_config::with_any_registry(announcement).lay(&mut layers)?;
             // The aggregator reads neither the registry nor other chains.
             let target = format!("chains.{}.", announcement.chain);
             layers.drop_announced(|key| {

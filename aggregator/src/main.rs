@@ -10,21 +10,20 @@ use clap_complete::Shell;
 use ditto_aggregator::config::{AggregatorConfig, with_pipeline};
 use ditto_aggregator::{doctor, node};
 use ditto_chain::{Rpc, RpcUrl};
-use ditto_core::config::{ConfigError, Loaded};
-use ditto_core::console;
+use ditto_core::config::{ConfigError, Loaded, parse_key_value};
 use ditto_core::doctor::network::{Shared, ask};
 use ditto_core::doctor::show as show_findings;
 use ditto_core::hardening::forbid_dumps;
-use ditto_core::internal::{ConfigCommand, InstanceCommand, Role, parse_key_value, with_priority};
 use ditto_core::keystore::command::{self, KeystoreCommand};
 use ditto_core::onchain_config::{ContractFlags, parse_with_contract};
 use ditto_core::telemetry::catalog::{catalog, table};
 use ditto_core::telemetry::reload::InForce;
 use ditto_core::telemetry::{Metrics, log};
 use ditto_core::top::{self, TopOptions};
+use ditto_core::{ConfigCommand, InstanceCommand, Role, console, with_priority};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::store::StoreError;
-use ditto_settlement::internal::{RecordFile, export};
+use ditto_settlement::evidence::{RecordFile, export};
 use ditto_settlement::ledger::{self, LedgerError, TaskRecord, TaskState};
 use ditto_settlement::report;
 use tokio::signal::unix::{SignalKind, signal};
@@ -135,7 +134,7 @@ struct Source {
 impl Source {
     fn load(&self) -> anyhow::Result<AggregatorConfig> {
         let mut loaded = self.loaded()?;
-        ditto_core::internal::follow_announced_editions(&mut loaded.value.network, &loaded.origins);
+        ditto_core::onchain_config::follow_announced_editions(&mut loaded.value.network, &loaded.origins);
         let mut config = loaded.into_value();
         config.telemetry.log.filter = with_pipeline(&config.telemetry.log.filter);
         Ok(config)

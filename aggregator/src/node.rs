@@ -6,18 +6,18 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
 use ditto_chain::{Clients, ContractsConfig, Heads, Rpc, RpcConfigError};
-use ditto_core::internal::log_status;
 use ditto_core::onchain_config::Follower;
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, StatusFn, TelemetryError, supervisor};
+use ditto_core::top::log_status;
 use ditto_p2p::admission::{AcceptedSets, SetAdmission};
 use ditto_p2p::{self as p2p, KeyFileError, Network, P2pError};
 use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::owner;
 use ditto_runtime::stage::Pipeline;
+use ditto_settlement::Watcher;
 use ditto_settlement::governance::Governance;
-use ditto_settlement::internal::Watcher;
 use ditto_settlement::service::{self, Checks, Service, ServiceError};
 use ditto_settlement::submit::RightOfWay;
 use ditto_tx::{Account, Signer};
@@ -113,7 +113,7 @@ pub async fn run_with(
     let p2p_stop = CancellationToken::new();
     // Before anything else is asked: an endpoint on another chain would make all reads wrong.
     clients.watch(readiness.check("endpoints"), tasks_stop.clone()).await?;
-    let heads = ditto_chain::internal::subscribe_heads(rpc.clone(), &chain, tasks_stop.clone());
+    let heads = ditto_chain::subscribe_heads(rpc.clone(), &chain, tasks_stop.clone());
 
     let sets = AcceptedSets::new();
     let governance = Governance::new(sets.clone());
@@ -276,7 +276,7 @@ impl Monitors<'_> {
         };
         // Health and metrics must answer while the endpoint is down, so only transactions wait for the announced
         // builders.
-        ditto_core::internal::follow_for_submitting(follower, &config.state_dir, stop.clone());
+        ditto_core::onchain_config::follow_for_submitting(follower, &config.state_dir, stop.clone());
         let max_age = config.submission.max_head_age_seconds;
         let head = crate::head_check::watch(heads.clone(), clock.clone(), max_age, readiness.check("head"));
         tokio::spawn(stop.clone().run_until_cancelled_owned(head));

@@ -1,10 +1,10 @@
 //! Renders the announcement, and checks it with the nodes' own loader.
 
-use ditto_core::internal::{FOUNDER_PREFIX, needs_notice, settled_text};
-use ditto_core::onchain_config::{Addresses, Announced, extension_lines, validate};
+use ditto_core::onchain_config::{
+    Addresses, Announced, FOUNDER_PREFIX, extension_lines, needs_notice, settled_text, validate,
+};
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::{Edition, Later};
+use ditto_protocol::network::{Edition, EditionStarts, Later};
 use serde_json::json;
 
 use crate::bindings::{AttestationCenter, OBLS};

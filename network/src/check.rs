@@ -1,12 +1,11 @@
 //! Verifies a deployment: its code, wiring, delays and rights.
 
 use alloy::primitives::Address;
-use ditto_chain::internal::released;
+use ditto_chain::released;
 use ditto_core::doctor::{Finding, Findings};
 use ditto_core::onchain_config::Announced;
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::Edition;
-use ditto_stake::internal::unlisted_strategies;
+use ditto_protocol::network::{Edition, EditionStarts};
+use ditto_stake::unlisted_strategies;
 use revm::bytecode::opcode::PUSH32;
 use tokio::runtime::Handle;
 
@@ -100,7 +99,7 @@ fn remaining_faults(planner: &mut Planner, deployment: &Deployment) -> Result<Op
     let module = deployment.address(Kind::Module)?;
     let center = deployment.require(Kind::Center)?;
     let remote = planner.fork(center.chain)?.remote();
-    Ok(Handle::current().block_on(ditto_core::internal::remaining_faults(
+    Ok(Handle::current().block_on(ditto_core::onchain_config::remaining_faults(
         &remote.rpc,
         module,
         center.address,
@@ -271,7 +270,7 @@ fn check_delays(
         );
     }
     let wait = if deployment.manual_power_source(planner)?.is_some() { notice } else { settle };
-    if notice < ditto_core::internal::NOTICE_SECONDS {
+    if notice < ditto_core::onchain_config::NOTICE_SECONDS {
         let detail = format!("governance can take control of sessions after {}", duration(notice));
         findings.warn(SETTINGS, "notice", detail, "keep only test funds here, or watch it with `workflow watch`");
     }

@@ -2,7 +2,7 @@
 
 use alloy::dyn_abi::{DynSolValue, JsonAbiExt};
 use alloy::hex;
-use ditto_stake::internal::explain_revert;
+use ditto_stake::explain_revert;
 
 use crate::contracts::Kind;
 

@@ -2,7 +2,7 @@
 
 use alloy::primitives::U256;
 use alloy::primitives::utils::format_units;
-use ditto_protocol::internal::{BatchSize, CertificateCost, Chain, DEFAULT_SERVICE_GAS};
+use ditto_protocol::{BatchSize, CertificateCost, Chain, DEFAULT_SERVICE_GAS};
 
 use crate::bindings::MAX_GAS_REWARDED;
 use crate::contracts::Kind;

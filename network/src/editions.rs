@@ -2,7 +2,8 @@
 
 use ditto_core::onchain_config::Announced;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::{EditionStarts, edition_number};
+use ditto_protocol::edition::edition_number;
+use ditto_protocol::network::EditionStarts;
 
 use crate::planner::Planner;
 use crate::units::date;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, U256};
 use alloy::signers::local::PrivateKeySigner;
-use ditto_chain::internal::registration;
+use ditto_chain::registration;
 use ditto_core::keystore::{self, KeyKind, SecretSource};
 use ditto_core::secret::Secret;
 use ditto_protocol::bls::SecretKey;

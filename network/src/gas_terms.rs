@@ -1,6 +1,6 @@
 //! The gas terms that Glamsterdam's storage prices require: docs/spec/contracts.md.
 
-use ditto_protocol::internal::CHAINS;
+use ditto_protocol::CHAINS;
 
 use crate::bindings::AttestationCenter::{GasTerms, gasTermsCall};
 use crate::contracts::Contract;

@@ -48,16 +48,11 @@ mod targets;
 mod timing;
 pub mod units;
 
-/// For this crate's binary. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::add_target::{NewTarget, add_target};
-    pub use crate::economics::who_pays_whom;
-    pub use crate::founding::FirstNodes;
-    pub use crate::income::{Income, Load};
-    pub use crate::setup::incentives::HONEST_PENALTIES;
-    pub use crate::successor::{init_successor, preset_of};
-}
+pub use add_target::{NewTarget, add_target};
+pub use economics::who_pays_whom;
+pub use founding::FirstNodes;
+pub use income::{Income, Load};
+pub use successor::{init_successor, preset_of};
 
 pub use contracts::Kind;
 pub use deployment::Deployment;

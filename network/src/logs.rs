@@ -4,8 +4,7 @@ use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
 use alloy::sol_types::SolEvent;
-use ditto_chain::internal::Pager;
-use ditto_chain::{LogFilter, Request};
+use ditto_chain::{LogFilter, Pager, Request};
 use tokio::runtime::Handle;
 
 use crate::contracts::Contract;
@@ -44,7 +43,7 @@ pub fn events<E: SolEvent>(planner: &mut Planner, contract: Contract, from: u64)
 /// Whether the endpoint omits logs from this block on.
 pub fn are_pruned(planner: &mut Planner, chain: u64, from: u64) -> Result<bool> {
     let remote = planner.fork(chain)?.remote();
-    Ok(Handle::current().block_on(ditto_chain::internal::has_pruned_logs(&remote.rpc, from, remote.head.number))?)
+    Ok(Handle::current().block_on(ditto_chain::has_pruned_logs(&remote.rpc, from, remote.head.number))?)
 }
 
 /// The first block that is at most `age` seconds old. Searches backwards, because nodes drop old blocks.

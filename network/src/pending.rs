@@ -5,10 +5,9 @@ use std::fmt::Debug;
 
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolCall;
-use ditto_core::internal::{Deployer, noticed};
-use ditto_core::onchain_config::Announcement;
+use ditto_core::onchain_config::{Announcement, Deployer, noticed};
 use ditto_protocol::clock::SlotSchedule;
-use ditto_stake::internal::{FORFEITS_DEFINITION, FORFEITS_RATE};
+use ditto_stake::rewards::{FORFEITS_DEFINITION, FORFEITS_RATE};
 use serde::Serialize;
 use tokio::runtime::Handle;
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use alloy::primitives::{Address, B256, U256};
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Request, RpcError};
-use ditto_tx::internal::offered_data_gas;
+use ditto_tx::offered_data_gas;
 use ditto_tx::sender::{Sender, TRANSACTION_GAS};
 use serde_json::json;
 

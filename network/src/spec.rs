@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
 use alloy::primitives::aliases::{U88, U96};
-use ditto_protocol::internal::DEFAULT_SERVICE_GAS;
+use ditto_protocol::DEFAULT_SERVICE_GAS;
 use ditto_protocol::network::{Changes, NetworkConfig};
 use serde::{Deserialize, Serialize};
 
@@ -45,7 +45,7 @@ tables! {
         #[serde(default)]
         pub p2p: P2p,
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        pub submission: Option<ditto_protocol::internal::Route>,
+        pub submission: Option<ditto_protocol::network::Route>,
         #[serde(default, skip_serializing_if = "Changes::is_empty")]
         pub changes: Changes,
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -6,10 +6,9 @@ use alloy::primitives::Address;
 use ditto_chain::RpcError;
 use ditto_core::config::Layers;
 use ditto_core::config::presets::Preset;
-use ditto_core::internal::{NOTICE_SECONDS, needs_notice};
-use ditto_core::onchain_config::{NOTICE_SLOTS, change_settings};
-use ditto_protocol::internal::{Chain, DEFAULT_SERVICE_GAS};
+use ditto_core::onchain_config::{NOTICE_SECONDS, NOTICE_SLOTS, change_settings, needs_notice};
 use ditto_protocol::network::Change;
+use ditto_protocol::{Chain, DEFAULT_SERVICE_GAS};
 use serde_json::Value;
 
 use crate::bindings::{MAX_GAS_REWARDED, OBLS};
@@ -410,7 +409,7 @@ mod tests {
     #![allow(clippy::unwrap_used, clippy::expect_used)]
 
     use ditto_core::config::presets::PRESETS;
-    use ditto_protocol::internal::CHAINS;
+    use ditto_protocol::CHAINS;
 
     use super::*;
 

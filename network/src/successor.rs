@@ -6,8 +6,7 @@
 use alloy::primitives::Address;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::Announced;
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::{Change, Changes, Edition, NetworkConfig};
+use ditto_protocol::network::{Change, Changes, Edition, EditionStarts, NetworkConfig};
 use serde_json::json;
 
 use crate::bindings::{AttestationCenter, DittoValidatorModule};
@@ -23,7 +22,7 @@ const KEY: &str = "predecessor";
 /// The preset of the node's chain, also of a local one.
 #[must_use]
 pub fn preset_of(planner: &Planner) -> Option<Preset> {
-    Preset::named(ditto_protocol::internal::Chain::by_id(planner.target_chain())?.name)
+    Preset::named(ditto_protocol::Chain::by_id(planner.target_chain())?.name)
 }
 
 /// The text of a new file that continues the network with this AttestationCenter.

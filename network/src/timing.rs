@@ -4,7 +4,7 @@ use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::Announced;
-use ditto_protocol::internal::Chain;
+use ditto_protocol::Chain;
 use ditto_protocol::network::NetworkConfig;
 
 use crate::bindings::{AttestationCenter, DittoHook, DittoValidatorModule, EigenLayer};

@@ -11,11 +11,11 @@ use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
 use ditto_chain::{ContractsConfig, Request, Rpc};
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_settlement::internal::{
-    Answer, Challenger, Kind, Reason, Record, RecordFile, SlasherClient, export, paths_in, record_paths,
+use ditto_settlement::evidence::{Kind, Record, RecordFile, export, paths_in, record_paths};
+use ditto_settlement::{Answer, Challenger, Reason, SlasherClient};
+use ditto_stake::bindings::challenges::ChallengeManager::{
+    ChallengeManagerErrors as Refusal, bountyCall, convictionOfCall, freeCall, payBountyCall,
 };
-use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors as Refusal;
-use ditto_stake::bindings::challenges::ChallengeManager::{bountyCall, convictionOfCall, freeCall, payBountyCall};
 use ditto_stake::convictions::ProofStatus;
 use serde_json::{Value, json};
 

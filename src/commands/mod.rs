@@ -18,3 +18,5 @@ pub mod trace;
 pub(crate) mod verify;
 mod verify_position;
 pub mod worker;
+
+pub use self::verify::{VerifyOptions, verify};

@@ -6,11 +6,10 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use ditto_chain::ChainConfig;
-use ditto_core::config::OPERATOR_FLAG_VARIABLES;
-use ditto_core::config::{Layers, Loaded};
-use ditto_core::internal::{Role, find_state_dir, follow_announced_editions, parse_key_value};
-use ditto_core::onchain_config::ContractFlags;
+use ditto_core::config::{Layers, Loaded, OPERATOR_FLAG_VARIABLES, parse_key_value};
+use ditto_core::onchain_config::{ContractFlags, follow_announced_editions};
 use ditto_core::telemetry::TelemetryConfig;
+use ditto_core::{Role, find_state_dir};
 use ditto_executor::service::entry_point_at;
 use serde::Deserialize;
 

@@ -12,12 +12,11 @@ use alloy::sol_types::SolEvent;
 use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_chain::internal::read_head;
-use ditto_chain::{Batcher, ChainConfig, Heads, LogFilter, LogPager, Request, Rpc, RpcUrl, first_block};
-use ditto_core::internal::with_priority;
+use ditto_chain::{Batcher, ChainConfig, Heads, LogFilter, LogPager, Request, Rpc, RpcUrl, first_block, read_head};
 use ditto_core::onchain_config::Announcement;
 use ditto_core::telemetry::{Metrics, Readiness, TelemetryConfig, serve};
 use ditto_core::terminal::with_causes;
+use ditto_core::with_priority;
 use ditto_workflow::slot::Chains;
 use serde::Deserialize;
 use serde_json::json;
@@ -212,7 +211,7 @@ impl<'a> Session<'a> {
         }
         let filter =
             LogFilter { address: vec![self.center], topics: vec![vec![BatchCertified::SIGNATURE_HASH]], from, to };
-        ditto_chain::internal::require_logs(&self.rpc, from, head.number).await?;
+        ditto_chain::require_logs(&self.rpc, from, head.number).await?;
         let page = pager.page(&self.rpc, (head.number, head.hash).into(), &filter).await?;
         self.check(&page.logs).await;
         metrics::gauge!("ditto_verifier_block").set(page.last.number as f64);

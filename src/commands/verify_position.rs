@@ -7,9 +7,8 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::Address;
-use ditto_core::internal::with_priority;
-use ditto_core::keystore;
 use ditto_core::terminal::with_causes;
+use ditto_core::{keystore, with_priority};
 
 pub(super) struct Position {
     /// `None` without a home directory.
@@ -51,7 +50,7 @@ impl Position {
 }
 
 fn default_directory() -> Option<PathBuf> {
-    ditto_runtime::internal::state_home("ditto-verifier")
+    ditto_runtime::state_home("ditto-verifier")
 }
 
 fn warn(message: &str) {

@@ -45,7 +45,7 @@ fn packaged_examples_need_only_their_network_s_address() {
 #[test]
 fn the_page_lists_exactly_the_existing_presets() {
     let page = include_str!("../../docs/reference/configuration.md");
-    let presets = ditto_protocol::internal::CHAINS.iter().filter_map(|chain| Preset::named(chain.name));
+    let presets = ditto_protocol::CHAINS.iter().filter_map(|chain| Preset::named(chain.name));
     for Preset { name, chain, slot_seconds, pin_lag_seconds, poll_ms, set_settles_blocks, confirmations, .. } in
         presets.clone()
     {

@@ -46,7 +46,7 @@ impl StakeConfig {
         let cause = format!(
             "the announced AvsGovernance {governance} has no release's code; to trust it, set `stake.governance`"
         );
-        match ditto_chain::internal::released(l1, "AvsGovernance", governance, block).await? {
+        match ditto_chain::released(l1, "AvsGovernance", governance, block).await? {
             Some(_) => Ok(()),
             None => Err(RpcError::Shape { chain: l1.chain(), cause }),
         }

@@ -9,7 +9,7 @@
 
 use std::sync::atomic::Ordering;
 
-use ditto_evaluator::internal::{is_attempt, is_attempt_after, is_continued, is_prompt_retry};
+use ditto_evaluator::{is_attempt, is_attempt_after, is_continued, is_prompt_retry};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;

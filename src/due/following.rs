@@ -6,12 +6,11 @@ use std::time::Duration;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::Past;
+use ditto_evaluator::Past;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
-use ditto_workflow::internal::events_start;
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{Workflow, events_start};
 use futures::FutureExt;
 
 use super::{Occurrences, Unknown};

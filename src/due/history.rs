@@ -9,7 +9,7 @@ use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
 use ditto_chain::{LogEntry, LogFilter, Request};
-use ditto_evaluator::internal::{AtSlot, Executed, History, Position, Trailer, Window, Windows, outcome_in};
+use ditto_evaluator::{AtSlot, Executed, History, Position, Trailer, Window, Windows, outcome_in};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::Observation;
 use ditto_protocol::network::PinTimes;

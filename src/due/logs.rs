@@ -1,7 +1,7 @@
 //! Finds the logs of a window, as evidence.
 
 use ditto_chain::LogEntry;
-use ditto_evaluator::internal::Window;
+use ditto_evaluator::Window;
 use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{LOG_RANGE_BLOCKS, ReadAnswer};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::B256;
-use ditto_evaluator::internal::overlapping_attempts;
+use ditto_evaluator::overlapping_attempts;
 use ditto_protocol::clock::Slot;
 
 use ditto_runtime::stage::Deadline;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ditto_evaluator::internal::{Past, last_chance, last_prompt_slot, open_slots, pace};
+use ditto_evaluator::{Past, last_chance, last_prompt_slot, open_slots, pace};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_workflow::registry::Workflow;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ditto_evaluator::internal::MAX_BACKOFF_PERIODS;
+use ditto_evaluator::MAX_BACKOFF_PERIODS;
 use ditto_protocol::clock::Slot;
 use ditto_workflow::registry::{Trigger, Workflow};
 

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::{ContractsConfig, Rpc};
-use ditto_settlement::internal::{self, ChallengesConfig};
-pub use ditto_settlement::internal::{Answer, Challenger, Reason, SlasherClient, record_paths as files};
+pub use ditto_settlement::evidence::record_paths as files;
 use ditto_settlement::tx::Account;
+use ditto_settlement::{self, ChallengesConfig};
+pub use ditto_settlement::{Answer, Challenger, Reason, SlasherClient};
 use ditto_tx::Signer;
 use tokio_util::sync::CancellationToken;
 

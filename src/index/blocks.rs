@@ -11,8 +11,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::Request;
-use ditto_chain::internal::{DatedBlock as Block, last_at};
+use ditto_chain::{DatedBlock as Block, Request, last_at};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::store::Writer;
 use ditto_sandbox::{Read, ReadAnswer};

@@ -12,7 +12,7 @@ pub(crate) mod events;
 pub(crate) mod executions;
 mod write_behind;
 
-use ditto_evaluator::internal::Unknown;
+use ditto_evaluator::Unknown;
 
 pub(crate) use self::executions::{IndexOptions, open_index};
 

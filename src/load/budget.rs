@@ -8,8 +8,7 @@ use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::stage::Deadline;
-use ditto_workflow::internal::RunOptions;
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{RunOptions, Workflow};
 
 use crate::load::backlog::Backlog;
 use crate::load::byte_limit::{ByteLimit, Review, has_sequencer};

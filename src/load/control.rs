@@ -7,8 +7,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use ditto_chain::Rpc;
-use ditto_chain::internal::{is_congested, is_waiting_for_rate, round_trip};
+use ditto_chain::{Rpc, is_congested, is_waiting_for_rate, round_trip};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Deadline;

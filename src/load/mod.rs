@@ -22,3 +22,5 @@ pub mod room;
 pub(crate) mod sponsors;
 mod throughput;
 pub(crate) mod visits;
+
+pub use self::sponsors::Sponsors;

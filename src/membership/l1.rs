@@ -8,9 +8,9 @@ use anyhow::Context;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{ContractsConfig, Request, Rpc, RpcError};
 use ditto_core::onchain_config::{Addresses, Announcement};
+use ditto_stake::BEACON_ETHER;
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
-use ditto_stake::internal::BEACON_ETHER;
 use futures::future::try_join_all;
 use serde::Deserialize;
 

@@ -10,7 +10,7 @@ mod seat;
 mod steps;
 
 use alloy::primitives::Address;
-pub use ditto_chain::internal::registration;
+pub use ditto_chain::registration;
 use ditto_protocol::bls::SecretKey;
 
 pub(crate) use self::l1::announced;

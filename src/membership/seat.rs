@@ -2,9 +2,8 @@
 
 use alloy::primitives::{U256, keccak256};
 use ditto_chain::RpcError;
-use ditto_stake::L1Block;
 use ditto_stake::bindings::governance::AvsGovernance::{powerOfSharesCall, termsCall};
-use ditto_stake::internal::{power_for_seat, read_registered, read_registrations};
+use ditto_stake::{L1Block, power_for_seat, read_registered, read_registrations};
 
 use super::l1::{Block, Holding, Position, target_chain};
 use crate::config::OperatorConfig;

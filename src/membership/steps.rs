@@ -8,15 +8,14 @@ use anyhow::{Context, bail, ensure};
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Request, RpcError};
 use ditto_protocol::bls::SecretKey;
+use ditto_stake::NOT_AN_OPERATOR;
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::payments::StakerPayments;
-use ditto_stake::internal::NOT_AN_OPERATOR;
 use ditto_tx::sender::Intent;
 use serde_json::json;
 
-use super::eigenlayer as eigen;
 use super::l1::{Holding, Position};
-use super::registration;
+use super::{eigenlayer as eigen, registration};
 
 /// One transaction of the controller, its admin or the delegated signer.
 pub struct Step {

@@ -10,8 +10,8 @@ use ditto_executor::config::ExecutorConfig;
 use ditto_executor::service::Shared;
 use ditto_executor::turn::Turn as ExecutorTurn;
 use ditto_p2p::Network;
-use ditto_settlement::internal::{SlasherClient, Watcher};
 use ditto_settlement::tx::Account;
+use ditto_settlement::{SlasherClient, Watcher};
 use ditto_stake::rewards::Books;
 use ditto_workflow::slot::Chains;
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use alloy::rpc::types::Header;
 use ditto_chain::{ContractsConfig, Request, Rpc};
-use ditto_core::internal::{
+use ditto_core::onchain_config::{
     NOTICE_SECONDS, NOTICED_KINDS, Noticed, UsedPowers, deployer_of, noticed, noticed_on_l1, report_with_state,
 };
 use ditto_workflow::governance::Pending;

@@ -8,12 +8,13 @@ use ditto_chain::bindings::dry_run::DryRun::Standing;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
-use ditto_chain::internal::{is_waiting_for_rate, round_trip, routine_read};
-use ditto_chain::{Batcher, ContractsConfig, Head, Rpc, RpcError, StoragePrice};
-use ditto_evaluator::internal::{Evaluation, Evaluator, Pricing, Ran, Run, Simulator};
+use ditto_chain::{
+    Batcher, ContractsConfig, Head, Rpc, RpcError, StoragePrice, is_waiting_for_rate, round_trip, routine_read,
+};
+use ditto_evaluator::{Evaluation, Evaluator, Pricing, Ran, Run, Simulator};
+use ditto_protocol::Chain;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::internal::Chain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Task;
 use ditto_protocol::terms::Terms;
@@ -103,7 +104,7 @@ impl Simulator for AtPin<'_> {
     }
 
     async fn is_crowded(&self) -> Result<bool, RpcError> {
-        ditto_chain::internal::is_crowded(self.node.rpc(), self.block()).await
+        ditto_chain::is_crowded(self.node.rpc(), self.block()).await
     }
 
     async fn storage_price(&self) -> Result<StoragePrice, RpcError> {

@@ -1,7 +1,9 @@
 //! What one batch can hold. Performers fill batches up to these limits, and attesters check that they did.
 
-use ditto_protocol::internal::{COMPRESSED_BATCH_BYTES, FeeCap, batched_gas, compressed_bytes, largest_transaction};
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::FeeCap;
+use ditto_protocol::network::{
+    COMPRESSED_BATCH_BYTES, NetworkConfig, batched_gas, compressed_bytes, largest_transaction,
+};
 use ditto_protocol::proposal::MAX_TASKS;
 use ditto_protocol::task::Task;
 

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-pub(crate) use ditto_evaluator::internal::NotDue;
+pub(crate) use ditto_evaluator::NotDue;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Reason;

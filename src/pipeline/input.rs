@@ -1,10 +1,9 @@
 //! The input of a script's run, built alike by the simulate stage, workers and verifiers.
 
 use alloy::primitives::{Address, B256};
-use ditto_evaluator::internal::Progress;
+use ditto_evaluator::Progress;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::reads_chain;
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{NetworkConfig, reads_chain};
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox::{Edition, Input};
 use ditto_workflow::registry::Workflow;

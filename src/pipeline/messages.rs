@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use alloy::primitives::{B256, Bytes};
-use ditto_evaluator::internal::Run;
+use ditto_evaluator::Run;
 use ditto_p2p::{MessageToken, PeerId};
+use ditto_protocol::CertificateCost;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::Observation;
-use ditto_protocol::internal::CertificateCost;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::{Occurrence, Task};
 use ditto_protocol::verdict::{Reason, VerdictVector};

@@ -81,6 +81,7 @@ use std::time::Duration;
 use ditto_runtime::stage::{Pipeline, PoolError};
 
 use self::background::{FeedQueues, GossipQueues};
+pub use self::ending::Finish;
 pub use self::wiring::Deps;
 use self::wiring::{PlanInputs, Wiring};
 

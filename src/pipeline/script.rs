@@ -3,7 +3,7 @@
 use std::sync::{Arc, Weak};
 
 use alloy::primitives::{Address, B256, keccak256};
-use ditto_evaluator::internal::{Progress, Ran, Script};
+use ditto_evaluator::{Progress, Ran, Script};
 use ditto_protocol::network::NetworkConfig;
 use ditto_sandbox::{
     Busy, Event, Input, Job, Limits, Observed, Outcome, ReadReply, ReadRequest, Reads, Report, Sandbox,

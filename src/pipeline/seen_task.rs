@@ -1,7 +1,7 @@
 //! What the performer learns about a task in another performer's proposal.
 
 use alloy::primitives::B256;
-use ditto_protocol::internal::BatchSize;
+use ditto_protocol::BatchSize;
 
 /// A task in another performer's proposal. It is `pub` only because a public message contains it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -16,9 +16,8 @@ use ditto_settlement::evidence;
 use ditto_settlement::submit::ContractDeadline;
 use ditto_tx::Signer;
 use ditto_workflow::dry_run::{self, DryRuns};
-use ditto_workflow::internal::Codes;
 use ditto_workflow::reads::ReadCache;
-use ditto_workflow::registry::Registry;
+use ditto_workflow::registry::{Codes, Registry};
 use ditto_workflow::slot::Chains;
 use tokio::sync::{Mutex, Notify, mpsc};
 

@@ -21,8 +21,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
-use ditto_workflow::internal::finality;
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{Workflow, finality};
 use ditto_workflow::watching::WATCH_SLOTS;
 
 use super::answer::Answer;

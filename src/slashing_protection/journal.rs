@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use alloy::primitives::B256;
-use ditto_core::internal::as_service;
+use ditto_core::as_service;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;

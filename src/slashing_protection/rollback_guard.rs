@@ -21,7 +21,7 @@ use ditto_chain::Heads;
 use ditto_core::doctor::ports::SIGNS_SOON;
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::{Slot, SlotClock};
-use ditto_runtime::internal::{Condition, Wait};
+use ditto_runtime::{Condition, Wait};
 use tokio_util::sync::CancellationToken;
 
 use crate::slashing_protection::Journal;

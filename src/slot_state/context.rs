@@ -8,11 +8,11 @@ use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Head;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Eligibility;
-use ditto_protocol::internal::proposed_pins;
 use ditto_protocol::network::Edition;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::paymaster::Payer;
 use ditto_protocol::proposal::Pin;
+use ditto_protocol::proposed_pins;
 use ditto_protocol::task::{Occurrence, Task, WorkflowId};
 use ditto_protocol::terms::Terms;
 use ditto_runtime::stage::Deadline;
@@ -119,7 +119,7 @@ impl SlotContext {
     /// The `pins` of this slot's proposals.
     pub(crate) fn signed_pins(&self, target_chain: u64) -> B256 {
         if self.edition.rules().checked_pins {
-            ditto_protocol::internal::checked_pins(&self.pins, self.pins_hash, target_chain)
+            ditto_protocol::proposal::checked_pins(&self.pins, self.pins_hash, target_chain)
         } else {
             self.pins_hash
         }

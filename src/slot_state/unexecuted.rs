@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
-use ditto_chain::internal::CallSequence::Step;
+use ditto_chain::CallSequence::Step;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Task, WorkflowId};
 use ditto_runtime::stage::Deadline;

@@ -9,11 +9,11 @@ use ditto_chain::bindings::attestation_center::AttestationCenter::{
     self as Center, BatchCertified, Certificate, PackedUserOperation, submitCall, submitWithSchemeCall,
 };
 use ditto_chain::{Head, Request, Rpc, SetReader, task_rule};
+use ditto_protocol::BatchSize;
 use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::consent::{Proposal, SigningDomain, UserOpConsent, UserOpRejection, VerdictBatch};
-use ditto_protocol::internal::BatchSize;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::task::{Occurrence, Share};
 use serde::Deserialize;

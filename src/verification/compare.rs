@@ -1,8 +1,8 @@
 //! Compares an executed operation with the one that the evaluator builds.
 
 use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
-use ditto_evaluator::internal::Built;
-use ditto_protocol::internal::BatchSize;
+use ditto_evaluator::Built;
+use ditto_protocol::BatchSize;
 
 /// The first part in which an operation differs; `None` if it is the same.
 pub(super) fn difference(executed: &PackedUserOperation, built: &Built, batch: BatchSize) -> Option<&'static str> {

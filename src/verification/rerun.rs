@@ -6,14 +6,13 @@ use std::time::Duration;
 
 use alloy::primitives::B256;
 use anyhow::{Context, bail};
-use ditto_chain::internal::read_head;
-use ditto_chain::{Batcher, ContractsConfig, Head, Request};
-use ditto_evaluator::internal::{Evaluation, Ran, Refusal, Trailer, read_call_data, without_script};
+use ditto_chain::{Batcher, ContractsConfig, Head, Request, read_head};
+use ditto_evaluator::{Evaluation, Ran, Refusal, Trailer, read_call_data, without_script};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::internal::{BatchSize, added_chains, proposed_pins, reads_chain};
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{NetworkConfig, added_chains, reads_chain};
 use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_protocol::{BatchSize, proposed_pins};
 use ditto_runtime::stage::Deadline;
 use ditto_sandbox::{Call, Edition, Outcome, Sandbox};
 use ditto_workflow::dry_run::{BENEFICIARY, DryRuns};
@@ -135,7 +134,7 @@ impl Reruns {
         if self.network.edition(slot).rules().checked_pins {
             // If its block is late, a slot keeps the previous pin.
             let allowed = self.pin_in(slot.saturating_sub(1), tip).await.map_or(0, |pin| pin.number)..=number;
-            match ditto_protocol::internal::pinned_number(batch.pins).filter(|signed| allowed.contains(signed)) {
+            match ditto_protocol::pinned_number(batch.pins).filter(|signed| allowed.contains(signed)) {
                 Some(signed) => number = signed,
                 None => return Ok(None),
             }

@@ -5,12 +5,11 @@ mod governance;
 mod submitter;
 
 use ditto_core::config::{ConfigError, Loaded};
-use ditto_core::doctor::{Finding, Findings, chain, clock, config, disk, network, pace, resolver, storage};
-use ditto_core::internal::Listener;
+use ditto_core::doctor::{Finding, Findings, Listener, chain, clock, config, disk, network, pace, resolver, storage};
 use ditto_runtime::store::StoreError;
 
-use ditto_settlement::internal::{Role, examine_latency};
 use ditto_settlement::ledger::{self, LedgerError};
+use ditto_settlement::{Role, examine_latency};
 
 pub use ditto_settlement::fee_check as fees;
 

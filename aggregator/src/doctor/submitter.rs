@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{Head, Request, Rpc, RpcError, at};
 use ditto_core::doctor::Findings;
-use ditto_core::internal::exact_ether;
+use ditto_core::exact_ether;
 use ditto_settlement::signer_check;
 use serde_json::json;
 

@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use ditto_chain::RpcUrl;
-use ditto_chain::internal::{Host, connect_with};
-use ditto_system::internal::host_task;
+use ditto_chain::{Host, RpcUrl, connect_with};
+use ditto_system::host_task;
 use futures::future::BoxFuture;
 use serde_json::json;
 
@@ -21,5 +20,5 @@ impl Host for Endpoints {
 /// Returns the last line of the session.
 pub(crate) async fn answer() -> String {
     connect_with(Box::new(|urls| Arc::new(Endpoints(urls.to_vec()))));
-    json!({ "result": ditto_author::internal::npm_command().await }).to_string()
+    json!({ "result": ditto_author::npm_command().await }).to_string()
 }

@@ -14,8 +14,8 @@
 mod command;
 mod session;
 
-use ditto_author::internal::{Channel, answer};
-use ditto_system::internal::finish_task;
+use ditto_author::{Channel, answer};
+use ditto_system::finish_task;
 
 /// Serves a request of the package's actions.
 #[unsafe(no_mangle)]

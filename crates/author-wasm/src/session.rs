@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use ditto_author::internal::Channel;
-use ditto_system::internal::host;
+use ditto_author::Channel;
+use ditto_system::host;
 use futures::executor::LocalPool;
 use futures::future::LocalBoxFuture;
 use futures::task::LocalSpawnExt;

@@ -28,16 +28,12 @@ mod send;
 mod system;
 mod trial;
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::commands::command_line::AuthorCommand;
-    pub use crate::commands::export::simulate;
-    #[cfg(target_family = "wasm")]
-    pub use crate::commands::npm::main as npm_command;
-    pub use crate::package::answer;
-    pub use crate::package::channel::Channel;
-}
+pub use commands::command_line::AuthorCommand;
+pub use commands::export::simulate;
+#[cfg(target_family = "wasm")]
+pub use commands::npm::main as npm_command;
+pub use package::answer;
+pub use package::channel::Channel;
 
 #[cfg(not(target_family = "wasm"))]
 pub use released::{document, workflow};

@@ -57,7 +57,7 @@ impl CachedHeader {
         let mut fields: BTreeMap<&str, &RawValue> = serde_json::from_str(json.get()).ok()?;
         fields.retain(|name, _| !matches!(*name, "transactions" | "withdrawals" | "uncles"));
         // A fork may abolish the bloom (EIP-7668): then it is empty in all blocks, and not only in those without logs.
-        let has_full_blooms = ditto_protocol::internal::Chain::by_id(chain).is_some_and(|chain| chain.has_full_blooms);
+        let has_full_blooms = ditto_protocol::Chain::by_id(chain).is_some_and(|chain| chain.has_full_blooms);
         let is_exact = has_full_blooms && (inner.gas_used == 0 || !inner.logs_bloom.is_zero());
         let header = Self {
             number: inner.number,

@@ -11,8 +11,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
+use ditto_protocol::Chain;
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_protocol::internal::Chain;
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;

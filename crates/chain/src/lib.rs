@@ -114,36 +114,32 @@ cfg_if::cfg_if! {
     }
 }
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::block_space::{BlockSpace, BlockUsage};
-    pub use crate::block_time::{DatedBlock, block_at, last_at};
-    pub use crate::crowding::{CROWDED_PERCENT, is_crowded};
-    pub use crate::hosted::{Host, hosted};
-    pub use crate::intent::Intent;
-    pub use crate::log_probe::omits_logs;
-    pub use crate::old_state::call_at;
-    pub use crate::pager::{Page, Pager, page_blocks};
-    pub use crate::refusals::{refusal_in_words, refusal_of_module};
-    pub use crate::released_code::released;
-    pub use crate::spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
-    pub use crate::url::optional_list as optional_urls;
-    #[cfg(target_family = "wasm")]
-    pub use crate::wasm_rpc::connect_with;
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::{
-        batcher::in_shared_requests,
-        call_sequence::{CallSequence, StepResult},
-        heads::{head_arrival, next_opened, read_head, slot_opens, subscribe_heads, unconfirmed_pin},
-        log_search::batched_logs,
-        obstacle::Obstacle,
-        outage::is_filters_fault,
-        pager::batch_blocks,
-        pruning::{has_pruned_logs, require_logs},
-        reading::ContractCall,
-        registration::registration,
-        routine::{routine_call, routine_calls, routine_read, routine_reads},
-        rpc::{is_congested, is_waiting_for_rate, obstacle, round_trip, yield_to_due_work},
-    };
-}
+#[cfg(not(target_family = "wasm"))]
+pub use crate::{
+    batcher::in_shared_requests,
+    call_sequence::{CallSequence, StepResult},
+    heads::{head_arrival, next_opened, read_head, slot_opens, subscribe_heads, unconfirmed_pin},
+    log_search::batched_logs,
+    obstacle::Obstacle,
+    outage::is_filters_fault,
+    pager::batch_blocks,
+    pruning::{has_pruned_logs, require_logs},
+    reading::ContractCall,
+    registration::registration,
+    routine::{routine_call, routine_calls, routine_read, routine_reads},
+    rpc::{is_congested, is_waiting_for_rate, obstacle, round_trip, yield_to_due_work},
+};
+pub use block_space::{BlockSpace, BlockUsage};
+pub use block_time::{DatedBlock, block_at, last_at};
+pub use crowding::{CROWDED_PERCENT, is_crowded};
+pub use hosted::{Host, hosted};
+pub use intent::Intent;
+pub use log_probe::omits_logs;
+pub use old_state::call_at;
+pub use pager::{Page, Pager, page_blocks};
+pub use refusals::{refusal_in_words, refusal_of_module};
+pub use released_code::released;
+pub use spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
+pub use url::optional_list as optional_urls;
+#[cfg(target_family = "wasm")]
+pub use wasm_rpc::connect_with;

@@ -33,32 +33,13 @@ cfg_if::cfg_if! {
     }
 }
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::config::duration::duration_seconds;
-    pub use crate::config::key_value::parse_key_value;
-    pub use crate::onchain_config::extensions::announced_changes;
-    pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
-    pub use crate::onchain_config::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
-    pub use crate::onchain_config::pending::{
-        NOTICED_KINDS, Noticed, deployer_of, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
-        with_any_registry,
-    };
-
-    cfg_if::cfg_if! {
-        if #[cfg(not(target_family = "wasm"))] {
-            pub use crate::amount::{exact_ether, exact_gwei};
-            pub use crate::doctor::listener::Listener;
-            pub use crate::http_server::serve_http;
-            pub use crate::instance::{InstanceCommand, Role, as_service};
-            pub use crate::journald::with_priority;
-            pub use crate::node_config::{ConfigCommand, find_state_dir, own_layers};
-            pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing, follow_for_submitting};
-            pub use crate::onchain_config::powers::UsedPowers;
-            pub use crate::onchain_config::with_state::{missing_history, read_with_state, report_with_state};
-            pub use crate::top::status_line::log_status;
-        }
+cfg_if::cfg_if! {
+    if #[cfg(not(target_family = "wasm"))] {
+        pub use amount::{exact_ether, exact_gwei};
+        pub use http_server::serve_http;
+        pub use instance::{InstanceCommand, Role, as_service};
+        pub use journald::with_priority;
+        pub use node_config::{ConfigCommand, find_state_dir, own_layers};
     }
 }
 

@@ -44,29 +44,40 @@ pub(crate) mod with_state;
 use std::path::Path;
 
 use alloy::primitives::{Address, B256, U64};
-use ditto_chain::internal::released;
-use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
+use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl, released};
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::internal::{EditionStarts, adopt_founding_chains, adopt_route, announced_route};
-use ditto_protocol::network::{Changes, Later, NetworkConfig};
+use ditto_protocol::network::{
+    Changes, EditionStarts, Later, NetworkConfig, adopt_founding_chains, adopt_route, announced_route,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use self::extensions::Extensions;
-pub use self::extensions::{Addresses, change_settings, extension_lines};
+pub use self::extensions::{Addresses, announced_changes, change_settings, extension_lines};
 #[cfg(not(target_family = "wasm"))]
 pub use self::flags::{ContractFlags, parse_with_contract};
 #[cfg(not(target_family = "wasm"))]
 pub use self::follow::Follower;
+#[cfg(not(target_family = "wasm"))]
+pub use self::follow::{follow_announced_editions, follow_for_signing, follow_for_submitting};
 use self::guarded::is_guarded;
+pub use self::guarded::{NOTICE_SECONDS, needs_notice};
 use self::history::{Entry, History, Text, followed};
 use self::notice::{Notice, Settled};
-use self::origin::Deployer;
+pub use self::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
 use self::past::Timeline;
+pub use self::pending::{
+    NOTICED_KINDS, Noticed, deployer_of, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
+    with_any_registry,
+};
+#[cfg(not(target_family = "wasm"))]
+pub use self::powers::UsedPowers;
 use self::search::{Depth, Search};
 use self::stored::endpoint_error;
 use self::validation::parse;
 pub use self::validation::{Announced, NOTICE_SLOTS, check_rules, validate};
+#[cfg(not(target_family = "wasm"))]
+pub use self::with_state::{missing_history, read_with_state, report_with_state};
 use crate::config::{ConfigError, Difference, Layers};
 
 const NO_HISTORY: &str = "the announcement is less than seven days old, and the endpoint does not return the one before it, \

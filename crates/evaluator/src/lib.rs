@@ -30,30 +30,26 @@ mod owed;
 mod refusal;
 mod trailer;
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::build::failures::lacks_funds;
-    pub use crate::build::fee_cap::lone_gas;
-    pub use crate::build::simulator::{Script, Simulator, item_meter_call, may_return_false};
-    pub use crate::build::{Built, Evaluation, Evaluator, Pricing, Ran, Run, without_script};
-    pub use crate::call_data::read_call_data;
-    pub use crate::cursor::{Cursor, Position};
-    pub use crate::diagnostic::{Code, Diagnostic, Join, Severity, rendered};
-    pub use crate::due::attempts::{
-        MAX_BACKOFF_PERIODS, is_attempt, is_attempt_after, is_continued, is_prompt_retry, last_chance,
-        last_prompt_slot, open_slots,
-    };
-    pub use crate::due::expiry::{LONGEST_WAIT_DAYS, waits_long};
-    pub use crate::due::history::{Executed, Execution, History, Unknown, outcome_in};
-    pub use crate::due::lineage::predecessors;
-    pub use crate::due::overlap::{Window, Windows, overlapping_attempts};
-    pub use crate::due::past::{Past, walk_run};
-    pub use crate::due::reverts::{MOST_REVERTS, pause_ends, suspending_reverts};
-    pub use crate::due::{AtSlot, Decided, Fired, NotDue, Stop, all_fired, pace};
-    pub use crate::limits::{amounts, totals_after};
-    pub use crate::list::{Item, Key, List, MAX_ITEMS};
-    pub use crate::owed::{Owed, Progress};
-    pub use crate::refusal::Refusal;
-    pub use crate::trailer::{Failure, Narrowing, Part, Skipped, Spent, Trailer};
-}
+pub use build::failures::lacks_funds;
+pub use build::fee_cap::lone_gas;
+pub use build::simulator::{Script, Simulator, item_meter_call, may_return_false};
+pub use build::{Built, Evaluation, Evaluator, Pricing, Ran, Run, without_script};
+pub use call_data::read_call_data;
+pub use cursor::{Cursor, Position};
+pub use diagnostic::{Code, Diagnostic, Join, Severity, rendered};
+pub use due::attempts::{
+    MAX_BACKOFF_PERIODS, is_attempt, is_attempt_after, is_continued, is_prompt_retry, last_chance, last_prompt_slot,
+    open_slots,
+};
+pub use due::expiry::{LONGEST_WAIT_DAYS, waits_long};
+pub use due::history::{Executed, Execution, History, Unknown, outcome_in};
+pub use due::lineage::predecessors;
+pub use due::overlap::{Window, Windows, overlapping_attempts};
+pub use due::past::{Past, walk_run};
+pub use due::reverts::{MOST_REVERTS, pause_ends, suspending_reverts};
+pub use due::{AtSlot, Decided, Fired, NotDue, Stop, all_fired, pace};
+pub use limits::{amounts, totals_after};
+pub use list::{Item, Key, List, MAX_ITEMS};
+pub use owed::{Owed, Progress};
+pub use refusal::Refusal;
+pub use trailer::{Failure, Narrowing, Part, Skipped, Spent, Trailer};

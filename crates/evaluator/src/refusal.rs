@@ -5,7 +5,7 @@ use alloy::sol_types::SolError;
 use ditto_chain::bindings::EntryPoint::{FailedOp, FailedOpWithRevert};
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_protocol::verdict::Reason;
-use ditto_workflow::internal::decode_revert;
+use ditto_workflow::decode_revert;
 use ditto_workflow::policy::Breach;
 use ditto_workflow::state::DirectSave;
 

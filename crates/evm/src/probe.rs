@@ -4,7 +4,7 @@
 //! and of whether it succeeded. A fork that changes a price, or brings an instruction or a precompile, gives another hash.
 
 use alloy_core::primitives::{Address, B256, Bytes, KECCAK256_EMPTY, U256};
-use ditto_protocol::internal::{BASE_ID, Chain};
+use ditto_protocol::{BASE_ID, Chain};
 use revm::bytecode::opcode::{
     ADD, ADDRESS, BLOBBASEFEE, CALL, CALLDATALOAD, CALLER, DUP1, DUP2, DUP6, EQ, GAS, GT, ISZERO, JUMP, JUMPDEST,
     JUMPI, KECCAK256, LT, MSTORE, MUL, OR, POP, PUSH0, PUSH1, PUSH2, PUSH3, PUSH32, RETURN, SHL, SSTORE, STATICCALL,

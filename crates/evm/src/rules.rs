@@ -1,6 +1,6 @@
 //! A chain's EVM rules at a block, and the differences between its nodes in `eth_call`.
 
-use ditto_protocol::internal::{BASE_ID, Chain};
+use ditto_protocol::{BASE_ID, Chain};
 use revm::primitives::hardfork::SpecId;
 
 use crate::{Block, Elsewhere};

@@ -65,7 +65,7 @@ impl Default for ExecutorConfig {
 }
 
 fn builders<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Vec<ditto_chain::RpcUrl>, D::Error> {
-    let urls = ditto_chain::internal::optional_urls(deserializer)?.unwrap_or_default();
+    let urls = ditto_chain::optional_urls(deserializer)?.unwrap_or_default();
     match urls.iter().position(|url| !["http://", "https://"].iter().any(|scheme| url.expose().starts_with(scheme))) {
         Some(index) => Err(serde::de::Error::custom(format!("builder {} is not an http(s) URL", index + 1))),
         None => Ok(urls),

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes};
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_tx::internal::Private;
-use ditto_tx::{Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, Signed, Submission, Transmitter};
+use ditto_tx::{
+    Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, Private, Signed, Submission, Transmitter,
+};
 use parking_lot::Mutex;
 
 /// The purpose of a transaction.

@@ -66,9 +66,5 @@ cfg_if::cfg_if! {
     }
 }
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::decision::{Decision, decide, probe, unprofitable_terms};
-    pub use crate::discovery::entry_point_at;
-}
+pub use decision::{Decision, decide, probe, unprofitable_terms};
+pub use discovery::entry_point_at;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
-use ditto_protocol::internal::FeeCap;
+use ditto_protocol::FeeCap;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 
 use crate::batch::Method;

@@ -9,8 +9,10 @@ use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Heads;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
-use ditto_tx::internal::{Pool, Private, SenderState, release_nonce, upfront_cost};
-use ditto_tx::{Account, Broadcast, Call, Fees, NodeReply, Poll, Receipt, Status, Tracker};
+use ditto_tx::{
+    Account, Broadcast, Call, Fees, NodeReply, Poll, Pool, Private, Receipt, SenderState, Status, Tracker,
+    release_nonce, upfront_cost,
+};
 use metrics::counter;
 
 use crate::backoff::RefusalBackoff;

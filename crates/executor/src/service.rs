@@ -11,8 +11,7 @@ use ditto_core::telemetry::Check;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_runtime::stage::{Depths, Pipeline};
 use ditto_runtime::store::StoreError;
-use ditto_tx::internal::Private;
-use ditto_tx::{Account, Broadcast, Fees, NodeReply, RelayError, Signer};
+use ditto_tx::{Account, Broadcast, Fees, NodeReply, Private, RelayError, Signer};
 use futures::future::OptionFuture;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -116,7 +115,7 @@ impl Executor {
         let shared = Shared {
             turn: Turn::new(check, alone, signer.address()),
             chain: Batcher::start(rpc.clone(), endpoints.batch),
-            heads: ditto_chain::internal::subscribe_heads(rpc, endpoints, stop.clone()),
+            heads: ditto_chain::subscribe_heads(rpc, endpoints, stop.clone()),
             account: Arc::new(Account::with_signer(signer, chain, [])),
             fills_gaps: true,
             directory,
@@ -158,7 +157,7 @@ impl Executor {
     ) -> Result<Self, StartError> {
         let Shared { chain, heads, account, fills_gaps, directory, turn, records } = shared;
         let builders = config.builders.iter().map(|url| url.expose().to_owned()).collect();
-        let route = ditto_protocol::internal::Route { builders, public_after_blocks: config.public_after_blocks };
+        let route = ditto_protocol::network::Route { builders, public_after_blocks: config.public_after_blocks };
         let broadcast =
             Broadcast::new(chain.rpc().clone(), &[])?.bundling(account.clone(), move || Some(route.clone()));
         let node = Node::connect(chain, entry_point, account.address()).await?;

@@ -236,7 +236,7 @@ pub(crate) async fn accepted_absentee(
 /// Simulates a call that runs a list. All such functions of the entry point have the same return type.
 async fn check_call(node: &Node, now: &Situation, fees: Fees, data: Vec<u8>, gas: u64) -> Result<Vec<bool>, RpcError> {
     let state = json!({ node.signer.to_string(): { "balance": SIMULATED_BALANCE } });
-    let gas = gas.saturating_add(ditto_tx::internal::offered_data_gas(node.chain.rpc().chain(), data.len(), fees));
+    let gas = gas.saturating_add(ditto_tx::offered_data_gas(node.chain.rpc().chain(), data.len(), fees));
     let call = SimulatedCall { from: node.signer, to: node.entry_point, data, gas };
     let request = next_block_request(now, fees, call, &state);
     decoded::<runMultipleWorkflowsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))

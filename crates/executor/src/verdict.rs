@@ -113,7 +113,7 @@ impl SecondHalf {
         if !chain.logs(until, &attempts).await?.is_empty() {
             return Ok(false);
         }
-        if ditto_chain::internal::has_pruned_logs(chain.rpc(), self.from, until.number).await? {
+        if ditto_chain::has_pruned_logs(chain.rpc(), self.from, until.number).await? {
             return Ok(false);
         }
         let vaults = self.due.iter().take(MAX_SEARCHED_WORKFLOWS).map(|(vault, _)| vault.into_word()).collect();

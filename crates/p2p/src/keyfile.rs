@@ -4,17 +4,15 @@
 //! Operators have a new key at each start: with a stored one, a copy of a whole state directory would have the
 //! original's peer id, and could not connect to it.
 
-use std::fs;
-use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use libp2p::PeerId;
 use libp2p::identity::Keypair;
 use zeroize::Zeroizing;
 
-use ditto_runtime::internal::write_atomically;
-use ditto_runtime::owner;
+use ditto_runtime::{owner, write_atomically};
 
 const NAME: &str = "p2p.key";
 

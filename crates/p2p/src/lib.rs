@@ -73,12 +73,8 @@ pub use vote::{VoteReceipt, VoteRefusal, VoteReply};
 pub use libp2p::identity::Keypair;
 pub use libp2p::{Multiaddr, PeerId};
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::host::{NoNameServer, has_name_server};
-    pub use crate::service::spawn_with_state;
-}
+pub use host::{NoNameServer, has_name_server};
+pub use service::spawn_with_state;
 
 // Former names.
 #[doc(hidden)]

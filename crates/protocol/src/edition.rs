@@ -222,3 +222,5 @@ impl Edition {
         }
     }
 }
+
+pub use self::list::{EDITIONS, edition_number};

@@ -65,27 +65,11 @@ cfg_if::cfg_if! {
     }
 }
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::certificate_cost::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
-    pub use crate::chains::{BASE_ID, CHAINS, Chain};
-    pub use crate::edition::list::{EDITIONS, edition_number};
-    pub use crate::fee_cap::FeeCap;
-    pub use crate::network::batch_bytes::{
-        COMPRESSED_BATCH_BYTES, compressed_bytes, compressed_bytes_alone, largest_transaction,
-    };
-    pub use crate::network::batch_gas::{batched_gas, gas_excess};
-    pub use crate::network::changes::{
-        added_chains, adopt_founding_chains, announced_chains, knows_rules, reads_chain, set_rules_unknown_from,
-    };
-    pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
-    pub use crate::network::starts::EditionStarts;
-    pub use crate::network::timing::PAUSE_SLOTS;
-    pub use crate::proposal::checked_pins;
-    pub use crate::proposed_pins::proposed_pins;
-    pub use crate::target_pin::pinned_number;
-}
+pub use certificate_cost::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
+pub use chains::{BASE_ID, CHAINS, Chain};
+pub use fee_cap::FeeCap;
+pub use proposed_pins::proposed_pins;
+pub use target_pin::pinned_number;
 
 /// The types of addresses, hashes and numbers.
 pub use alloy_core::primitives;

@@ -18,9 +18,16 @@ use alloy_core::primitives::{Address, B256, keccak256};
 use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 
-pub use self::changes::{ChainChange, Change, Changes};
+pub use self::batch_bytes::{COMPRESSED_BATCH_BYTES, compressed_bytes, compressed_bytes_alone, largest_transaction};
+pub use self::batch_gas::{batched_gas, gas_excess};
+pub use self::changes::{
+    ChainChange, Change, Changes, added_chains, adopt_founding_chains, announced_chains, knows_rules, reads_chain,
+    set_rules_unknown_from,
+};
+pub use self::route::{Route, adopt_route, announced_route, await_route};
+pub use self::starts::EditionStarts;
 use self::starts::EditionStarts;
-pub use self::timing::PinTimes;
+pub use self::timing::{PAUSE_SLOTS, PinTimes};
 use crate::clock::{Slot, SlotSchedule};
 use crate::contracts::TargetChain;
 pub use crate::edition::Edition;

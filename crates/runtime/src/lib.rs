@@ -23,16 +23,12 @@ pub mod stage;
 pub mod store;
 pub mod threads;
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::atomic_file::write_atomically;
-    pub use crate::condition::{Condition, Wait};
-    pub use ditto_system::internal::state_home;
+pub use atomic_file::write_atomically;
+pub use condition::{Condition, Wait};
+pub use ditto_system::state_home;
 
-    /// Whether blocking work may run on other threads.
-    #[must_use]
-    pub fn has_threads() -> bool {
-        crate::threads::enabled()
-    }
+/// Whether blocking work may run on other threads.
+#[must_use]
+pub fn has_threads() -> bool {
+    crate::threads::enabled()
 }

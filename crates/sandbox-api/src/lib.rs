@@ -18,8 +18,4 @@ pub use job::{ReadAnswer, ReadReply, ReadRequest, Reads};
 pub use outcome::Call;
 pub use read::{BLOCK_FIELDS, LOG_ALTERNATIVES, LOG_RANGE_BLOCKS, Read, STATE_BLOCKS};
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::nesting::exceeds as nests_deeper;
-}
+pub use nesting::exceeds as nests_deeper;

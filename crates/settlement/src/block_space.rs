@@ -1,6 +1,6 @@
 //! The room in a chain's recent blocks.
 
-pub use ditto_chain::internal::{BlockSpace, BlockUsage};
+pub use ditto_chain::{BlockSpace, BlockUsage};
 
 #[cfg(test)]
 pub(crate) mod tests {

@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use ditto_chain::internal::round_trip;
-use ditto_chain::{Heads, Rpc};
+use ditto_chain::{Heads, Rpc, round_trip};
 
 /// Number of recent block intervals that are considered.
 const PAUSES: u64 = 4;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ditto_chain::{Heads, RpcUrl};
-use ditto_protocol::internal::Route;
+use ditto_protocol::network::Route;
 use ditto_runtime::stage::StageConfig;
 use ditto_runtime::store::WriterConfig;
 use serde::{Deserialize, Serialize};
@@ -203,7 +203,7 @@ pub struct SubmissionConfig {
     pub rpc: Vec<RpcUrl>,
     /// Block builders (http or https) that each receive the transactions as bundles. Default: those that the network
     /// announces, unless `rpc` is set. An empty list uses none.
-    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "ditto_chain::internal::optional_urls")]
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "ditto_chain::optional_urls")]
     #[schemars(extend("type" = ["array", "string"]))]
     pub builders: Option<Vec<RpcUrl>>,
     /// A batch that this many blocks have left out of its bundles goes to `rpc` or the public pool. Default: never or,

@@ -7,7 +7,7 @@ use alloy::eips::BlockNumHash;
 use ditto_chain::{ChainConfig, Head, Rpc};
 use ditto_core::config::presets::Preset;
 use ditto_core::doctor::Findings;
-use ditto_core::internal::exact_gwei;
+use ditto_core::exact_gwei;
 use ditto_protocol::network::NetworkConfig;
 
 use crate::block_space::BlockSpace;

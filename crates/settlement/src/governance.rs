@@ -8,8 +8,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::internal::{next_opened, routine_call};
-use ditto_chain::{ContractsConfig, Head, Heads, Request, Rpc, RpcError, SetError, SetReader, Settling, task_rule};
+use ditto_chain::{
+    ContractsConfig, Head, Heads, Request, Rpc, RpcError, SetError, SetReader, Settling, next_opened, routine_call,
+    task_rule,
+};
 use ditto_core::telemetry::Check;
 use ditto_p2p::Network;
 use ditto_p2p::admission::AcceptedSets;

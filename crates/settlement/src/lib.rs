@@ -49,19 +49,11 @@ mod testing;
 
 /// Explains why the EntryPoint or an account's validator module refuses an operation.
 pub mod refusals {
-    pub use ditto_chain::internal::{refusal_in_words as in_words, refusal_of_module as of_module};
+    pub use ditto_chain::{refusal_in_words as in_words, refusal_of_module as of_module};
 }
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::challenge::budget::ChallengesConfig;
-    pub use crate::challenge::challenger::{Answer, Challenger, Reason};
-    pub use crate::challenge::slasher::{L1Proof, SlasherClient};
-    pub use crate::challenge::watcher::Watcher;
-    pub use crate::evidence::export::{Exported, export};
-    pub use crate::evidence::files::{RecordFile, paths_in, record_paths};
-    pub use crate::evidence::record::{Kind, Record};
-    pub use crate::latency_check::{Role, examine as examine_latency};
-    pub use crate::submit::right_of_way::rank_among_attesters;
-}
+pub use challenge::budget::ChallengesConfig;
+pub use challenge::challenger::{Answer, Challenger, Reason};
+pub use challenge::slasher::{L1Proof, SlasherClient};
+pub use challenge::watcher::Watcher;
+pub use latency_check::{Role, examine as examine_latency};

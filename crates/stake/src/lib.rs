@@ -46,16 +46,10 @@ pub use round::{Certified, RemoteMessages, Round};
 pub use target::{ChainState, Registration, Rescue, Seat};
 pub use vote::{Vote, VoteError};
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::eigenlayer::{BEACON_ETHER, NOT_AN_OPERATOR, explain_error, explain_revert, unlisted_strategies};
-    pub use crate::l1::{add_barred, read_registered};
-    pub use crate::plan::power_for_seat;
-    pub use crate::rewards::forfeits::{FORFEITS_DEFINITION, FORFEITS_RATE};
-    pub use crate::rewards::roots::Roots;
-    pub use crate::target::{jailable_keys, read_registrations};
-}
+pub use eigenlayer::{BEACON_ETHER, NOT_AN_OPERATOR, explain_error, explain_revert, unlisted_strategies};
+pub use l1::{add_barred, read_registered};
+pub use plan::power_for_seat;
+pub use target::{jailable_keys, read_registrations};
 
 // Released names.
 #[doc(hidden)]

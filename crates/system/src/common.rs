@@ -9,14 +9,14 @@ use crate::target::{create_dir_all, entry, home_dir, read_line, variables, write
 #[doc(hidden)]
 #[macro_export]
 macro_rules! print_line {
-    () => { $crate::internal::print("") };
-    ($($format:tt)+) => { $crate::internal::print(&format!($($format)+)) };
+    () => { $crate::print("") };
+    ($($format:tt)+) => { $crate::print(&format!($($format)+)) };
 }
 
 #[doc(hidden)]
 #[macro_export]
 macro_rules! print_error_line {
-    ($($format:tt)+) => { $crate::internal::print_error(&format!($($format)+)) };
+    ($($format:tt)+) => { $crate::print_error(&format!($($format)+)) };
 }
 
 pub fn exists(path: &Path) -> bool {

@@ -17,13 +17,9 @@ use native as target;
 #[cfg(target_family = "wasm")]
 use wasm as target;
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::common::*;
-    pub use crate::entry::Entry;
-    #[cfg(target_family = "wasm")]
-    pub use crate::host::{finish_task, host, host_task};
-    pub use crate::target::*;
-    pub use crate::{print_error_line as eprintln, print_line as println};
-}
+pub use crate::{print_error_line as eprintln, print_line as println};
+pub use common::*;
+pub use entry::Entry;
+#[cfg(target_family = "wasm")]
+pub use host::{finish_task, host, host_task};
+pub use target::*;

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use ditto_chain::{Answer, Rpc, RpcError, RpcUrl};
-use ditto_protocol::internal::Route;
+use ditto_protocol::network::Route;
 use futures::future::join_all;
 use serde_json::json;
 

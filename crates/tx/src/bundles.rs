@@ -16,7 +16,7 @@ use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use alloy::transports::http::reqwest::StatusCode;
 use ditto_chain::{Answer, Request, Rpc, RpcError, RpcUrl};
-use ditto_protocol::internal::Route;
+use ditto_protocol::network::Route;
 use futures::future::select_ok;
 use parking_lot::Mutex;
 use serde_json::json;

@@ -1,6 +1,6 @@
 //! Arbitrum takes the cost of publishing a transaction on Ethereum out of its gas limit, before anything executes.
 
-use ditto_protocol::internal::Chain;
+use ditto_protocol::Chain;
 use ditto_protocol::terms::DataPrice;
 
 use crate::fees::Fees;

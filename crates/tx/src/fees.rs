@@ -1,6 +1,6 @@
 //! The fees of a transaction, and of its replacements.
 
-use ditto_protocol::internal::FeeCap;
+use ditto_protocol::FeeCap;
 
 use crate::submission::Signed;
 

@@ -62,16 +62,12 @@ cfg_if::cfg_if! {
     }
 }
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::account::{release_nonce, upfront_cost};
-    pub use crate::data_gas::{data_gas, offered_data_gas};
-    pub use crate::lookup::decode;
-    pub use crate::pool::{Pool, PoolFull, SenderState};
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::{
-        broadcast::Private,
-        bundles::{NextBlock, probe_builder},
-    };
-}
+#[cfg(not(target_family = "wasm"))]
+pub use crate::{
+    broadcast::Private,
+    bundles::{NextBlock, probe_builder},
+};
+pub use account::{release_nonce, upfront_cost};
+pub use data_gas::{data_gas, offered_data_gas};
+pub use lookup::decode;
+pub use pool::{Pool, PoolFull, SenderState};

@@ -9,7 +9,7 @@
 
 use alloy::primitives::{Address, Bytes, U64, U256};
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_protocol::internal::FeeCap;
+use ditto_protocol::FeeCap;
 use serde_json::json;
 
 use crate::account::Account;

@@ -18,10 +18,10 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::rpc::types::{Header, TransactionReceipt};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, anyhow, bail};
-pub use ditto_chain::internal::Intent;
+pub use ditto_chain::Intent;
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_protocol::internal::FeeCap;
-use ditto_system::internal::{Instant, now_ms, sleep};
+use ditto_protocol::FeeCap;
+use ditto_system::{Instant, now_ms, sleep};
 use parking_lot::Mutex;
 use serde_json::json;
 

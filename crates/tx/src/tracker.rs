@@ -8,7 +8,7 @@ use std::time::Instant;
 use alloy::primitives::{Address, B256, U64};
 use ditto_chain::{Request, Rpc, RpcError};
 #[cfg(target_family = "wasm")]
-use ditto_system::internal::Instant;
+use ditto_system::Instant;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::json;
 

@@ -39,25 +39,15 @@ cfg_if::cfg_if! {
     }
 }
 
-/// For the other crates of this repository. No release promises these items.
-#[doc(hidden)]
-pub mod internal {
-    /// Answers a script's read without a cache.
-    #[cfg(target_family = "wasm")]
-    pub async fn answer_read(
-        node: &ditto_chain::Batcher,
-        read: &ditto_sandbox_api::Read,
-        pin: &ditto_protocol::proposal::Pin,
-    ) -> Result<ditto_sandbox_api::ReadAnswer, ditto_chain::RpcError> {
-        crate::answer::ask(node, read, pin).await
-    }
-
-    pub use crate::margin::with_margin;
-    #[cfg(not(target_family = "wasm"))]
-    pub use crate::registry::codes::Codes;
-    pub use crate::registry::published::finality;
-    pub use crate::registry::run_options::RunOptions;
-    pub use crate::registry::takeover::{events_start, takeover_of_events, takeover_with_parts};
-    pub use crate::registry::triggers::calendar::{declared_rules, local_time, zone_correction};
-    pub use crate::trial::{Metered, Trial, decode_revert};
+/// Answers a script's read without a cache.
+#[cfg(target_family = "wasm")]
+pub async fn answer_read(
+    node: &ditto_chain::Batcher,
+    read: &ditto_sandbox_api::Read,
+    pin: &ditto_protocol::proposal::Pin,
+) -> Result<ditto_sandbox_api::ReadAnswer, ditto_chain::RpcError> {
+    crate::answer::ask(node, read, pin).await
 }
+
+pub use margin::with_margin;
+pub use trial::{Metered, Trial, decode_revert};

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Bytes, hex};
 use alloy::sol_types::{Revert, SolError};
-use ditto_chain::internal::refusal_in_words;
+use ditto_chain::refusal_in_words;
 
 /// Most bytes of revert data that are shown: a selector and four words. ERC-20's errors have three, and a cut one cannot be decoded.
 const REVERT_BYTES: usize = 4 + 4 * 32;

@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, U256};
 use clap::{Args, Parser, Subcommand};
+use ditto_core::config::parse_key_value;
 use ditto_core::config::presets::Preset;
-use ditto_core::internal::parse_key_value;
-use ditto_network::internal::Load;
+use ditto_network::Load;
 use ditto_network::units::{parse_address, parse_amount};
-use ditto_protocol::internal::CHAINS;
+use ditto_protocol::CHAINS;
 
 #[derive(Parser)]
 #[command(name = "ditto-network", about)]

@@ -10,10 +10,13 @@ use std::sync::Arc;
 use anyhow::{Context, anyhow, ensure};
 use clap::CommandFactory;
 use ditto_core::config::presets::PRESETS;
-use ditto_network::internal::{FirstNodes, HONEST_PENALTIES, Load, NewTarget, add_target, preset_of, who_pays_whom};
+use ditto_network::setup::HONEST_PENALTIES;
 use ditto_network::spec_file::{self, Founding};
 use ditto_network::units::{date, parse_address};
-use ditto_network::{Error, Kind, check, govern, operators, pending, setup, sources};
+use ditto_network::{
+    Error, FirstNodes, Kind, Load, NewTarget, add_target, check, govern, operators, pending, preset_of, setup, sources,
+    who_pays_whom,
+};
 use serde_json::json;
 
 pub use args::Cli;
@@ -203,7 +206,7 @@ async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<String> 
         let preset = preset.or_else(|| preset_of(planner)).unwrap_or(PRESETS[0]);
         let founding = Founding { preset, name, founder, aggregator, bootstrap };
         match succeeds {
-            Some(center) => ditto_network::internal::init_successor(planner, &founding, center),
+            Some(center) => ditto_network::init_successor(planner, &founding, center),
             None => spec_file::init(planner, &founding),
         }
     });

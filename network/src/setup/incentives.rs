@@ -1,7 +1,7 @@
 //! Rewards, challenges and pay for stakers.
 
 use alloy::sol_types::SolValue;
-use ditto_stake::internal::{FORFEITS_DEFINITION, FORFEITS_RATE};
+use ditto_stake::rewards::{FORFEITS_DEFINITION, FORFEITS_RATE};
 
 use super::deploy::Setup;
 use crate::bindings::{

@@ -6,7 +6,7 @@ use alloy::primitives::{Address, B256, Bytes, b256};
 use alloy::sol_types::SolCall;
 use ditto_chain::Request;
 use ditto_protocol::terms::DataPrice;
-use ditto_stake::internal::BEACON_ETHER;
+use ditto_stake::BEACON_ETHER;
 use serde::Deserialize;
 
 use super::deploy::{Setup, create2};

@@ -5,7 +5,7 @@ use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{ChainConfig, Rpc};
-use ditto_core::internal::UsedPowers;
+use ditto_core::onchain_config::UsedPowers;
 use serde_json::{Value, json};
 
 use crate::chain::read_json;

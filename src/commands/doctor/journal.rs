@@ -1,7 +1,7 @@
 //! Opens the journal as the operator does, so both find the same problems.
 
+use ditto_core::as_service;
 use ditto_core::doctor::{Findings, disk};
-use ditto_core::internal::as_service;
 use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_runtime::store::StoreError;
 use std::sync::Arc;

@@ -9,7 +9,7 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Request, Rpc, RpcError, SetError, SetReader, at, task_rule};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
-use ditto_core::internal::exact_ether;
+use ditto_core::exact_ether;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::{Member, OperatorSet};
 use serde_json::json;

@@ -19,12 +19,10 @@ use alloy::hex::encode_prefixed;
 use clap::Args;
 use ditto_core::config::Loaded;
 use ditto_core::doctor::{
-    Finding, Findings, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
+    Finding, Findings, Listener, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
 };
-use ditto_core::internal::Listener;
 use ditto_p2p::P2pConfig;
-use ditto_settlement::internal::{Role, examine_latency};
-use ditto_settlement::{fee_check, signer_check};
+use ditto_settlement::{Role, examine_latency, fee_check, signer_check};
 
 use super::executor::{ExecutorTarget, settings};
 use crate::config::OperatorConfig;

@@ -25,7 +25,7 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, head: u64
     };
     if let Ok(rpc) = Rpc::new(id, chain)
         && let Ok(anchor) = rpc.log_anchor(head).await
-        && let Ok(Some(faults)) = ditto_core::internal::remaining_faults(
+        && let Ok(Some(faults)) = ditto_core::onchain_config::remaining_faults(
             &rpc,
             contracts.validator_module,
             contracts.attestation_center,

@@ -6,13 +6,12 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
-use ditto_core::internal::{Deployer, Review, noticed_on_l1};
+use ditto_core::onchain_config::{Deployer, Review, noticed_on_l1};
 use ditto_core::terminal::with_causes;
 use ditto_stake::bindings::governance::AvsGovernance::slasherCall;
 use ditto_stake::bindings::handler::InternalTaskHandler::{isConvictedCall, oblsCall};
 use ditto_stake::convictions::{Conviction, challenges, convictions};
-use ditto_stake::internal::{add_barred, read_registered};
-use ditto_stake::{L1Block, L1State};
+use ditto_stake::{L1Block, L1State, add_barred, read_registered};
 use serde_json::json;
 
 use crate::commands::leaving::clock;

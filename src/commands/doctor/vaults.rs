@@ -8,11 +8,11 @@ use ditto_chain::{Head, Rpc, RpcError};
 use ditto_core::doctor::Findings;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_executor::config::ExecutorConfig;
-use ditto_executor::internal::{probe, unprofitable_terms};
 use ditto_executor::prices::asked;
 use ditto_executor::situation::{Role, Situation};
 use ditto_executor::skip_reason::SkipReason;
 use ditto_executor::standing::operator_of;
+use ditto_executor::{probe, unprofitable_terms};
 
 use crate::commands::executor::{ExecutorTarget, NotConnected};
 

@@ -10,7 +10,7 @@ use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_author::internal::simulate;
+use ditto_author::simulate;
 use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_core::keystore::KeyKind;

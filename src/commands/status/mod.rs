@@ -12,7 +12,7 @@ use anyhow::anyhow;
 use clap::Args;
 use ditto_chain::{Rpc, Still, still};
 use ditto_core::doctor::ports;
-use ditto_core::internal::exact_ether;
+use ditto_core::exact_ether;
 use ditto_core::telemetry::STARTING;
 use ditto_core::telemetry::status::Status;
 use ditto_executor::config::ExecutorConfig;

@@ -178,7 +178,7 @@ async fn the_last_runs_give_the_same_past_as_all_runs() {
         // An edit may add a count, which the partial record cannot answer.
         let of_all = past(&operator, &counted(100)).await;
         assert_eq!(of_all, past(&bench.operator_of(third_edition(), 1), &counted(100)).await, "{seed}");
-        assert_eq!(ditto_evaluator::internal::Past { successes: of_all.successes, ..of_last }, of_all, "{seed}");
+        assert_eq!(ditto_evaluator::Past { successes: of_all.successes, ..of_last }, of_all, "{seed}");
     }
 }
 

@@ -7,8 +7,7 @@ use alloy::primitives::U256;
 use ditto_chain::Rpc;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 use ditto_settlement::tx::Account;
-use ditto_stake::Certified;
-use ditto_stake::internal::explain_error;
+use ditto_stake::{Certified, explain_error};
 use ditto_tx::Signer;
 
 use super::Report;

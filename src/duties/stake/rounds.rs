@@ -11,8 +11,9 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::SlotClock;
 use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
-use ditto_stake::internal::{add_barred, jailable_keys, read_registered};
-use ditto_stake::{Backing, ChainState, Domain, L1Block, ReadError, finalized_at, follows};
+use ditto_stake::{
+    Backing, ChainState, Domain, L1Block, ReadError, add_barred, finalized_at, follows, jailable_keys, read_registered,
+};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 

@@ -7,10 +7,9 @@ use alloy::primitives::Address;
 use ditto_chain::Rpc;
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
 use ditto_stake::convictions::Court;
-use ditto_stake::internal::unlisted_strategies;
 use ditto_stake::rewards::Books;
 use ditto_stake::stakers::{Funds, StakerPay};
-use ditto_stake::{L1Block, ReadError};
+use ditto_stake::{L1Block, ReadError, unlisted_strategies};
 
 use super::Report;
 

@@ -15,7 +15,7 @@ use ditto_protocol::proposal::BatchId;
 use ditto_protocol::wire::{Vote, encode_batch};
 use ditto_runtime::stage::Deadline;
 use ditto_settlement::governance::Governance;
-use ditto_settlement::internal::rank_among_attesters;
+use ditto_settlement::submit::rank_among_attesters;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 

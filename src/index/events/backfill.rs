@@ -10,8 +10,9 @@ use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
-use ditto_chain::internal::{Page, Pager, block_at, has_pruned_logs, is_filters_fault, yield_to_due_work};
-use ditto_chain::{LogEntry, LogFilter, Rpc, RpcError};
+use ditto_chain::{
+    LogEntry, LogFilter, Page, Pager, Rpc, RpcError, block_at, has_pruned_logs, is_filters_fault, yield_to_due_work,
+};
 use ditto_sandbox::LOG_RANGE_BLOCKS;
 use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::Mutex;

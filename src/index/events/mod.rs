@@ -18,9 +18,8 @@ mod watches;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::internal::{has_pruned_logs, is_filters_fault, page_blocks};
-use ditto_chain::{Batcher, LogEntry, RpcError};
-use ditto_evaluator::internal::Position;
+use ditto_chain::{Batcher, LogEntry, RpcError, has_pruned_logs, is_filters_fault, page_blocks};
+use ditto_evaluator::Position;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, next_run};

@@ -3,8 +3,7 @@
 //! Used when the range is short, or when the trigger has more events than the index keeps.
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::internal::{Pager, batch_blocks, page_blocks, require_logs};
-use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
+use ditto_chain::{Batcher, LogEntry, LogFilter, Pager, RpcError, batch_blocks, page_blocks, require_logs};
 use ditto_sandbox::LOG_RANGE_BLOCKS;
 use ditto_workflow::registry::triggers::EventFilter;
 

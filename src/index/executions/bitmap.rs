@@ -8,8 +8,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{self, spentWordsCall};
-use ditto_chain::internal::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
-use ditto_chain::{Batcher, RpcError};
+use ditto_chain::{Batcher, MAX_SPENT_WORDS, RpcError, complete_spent_words, spent_words_call};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::task::{Region, WorkflowId};
 use tokio::sync::Semaphore;

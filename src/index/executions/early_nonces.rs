@@ -4,9 +4,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_chain::Rpc;
 use ditto_chain::bindings::EntryPoint::getNonceCall;
-use ditto_chain::internal::routine_calls;
+use ditto_chain::{Rpc, routine_calls};
 use parking_lot::Mutex;
 
 /// An account, and a key of its nonces in the EntryPoint.

@@ -13,8 +13,10 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
-use ditto_chain::internal::{batched_logs, page_blocks, yield_to_due_work};
-use ditto_chain::{Batcher, ContractsConfig, LogFilter, LogPage, LogPager, OutcomeDecoder, RpcError};
+use ditto_chain::{
+    Batcher, ContractsConfig, LogFilter, LogPage, LogPager, OutcomeDecoder, RpcError, batched_logs, page_blocks,
+    yield_to_due_work,
+};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Share;
 use ditto_protocol::userop::lane_of;

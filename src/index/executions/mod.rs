@@ -213,7 +213,7 @@ impl Executions {
                 }
             }
         };
-        let read = || ditto_evaluator::internal::predecessors(self.contracts.validator_module, predecessor_of);
+        let read = || ditto_evaluator::predecessors(self.contracts.validator_module, predecessor_of);
         self.predecessors.get_or_try_init(read).await.map(Vec::as_slice)
     }
 

@@ -3,8 +3,7 @@
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::EntryPoint::getNonceCall;
-use ditto_chain::internal::{DatedBlock, call_at};
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{DatedBlock, Request, Rpc, RpcError, call_at};
 use futures::future::try_join_all;
 
 /// Each round trip divides the blocks into this many parts.

@@ -6,7 +6,7 @@ use std::collections::{HashMap, HashSet};
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::Address;
-pub(super) use ditto_evaluator::internal::{Executed, Execution};
+pub(super) use ditto_evaluator::{Executed, Execution};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_runtime::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
 use parking_lot::Mutex;

@@ -10,8 +10,9 @@ use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
-use ditto_chain::internal::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call, yield_to_due_work};
-use ditto_chain::{Batcher, ContractsConfig, RpcError};
+use ditto_chain::{
+    Batcher, ContractsConfig, MAX_SPENT_WORDS, RpcError, complete_spent_words, spent_words_call, yield_to_due_work,
+};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_protocol::userop::nonce_keys;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256};
-use ditto_evaluator::internal::Trailer;
+use ditto_evaluator::Trailer;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_runtime::store::{ReadableTable, TableDefinition, WriteTransaction, Writer, redb};

@@ -5,8 +5,7 @@ use alloy::primitives::{Address, U64};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_chain::internal::batched_logs;
-use ditto_chain::{Batcher, ContractsConfig, Head, LogFilter, Request, RpcError};
+use ditto_chain::{Batcher, ContractsConfig, Head, LogFilter, Request, RpcError, batched_logs};
 use serde_json::json;
 
 use super::{Batch, Operation};

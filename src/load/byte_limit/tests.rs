@@ -1,7 +1,7 @@
 #![allow(clippy::unwrap_used)]
 
 use alloy::primitives::keccak256;
-use ditto_protocol::internal::BASE_ID;
+use ditto_protocol::BASE_ID;
 use serde_json::json;
 
 use super::*;

@@ -4,8 +4,7 @@ use std::fmt;
 
 use ditto_core::doctor::chain::Chains;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::announced_chains;
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{NetworkConfig, announced_chains};
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct MissingChain {
@@ -67,8 +66,7 @@ impl fmt::Display for MissingChain {
 #[cfg(test)]
 mod tests {
     use ditto_chain::ChainConfig;
-    use ditto_protocol::internal::adopt_founding_chains;
-    use ditto_protocol::network::{ChainChange, Change};
+    use ditto_protocol::network::{ChainChange, Change, adopt_founding_chains};
 
     use super::*;
 

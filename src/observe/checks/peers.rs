@@ -10,7 +10,7 @@ use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Network, PeerInfo, Role};
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::OperatorSet;
-use ditto_runtime::internal::{Condition, Wait};
+use ditto_runtime::{Condition, Wait};
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;

@@ -1,7 +1,7 @@
 //! Decides verdicts: compares a proposed task with this operator's own result.
 
 use alloy::primitives::B256;
-use ditto_protocol::internal::BatchSize;
+use ditto_protocol::BatchSize;
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::UserOperation;
 use ditto_protocol::verdict::{Reason, Verdict};
@@ -78,8 +78,8 @@ pub fn verdict(task: &Task, hash: B256, result: Option<&LocalResult>, planned: b
 mod tests {
     use super::*;
     use alloy::primitives::{Address, U256};
+    use ditto_protocol::CertificateCost;
     use ditto_protocol::evidence::{Observation, Observed};
-    use ditto_protocol::internal::CertificateCost;
     use ditto_protocol::network::Edition;
     use ditto_protocol::terms::Terms;
     use ditto_protocol::userop::nonce_keys;

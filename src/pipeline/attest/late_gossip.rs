@@ -103,7 +103,7 @@ pub async fn follow(mut reveal: Reveal, stop: CancellationToken) {
 impl Reveal {
     async fn check_votes(&self, head: Head) -> Result<(), RpcError> {
         let deadline = self.deadline.seconds(&self.rpc, self.attestation_center).await?;
-        let late = late_slots(&self.sent, head.timestamp, ditto_chain::internal::round_trip(&self.rpc));
+        let late = late_slots(&self.sent, head.timestamp, ditto_chain::round_trip(&self.rpc));
         let is_past_deadline = |slot| {
             self.schedule.start_seconds(slot).saturating_add(deadline) <= head.timestamp && !late.contains(&slot)
         };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use alloy::primitives::{B256, keccak256};
 use alloy::sol_types::{Revert, SolError};
 use ditto_chain::{Batcher, ContractsConfig};
-use ditto_evaluator::internal::{Built, Evaluation, Ran, Refusal};
+use ditto_evaluator::{Built, Evaluation, Ran, Refusal};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{ProofOfTask, WorkflowId};

@@ -7,18 +7,18 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::internal::{routine_call, slot_opens};
-use ditto_chain::{ChainConfig, ContractsConfig, Head, Heads, RpcError, SetError, SetReader, task_rule};
+use ditto_chain::{
+    ChainConfig, ContractsConfig, Head, Heads, RpcError, SetError, SetReader, routine_call, slot_opens, task_rule,
+};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::{Electorate, Eligibility};
 use ditto_protocol::election::performers;
-use ditto_protocol::internal::proposed_pins;
-use ditto_protocol::internal::{announced_chains, reads_chain};
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{NetworkConfig, announced_chains, reads_chain};
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_protocol::proposed_pins;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::terms::Terms;
 use ditto_runtime::stage::{Deadline, Outcome};
@@ -131,7 +131,7 @@ impl Opener {
     }
 
     pub(super) fn round_trip(&self, chain: u64) -> Duration {
-        ditto_chain::internal::round_trip(self.chains[&chain].rpc())
+        ditto_chain::round_trip(self.chains[&chain].rpc())
     }
 
     /// Opens a slot at these pins.

@@ -7,8 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 
-use ditto_chain::Rpc;
-use ditto_chain::internal::yield_to_due_work;
+use ditto_chain::{Rpc, yield_to_due_work};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;

@@ -15,10 +15,9 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_chain::internal::{head_arrival, unconfirmed_pin};
-use ditto_chain::{Head, Heads, Rpc, RpcError};
+use ditto_chain::{Head, Heads, Rpc, RpcError, head_arrival, unconfirmed_pin};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::{knows_rules, reads_chain};
+use ditto_protocol::network::{knows_rules, reads_chain};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
 

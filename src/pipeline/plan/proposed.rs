@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use ditto_chain::internal::yield_to_due_work;
+use ditto_chain::yield_to_due_work;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Reason;
 use ditto_workflow::registry::Workflow;

@@ -2,7 +2,7 @@
 
 use alloy::primitives::B256;
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::Run;
+use ditto_evaluator::Run;
 use ditto_protocol::paymaster::{Payer, Paymaster};
 use ditto_protocol::task::{ConsentTerms, Share, Task};
 use ditto_workflow::dry_run::{Trial, with_margin};

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::HashSet;
 
 use alloy::primitives::U256;
-use ditto_protocol::internal::CertificateCost;
+use ditto_protocol::CertificateCost;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::MAX_BATCHES;
 use ditto_protocol::task::{Task, TaskHashes};

@@ -7,9 +7,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::internal::{BatchSize, CertificateCost};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
+use ditto_protocol::{BatchSize, CertificateCost};
 
 use super::batches::{OwnTask, funded_tasks};
 use crate::pipeline::messages::{LocalResult, SlotContext};

@@ -6,9 +6,8 @@
 use std::collections::HashSet;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_chain::internal::CallSequence::{self, Step};
-use ditto_chain::internal::StepResult;
-use ditto_chain::{Batcher, RpcError};
+use ditto_chain::CallSequence::Step;
+use ditto_chain::{Batcher, CallSequence, RpcError, StepResult};
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::dry_run::DryRuns;
 use futures::TryFutureExt;

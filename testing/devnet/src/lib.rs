@@ -79,13 +79,9 @@ pub mod watch;
 pub mod workers;
 pub mod wrong_node;
 
-/// For the binary. Not covered by the compatibility promise.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::no_nodes::{NoNodesOptions, run as run_without_nodes};
-    pub use crate::proxy::{ProxyOptions, run as run_proxy};
-    pub use crate::reaction::show as show_reaction;
-}
+pub use no_nodes::{NoNodesOptions, run as run_without_nodes};
+pub use proxy::{ProxyOptions, run as run_proxy};
+pub use reaction::show as show_reaction;
 
 // Released names.
 #[doc(hidden)]

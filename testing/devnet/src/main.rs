@@ -2,7 +2,7 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 use ditto_devnet::options::Options;
-use ditto_devnet::{internal, limit, overload, run, workers};
+use ditto_devnet::{limit, overload, run, workers};
 
 // The description and the version are those of `Options`.
 #[derive(Parser)]
@@ -11,7 +11,7 @@ struct CommandLine {
     #[command(flatten)]
     options: Options,
     #[command(flatten)]
-    scripted: internal::NoNodesOptions,
+    scripted: ditto_devnet::NoNodesOptions,
     #[command(subcommand)]
     command: Option<Command>,
 }
@@ -19,7 +19,7 @@ struct CommandLine {
 #[derive(Subcommand)]
 enum Command {
     /// Serve a proxy with faults in front of a node, and print its URLs as a line of JSON.
-    Proxy(internal::ProxyOptions),
+    Proxy(ditto_devnet::ProxyOptions),
 }
 
 // The devnet itself needs few threads: most of the machine is for its child processes.
@@ -33,15 +33,15 @@ async fn main() -> ExitCode {
         .init();
     let CommandLine { options, scripted, command } = CommandLine::parse();
     let outcome = if let Some(Command::Proxy(proxy)) = command {
-        internal::run_proxy(proxy).await.map(|()| true)
+        ditto_devnet::run_proxy(proxy).await.map(|()| true)
     } else if scripted.no_nodes {
-        internal::run_without_nodes(options, &scripted).await.map(|()| true)
+        ditto_devnet::run_without_nodes(options, &scripted).await.map(|()| true)
     } else if options.find_limit {
         limit::find(&options).await
     } else if let Some(scripts) = options.measure_workers {
         workers::measure::show(&options, scripts).await
     } else if let Some(changes) = options.reaction {
-        internal::show_reaction(&options, changes.into()).await
+        ditto_devnet::show_reaction(&options, changes.into()).await
     } else if options.overload {
         overload::show(&options).await
     } else {

@@ -13,8 +13,7 @@ use ditto_core::secret::SecretSource;
 use ditto_core::telemetry::{LogConfig, LogFormat, TelemetryConfig};
 use ditto_operator::config::StakeConfig;
 use ditto_p2p::P2pConfig;
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{EditionStarts, NetworkConfig};
 use ditto_runtime::ports::free_port;
 use serde::Serialize;
 

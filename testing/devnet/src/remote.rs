@@ -46,7 +46,7 @@ async fn follow_late(
     let rpc = Arc::new(Rpc::new(CHAIN_ID, &config)?);
     let first = network.chain.provider.get_block_number().await?;
     proxy.change(|faults| faults.newest_block = Some(first));
-    let mut heads = ditto_chain::internal::subscribe_heads(rpc, &config, stop);
+    let mut heads = ditto_chain::subscribe_heads(rpc, &config, stop);
     tokio::spawn(async move {
         while heads.changed().await {
             let Some(head) = heads.latest() else { continue };

@@ -9,9 +9,9 @@ use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, Uint, keccak256}
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig, Head, Rpc};
-use ditto_operator::internal::Finish;
 use ditto_operator::observe::history::History;
 use ditto_operator::observe::slot_stats::SlotStats;
+use ditto_operator::pipeline::Finish;
 use ditto_operator::pipeline::build::Build;
 use ditto_operator::pipeline::messages::{Due, Simulated, SlotContext};
 use ditto_operator::pipeline::simulate::Runs;

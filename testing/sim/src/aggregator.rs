@@ -100,7 +100,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Aggregator> {
             contract: contracts.attestation_center,
             check: readiness.check("announcement"),
         };
-        ditto_core::internal::follow_for_submitting(follower, &directory, around.clone());
+        ditto_core::onchain_config::follow_for_submitting(follower, &directory, around.clone());
     }
     let checks = Checks {
         ledger: readiness.check("ledger"),

@@ -5,14 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use alloy::primitives::{B256, Bytes, keccak256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_evaluator::internal::waits_long;
+use ditto_evaluator::waits_long;
 use ditto_model::Action;
 use ditto_workflow::feeds::signed::FeedValue;
 use ditto_workflow::feeds::{Feed, Source};
-use ditto_workflow::internal::{takeover_of_events, takeover_with_parts};
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::options::Options;
+use ditto_workflow::registry::{Workflow, takeover_of_events, takeover_with_parts};
 
 use crate::chain::token::{Change, Refusal};
 use crate::chain::{AdminAction, Chain, FINALITY, SELECTIVE, SPONSOR, TARGET};

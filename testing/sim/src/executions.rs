@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Key, Trailer};
+use ditto_evaluator::{Key, Trailer};
 use ditto_model::{Effect, Execution, Part};
-use ditto_protocol::internal::added_chains;
+use ditto_protocol::network::added_chains;
 use ditto_protocol::proposal::BatchId;
 use ditto_sandbox::Outcome;
 

@@ -16,7 +16,7 @@ use std::fmt;
 use std::hash::{DefaultHasher, Hash};
 
 use alloy::primitives::{Address, B256, keccak256};
-use ditto_evaluator::internal::List;
+use ditto_evaluator::List;
 use ditto_p2p::Topic;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};

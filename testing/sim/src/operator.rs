@@ -148,7 +148,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
         let contract = contracts.attestation_center;
         let check = readiness.check("announcement");
         let follower = Follower { network, rpc: rpc.clone(), heads: target_heads.clone(), contract, check };
-        ditto_core::internal::follow_for_signing(follower, &config.state_dir, |_| (), stop.clone()).await;
+        ditto_core::onchain_config::follow_for_signing(follower, &config.state_dir, |_| (), stop.clone()).await;
     }
     rollback_guard::follow(
         journal.clone(),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use alloy::primitives::U256;
 use ditto_model::{Action, Block, Curator, Event, Execution, Fifth, History, Patience, Violation, Workflow};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::added_chains;
+use ditto_protocol::network::added_chains;
 use ditto_sandbox::Outcome;
 
 use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SPONSOR, TARGET};

@@ -8,19 +8,18 @@ use alloy::primitives::aliases::U48;
 use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::registry::WorkflowRegistry::{Trigger, Workflow, saveStateCall};
-use ditto_evaluator::internal::{Item, Key, List};
+use ditto_evaluator::{Item, Key, List};
 use ditto_model::{Filter, Payments, Schedule, Urgency, Version};
 use ditto_protocol::paymaster::{Paymaster, validatePaymasterUserOpCall};
 use ditto_sandbox::{Call, Outcome};
 use ditto_workflow::feeds::Source;
-use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::{Policy, Rule};
 use ditto_workflow::registry::crossing::CrossingOption;
-use ditto_workflow::registry::declared;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{
     Comparison, Condition, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading,
 };
+use ditto_workflow::registry::{RunOptions, declared};
 
 use crate::chain::exchange::{EXCHANGE, sellCall, settleCall, swapCall};
 use crate::chain::token::{TOKEN, transferCall};

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use alloy::primitives::{Address, Bytes, keccak256};
 use ditto_harness::proxy::Anvil;
-use ditto_protocol::internal::BASE_ID;
+use ditto_protocol::BASE_ID;
 use serde_json::{Value, json};
 
 use super::BINARY;

@@ -5,9 +5,9 @@ use std::fs;
 use ditto_chain::StoragePrice;
 use ditto_chain::storage_price::{PROBE, PROBE_GAS};
 use ditto_forks::{GAS_PRICE, Recorded, Transaction};
-use ditto_protocol::internal::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::terms::Terms;
+use ditto_protocol::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
 use revm::primitives::hardfork::SpecId::{self, AMSTERDAM, OSAKA};
 use revm::primitives::{U256, keccak256};
 

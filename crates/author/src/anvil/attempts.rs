@@ -2,7 +2,7 @@
 
 use alloy::primitives::{B256, U256, keccak256};
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::Evaluation;
+use ditto_evaluator::Evaluation;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;

@@ -8,7 +8,7 @@ use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::hook::DittoHook::handoverCall;
 use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder};
-use ditto_evaluator::internal::{Built, Code, Decided, Diagnostic, Evaluation, Join, MAX_ITEMS, Owed, Stop, Unknown};
+use ditto_evaluator::{Built, Code, Decided, Diagnostic, Evaluation, Join, MAX_ITEMS, Owed, Stop, Unknown};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
@@ -51,7 +51,7 @@ pub(crate) struct TestOptions {
     #[command(flatten)]
     feeds: FeedFlags,
     /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::internal::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
     overrides: Vec<(String, String)>,
     /// Print everything as JSON
     #[arg(long)]

@@ -1,6 +1,6 @@
 //! Says why a test has run nothing.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join, NotDue, Stop};
+use ditto_evaluator::{Code, Diagnostic, Join, NotDue, Stop};
 use ditto_protocol::clock::Slot;
 
 use crate::chain::history::Chains;

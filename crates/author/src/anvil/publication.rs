@@ -3,7 +3,7 @@
 use alloy::primitives::Address;
 use anyhow::{Context, bail, ensure};
 use ditto_chain::ChainConfig;
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
 

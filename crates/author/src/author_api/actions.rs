@@ -9,8 +9,8 @@
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::internal::Intent;
-use ditto_evaluator::internal::Code;
+use ditto_chain::Intent;
+use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use ditto_tx::Fees;

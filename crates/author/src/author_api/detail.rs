@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CallRule;
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use ditto_workflow::history::recent::Recent;

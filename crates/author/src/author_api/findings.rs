@@ -2,7 +2,7 @@
 //! only on request.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Code, Diagnostic, Severity};
+use ditto_evaluator::{Code, Diagnostic, Severity};
 use maud::{Markup, html};
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! The parts that all pages share.
 
 use alloy::primitives::{Address, B256};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Run;
 use maud::{DOCTYPE, Markup, html};

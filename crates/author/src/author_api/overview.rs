@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use alloy::primitives::Address;
 use ditto_chain::ChainConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Recent;
 use maud::{Markup, html};

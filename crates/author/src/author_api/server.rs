@@ -7,7 +7,7 @@ use axum::extract::{DefaultBodyLimit, Extension, Path, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Json};
 use axum::routing::{get, post};
-use ditto_core::internal::serve_http;
+use ditto_core::serve_http;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::health::Readiness;
 use serde_json::json;

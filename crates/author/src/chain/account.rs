@@ -4,8 +4,7 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_chain::internal::Intent;
-use ditto_chain::{Rpc, RpcError};
+use ditto_chain::{Intent, Rpc, RpcError};
 
 use crate::chain::owners::optional;
 use crate::chain::wallet;

@@ -6,8 +6,7 @@ use ditto_chain::{ChainConfig, Rpc, RpcError};
 use ditto_core::config;
 use ditto_core::onchain_config::{Announcement, AnnouncementError};
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{EditionStarts, NetworkConfig};
 use serde_json::{Value, json};
 
 use crate::chain::block::{Block, Rules};

@@ -2,9 +2,9 @@
 
 use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
+use ditto_protocol::Chain;
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::internal::{Chain, EditionStarts};
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::{Edition, EditionStarts, NetworkConfig};
 use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

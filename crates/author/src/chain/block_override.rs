@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use alloy::primitives::{B256, U64};
-use ditto_chain::internal::{Host, hosted};
-use ditto_chain::{Request, Rpc, RpcConfigError, RpcError};
+use ditto_chain::{Host, Request, Rpc, RpcConfigError, RpcError, hosted};
 use futures::future::{BoxFuture, join_all};
 use parking_lot::Mutex;
 use serde::Deserialize;

@@ -1,7 +1,6 @@
 //! Finds the block at which a search of logs has to begin.
 
-use ditto_chain::internal::block_at;
-use ditto_chain::{Rpc, RpcError};
+use ditto_chain::{Rpc, RpcError, block_at};
 use futures::future::join_all;
 
 use crate::chain::block::timestamp;

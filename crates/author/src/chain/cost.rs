@@ -3,12 +3,12 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::{Request, Rpc, RpcError, at};
-use ditto_evaluator::internal::{Built, Code, Diagnostic, Join};
-use ditto_protocol::internal::CertificateCost;
+use ditto_evaluator::{Built, Code, Diagnostic, Join};
+use ditto_protocol::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::userop::UserOperation;
-use ditto_workflow::internal::with_margin;
 use ditto_workflow::operation::{Draft, Prices};
+use ditto_workflow::with_margin;
 use serde_json::json;
 
 use crate::chain::block::{Block, Rules};

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, ensure};
-use ditto_chain::internal::released;
+use ditto_chain::released;
 use ditto_core::onchain_config::Announcement;
 
 use crate::chain::network::Network;

@@ -1,7 +1,7 @@
 //! Whether an operator has values for a workflow's feeds.
 
 use anyhow::Context;
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_workflow::feeds::{Missing, Source};
 use ditto_workflow::registry::Workflow;
 use serde::Serialize;

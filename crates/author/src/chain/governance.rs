@@ -2,8 +2,7 @@
 
 use alloy::primitives::Address;
 use ditto_chain::Rpc;
-use ditto_core::internal::{Noticed, deployer_of, noticed, noticed_on_l1, remaining_faults};
-use ditto_core::onchain_config::Announcement;
+use ditto_core::onchain_config::{Announcement, Noticed, deployer_of, noticed, noticed_on_l1, remaining_faults};
 use ditto_workflow::governance::{Pending, PendingSet};
 use serde::{Deserialize, Serialize};
 

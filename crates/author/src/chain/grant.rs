@@ -4,7 +4,7 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{SolCall, SolError};
 use ditto_chain::bindings::registry::WorkflowRegistry::Workflow;
 use ditto_chain::{Request, Rpc, RpcError, at};
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_sandbox_api::Call;
 use serde::Serialize;
 use serde_json::{Value, json};

@@ -1,11 +1,11 @@
 //! How far the base fee can rise before a workflow's funds, or the nodes' cap on a transaction's fee, stop its runs.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
-use ditto_protocol::internal::FeeCap;
-use ditto_workflow::internal::{RunOptions, with_margin};
+use ditto_evaluator::{Code, Diagnostic, Join};
+use ditto_protocol::FeeCap;
 use ditto_workflow::policy::Policy;
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{RunOptions, Workflow};
+use ditto_workflow::with_margin;
 
 use crate::chain::block::Block;
 use crate::chain::cost;

@@ -9,7 +9,7 @@ use alloy::sol_types::SolEvent;
 use anyhow::Context;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_evaluator::internal::{
+use ditto_evaluator::{
     AtSlot, Executed, Execution, History, Position, Trailer, Unknown, Window, Windows, suspending_reverts,
 };
 use ditto_protocol::clock::Slot;
@@ -18,9 +18,8 @@ use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_sandbox_api::Event;
-use ditto_workflow::internal::finality;
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
-use ditto_workflow::registry::{Publication, REVERTS, Workflow};
+use ditto_workflow::registry::{Publication, REVERTS, Workflow, finality};
 use futures::lock::Mutex;
 use serde_json::json;
 

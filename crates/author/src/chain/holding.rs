@@ -6,7 +6,7 @@ use std::sync::Arc;
 use alloy::primitives::Bytes;
 use alloy::rpc::types::Log;
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_sandbox_api::event::{Event, first_events};
 use ditto_workflow::registry::triggers::{Condition, EventFilter, Trigger};
 use serde::Serialize;

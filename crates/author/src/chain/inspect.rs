@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::internal::{Code, Diagnostic, Past as EvaluatedPast, last_chance, rendered, suspending_reverts};
+use ditto_evaluator::{Code, Diagnostic, Past as EvaluatedPast, last_chance, rendered, suspending_reverts};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Bytes, U256};
 use ditto_chain::{Request, Rpc, RpcError, at};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use serde_json::json;
 
 use crate::chain::block::Block;

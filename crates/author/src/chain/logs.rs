@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use alloy::rpc::types::{Filter, Log};
-use ditto_chain::internal::{Page, Pager};
-use ditto_chain::{LogFilter, Rpc, RpcError};
+use ditto_chain::{LogFilter, Page, Pager, Rpc, RpcError};
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -6,8 +6,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{B256, U64};
 use anyhow::{Context, bail};
-use ditto_chain::internal::block_at;
-use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Request, Rpc, RpcConfigError, RpcLimits};
+use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Request, Rpc, RpcConfigError, RpcLimits, block_at};
 use serde_json::json;
 
 use crate::chain::block::Block;

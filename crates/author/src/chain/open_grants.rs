@@ -3,9 +3,9 @@
 
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
+use ditto_chain::Intent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{isInitializedCall, sessionKeysOfCall};
-use ditto_chain::internal::Intent;
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::task::WorkflowId;
 use futures::TryFutureExt;
 use futures::future::try_join_all;

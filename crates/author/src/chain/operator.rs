@@ -8,7 +8,7 @@ use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
 use ditto_chain::{Request, RpcError};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_workflow::history::recent::Run;
 use serde::Deserialize;
@@ -144,7 +144,7 @@ mod tests {
             runs: states.iter().map(run).collect(),
             failing_checks: checks.iter().map(|check| (*check).into()).collect(),
         };
-        ditto_evaluator::internal::rendered(&report.problems())
+        ditto_evaluator::rendered(&report.problems())
     }
 
     #[test]

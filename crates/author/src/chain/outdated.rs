@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::{Address, B256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{Rpc, RpcError};
-use ditto_protocol::internal::Chain;
+use ditto_protocol::Chain;
 use ditto_workflow::feeds::Source;
-use ditto_workflow::internal::zone_correction;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{TIME_ZONE_DATA, Trigger};
+use ditto_workflow::registry::zone_correction;
 
 use crate::model::units::date;
 

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::Ordering;
 
-use ditto_evaluator::internal::{
+use ditto_evaluator::{
     AtSlot, Decided, History, NotDue, Owed, Past, Stop, Unknown, last_chance, open_slots, pace, pause_ends,
 };
 use ditto_protocol::clock::Slot;

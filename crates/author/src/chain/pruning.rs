@@ -39,7 +39,7 @@ pub(super) async fn has_pruned(network: &Network) -> bool {
 
 /// Whether the endpoint omits logs that the headers from block `first` on show.
 pub(super) async fn omits_logs(rpc: &Rpc, first: u64, head: u64) -> Result<bool, RpcError> {
-    ditto_chain::internal::omits_logs(rpc, first..head.saturating_sub(LATE_BLOCKS)).await
+    ditto_chain::omits_logs(rpc, first..head.saturating_sub(LATE_BLOCKS)).await
 }
 
 #[cfg(test)]

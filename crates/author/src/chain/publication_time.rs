@@ -5,7 +5,7 @@ use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowPublished, countCall, workflowOfCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::enabledAtCall;
 use ditto_chain::{Request, RpcError};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 

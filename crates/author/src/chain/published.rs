@@ -5,26 +5,24 @@ use anyhow::{Context, bail};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_evaluator::internal::{Code, Diagnostic, Join, rendered};
+use ditto_evaluator::{Code, Diagnostic, Join, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::curated::Follow;
-use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::{self, Policy};
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Limit, Trigger};
-use ditto_workflow::registry::{Publication, Workflow};
+use ditto_workflow::registry::{Publication, RunOptions, Workflow};
 
 use crate::chain::block::Block;
-use crate::chain::cost;
 use crate::chain::following::{Following, content, policies};
 use crate::chain::network::Network;
 use crate::chain::publication_time::{exact, session_opened};
 use crate::chain::read_error::ReadError;
-use crate::chain::spent;
 use crate::chain::sponsor::Sponsor;
+use crate::chain::{cost, spent};
 use crate::model::amount::Amount;
 use crate::model::due_dates::DueDates;
 use crate::model::manifest::{Demand, FollowedPolicy};
@@ -512,7 +510,7 @@ impl Following {
 #[cfg(test)]
 mod tests {
     use alloy::primitives::Uint;
-    use ditto_protocol::internal::EditionStarts;
+    use ditto_protocol::network::EditionStarts;
 
     use super::*;
     use crate::chain::block::Rules;

@@ -3,9 +3,8 @@
 
 use alloy::primitives::{B256, U256};
 use alloy::rpc::types::Log;
-use ditto_chain::Rpc;
 use ditto_chain::bindings::registry::WorkflowRegistry::isCancelledCall;
-use ditto_chain::internal::call_at;
+use ditto_chain::{Rpc, call_at};
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 

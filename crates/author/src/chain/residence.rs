@@ -5,7 +5,7 @@ use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     isInitializedCall, predecessorCall, sessionKeysOfCall,
 };
-use ditto_evaluator::internal::predecessors;
+use ditto_evaluator::predecessors;
 
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;

@@ -1,6 +1,6 @@
 //! What a workflow's reverted operations mean for its next attempt: a pause, or a budget that they have spent.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join, pause_ends};
+use ditto_evaluator::{Code, Diagnostic, Join, pause_ends};
 use ditto_protocol::clock::Slot;
 
 use crate::chain::network::Network;

@@ -1,9 +1,9 @@
 //! The gas that a run needs from its payer and from a transaction, whatever the fee.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Built, lone_gas};
-use ditto_protocol::internal::{Chain, FeeCap};
+use ditto_evaluator::{Built, lone_gas};
 use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::{Chain, FeeCap};
 
 use crate::chain::block::Block;
 use crate::chain::cost;

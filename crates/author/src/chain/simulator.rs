@@ -12,12 +12,12 @@ use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, isInitializedCall, revisionOfCall};
 use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, StoragePrice, at};
-use ditto_evaluator::internal::Simulator;
+use ditto_evaluator::Simulator;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::lane_key;
-use ditto_workflow::internal::{Metered, Trial};
 use ditto_workflow::policy::{Breach, Policy};
+use ditto_workflow::{Metered, Trial};
 use serde_json::{Map, Value, json};
 
 use crate::chain::block::Block;
@@ -141,7 +141,7 @@ impl Simulator for Assumed<'_> {
     }
 
     async fn is_crowded(&self) -> Result<bool, RpcError> {
-        ditto_chain::internal::is_crowded(self.rpc, self.block.hash).await
+        ditto_chain::is_crowded(self.rpc, self.block.hash).await
     }
 
     async fn storage_price(&self) -> Result<StoragePrice, RpcError> {

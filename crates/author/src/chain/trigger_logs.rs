@@ -4,8 +4,7 @@
 //! most 512 pages. Older events are unknown, whether they have expired or still wait for another trigger.
 
 use alloy::rpc::types::Log;
-use ditto_chain::internal::{Pager, page_blocks};
-use ditto_chain::{LogFilter, Rpc};
+use ditto_chain::{LogFilter, Pager, Rpc, page_blocks};
 use ditto_workflow::registry::triggers::EventFilter;
 
 use crate::chain::cache::{self, Key};

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::{Request, Rpc, RpcError, at};
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::edition::Edition;
 use serde_json::json;
 
@@ -201,7 +201,7 @@ pub(crate) async fn code(rpc: &Rpc, address: Address, block: B256) -> Result<Byt
 
 #[cfg(test)]
 mod tests {
-    use ditto_protocol::internal::EDITIONS;
+    use ditto_protocol::edition::EDITIONS;
 
     use super::*;
 

@@ -25,7 +25,7 @@ pub struct BuildOptions {
     #[arg(long)]
     pub json: bool,
     /// Set one key of the manifest, such as `publish=compiled`. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::internal::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
 }
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 use ditto_sandbox_api::job::{Input, Job};
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
@@ -15,8 +15,7 @@ use crate::model::decoder::Decoder;
 use crate::model::project::{Declared, EDITION, MAX_UPLOAD, Project};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, due, limits, publication, schedule};
-use crate::system::println;
-use crate::system::{compile_module_of, now_ms};
+use crate::system::{compile_module_of, now_ms, println};
 use crate::trial::compile::build;
 use crate::trial::explain::{Facts, explain};
 use crate::trial::hazards::{self, Hazard, Severity};
@@ -33,7 +32,7 @@ pub struct CheckOptions {
     #[arg(long)]
     pub json: bool,
     /// Set one key of the manifest. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::internal::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
 }
 

@@ -4,7 +4,7 @@
 use alloy::primitives::U256;
 use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
@@ -16,13 +16,12 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::permissions::Permissions;
-use crate::chain::pruning;
 use crate::chain::published::times;
 use crate::chain::read_error::ReadError;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::sponsor::Sponsor;
-use crate::chain::{governance, operator};
+use crate::chain::{governance, operator, pruning};
 use crate::commands::items_csv::{self, CsvFlag};
 use crate::model::amount::Amount;
 use crate::model::outcome::Attempt;

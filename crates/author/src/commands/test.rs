@@ -1,7 +1,7 @@
 //! `workflow test`: executes what is due on the developer's anvil.
 
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::internal::Severity;
+use ditto_evaluator::Severity;
 
 use crate::anvil::execution::{self, Outcome, Report, TestOptions};
 use crate::model::units::{counted, date};

@@ -7,7 +7,7 @@ use alloy::dyn_abi::{DynSolType, DynSolValue, EventExt, FunctionExt, JsonAbiExt}
 use alloy::json_abi::{Error, Event, Function, Param};
 use alloy::primitives::{B256, I256, U256, hex};
 use alloy::sol_types::{Panic, Revert, SolError};
-use ditto_chain::internal::refusal_in_words;
+use ditto_chain::refusal_in_words;
 use ditto_workflow::policy::Rule;
 use serde_json::Value;
 

@@ -112,7 +112,7 @@ pub(crate) fn published(kind: u8, data: &[u8], decoder: &Decoder) -> String {
     match Trigger::parse(kind, data) {
         Ok(Trigger::Cron(_)) => format!("by the clock: {} (UTC)", String::from_utf8_lossy(data)),
         Ok(Trigger::Calendar(calendar)) => {
-            let rules = ditto_workflow::internal::declared_rules(&calendar).map(|rules| format!("={rules}"));
+            let rules = ditto_workflow::registry::declared_rules(&calendar).map(|rules| format!("={rules}"));
             format!("by the clock: {} ({}{})", calendar.fields(), calendar.zone(), rules.unwrap_or_default())
         }
         Ok(Trigger::Interval { every: 1, .. }) => EVERY_SLOT.to_owned(),

@@ -7,12 +7,11 @@ use chrono::{DateTime, Utc};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::network::Edition;
-use ditto_workflow::internal::local_time;
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::{Done, Pace};
 use ditto_workflow::registry::triggers::{
     Calendar, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, PublishedTrigger, Trigger,
 };
+use ditto_workflow::registry::{Workflow, local_time};
 
 use crate::model::manifest::Manifest;
 use crate::model::publication;

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::Diagnostic;
 use ditto_sandbox_api::outcome::Outcome;
 
 use crate::model::units::counted;

@@ -7,13 +7,12 @@ use alloy::sol_types::SolValue;
 use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
 use ditto_protocol::task::WorkflowId;
-use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::{Policy, Rule, rule_of_paymaster};
 use ditto_workflow::registry::crossing::CrossingOption;
-use ditto_workflow::registry::options;
 use ditto_workflow::registry::triggers::{
     EventFilter, KIND_INTERVAL, KIND_LIMIT, MAX_TRIGGERS, PublishedTrigger, Trigger,
 };
+use ditto_workflow::registry::{RunOptions, options};
 
 use crate::model::document::{self, Options, TriggerKind};
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, OnFailure, TriggerTable, selector};
@@ -431,7 +430,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use alloy::primitives::{U256, hex};
-    use ditto_protocol::internal::EDITIONS;
+    use ditto_protocol::edition::EDITIONS;
     use ditto_workflow::registry::triggers::KIND_CRON;
 
     use super::*;

@@ -1,9 +1,9 @@
 //! The manifest's keys for runs that must not wait: `tip`, `spare_call_gas`, `after_reverts` and `drain_events`.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::network::Edition;
-use ditto_workflow::internal::RunOptions;
+use ditto_workflow::registry::RunOptions;
 
 use crate::model::amount::Amount;
 use crate::model::manifest::{AfterReverts, Manifest, ManifestError};

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use alloy::primitives::Address;
 use anyhow::{Context, ensure};
-use ditto_chain::ContractsConfig;
-use ditto_chain::internal::{Host, hosted};
+use ditto_chain::{ContractsConfig, Host, hosted};
+use ditto_protocol::Chain;
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::internal::{Chain, EDITIONS, EditionStarts, edition_number};
-use ditto_protocol::network::Edition;
+use ditto_protocol::edition::{EDITIONS, edition_number};
+use ditto_protocol::network::{Edition, EditionStarts};
 use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
 

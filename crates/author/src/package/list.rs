@@ -1,7 +1,7 @@
 //! An account's workflows, as `listWorkflows` returns them.
 
 use alloy::primitives::Address;
-use ditto_evaluator::internal::{Code, Diagnostic, Severity};
+use ditto_evaluator::{Code, Diagnostic, Severity};
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::options::for_script;
 use serde::Deserialize;

@@ -21,7 +21,7 @@ use std::sync::Arc;
 use alloy::primitives::Bytes;
 use anyhow::Context;
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::Diagnostic;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

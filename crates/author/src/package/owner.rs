@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, U256};
 use anyhow::{bail, ensure};
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::policy;
 use serde::Deserialize;

@@ -2,8 +2,8 @@
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::internal::Intent;
-use ditto_evaluator::internal::Diagnostic;
+use ditto_chain::Intent;
+use ditto_evaluator::Diagnostic;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, U256};
 use anyhow::{bail, ensure};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_workflow::policy;
 use ditto_workflow::registry::Workflow;
 use futures::future::join_all;

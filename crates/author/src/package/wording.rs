@@ -1,6 +1,6 @@
 //! Renders diagnostics for a dapp's users, who have no commands.
 
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::Diagnostic;
 
 /// The diagnostics with the remedies for a dapp, each once.
 pub(super) fn for_dapp(diagnostics: impl IntoIterator<Item = Diagnostic>) -> Vec<Diagnostic> {
@@ -30,7 +30,7 @@ pub(super) fn sentence(diagnostic: &Diagnostic) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ditto_evaluator::internal::{Code, Join};
+    use ditto_evaluator::{Code, Join};
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use alloy::primitives::U256;
 use anyhow::ensure;
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Options;
 

@@ -4,7 +4,7 @@
 //! stays open while another workflow of the account uses it.
 
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeSessionCall;
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 

@@ -1,8 +1,7 @@
 //! Makes an account's calls without an operation.
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_chain::internal::Intent;
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{Intent, Request, Rpc, RpcError, at};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
 use serde_json::json;

@@ -5,9 +5,9 @@
 
 use alloy::primitives::{Address, U256};
 use anyhow::{bail, ensure};
+use ditto_chain::Intent;
 use ditto_chain::bindings::registry::WorkflowRegistry::cancelCall;
-use ditto_chain::internal::Intent;
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy;
 use serde_json::{Value, json};

@@ -6,8 +6,7 @@
 use alloy::primitives::{B256, U64};
 use alloy::sol_types::{SolCall, SolError};
 use ditto_chain::bindings::registry::WorkflowRegistry::{DeploymentFailed, publishCodeCall, publishPolicyCall};
-use ditto_chain::internal::Intent;
-use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
+use ditto_chain::{Intent, Request, Rpc, RpcError, StoragePrice};
 use ditto_protocol::network::NetworkConfig;
 use serde::Deserialize;
 use serde_json::json;

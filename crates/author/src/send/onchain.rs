@@ -6,7 +6,7 @@ use anyhow::{bail, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{ContractsConfig, Rpc, RpcError};
-use ditto_evaluator::internal::{Code, Join};
+use ditto_evaluator::{Code, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::options::Successes;
 use futures::future::try_join_all;

@@ -97,7 +97,7 @@ pub struct PublishOptions {
     #[arg(long)]
     pub json: bool,
     /// Set one key of the manifest. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::internal::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
 }
 

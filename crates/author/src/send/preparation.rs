@@ -8,7 +8,7 @@ use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{ContractsConfig, Rpc};
-use ditto_evaluator::internal::{Code, Diagnostic, rendered};
+use ditto_evaluator::{Code, Diagnostic, rendered};
 use ditto_tx::sender::{Payer, Sender};
 use serde_json::json;
 
@@ -19,9 +19,8 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::chain::open_grants::{self, OpenGrant};
-use crate::chain::pruning;
 use crate::chain::wallet::{self, Wallet};
-use crate::chain::{following, rehearsal, sdk};
+use crate::chain::{following, pruning, rehearsal, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{Form, Manifest};
 use crate::model::project::Project;
@@ -37,11 +36,8 @@ use crate::send::preview::Preview;
 use crate::send::steps::Steps;
 use crate::send::{network_override, operation, owner, renewal};
 use crate::system::PROGRAM;
-use crate::trial::ScriptRunner;
-use crate::trial::attempt;
 use crate::trial::compile::build;
-use crate::trial::expected;
-use crate::trial::hazards;
+use crate::trial::{ScriptRunner, attempt, expected, hazards};
 
 /// The key that signs the account's operation, and the one that sends the transactions.
 pub(crate) struct Keys {

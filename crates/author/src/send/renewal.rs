@@ -1,6 +1,6 @@
 //! Finds published versions that equal the wanted one, but keep an earlier edition's SDK or rules. Only a new publication changes that.
 
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::Diagnostic;
 use ditto_protocol::task::WorkflowId;
 
 use crate::chain::network::Network;

@@ -1,7 +1,7 @@
 //! Tells the owner what follows a revert: how often the run is repeated, what that may cost, and what the budgets allow.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::MOST_REVERTS;
+use ditto_evaluator::MOST_REVERTS;
 use ditto_workflow::registry::REVERTS;
 
 use crate::model::amount::Amount;

@@ -4,7 +4,7 @@ use alloy::primitives::Address;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     MAX_SESSIONSCall, sessionKeysOfCall, sessionOfCall,
 };
-use ditto_evaluator::internal::{Code, Join};
+use ditto_evaluator::{Code, Join};
 use futures::future::try_join_all;
 
 use crate::chain::inspect;

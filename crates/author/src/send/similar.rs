@@ -4,7 +4,7 @@
 //! [`super::twins`] finds those that certainly do the same, which `--yes` does not accept without `--beside`. This is
 //! only a hint.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::policy;
 
 use crate::chain::index::Publication;

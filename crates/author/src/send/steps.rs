@@ -6,9 +6,8 @@ use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry::DeploymentFailed;
 use ditto_chain::{Rpc, RpcError, StoragePrice};
 use ditto_sandbox_api::Call;
-use ditto_tx::Fees;
-use ditto_tx::internal::Pool;
 use ditto_tx::sender::{Intent, Payer, TRANSACTION_GAS};
+use ditto_tx::{Fees, Pool};
 use serde_json::json;
 
 use crate::chain::network::Network;

@@ -7,11 +7,10 @@
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::recordsCursorsCall;
-use ditto_evaluator::internal::{Code, Diagnostic, Join, Past, waits_long};
+use ditto_evaluator::{Code, Diagnostic, Join, Past, waits_long};
 use ditto_protocol::task::WorkflowId;
-use ditto_workflow::internal::{takeover_of_events, takeover_with_parts};
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::{Successes, Takeover};
+use ditto_workflow::registry::{Workflow, takeover_of_events, takeover_with_parts};
 
 use crate::chain::executions::Ended;
 use crate::chain::history::Chains;

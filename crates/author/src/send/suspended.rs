@@ -1,7 +1,7 @@
 //! Finds published versions that operators have suspended because their last operations reverted. Publishing the same
 //! workflow again resumes it.
 
-use ditto_evaluator::internal::suspending_reverts;
+use ditto_evaluator::suspending_reverts;
 use ditto_protocol::task::WorkflowId;
 
 use crate::chain::network::Network;

@@ -2,7 +2,7 @@
 //! author who copies a directory or renames a workflow would pay twice.
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::options::for_script;
 use serde_json::Value;

@@ -9,7 +9,7 @@ mod wasm;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_core::config::{ConfigError, Layers};
 // This module is the crate's facade for `ditto_system`, whose items differ between the targets.
-pub(crate) use ditto_system::internal::*;
+pub(crate) use ditto_system::*;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use native::{PROGRAM, compile_module_of, program_dirs, replace, run, trace};
 #[cfg(target_family = "wasm")]

@@ -6,7 +6,7 @@ use std::path::Path;
 use ditto_chain::{Request, Rpc};
 use ditto_sandbox_api::Edition;
 use ditto_sandbox_api::outcome::Outcome;
-use ditto_system::internal::{host, rename, write};
+use ditto_system::{host, rename, write};
 use serde_json::json;
 
 use super::{Output, TracedCall};
@@ -32,7 +32,7 @@ pub(crate) fn program_dirs() -> Vec<std::path::PathBuf> {
 /// The host compiles with esbuild, for the newest edition.
 pub(crate) fn compile_module_of(_: Edition, code: &str, brackets: u32) -> std::result::Result<String, Outcome> {
     let refused = |message| Err(Outcome::Threw { message, line: None });
-    if ditto_sandbox_api::internal::nests_deeper(code, brackets) {
+    if ditto_sandbox_api::nests_deeper(code, brackets) {
         return refused(format!("SyntaxError: the code nests deeper than {brackets} brackets"));
     }
     host(&json!(["compile", code])).unwrap_or_else(|error| refused(error.to_string()))

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::{Rpc, RpcError};
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
-use ditto_workflow::internal::with_margin;
 use ditto_workflow::policy::Policy;
+use ditto_workflow::with_margin;
 
 use crate::chain::block::{Block, Rules};
 use crate::chain::cost;

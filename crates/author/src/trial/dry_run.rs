@@ -1,6 +1,6 @@
 //! A dry run's report, with its diagnostics.
 
-use ditto_evaluator::internal::{Built, Code, Diagnostic, Join};
+use ditto_evaluator::{Built, Code, Diagnostic, Join};
 
 use crate::chain::run_gas::RunGas;
 use crate::model::manifest::Refuser;

@@ -7,7 +7,7 @@ use alloy::primitives::U256;
 use anyhow::Context;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::isSpentCall;
 use ditto_chain::{Request, Rpc, RpcError, at};
-use ditto_evaluator::internal::{Code, Diagnostic, History, NotDue, Owed, Past, Stop, Unknown};
+use ditto_evaluator::{Code, Diagnostic, History, NotDue, Owed, Past, Stop, Unknown};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;

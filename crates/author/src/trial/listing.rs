@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, B256};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::REVERTS;
 use futures::{StreamExt, stream};

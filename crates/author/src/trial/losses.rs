@@ -1,6 +1,6 @@
 //! Finds what a workflow has skipped or given up lately: items, events and due times.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join, Key, Owed, Progress, Unknown};
+use ditto_evaluator::{Code, Diagnostic, Join, Key, Owed, Progress, Unknown};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::event::{Event, next_run};

@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 use std::time::Duration;
 
 use ditto_core::terminal::with_causes;
-use ditto_evaluator::internal::{Owed, Progress, Unknown, walk_run};
+use ditto_evaluator::{Owed, Progress, Unknown, walk_run};
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;
 use ditto_workflow::registry::declared_calls;

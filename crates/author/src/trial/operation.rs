@@ -7,7 +7,7 @@ use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, StoragePrice, at};
-use ditto_evaluator::internal::{Code, may_return_false};
+use ditto_evaluator::{Code, may_return_false};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
 use serde_json::json;

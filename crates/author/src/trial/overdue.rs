@@ -1,6 +1,6 @@
 //! The time after which an owed run is overdue, and the report of such a run.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 
 use crate::chain::network::Network;
 use crate::model::units::date;

@@ -11,7 +11,7 @@ use alloy::primitives::Address;
 use anyhow::bail;
 use clap::Args;
 use ditto_chain::Rpc;
-use ditto_evaluator::internal::{Code, Diagnostic, LONGEST_WAIT_DAYS, List, rendered, waits_long};
+use ditto_evaluator::{Code, Diagnostic, LONGEST_WAIT_DAYS, List, rendered, waits_long};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
@@ -75,7 +75,7 @@ pub struct RunOptions {
     #[arg(long)]
     pub json: bool,
     /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::internal::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
 }
 

@@ -4,7 +4,7 @@
 use alloy::primitives::Address;
 use ditto_chain::{ChainConfig, RpcUrl};
 use ditto_executor::contracts::DittoEntryPoint::protocolFeesCall;
-use ditto_executor::internal::entry_point_at;
+use ditto_executor::entry_point_at;
 
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;

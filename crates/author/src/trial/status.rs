@@ -3,14 +3,13 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
-use ditto_chain::internal::BlockSpace;
-use ditto_evaluator::internal::{Code, Diagnostic, Severity, rendered};
+use ditto_chain::{BlockSpace, RpcError};
+use ditto_evaluator::{Code, Diagnostic, Severity, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Run;
-use ditto_workflow::internal::RunOptions;
+use ditto_workflow::registry::RunOptions;
 use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::state::Store;
 use serde::Serialize;

@@ -44,7 +44,7 @@ pub(crate) struct TestEngine {
 impl TestEngine {
     async fn read(&self, request: &ReadRequest) -> anyhow::Result<ReadAnswer> {
         let (node, pin) = self.chains.get(&request.chain_id).context("the chain is not configured")?;
-        Ok(ditto_workflow::internal::answer_read(node, &request.read()?, pin).await?)
+        Ok(ditto_workflow::answer_read(node, &request.read()?, pin).await?)
     }
 }
 

@@ -2,8 +2,7 @@
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::address;
-use ditto_chain::internal::{ContractCall, routine_reads};
-use ditto_chain::{Answer, Batcher, LogFilter, RpcError};
+use ditto_chain::{Answer, Batcher, ContractCall, LogFilter, RpcError, routine_reads};
 use futures::future::join_all;
 
 use super::*;

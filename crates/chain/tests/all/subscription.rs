@@ -1,7 +1,6 @@
 //! New blocks arrive by subscription, and a block at a pin's exact time can be the pin.
 
-use ditto_chain::Heads;
-use ditto_chain::internal::unconfirmed_pin;
+use ditto_chain::{Heads, unconfirmed_pin};
 use ditto_support::anvil::Anvil;
 use ditto_support::wait::eventually;
 use futures::FutureExt;
@@ -26,7 +25,7 @@ async fn blocks_arrive_without_polling_also_after_a_restart_of_the_node() {
     let ws = [&plain.url, &anvil.url].map(|url| url.replace("http", "ws").into()).into();
     let config = ChainConfig { poll_ms: 3_600_000, ws: Some(ws), ..ChainConfig::new(vec![anvil.url.as_str().into()]) };
     let rpc = rpc(&config);
-    let mut heads = ditto_chain::internal::subscribe_heads(rpc.clone(), &config, stop.clone());
+    let mut heads = ditto_chain::subscribe_heads(rpc.clone(), &config, stop.clone());
     assert!(heads.changed().await);
     for since in [2_000, 5_000] {
         let mut time = since;
@@ -70,7 +69,7 @@ async fn two_nodes(poll_ms: u64) -> (Heads, [Arc<Rpc>; 2], impl Sized) {
     let [polled, announcing] = nodes.each_ref().map(|node| ChainConfig::new(vec![node.url.as_str().into()]));
     let config = ChainConfig { poll_ms, ws: Some(announcing.rpc.clone()), ..polled.clone() };
     let stop = CancellationToken::new();
-    let mut heads = ditto_chain::internal::subscribe_heads(rpc(&config), &config, stop.clone());
+    let mut heads = ditto_chain::subscribe_heads(rpc(&config), &config, stop.clone());
     assert!(heads.changed().await);
     (heads, [rpc(&polled), rpc(&announcing)], (nodes, stop.drop_guard()))
 }
@@ -110,7 +109,7 @@ async fn subscribed_with_polls(block_seconds: u64) -> (Heads, Arc<Rpc>, Proxy, [
     let config = ChainConfig { ws: Some(vec![nodes[1].url.as_str().into()]), ..config(&[&polled]) };
     let rpc = rpc(&config);
     let stop = CancellationToken::new();
-    let heads = ditto_chain::internal::subscribe_heads(rpc.clone(), &config, stop.clone());
+    let heads = ditto_chain::subscribe_heads(rpc.clone(), &config, stop.clone());
     let mut seconds = 0;
     // The announcing node gets each block first.
     let has_arrived = async || {

@@ -35,6 +35,8 @@ mod tests;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod urls;
 
+pub use self::duration::duration_seconds;
+pub use self::key_value::parse_key_value;
 use std::path::Path;
 
 use serde::de::DeserializeOwned;

@@ -7,7 +7,7 @@
 //!
 //! Without a preset, the values that are no rules of the network apply to each configured chain.
 
-use ditto_protocol::internal::{CHAINS, Chain};
+use ditto_protocol::{CHAINS, Chain};
 use serde_json::{Value, json};
 
 use super::{ConfigError, Layers, Origin};

@@ -6,8 +6,9 @@ use std::time::{Duration, Instant};
 
 use alloy::eips::eip7825::MAX_TX_GAS_LIMIT_OSAKA;
 use alloy::primitives::{Address, B256, Bytes, U64, bytes};
-use ditto_chain::internal::{Obstacle, obstacle};
-use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Head, OwnCalls, Request, Rpc, RpcError, at, still};
+use ditto_chain::{
+    CallsAt, ChainConfig, ContractsConfig, Head, Obstacle, OwnCalls, Request, Rpc, RpcError, at, obstacle, still,
+};
 use futures::future::join_all;
 use serde::Deserialize;
 use serde_json::json;

@@ -122,7 +122,7 @@ async fn read_at_depth(rpc: &Rpc, depth: u64) -> Result<(), RpcError> {
 mod tests {
     use std::sync::Arc;
 
-    use ditto_chain::internal::{Host, hosted};
+    use ditto_chain::{Host, hosted};
     use futures::future::BoxFuture;
     use serde_json::Value;
 

@@ -18,5 +18,6 @@ pub mod resolver;
 mod service;
 pub mod storage;
 
+pub use self::listener::Listener;
 pub use finding::{Finding, Findings, Status};
 pub use report::show;

@@ -58,7 +58,7 @@ fn check_grace(findings: &mut Findings, network: &NetworkConfig, seconds: u64, b
 fn is_immediate_pin(network: &NetworkConfig, chain: u64, timestamp: u64, lag: u64) -> bool {
     let is_pin_time =
         timestamp.saturating_add(lag).abs_diff(network.genesis_seconds).is_multiple_of(network.slot_seconds);
-    let has_unique_times = ditto_protocol::internal::Chain::by_id(chain).is_some_and(|chain| chain.has_unique_times());
+    let has_unique_times = ditto_protocol::Chain::by_id(chain).is_some_and(|chain| chain.has_unique_times());
     is_pin_time && has_unique_times && chain == network.target_chain && network.edition(u64::MAX).rules().checked_pins
 }
 

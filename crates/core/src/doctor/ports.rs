@@ -52,7 +52,7 @@ pub(super) async fn examine_p2p(
             None => findings.skip(SECTION, "p2p.listen", format!("{text} is not an address that can be tried")),
         }
     }
-    if let Err(error) = ditto_p2p::internal::has_name_server(p2p) {
+    if let Err(error) = ditto_p2p::has_name_server(p2p) {
         findings.fail(
             SECTION,
             "p2p.bootstrap",

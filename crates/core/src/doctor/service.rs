@@ -1,6 +1,6 @@
 //! Turns the readiness checks of a running service into findings.
 
-use ditto_runtime::internal::{Condition, Wait};
+use ditto_runtime::{Condition, Wait};
 use serde::Deserialize;
 
 use super::finding::Findings;

@@ -1,13 +1,11 @@
 //! Writes key files atomically, readable only by their owner, and never over an existing file. Files that root writes
 //! belong to the owner of the directory ([`ditto_runtime::owner`]).
 
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use crate::exposed::shown;
-use ditto_runtime::internal::write_atomically;
-use ditto_runtime::owner;
+use ditto_runtime::{owner, write_atomically};
 
 /// Why a key file was not written.
 #[derive(Debug, thiserror::Error)]

@@ -121,7 +121,7 @@ impl PasswordSource {
     }
 
     fn ask(&self, for_what: &str, prompt: &str) -> Result<Password, PasswordError> {
-        let typed = ditto_system::internal::read_password(prompt).map_err(PasswordError::Terminal)?;
+        let typed = ditto_system::read_password(prompt).map_err(PasswordError::Terminal)?;
         let typed = typed.ok_or_else(|| self.missing_error(for_what))?;
         Ok(Password(Zeroizing::new(typed)))
     }

@@ -9,7 +9,7 @@ use std::io::Read;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use ditto_system::internal as system;
+use ditto_system as system;
 use serde::{Deserialize, Serialize};
 use tracing::dispatcher::get_default;
 use tracing::subscriber::NoSubscriber;

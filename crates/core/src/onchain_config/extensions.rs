@@ -4,8 +4,7 @@
 use alloy::primitives::Address;
 #[cfg(not(target_family = "wasm"))]
 use alloy::transports::http::reqwest::Url;
-use ditto_protocol::internal::Route;
-use ditto_protocol::network::{Change, Changes, Later};
+use ditto_protocol::network::{Change, Changes, Later, Route};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -53,7 +52,7 @@ impl Extensions {
     /// Refuses credentials, and builders without TLS: governance could make nodes post to their private networks.
     #[cfg(not(target_family = "wasm"))]
     pub(super) fn check_builders(&self, chain: u64) -> Result<(), (String, String)> {
-        let is_local = ditto_protocol::internal::Chain::by_id(chain).is_some_and(|chain| chain.is_local());
+        let is_local = ditto_protocol::Chain::by_id(chain).is_some_and(|chain| chain.is_local());
         let problem = |url: &String| match url.parse::<Url>() {
             Ok(url) if !url.username().is_empty() || url.password().is_some() || url.query().is_some() => Some(
                 "has a user, password or query, which the announcement would publish; set it in each node's own table",

@@ -11,13 +11,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_chain::internal::next_opened;
-use ditto_chain::{Head, Heads, Rpc};
+use ditto_chain::{Head, Heads, Rpc, next_opened};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::{
-    EditionStarts, adopt_route, announced_route, await_route, knows_rules, set_rules_unknown_from,
+use ditto_protocol::network::{
+    EditionStarts, Later, NetworkConfig, adopt_route, announced_route, await_route, knows_rules, set_rules_unknown_from,
 };
-use ditto_protocol::network::{Later, NetworkConfig};
 use ditto_runtime::health::Check;
 use tokio_util::sync::CancellationToken;
 

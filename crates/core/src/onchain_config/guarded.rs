@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::{Change, Changes, Later, NetworkConfig};
+use ditto_protocol::network::{Change, Changes, EditionStarts, Later, NetworkConfig};
 use serde_json::{Value, json};
 
 use super::extensions::Addresses;

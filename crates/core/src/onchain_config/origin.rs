@@ -8,8 +8,7 @@ use alloy::primitives::{Address, B256, Bytes, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter::announcementCall;
 use ditto_chain::bindings::curators::DEPLOYER as CREATE2_PROXY;
-use ditto_chain::internal::released;
-use ditto_chain::{Rpc, RpcError};
+use ditto_chain::{Rpc, RpcError, released};
 
 use super::reads::call_if_supported;
 

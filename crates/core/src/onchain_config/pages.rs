@@ -7,8 +7,7 @@ use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::{Announced, OwnershipTransferred, announcedAtCall};
-use ditto_chain::internal::{Pager, block_at, call_at, page_blocks};
-use ditto_chain::{LogFilter, Rpc, RpcError};
+use ditto_chain::{LogFilter, Pager, Rpc, RpcError, block_at, call_at, page_blocks};
 
 use super::Announcement;
 #[cfg(not(target_family = "wasm"))]
@@ -83,7 +82,7 @@ impl<'a> Pages<'a> {
         // Only the test's side effect matters: old pages then avoid a pruned endpoint, if another one has them.
         #[cfg(not(target_family = "wasm"))]
         if rpc.width() > 1 {
-            drop(ditto_chain::internal::has_pruned_logs(rpc, first, head.number).await);
+            drop(ditto_chain::has_pruned_logs(rpc, first, head.number).await);
         }
         let before = self.pager.pages();
         let page = self.pager.last(rpc, head, &filter).await?;

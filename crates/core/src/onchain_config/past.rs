@@ -6,8 +6,7 @@
 use std::collections::BTreeSet;
 
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::{ChainChange, Change, Changes, Later, NetworkConfig};
+use ditto_protocol::network::{ChainChange, Change, Changes, EditionStarts, Later, NetworkConfig};
 use serde_json::json;
 
 use super::guarded::Rules;

@@ -5,17 +5,15 @@ use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::announcedAtCall;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revisionOfCall;
-use ditto_chain::internal::released;
-use ditto_chain::{Request, Rpc, RpcError, RpcUrl};
+use ditto_chain::{Request, Rpc, RpcError, RpcUrl, released};
 use ditto_protocol::network::Edition;
 
 use super::guarded::{Charges, NOTICE_SECONDS, Rules, charges};
 use super::origin::{Deployer, Review};
-use super::past;
 use super::reads::{Block, call_if_supported};
 use super::search::Depth;
 use super::validation::Announced;
-use super::{Announcement, AnnouncementError};
+use super::{Announcement, AnnouncementError, past};
 
 alloy::sol! {
     function obls() external view returns (address);

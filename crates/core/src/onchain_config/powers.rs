@@ -5,8 +5,7 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::predecessorCall;
-use ditto_chain::internal::released;
-use ditto_chain::{ContractsConfig, LogFilter, Rpc, RpcError};
+use ditto_chain::{ContractsConfig, LogFilter, Rpc, RpcError, released};
 
 use super::guarded::NOTICE_SECONDS;
 use super::reads::{Block, block_time, call_if_supported};

@@ -6,8 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
-use ditto_chain::internal::{Page, has_pruned_logs};
-use ditto_chain::{Rpc, RpcError};
+use ditto_chain::{Page, Rpc, RpcError, has_pruned_logs};
 use serde::{Deserialize, Serialize};
 
 use super::{Announcement, files};

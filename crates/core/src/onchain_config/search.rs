@@ -13,7 +13,7 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::{Announced, OwnershipTransferred};
 use ditto_chain::bindings::obls::OBLS;
 #[cfg(not(target_family = "wasm"))]
-use ditto_chain::internal::has_pruned_logs;
+use ditto_chain::has_pruned_logs;
 use ditto_chain::{Rpc, RpcError};
 
 use super::Announcement;

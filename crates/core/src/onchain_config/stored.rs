@@ -57,7 +57,7 @@ impl Announcement {
     /// As [`Self::stored`], at another block. Only the text and its time can change.
     #[cfg(not(target_family = "wasm"))]
     pub(super) async fn stored_again(&self, rpc: &std::sync::Arc<Rpc>, block: B256) -> Result<Self, AnnouncementError> {
-        use ditto_chain::internal::routine_call;
+        use ditto_chain::routine_call;
         let (text, announced_at) = futures::join!(
             routine_call(rpc, self.contract, &AttestationCenter::announcementCall {}, block),
             routine_call(rpc, self.contract, &AttestationCenter::announcedAtCall {}, block),

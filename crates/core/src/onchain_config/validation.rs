@@ -8,8 +8,8 @@ use ditto_chain::ChainConfig;
 #[cfg(not(target_family = "wasm"))]
 use ditto_p2p::P2pConfig;
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::internal::{EDITIONS, EditionStarts};
-use ditto_protocol::network::{Change, Changes, Edition, Later, NetworkConfig};
+use ditto_protocol::edition::EDITIONS;
+use ditto_protocol::network::{Change, Changes, Edition, EditionStarts, Later, NetworkConfig};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -8,6 +8,7 @@ pub mod fetch;
 mod screen;
 pub(crate) mod status_line;
 
+pub use self::status_line::log_status;
 use std::io::{IsTerminal, Write};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;

@@ -8,8 +8,9 @@ use alloy::primitives::{Address, Bytes};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::item_meter::ItemMeter::Outcome;
 use ditto_sandbox_api::Call;
-use ditto_workflow::internal::{RunOptions, Trial, with_margin};
 use ditto_workflow::policy::{Breach, account};
+use ditto_workflow::registry::RunOptions;
+use ditto_workflow::{Trial, with_margin};
 
 use super::Evaluator;
 use super::session::Session;

@@ -3,7 +3,7 @@
 //! The cap never refuses a run or skips an item: other nodes have a higher one, and fees fall again. If no smaller
 //! operation fits, the original one is kept.
 
-use ditto_protocol::internal::FeeCap;
+use ditto_protocol::FeeCap;
 use ditto_protocol::network::NetworkConfig;
 
 use super::simulator::{Script, Simulator};

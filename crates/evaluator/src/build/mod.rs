@@ -33,8 +33,8 @@ mod witness;
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::{ContractsConfig, RpcError};
+use ditto_protocol::CertificateCost;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::CertificateCost;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::task::{Occurrence, Share, Task};
 use ditto_protocol::terms::Terms;

@@ -4,15 +4,16 @@ use std::pin::pin;
 
 use alloy::primitives::Bytes;
 use ditto_chain::RpcError;
-use ditto_protocol::internal::{CertificateCost, gas_excess};
+use ditto_protocol::CertificateCost;
+use ditto_protocol::network::gas_excess;
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_protocol::task::{ConsentTerms, Share, Task};
 use ditto_protocol::terms::Terms;
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
-use ditto_workflow::internal::{Metered, Trial, with_margin};
 use ditto_workflow::operation::{Draft, Prices};
 use ditto_workflow::policy::Breach;
+use ditto_workflow::{Metered, Trial, with_margin};
 use futures::future::{Either, MaybeDone, maybe_done, select, try_join};
 
 use super::part::Work;

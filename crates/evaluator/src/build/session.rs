@@ -7,8 +7,8 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{RpcError, StoragePrice};
 use ditto_protocol::edition::Rules;
 use ditto_protocol::userop::kernel_key;
-use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::Policy;
+use ditto_workflow::registry::RunOptions;
 
 use super::simulator::{Payers, Simulator};
 use super::{Evaluator, Failed};

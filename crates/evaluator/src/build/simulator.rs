@@ -11,8 +11,8 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{RpcError, StoragePrice};
 use ditto_protocol::task::Task;
 use ditto_sandbox_api::{Call, Event};
-use ditto_workflow::internal::{Metered, Trial};
 use ditto_workflow::policy::{Breach, Policy};
+use ditto_workflow::{Metered, Trial};
 
 use super::Ran;
 use crate::owed::Progress;

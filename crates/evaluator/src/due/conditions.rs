@@ -3,9 +3,8 @@
 use alloy::primitives::keccak256;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed};
-use ditto_workflow::internal::finality;
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::Condition;
+use ditto_workflow::registry::{Workflow, finality};
 
 use super::history::{History, Unknown};
 use super::{AtSlot, Stop};

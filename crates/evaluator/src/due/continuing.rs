@@ -5,8 +5,7 @@
 use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
-use ditto_workflow::internal::{RunOptions, events_start, finality};
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{RunOptions, Workflow, events_start, finality};
 
 use super::attempts::{last_chance, last_prompt_slot};
 use super::events::{EventQuery, SEARCHED_RUNS};

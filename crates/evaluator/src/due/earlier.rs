@@ -15,8 +15,7 @@ use std::sync::Arc;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::event::{Event, next_run};
-use ditto_workflow::internal::events_start;
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{Workflow, events_start};
 
 use super::AtSlot;
 use super::expiry::HOUR;

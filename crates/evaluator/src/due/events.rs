@@ -10,8 +10,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::event::{Event, next_run};
-use ditto_workflow::internal::{RunOptions, events_start, finality};
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{RunOptions, Workflow, events_start, finality};
 
 use super::AtSlot;
 use super::history::{History, Unknown};

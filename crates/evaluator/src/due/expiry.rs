@@ -1,8 +1,7 @@
 //! When waiting events expire.
 
 use ditto_protocol::clock::Slot;
-use ditto_workflow::internal::{RunOptions, finality};
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{RunOptions, Workflow, finality};
 
 use super::AtSlot;
 use super::history::History;

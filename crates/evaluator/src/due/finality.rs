@@ -10,8 +10,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::Observation;
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::Event;
-use ditto_workflow::internal::finality;
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{Workflow, finality};
 
 use super::history::{History, Unknown};
 use super::{AtSlot, Stop};

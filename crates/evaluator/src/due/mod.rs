@@ -28,9 +28,8 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::Observation;
 use ditto_protocol::network::{Edition, NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
-use ditto_workflow::internal::finality;
 use ditto_workflow::registry::due_slots::Pace;
-use ditto_workflow::registry::{REVERTS, Workflow};
+use ditto_workflow::registry::{REVERTS, Workflow, finality};
 
 pub use self::conditions::{Fired, all_fired};
 use self::events::EventQuery;

@@ -2,8 +2,7 @@
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
-use ditto_workflow::internal::RunOptions;
-use ditto_workflow::registry::{REVERTS, Workflow};
+use ditto_workflow::registry::{REVERTS, RunOptions, Workflow};
 
 /// Even a workflow that pauses is suspended after this many, which takes months. Its last success must stay among the
 /// executions that operators keep.

@@ -1,9 +1,8 @@
 //! Values that all tests share.
 
 use alloy::primitives::Address;
-use ditto_evaluator::internal::{Cursor, Key, Position};
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_evaluator::{Cursor, Key, Position};
+use ditto_protocol::network::{Edition, EditionStarts, NetworkConfig};
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::{Trigger, Workflow};
 use serde_json::{Value, json};

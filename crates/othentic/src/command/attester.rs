@@ -106,5 +106,5 @@ pub(super) fn vote(options: &VoteOptions) -> anyhow::Result<()> {
 
 /// Independent of the working directory and of the key file's location, so that copies of a key share one journal.
 fn default_state_dir() -> Option<PathBuf> {
-    ditto_runtime::internal::state_home("ditto-othentic")
+    ditto_runtime::state_home("ditto-othentic")
 }

@@ -6,10 +6,10 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use ditto_core::telemetry::measured;
-use ditto_p2p::internal::spawn_with_state;
 use ditto_p2p::{
     Acceptance, Admission, Claim, ClaimKind, Event, Identity, Keypair, Multiaddr, Network, OthersRules, P2pConfig,
     PublishError, Refusal, Role, SendError, Topic, Transport, VoteReceipt, VoteRefusal, rules_of_bootstrap, spawn,
+    spawn_with_state,
 };
 use ditto_protocol::wire::MAX_VOTE_BYTES;
 use tokio::sync::mpsc;

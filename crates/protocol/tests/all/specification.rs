@@ -3,9 +3,9 @@
 use std::fs;
 
 use alloy_core::primitives::Address;
-use ditto_protocol::internal::{CHAINS, Chain};
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::terms::DataPrice;
+use ditto_protocol::{CHAINS, Chain};
 
 const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/spec/protocol.md");
 const CHAIN_HEADER: &str = "| Chain | Id | Unique timestamps | Minimum validity |\n|---|---|---|---|\n";

@@ -40,7 +40,7 @@ impl Compiled {
 
 /// Returns JavaScript for the engine, or the outcome of every run.
 pub(super) fn compile(edition: Edition, source: &str, brackets: u32) -> Result<Compiled, Outcome> {
-    if ditto_sandbox_api::internal::nests_deeper(source, brackets) {
+    if ditto_sandbox_api::nests_deeper(source, brackets) {
         return Err(CompileError::TooDeep.outcome(source));
     }
     generate(edition, source, None).map_err(|error| error.outcome(source))

@@ -23,5 +23,5 @@ pub fn sdk(function: u8, first: &str, second: &str) -> Option<Result<String, Str
 
 /// Whether the compiler would refuse the source for its nesting.
 pub fn too_deep(source: &str, brackets: u32) -> bool {
-    ditto_sandbox_api::internal::nests_deeper(source, brackets)
+    ditto_sandbox_api::nests_deeper(source, brackets)
 }

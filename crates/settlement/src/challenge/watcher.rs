@@ -39,7 +39,7 @@ enum SendError {
     Transaction(String),
     #[error(transparent)]
     Set(#[from] SetError),
-    #[error("{}", ditto_stake::internal::explain_error(.0))]
+    #[error("{}", ditto_stake::explain_error(.0))]
     Rpc(#[from] RpcError),
 }
 

@@ -26,8 +26,10 @@ use ditto_core::telemetry::Check;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
-use ditto_tx::internal::{Private, release_nonce};
-use ditto_tx::{Account, Broadcast, NodeReply, Poll, Receipt, Seen, Signed, Stage, Status, Submission, TxResult};
+use ditto_tx::{
+    Account, Broadcast, NodeReply, Poll, Private, Receipt, Seen, Signed, Stage, Status, Submission, TxResult,
+    release_nonce,
+};
 use futures::future::join_all;
 use metrics::{counter, gauge, histogram};
 use serde_json::json;

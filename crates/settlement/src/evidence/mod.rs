@@ -12,6 +12,9 @@ mod retention;
 pub(crate) mod signed;
 mod store;
 
+pub use self::export::{Exported, export};
+pub use self::files::{RecordFile, paths_in, record_paths};
+pub use self::record::{Kind, Record};
 pub use double_signing::{Evidence, Fault};
 pub use files::directory;
 pub use signed::{Consent, Header, Rejection, SignedProposal, SignedVote, Unproven};

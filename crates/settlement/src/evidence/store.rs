@@ -5,8 +5,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ditto_runtime::internal::write_atomically;
-use ditto_runtime::owner;
+use ditto_runtime::{owner, write_atomically};
 use parking_lot::Mutex;
 
 use super::double_signing::Evidence;

@@ -7,9 +7,8 @@ use alloy::transports::http::reqwest::Url;
 use ditto_chain::{ChainConfig, Head, Request, Rpc, RpcError, RpcUrl};
 use ditto_core::doctor::Findings;
 use ditto_core::onchain_config::Announcement;
-use ditto_protocol::internal::{Route, announced_route};
-use ditto_protocol::network::NetworkConfig;
-use ditto_tx::internal::probe_builder;
+use ditto_protocol::network::{NetworkConfig, Route, announced_route};
+use ditto_tx::probe_builder;
 use futures::future::join_all;
 use serde_json::json;
 

@@ -3,8 +3,7 @@
 use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::internal::read_head;
-use ditto_chain::{Head, Request, Rpc, RpcError};
+use ditto_chain::{Head, Request, Rpc, RpcError, read_head};
 use ditto_core::doctor::Findings;
 use ditto_protocol::clock::{Clock, SystemClock};
 

@@ -21,8 +21,7 @@ use alloy::primitives::{Address, U64};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::{Head, LogEntry, LogFilter, LogPager, Request, Rpc, RpcError};
-use ditto_tx::Account;
-use ditto_tx::internal::SenderState;
+use ditto_tx::{Account, SenderState};
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio::sync::OnceCell;
@@ -86,7 +85,7 @@ impl Backlog {
             if account.next_nonce().is_none() {
                 account.taken(sender.mined);
             }
-            let round_trip = ditto_chain::internal::round_trip(rpc);
+            let round_trip = ditto_chain::round_trip(rpc);
             let view = ChainView { head, space, sender, round_trip, network_gas: OnceCell::new() };
             self.advance(&view);
             Ok(Arc::new(view))

@@ -37,14 +37,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
-use ditto_chain::internal::head_arrival;
-use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError};
+use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError, head_arrival};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
-use ditto_tx::internal::{NextBlock, Pool, Private, release_nonce, upfront_cost};
 use ditto_tx::{
-    Account, Broadcast, Call, NodeReply, NonceGuard, NonceUser, Stage, Store, Submission, TransmitError, Transmitter,
+    Account, Broadcast, Call, NextBlock, NodeReply, NonceGuard, NonceUser, Pool, Private, Stage, Store, Submission,
+    TransmitError, Transmitter, release_nonce, upfront_cost,
 };
 use metrics::counter;
 use serde_json::json;
@@ -61,6 +60,7 @@ use preflight::Preflight;
 use pricing::Offer;
 use terms::Terms;
 
+pub use self::right_of_way::rank_among_attesters;
 use crate::batch::{Certified, PartId};
 use crate::block_times::{BlockTimes, is_too_late};
 use crate::config::SubmissionConfig;

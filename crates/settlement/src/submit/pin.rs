@@ -8,7 +8,7 @@ use alloy::eips::eip2935::{HISTORY_SERVE_WINDOW, HISTORY_STORAGE_ADDRESS};
 use alloy::primitives::{B256, U256};
 use ditto_chain::{Answer, Heads, Request, Rpc};
 use ditto_protocol::proposal::Pin;
-use ditto_tx::internal::decode;
+use ditto_tx::decode;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Bytes;
-use ditto_tx::internal::{NextBlock, Private, decode};
+use ditto_tx::{NextBlock, Private, decode};
 
 use super::backlog::ChainView;
 use super::trial::Trial;

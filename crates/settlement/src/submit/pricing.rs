@@ -16,8 +16,7 @@ use std::sync::atomic::Ordering;
 use alloy::primitives::U256;
 use ditto_chain::Request;
 use ditto_protocol::terms::DataPrice;
-use ditto_tx::internal::Pool;
-use ditto_tx::{FeeRule, Fees, Submission};
+use ditto_tx::{FeeRule, Fees, Pool, Submission};
 use serde_json::json;
 
 use super::backlog::ChainView;

@@ -1,8 +1,7 @@
 //! Replaces and cancels stuck transactions, and fills gaps among the nonces.
 
 use ditto_runtime::stage::Outcome;
-use ditto_tx::internal::Pool;
-use ditto_tx::{Call, Fees, NodeReply, Submission};
+use ditto_tx::{Call, Fees, NodeReply, Pool, Submission};
 
 use super::backlog::Bid;
 use super::pricing::Offer;

@@ -8,10 +8,9 @@ use std::ops::Range;
 
 use alloy::primitives::{Address, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::internal::{CallSequence, StepResult};
-use ditto_chain::{Request, RpcError};
+use ditto_chain::{CallSequence, Request, RpcError, StepResult};
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::internal::PAUSE_SLOTS;
+use ditto_protocol::network::PAUSE_SLOTS;
 use ditto_protocol::verdict::Verdict;
 use parking_lot::Mutex;
 use serde_json::json;

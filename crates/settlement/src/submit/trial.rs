@@ -17,7 +17,7 @@ use ditto_chain::bindings::attestation_center::AttestationCenter::GasTerms;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{Answer, Request, RpcError};
 use ditto_protocol::verdict::Verdict;
-use ditto_tx::internal::decode;
+use ditto_tx::decode;
 use serde_json::json;
 
 use self::probe::SubmitProbe;
@@ -235,7 +235,7 @@ impl Submit {
         let base = self.heads.latest().map_or(0, |head| head.base_fee);
         let fee = U256::from(base.saturating_mul(8).saturating_add(1_000_000_000));
         let submitter = self.account.address();
-        let overhead = overhead.saturating_add(ditto_tx::internal::data_gas(self.rpc.chain(), data.len(), base));
+        let overhead = overhead.saturating_add(ditto_tx::data_gas(self.rpc.chain(), data.len(), base));
         let mut params = json!([
             {
                 "from": CALLER, "to": submitter, "data": Bytes::from(call.abi_encode()),

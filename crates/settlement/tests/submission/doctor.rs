@@ -1,9 +1,8 @@
 //! `doctor`'s checks of the endpoint, the subscription and the builders.
 
-use ditto_chain::internal::read_head;
-use ditto_chain::{ChainConfig, Request};
+use ditto_chain::{ChainConfig, Request, read_head};
 use ditto_core::doctor::{Findings, Status};
-use ditto_settlement::internal::{Role, examine_latency};
+use ditto_settlement::{Role, examine_latency};
 use ditto_support::builder::Builder;
 
 use super::*;

@@ -24,7 +24,7 @@ use ditto_settlement::report::Report;
 use ditto_settlement::submit::{InFlight, Order, RightOfWay, Submit, Watch};
 use ditto_settlement::tx::{Account, Broadcast, Submission};
 use ditto_settlement::verify::SharedVotePool;
-use ditto_tx::internal::Private;
+use ditto_tx::Private;
 use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -118,7 +118,7 @@ impl Rig {
         let clock = SlotClock::new(chain.network.schedule(), setting.clock.clone());
         let builders = setting.config.builders.iter().flatten().map(|url| url.expose().to_owned()).collect();
         let route =
-            ditto_protocol::internal::Route { builders, public_after_blocks: setting.config.public_after_blocks };
+            ditto_protocol::network::Route { builders, public_after_blocks: setting.config.public_after_blocks };
         let broadcast = Broadcast::new(rpc.clone(), &setting.config.rpc).unwrap();
         let broadcast = broadcast.bundling(account.clone(), move || Some(route.clone()));
         let stages = StagesConfig::default();

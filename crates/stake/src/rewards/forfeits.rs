@@ -37,7 +37,7 @@ impl RewardsReader {
         }
         // The whole epoch, even if a part of it is certified already.
         let from = finalized_at(rpc, epochs.last_second(epoch - 1)).await?.number + 1;
-        ditto_chain::internal::require_logs(rpc, from, self.latest().await?.number).await?;
+        ditto_chain::require_logs(rpc, from, self.latest().await?.number).await?;
         let handler = rpc.call(self.rewards, &handlerCall {}, now).await?;
         let topics = vec![vec![ExecutorIdle::SIGNATURE_HASH]];
         let verdicts =

@@ -23,6 +23,8 @@ mod reading;
 pub(crate) mod roots;
 mod tree;
 
+pub use self::forfeits::{FORFEITS_DEFINITION, FORFEITS_RATE};
+pub use self::roots::Roots;
 pub use books::{Certifiable, Epochs, RewardsReader, RewardsState};
 pub use certified::{CertificateLocation, Certified, Exposure, Submission};
 pub use earned::{Earned, Sums};

@@ -57,7 +57,7 @@ pub(super) struct EpochReader<'a> {
 impl EpochReader<'_> {
     /// The earnings of the certificates from block `first` on. After each block, offers the sum so far to `roots`.
     async fn earnings(&self, first: u64, forfeited: BTreeSet<Address>, roots: &mut Roots) -> Result<Epoch, ReadError> {
-        ditto_chain::internal::require_logs(self.reader.chain.rpc(), first, self.reader.latest().await?.number).await?;
+        ditto_chain::require_logs(self.reader.chain.rpc(), first, self.reader.latest().await?.number).await?;
         let mut earnings = Epoch::without(forfeited);
         let mut previous_block = None;
         let mut rates = BTreeMap::new();

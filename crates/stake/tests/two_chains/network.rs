@@ -13,9 +13,9 @@ use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler;
 use ditto_stake::bindings::powers::StakePowers;
 use ditto_stake::bindings::slasher::Slasher;
-use ditto_stake::internal::{add_barred, jailable_keys, read_registered};
 use ditto_stake::{
-    Backing, Certified, ChainState, Domain, L1State, Message, ReadError, RemoteMessages, Round, Vote, finalized_at,
+    Backing, Certified, ChainState, Domain, L1State, Message, ReadError, RemoteMessages, Round, Vote, add_barred,
+    finalized_at, jailable_keys, read_registered,
 };
 
 use crate::node::{Node, connect};

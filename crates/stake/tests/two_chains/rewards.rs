@@ -16,9 +16,8 @@ use ditto_protocol::consent::{Proposal as Signed, SigningDomain};
 use ditto_protocol::edition::Edition;
 use ditto_stake::bindings::handler::InternalTaskHandler::{IdleExecutor, setRewardsCall};
 use ditto_stake::bindings::treasury::Rewards;
-use ditto_stake::internal::{FORFEITS_DEFINITION, FORFEITS_RATE};
 use ditto_stake::rewards::attention::{RUN_BYTES, is_silent, secret};
-use ditto_stake::rewards::{Certifiable, Earned, RewardsReader, Tree};
+use ditto_stake::rewards::{Certifiable, Earned, FORFEITS_DEFINITION, FORFEITS_RATE, RewardsReader, Tree};
 use ditto_stake::{Message, Round, Vote};
 use serde_json::json;
 

@@ -8,8 +8,8 @@ use std::io;
 use std::path::PathBuf;
 
 use alloy::primitives::{B256, Keccak256, keccak256};
-use ditto_chain::internal::Intent;
-use ditto_system::internal as system;
+use ditto_chain::Intent;
+use ditto_system as system;
 use serde::{Deserialize, Serialize};
 
 use crate::submission::Submission;

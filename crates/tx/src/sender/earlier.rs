@@ -11,7 +11,7 @@ use std::ops::Range;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use anyhow::{Context, bail};
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_system::internal::{Instant, sleep};
+use ditto_system::{Instant, sleep};
 use serde::Deserialize;
 use serde_json::json;
 

@@ -5,7 +5,7 @@
 
 use alloy::rpc::types::TransactionReceipt;
 use anyhow::{Context, bail};
-use ditto_system::internal::{Instant, now_ms, sleep};
+use ditto_system::{Instant, now_ms, sleep};
 
 use super::{Intent, Payer, Sender};
 use crate::pool::Pool;

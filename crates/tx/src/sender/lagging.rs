@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use alloy::primitives::U64;
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_system::internal::{Instant, sleep};
+use ditto_system::{Instant, sleep};
 use serde_json::{Value, json};
 
 /// The longest wait for a block. The transaction is mined, so the command goes on after it.

@@ -53,7 +53,7 @@ pub(super) async fn ask(node: &Batcher, read: &Read, pin: &Pin) -> Result<ReadAn
         let (from, to) = range.into_inner();
         let filter = LogFilter { address: address.clone(), topics: topics.clone(), from, to };
         #[cfg(not(target_family = "wasm"))]
-        ditto_chain::internal::require_logs(node.rpc(), from, pin.number).await?;
+        ditto_chain::require_logs(node.rpc(), from, pin.number).await?;
         let logs = node.logs(anchor, &filter).await?;
         return serde_json::to_string(&logs).map(ReadAnswer::Ok).map_err(|error| shape(&error.to_string()));
     }

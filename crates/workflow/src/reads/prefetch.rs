@@ -3,8 +3,7 @@
 
 use std::sync::Arc;
 
-use ditto_chain::Heads;
-use ditto_chain::internal::unconfirmed_pin;
+use ditto_chain::{Heads, unconfirmed_pin};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::proposal::Pin;
 use tokio_util::sync::CancellationToken;

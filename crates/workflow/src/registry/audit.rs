@@ -9,8 +9,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry::{countCall, isCancelledCall};
-use ditto_chain::internal::{routine_calls, routine_read};
-use ditto_chain::{Answer, Batcher, Request, Rpc, RpcError};
+use ditto_chain::{Answer, Batcher, Request, Rpc, RpcError, routine_calls, routine_read};
 use ditto_protocol::task::WorkflowId;
 use futures::future::{join, try_join_all};
 

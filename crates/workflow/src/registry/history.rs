@@ -8,8 +8,7 @@ use std::collections::VecDeque;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, Bytes};
 use ditto_chain::bindings::registry::WorkflowRegistry::countCall;
-use ditto_chain::internal::{call_at, page_blocks};
-use ditto_chain::{Batcher, LogFilter, Rpc, RpcError};
+use ditto_chain::{Batcher, LogFilter, Rpc, RpcError, call_at, page_blocks};
 use ditto_protocol::task::WorkflowId;
 
 use super::Registry;

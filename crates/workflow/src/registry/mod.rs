@@ -16,6 +16,12 @@ pub(crate) mod run_options;
 pub(crate) mod takeover;
 pub mod triggers;
 
+#[cfg(not(target_family = "wasm"))]
+pub use self::codes::Codes;
+pub use self::published::finality;
+pub use self::run_options::RunOptions;
+pub use self::takeover::{events_start, takeover_of_events, takeover_with_parts};
+pub use self::triggers::calendar::{declared_rules, local_time, zone_correction};
 pub use declared::{DeclaredError, declared_calls};
 pub use published::{Publication, Workflow};
 pub use triggers::{PublishedTrigger, Trigger, TriggerError};
@@ -33,7 +39,7 @@ cfg_if::cfg_if! {
         use std::sync::Arc;
 
         use alloy::primitives::Address;
-        use ditto_chain::internal::Pager;
+        use ditto_chain::Pager;
         use ditto_protocol::task::WorkflowId;
 
         use audit::Audit;

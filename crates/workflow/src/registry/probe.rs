@@ -4,8 +4,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
-use ditto_chain::internal::Pager;
-use ditto_chain::{Batcher, LogFilter, RpcError};
+use ditto_chain::{Batcher, LogFilter, Pager, RpcError};
 
 use super::Registry;
 use super::audit::published_count;

@@ -9,13 +9,13 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Batcher, SetReader};
 use ditto_core::telemetry::measured;
 use ditto_protocol::clock::SlotSchedule;
+use ditto_stake::BEACON_ETHER;
 use ditto_stake::bindings::governance::AvsGovernance::{Weight, slasherCall, stakerPaymentsCall, weightsCall};
 use ditto_stake::bindings::messages::MessageHandler::oblsCall;
 use ditto_stake::bindings::payments::StakerPayments::{
     coordinatorCall, costOfCall, dueFromCall, fundsForCall, payCall,
 };
 use ditto_stake::bindings::treasury::Rewards;
-use ditto_stake::internal::BEACON_ETHER;
 use ditto_stake::rewards::{Earned, Tree};
 use serde_json::{Value, json};
 

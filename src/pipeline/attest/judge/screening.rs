@@ -4,7 +4,8 @@ use std::collections::HashSet;
 
 use ditto_core::telemetry::spans;
 use ditto_p2p::{Acceptance, MessageToken, PeerId};
-use ditto_protocol::internal::{BatchSize, EDITIONS};
+use ditto_protocol::BatchSize;
+use ditto_protocol::edition::EDITIONS;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::{Task, TaskHashes};
 use ditto_runtime::stage::Outcome;

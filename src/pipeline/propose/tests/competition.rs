@@ -3,8 +3,7 @@
 use alloy::primitives::Bytes;
 use alloy::sol_types::SolCall;
 use alloy::transports::http::reqwest::Url;
-use ditto_chain::internal::{CallSequence, StepResult};
-use ditto_chain::{Batcher, CallsAt, ChainConfig, MockTransport, Rpc};
+use ditto_chain::{Batcher, CallSequence, CallsAt, ChainConfig, MockTransport, Rpc, StepResult};
 use ditto_workflow::dry_run::{BENEFICIARY, DryRuns};
 use serde_json::{Value, json};
 

@@ -18,8 +18,7 @@ const TRANSFER_GAS: u64 = 80_000;
 pub(super) async fn run(network: &Network, mut sender: Sender, to: Address) -> anyhow::Result<()> {
     let (config, token, stop) = (network.chain_config()?, network.demo.token, CancellationToken::new());
     let rpc = Arc::new(Rpc::new(CHAIN_ID, &config)?);
-    let (mut heads, _stop) =
-        (ditto_chain::internal::subscribe_heads(rpc.clone(), &config, stop.clone()), stop.drop_guard());
+    let (mut heads, _stop) = (ditto_chain::subscribe_heads(rpc.clone(), &config, stop.clone()), stop.drop_guard());
     let balance = DemoToken::balanceOfCall::new((sender.address(),));
     while heads.changed().await {
         let Some(head) = heads.latest() else { continue };

@@ -15,8 +15,7 @@ use anyhow::Context;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_network::Kind;
 use ditto_operator::config::StakeConfig;
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{EditionStarts, NetworkConfig};
 use ditto_runtime::ports::free_port;
 use serde_json::json;
 

@@ -1,6 +1,5 @@
 //! Reads the evidence file of a fault, as a verifier receives it.
-use ditto_settlement::evidence::Unproven;
-use ditto_settlement::internal::Record;
+use ditto_settlement::evidence::{Record, Unproven};
 
 /// All kinds of fault, well-formed but unproven: they hold no valid signature.
 pub(super) fn examples() -> Vec<Vec<u8>> {

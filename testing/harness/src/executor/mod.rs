@@ -25,7 +25,7 @@ use ditto_runtime::stage::Pipeline;
 use ditto_settlement::tx::{Account, Broadcast};
 use ditto_support::{anvil, wait};
 use ditto_testing::entry_point::{self, RecurringCall};
-use ditto_tx::internal::Private;
+use ditto_tx::Private;
 use serde_json::{Value, json};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -268,7 +268,7 @@ impl Fixture {
     /// The same with a configuration.
     pub async fn executor_with(&self, index: usize, directory: Option<&Path>, config: ExecutorConfig) -> Running {
         let builders = config.builders.iter().map(|url| url.expose().to_owned()).collect();
-        let route = ditto_protocol::internal::Route { builders, public_after_blocks: config.public_after_blocks };
+        let route = ditto_protocol::network::Route { builders, public_after_blocks: config.public_after_blocks };
         let rpc = Arc::new(Rpc::new(CHAIN, &chain_config(&self.anvil.url)).unwrap());
         let stop = CancellationToken::new();
         let heads = Heads::follow(rpc.clone(), Duration::from_millis(10), stop.clone());

@@ -3,6 +3,7 @@
 use alloy::primitives::aliases::{U48, U96};
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolCall, SolValue};
+use ditto_chain::CallSequence;
 use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::call_meter::CallMeter;
@@ -13,7 +14,6 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::rests::PerformerRests::{Resting, restingCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule as Module;
-use ditto_chain::internal::CallSequence;
 use ditto_settlement::submit::call::intrinsic_gas;
 
 use super::submit::{NO_CODE, failed_op, refused};

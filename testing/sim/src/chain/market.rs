@@ -4,7 +4,7 @@ use alloy::primitives::{Address, LogData, U64, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
-use ditto_protocol::internal::compressed_bytes;
+use ditto_protocol::network::compressed_bytes;
 use serde_json::{Value, json};
 
 use super::{Block, Key, Transaction};

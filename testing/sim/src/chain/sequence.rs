@@ -1,7 +1,7 @@
 //! `CallSequence`, with which performers and submitters simulate operations' calls in order.
 
 use alloy::primitives::{Bytes, U256};
-use ditto_chain::internal::{CallSequence, StepResult};
+use ditto_chain::{CallSequence, StepResult};
 
 use super::{State, operation, token};
 

@@ -1,7 +1,7 @@
 //! Applies the evaluator's deadlines to a workflow's past: which due times it had, and which version could last serve
 //! each of them.
 
-use ditto_evaluator::internal::{Unknown, last_chance, last_prompt_slot, open_slots};
+use ditto_evaluator::{Unknown, last_chance, last_prompt_slot, open_slots};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, WorkflowId};

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use alloy::primitives::Address;
 use anyhow::Context;
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::{Key, MAX_ITEMS, Part, Skipped, Unknown, last_chance};
+use ditto_evaluator::{Key, MAX_ITEMS, Part, Skipped, Unknown, last_chance};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, WorkflowId};

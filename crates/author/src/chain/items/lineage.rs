@@ -7,7 +7,7 @@ use alloy::sol_types::SolEvent;
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::SessionRevoked;
-use ditto_evaluator::internal::{Key, Unknown};
+use ditto_evaluator::{Key, Unknown};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_sandbox_api::Call;

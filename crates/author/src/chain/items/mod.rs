@@ -16,7 +16,7 @@ pub(crate) mod receipts;
 pub(crate) mod terms;
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_evaluator::internal::{Failure, Key, Skipped, Spent};
+use ditto_evaluator::{Failure, Key, Skipped, Spent};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_sandbox_api::Call;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use alloy::primitives::{Address, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::Key;
+use ditto_evaluator::Key;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Call;
 

@@ -10,7 +10,7 @@ use alloy::sol_types::SolEvent;
 use anyhow::Context;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
-use ditto_evaluator::internal::{Part, Trailer};
+use ditto_evaluator::{Part, Trailer};
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_protocol::userop::lane_of;
 use serde_json::json;

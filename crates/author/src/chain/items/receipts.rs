@@ -8,7 +8,7 @@ use alloy::sol_types::SolEvent;
 use anyhow::{Context, bail};
 use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_evaluator::internal::Key;
+use ditto_evaluator::Key;
 use serde::Deserialize;
 use serde_json::json;
 

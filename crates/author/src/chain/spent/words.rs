@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use alloy::primitives::U256;
-use ditto_chain::RpcError;
-use ditto_chain::internal::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
+use ditto_chain::{MAX_SPENT_WORDS, RpcError, complete_spent_words, spent_words_call};
 use futures::future::try_join_all;
 
 use super::Bitmap;

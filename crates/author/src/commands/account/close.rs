@@ -3,7 +3,7 @@
 use alloy::primitives::Address;
 use anyhow::ensure;
 use clap::Args;
-use ditto_evaluator::internal::{Code, Diagnostic, rendered};
+use ditto_evaluator::{Code, Diagnostic, rendered};
 use serde_json::json;
 
 use super::transactions::{AccountFlags, Transactions};

@@ -2,7 +2,7 @@
 
 use anyhow::ensure;
 use clap::Args;
-use ditto_evaluator::internal::{Code, Join};
+use ditto_evaluator::{Code, Join};
 use serde_json::json;
 
 use super::transactions::{AccountFlags, Transactions};

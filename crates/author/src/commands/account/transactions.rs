@@ -4,7 +4,7 @@ use alloy::primitives::{Address, B256};
 use anyhow::{Context, ensure};
 use clap::Args;
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::internal::{Diagnostic, rendered};
+use ditto_evaluator::{Diagnostic, rendered};
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::{Value, json};
 

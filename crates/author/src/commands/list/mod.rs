@@ -8,7 +8,7 @@ use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 

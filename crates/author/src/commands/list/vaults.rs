@@ -2,7 +2,7 @@
 
 use alloy::primitives::U256;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 
 use crate::chain::published::times;
 use crate::model::amount::{Amount, ether};

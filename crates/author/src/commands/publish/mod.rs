@@ -15,7 +15,7 @@ use anyhow::bail;
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::internal::rendered;
+use ditto_evaluator::rendered;
 use ditto_tx::sender::Sender;
 
 use crate::chain::block::Block;

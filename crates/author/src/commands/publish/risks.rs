@@ -2,7 +2,7 @@
 
 use anyhow::ensure;
 use ditto_core::terminal::{BAD, hanging};
-use ditto_evaluator::internal::{Code, Diagnostic, rendered};
+use ditto_evaluator::{Code, Diagnostic, rendered};
 
 use crate::send::options::PublishOptions;
 use crate::send::plan::Plan;

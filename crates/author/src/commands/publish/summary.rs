@@ -2,7 +2,7 @@
 
 use alloy::primitives::{B256, U256};
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::internal::rendered;
+use ditto_evaluator::rendered;
 use ditto_tx::sender::{Payer, REPLACEMENT_NOTE};
 use serde_json::{Value, json};
 

@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use alloy::primitives::Address;
 use anyhow::{Context, ensure};
-use ditto_evaluator::internal::{Failure, Simulator, item_meter_call, totals_after};
+use ditto_evaluator::{Failure, Simulator, item_meter_call, totals_after};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
-use ditto_tx::internal::Pool;
+use ditto_tx::Pool;
 use ditto_tx::sender::Payer;
 
 use crate::chain::items::terms::Terms;
@@ -205,7 +205,7 @@ fn count_fitting(items: impl Iterator<Item = u64>, gas_limit: u64) -> usize {
 mod tests {
     use alloy::primitives::U256;
     use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
-    use ditto_evaluator::internal::{Key, Spent};
+    use ditto_evaluator::{Key, Spent};
     use ditto_workflow::policy::{Policy, Rule};
 
     use super::*;

@@ -11,7 +11,7 @@ use anyhow::ensure;
 use chrono::{DateTime, Utc};
 use clap::Args;
 use ditto_core::terminal::{DIM, WARNING};
-use ditto_evaluator::internal::Key;
+use ditto_evaluator::Key;
 use serde_json::json;
 
 use self::choice::Choice;

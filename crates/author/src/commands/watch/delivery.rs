@@ -8,7 +8,7 @@ use std::path::Path;
 
 use anyhow::Context;
 use ditto_core::terminal::{BAD, GOOD};
-use ditto_evaluator::internal::{Code, Diagnostic, Severity};
+use ditto_evaluator::{Code, Diagnostic, Severity};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

@@ -18,7 +18,7 @@ use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{DIM, WARNING, with_causes};
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
 use futures::future::{Either, pending, select};
 
@@ -26,15 +26,14 @@ use self::delivery::{Notification, deliver, notifications, read, with_codes, wri
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::following::Following;
-use crate::chain::governance;
 use crate::chain::index::{Publication, published};
 use crate::chain::inspect::{self, WorkflowStatus};
 use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::pruning;
 use crate::chain::webhook::Webhook;
+use crate::chain::{governance, pruning};
 use crate::model::checksum::checked_address;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
@@ -42,12 +41,10 @@ use crate::model::trouble::{Kind, Open, WATCHER_KEY, vault_key};
 use crate::model::units::{counted, date};
 use crate::system::{self, PROGRAM, eprintln, println};
 use crate::trial::assessment::{Memory, Scope, assess};
-use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses, Search, retry_advice};
-use crate::trial::open_items;
 use crate::trial::overdue::patience;
 use crate::trial::sources::Sources;
-use crate::trial::{attempt, summary, vaults};
+use crate::trial::{attempt, log_notes, open_items, summary, vaults};
 
 /// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
 /// look healthy.

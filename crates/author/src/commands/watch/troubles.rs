@@ -2,7 +2,7 @@
 
 use alloy::primitives::U256;
 use ditto_core::terminal::with_causes;
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 
 use super::{WatchOptions, fees};
 use crate::chain::executions::Ended;

@@ -5,8 +5,8 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use ditto_sandbox_api::internal::nests_deeper;
 use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::nests_deeper;
 use oxc::allocator::Allocator;
 use oxc::ast::AstKind;
 use oxc::ast::ast::{

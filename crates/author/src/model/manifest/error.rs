@@ -1,6 +1,6 @@
 //! Errors that name a manifest's key.
 
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::Diagnostic;
 
 /// An error in a manifest with the right structure.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -1,7 +1,7 @@
 //! The two policies that bind a follower, and which of them refuses a run.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Diagnostic, Join};
+use ditto_evaluator::{Diagnostic, Join};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::{Policy, Rule};
 

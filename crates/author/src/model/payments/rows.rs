@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
-use ditto_evaluator::internal::Key;
+use ditto_evaluator::Key;
 use ditto_sandbox_api::Call;
 
 use crate::model::erc20::transferCall;

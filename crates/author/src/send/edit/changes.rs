@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::Address;
-use ditto_evaluator::internal::{Code, Diagnostic, Join, Key};
+use ditto_evaluator::{Code, Diagnostic, Join, Key};
 use serde_json::{Value, json};
 
 use crate::model::payments::rows::{Row, Rows, key_of};

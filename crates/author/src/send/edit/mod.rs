@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 
 use alloy::primitives::Address;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::Workflow;

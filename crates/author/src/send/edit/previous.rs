@@ -4,9 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use ditto_evaluator::internal::{
-    History, Key, Past, Unknown, last_chance, last_prompt_slot, open_slots, pace, walk_run,
-};
+use ditto_evaluator::{History, Key, Past, Unknown, last_chance, last_prompt_slot, open_slots, pace, walk_run};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Occurrence;

@@ -1,7 +1,7 @@
 #![allow(clippy::unwrap_used)]
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Key, Past};
+use ditto_evaluator::{Key, Past};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_workflow::registry::due_slots::Pace;

@@ -1,10 +1,9 @@
 //! What an edit does to due times and deadlines.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join, last_chance};
+use ditto_evaluator::{Code, Diagnostic, Join, last_chance};
 use ditto_protocol::clock::Slot;
-use ditto_workflow::internal::finality;
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Takeover;
+use ditto_workflow::registry::{Workflow, finality};
 
 use crate::model::due::DAY;
 use crate::model::units::date;

@@ -6,10 +6,10 @@ use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{removeLimitsCall, revokeSessionCall};
-use ditto_evaluator::internal::{Code, Join};
+use ditto_evaluator::{Code, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
-use ditto_workflow::internal::RunOptions;
+use ditto_workflow::registry::RunOptions;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
 use crate::chain::session_id::SessionId;

@@ -5,9 +5,9 @@ mod target;
 
 use alloy::primitives::U256;
 use alloy::sol_types::SolCall;
+use ditto_chain::Intent;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::internal::Intent;
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::Diagnostic;
 use ditto_protocol::network::Edition;
 use ditto_sandbox_api::Call;
 

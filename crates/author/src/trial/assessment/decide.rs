@@ -1,6 +1,6 @@
 //! Turns the loaded facts into an assessment, without I/O or a clock.
 
-use ditto_evaluator::internal::{Code, Diagnostic, rendered};
+use ditto_evaluator::{Code, Diagnostic, rendered};
 
 use super::Assessment;
 use super::facts::{Due, Facts, ScriptCheck};

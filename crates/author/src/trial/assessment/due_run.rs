@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::{Decided, Owed, Past, Unknown};
+use ditto_evaluator::{Decided, Owed, Past, Unknown};
 use ditto_protocol::clock::Slot;
 
 use super::Scope;

@@ -1,6 +1,6 @@
 //! The results of an assessment's reads and dry runs, as plain data.
 
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::Diagnostic;
 
 use super::due_run::DueRun;
 use super::failed_read::FailedRead;

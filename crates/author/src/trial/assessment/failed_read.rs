@@ -1,7 +1,7 @@
 //! What an assessment could not find out, and why.
 
 use ditto_chain::{Rpc, RpcError};
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 
 use crate::chain::block::Block;
 use crate::chain::nodes::{self, At};

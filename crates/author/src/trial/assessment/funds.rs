@@ -1,7 +1,7 @@
 //! Warns in advance that funds will not cover a workflow's next payment, also before its first one is due.
 
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::{Code, Diagnostic, Join, Severity};
+use ditto_evaluator::{Code, Diagnostic, Join, Severity};
 use ditto_workflow::policy::account;
 
 use crate::chain::cost;

@@ -1,7 +1,7 @@
 //! Loads the facts of an assessment. It skips the requests that earlier results have made pointless.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join, rendered};
-use ditto_workflow::internal::RunOptions;
+use ditto_evaluator::{Code, Diagnostic, Join, rendered};
+use ditto_workflow::registry::RunOptions;
 
 use super::due_run::DueRun;
 use super::facts::{Due, Facts, ScriptCheck, StepsCheck};

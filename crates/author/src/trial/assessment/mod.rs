@@ -16,7 +16,7 @@ mod script;
 mod steps;
 mod verdict;
 
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::Diagnostic;
 
 use self::due_run::DueRun;
 pub(crate) use self::failed_read::stalled_chain;

@@ -1,9 +1,9 @@
 //! Decides whether a problem on the chain's present state predicts a workflow's next run.
 
 use alloy::sol_types::SolCall;
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_sandbox_api::Call;
-use ditto_workflow::internal::RunOptions;
+use ditto_workflow::registry::RunOptions;
 
 use super::due_run::DueRun;
 use crate::chain::executions::Ended;

@@ -1,7 +1,7 @@
 //! Runs a published script for an assessment. Most due runs have nothing to do, and leave no trace on the chain.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Diagnostic, Owed};
+use ditto_evaluator::{Diagnostic, Owed};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::outcome::Outcome;

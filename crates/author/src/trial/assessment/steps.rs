@@ -2,11 +2,11 @@
 //! the funds for gas.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Code, Diagnostic, Join, Refusal, Severity};
+use ditto_evaluator::{Code, Diagnostic, Join, Refusal, Severity};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::Call;
-use ditto_workflow::internal::with_margin;
 use ditto_workflow::policy::{Breach, Policy};
+use ditto_workflow::with_margin;
 
 use super::failed_read::FailedRead;
 use crate::chain::cost;

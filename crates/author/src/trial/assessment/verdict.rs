@@ -1,6 +1,6 @@
 //! The four results of an assessment.
 
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 use serde::Serialize;
 
 use super::failed_read::OTHER_CHAIN;

@@ -1,6 +1,6 @@
 //! Estimates the gas that an operation is charged for, and the operations and gas of a list that needs several.
 
-use ditto_evaluator::internal::Built;
+use ditto_evaluator::Built;
 
 /// The gas of a dry run's `handleOps` that the EntryPoint does not measure, and that `preVerificationGas` pays for.
 /// The job `predictions` compares the result with what accounts pay.

@@ -2,9 +2,9 @@
 
 use alloy::primitives::Address;
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::{Item, Simulator, item_meter_call, lacks_funds};
+use ditto_evaluator::{Item, Simulator, item_meter_call, lacks_funds};
 use ditto_sandbox_api::Call;
-use ditto_workflow::internal::Trial;
+use ditto_workflow::Trial;
 use ditto_workflow::policy::account;
 
 use crate::model::decoder::Decoder;

@@ -11,7 +11,7 @@ use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{ContractsConfig, RpcError};
-use ditto_evaluator::internal::{
+use ditto_evaluator::{
     Built, Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script,
     Simulator, Spent,
 };
@@ -20,10 +20,9 @@ use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, Event};
-use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::Policy;
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::PublishedTrigger;
+use ditto_workflow::registry::{RunOptions, Workflow};
 
 use self::estimate::Estimate;
 use self::later_items::Failing;

@@ -1,7 +1,7 @@
 //! Adds the evaluator's answer to a dry run's report.
 
 use alloy::primitives::{Address, I256, U256};
-use ditto_evaluator::internal::{Built, Code, Diagnostic, Evaluation, Item, Join, List, Refusal, Severity};
+use ditto_evaluator::{Built, Code, Diagnostic, Evaluation, Item, Join, List, Refusal, Severity};
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::{Breach, Policy};
@@ -367,7 +367,7 @@ pub(crate) fn in_words(refusal: &Refusal, decoder: &Decoder) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ditto_evaluator::internal::Key;
+    use ditto_evaluator::Key;
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! Finds the item at which a list reaches `per_run` or `max_value`. Operators execute the items before it.
 
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
-use ditto_evaluator::internal::{Code, Diagnostic, Item, Join, Key, Refusal, Spent, totals_after};
+use ditto_evaluator::{Code, Diagnostic, Item, Join, Key, Refusal, Spent, totals_after};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 

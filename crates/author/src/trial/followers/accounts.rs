@@ -1,7 +1,7 @@
 //! Tries an update for a published workflow: with its own account, arguments, policy and limits.
 
 use anyhow::Context;
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::outcome::Outcome as RunOutcome;
 use ditto_workflow::curated::Follow;

@@ -4,7 +4,7 @@
 use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{Request, Rpc, at};
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::registry::triggers::Trigger;
 use serde_json::{Value, json};
 

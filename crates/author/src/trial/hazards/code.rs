@@ -10,7 +10,7 @@ use oxc::parser::Parser;
 use oxc::semantic::{Reference, Semantic, SemanticBuilder};
 use oxc::span::{GetSpan, SourceType, Span};
 
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 
 use crate::model::checksum::mistyped;
 use crate::model::foreign_packages;

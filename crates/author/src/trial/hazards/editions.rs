@@ -1,11 +1,11 @@
 //! Finds work that the rules before the seventh edition drop: a list's items while a contract is paused, and what a call
 //! does with the gas that is left.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Evaluation, Join, Refusal};
+use ditto_evaluator::{Code, Diagnostic, Evaluation, Join, Refusal};
 use ditto_protocol::network::Edition;
-use ditto_workflow::internal::with_margin;
 use ditto_workflow::policy::{Breach, Policy};
 use ditto_workflow::registry::Workflow;
+use ditto_workflow::with_margin;
 
 use crate::chain::block::Rules;
 use crate::model::manifest::{Manifest, OnFailure};

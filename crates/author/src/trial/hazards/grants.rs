@@ -1,7 +1,7 @@
 //! Compares a workflow's schedule with the periods and the end of its grant.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 use ditto_protocol::clock::SlotSchedule;
 use ditto_workflow::registry::options::{MAX_LATE_HOURS, Options};
 use ditto_workflow::registry::triggers::{KIND_CRON, KIND_LIMIT};

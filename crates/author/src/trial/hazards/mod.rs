@@ -24,8 +24,8 @@ pub(crate) mod written;
 
 use std::ops::Range;
 
-pub(crate) use ditto_evaluator::internal::Severity;
-use ditto_evaluator::internal::{Code, Diagnostic};
+pub(crate) use ditto_evaluator::Severity;
+use ditto_evaluator::{Code, Diagnostic};
 
 use crate::model::attempts;
 use crate::model::bundle::check_nesting;

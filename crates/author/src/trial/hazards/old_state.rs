@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 use std::num::NonZero;
 
 use alloy::primitives::Address;
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
-use ditto_protocol::internal::Chain;
+use ditto_evaluator::{Code, Diagnostic, Join};
+use ditto_protocol::Chain;
 use ditto_workflow::registry::triggers::Trigger;
 
 use crate::chain::block::timestamp;

@@ -5,7 +5,7 @@ use std::path::Path;
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail, ensure};
 use ditto_chain::{Rpc, RpcError};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::{Code, Diagnostic};
 
 use crate::chain::owners::optional;
 use crate::chain::wallet;

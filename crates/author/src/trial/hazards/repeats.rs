@@ -1,6 +1,6 @@
 //! Finds workflows that run again and again, because a condition alone decides when they are due.
 
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 use ditto_workflow::registry::triggers::KIND_CONDITION;
 
 use crate::model::manifest::Manifest;

@@ -1,7 +1,8 @@
 //! Finds operations that the chain's sequencer never includes, so that operators do not propose them.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
-use ditto_protocol::internal::{Chain, compressed_bytes_alone};
+use ditto_evaluator::{Code, Diagnostic, Join};
+use ditto_protocol::Chain;
+use ditto_protocol::network::compressed_bytes_alone;
 
 use crate::model::units::grouped;
 
@@ -28,7 +29,7 @@ pub(crate) fn above_limit(chain: u64, call_data: &[u8]) -> Option<Diagnostic> {
 #[cfg(test)]
 mod tests {
     use alloy::primitives::keccak256;
-    use ditto_protocol::internal::BASE_ID;
+    use ditto_protocol::BASE_ID;
 
     use super::*;
 

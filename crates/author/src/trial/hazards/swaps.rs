@@ -2,7 +2,7 @@
 
 use alloy::dyn_abi::DynSolValue;
 use alloy::json_abi::Param;
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 use ditto_sandbox_api::Call;
 use serde_json::Value;
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use alloy::primitives::{Address, U256, address};
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 use serde_json::Value;
 
 use crate::chain::nodes::DEVNET;

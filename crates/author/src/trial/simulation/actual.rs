@@ -7,7 +7,7 @@ use alloy::primitives::{B256, U256};
 use anyhow::{Context, bail};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::limitsOfCall;
-use ditto_evaluator::internal::{
+use ditto_evaluator::{
     Code, Diagnostic, Evaluation, Evaluator, Join, Owed, Pricing, Ran, Refusal, Run, Skipped, without_script,
 };
 use ditto_protocol::clock::Slot;

@@ -1,7 +1,7 @@
 //! Gives a project's script the input that operators would, and runs it.
 
 use alloy::primitives::B256;
-use ditto_evaluator::internal::{List, MAX_ITEMS, Owed, Progress, Ran, Script};
+use ditto_evaluator::{List, MAX_ITEMS, Owed, Progress, Ran, Script};
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;

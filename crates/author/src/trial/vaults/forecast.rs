@@ -5,7 +5,7 @@ use alloy::sol;
 use alloy::sol_types::SolError;
 use anyhow::Context;
 use ditto_chain::{Batcher, Head, RpcError};
-use ditto_evaluator::internal::{Code, Diagnostic, Join, Severity};
+use ditto_evaluator::{Code, Diagnostic, Join, Severity};
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint::{
     DittoEntryPoint_NotRunnable as NotRunnable, DittoEntryPoint_PrefundTooLow as PrefundTooLow, executorAtCall,
@@ -13,12 +13,11 @@ use ditto_executor::contracts::DittoEntryPoint::{
 };
 use ditto_executor::contracts::Workflow;
 use ditto_executor::contracts::fees::ProtocolFees::{announcedTermsCall, announcedTermsReturn};
-use ditto_executor::internal::{Decision, decide, unprofitable_terms};
 use ditto_executor::node::{Node, decoded};
 use ditto_executor::packing::{MOST_GAS, Success, smallest};
-use ditto_executor::prices;
 use ditto_executor::situation::Situation;
-use ditto_protocol::internal::FeeCap;
+use ditto_executor::{Decision, decide, prices, unprofitable_terms};
+use ditto_protocol::FeeCap;
 use ditto_tx::Fees;
 use serde_json::Value;
 

@@ -7,9 +7,9 @@ use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_chain::{Request, RpcError, at};
 use ditto_executor::contracts::Workflow;
-use ditto_executor::internal::{Decision, decide};
 use ditto_executor::node::Node;
 use ditto_executor::situation::Situation;
+use ditto_executor::{Decision, decide};
 use ditto_tx::Fees;
 use serde_json::json;
 

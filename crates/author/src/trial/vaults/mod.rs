@@ -23,7 +23,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, Bytes, U64, U256};
 use anyhow::Context;
 use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, RpcError, at};
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint::{creditOfCall, protocolFeesCall};
 use futures::{StreamExt, TryStreamExt, stream};

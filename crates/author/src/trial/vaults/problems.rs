@@ -1,7 +1,7 @@
 //! Finds the problems of a vault's workflow, for `workflow watch`.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::Code;
 
 use crate::model::trouble::Kind;
 use crate::model::units::date;

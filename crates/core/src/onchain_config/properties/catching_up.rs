@@ -5,11 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use ditto_chain::Heads;
-use ditto_chain::internal::{Host, hosted};
+use ditto_chain::{Heads, Host, hosted};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::knows_rules;
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{NetworkConfig, knows_rules};
 use ditto_runtime::health::{Check, Readiness};
 use futures::future::BoxFuture;
 use parking_lot::Mutex;

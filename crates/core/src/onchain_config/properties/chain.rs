@@ -5,11 +5,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use alloy::primitives::{Address, B256, Bloom, Bytes, LogData, U64, U256, keccak256};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
-use ditto_chain::Rpc;
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::internal::{Host, hosted};
+use ditto_chain::{Host, Rpc, hosted};
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
 

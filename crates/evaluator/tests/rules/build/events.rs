@@ -5,7 +5,7 @@ use std::ops::Range;
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolError;
 use ditto_chain::bindings::EntryPoint::FailedOpWithRevert;
-use ditto_evaluator::internal::{Evaluation, Failure, Refusal};
+use ditto_evaluator::{Evaluation, Failure, Refusal};
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use ditto_sandbox_api::Call;

@@ -1,7 +1,7 @@
 //! Whose fault a failure is, and whether it is skipped.
 
 use alloy::primitives::Address;
-use ditto_evaluator::internal::{Failure, Key, Refusal, may_return_false};
+use ditto_evaluator::{Failure, Key, Refusal, may_return_false};
 use ditto_protocol::task::Share;
 use ditto_protocol::verdict::Reason;
 use ditto_sandbox_api::Call;

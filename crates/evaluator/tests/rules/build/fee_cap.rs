@@ -1,7 +1,7 @@
 //! How a run's parts shrink at high base fees. A transaction with one payment has 1.24 million gas, and each further
 //! payment adds 0.14 million.
 
-use ditto_evaluator::internal::Failure;
+use ditto_evaluator::Failure;
 use ditto_protocol::network::Edition;
 use serde_json::json;
 

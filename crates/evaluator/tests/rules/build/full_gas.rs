@@ -1,8 +1,7 @@
 //! A new publication's call gets all the gas of its policy, if its work depends on the gas that is left.
 
-use ditto_evaluator::internal::Refusal;
-use ditto_protocol::internal::EditionStarts;
-use ditto_protocol::network::Edition;
+use ditto_evaluator::Refusal;
+use ditto_protocol::network::{Edition, EditionStarts};
 use ditto_sandbox_api::Call;
 
 use super::ledger::{Behaviour, OPERATION_GAS, VAULT, call, work};

@@ -2,8 +2,8 @@
 
 use alloy::primitives::Address;
 use ditto_chain::StoragePrice;
-use ditto_evaluator::internal::Refusal;
-use ditto_protocol::internal::BatchSize;
+use ditto_evaluator::Refusal;
+use ditto_protocol::BatchSize;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_workflow::policy::{Breach, rule_of_paymaster};
 use futures::executor::block_on;

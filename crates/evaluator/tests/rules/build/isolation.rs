@@ -1,6 +1,6 @@
 //! From the sixth edition on, failing items and events neither stop nor suspend a workflow that skips.
 
-use ditto_evaluator::internal::{Failure, Narrowing, Refusal};
+use ditto_evaluator::{Failure, Narrowing, Refusal};
 use ditto_protocol::network::Edition;
 use ditto_sandbox_api::Call;
 

@@ -1,8 +1,7 @@
 //! How many items an operation takes.
 
-use ditto_evaluator::internal::{Evaluation, Failure, Refusal, read_call_data};
-use ditto_protocol::internal::gas_excess;
-use ditto_protocol::network::NetworkConfig;
+use ditto_evaluator::{Evaluation, Failure, Refusal, read_call_data};
+use ditto_protocol::network::{NetworkConfig, gas_excess};
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Breach;

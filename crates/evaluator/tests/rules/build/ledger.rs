@@ -12,13 +12,13 @@ use ditto_chain::bindings::item_meter::ItemMeter::{Outcome, tryItemsCall};
 use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{RpcError, StoragePrice};
-use ditto_evaluator::internal::{Simulator, read_call_data};
+use ditto_evaluator::{Simulator, read_call_data};
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
-use ditto_workflow::internal::{Metered, Trial};
 use ditto_workflow::policy::{Breach, Policy, Rule};
 use ditto_workflow::state::Store;
+use ditto_workflow::{Metered, Trial};
 
 use crate::fixtures::{ACCOUNT, SESSION_KEY};
 

@@ -2,7 +2,7 @@
 
 use alloy::primitives::U256;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, Budget, CallRule, Limits};
-use ditto_evaluator::internal::{Failure, Key, Refusal, amounts};
+use ditto_evaluator::{Failure, Key, Refusal, amounts};
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
 

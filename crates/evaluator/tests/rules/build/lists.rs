@@ -1,6 +1,6 @@
 //! Lists: each item executes at most once in a run.
 
-use ditto_evaluator::internal::{Item, Key, List, Refusal};
+use ditto_evaluator::{Item, Key, List, Refusal};
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use ditto_sandbox_api::Call;

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolValue;
-use ditto_evaluator::internal::{Evaluation, Owed, Part, Refusal, read_call_data, without_script};
+use ditto_evaluator::{Evaluation, Owed, Part, Refusal, read_call_data, without_script};
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_sandbox_api::outcome::Outcome;

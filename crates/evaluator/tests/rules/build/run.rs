@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::{ContractsConfig, RpcError};
-use ditto_evaluator::internal::{
-    self as evaluator, Built, Evaluation, Evaluator, Failure, Item, Key, List, Owed, Part, Pricing, Progress, Ran,
-    Refusal, Script,
+use ditto_evaluator as evaluator;
+use ditto_evaluator::{
+    Built, Evaluation, Evaluator, Failure, Item, Key, List, Owed, Part, Pricing, Progress, Ran, Refusal, Script,
 };
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{Edition, NetworkConfig};

@@ -2,7 +2,7 @@
 
 use alloy::primitives::aliases::U48;
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::internal::Refusal;
+use ditto_evaluator::Refusal;
 use ditto_protocol::network::Edition;
 use ditto_protocol::userop::kernel_key;
 use ditto_sandbox_api::Call;

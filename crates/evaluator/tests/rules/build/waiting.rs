@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ditto_evaluator::internal::{Failure, Item, Key, List, Refusal};
+use ditto_evaluator::{Failure, Item, Key, List, Refusal};
 use ditto_protocol::network::Edition;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, Event};

@@ -1,6 +1,6 @@
 //! The steps that planning and verifiers take without a script.
 
-use ditto_evaluator::internal::{Built, Evaluation, Refusal};
+use ditto_evaluator::{Built, Evaluation, Refusal};
 use futures::executor::block_on;
 
 use super::ledger::forbidden;

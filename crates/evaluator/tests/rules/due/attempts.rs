@@ -1,6 +1,6 @@
 //! The slots in which a run is attempted.
 
-use ditto_evaluator::internal::{NotDue, is_attempt, is_attempt_after, is_continued, is_prompt_retry, last_chance};
+use ditto_evaluator::{NotDue, is_attempt, is_attempt_after, is_continued, is_prompt_retry, last_chance};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::task::Share;

@@ -1,7 +1,7 @@
 //! Conditions and crossings.
 
 use alloy::primitives::keccak256;
-use ditto_evaluator::internal::{NotDue, Stop, Unknown, all_fired};
+use ditto_evaluator::{NotDue, Stop, Unknown, all_fired};
 use ditto_protocol::evidence::{Observation, Observed};
 use ditto_protocol::task::Share;
 use futures::executor::block_on;

@@ -1,7 +1,7 @@
 //! Runs in several operations.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Cursor, Failure, Key, NotDue, Part, Position, Skipped, Spent, Stop};
+use ditto_evaluator::{Cursor, Failure, Key, NotDue, Part, Position, Skipped, Spent, Stop};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;

@@ -1,6 +1,6 @@
 //! Events without cursors: before the fourth edition, or with a module that logs none.
 
-use ditto_evaluator::internal::NotDue;
+use ditto_evaluator::NotDue;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;

@@ -1,6 +1,6 @@
 //! Which events wait, and the cursor that an operation records.
 
-use ditto_evaluator::internal::{Cursor, NotDue, Part, Position, Stop, Trailer};
+use ditto_evaluator::{Cursor, NotDue, Part, Position, Stop, Trailer};
 use ditto_protocol::evidence::Observed;
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;

@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_evaluator::internal::{Executed, Execution, Unknown, outcome_in, predecessors};
+use ditto_evaluator::{Executed, Execution, Unknown, outcome_in, predecessors};
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_protocol::userop::nonce_keys;

@@ -1,7 +1,7 @@
 //! When waiting events expire.
 
 use alloy::primitives::Address;
-use ditto_evaluator::internal::{NotDue, waits_long};
+use ditto_evaluator::{NotDue, waits_long};
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use futures::executor::block_on;

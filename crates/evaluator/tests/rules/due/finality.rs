@@ -1,7 +1,7 @@
 //! `confirmation_seconds` and `finality_seconds`.
 
 use alloy::primitives::keccak256;
-use ditto_evaluator::internal::{NotDue, Stop};
+use ditto_evaluator::{NotDue, Stop};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use serde_json::json;

@@ -1,6 +1,6 @@
 //! The pause that a workflow can have instead of a suspension.
 
-use ditto_evaluator::internal::NotDue;
+use ditto_evaluator::NotDue;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use serde_json::json;

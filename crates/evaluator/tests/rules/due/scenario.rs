@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_evaluator::internal::{
+use ditto_evaluator::{
     AtSlot, Cursor, Decided, Executed, Execution, History, NotDue, Owed, Part, Position, Progress, Stop, Trailer,
     Unknown, open_slots, pace,
 };

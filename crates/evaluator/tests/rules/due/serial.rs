@@ -1,6 +1,6 @@
 //! When a run begins: due times, the limit and suspension.
 
-use ditto_evaluator::internal::{NotDue, Stop};
+use ditto_evaluator::{NotDue, Stop};
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use serde_json::json;

@@ -1,7 +1,7 @@
 //! Keys, and the markers of a list.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Item, Key, List};
+use ditto_evaluator::{Item, Key, List};
 use ditto_sandbox_api::Call;
 use proptest::prelude::*;
 

@@ -3,7 +3,7 @@
 use alloy::primitives::{Bytes, U256, bytes};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
-use ditto_evaluator::internal::{Cursor, Failure, Key, Narrowing, Part, Position, Skipped, Spent, Trailer};
+use ditto_evaluator::{Cursor, Failure, Key, Narrowing, Part, Position, Skipped, Spent, Trailer};
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_sandbox_api::Call;
 use proptest::prelude::*;

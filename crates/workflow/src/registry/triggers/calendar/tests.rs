@@ -1,12 +1,11 @@
 #![allow(clippy::unwrap_used)]
 
 use alloy::sol_types::SolValue;
-use ditto_protocol::internal::EDITIONS;
+use ditto_protocol::edition::EDITIONS;
 use ditto_protocol::network::Edition;
 use proptest::prelude::*;
 
-use super::super::time_zones;
-use super::super::{KIND_CRON, KIND_LIMIT, Trigger};
+use super::super::{KIND_CRON, KIND_LIMIT, Trigger, time_zones};
 use super::*;
 use crate::registry::Workflow;
 use crate::registry::due_slots::{Done, Pace};
