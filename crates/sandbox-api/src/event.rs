@@ -53,7 +53,6 @@ pub fn first_events(events: impl IntoIterator<Item = Event>) -> (Vec<Event>, boo
 }
 
 /// Writes events for a child.
-#[doc(hidden)]
 pub fn write(events: &[Event], out: &mut Vec<u8>) {
     let length = |length: usize| u32::try_from(length).unwrap_or(u32::MAX).to_le_bytes();
     out.extend_from_slice(&length(events.len()));
@@ -72,7 +71,6 @@ pub fn write(events: &[Event], out: &mut Vec<u8>) {
 }
 
 /// Reads the events that [`write`] wrote, and advances `rest`.
-#[doc(hidden)]
 pub fn read(rest: &mut &[u8]) -> Option<Vec<Event>> {
     let count = number(rest)?;
     let mut events = Vec::new();
@@ -105,7 +103,6 @@ fn word(rest: &mut &[u8]) -> Option<u64> {
 }
 
 /// `ctx.events` as JSON, in the form of viem's logs. The block's number is text, because it becomes a bigint.
-#[doc(hidden)]
 pub fn for_script(events: &[Event]) -> String {
     let event = |event: &Event| {
         let topics: Vec<String> = event.topics.iter().map(|topic| format!("\"{topic}\"")).collect();

@@ -4,7 +4,7 @@ use std::{sync::Arc, time::Instant};
 
 use serde::{Deserialize, Serialize};
 
-use crate::{edition::Edition, event::Event, limits::Limits};
+use crate::{event::Event, limits::Limits};
 
 /// The content of `ctx`, except its reads. All of it is part of the run's identity.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -25,16 +25,14 @@ pub struct Input {
     pub args_json: String,
     /// The chains that `ctx.chain` accepts.
     pub chains: Vec<u64>,
-    /// The SDK's edition. The following fields are visible to scripts from edition 2 on.
-    pub edition: Edition,
     /// `ctx.events`: the logs that made the run due, by chain, block and index, as limited by
-    /// [`crate::first_events`].
+    /// [`crate::event::first_events`].
     pub events: Vec<Event>,
     /// `ctx.moreEvents`: whether there were more events than the run gets.
     pub more_events: bool,
     /// The network's priority fee, in wei per gas: `getGasPrice` adds it to the pinned block's base fee.
     pub priority_fee_wei: u64,
-    /// The input of each feature of the third SDK that the workflow uses, such as `state`.
+    /// The input of each optional feature that the workflow uses, such as `state`.
     #[serde(default, skip_serializing_if = "serde_json::Map::is_empty")]
     pub additions: serde_json::Map<String, serde_json::Value>,
 }
@@ -51,7 +49,6 @@ impl Default for Input {
             seed: [0; 32],
             args_json: "{}".into(),
             chains: Vec::new(),
-            edition: Edition::One,
             events: Vec::new(),
             more_events: false,
             priority_fee_wei: 0,

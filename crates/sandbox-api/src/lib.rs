@@ -4,7 +4,6 @@
 #![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 
-pub mod edition;
 pub mod event;
 pub mod job;
 pub mod limits;
@@ -12,10 +11,8 @@ mod nesting;
 pub mod outcome;
 pub mod read;
 
-pub use edition::Edition;
 pub use event::Event;
 pub use job::{ReadAnswer, ReadReply, ReadRequest, Reads};
+pub use nesting::exceeds as nests_deeper;
 pub use outcome::Call;
 pub use read::{BLOCK_FIELDS, LOG_ALTERNATIVES, LOG_RANGE_BLOCKS, Read, STATE_BLOCKS};
-
-pub use nesting::exceeds as nests_deeper;

@@ -118,7 +118,6 @@ pub struct Report {
 
 impl Report {
     /// The report of a job that never reached a child.
-    #[doc(hidden)]
     pub fn without_run(outcome: Outcome) -> Self {
         Report {
             outcome,
