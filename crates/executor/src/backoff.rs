@@ -155,10 +155,6 @@ fn make_room<V>(records: &mut HashMap<Address, V>) {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use RefusalBackoff as Doubts;
-
 #[cfg(test)]
 mod tests {
     use alloy::primitives::U256;

@@ -47,7 +47,6 @@ cfg_if::cfg_if! {
         pub mod order;
         pub mod pipeline;
         pub mod receipt;
-        mod released;
         pub mod schedule;
         mod selection;
         pub mod send;
@@ -59,10 +58,6 @@ cfg_if::cfg_if! {
         pub mod turn;
         pub mod verdict;
         pub mod workflows;
-
-        // Released names.
-        #[doc(hidden)]
-        pub use {backoff as doubts, skip_reason as hindrance, status as standing};
     }
 }
 

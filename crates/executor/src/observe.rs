@@ -88,7 +88,3 @@ impl Observe {
         decoded::<C>(self.node.chain.rpc().chain(), Some(answer))
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use ObservedBlock as Sighting;

@@ -79,7 +79,3 @@ pub(crate) fn vault_results(receipt: &Receipt, entry_point: Address) -> Mined {
     }
     mined
 }
-
-// Released names.
-#[doc(hidden)]
-pub use TxOutcome as Brought;

@@ -75,10 +75,6 @@ pub async fn unseen(node: &Node, before: &Situation, now: &Situation) -> Result<
     Ok(unseen)
 }
 
-// Released names.
-#[doc(hidden)]
-pub use OwnTurn as Own;
-
 #[cfg(test)]
 mod tests {
     use alloy::primitives::Uint;

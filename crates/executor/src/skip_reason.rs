@@ -136,10 +136,6 @@ impl std::fmt::Display for SkipReason {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use SkipReason as Hindrance;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -182,7 +182,3 @@ async fn spent(node: &Node, logs: impl Iterator<Item = &LogEntry>) -> Result<U25
     }
     Ok(spent)
 }
-
-// Released names.
-#[doc(hidden)]
-pub use ExecutorStatus as Standing;

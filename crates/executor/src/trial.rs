@@ -34,21 +34,11 @@ const CALLER: Address = address!("d177000000000000000000000000000000000002");
 const SIMULATED_BALANCE: U256 = U256::from_limbs([0, 0, 1, 0]);
 
 /// Simulates workflows, each on the state left by the earlier ones in its group, until the successful ones use more
-/// than `enough` gas. A workflow that makes a whole call fail is found by bisection.
+/// than `enough` gas, within a budget. Once something can be sent, expensive failures count towards `enough` too. A
+/// workflow that makes a whole call fail is found by bisection.
 ///
 /// # Errors
 /// When no endpoint answers.
-pub async fn try_each(
-    node: &Node,
-    now: &Situation,
-    fees: Fees,
-    all: Vec<Workflow>,
-    enough: u64,
-) -> Result<Vec<Success>, RpcError> {
-    search(node, now, fees, all, enough, &SimulationBudget::new(u64::MAX)).await
-}
-
-/// Like [`try_each`], within a budget. Once something can be sent, expensive failures count towards `enough` too.
 pub(crate) async fn search(
     node: &Node,
     now: &Situation,

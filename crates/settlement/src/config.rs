@@ -278,7 +278,6 @@ impl Default for EvidenceConfig {
 
 impl SubmissionConfig {
     /// Sets the defaults that depend on whether a source has set `max_fee_wei`.
-    #[doc(hidden)]
     pub fn resolve(&mut self, is_max_fee_set: bool) {
         if !is_max_fee_set {
             self.max_fee_is_net.get_or_insert(true);

@@ -47,11 +47,6 @@ mod simulator;
 #[cfg(test)]
 mod testing;
 
-/// Explains why the EntryPoint or an account's validator module refuses an operation.
-pub mod refusals {
-    pub use ditto_chain::{refusal_in_words as in_words, refusal_of_module as of_module};
-}
-
 pub use challenge::budget::ChallengesConfig;
 pub use challenge::challenger::{Answer, Challenger, Reason};
 pub use challenge::slasher::{L1Proof, SlasherClient};

@@ -10,7 +10,6 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Rpc, RpcError};
 
 use crate::plan::{members, set_message};
-use crate::reads::none_if_reverted;
 use crate::target::seats;
 use crate::{ChainState, L1Block, L1State, Message, Seat, follows, plan};
 
@@ -43,14 +42,9 @@ impl<'a> Backing<'a> {
         let mut replaceable = None;
         if chain.waits {
             let id = chain.next_set.saturating_sub(1);
-            // Deployments without this function cannot replace a set either.
-            let probe = OBLS::signerReleasedAtCall { controller: Address::ZERO, signer: Address::ZERO };
             // The contract refuses to replace a set that follows a withdrawn one.
             let is_first = id.saturating_sub(1) == chain.in_force;
-            if is_first
-                && counts_from(id).await? > valid_until
-                && none_if_reverted(target.call(obls, &probe, block).await)?.is_some()
-            {
+            if is_first && counts_from(id).await? > valid_until {
                 replaceable = Some(seats(target, obls, id, block).await?);
             }
         }

@@ -2,8 +2,8 @@
 //!
 //! `ChallengeManager` on the target chain convicts an operator by a proof, and jails it there. Its stake is on L1,
 //! where the `Slasher` verifies a proof of double signing again, so any operator can relay it. The optional penalties
-//! need the signatures of more than two thirds of L1's power, and so does every slashing in a deployment that still has
-//! a `MessageHandler`. Operators act only on proofs that they have verified ([`crate::proofs`]).
+//! need the signatures of more than two thirds of L1's power. Operators act only on proofs that they have verified
+//! ([`crate::proofs`]).
 
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::{SolCall, SolInterface, SolValue};
@@ -93,7 +93,7 @@ pub fn message_id(chain_id: u64, manager: Address, conviction: u64) -> B256 {
 /// The L1 contracts that execute certified calls, at one block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct L1Contracts {
-    /// Of the `Slasher`, or the `MessageHandler` of an older deployment.
+    /// Of the `Slasher`.
     pub domain: Domain,
     /// L1's OBLS.
     pub obls: Address,
@@ -167,22 +167,19 @@ impl L1Contracts {
     ) -> Result<Step, RpcError> {
         let slasher = self.domain.handler;
         let block = self.block.hash;
-        match fault {
-            VerifiedFault::DoubleSigning(data) => match proof_status(l1, slasher, &data, block).await? {
+        if let VerifiedFault::DoubleSigning(data) = fault {
+            return Ok(match proof_status(l1, slasher, &data, block).await? {
                 ProofStatus::Slashes => {
                     let message = Message::Unsigned { name: "proof of double signing", data };
-                    return Ok(Step::Send(Box::new(Certified::by_nobody(message, self.domain))));
+                    Step::Send(Box::new(Certified::by_nobody(message, self.domain)))
                 }
-                ProofStatus::Blocked => return Ok(Step::Wait),
-                ProofStatus::Spent => return Ok(Step::Done),
-                ProofStatus::Unsupported => {}
-            },
-            // The target chain's governance can install a quorum, so its convictions count only if L1 caps the penalty.
-            VerifiedFault::Disagreement => {
-                if none_if_reverted(l1.call(slasher, &penaltyCapCall {}, block).await)?.unwrap_or_default() == 0 {
-                    return Ok(Step::Done);
-                }
-            }
+                ProofStatus::Blocked => Step::Wait,
+                ProofStatus::Spent | ProofStatus::Unsupported => Step::Done,
+            });
+        }
+        // The target chain's governance can install a quorum, so its convictions count only if L1 caps the penalty.
+        if none_if_reverted(l1.call(slasher, &penaltyCapCall {}, block).await)?.unwrap_or_default() == 0 {
+            return Ok(Step::Done);
         }
         if self.is_delivered(l1, id).await? {
             return Ok(Step::Done);
@@ -278,10 +275,6 @@ pub async fn proof_status(l1: &Rpc, slasher: Address, call: &[u8], block: B256) 
         Err(error) => Err(error),
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use L1Contracts as Court;
 
 #[cfg(test)]
 mod tests {

@@ -6,7 +6,6 @@ use futures::future::try_join_all;
 
 use crate::bindings::governance::AvsGovernance::{stakerPaymentsCall, weightsCall};
 use crate::bindings::payments::StakerPayments::coordinatorCall;
-use crate::reads::none_if_reverted;
 
 /// The strategy that stands for validators' ether. It has no contract and no token.
 pub const BEACON_ETHER: Address = address!("beac0eeeeeeeeeeeeeeeeeeeeeeeeeeeeeebeac0");
@@ -110,7 +109,7 @@ pub fn explain_error(error: &RpcError) -> String {
 /// # Errors
 /// When there is no answer.
 pub async fn unlisted_strategies(l1: &Rpc, governance: Address, block: B256) -> Result<Vec<Address>, RpcError> {
-    let payments = none_if_reverted(l1.call(governance, &stakerPaymentsCall {}, block).await)?.unwrap_or_default();
+    let payments = l1.call(governance, &stakerPaymentsCall {}, block).await?;
     if payments.is_zero() {
         return Ok(Vec::new());
     }

@@ -9,7 +9,7 @@ use futures::future::try_join_all;
 
 use crate::L1Block;
 use crate::bindings::governance::AvsGovernance::{
-    barredCall, keyHashOfCall, oblsCall, operatorsCall, stakesOfCall, standingOfCall, termsCall,
+    keyHashOfCall, oblsCall, operatorsCall, stakesOfCall, standingOfCall, termsCall,
 };
 
 /// Operators whose powers are read with one call. Each costs some 100,000 gas for every strategy, and nodes give a call
@@ -38,21 +38,6 @@ pub struct L1State {
     pub barred: Vec<B256>,
 }
 
-impl L1State {
-    /// Reads the state of `AvsGovernance` at a block, with its whole list of barred operators. Strangers can make that list
-    /// too long for an endpoint, so nodes ask only about the operators that they know.
-    ///
-    /// # Errors
-    /// When there is no answer.
-    pub async fn read(l1: &Rpc, governance: Address, block: L1Block) -> Result<Self, RpcError> {
-        let (state, barred) = futures::try_join!(
-            read_registered(l1, governance, block),
-            l1.call(governance, &barredCall {}, block.hash)
-        )?;
-        Ok(Self { barred: barred.iter().map(|stake| stake.keyHash).collect(), ..state })
-    }
-}
-
 /// The state of the registered operators. [`add_barred`] adds those that have left.
 ///
 /// # Errors
@@ -74,7 +59,8 @@ pub async fn read_registered(l1: &Rpc, governance: Address, block: L1Block) -> R
     Ok(state)
 }
 
-/// Adds those of these keys whose operators have left, and are barred.
+/// Adds those of these keys whose operators have left, and are barred. Strangers can make the contract's whole list of
+/// barred operators too long for an endpoint.
 ///
 /// # Errors
 /// When there is no answer.
@@ -91,12 +77,7 @@ pub async fn add_barred(
         return Ok(());
     }
     let block = state.block.hash;
-    let Some(obls) = crate::reads::none_if_reverted(l1.call(governance, &oblsCall {}, block).await)? else {
-        // In the contract of release 0.2, only governance and a quorum can add to the list.
-        let barred = l1.call(governance, &barredCall {}, block).await?;
-        state.barred.extend(barred.iter().map(|stake| stake.keyHash).filter(|key| keys.contains(key)));
-        return Ok(());
-    };
+    let obls = l1.call(governance, &oblsCall {}, block).await?;
     let read = keys.into_iter().map(|key| async move {
         let operator = l1.call(obls, &controllerOfKeyCall { keyHash: key }, block).await?;
         Ok::<_, RpcError>(barred_key(l1, governance, operator, block).await?.filter(|joined| *joined == key))

@@ -4,7 +4,7 @@
 //! quorum of them certified. In each round, every operator takes these steps, and so computes the same messages:
 //!
 //! 1. [`finalized_at`] finds the block of L1 that belongs to the round, and makes sure that it is final;
-//! 2. [`L1State::read`] and [`ChainState::read`] read both chains, each at one block;
+//! 2. [`read_registered`] and [`ChainState::read`] read both chains, each at one block;
 //! 3. [`Backing`] takes out the stake that is not at risk, and [`plan()`] computes the messages to certify. That is a pure
 //!    function: equal states give equal bytes;
 //! 4. a [`Round`] signs the [`Message`]s with the operator's consensus key, counts other operators' [`Vote`]s, and
@@ -29,7 +29,6 @@ mod message;
 mod plan;
 pub mod proofs;
 mod reads;
-mod released;
 pub mod rewards;
 mod round;
 pub mod stakers;
@@ -38,22 +37,14 @@ mod vote;
 
 pub use backing::Backing;
 pub use ballot::{Ballot, Certificate};
-pub use finalized::{L1Block, finalized_at};
-pub use l1::{L1State, Stake};
-pub use message::{Domain, Message};
-pub use plan::{follows, plan};
-pub use round::{Certified, RemoteMessages, Round};
-pub use target::{ChainState, Registration, Rescue, Seat};
-pub use vote::{Vote, VoteError};
-
 pub use eigenlayer::{BEACON_ETHER, NOT_AN_OPERATOR, explain_error, explain_revert, unlisted_strategies};
-pub use l1::{add_barred, read_registered};
-pub use plan::power_for_seat;
-pub use target::{jailable_keys, read_registrations};
-
-// Released names.
-#[doc(hidden)]
-pub use {released::L1Signers, round::RemoteMessages as Elsewhere};
+pub use finalized::{L1Block, finalized_at};
+pub use l1::{L1State, Stake, add_barred, read_registered};
+pub use message::{Domain, Message};
+pub use plan::{follows, plan, power_for_seat};
+pub use round::{Certified, RemoteMessages, Round};
+pub use target::{ChainState, Registration, Rescue, Seat, jailable_keys, read_registrations};
+pub use vote::{Vote, VoteError};
 
 use ditto_chain::{RpcError, SetError};
 

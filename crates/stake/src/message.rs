@@ -7,9 +7,8 @@ use ditto_chain::{Request, Rpc, RpcError};
 
 use crate::Certificate;
 use crate::bindings::handler::InternalTaskHandler::{
-    IdleExecutor, JailList, NextSet, PerformerRest, RescueRefusal, certifyIdleCall, certifyRestCall,
-    certifyRewardsCall, commitSetCall, jailedCall, oblsCall, pendingRescueCall, refuseRescueCall, replaceSetCall,
-    restingCall, setJailedCall, wasIdleCall,
+    IdleExecutor, JailList, NextSet, PerformerRest, certifyIdleCall, certifyRestCall, certifyRewardsCall,
+    commitSetCall, jailedCall, oblsCall, replaceSetCall, restingCall, setJailedCall, wasIdleCall,
 };
 use crate::bindings::messages::MessageHandler::{
     Certificate as L1Certificate, Message as L1Message, deliverCall, isDeliveredCall,
@@ -31,8 +30,6 @@ pub struct Domain {
 /// A message to the contract of a [`Domain`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Message {
-    /// Refuses a rescue in earlier deployments. Operators no longer sign it: they answer with a new set.
-    Refuse(RescueRefusal),
     /// The jailed operators; takes effect immediately.
     Jail(JailList),
     /// The next operator set; takes effect once it has settled.
@@ -62,7 +59,6 @@ impl Message {
     #[must_use]
     pub fn name(&self) -> &'static str {
         match self {
-            Self::Refuse(_) => "refusal of a rescue",
             Self::Jail(_) => "jail list",
             Self::Set(_) | Self::Replace(_) => "operator set",
             Self::Rewards(_) => "earnings",
@@ -93,7 +89,6 @@ impl Message {
             None,
         );
         match self {
-            Self::Refuse(refusal) => refusal.eip712_signing_hash(&domain),
             Self::Jail(list) => list.eip712_signing_hash(&domain),
             Self::Set(next) | Self::Replace(next) => next.eip712_signing_hash(&domain),
             Self::Rewards(next) => next.root.eip712_signing_hash(&domain),
@@ -108,7 +103,6 @@ impl Message {
     #[must_use]
     pub fn call(self, certificate: Certificate) -> Bytes {
         let data = match self {
-            Self::Refuse(refusal) => refuseRescueCall { refusal, certificate }.abi_encode(),
             Self::Jail(list) => setJailedCall { list, certificate }.abi_encode(),
             Self::Set(next) => commitSetCall { next, certificate }.abi_encode(),
             Self::Replace(next) => replaceSetCall { next, certificate }.abi_encode(),
@@ -136,10 +130,6 @@ impl Message {
     pub async fn is_done(&self, chain: &Rpc, domain: &Domain, block: B256) -> Result<bool, RpcError> {
         let handler = domain.handler;
         Ok(match self {
-            Self::Refuse(refusal) => {
-                let pending = chain.call(handler, &pendingRescueCall {}, block).await?;
-                (pending.rescue, pending.from) != (refusal.rescue, refusal.from)
-            }
             // The contract would accept the same list again, for a later block of L1.
             Self::Jail(list) => chain.call(handler, &jailedCall {}, block).await? == list.controllers,
             Self::Set(next) | Self::Replace(next) => {

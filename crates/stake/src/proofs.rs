@@ -90,7 +90,7 @@ impl ProofReader {
         let Some(log) = logs.last() else { return Ok(None) };
         let input = match ProofLogged::decode_raw_log(log.topics.iter().copied(), &log.data) {
             Ok(logged) => logged.proof,
-            // Earlier deployments do not log it.
+            // Governance can name a manager that does not log it.
             Err(_) => Transaction::read(&self.chain, log.transaction_hash).await?.input,
         };
         let is_challenge = |at: &usize| SELECTORS.iter().any(|selector| input[*at..].starts_with(selector));

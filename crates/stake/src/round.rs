@@ -142,7 +142,7 @@ mod tests {
     use ditto_protocol::operators::Member;
 
     use super::*;
-    use crate::bindings::handler::InternalTaskHandler::{JailList, RescueRefusal};
+    use crate::bindings::handler::InternalTaskHandler::JailList;
 
     const DOMAIN: Domain = Domain { chain_id: 1, handler: Address::ZERO };
 
@@ -158,9 +158,10 @@ mod tests {
             key: secret.public(),
         };
         let set = OperatorSet::new(1, secrets().iter().map(member).collect(), B256::ZERO);
-        let refusal = RescueRefusal { rescue: B256::ZERO, from: 1 };
-        let list = JailList { l1Block: 1, l1BlockHash: B256::ZERO, validUntil: 1, controllers: vec![] };
-        Round::new(Arc::new(set), vec![Message::Refuse(refusal), Message::Jail(list)], &DOMAIN)
+        let jail_list = |block| {
+            Message::Jail(JailList { l1Block: block, l1BlockHash: B256::ZERO, validUntil: 1, controllers: vec![] })
+        };
+        Round::new(Arc::new(set), vec![jail_list(1), jail_list(2)], &DOMAIN)
     }
 
     #[test]

@@ -19,7 +19,6 @@ use crate::bindings::messages::MessageHandler::Message as L1Message;
 use crate::bindings::payments::StakerPayments::{Work, costOfCall, dueFromCall, fundsForCall, payCall};
 use crate::bindings::treasury::Rewards::lastCertifiedCall;
 use crate::convictions::L1Contracts;
-use crate::reads::none_if_reverted;
 use crate::rewards::{Earned, RewardsReader};
 
 /// The staker payments for the work recorded in one `Rewards` contract, at an L1 block.
@@ -71,9 +70,9 @@ impl<'a> StakerPay<'a> {
         block: B256,
         (chain, rewards): (u64, Address),
     ) -> Result<Option<Self>, RpcError> {
-        let named = none_if_reverted(l1.call(governance, &stakerPaymentsCall {}, block).await)?;
+        let contract = l1.call(governance, &stakerPaymentsCall {}, block).await?;
         let source = keccak256((U256::from(chain), rewards).abi_encode());
-        Ok(named.filter(|named| !named.is_zero()).map(|contract| Self { l1, block, contract, source }))
+        Ok((!contract.is_zero()).then_some(Self { l1, block, contract, source }))
     }
 
     /// The Unix time from which the next payment is due.

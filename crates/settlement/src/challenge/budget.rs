@@ -16,8 +16,8 @@ const DEFAULT_DAILY_WEI: u64 = 100_000_000_000_000_000;
 pub struct ChallengesConfig {
     /// Whether this node sends the proofs of double signing that it has. Its signer or submitter pays for the gas.
     pub automatic: bool,
-    /// The most wei that those transactions may cost on each chain in 24 hours. A proof that does not fit waits. With
-    /// `automatic`, the default is 0.1 ether.
+    /// The most wei that those transactions may cost on each chain in 24 hours. A proof that does not fit waits. The
+    /// default is 0.1 ether.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub daily_budget_wei: Option<u64>,
 }
@@ -31,9 +31,8 @@ pub(super) struct Budget {
 
 impl Budget {
     pub fn new(config: ChallengesConfig) -> Self {
-        // The released key `stake.challenge` has no budget by default.
-        let daily_wei = config.daily_budget_wei.or(config.automatic.then_some(DEFAULT_DAILY_WEI));
-        Self { daily_wei: daily_wei.map_or(u128::MAX, u128::from), spent: VecDeque::new() }
+        let daily_wei = config.daily_budget_wei.unwrap_or(DEFAULT_DAILY_WEI);
+        Self { daily_wei: daily_wei.into(), spent: VecDeque::new() }
     }
 
     /// The wei that may be spent now.
@@ -63,8 +62,8 @@ mod tests {
     }
 
     #[test]
-    fn only_the_new_key_has_a_default_budget() {
-        let left = |automatic| Budget::new(ChallengesConfig { automatic, daily_budget_wei: None }).left();
-        assert_eq!([left(true), left(false)], [DEFAULT_DAILY_WEI.into(), u128::MAX]);
+    fn the_budget_has_a_default() {
+        let mut budget = Budget::new(ChallengesConfig { automatic: true, daily_budget_wei: None });
+        assert_eq!(budget.left(), DEFAULT_DAILY_WEI.into());
     }
 }

@@ -13,7 +13,6 @@ use ditto_stake::convictions::challenges;
 
 use super::call;
 pub use super::call::Reason;
-use crate::evidence::Evidence;
 use crate::evidence::record::Record;
 use crate::verify::dispute::Penalties;
 
@@ -52,32 +51,18 @@ impl Challenger {
         Ok(manager.map(|manager| Self { rpc, sets, contracts, manager }))
     }
 
-    /// This signer's rank among the operators that send a proof in turn. The accused and operators without power have
-    /// none.
-    ///
-    /// # Errors
-    /// When there is no answer.
-    pub async fn rank(&self, evidence: &Evidence, signer: Address, block: B256) -> Result<Option<usize>, SetError> {
-        let set = self.sets.set(evidence.set_id, block).await?;
-        Ok(rank(&evidence.clone().into(), &set, signer))
-    }
-
     /// Asks whether the contract would convict.
     ///
     /// # Errors
     /// When there is no answer.
-    pub async fn ask(&self, evidence: &Evidence, block: B256) -> Result<Answer, SetError> {
-        self.judge(&evidence.clone().into(), block).await
-    }
-
-    /// As [`Self::ask`], for a record of any kind.
-    #[doc(hidden)]
     pub async fn judge(&self, record: &Record, block: B256) -> Result<Answer, SetError> {
         Ok(self.simulate(record, block).await?.0)
     }
 
     /// As [`Self::judge`], with the contract's own error if it reverted with one.
-    #[doc(hidden)]
+    ///
+    /// # Errors
+    /// When there is no answer.
     pub async fn simulate(&self, record: &Record, block: B256) -> Result<(Answer, Option<Refusal>), SetError> {
         if !is_of_network(record, &self.rpc, self.contracts) {
             return Ok((Answer::Never(Reason::Elsewhere), None));
@@ -105,7 +90,9 @@ impl Challenger {
     }
 
     /// The controller of the operator that signed a record; `None` if the record's set does not have it.
-    #[doc(hidden)]
+    ///
+    /// # Errors
+    /// When there is no answer.
     pub async fn accused(&self, record: &Record, block: B256) -> Result<Option<Address>, SetError> {
         if !is_of_network(record, &self.rpc, self.contracts) {
             return Ok(None);

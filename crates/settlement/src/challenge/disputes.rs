@@ -77,7 +77,7 @@ impl Disputes {
         let proving = tokio::task::spawn_blocking(move || {
             let records = dispute.prove(&set, &domain, penalties, now_ms);
             for record in &records {
-                if store.keep_record(record) == StoreOutcome::New {
+                if store.keep(record) == StoreOutcome::New {
                     let fault = record.label();
                     tracing::warn!(operator = %record.operator, slot = record.slot, fault, "stored a proof for an optional penalty");
                 }

@@ -30,7 +30,9 @@ pub struct L1Proof {
 
 impl SlasherClient {
     /// Simulates the record's proof at L1's latest block; `None` if it is not about double signing in this network.
-    #[doc(hidden)]
+    ///
+    /// # Errors
+    /// When there is no answer.
     pub async fn simulate(
         &self,
         record: &Record,

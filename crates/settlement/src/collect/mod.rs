@@ -31,7 +31,7 @@ pub use screening::{AdmissionError, Screening};
 
 use crate::batch::Batch;
 use crate::config::CollectionConfig;
-use crate::evidence::{Evidence, Store};
+use crate::evidence::{Record, Store};
 use crate::governance::Governance;
 use crate::ledger::Ledger;
 use crate::report::Report;
@@ -142,7 +142,7 @@ impl Actor for Collect {
                 }
             }
             // Ignore other aggregators' requests, and messages between operators.
-            Event::Gossip { topic: Topic::Splits | Topic::Internal | Topic::Offers | Topic::Feeds, token, .. } => {
+            Event::Gossip { topic: Topic::Splits | Topic::Internal | Topic::Feeds, token, .. } => {
                 token.answer(Acceptance::Ignore);
                 "ignored"
             }
@@ -244,7 +244,7 @@ impl Collect {
             tracing::warn!(performer = %batch.proposed.proposal.performer, first = %other.id, second = %batch.id, "a performer signed two proposals for one slot");
             let accepted = self.governance.sets().get();
             if let Some(set) = accepted.set(batch.set_id()) {
-                self.evidence.keep(&Evidence::of_proposals(&self.domain, set, &*other, &*batch, batch.seen_ms));
+                self.evidence.keep(&Record::of_proposals(&self.domain, set, &*other, &*batch, batch.seen_ms));
             }
         }
         for waiting in self.screening.open(batch) {
@@ -293,12 +293,6 @@ impl Collect {
         }
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use AdmissionError as NoRoom;
-#[doc(hidden)]
-pub use ProposalRejection as Unfit;
 
 #[cfg(test)]
 mod tests;

@@ -5,6 +5,7 @@ use ditto_p2p::Acceptance;
 use ditto_p2p::admission::Accepted;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::edition::OutsideEdition;
 use ditto_protocol::election::candidates;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{BatchId, Malformed, ProposedBatch};
@@ -17,6 +18,9 @@ pub enum ProposalRejection {
     /// It is inconsistent.
     #[error(transparent)]
     Malformed(#[from] Malformed),
+    /// Its slot has other rules than this release.
+    #[error(transparent)]
+    OutsideEdition(#[from] OutsideEdition),
     /// It names another aggregator or task definition than the network's.
     #[error("the proposal names another aggregator or task definition")]
     OtherNetwork,
@@ -51,7 +55,8 @@ impl ProposalRejection {
     pub fn acceptance(&self) -> Acceptance {
         match self {
             Self::Malformed(_) => Acceptance::Reject,
-            Self::OtherNetwork
+            Self::OutsideEdition(_)
+            | Self::OtherNetwork
             | Self::UnknownSet(_)
             | Self::NotElected { .. }
             | Self::Early(_)
@@ -76,6 +81,7 @@ pub fn check(
 ) -> Result<(BatchId, Vec<TaskHashes>), ProposalRejection> {
     let proposal = &proposed.proposal;
     let slot = proposal.slot;
+    network.editions().check(slot)?;
     let network = network.at(slot);
     if proposal.aggregator != network.aggregator || proposal.taskDefinitionId != network.task_definition {
         return Err(ProposalRejection::OtherNetwork);
@@ -100,7 +106,7 @@ pub fn check(
             && task.terms.valid_until.saturating_mul(1000) > now_ms
             && network.may_attempt(task.occurrence, slot)
     });
-    if !network.fits(&proposed.tasks) || !tasks_fit || !proposed.is_known_in(network.edition(slot)) {
+    if !network.fits(&proposed.tasks) || !tasks_fit {
         return Err(ProposalRejection::Limits);
     }
     Ok(proposed.check_and_hash(domain)?)

@@ -2,6 +2,7 @@
 use ditto_chain::{ChainConfig, Rpc};
 use ditto_core::telemetry::Readiness;
 use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::edition::{EDITION, EditionStarts};
 use ditto_protocol::election::performers;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::Task;
@@ -12,7 +13,7 @@ use ditto_testing::ManualClock;
 use super::*;
 use crate::bans::Bans;
 use crate::config::{EvidenceConfig, LedgerConfig};
-use crate::evidence::list;
+use crate::evidence::RecordFile;
 use crate::ledger::identity;
 use crate::testing::*;
 use crate::votes::RequestedParts;
@@ -55,7 +56,7 @@ async fn a_performers_second_proposal_is_forwarded_and_kept_as_evidence() {
     forged.signature[9] ^= 1;
     let forged = encode_batch(&forged).unwrap();
     assert_eq!(collect.on_proposal(&forged).await, ("batch_refused", Acceptance::Reject));
-    assert!(list(state.path()).unwrap().is_empty());
+    assert!(RecordFile::list(state.path()).unwrap().is_empty());
 
     let (second, third) = (gossiped(vec![task(2)]), gossiped(vec![task(3)]));
     assert_eq!(collect.on_proposal(&second).await, ("batch_taken", Acceptance::Accept));
@@ -64,10 +65,31 @@ async fn a_performers_second_proposal_is_forwarded_and_kept_as_evidence() {
         ("batch_refused", Acceptance::Ignore),
         "two proposals are proof enough"
     );
-    let listed = list(state.path()).unwrap();
+    let listed = RecordFile::list(state.path()).unwrap();
     let [one] = &listed[..] else { panic!("{listed:?}") };
-    let evidence = one.evidence.as_ref().unwrap();
+    let evidence = one.record.as_ref().unwrap();
     assert_eq!((evidence.label(), evidence.operator, one.proven), ("proposals", controller(performer), Ok(())));
+}
+
+#[tokio::test]
+async fn only_proposals_in_this_releases_edition_are_collected_and_others_cost_their_sender_nothing() {
+    let performer = performers(&operator_set(&[1; 6]), SLOT, 1)[0];
+    let proposal = encode_batch(&propose(performer, vec![task(1)])).unwrap();
+    let ends_at = |slot| EditionStarts::from_fn(|edition| Some(if edition > EDITION { slot } else { 0 }));
+    let taken = ("batch_taken", Acceptance::Accept);
+    let refused = ("batch_refused", Acceptance::Ignore);
+    for (editions, expected) in [
+        (EditionStarts::from_fn(|edition| (edition < EDITION).then_some(0)), refused),
+        (EditionStarts::since(SLOT + 1), refused),
+        (EditionStarts::since(SLOT), taken),
+        (ends_at(SLOT + 1), taken),
+        (ends_at(SLOT), refused),
+    ] {
+        let state = tempfile::tempdir().unwrap();
+        let mut collect = stage(state.path());
+        editions.configure(&mut collect.network);
+        assert_eq!(collect.on_proposal(&proposal).await, expected, "{editions:?}");
+    }
 }
 
 #[tokio::test]

@@ -14,7 +14,7 @@ pub enum Note {
 }
 
 impl Note {
-    /// The ledger's released format: a refusal is bare text, and is quoted if it would look tagged.
+    /// The ledger's format: a refusal is bare text, and is quoted if it would look tagged.
     pub(super) fn encode(&self) -> String {
         match self {
             Self::NotSubmitted(cause) => format!("{NOT_SUBMITTED}: {cause}"),

@@ -69,7 +69,7 @@ pub fn read(batch: &Batch, domain: &SigningDomain, contracts: &ContractsConfig, 
             && let Ok(event) = DittoHook::OperationSuperseded::decode_log_data(&data)
             && let Some(index) = consents.get(&event.consent)
         {
-            // A later hook reports this itself; the EntryPoint's events name the other operation.
+            // The hook reports this itself; the EntryPoint's events name the other operation.
             let reason = format!("{}: another operation took its nonce", call::NONCE_TAKEN);
             outcomes.notes.insert(*index, Note::Refused(reason));
             outcomes.nonces_taken.insert(*index);

@@ -5,21 +5,15 @@
 //! directory, which can be read while the node runs.
 
 mod double_signing;
-pub(crate) mod export;
+mod export;
 pub(crate) mod files;
 pub(crate) mod record;
 mod retention;
 pub(crate) mod signed;
 mod store;
 
-pub use self::export::{Exported, export};
-pub use self::files::{RecordFile, paths_in, record_paths};
-pub use self::record::{Kind, Record};
-pub use double_signing::{Evidence, Fault};
-pub use files::directory;
+pub use export::{Exported, export};
+pub use files::{RecordFile, directory, paths_in, record_paths};
+pub use record::{Kind, Record};
 pub use signed::{Consent, Header, Rejection, SignedProposal, SignedVote, Unproven};
-pub use store::{Listed, Store, StoreError, StoreOutcome, describe, list, read};
-
-// Released names.
-#[doc(hidden)]
-pub use StoreOutcome as Kept;
+pub use store::{Store, StoreError, StoreOutcome, describe};

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::signed::{SignedProposal, SignedVote, Unproven};
 
-/// The content of a record's file. For double signing, it has the same form as [`super::Evidence`].
+/// The content of a record's file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     /// EIP-155 id of the target chain.

@@ -8,11 +8,9 @@ use std::sync::Arc;
 use ditto_runtime::{owner, write_atomically};
 use parking_lot::Mutex;
 
-use super::double_signing::Evidence;
 use super::files::{RecordFile, directory, file_name, parse, paths_in};
 use super::record::{Kind, Record};
 use super::retention::{Entry, Index};
-use super::signed::Unproven;
 use crate::config::EvidenceConfig;
 
 const COUNTER: &str = "ditto_aggregator_equivocations_total";
@@ -61,15 +59,6 @@ struct Inner {
     index: Mutex<Index>,
 }
 
-/// A stored record, or why its file cannot be read; and whether its proof is valid.
-#[derive(Debug)]
-pub struct Listed {
-    pub file: String,
-    pub evidence: Result<Evidence, String>,
-    /// The result of verifying it.
-    pub proven: Result<(), Unproven>,
-}
-
 impl Store {
     /// Opens the directory below a state directory, and counts its content.
     ///
@@ -97,23 +86,20 @@ impl Store {
         Ok(Self(Arc::new(Inner { directory, config, index: Mutex::new(index) })))
     }
 
-    /// Stores a record durably if it is new and there is room. Counts every new fault, stored or not.
-    pub fn keep(&self, evidence: &Evidence) -> StoreOutcome {
-        let kept = self.keep_record(&evidence.clone().into());
-        if kept != StoreOutcome::Known {
-            metrics::counter!(COUNTER, "fault" => evidence.label()).increment(1);
-        }
-        kept
-    }
-
-    /// Stores a record of any kind.
-    pub(crate) fn keep_record(&self, record: &Record) -> StoreOutcome {
+    /// Stores a record durably if it is new and there is room. Counts every new case of double signing, stored or not.
+    pub fn keep(&self, record: &Record) -> StoreOutcome {
         let kept = self.put(record).unwrap_or_else(|error| {
             tracing::error!(operator = %record.operator, %error, "cannot store a proven fault");
             StoreOutcome::Failed
         });
         // An operator with a faulty endpoint dissents in every slot.
-        if kept == StoreOutcome::Full && !matches!(record.kind(), Kind::Dissent | Kind::Rejected) {
+        if matches!(record.kind(), Kind::Dissent | Kind::Rejected) {
+            return kept;
+        }
+        if kept != StoreOutcome::Known {
+            metrics::counter!(COUNTER, "fault" => record.label()).increment(1);
+        }
+        if kept == StoreOutcome::Full {
             tracing::warn!(operator = %record.operator, slot = record.slot, "no room for more evidence (`per_operator` and `max_bytes` in `[evidence]`, or an operator's `[standby.evidence]`)");
         }
         kept
@@ -145,35 +131,11 @@ impl Store {
     }
 }
 
-/// Reads a record of double signing, and verifies it.
-#[must_use]
-pub fn read(path: &Path) -> Listed {
-    listed(RecordFile::read(path))
-}
-
-fn listed(file: RecordFile) -> Listed {
-    let record = file.record.map_err(|error| error.to_string());
-    let evidence = record.and_then(|record| record.into_evidence().ok_or("it is not about double signing".to_owned()));
-    let proven = if evidence.is_ok() { file.proven } else { Err(Unproven::Malformed) };
-    Listed { file: file.name, evidence, proven }
-}
-
-/// Reads and verifies the records of double signing below a state directory, ordered by slot. Safe while an aggregator
-/// runs.
-///
-/// # Errors
-/// When the directory cannot be read. A missing one counts as empty.
-pub fn list(state_dir: &Path) -> Result<Vec<Listed>, StoreError> {
-    let is_optional = |record: &Record| matches!(record.kind(), Kind::Dissent | Kind::Rejected);
-    let files = RecordFile::list(state_dir)?.into_iter();
-    Ok(files.filter(|file| !file.record.as_ref().is_ok_and(is_optional)).map(listed).collect())
-}
-
 impl RecordFile {
-    /// As [`list`], for records of every kind.
+    /// Reads and verifies the records below a state directory, ordered by slot. Safe while an aggregator runs.
     ///
     /// # Errors
-    /// As [`list`].
+    /// When the directory cannot be read. A missing one counts as empty.
     pub fn list(state_dir: &Path) -> Result<Vec<Self>, StoreError> {
         let path = directory(state_dir);
         let paths = paths_in(&path).map_err(|cause| StoreError { path, cause })?;

@@ -16,23 +16,12 @@ impl<T> Default for AtHead<T> {
     }
 }
 
-impl<T: Copy> AtHead<T> {
+impl<T: Clone> AtHead<T> {
     /// The value at this head. Concurrent callers share one request, but do not wait for that of an earlier head.
     ///
     /// # Errors
     /// If the caller's own request fails.
     pub async fn get<E>(&self, head: Option<B256>, request: impl Future<Output = Result<T, E>>) -> Result<T, E> {
-        self.cloned(head, request).await
-    }
-}
-
-impl<T: Clone> AtHead<T> {
-    /// As [`Self::get`], for values that are not `Copy`. The bound of `get` is part of a released signature.
-    pub(super) async fn cloned<E>(
-        &self,
-        head: Option<B256>,
-        request: impl Future<Output = Result<T, E>>,
-    ) -> Result<T, E> {
         let cell = {
             let mut cached = self.0.lock();
             if head.is_none() || cached.0 != head {

@@ -2,11 +2,11 @@
 
 use alloy::primitives::{Address, Bytes, FixedBytes};
 use alloy::sol_types::{SolCall, SolError, SolInterface};
-use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::{self, FailedOpWithRevert};
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Request, refusal_of_module};
 use ditto_protocol::operators::signer_bitmap;
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::Verdict;
@@ -15,7 +15,6 @@ use serde_json::json;
 use super::gas;
 pub use super::gas::{GAS_CAP, intrinsic as intrinsic_gas};
 use crate::batch::Certified;
-use crate::refusals;
 
 /// Most bytes of a reason that the hook keeps.
 const HOOK_REASON_BYTES: usize = 256;
@@ -136,7 +135,7 @@ pub fn handover_reason(data: &[u8]) -> String {
         }
     }
     if let Ok(failed) = FailedOpWithRevert::abi_decode(data) {
-        let why = refusals::of_module(&failed.inner).unwrap_or_else(|| reason(&failed.inner));
+        let why = refusal_of_module(&failed.inner).unwrap_or_else(|| reason(&failed.inner));
         return format!("{}: {why}", failed.reason);
     }
     if let Ok(shortfall) = DittoHook::NotEnoughGas::abi_decode(data) {
@@ -155,7 +154,6 @@ pub fn missing_gas(data: &[u8]) -> Option<u64> {
 /// Whether a revert concerns the certificate (signers, submitter or purpose) and not the operations.
 #[must_use]
 pub fn is_of_the_certificate(data: &[u8]) -> bool {
-    // The errors of the first deployment. A later one's errors about operations are not included.
     const CERTIFICATE_ERRORS: [[u8; 4]; 14] = [
         Center::WrongChain::SELECTOR,
         Center::SetNotAccepted::SELECTOR,

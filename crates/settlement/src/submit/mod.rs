@@ -17,7 +17,6 @@ mod at_head;
 mod backlog;
 pub mod call;
 mod error;
-#[doc(hidden)]
 pub mod gas;
 mod nonce_order;
 mod order;
@@ -446,7 +445,3 @@ impl Submit {
 fn count(outcome: &'static str) {
     counter!("ditto_aggregator_submissions_total", "outcome" => outcome).increment(1);
 }
-
-// Released names.
-#[doc(hidden)]
-pub use SubmitError as Hindrance;

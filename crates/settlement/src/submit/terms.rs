@@ -15,7 +15,7 @@ const MINIMUM_TERMS: GasTerms =
 
 #[derive(Debug, Default)]
 pub struct Terms {
-    at_head: AtHead<Option<GasTerms>>,
+    at_head: AtHead<GasTerms>,
     last: Mutex<Option<GasTerms>>,
 }
 
@@ -25,21 +25,14 @@ impl Terms {
         self.last.lock().clone().unwrap_or(MINIMUM_TERMS)
     }
 
-    /// `None` for the first deployment, which has fixed terms.
-    pub(super) async fn read(
-        &self,
-        rpc: &Rpc,
-        center: Address,
-        head: Option<B256>,
-    ) -> Result<Option<GasTerms>, RpcError> {
+    pub(super) async fn read(&self, rpc: &Rpc, center: Address, head: Option<B256>) -> Result<GasTerms, RpcError> {
         let read = async {
-            let terms = match rpc.ask_for::<Bytes>(view_call(center, &gasTermsCall {}.abi_encode().into())).await {
-                Err(RpcError::Reverted(_)) => None,
-                returned => gasTermsCall::abi_decode_returns(&returned?).ok(),
-            };
-            self.last.lock().clone_from(&terms);
+            let returned: Bytes = rpc.ask_for(view_call(center, &gasTermsCall {}.abi_encode().into())).await?;
+            let terms = gasTermsCall::abi_decode_returns(&returned)
+                .map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))?;
+            *self.last.lock() = Some(terms.clone());
             Ok(terms)
         };
-        self.at_head.cloned(head, read).await
+        self.at_head.get(head, read).await
     }
 }

@@ -1,10 +1,9 @@
 //! Dry-runs a submission on the latest state before anything is signed for it.
 //!
-//! It is not enough that `submit` does not revert: the AttestationCenter of the first deployment also succeeds when
-//! every operation failed, and the submitter pays. So a state override of `eth_call` puts a probe's code at the
-//! submitter's own address. The probe makes the call, and reports which tasks are settled afterwards, how much gas
-//! the call used and what the submitter earned. If nothing would be settled, the operations are tried one by one to
-//! find the reasons.
+//! It is not enough that `submit` does not revert: it also succeeds when only some operations execute. So a state
+//! override of `eth_call` puts a probe's code at the submitter's own address. The probe makes the call, and reports
+//! which tasks are settled afterwards, how much gas the call used and what the submitter earned. If nothing would be
+//! settled, the operations are tried one by one to find the reasons.
 //!
 //! A submission whose operations all execute takes one round trip, which also checks the pin.
 
@@ -91,17 +90,16 @@ impl Submit {
         // The margin must not lift the transaction above the cap on fees.
         let gas =
             with_margin(self.config.gas_margin_percent).min(self.gas_within_fee_cap(certified).max(with_margin(0)));
-        if let Some(terms) = terms? {
-            // The assumed terms may be out of date. What works with less gas works with more.
-            let current_gas = measuring_gas(certified, data, &terms);
-            if given > current_gas
-                || (given < current_gas && measured_trial(certified, data, outcome.as_ref(), &terms).is_none())
-            {
-                outcome = self.probe(certified, data, current_gas).await?;
-            }
-            if let Some(trial) = measured_trial(certified, data, outcome.as_ref(), &terms) {
-                return Ok((Trial { gas: trial.gas.min(gas), ..trial }, answers.collect()));
-            }
+        let terms = terms?;
+        // The assumed terms may be out of date. What works with less gas works with more.
+        let current_gas = measuring_gas(certified, data, &terms);
+        if given > current_gas
+            || (given < current_gas && measured_trial(certified, data, outcome.as_ref(), &terms).is_none())
+        {
+            outcome = self.probe(certified, data, current_gas).await?;
+        }
+        if let Some(trial) = measured_trial(certified, data, outcome.as_ref(), &terms) {
+            return Ok((Trial { gas: trial.gas.min(gas), ..trial }, answers.collect()));
         }
         let trial = match outcome {
             None => self.dry_run_without_probe(certified, data, gas).await?,
@@ -272,7 +270,7 @@ impl Submit {
         }
     }
 
-    /// Why the call would revert. A later AttestationCenter also reverts when it settles nothing; then the
+    /// Why the call would revert. The AttestationCenter also reverts when it settles nothing; then the
     /// operations' own errors are more informative.
     async fn explain_revert(&self, certified: &Certified, outcome: &SubmitProbe::Outcome) -> SubmitError {
         let call_error = revert_error(&outcome.reason);
@@ -351,8 +349,7 @@ fn measuring_gas(certified: &Certified, data: &Bytes, terms: &GasTerms) -> u64 {
     (sum + sum * 4 / 63 + call::intrinsic_gas(data)).min(call::GAS_CAP)
 }
 
-/// Derives the limit from the gas that the first try used. `None` if an operation fails, or if the contract is from an
-/// earlier release and insists on the sum of all limits.
+/// Derives the limit from the gas that the first try used. `None` if an operation fails.
 fn measured_trial(
     certified: &Certified,
     data: &Bytes,

@@ -68,7 +68,7 @@ pub use tally::Tally;
 use crate::bans::Bans;
 use crate::batch::Batch;
 use crate::config::VerificationConfig;
-use crate::evidence::{Evidence, Store};
+use crate::evidence::{Record, Store};
 use crate::governance::Governance;
 use crate::vote_metrics;
 use crate::votes::{Contradiction, RequestedParts, ScreenedVote, SplitRequest};
@@ -302,7 +302,7 @@ impl Verify {
             operator = %member.controller, first = %contradiction.first.batch.id, second = %contradiction.second.batch.id,
             "an attester signed two contradictory votes"
         );
-        self.evidence.keep(&Evidence::of_votes(&self.domain, member, contradiction, self.clock.now_ms()));
+        self.evidence.keep(&Record::of_votes(&self.domain, member, contradiction, self.clock.now_ms()));
         "equivocation"
     }
 }

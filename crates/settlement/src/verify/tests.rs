@@ -183,14 +183,14 @@ fn a_reversed_verdict_becomes_evidence() {
     let batch = sim.batch.clone();
     sim.send(1, vote(&batch, 1, &[3, 3]));
     assert_eq!(sim.refused.last(), Some(&VoteRejection::Equivocation));
-    let listed = crate::evidence::list(sim.state.path()).unwrap();
+    let listed = crate::evidence::RecordFile::list(sim.state.path()).unwrap();
     let [one] = &listed[..] else { panic!("one record, not {}", listed.len()) };
-    assert_eq!((one.evidence.as_ref().unwrap().operator, one.proven), (controller(1), Ok(())));
+    assert_eq!((one.record.as_ref().unwrap().operator, one.proven), (controller(1), Ok(())));
     let mut forged = vote(&batch, 2, &[4, 4]);
     forged.signature = [0; 96];
     forged.signature[95] = 2;
     sim.send(2, forged);
-    assert_eq!(crate::evidence::list(sim.state.path()).unwrap().len(), 1, "unproven evidence is not kept");
+    assert_eq!(crate::evidence::RecordFile::list(sim.state.path()).unwrap().len(), 1, "unproven evidence is not kept");
 }
 
 #[test]

@@ -22,9 +22,8 @@ use ditto_settlement::governance::Governance;
 use ditto_settlement::ledger::{self, Ledger, Recorded, TaskRecord, Unfinished};
 use ditto_settlement::report::Report;
 use ditto_settlement::submit::{InFlight, Order, RightOfWay, Submit, Watch};
-use ditto_settlement::tx::{Account, Broadcast, Submission};
 use ditto_settlement::verify::SharedVotePool;
-use ditto_tx::Private;
+use ditto_tx::{Account, Broadcast, Private, Submission};
 use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
 

@@ -90,7 +90,6 @@ fn apply(chain: &ChainState, messages: &[Message]) -> ChainState {
     let mut after = chain.clone();
     for message in messages {
         match message {
-            Message::Refuse(_) => unreachable!("operators answer a rescue with a set"),
             Message::Jail(list) => {
                 for registration in after.registrations.values_mut() {
                     let listed = list.controllers.contains(&registration.controller);

@@ -107,7 +107,6 @@ impl RewardsReader {
     ///
     /// # Errors
     /// When there is no answer.
-    #[doc(hidden)]
     pub async fn complete_epoch(&self, certified: &RewardsState, epochs: Epochs) -> Result<u64, RpcError> {
         if certified.epoch == 0 {
             return Ok(0);

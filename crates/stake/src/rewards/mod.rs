@@ -18,19 +18,15 @@ mod books;
 mod certified;
 mod earned;
 mod epoch;
-pub(crate) mod forfeits;
+mod forfeits;
 mod reading;
-pub(crate) mod roots;
+mod roots;
 mod tree;
 
-pub use self::forfeits::{FORFEITS_DEFINITION, FORFEITS_RATE};
-pub use self::roots::Roots;
 pub use books::{Certifiable, Epochs, RewardsReader, RewardsState};
 pub use certified::{CertificateLocation, Certified, Exposure, Submission};
 pub use earned::{Earned, Sums};
 pub use epoch::{Epoch, Rates};
+pub use forfeits::{FORFEITS_DEFINITION, FORFEITS_RATE};
+pub use roots::Roots;
 pub use tree::Tree;
-
-// Released names.
-#[doc(hidden)]
-pub use {CertificateLocation as Place, RewardsReader as Books, RewardsState as Standing};

@@ -10,13 +10,13 @@ use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, ProposalRelayed};
 use ditto_chain::{LogEntry, Request, RpcError};
 use ditto_protocol::consent::Proposal;
-use ditto_protocol::edition::Edition;
+use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::operators::OperatorSet;
 use futures::{StreamExt, TryStreamExt};
 
 use crate::bindings::treasury::Rewards::{Exposed, maxGasRewardedCall, ratesOfCall};
 use crate::reads::{Transaction, batched, none_if_reverted};
-use crate::rewards::books::{Certifiable, Epochs, MAX_EPOCHS, RewardsReader, last_due};
+use crate::rewards::books::{Epochs, MAX_EPOCHS, RewardsReader, last_due};
 use crate::rewards::certified::event;
 use crate::rewards::roots::Roots;
 use crate::rewards::{CertificateLocation, Epoch, Exposure, Rates, Submission};
@@ -65,7 +65,7 @@ impl EpochReader<'_> {
         // By batch, for exposures: they come after the certificate.
         let mut locations: BTreeMap<(B256, u16), Vec<CertificateLocation>> = BTreeMap::new();
         let mut exposed: BTreeMap<(B256, u16), Vec<Exposed>> = BTreeMap::new();
-        // The contract of release eb6ccadc has no such limit.
+        // Governance can name a contract that has no such limit.
         let max_gas = none_if_reverted(
             self.reader.chain.rpc().call(self.reader.rewards, &maxGasRewardedCall {}, self.now).await,
         )?;
@@ -176,23 +176,11 @@ impl EpochReader<'_> {
 }
 
 impl RewardsReader {
-    /// Everything that was earned in epochs that were over at a Unix time, whose block the chain must have finalized;
-    /// `None` when it is certified. The message is valid until `valid_until`. This applies the rules before the sixth
-    /// edition: it ignores the funds, and idle executors.
+    /// The candidates for the next root, from the epochs that were over at a Unix time.
     ///
     /// # Errors
-    /// When the chain has not finalized so much, or there is no answer.
-    pub async fn next(&self, over_by: u64, valid_until: u64) -> Result<Option<Certifiable>, ReadError> {
-        Ok(self.roots(over_by, |_| Edition::Five).await?.within(u128::MAX, valid_until))
-    }
-
-    /// The candidates for the next root, from the epochs that were over at a Unix time. `edition_at` returns the edition
-    /// at a Unix time.
-    ///
-    /// # Errors
-    /// As [`Self::next`].
-    #[doc(hidden)]
-    pub async fn roots(&self, over_by: u64, edition_at: impl Fn(u64) -> Edition) -> Result<Roots, ReadError> {
+    /// When the chain has not finalized the block of that time, or there is no answer.
+    pub async fn roots(&self, over_by: u64, editions: EditionStarts) -> Result<Roots, ReadError> {
         let epochs = self.epochs().await?;
         let certified = self.standing().await?;
         let due = last_due(epochs, over_by, certified.epoch);
@@ -209,7 +197,10 @@ impl RewardsReader {
             if end.number > last_block {
                 let end = BlockNumHash { number: end.number, hash: end.hash };
                 let now = self.latest().await?.hash;
-                let forfeited = if edition_at(epochs.end(epoch - 1)).rules().idle_forfeits {
+                let begin_ms = epochs.end(epoch - 1).saturating_mul(1_000);
+                let first_slot = self.schedule.slot_at_ms(begin_ms).unwrap_or_default();
+                // An epoch can stay uncertified for long, and is paid by the rules under which it began.
+                let forfeited = if first_slot >= editions.forfeits_since() {
                     self.forfeits(epochs, epoch, end, now).await?
                 } else {
                     BTreeSet::new()

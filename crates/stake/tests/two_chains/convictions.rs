@@ -1,7 +1,7 @@
 //! An operator is proven to have contradicted itself. It is jailed on the target chain, and then slashed on L1.
 
 use alloy::primitives::aliases::U96;
-use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::primitives::{Address, B256, Bytes, U256, bytes, keccak256};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::hook::DittoHook;
@@ -14,12 +14,13 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::challenges::ChallengeManager::{self, Proposal, SignedVote, UserOpConsent};
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler::setChallengesCall;
+use ditto_stake::bindings::messages::MessageHandler::oblsCall;
 use ditto_stake::convictions::{Conviction, L1Contracts, Step, convictions, message_id};
 use ditto_stake::proofs::{ProofReader, VerifiedFault};
 use ditto_stake::{Message, RemoteMessages, finalized_at};
 use serde_json::json;
 
-use crate::network::{Network, OWNER, Release};
+use crate::network::{Network, OWNER};
 
 /// Seconds for which governance can refuse a conviction.
 const REFUSABLE: u64 = 1_000;
@@ -35,8 +36,8 @@ struct Fixture {
 }
 
 impl Fixture {
-    async fn start(release: Release) -> Self {
-        let network = Network::of(release).await;
+    async fn start() -> Self {
+        let network = Network::start().await;
         let target = &network.target;
         let manager = target.next_address(OWNER, 4).await;
         target.send(OWNER, network.handler, setChallengesCall { challenges_: manager }).await;
@@ -45,32 +46,16 @@ impl Fixture {
         let entry_point = Address::repeat_byte(0xe4);
         let hook = target.next_address(OWNER, 0).await;
         let (module, center) = (target.next_address(OWNER, 1).await, target.next_address(OWNER, 2).await);
-        target
-            .create(
-                OWNER,
-                &release.code("DittoHook", &DittoHook::BYTECODE),
-                (entry_point, center, module).abi_encode_params(),
-            )
-            .await;
-        target
-            .create(
-                OWNER,
-                &release.code("DittoValidatorModule", &DittoValidatorModule::BYTECODE),
-                (hook,).abi_encode_params(),
-            )
-            .await;
+        target.create(OWNER, &DittoHook::BYTECODE, (entry_point, center, module).abi_encode_params()).await;
+        target.create(OWNER, &DittoValidatorModule::BYTECODE, (hook,).abi_encode_params()).await;
         let (_, now) = target.latest().await;
         let arguments = (OWNER, network.obls, hook, entry_point, now, 2u32, 3u32).abi_encode_params();
-        assert_eq!(
-            target.create(OWNER, &release.code("AttestationCenter", &AttestationCenter::BYTECODE), arguments).await,
-            center
-        );
+        assert_eq!(target.create(OWNER, &AttestationCenter::BYTECODE, arguments).await, center);
         let wad = 100_000_000_000_000_000u64;
         let arguments = (OWNER, center, network.handler, 10_000u64, REFUSABLE, wad, U96::ZERO).abi_encode_params();
-        let code = release.code("ChallengeManager", &ChallengeManager::BYTECODE);
-        assert_eq!(target.create(OWNER, &code, arguments).await, manager);
+        assert_eq!(target.create(OWNER, &ChallengeManager::BYTECODE, arguments).await, manager);
 
-        network.unite_on_l1(release, center, now).await;
+        network.unite_on_l1(center, now).await;
         target.pass(2 * SLOT).await;
         let proofs = ProofReader {
             chain: Batcher::start(target.rpc.clone(), 10),
@@ -178,7 +163,7 @@ impl Fixture {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_relayed_proof_slashes_without_a_quorum() {
-    let fixture = Fixture::start(Release::Current).await;
+    let fixture = Fixture::start().await;
     let network = &fixture.network;
     let (conviction, fault) = fixture.convict().await;
     assert_eq!(fixture.step(&conviction, &fault).await, Step::Wait, "L1's clock is behind");
@@ -195,40 +180,35 @@ async fn a_relayed_proof_slashes_without_a_quorum() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_quorum_takes_at_most_the_cap() {
-    let fixture = Fixture::start(Release::Current).await;
+    let fixture = Fixture::start().await;
     let (conviction, _) = fixture.convict().await;
     fixture.deliver(fixture.step(&conviction, &VerifiedFault::Disagreement).await).await;
     assert_eq!(fixture.network.stake_of(fixture.network.operators[GUILTY].account).await, 99);
 }
 
+/// Governance can name any contract as the slasher.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_released_deployment_slashes_by_quorum() {
-    let fixture = Fixture::start(Release::Eb6ccadc).await;
+async fn a_slasher_without_a_cap_is_asked_for_nothing() {
+    let fixture = Fixture::start().await;
     let (conviction, fault) = fixture.convict().await;
-    assert_eq!(fixture.step(&conviction, &VerifiedFault::Disagreement).await, Step::Done, "L1 has no cap");
-    fixture.deliver(fixture.step(&conviction, &fault).await).await;
-    fixture.assert_slashed_to(90).await;
+    let contracts = fixture.l1().await;
+    // Answers `obls()`, and reverts for any other call.
+    let code = [
+        &bytes!("5f3560e01c63")[..],
+        &oblsCall::SELECTOR,
+        &bytes!("146011575f5ffd5b73"),
+        contracts.obls.as_slice(),
+        &bytes!("5f5260205ff3"),
+    ];
+    fixture.network.l1.ask("anvil_setCode", json!([contracts.domain.handler, Bytes::from(code.concat())])).await;
+    fixture.network.l1.pass(2_000).await;
     assert_eq!(fixture.step(&conviction, &fault).await, Step::Done);
-    assert_eq!(fixture.l1().await.clearing(&fixture.network.l1.rpc).await.unwrap(), None);
-    assert!(fixture.network.round(&[0, 1, 3]).await > 0, "the target chain follows");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn proofs_are_relayed_to_the_slasher_of_9e081520() {
-    for release in [Release::Eb6ccadc, Release::R9e081520] {
-        let fixture = Fixture::start(release).await;
-        fixture.network.unite_on_l1(Release::R9e081520, fixture.center, fixture.proofs.schedule.genesis_seconds).await;
-        fixture.network.l1.pass(2_000).await;
-        let (conviction, fault) = fixture.convict().await;
-        let Step::Send(proof) = fixture.step(&conviction, &fault).await else { panic!("no proof") };
-        assert!(fixture.network.send_on_l1(&proof).await);
-        fixture.assert_slashed_to(90).await;
-    }
+    assert_eq!(fixture.step(&conviction, &VerifiedFault::Disagreement).await, Step::Done);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_manager_that_checks_nothing_is_not_believed() {
-    let fixture = Fixture::start(Release::Current).await;
+    let fixture = Fixture::start().await;
     let (network, target) = (&fixture.network, &fixture.network.target);
     let (real, _) = fixture.convict().await;
     // Emits `Convicted(1)` for any call.

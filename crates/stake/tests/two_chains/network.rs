@@ -61,29 +61,6 @@ pub struct Operator {
     pub target: Arc<Rpc>,
 }
 
-/// The version of the deployed contracts.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Release {
-    Current,
-    Eb6ccadc,
-    R9e081520,
-}
-
-impl Release {
-    pub fn code(self, contract: &str, current: &Bytes) -> Bytes {
-        match self {
-            Self::Current => current.clone(),
-            Self::Eb6ccadc => ditto_testing::released::bytecode(contract),
-            Self::R9e081520 => {
-                let all = include_str!("../../../../tests/released/9e081520/bytecode.json");
-                let name = contract.replace("MessageHandler", "Slasher");
-                let code = serde_json::from_str::<serde_json::Value>(all).unwrap()[name].take();
-                serde_json::from_value::<Option<Bytes>>(code).unwrap().unwrap_or_else(|| current.clone())
-            }
-        }
-    }
-}
-
 pub struct Network {
     pub l1: Node,
     pub target: Node,
@@ -101,10 +78,6 @@ pub struct Network {
 impl Network {
     /// Four operators with 100 ether each; the first set was made by hand, with other powers.
     pub async fn start() -> Self {
-        Self::of(Release::Current).await
-    }
-
-    pub async fn of(release: Release) -> Self {
         let (l1, target) = futures::join!(Node::start(31_336), Node::start(31_337));
         for node in [&l1, &target] {
             node.fund(OWNER).await;
@@ -119,27 +92,18 @@ impl Network {
         let token = l1.create(OWNER, token, ("Staked Ether", "STE").abi_encode_params()).await;
         let strategy = &eigenlayer::strategy::DevnetStrategy::BYTECODE;
         let strategy = l1.create(OWNER, strategy, (token,).abi_encode_params()).await;
-        let keys = l1.create(OWNER, &release.code("OBLS", &OBLS::BYTECODE), (OWNER, 600u64).abi_encode_params()).await;
+        let keys = l1.create(OWNER, &OBLS::BYTECODE, (OWNER, 600u64).abi_encode_params()).await;
         let terms = (U96::from(GWEI), U96::from(1_000 * GWEI), 16u16, 5_000u16, true);
         let arguments = (OWNER, allocations, delegation, directory, keys, "ipfs://ditto", Address::ZERO, terms);
-        let governance = l1
-            .create(OWNER, &release.code("AvsGovernance", &AvsGovernance::BYTECODE), arguments.abi_encode_params())
-            .await;
+        let governance = l1.create(OWNER, &AvsGovernance::BYTECODE, arguments.abi_encode_params()).await;
         l1.send(OWNER, governance, AvsGovernance::setWeightCall { strategy, perToken: U88::from(GWEI) }).await;
         l1.send(OWNER, governance, AvsGovernance::proposeSlasherCall { slasher_: JUDGE }).await;
         l1.mine(u64::from(SLASHER_WAITS)).await;
 
-        let obls =
-            target.create(OWNER, &release.code("OBLS", &OBLS::BYTECODE), (OWNER, 600u64).abi_encode_params()).await;
+        let obls = target.create(OWNER, &OBLS::BYTECODE, (OWNER, 600u64).abi_encode_params()).await;
         target.send(OWNER, obls, OBLS::setPowerSourceCall { powerSource_: OWNER }).await;
         target.send(OWNER, obls, OBLS::setSettleSecondsCall { settleSeconds_: 0 }).await;
-        let handler = target
-            .create(
-                OWNER,
-                &release.code("InternalTaskHandler", &InternalTaskHandler::BYTECODE),
-                (obls, OWNER).abi_encode_params(),
-            )
-            .await;
+        let handler = target.create(OWNER, &InternalTaskHandler::BYTECODE, (obls, OWNER).abi_encode_params()).await;
 
         let operators = Vec::new();
         let mut network =
@@ -159,25 +123,14 @@ impl Network {
     }
 
     /// On L1, power follows stake directly, and the members of the set there act together.
-    pub async fn unite_on_l1(&self, release: Release, center: Address, genesis: u64) {
+    pub async fn unite_on_l1(&self, center: Address, genesis: u64) {
         let (l1, keys) = (&self.l1, self.keys);
-        let powers = l1
-            .create(
-                OWNER,
-                &release.code("StakePowers", &StakePowers::BYTECODE),
-                (keys, self.governance).abi_encode_params(),
-            )
-            .await;
+        let powers = l1.create(OWNER, &StakePowers::BYTECODE, (keys, self.governance).abi_encode_params()).await;
         l1.send(OWNER, keys, OBLS::setPowerSourceCall { powerSource_: powers }).await;
         l1.send(OWNER, keys, OBLS::setSettleSecondsCall { settleSeconds_: 1 }).await;
         let targets = vec![(self.target.chain, center, genesis, 2u32)];
-        let arguments = match release {
-            Release::Current | Release::R9e081520 => {
-                (self.governance, keys, targets, WHOLE / 10, WHOLE / 100).abi_encode_params()
-            }
-            Release::Eb6ccadc => (keys, 1u64).abi_encode_params(),
-        };
-        let slasher_ = l1.create(OWNER, &release.code("MessageHandler", &Slasher::BYTECODE), arguments).await;
+        let arguments = (self.governance, keys, targets, WHOLE / 10, WHOLE / 100).abi_encode_params();
+        let slasher_ = l1.create(OWNER, &Slasher::BYTECODE, arguments).await;
         l1.send(OWNER, self.governance, AvsGovernance::proposeSlasherCall { slasher_ }).await;
         l1.mine(u64::from(SLASHER_WAITS)).await;
     }

@@ -13,7 +13,7 @@ use ditto_chain::bindings::attestation_center::AttestationCenter::{
 use ditto_chain::{Batcher, SetReader};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::{Proposal as Signed, SigningDomain};
-use ditto_protocol::edition::Edition;
+use ditto_protocol::edition::EditionStarts;
 use ditto_stake::bindings::handler::InternalTaskHandler::{IdleExecutor, setRewardsCall};
 use ditto_stake::bindings::treasury::Rewards;
 use ditto_stake::rewards::attention::{RUN_BYTES, is_silent, secret};
@@ -21,7 +21,7 @@ use ditto_stake::rewards::{Certifiable, Earned, FORFEITS_DEFINITION, FORFEITS_RA
 use ditto_stake::{Message, Round, Vote};
 use serde_json::json;
 
-use crate::network::{Network, OWNER, Release};
+use crate::network::{Network, OWNER};
 use crate::node::connect;
 
 const CENTER: Address = Address::repeat_byte(0xac);
@@ -47,8 +47,13 @@ pub struct Paid {
 }
 
 impl Paid {
-    pub async fn start(release: Release) -> Self {
-        let network = Network::of(release).await;
+    pub async fn start() -> Self {
+        Self::with_contract(&Rewards::BYTECODE, 0).await
+    }
+
+    /// Governance names a `Rewards` with this code, and sets its attention test.
+    async fn with_contract(code: &Bytes, attention: u16) -> Self {
+        let network = Network::start().await;
         let target = &network.target;
         target.ask("anvil_setCode", json!([CENTER, EMITTER])).await;
         for sender in [AGGREGATOR, Address::repeat_byte(0x82)] {
@@ -56,9 +61,8 @@ impl Paid {
         }
         let most = Rewards::Rates { performer: GWEI, attesters: GWEI, aggregator: GWEI };
         let arguments = (OWNER, network.handler, CENTER, EPOCH, most).abi_encode_params();
-        let rewards = target.create(OWNER, &release.code("Rewards", &Rewards::BYTECODE), arguments).await;
+        let rewards = target.create(OWNER, code, arguments).await;
         target.send(OWNER, network.handler, setRewardsCall { rewards_: rewards }).await;
-        let attention = if release == Release::Current { 0 } else { 2 };
         let rates = Rewards::Rates { performer: 100, attesters: 4_000, aggregator: 10 };
         target.send(OWNER, rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention }).await;
         target.ask("anvil_setBalance", json!([rewards, U256::from(GWEI)])).await;
@@ -120,7 +124,7 @@ impl Paid {
         target.mine(4).await;
         let mut found = Vec::new();
         for _ in 0..3 {
-            found.push(self.books().next(now, now + 600).await.unwrap());
+            found.push(self.books().roots(now, EditionStarts::since(0)).await.unwrap().within(u128::MAX, now + 600));
         }
         assert!(found.windows(2).all(|pair| pair[0] == pair[1]));
         let next = found.pop()??;
@@ -128,13 +132,13 @@ impl Paid {
         Some(next)
     }
 
-    /// As [`Self::round`], under this edition's rules and with the contract's funds.
-    async fn funded_round(&self, edition: Edition) -> Option<Certifiable> {
+    /// As [`Self::round`], with the contract's funds.
+    async fn funded_round(&self) -> Option<Certifiable> {
         let target = &self.network.target;
         let (_, now) = target.latest().await;
         target.mine(4).await;
         let funds = target.read(self.rewards, Rewards::freeCall {}).await.to();
-        let next = self.books().roots(now, |_| edition).await.unwrap().within(funds, now + 600)?;
+        let next = self.books().roots(now, EditionStarts::since(0)).await.unwrap().within(funds, now + 600)?;
         self.deliver(Message::Rewards(next.clone())).await;
         Some(next)
     }
@@ -206,7 +210,7 @@ fn of(next: &Certifiable, account: Address) -> [u128; 3] {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn certificates_are_paid() {
-    let paid = Paid::start(Release::Current).await;
+    let paid = Paid::start().await;
     let target = &paid.network.target;
     let everybody = 0b1111;
     paid.certify(1_000, everybody, 3, vec![], AGGREGATOR, false).await;
@@ -251,7 +255,7 @@ async fn certificates_are_paid() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_operation_earns_less_than_it_burns() {
-    let paid = Paid::start(Release::Current).await;
+    let paid = Paid::start().await;
     let target = &paid.network.target;
     let rates = Rewards::Rates { performer: GWEI / 2, attesters: GWEI, aggregator: GWEI / 2 };
     target.send(OWNER, paid.rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention: 0 }).await;
@@ -269,9 +273,9 @@ const OPERATION_WEI: u64 = 4_110;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_underfunded_contract_pays_the_oldest_earnings_and_owes_the_rest() {
-    let paid = Paid::start(Release::Current).await;
+    let paid = Paid::start().await;
     let target = &paid.network.target;
-    paid.funded_round(Edition::Six).await.unwrap();
+    paid.funded_round().await.unwrap();
     // These rates would apply if arrears were paid at the rates of their root's epoch.
     let rates = Rewards::Rates { performer: 0, attesters: 0, aggregator: 0 };
     target.send(OWNER, paid.rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention: 0 }).await;
@@ -280,10 +284,10 @@ async fn an_underfunded_contract_pays_the_oldest_earnings_and_owes_the_rest() {
     }
     target.pass(EPOCH.into()).await;
     paid.set_balance(OPERATION_WEI - 1).await;
-    assert_eq!(paid.funded_round(Edition::Six).await, None);
+    assert_eq!(paid.funded_round().await, None);
 
     paid.set_balance(2 * OPERATION_WEI + 7).await;
-    let part = paid.funded_round(Edition::Six).await.unwrap();
+    let part = paid.funded_round().await.unwrap();
     assert_eq!(paid.claim_all(&part).await.iter().sum::<u128>(), u128::from(2 * OPERATION_WEI));
     assert_eq!(target.ask("eth_getBalance", json!([paid.rewards, "latest"])).await, "0x7");
     let books = paid.books();
@@ -293,15 +297,15 @@ async fn an_underfunded_contract_pays_the_oldest_earnings_and_owes_the_rest() {
     paid.certify(1_500, 0b1111, 1, vec![], AGGREGATOR, false).await;
     target.pass(2 * u64::from(EPOCH)).await;
     paid.set_balance(4 * OPERATION_WEI).await;
-    let rest = paid.funded_round(Edition::Six).await.unwrap();
+    let rest = paid.funded_round().await.unwrap();
     assert_eq!((rest.root.epoch, of(&rest, paid.controller(0))), (5, [600, 6_000, 0]));
     assert_eq!(paid.claim_all(&rest).await.iter().sum::<u128>(), u128::from(6 * OPERATION_WEI));
     assert_eq!(target.ask("eth_getBalance", json!([paid.rewards, "latest"])).await, "0x0");
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn an_idle_executor_forfeits_one_epoch_if_governance_has_chosen_that() {
-    let paid = Paid::start(Release::Current).await;
+/// Two certificates in each of the epochs 3 to 6, none of them certified. The first operator is idle in 4 and 5.
+async fn with_an_idle_executor() -> Paid {
+    let paid = Paid::start().await;
     let target = &paid.network.target;
     let rates = Rewards::Rates { performer: FORFEITS_RATE, attesters: 0, aggregator: 0 };
     let choice = Rewards::setRatesCall { taskDefinitionId: FORFEITS_DEFINITION, rates, attention: 0 };
@@ -316,23 +320,40 @@ async fn an_idle_executor_forfeits_one_epoch_if_governance_has_chosen_that() {
         }
         target.pass(EPOCH.into()).await;
     }
+    paid
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_epoch_that_began_before_the_network_had_forfeits_is_paid_in_full() {
+    let paid = with_an_idle_executor().await;
+    let target = &paid.network.target;
     let (_, now) = target.latest().await;
     target.mine(4).await;
-    let earlier = paid.books().next(now, 0).await.unwrap().unwrap();
-    assert_eq!(of(&earlier, paid.controller(0)), [800, 8_000, 0], "earlier editions ignore the choice");
+    let books = paid.books();
+    let earned = async |forfeits_since| {
+        let roots = books.roots(now, EditionStarts::since(forfeits_since)).await.unwrap();
+        of(&roots.within(u128::MAX, 0).unwrap(), paid.controller(0))
+    };
+    let first_slot_of_epoch_5 = 4 * u64::from(EPOCH) / books.schedule.slot_seconds;
+    assert_eq!(earned(first_slot_of_epoch_5 + 1).await, [800, 8_000, 0]);
+    assert_eq!(earned(first_slot_of_epoch_5).await, [600, 6_000, 0]);
+}
 
+#[tokio::test(flavor = "multi_thread")]
+async fn an_idle_executor_forfeits_one_epoch_if_governance_has_chosen_that() {
+    let paid = with_an_idle_executor().await;
     // The first root ends between the two certificates of epoch 5. The verdict counts for both.
     paid.set_balance(4 * OPERATION_WEI + (OPERATION_WEI - 1_100)).await;
-    let part = paid.funded_round(Edition::Six).await.unwrap();
+    let part = paid.funded_round().await.unwrap();
     assert_eq!((of(&part, paid.controller(0)), of(&part, paid.controller(1))), ([400, 4_000, 0], [0, 5_000, 0]));
     paid.set_balance(GWEI).await;
-    let all = paid.funded_round(Edition::Six).await.unwrap();
+    let all = paid.funded_round().await.unwrap();
     assert_eq!((of(&all, paid.controller(0)), of(&all, paid.controller(1))), ([600, 6_000, 0], [0, 8_000, 0]));
 }
 
 /// The earnings of two operators and the witness, after an exposure of the first operator.
 async fn after_an_exposure(wrapped: bool) -> [[u128; 3]; 3] {
-    let paid = Paid::start(Release::Eb6ccadc).await;
+    let paid = Paid::with_contract(&ditto_testing::released::bytecode("Rewards"), 2).await;
     // Reads under which the first operator has to stay silent, and the second may sign.
     let silent = |reads: B256, operator| is_silent(secret([reads]), paid.controller(operator), 2);
     let mut reads = (0u64..).map(|seed| keccak256(seed.to_be_bytes()));
@@ -353,7 +374,7 @@ async fn after_an_exposure(wrapped: bool) -> [[u128; 3]; 3] {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_released_deployment_keeps_its_attention_test() {
+async fn a_contract_that_demands_the_attention_test_gets_it() {
     assert_eq!(after_an_exposure(false).await, [[100, 0, 0], [0, 1_000, 0], [0, 0, 510]]);
 }
 

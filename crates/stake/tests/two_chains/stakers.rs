@@ -12,9 +12,9 @@ use ditto_stake::stakers::StakerPay;
 use ditto_stake::{Message, RemoteMessages, finalized_at};
 use serde_json::json;
 
+use crate::network::OWNER;
 use crate::network::eigenlayer::coordinator::DevnetRewardsCoordinator as Coordinator;
 use crate::network::eigenlayer::token::DemoToken;
-use crate::network::{OWNER, Release};
 use crate::rewards::{AGGREGATOR, EPOCH, Paid};
 
 const PAYER: Address = Address::repeat_byte(0x9a);
@@ -28,10 +28,10 @@ struct Stakers {
 
 impl Stakers {
     /// Governance pays a unit of a token for each wei that operators earn.
-    async fn start(release: Release) -> Self {
-        let paid = Paid::start(release).await;
+    async fn start() -> Self {
+        let paid = Paid::start().await;
         let network = &paid.network;
-        network.unite_on_l1(release, Address::ZERO, 1).await;
+        network.unite_on_l1(Address::ZERO, 1).await;
         let l1 = &network.l1;
         l1.fund(PAYER).await;
         let token = l1.create(OWNER, &DemoToken::BYTECODE, ("Pay", "PAY").abi_encode_params()).await;
@@ -40,9 +40,7 @@ impl Stakers {
         let strategies = vec![network.strategy];
         l1.send(OWNER, coordinator, Coordinator::addStrategiesToDepositWhitelistCall { strategies }).await;
         let arguments = (network.governance, coordinator, token, PAYER, U96::from(10u64.pow(18)));
-        let payments = l1
-            .create(OWNER, &release.code("StakerPayments", &StakerPayments::BYTECODE), arguments.abi_encode_params())
-            .await;
+        let payments = l1.create(OWNER, &StakerPayments::BYTECODE, arguments.abi_encode_params()).await;
         l1.send(OWNER, network.governance, AvsGovernance::setStakerPaymentsCall { payments }).await;
         Self { paid, coordinator, token, payments }
     }
@@ -102,16 +100,7 @@ impl Stakers {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn stakers_are_paid_for_what_their_operators_earned() {
-    pay_stakers(Release::Current).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn stakers_of_a_released_deployment_are_paid() {
-    pay_stakers(Release::Eb6ccadc).await;
-}
-
-async fn pay_stakers(release: Release) {
-    let stakers = Stakers::start(release).await;
+    let stakers = Stakers::start().await;
     let network = &stakers.paid.network;
     // The target chain's time is ahead.
     network.l1.pass(4 * u64::from(EPOCH)).await;

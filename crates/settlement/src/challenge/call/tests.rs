@@ -4,7 +4,7 @@ use ditto_protocol::bls::{Purpose, SecretKey};
 
 use super::*;
 use crate::evidence::files::record_paths;
-use crate::evidence::{Consent, Evidence, Fault, Rejection, SignedProposal, SignedVote};
+use crate::evidence::{Consent, Rejection, SignedProposal, SignedVote};
 use crate::testing::operator_set;
 use crate::verify::dispute::tests::records;
 
@@ -49,9 +49,9 @@ fn consent(operation: u8, occurrence: u64) -> Consent {
     }
 }
 
-fn record(fault: Fault) -> Record {
+fn record(proof: Proof) -> Record {
     let (attestation_center, operator) = (Address::repeat_byte(1), Address::repeat_byte(0x42));
-    Evidence { chain_id: 5, attestation_center, slot: 9, set_id: 7, operator, seen_ms: 1, fault }.into()
+    Record { chain_id: 5, attestation_center, slot: 9, set_id: 7, operator, seen_ms: 1, proof }
 }
 
 /// Two votes of this operator that approve these operations, and reject the first one's.
@@ -64,13 +64,13 @@ fn votes(seed: u8, approved: [Vec<Consent>; 2], rejected: Vec<Rejection>) -> Rec
         signature: signature.clone(),
     });
     let key = Bytes::copy_from_slice(&secret(seed).public().to_bytes());
-    record(Fault::Votes { key, first, second })
+    record(Proof::Votes { key, first, second })
 }
 
 #[test]
 fn two_proposals_convict_the_member_whose_signer_performed() {
     let signed = |tasks| SignedProposal { proposal: header(tasks), signature: vec![tasks; 65].into() };
-    let evidence = record(Fault::Proposals { first: signed(1), second: signed(2) });
+    let evidence = record(Proof::Proposals { first: signed(1), second: signed(2) });
     let call = challengeProposalsCall::abi_decode(&encode(&evidence, &set()).unwrap()).unwrap();
     assert_eq!((call.setId, call.member), (7, 1));
     assert_eq!((call.first.proposal.tasks, call.second.signature), (B256::repeat_byte(1), vec![2; 65].into()));

@@ -5,8 +5,9 @@ use alloy::primitives::U256;
 
 use super::*;
 use crate::batch::Batch;
-use crate::evidence::Fault;
+use crate::evidence::Unproven;
 use crate::evidence::export::export;
+use crate::evidence::record::Proof;
 use crate::testing::*;
 use crate::verify::dispute::tests::records;
 use crate::votes::{Contradiction, SignedStatement};
@@ -17,19 +18,19 @@ fn statement(batch: &Arc<Batch>, attester: usize, verdicts: &[u8]) -> SignedStat
     SignedStatement { batch: batch.clone(), verdicts: VerdictVector::from_bytes(verdicts).unwrap(), signature }
 }
 
-fn of_votes(attester: usize, first: SignedStatement, second: SignedStatement) -> Evidence {
+fn of_votes(attester: usize, first: SignedStatement, second: SignedStatement) -> Record {
     let set = operator_set(&[1; 4]);
     let contradiction = Contradiction { attester, first, second };
-    Evidence::of_votes(&domain(), &set.members[attester], &contradiction, now_ms())
+    Record::of_votes(&domain(), &set.members[attester], &contradiction, now_ms())
 }
 
-fn turned(attester: usize) -> Evidence {
+fn turned(attester: usize) -> Record {
     let batch = batch(0, 2);
     of_votes(attester, statement(&batch, attester, &[0, 0]), statement(&batch, attester, &[0, 4]))
 }
 
 /// Two approved operations for one occurrence.
-fn double_approval(attester: usize) -> Evidence {
+fn double_approval(attester: usize) -> Record {
     let mut task = task(1);
     task.op.call_gas += 1;
     let proposed = propose(1, vec![task]);
@@ -62,10 +63,10 @@ fn proofs_are_exported_once_their_operations_have_expired() {
     let store = Store::open(dir.path(), EvidenceConfig::default()).unwrap();
     store.keep(&turned(1));
     store.keep(&double_approval(1));
-    store.keep(&Evidence::of_proposals(&domain(), &operator_set(&[1; 4]), &*batch(0, 2), &*batch(0, 3), 1));
-    store.keep_record(&records(&[&[0], &[0], &[0], &[3]])[0]);
+    store.keep(&Record::of_proposals(&domain(), &operator_set(&[1; 4]), &*batch(0, 2), &*batch(0, 3), 1));
+    store.keep(&records(&[&[0], &[0], &[0], &[3]])[0]);
     std::fs::write(dir.path().join("evidence/broken.json"), b"{").unwrap();
-    assert_eq!(list(dir.path()).unwrap().len(), 4, "the released list has no type for dissent");
+    assert_eq!(RecordFile::list(dir.path()).unwrap().len(), 5);
 
     let public = dir.path().join("public");
     let export_at = |now| export(RecordFile::list(dir.path()).unwrap(), &public, &network(), now).unwrap();
@@ -87,7 +88,7 @@ fn a_record_proves_itself_and_nothing_else() {
     let evidence = turned(1);
     assert_eq!(evidence.verify(), Ok(()));
     let text = serde_json::to_string(&evidence).unwrap();
-    let read: Evidence = serde_json::from_str(&text).unwrap();
+    let read: Record = serde_json::from_str(&text).unwrap();
     assert_eq!((&read, read.verify()), (&evidence, Ok(())));
 
     let mut elsewhere = evidence.clone();
@@ -102,7 +103,7 @@ fn a_record_proves_itself_and_nothing_else() {
     let framed = of_votes(1, statement(&batch, 1, &[0, 0]), statement(&batch, 2, &[4, 4]));
     assert_eq!(framed.verify(), Err(Unproven::Signature), "a vote of another operator proves nothing");
     let mut broken = evidence;
-    let Fault::Votes { key, .. } = &mut broken.fault else { panic!("votes") };
+    let Proof::Votes { key, .. } = &mut broken.proof else { panic!("votes") };
     *key = vec![1; 5].into();
     assert_eq!(broken.verify(), Err(Unproven::Malformed));
 }
@@ -111,7 +112,7 @@ fn a_record_proves_itself_and_nothing_else() {
 fn two_proposals_for_one_slot_are_a_fault_and_two_batches_of_one_are_none() {
     let (one, other) = (batch(0, 2), batch(0, 3));
     let set = operator_set(&[1; 4]);
-    let proposals = |a: &Batch, b: &Batch| Evidence::of_proposals(&domain(), &set, a, b, now_ms());
+    let proposals = |a: &Batch, b: &Batch| Record::of_proposals(&domain(), &set, a, b, now_ms());
     let evidence = proposals(&one, &other);
     assert_eq!((evidence.operator, evidence.verify()), (controller(0), Ok(())));
     assert_eq!(proposals(&one, &one).verify(), Err(Unproven::NoConflict));
@@ -121,7 +122,7 @@ fn two_proposals_for_one_slot_are_a_fault_and_two_batches_of_one_are_none() {
         "the proposals have different performers"
     );
     let mut forged = evidence;
-    let Fault::Proposals { second, .. } = &mut forged.fault else { panic!("proposals") };
+    let Proof::Proposals { second, .. } = &mut forged.proof else { panic!("proposals") };
     second.proposal.pins.0[0] ^= 1;
     assert_eq!(forged.verify(), Err(Unproven::Signature));
 }
@@ -145,11 +146,10 @@ fn evidence_survives_is_listed_once_and_has_bounds() {
     let store = Store::open(dir.path(), config).unwrap();
     assert_eq!(store.keep(&turned(1)), StoreOutcome::Known, "the evidence is known after a restart");
     let (one, other) = (batch(0, 2), batch(0, 3));
-    let proposals = Evidence::of_proposals(&domain(), &operator_set(&[1; 4]), &*one, &*other, 1);
+    let proposals = Record::of_proposals(&domain(), &operator_set(&[1; 4]), &*one, &*other, 1);
     assert_eq!(store.keep(&proposals), StoreOutcome::New);
-    let listed = list(dir.path()).unwrap();
-    let shown: Vec<_> =
-        listed.iter().map(|l| (l.evidence.as_ref().ok().map(Evidence::label), l.proven.is_ok())).collect();
+    let listed = RecordFile::list(dir.path()).unwrap();
+    let shown: Vec<_> = listed.iter().map(|l| (l.record.as_ref().ok().map(Record::label), l.proven.is_ok())).collect();
     assert_eq!(
         shown,
         [(None, false), (Some("proposals"), true), (Some("votes"), true)],
@@ -168,7 +168,7 @@ fn evidence_survives_is_listed_once_and_has_bounds() {
     assert_eq!(store.keep(&turned(2)), StoreOutcome::New, "another operator has its own limit");
     let small = Store::open(dir.path(), EvidenceConfig { per_operator: 9, max_bytes: 10 }).unwrap();
     assert_eq!(small.keep(&turned(3)), StoreOutcome::Full);
-    assert_eq!(list(&dir.path().join("nowhere")).unwrap().len(), 0);
+    assert_eq!(RecordFile::list(&dir.path().join("nowhere")).unwrap().len(), 0);
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn operations_for_some_and_for_all_events_share_one_occurrence() {
     use ditto_protocol::task::Share;
 
     let batch = batch(0, 1);
-    let Fault::Votes { mut first, .. } = of_votes(1, statement(&batch, 1, &[0]), statement(&batch, 1, &[0])).fault
+    let Proof::Votes { mut first, .. } = of_votes(1, statement(&batch, 1, &[0]), statement(&batch, 1, &[0])).proof
     else {
         panic!("votes")
     };
