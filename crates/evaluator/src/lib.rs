@@ -38,8 +38,7 @@ pub use call_data::read_call_data;
 pub use cursor::{Cursor, Position};
 pub use diagnostic::{Code, Diagnostic, Join, Severity, rendered};
 pub use due::attempts::{
-    MAX_BACKOFF_PERIODS, is_attempt, is_attempt_after, is_continued, is_prompt_retry, last_chance, last_prompt_slot,
-    open_slots,
+    MAX_BACKOFF_PERIODS, is_attempt, is_attempt_after, is_continued, last_chance, last_prompt_slot, open_slots,
 };
 pub use due::expiry::{LONGEST_WAIT_DAYS, waits_long};
 pub use due::history::{Executed, Execution, History, Unknown, outcome_in};

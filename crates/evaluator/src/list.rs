@@ -1,7 +1,7 @@
 //! The items that a script returns.
 //!
 //! The sandbox's outcome is a flat list of calls, so the SDK marks the structure with calls to the zero address, which
-//! no policy allows: `sdk/3/items.js` in the sandbox's crate.
+//! no policy allows: `sdk/items.js` in the sandbox's crate.
 
 use std::fmt;
 

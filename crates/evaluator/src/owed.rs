@@ -28,11 +28,11 @@ pub struct Owed {
     pub rearms: bool,
     /// Whether the last success left events or items.
     pub follows_backlog: bool,
-    /// The cursor after these logs. Empty if operations record none.
+    /// The cursor after these logs. Empty with `overlap`, or without event triggers.
     pub cursor: Cursor,
     /// The cursor after all events of the run.
     pub end: Cursor,
-    /// `None` where a run cannot have parts: before the fifth edition, with `overlap`, or with a module that logs nothing.
+    /// `None` with `overlap`, where a run cannot have parts.
     pub progress: Option<Arc<Progress>>,
 }
 
@@ -58,8 +58,6 @@ pub struct Progress {
     pub has_successor: bool,
     /// The number of operations that reverted since the last success.
     pub reverts: usize,
-    /// [`Past::follows_reverts`](crate::due::past::Past::follows_reverts).
-    pub follows_reverts: bool,
     /// The search for a reverting item that the run's last success has recorded.
     pub narrowing: Option<Narrowing>,
     /// The items of the last operation, if that reverted and the next one may skip an item for it.

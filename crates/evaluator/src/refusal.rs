@@ -21,9 +21,7 @@ pub enum Refusal {
     /// The script threw, broke a limit, or returned something invalid. Holds the outcome's name.
     #[error("the script ends with `{0}`")]
     Script(&'static str),
-    #[error("\"discard\" needs the third edition")]
-    DiscardUnknown,
-    #[error("a list of items needs the fifth edition, a module that records cursors, and a workflow without `overlap`")]
+    #[error("a list of items needs a workflow without `overlap`")]
     ItemsUnknown,
     /// Plain calls have no keys, so they could repeat what the run has paid.
     #[error("some of the run's items have executed, so the script must return `items` until the run ends")]
@@ -35,8 +33,6 @@ pub enum Refusal {
     TooManyItems,
     #[error("the account has no such session")]
     NoSession,
-    #[error("Kernel accounts need the protocol's third edition")]
-    KernelUnknown,
     #[error("the session is not open for as long as the operation would be valid: it is paused, or ends too soon")]
     SessionClosed,
     #[error(transparent)]
@@ -78,13 +74,10 @@ impl Refusal {
     #[must_use]
     pub fn reason(&self) -> Reason {
         match self.cause() {
-            Self::Script(_)
-            | Self::DiscardUnknown
-            | Self::ItemsUnknown
-            | Self::ItemsExpected
-            | Self::KeysChanged
-            | Self::TooManyItems => Reason::Threw,
-            Self::NoSession | Self::KernelUnknown | Self::SessionClosed => Reason::Session,
+            Self::Script(_) | Self::ItemsUnknown | Self::ItemsExpected | Self::KeysChanged | Self::TooManyItems => {
+                Reason::Threw
+            }
+            Self::NoSession | Self::SessionClosed => Reason::Session,
             Self::SavesState(_)
             | Self::Policy(_)
             | Self::FeeCap { .. }
@@ -104,8 +97,7 @@ impl Refusal {
     #[must_use]
     pub fn code(&self) -> Code {
         match self {
-            Self::Script(_) => Code::ScriptFails,
-            Self::DiscardUnknown | Self::ItemsUnknown | Self::KernelUnknown => Code::NeedsEdition,
+            Self::Script(_) | Self::ItemsUnknown => Code::ScriptFails,
             Self::ItemsExpected => Code::ItemsExpected,
             Self::KeysChanged => Code::KeysChanged,
             Self::TooManyItems => Code::TooManyItems,

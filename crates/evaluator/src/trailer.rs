@@ -1,8 +1,7 @@
 //! What an operation records on the chain about its run.
 //!
 //! The trailer follows the arguments of `execute` in the call data, where accounts ignore it and the module logs it. It is
-//! a plain [`Cursor`], or from the fifth edition on [`MARKER`] and an RLP list with the cursor and the operation's
-//! [`Part`].
+//! a plain [`Cursor`], or [`MARKER`] and an RLP list with the cursor and the operation's [`Part`].
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::SolEvent;

@@ -164,7 +164,7 @@ mod tests {
             assert_eq!(Follow::read(other), None);
         }
         assert_eq!(crate::registry::declared_calls(&follow().encode()), None);
-        assert!(policy::read(&follow().encode()).is_err(), "earlier releases refuse such a session");
+        assert!(policy::read(&follow().encode()).is_err(), "it is no policy");
     }
 
     #[test]

@@ -1,12 +1,12 @@
 //! Reads governance's pending changes to who can approve operations. Owners can leave until they take effect.
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter::definitionNoticeEndsCall;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::nextHookCall;
 use ditto_chain::{ContractsConfig, Rpc, RpcError};
 
-/// Seconds for which a proposed quorum rule stays applicable. Earlier contracts do not show that it was applied.
+/// Seconds for which a proposed quorum rule stays applicable.
 const PROPOSAL_LIFETIME: u64 = 7 * 86_400;
 
 /// Governance's state at a block.
@@ -39,41 +39,26 @@ impl Pending {
     /// When the endpoint does not answer.
     pub async fn read(rpc: &Rpc, contracts: &ContractsConfig, block: B256, now: u64) -> Result<Self, RpcError> {
         let obls = contracts.obls;
-        let hook = unless_reverted(rpc.call(contracts.validator_module, &nextHookCall {}, block).await)?;
-        let hook = hook
-            .map(<(Address, alloy::primitives::U256)>::from)
-            .filter(|(hook, _)| !hook.is_zero())
-            .map(|(hook, from)| (hook, from.saturating_to()));
+        let next = rpc.call(contracts.validator_module, &nextHookCall {}, block).await?;
+        let (hook, hook_from): (Address, U256) = next.into();
         let id = rpc.call(obls, &OBLS::currentSetIdCall {}, block).await?;
-        let from = unless_reverted(rpc.call(obls, &OBLS::countsFromCall { setId: id }, block).await)?;
+        let from = rpc.call(obls, &OBLS::countsFromCall { setId: id }, block).await?;
         // A withdrawn set never comes into force.
-        let set = match from.filter(|from| *from > now && *from != u64::MAX) {
-            Some(from) => Some(PendingSet {
-                id,
-                from,
-                members: rpc.call(obls, &OBLS::membersOfCall { setId: id }, block).await?.len(),
-            }),
-            None => None,
+        let set = if from > now && from != u64::MAX {
+            let members = rpc.call(obls, &OBLS::membersOfCall { setId: id }, block).await?.len();
+            Some(PendingSet { id, from, members })
+        } else {
+            None
         };
-        let quorum =
-            unless_reverted(rpc.call(contracts.attestation_center, &definitionNoticeEndsCall {}, block).await)?;
-        let notice = unless_reverted(rpc.call(obls, &OBLS::nextSettleSecondsCall {}, block).await)?;
+        let quorum_from: u64 =
+            rpc.call(contracts.attestation_center, &definitionNoticeEndsCall {}, block).await?.saturating_to();
+        let notice = rpc.call(obls, &OBLS::nextSettleSecondsCall {}, block).await?;
         Ok(Self {
-            hook,
+            hook: (!hook.is_zero()).then(|| (hook, hook_from.saturating_to())),
             set,
-            quorum: quorum
-                .map(|from| from.saturating_to())
-                .filter(|from: &u64| *from != 0 && from.saturating_add(PROPOSAL_LIFETIME) > now),
-            notice: notice.filter(|notice| notice.from > now).map(Into::into),
+            quorum: (quorum_from != 0 && quorum_from.saturating_add(PROPOSAL_LIFETIME) > now).then_some(quorum_from),
+            notice: (notice.from > now).then(|| notice.into()),
             power_source: rpc.call(obls, &OBLS::powerSourceCall {}, block).await?,
         })
-    }
-}
-
-/// Turns a revert into `None`, because earlier releases' contracts lack some functions for notice periods.
-fn unless_reverted<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
-    match answer {
-        Err(RpcError::Reverted(_)) => Ok(None),
-        answer => answer.map(Some),
     }
 }

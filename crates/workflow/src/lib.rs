@@ -34,10 +34,12 @@ cfg_if::cfg_if! {
     } else {
         pub mod dry_run;
         pub mod reads;
-        mod released;
         pub mod watching;
     }
 }
+
+pub use margin::with_margin;
+pub use trial::{Metered, Trial, decode_revert};
 
 /// Answers a script's read without a cache.
 #[cfg(target_family = "wasm")]
@@ -48,6 +50,3 @@ pub async fn answer_read(
 ) -> Result<ditto_sandbox_api::ReadAnswer, ditto_chain::RpcError> {
     crate::answer::ask(node, read, pin).await
 }
-
-pub use margin::with_margin;
-pub use trial::{Metered, Trial, decode_revert};

@@ -5,22 +5,7 @@ use std::time::Duration;
 
 use alloy::primitives::{B256, keccak256};
 use ditto_protocol::clock::{Slot, SlotClock};
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox_api::Edition as Sdk;
-
-/// The SDK of workflows that are published in this edition.
-#[must_use]
-pub fn sdk(edition: Edition) -> Sdk {
-    let rules = edition.rules();
-    if rules.third_sdk {
-        Sdk::Three
-    } else if rules.second_sdk {
-        Sdk::Two
-    } else {
-        Sdk::One
-    }
-}
 
 /// Longest sleep while waiting for a slot, so that a changed clock is noticed.
 const MAX_SLEEP: Duration = Duration::from_secs(1);

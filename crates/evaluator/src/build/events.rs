@@ -82,7 +82,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             built => return built,
         };
         // The search has reached no event that works, but the failures may need no such proof.
-        let needs_proof = passed.skipped(false).is_none() && self.isolates_failures();
+        let needs_proof = passed.skipped(false).is_none() && self.skips_failures();
         let another_works = needs_proof && Box::pin(self.has_working_event(&session, passed.count)).await?;
         match (passed.skipped(another_works), passed.failed.first()) {
             (Some(skipped), Some(_)) => {

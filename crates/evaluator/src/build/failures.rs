@@ -9,7 +9,6 @@ use ditto_chain::RpcError;
 use ditto_chain::bindings::item_meter::ItemMeter::Outcome;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::{Breach, account};
-use ditto_workflow::registry::RunOptions;
 use ditto_workflow::{Trial, with_margin};
 
 use super::Evaluator;
@@ -146,12 +145,7 @@ pub(super) fn estimated_limit(gas: u64, calls: usize) -> u64 {
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     pub(super) fn skips_failures(&self) -> bool {
-        RunOptions::from_workflow(self.run.workflow).skip_failures
-    }
-
-    /// Whether the run must get past any number of failing items or events.
-    pub(super) fn isolates_failures(&self) -> bool {
-        self.pricing.edition.rules().isolated_failures && self.skips_failures()
+        self.run.workflow.skips_failures()
     }
 
     /// What the run has spent after these calls.

@@ -28,7 +28,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     ) -> Result<Built, Failed> {
         let max_gas = FeeCap::DEFAULT.planned_gas(self.pricing.base_fee, whole.task.op.max_priority_fee);
         let mut gas = lone_gas(&whole);
-        if gas <= max_gas || !self.pricing.edition.rules().parts_within_fee_cap {
+        if gas <= max_gas {
             return Ok(whole);
         }
         let fixed = NetworkConfig::transaction_gas(&[])

@@ -4,7 +4,7 @@ use alloy::primitives::B256;
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_sandbox_api::Call;
 
-use super::failures::{Blame, Fault, estimated_limit};
+use super::failures::{Fault, estimated_limit};
 use super::part::{Listed, Work};
 use super::session::Session;
 use super::simulator::{Script, Simulator, redeems_grant};
@@ -13,7 +13,7 @@ use super::witness::Witnesses;
 use super::{Built, Evaluator, Failed};
 use crate::list::{Item, List, MAX_ITEMS};
 use crate::refusal::Refusal;
-use crate::trailer::{Failure, Skipped, Spent};
+use crate::trailer::{Skipped, Spent};
 
 /// Most sizes that are tried for one operation. The last is a single item.
 const MAX_SIZES: u32 = 6;
@@ -108,7 +108,6 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let Some(first) = list.items.first() else {
             return if list.further == 0 { Ok(Vec::new()) } else { Err(Refusal::Script("bad_output").into()) };
         };
-        let waiting_lists = self.pricing.edition.rules().waiting_lists;
         if self.skips_first() && !first.key.is_opening() {
             if let Some(item) = self.reverted_item(list) {
                 let skipped = Fault::reverted_on_chain().skipped(item.key.clone(), &item.calls, false);
@@ -123,15 +122,13 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let items = within_call_data(&list.items);
         let mut tried = self.try_list(session, items).await?;
         let mut witnesses = Witnesses::default();
-        if self.isolates_failures() {
+        if self.skips_failures() {
             let faults: Vec<Option<Fault>> = tried.iter().map(|tried| self.item_fault(session, tried)).collect();
             witnesses = Box::pin(self.witnesses(session, list, events, &faults, opening_gas(list, &tried))).await?;
             self.try_after_failures(session, items, &witnesses, &mut tried).await?;
         }
-        // An operation with only the opening makes no progress. Earlier editions apply that rule only to a repeated opening,
-        // which would take the grant's amount in every run.
-        let is_repeated = self.progress().is_some_and(|progress| progress.redeems_again());
-        let opening_steps = usize::from(first.key.is_opening() && (waiting_lists || is_repeated));
+        // An operation with only the opening makes no progress.
+        let opening_steps = usize::from(first.key.is_opening());
         let mut steps = Vec::new();
         let mut spent = self.empty_work().spent;
         let mut gas = 0;
@@ -159,13 +156,13 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                     Fault::too_large(limit, session.gas)
                 }
             };
-            let is_proven = witnesses.proves(&fault) || (!waiting_lists && has_witness(item, &fault, items, &tried));
+            let is_proven = witnesses.proves(&fault);
             let may_skip = self.skips_failures() && !item.key.is_opening();
             match fault.skipped(item.key.clone(), &item.calls, is_proven) {
                 Some(skipped) if may_skip => steps.push(Step::Skip(skipped)),
                 _ if steps.len() > opening_steps => break,
                 _ => {
-                    let may_be_proven = may_skip && waiting_lists && fault.needs_witness();
+                    let may_be_proven = may_skip && fault.needs_witness();
                     let is_hopeless = witnesses.all_items_fail() && self.run.owed.logs.is_empty();
                     let refusal = fault.refusal.at(item.key.clone());
                     return Err(if may_be_proven && !is_hopeless { Failed::Unproven(refusal) } else { refusal.into() });
@@ -188,17 +185,6 @@ fn within_call_data(items: &[Item]) -> &[Item] {
         bytes <= MAX_CALL_DATA
     };
     &items[..items.iter().take_while(fits).count().max(1)]
-}
-
-/// The fifth edition's proof: another item works. After a revert it must call the same contracts, which then are not paused.
-fn has_witness(failed: &Item, fault: &Fault, items: &[Item], tried: &[ItemTrial]) -> bool {
-    let needs_target =
-        matches!(fault.blame, Blame::Unproven { failure: Failure::Reverted | Failure::ReturnedFalse, .. });
-    let calls_all = |other: &Item| failed.calls.iter().all(|own| other.calls.iter().any(|call| call.to == own.to));
-    items.iter().zip(tried).any(|(other, trial)| {
-        let works = matches!(trial, ItemTrial::Works(_) | ItemTrial::WorksAlone(_));
-        works && other.key != failed.key && !other.key.is_opening() && (!needs_target || calls_all(other))
-    })
 }
 
 /// The number of steps to try after `count` were refused, as the `attempt`-th size.

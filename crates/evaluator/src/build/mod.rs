@@ -35,7 +35,7 @@ use alloy::primitives::{Address, B256};
 use ditto_chain::{ContractsConfig, RpcError};
 use ditto_protocol::CertificateCost;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, Share, Task};
 use ditto_protocol::terms::Terms;
 use ditto_sandbox_api::Call;
@@ -54,7 +54,6 @@ use crate::trailer::Trailer;
 #[derive(Clone, Copy, Debug)]
 pub struct Pricing {
     pub slot: Slot,
-    pub edition: Edition,
     pub terms: Terms,
     /// The timestamp of the target chain's pin.
     pub timestamp: u64,
@@ -93,8 +92,7 @@ pub struct Built {
     pub gas_used: u64,
     /// The gas that its calls used.
     pub call_gas_used: u64,
-    /// Whether its calls' work depends on the gas that is left. A publication of the seventh edition then gets all the gas
-    /// of its policy, and an earlier one may do less than it should.
+    /// Whether its calls' work depends on the gas that is left. They then get all the gas of the policy.
     pub depends_on_gas: bool,
     /// [`Ran::reads`] of the run that returned its calls.
     pub reads: B256,
@@ -215,9 +213,6 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Outcome::Calls(calls) if List::is_list(&calls) => {
                 return Box::pin(self.build_for_list(calls, 0, ran.reads)).await;
             }
-            Outcome::Calls(calls) if calls.is_empty() && !self.pricing.edition.rules().discards => {
-                return Err(Refusal::DiscardUnknown.into());
-            }
             Outcome::Calls(calls) if calls.is_empty() && owed.logs.is_empty() && !owed.rearms => {
                 return Err(Failed::Nothing);
             }
@@ -292,8 +287,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
 
     /// The calls without the last one, if that saves the workflow's state.
     fn own_calls<'c>(&self, calls: &'c [Call]) -> &'c [Call] {
-        let keeps_state = self.pricing.edition.rules().third_sdk && self.run.workflow.keeps_state();
-        if keeps_state { self.store().split(calls).0 } else { calls }
+        if self.run.workflow.keeps_state() { self.store().split(calls).0 } else { calls }
     }
 }
 

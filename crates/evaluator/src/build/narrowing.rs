@@ -21,12 +21,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The reverts that the failing item has caused.
     fn reverts(&self) -> usize {
         let Some(progress) = self.progress() else { return 0 };
-        if self.isolates_failures() { progress.narrowed_reverts() } else { progress.reverts }
+        if self.skips_failures() { progress.narrowed_reverts() } else { progress.reverts }
     }
 
     /// The search that the run's last success has recorded, if it applies.
     fn carried(&self) -> Option<Narrowing> {
-        if self.isolates_failures() { self.progress()?.narrowing } else { None }
+        if self.skips_failures() { self.progress()?.narrowing } else { None }
     }
 
     /// The most items or events of this operation.
@@ -36,16 +36,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
 
     /// Whether the first item or event is skipped, because it has reverted alone.
     pub(super) fn skips_first(&self) -> bool {
-        let may_skip = self.progress().is_some_and(|progress| !progress.follows_reverts);
-        self.reverts() + 1 == REVERTS && may_skip && self.skips_failures()
+        self.reverts() + 1 == REVERTS && self.skips_failures()
     }
 
-    /// The item that is skipped after the reverts. The list may have changed since, so from the seventh edition on that is
-    /// the one which reverted alone, if it is still open.
+    /// The item that is skipped after the reverts. The list may have changed since, so that is the one which reverted
+    /// alone, if it is still open.
     pub(super) fn reverted_item<'l>(&self, list: &'l List) -> Option<&'l Item> {
-        if !self.pricing.edition.rules().waiting_lists {
-            return list.items.first();
-        }
         let [key] = &self.progress()?.reverted_items[..] else { return None };
         list.items.iter().find(|item| item.key == *key && !key.is_opening())
     }
@@ -53,7 +49,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The search that continues after this work has succeeded.
     pub(super) fn narrowing_after(&self, work: &Work) -> Option<Narrowing> {
         let reverts = self.reverts();
-        if *AFTER_REVERTS.get(reverts)? == usize::MAX || !self.isolates_failures() {
+        if *AFTER_REVERTS.get(reverts)? == usize::MAX || !self.skips_failures() {
             return None;
         }
         let suspects = match self.carried() {

@@ -90,9 +90,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
 
     /// Checks calls against the policy.
     pub(super) fn permit(&self, session: &Session, calls: &[Call]) -> Result<(), Refusal> {
-        if self.pricing.edition.rules().third_sdk {
-            self.store().check(calls).map_err(Refusal::SavesState)?;
-        }
+        self.store().check(calls).map_err(Refusal::SavesState)?;
         let contracts = self.contracts;
         let privileged = [self.account(), contracts.entry_point, contracts.validator_module, contracts.hook];
         session.policy.check(calls, &privileged).map_err(Refusal::Policy)
@@ -129,7 +127,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let logging = if encoded.is_empty() { 0 } else { VALIDATION_GAS };
         let outline = Outline { session, call_data, terms, logging };
         let skipped = trailer.part.as_ref().map_or(0, |part| part.skipped.len());
-        let measures_first = self.pricing.edition.rules().measured_validation && calls.len() + skipped > USUAL_CALLS;
+        let measures_first = calls.len() + skipped > USUAL_CALLS;
         let measuring = async { if measures_first { self.validation_gas(&outline).await.map(Some) } else { Ok(None) } };
         // The calls must succeed with all the gas that the policy allows, and then with the limit computed from it.
         let metering = pin!(try_join(self.meter(&outline.call_data, session.gas), measuring));
@@ -146,10 +144,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Trial::Works { gas } => gas,
             Trial::Fails(data) => return Err(Refusal::Reverts { data, gas: session.gas }.into()),
         };
-        let may_use_all = self.published_rules().full_call_gas;
         let usual = with_margin(call_gas_used);
         let lacks_margin = usual > session.gas;
-        if lacks_margin && (is_divisible || !may_use_all) {
+        if lacks_margin && is_divisible {
             return Err(Refusal::Policy(Breach::Gas { gas: usual, cap: session.gas.into() }).into());
         }
         let call_gas = usual.saturating_add(session.spare_call_gas).min(session.gas);
@@ -165,7 +162,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             }
         };
         let depends_on_gas = lacks_margin || tried.is_starved(call_gas_used);
-        if depends_on_gas && may_use_all {
+        if depends_on_gas {
             tried = Box::pin(self.try_all_gas(&outline, measured)).await?;
         }
         let Accepted { task, certificate, gas_used } = tried.accepted()?;
@@ -204,7 +201,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         };
         let whole = async {
             let usual = self.pricing.terms.verification_gas;
-            let may_measure = self.pricing.edition.rules().measured_validation && measured.is_none();
+            let may_measure = measured.is_none();
             let task = self.task(outline, call_gas, measured.transpose()?.unwrap_or(usual));
             let tried = self.try_whole(outline.session, task).await;
             if !may_measure || !matches!(tried, Err(Failed::Refused(Refusal::Validation { .. }))) {
@@ -239,12 +236,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             call_data: call_data.clone(),
             call_gas,
             fee_cap: session.policy.maxFeePerGas,
-            paymaster: workflow.paymaster(pricing.edition),
+            paymaster: workflow.paymaster(),
         });
         let raise = session.tip.saturating_sub(op.max_priority_fee);
         op.max_priority_fee = session.tip;
         op.max_fee = op.max_fee.saturating_add(raise).min(session.policy.maxFeePerGas);
-        if workflow.is_serial(pricing.edition) {
+        if workflow.is_serial() {
             op.verification_gas = occurrence.marked_gas(op.verification_gas.saturating_add(logging));
         }
         Task { occurrence, op, terms, evidence: Vec::new(), inputs: Vec::new(), run: Default::default() }
@@ -266,47 +263,28 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         })
     }
 
-    /// Tries the whole operation at the price of a lone one. If its payer's funds or limits do not allow that, a
-    /// publication from before the sixth edition runs without a surcharge.
+    /// Tries the whole operation at the price of a lone one.
     async fn try_whole(&self, session: &Session, task: Task) -> Result<Accepted, Failed> {
         let rules = self.network.at(self.pricing.slot);
         if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&task)) {
             return Err(Refusal::Transaction { gas, most }.into());
         }
         let certificate = self.certificate_cost(session);
-        let surcharge = certificate.surcharge(1);
         let mut alone = task.clone();
-        alone.op.pre_verification_gas = alone.op.pre_verification_gas.saturating_add(surcharge);
-        if certificate.is_binding() {
-            if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&alone)) {
-                return Err(Refusal::Transaction { gas, most }.into());
-            }
-            return match self.chain.dry_run(&alone).await? {
-                Trial::Works { gas } => Ok(Accepted { task, certificate, gas_used: gas }),
-                Trial::Fails(data) => Err(Refusal::Validation { data }.into()),
-            };
+        alone.op.pre_verification_gas = alone.op.pre_verification_gas.saturating_add(certificate.surcharge(1));
+        if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&alone)) {
+            return Err(Refusal::Transaction { gas, most }.into());
         }
-        if surcharge > 0
-            && rules.fits(std::slice::from_ref(&alone))
-            && let Trial::Works { gas } = self.chain.dry_run(&alone).await?
-        {
-            return Ok(Accepted { task, certificate, gas_used: gas });
-        }
-        match self.chain.dry_run(&task).await? {
-            Trial::Works { gas } => Ok(Accepted { task, certificate: certificate.without_surcharge(), gas_used: gas }),
+        match self.chain.dry_run(&alone).await? {
+            Trial::Works { gas } => Ok(Accepted { task, certificate, gas_used: gas }),
             Trial::Fails(data) => Err(Refusal::Validation { data }.into()),
         }
     }
 
     fn certificate_cost(&self, session: &Session) -> CertificateCost {
-        let Pricing { edition, terms, base_fee, members, .. } = self.pricing;
+        let Pricing { terms, base_fee, members, .. } = self.pricing;
         let storage = session.storage.validation_gas(0, false);
-        let cost = CertificateCost::new(self.network.target_chain, edition, &terms, base_fee, members, storage);
-        let published = self.published_rules();
-        if published.binding_prices {
-            return cost.binding();
-        }
-        if published.surcharges { cost } else { cost.without_surcharge() }
+        CertificateCost::new(self.network.target_chain, &terms, base_fee, members, storage)
     }
 
     /// Measures the gas of the calls. An operation without calls uses none, and needs no request.

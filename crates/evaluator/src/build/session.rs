@@ -5,10 +5,8 @@ use std::sync::Arc;
 use alloy::primitives::U256;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{RpcError, StoragePrice};
-use ditto_protocol::edition::Rules;
 use ditto_protocol::userop::kernel_key;
 use ditto_workflow::policy::Policy;
-use ditto_workflow::registry::RunOptions;
 
 use super::simulator::{Payers, Simulator};
 use super::{Evaluator, Failed};
@@ -47,7 +45,7 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
     pub(super) async fn session(&self, with_limits: bool) -> Result<Session, Failed> {
         let workflow = self.run.workflow;
         let pricing = self.pricing;
-        let lane = workflow.lane(self.run.occurrence, pricing.edition);
+        let lane = workflow.lane(self.run.occurrence);
         let limits = async {
             if with_limits {
                 self.chain.limits(workflow.account, workflow.session_key).await
@@ -61,9 +59,6 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
             return Err(Refusal::NoSession.into());
         }
         let is_kernel = standing.nonce >> 64 == kernel_key(self.contracts.validator_module, lane);
-        if is_kernel && !pricing.edition.rules().kernel_accounts {
-            return Err(Refusal::KernelUnknown.into());
-        }
         let session = standing.session;
         let ends = session.validUntil.to::<u64>();
         let is_open = session.sessionKey == workflow.session_key
@@ -73,7 +68,7 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
             return Err(Refusal::SessionClosed.into());
         }
         let policy = self.chain.policy(session.policyHash).await?.map_err(Refusal::Policy)?;
-        if let Some(paymaster) = workflow.paymaster(pricing.edition) {
+        if let Some(paymaster) = workflow.paymaster() {
             policy.check_paymaster(paymaster.address).map_err(Refusal::Policy)?;
         }
         let needed = pricing.terms.least_fee(pricing.base_fee);
@@ -83,10 +78,8 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
         let storage = self.chain.storage_price().await?;
         let allowed = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX);
         let gas = storage.most_call_gas(allowed.min(self.network.at(pricing.slot).batch_gas));
-        let options =
-            if pricing.edition.rules().urgency { RunOptions::from_workflow(workflow) } else { RunOptions::default() };
-        let tip = self.tip(options.tip_wei.unwrap_or_default(), policy.maxFeePerGas).await?;
-        let spare_call_gas = options.spare_call_gas.unwrap_or_default();
+        let tip = self.tip(policy.maxFeePerGas);
+        let spare_call_gas = workflow.spare_call_gas().unwrap_or_default();
         Ok(Session {
             policy,
             limits,
@@ -100,22 +93,10 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
         })
     }
 
-    /// The rules under which the workflow was published. An edition needs no notice, so it raises no price of an earlier
-    /// publication.
-    pub(super) fn published_rules(&self) -> Rules {
-        let published = self.network.schedule().slot_at_ms(self.run.workflow.published_at.saturating_mul(1_000));
-        self.network.edition(published.unwrap_or_default()).min(self.pricing.edition).rules()
-    }
-
-    /// As much of the offered tip as the policy's fee cap allows, and at least the network's. A publication from before the
-    /// seventh edition offers its tip only while the pin is crowded.
-    async fn tip(&self, offered: u64, fee_cap: u128) -> Result<u128, RpcError> {
+    /// As much of the offered tip as the policy's fee cap allows, and at least the network's.
+    fn tip(&self, fee_cap: u128) -> u128 {
         let usual = u128::from(self.pricing.terms.priority_fee_wei);
-        let offered = u128::from(offered).min(fee_cap.saturating_sub(self.pricing.base_fee));
-        if offered <= usual {
-            return Ok(usual);
-        }
-        let is_offered = self.published_rules().constant_tips || self.chain.is_crowded().await?;
-        Ok(if is_offered { offered } else { usual })
+        let offered = u128::from(self.run.workflow.tip_wei().unwrap_or_default());
+        offered.min(fee_cap.saturating_sub(self.pricing.base_fee)).max(usual)
     }
 }

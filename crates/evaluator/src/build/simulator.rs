@@ -38,9 +38,6 @@ pub trait Simulator {
 
     async fn storage_price(&self) -> Result<StoragePrice, RpcError>;
 
-    /// Whether the pin's header shows a crowded block.
-    async fn is_crowded(&self) -> Result<bool, RpcError>;
-
     /// Has the account execute call data with at most `gas`.
     async fn meter(&self, account: Address, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError>;
 

@@ -71,9 +71,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let allowed = items.iter().zip(&faults).filter(|(_, fault)| fault.is_none());
         let allowed: Vec<&[Call]> = allowed.map(|(item, _)| &item.calls[..]).collect();
         let mut outcomes = self.try_items(session, &allowed).await?.into_iter();
-        // From the seventh edition on, the opening does not execute before an item that fails. So that item is judged now.
-        let waiting_lists = self.pricing.edition.rules().waiting_lists;
-        let opening = items.first().filter(|first| waiting_lists && first.key.is_opening());
+        // The opening does not execute before an item that fails. So that item is judged now.
+        let opening = items.first().filter(|first| first.key.is_opening());
         let mut reverted = 0;
         let mut gas_left = session.gas;
         let mut trials = Vec::new();
@@ -135,9 +134,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         Ok(gas.map_or(ItemTrial::Fails(fault), ItemTrial::WorksAlone))
     }
 
-    /// An item that worked with this `gas` may still leave no room for the margin. A new publication executes it alone.
+    /// An item that worked with this `gas` may still leave no room for the margin. It then executes alone.
     async fn confirm_size(&self, session: &Session, item: &Item, gas: u64) -> Result<ItemTrial, RpcError> {
-        if estimated_limit(gas, 0) <= session.gas || !self.published_rules().full_call_gas {
+        if estimated_limit(gas, 0) <= session.gas {
             return Ok(ItemTrial::Works(gas));
         }
         Ok(self.gas_alone(&item.calls, session.gas).await?.map_or(ItemTrial::Works(gas), ItemTrial::WorksAlone))
@@ -147,12 +146,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     pub(super) fn item_fault(&self, session: &Session, tried: &ItemTrial) -> Option<Fault> {
         match *tried {
             ItemTrial::Fails(ref fault) => Some(fault.clone()),
-            ItemTrial::WorksAlone(_) if self.published_rules().full_call_gas => None,
+            ItemTrial::WorksAlone(_) => None,
             // The estimate is high, so the dry run decides about an item that is near the limit.
-            ItemTrial::Works(gas) | ItemTrial::WorksAlone(gas) if estimated_limit(gas, 0) <= session.gas => None,
-            ItemTrial::Works(gas) | ItemTrial::WorksAlone(gas) => {
-                Some(Fault::too_large(estimated_limit(gas, 1), session.gas))
-            }
+            ItemTrial::Works(gas) if estimated_limit(gas, 0) <= session.gas => None,
+            ItemTrial::Works(gas) => Some(Fault::too_large(estimated_limit(gas, 1), session.gas)),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Searches behind a run's failing items or events for one that works, which proves that they may be skipped.
 //!
-//! A contract may be paused. So from the seventh edition on, if other items call the contract at which an item reverts, one
-//! of those must work. They may also belong to later events.
+//! A contract may be paused. So if other items call the contract at which an item reverts, one of those must work.
+//! They may also belong to later events.
 //!
 //! A failure can burn all gas, so one slot cannot try a whole list. Each slot tries it in another order instead.
 
@@ -33,8 +33,6 @@ const MAX_EVENTS: usize = 8;
 /// What a search has found out about the items beside the failing ones.
 #[derive(Default)]
 pub(super) struct Witnesses {
-    /// Before the seventh edition, any working item proves every failure.
-    is_by_contract: bool,
     /// Whether an item works.
     has_working_item: bool,
     /// The contracts that a working item calls.
@@ -53,11 +51,11 @@ impl Witnesses {
     /// Whether the witnesses prove that the failing item itself is at fault.
     pub(super) fn proves(&self, fault: &Fault) -> bool {
         match fault.contract() {
-            Some(contract) if self.is_by_contract => {
+            Some(contract) => {
                 self.working.contains(&contract)
                     || (self.has_working_item && self.is_exhausted && !self.shared.contains(&contract))
             }
-            _ => self.has_working_item,
+            None => self.has_working_item,
         }
     }
 
@@ -91,7 +89,7 @@ struct Search<'a> {
     found: Witnesses,
     /// The runs of the script that it may still make.
     runs_left: usize,
-    /// The gas of each page's second trial. From the seventh edition on, the first list's opening adds its gas to the fraction.
+    /// The gas of each page's second trial. The first list's opening adds its gas to the fraction.
     reduced_gas: u64,
 }
 
@@ -122,10 +120,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         opening_gas: u64,
     ) -> Result<Witnesses, Failed> {
         let owed = self.run.owed;
-        let waiting_lists = self.pricing.edition.rules().waiting_lists;
-        let found = Witnesses { is_by_contract: waiting_lists, ..Witnesses::default() };
-        let extra_gas = if waiting_lists { opening_gas } else { 0 };
-        let reduced_gas = session.gas.min(session.gas / GAS_FRACTION + extra_gas);
+        let found = Witnesses::default();
+        let reduced_gas = session.gas.min(session.gas / GAS_FRACTION + opening_gas);
         let mut search = Search { session, faults: Vec::new(), found, runs_left: MAX_PAGES, reduced_gas };
         for (item, fault) in list.items.iter().zip(faults).filter(|(item, _)| !item.key.is_opening()) {
             match fault {
@@ -133,10 +129,6 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 Some(_) => {}
                 None => search.found.add_working(item),
             }
-        }
-        // In the sixth edition, the list of earlier events needs no proof once later events wait for its end.
-        if !waiting_lists && owed.more && self.progress().is_some_and(|progress| !progress.listed_until.is_empty()) {
-            search.found.has_working_item = true;
         }
         if search.is_done() {
             return Ok(search.found);
@@ -148,9 +140,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         } else {
             search.found.add_callers(&list.items);
         }
-        if waiting_lists {
-            self.search_later_events(&mut search, &[&owed.logs[events..], &owed.later].concat()).await?;
-        }
+        self.search_later_events(&mut search, &[&owed.logs[events..], &owed.later].concat()).await?;
         if !search.is_done() {
             search.found.is_exhausted = true;
         }

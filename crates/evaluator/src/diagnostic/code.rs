@@ -79,7 +79,7 @@ pub enum Code {
     ListIsPublic,
     /// A value in the manifest is probably not what was meant. The message names the key.
     ManifestMistake,
-    /// The workflow needs a later edition of the protocol or of the SDK.
+    /// The network does not follow the edition of this release. The message names the slot, or the step to take.
     NeedsEdition,
     /// The triggers never fire together, or not within a year.
     NeverDue,

@@ -153,7 +153,7 @@ impl Serialize for Diagnostic {
     }
 }
 
-/// Renders diagnostics for the released fields that hold strings.
+/// Renders diagnostics for the JSON fields that hold strings.
 pub fn rendered<'a>(diagnostics: impl IntoIterator<Item = &'a Diagnostic>) -> Vec<String> {
     diagnostics.into_iter().map(ToString::to_string).collect()
 }

@@ -1,37 +1,30 @@
 //! The slots in which operators attempt a run that has not executed. All of them compute the same ones.
 
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
 
 use super::expiry::GRACE_SECONDS;
 
-/// A due time is retried in each of this many periods. Before the fifth edition, later retries are as many periods apart.
+/// A due time is retried in each of this many periods.
 pub const MAX_BACKOFF_PERIODS: u64 = 64;
-/// From the fifth edition on they are this many periods apart, so that a run soon follows a refill or a fee spike's end.
+/// Later retries are this many periods apart, so that a run soon follows a refill or a fee spike's end.
 const LATE_PAUSE_PERIODS: u64 = 4;
 /// A run continues in every slot of this many periods after its last operation's slot. The operation executes in the first.
 const CONTINUING_PERIODS: u64 = 2;
 
 /// Whether `slot` is a regular attempt at a run that could first act in slot `first`. A period has `every` slots.
 #[must_use]
-pub fn is_attempt(edition: Edition, workflow: WorkflowId, first: Slot, slot: Slot, every: u64) -> bool {
+pub fn is_attempt(workflow: WorkflowId, first: Slot, slot: Slot, every: u64) -> bool {
     let Some(behind) = slot.checked_sub(first) else { return false };
-    let rules = edition.rules();
-    if !rules.staggered_retries {
-        let periods = behind / every;
-        let is_retry = periods.is_power_of_two() || periods.is_multiple_of(MAX_BACKOFF_PERIODS);
-        return behind.is_multiple_of(every) && is_retry;
-    }
-    let late_periods = if rules.prompt_retries { LATE_PAUSE_PERIODS } else { MAX_BACKOFF_PERIODS };
     let is_late = behind > every.saturating_mul(MAX_BACKOFF_PERIODS);
-    let pause = if is_late { every.saturating_mul(late_periods) } else { every };
+    let pause = if is_late { every.saturating_mul(LATE_PAUSE_PERIODS) } else { every };
     // The slot depends on the workflow, so the retries of a burst use all slots.
     behind == 0 || (behind >= every && behind.wrapping_add(workflow).is_multiple_of(pause))
 }
 
-/// Like [`is_attempt`], from the seventh edition on. `result` is the slot of the workflow's last result.
+/// Whether `slot` attempts a run that could first act in slot `first`. `result` is the slot of the workflow's last result.
 ///
 /// A result pauses the run until its next regular attempt. Every other slot attempts it, so a deferral or a missed quorum
 /// causes no pause, and a run has no more results than regular attempts.
@@ -39,17 +32,10 @@ pub fn is_attempt(edition: Edition, workflow: WorkflowId, first: Slot, slot: Slo
 pub fn is_attempt_after(result: Option<Slot>, workflow: WorkflowId, first: Slot, slot: Slot, every: u64) -> bool {
     match result {
         Some(result) if (first..slot).contains(&result) => {
-            (result + 1..=slot).any(|later| is_attempt(Edition::Seven, workflow, first, later, every))
+            (result + 1..=slot).any(|later| is_attempt(workflow, first, later, every))
         }
         _ => first <= slot,
     }
-}
-
-/// Whether `slot` is one of the further attempts for operators that missed slot `first`, for example because its block
-/// was late.
-#[must_use]
-pub fn is_prompt_retry(edition: Edition, first: Slot, slot: Slot, every: u64) -> bool {
-    edition.rules().prompt_retries && first < slot && slot < first.saturating_add(every)
 }
 
 /// The last slot up to which every slot attempts a run after an operation of slot `last`.
@@ -74,19 +60,13 @@ pub fn is_continued(
     result: Option<Slot>,
     slot: Slot,
 ) -> bool {
-    let edition = network.edition(slot);
     let every = network.attempt_every_in(last);
-    let is_retry = if edition.rules().attempts_every_slot {
-        is_attempt_after(result.filter(|result| *result > last), workflow, last, slot, every)
-    } else {
-        is_attempt(edition, workflow, last, slot, every)
-    };
+    let is_retry = is_attempt_after(result.filter(|result| *result > last), workflow, last, slot, every);
     last < slot && (slot <= last_prompt_slot(network, last) || is_retry)
 }
 
 /// The number of slots after a due time in which it is still open.
 #[must_use]
-pub fn open_slots(edition: Edition, workflow: &Workflow, schedule: &SlotSchedule, every: u64) -> u64 {
-    let prompt = if edition.rules().prompt_retries { every.saturating_sub(1) } else { 0 };
-    workflow.late_slots(schedule).max(prompt)
+pub fn open_slots(workflow: &Workflow, schedule: &SlotSchedule, every: u64) -> u64 {
+    workflow.late_slots(schedule).max(every.saturating_sub(1))
 }

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
-use ditto_workflow::registry::{RunOptions, Workflow, events_start, finality};
+use ditto_workflow::registry::{Workflow, events_start, finality};
 
 use super::attempts::{last_chance, last_prompt_slot};
 use super::events::{EventQuery, SEARCHED_RUNS};
@@ -78,9 +78,7 @@ impl<H: History> AtSlot<'_, H> {
         if !part.end.is_empty() {
             let query = EventQuery { age: finality(workflow), runs: SEARCHED_RUNS, is_continuing: true };
             let mut waiting = self.waiting(workflow, past, query).await?;
-            is_triggered_again = waiting.cut_at(&part.end)
-                || workflow.is_scheduled()
-                || RunOptions::from_workflow(workflow).drain_events;
+            is_triggered_again = waiting.cut_at(&part.end) || workflow.is_scheduled() || workflow.drains_events();
             if waiting.logs.is_empty() {
                 // They have expired, or an edit no longer matches them.
                 return self.new_run(workflow, past, due_time).await;
@@ -88,7 +86,7 @@ impl<H: History> AtSlot<'_, H> {
             if waiting.is_listed(&part.listed_until) {
                 listed_until.clone_from(&part.listed_until);
             }
-            owed = waiting.next(&listed_until, self.skips_on_evidence(workflow));
+            owed = waiting.next(&listed_until, workflow.skips_failures());
         }
         let has_successor = is_triggered_again && self.may_run_again(workflow, past, part);
         require(self.attempts_rest(workflow, past, due_time), NotDue::BetweenAttempts)?;
@@ -115,15 +113,14 @@ impl<H: History> AtSlot<'_, H> {
         if !workflow.is_scheduled() {
             return workflow.conditions().next().is_some() || is_continued();
         }
-        // Before the seventh edition, a schedule's attempts do not depend on its reverts, so the caller has selected them.
         let is_attempted = |due_slot| self.history.is_attempted(workflow, due_slot, due_slot, past.last);
-        !self.edition.rules().attempts_every_slot || is_continued() || due_time.is_some_and(is_attempted)
+        is_continued() || due_time.is_some_and(is_attempted)
     }
 
     /// Whether the schedule, the limit and the feeds allow another run after this one.
     fn may_run_again(&self, workflow: &Workflow, past: &Past, part: &Part) -> bool {
         let counted = past.counted_run(workflow);
-        let allows = |due| workflow.allows_in(self.edition, due, past.whole, counted, &self.pace(workflow));
+        let allows = |due| workflow.allows(due, past.whole, counted, &self.pace(workflow));
         !past.is_used_up(workflow)
             && !workflow.has_crossing()
             && self.history.has_new_values(workflow, past.whole)

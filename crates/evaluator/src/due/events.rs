@@ -10,7 +10,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::event::{Event, next_run};
-use ditto_workflow::registry::{RunOptions, Workflow, events_start, finality};
+use ditto_workflow::registry::{Workflow, events_start, finality};
 
 use super::AtSlot;
 use super::history::{History, Unknown};
@@ -49,8 +49,6 @@ pub(super) struct Waiting {
 struct Start {
     /// No event before this cursor waits.
     first: Cursor,
-    /// The cursor of the last success, unless that is too old to matter.
-    cursor: Cursor,
     follows_backlog: bool,
 }
 
@@ -102,16 +100,6 @@ fn log_order(log: &Event) -> (u64, Position) {
 }
 
 impl<H: History> AtSlot<'_, H> {
-    /// Whether this slot's operations record trailers. That needs the edition, and a module that logs them.
-    pub(super) async fn records_cursors(&self) -> Result<bool, Unknown> {
-        Ok(self.edition.rules().cursors && self.history.logs_trailers().await?)
-    }
-
-    /// Whether a workflow's lists need evidence against the very item that they skip.
-    pub(super) fn skips_on_evidence(&self, workflow: &Workflow) -> bool {
-        self.edition.rules().waiting_lists && RunOptions::from_workflow(workflow).skip_failures
-    }
-
     /// The waiting events. There are none unless the event triggers fire.
     pub(super) async fn waiting(
         &self,
@@ -120,20 +108,14 @@ impl<H: History> AtSlot<'_, H> {
         query: EventQuery,
     ) -> Result<Waiting, Unknown> {
         let EventQuery { age, runs, is_continuing } = query;
-        let Start { first: start, cursor, follows_backlog } =
+        let Start { first: start, follows_backlog } =
             self.start(workflow, past, |chain| self.expired(workflow, past, chain)).await?;
         // This version's triggers have all fired for its own backlog. An edit may have added one.
         let is_own_backlog = follows_backlog && past.handled.is_some_and(|(last, _)| last.workflow == workflow.id);
         let has_fired = is_continuing || (is_own_backlog && past.part().is_none());
         let end = Cursor::after(workflow, &self.horizons(workflow, age).await?);
         let logs = self.logs(workflow, &start, &end, runs, has_fired).await?;
-        let end = if self.edition.rules().parts {
-            end.not_before(&start)
-        } else if finality(workflow) == 0 {
-            end
-        } else {
-            end.not_before(&cursor)
-        };
+        let end = end.not_before(&start);
         Ok(Waiting { logs, behind: Vec::new(), start, end, follows_backlog })
     }
 
@@ -176,7 +158,7 @@ impl<H: History> AtSlot<'_, H> {
         let follows_backlog = last.is_some() && past.has_backlog();
         let cursor = match last {
             Some((last, share))
-                if self.network.edition(last.slot).rules().cursors
+                if last.slot >= self.network.editions().cursors_since()
                     && version(workflow, last.workflow)
                         .is_some_and(|version| version.has_events && !version.overlap)
                     && self.reads_trailer(workflow, last, share).await? =>
@@ -204,7 +186,7 @@ impl<H: History> AtSlot<'_, H> {
             }
         };
         let first = self.starts(workflow, start_on).await?;
-        Ok(Start { first, cursor, follows_backlog })
+        Ok(Start { first, follows_backlog })
     }
 
     /// A position on each chain whose events a workflow watches.

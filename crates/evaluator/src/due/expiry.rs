@@ -1,7 +1,7 @@
 //! When waiting events expire.
 
 use ditto_protocol::clock::Slot;
-use ditto_workflow::registry::{RunOptions, Workflow, finality};
+use ditto_workflow::registry::{Workflow, finality};
 
 use super::AtSlot;
 use super::history::History;
@@ -18,7 +18,7 @@ const SCHEDULED_GRACE_SECONDS: u64 = HOUR;
 /// Events expire in steps of this length, because each step's block must be searched for.
 const EXPIRY_STEP_SECONDS: u64 = 60;
 
-/// Whether a workflow's events wait for something besides the network, from the fifth edition on.
+/// Whether a workflow's events wait for something besides the network.
 #[must_use]
 pub fn waits_long(workflow: &Workflow) -> bool {
     workflow.is_scheduled() || interval(workflow) != 0 || waits_for_unknown_time(workflow)
@@ -55,7 +55,7 @@ impl<H: History> AtSlot<'_, H> {
     pub(super) fn expired_in(&self, slot: Slot, workflow: &Workflow, success: Option<Slot>, chain: u64) -> u64 {
         let pins = self.history.pin_times(chain);
         let late = self.expired_by_lateness(workflow, chain, slot);
-        if !self.network.edition(slot).rules().long_waits || !waits_long(workflow) {
+        if slot < self.network.editions().long_waits_since() || !waits_long(workflow) {
             return late;
         }
         let longest = pins.at(slot).saturating_sub(LONGEST_WAIT_DAYS * DAY + finality(workflow)) / DAY * DAY;
@@ -77,21 +77,19 @@ impl<H: History> AtSlot<'_, H> {
         missed.max(longest).max(self.expired_before_upgrade(workflow, chain)).min(late)
     }
 
-    /// The expiry time if waiting counts from the event itself, as before the fifth edition.
+    /// The expiry time if waiting counts from the event itself.
     fn expired_by_lateness(&self, workflow: &Workflow, chain: u64, slot: u64) -> u64 {
         let time = self.history.pin_times(chain).at(slot).saturating_sub(lateness(workflow));
         time / EXPIRY_STEP_SECONDS * EXPIRY_STEP_SECONDS
     }
 
-    /// What had expired before the fifth edition or before this version stays expired, because its owner may have paid it
+    /// What had expired before long waits began or before this version stays expired, because its owner may have paid it
     /// by hand.
     fn expired_before_upgrade(&self, workflow: &Workflow, chain: u64) -> u64 {
-        let later = self.network.later();
-        let starts = [later.edition_2_from, later.edition_3_from, later.edition_4_from, later.edition_5_from];
-        let fifth = starts.into_iter().flatten().max().unwrap_or_default();
-        let before_edition = if fifth == 0 { 0 } else { self.expired_by_lateness(workflow, chain, fifth) };
+        let since = self.network.editions().long_waits_since();
+        let before_edition = if since == 0 { 0 } else { self.expired_by_lateness(workflow, chain, since) };
         let before_version = workflow.published_at.saturating_sub(lateness(workflow));
-        let stated = RunOptions::from_workflow(workflow).unexpired_since.unwrap_or(u64::MAX);
+        let stated = workflow.unexpired_since().unwrap_or(u64::MAX);
         before_edition.max(before_version.min(stated))
     }
 }

@@ -32,7 +32,7 @@ impl<H: History> AtSlot<'_, H> {
     /// The age in seconds that a block needs in this slot. A scheduled run's first attempts use the option's.
     pub(super) fn age(&self, workflow: &Workflow, due_slot: Slot) -> u64 {
         let is_first = workflow.is_scheduled() && self.slot < due_slot + self.network.attempt_every_in(due_slot);
-        let is_drawn = self.edition.rules().slow_finality && needs_finalized(workflow) && !is_first;
+        let is_drawn = needs_finalized(workflow) && !is_first;
         if is_drawn && self.history.draws_ages() {
             drawn_age(finality(workflow), self.slot)
         } else {

@@ -76,9 +76,6 @@ pub fn outcome_in(module: Address, topics: &[B256], data: &[u8], occurrence: Occ
 pub trait History {
     fn pin_times(&self, chain: u64) -> PinTimes<'_>;
 
-    /// Whether the module logs trailers.
-    async fn logs_trailers(&self) -> Result<bool, Unknown>;
-
     async fn executions(&self, publication: Publication) -> Result<Executed, Unknown>;
 
     /// The result of an execution that [`Self::executions`] reports without one.
@@ -90,7 +87,7 @@ pub trait History {
     /// The trailer of an execution that has one.
     async fn trailer(&self, account: Address, execution: Occurrence) -> Result<Arc<Trailer>, Unknown>;
 
-    /// Whether an inherited execution has a trailer. Its network may have had an older module or edition.
+    /// Whether an execution has a trailer. The network of an inherited one may have had an older module or edition.
     async fn has_trailer(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown>;
 
     /// The last block at or before a Unix time, among a pin and its ancestors; `None` if the chain is younger.

@@ -26,7 +26,7 @@ use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::Observation;
-use ditto_protocol::network::{Edition, NetworkConfig, PinTimes};
+use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::{REVERTS, Workflow, finality};
@@ -43,7 +43,6 @@ pub struct AtSlot<'a, H> {
     pub history: H,
     pub network: &'a NetworkConfig,
     pub slot: Slot,
-    pub edition: Edition,
     /// The pins of all chains that the workflow's triggers read.
     pub pins: &'a [Pin],
 }
@@ -178,7 +177,7 @@ impl<H: History> AtSlot<'_, H> {
                 (true, Some(_)) | (false, None) => return Err(NotDue::NoCrossing.into()),
             }
         }
-        if !past.allows(workflow, self.edition, due_slot, &self.pace(workflow)) {
+        if !past.allows(workflow, due_slot, &self.pace(workflow)) {
             // The interval may count from a due time shortly before the success.
             let every = self.network.attempt_every_in(self.slot);
             return Err(NotDue::Limited(self.interval_ends(workflow, past).map(|end| end.saturating_sub(every))).into());
@@ -206,12 +205,7 @@ impl<H: History> AtSlot<'_, H> {
 
     /// The events of a new run, and the end of an unfinished list that they belong to.
     async fn first_events(&self, workflow: &Arc<Workflow>, past: &Past, age: u64) -> Result<(Owed, Cursor), Unknown> {
-        if !self.records_cursors().await? {
-            // Without a cursor, a run would count the younger events as handled.
-            let owed = if age == 0 { self.next_part(workflow, past).await? } else { Owed::default() };
-            return Ok((owed, Cursor::default()));
-        }
-        let keeps_later = self.skips_on_evidence(workflow);
+        let keeps_later = workflow.skips_failures();
         let runs = if keeps_later { events::SEARCHED_RUNS } else { 1 };
         let waiting = self.waiting(workflow, past, EventQuery { age, runs, is_continuing: false }).await?;
         let listed_until = past.part().map(|part| &part.listed_until).filter(|until| waiting.is_listed(until));
@@ -231,11 +225,10 @@ impl<H: History> AtSlot<'_, H> {
 
     /// The state of a run before its first operation.
     fn initial_progress(&self, past: &Past, due_slot: Slot) -> Progress {
-        let Past { reverted: reverts, follows_reverts, .. } = *past;
-        Progress { due: due_slot.min(self.slot), reverts, follows_reverts, ..Progress::default() }
+        Progress { due: due_slot.min(self.slot), reverts: past.reverted, ..Progress::default() }
     }
 
-    /// Adds a run's state, with the items that are handled, if runs can have parts.
+    /// Adds a run's state, with the items that are handled.
     async fn with_progress(
         &self,
         workflow: &Workflow,
@@ -243,14 +236,11 @@ impl<H: History> AtSlot<'_, H> {
         owed: Owed,
         mut progress: Progress,
     ) -> Result<Owed, Unknown> {
-        if !self.edition.rules().parts || !self.history.logs_trailers().await? {
-            return Ok(owed);
-        }
         let continues_list = progress.first.is_some() && owed.logs.is_empty();
         if continues_list || !progress.listed_until.is_empty() {
             Box::pin(self.add_handled(workflow, past, &mut progress)).await?;
         }
-        if self.skips_on_evidence(workflow) && progress.narrowed_reverts() + 1 == REVERTS {
+        if workflow.skips_failures() && progress.narrowed_reverts() + 1 == REVERTS {
             progress.reverted_items = Box::pin(self.last_items(workflow, past)).await?;
         }
         Ok(Owed { follows_backlog: past.has_backlog(), progress: Some(Arc::new(progress)), ..owed })
@@ -258,7 +248,7 @@ impl<H: History> AtSlot<'_, H> {
 
     /// The slot from which a due time's retries count.
     fn could_act(&self, workflow: &Workflow, past: &Past, due_slot: Slot) -> Slot {
-        if !self.edition.rules().prompt_retries || workflow.is_scheduled() {
+        if workflow.is_scheduled() {
             return due_slot;
         }
         // Any slot may be the first in which a condition holds, or a block is final.

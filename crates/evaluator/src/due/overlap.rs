@@ -1,4 +1,4 @@
-//! The rules for workflows with `overlap`, and for all workflows in the first edition.
+//! The rules for workflows with `overlap`.
 //!
 //! - Events count in the **window** of a slot: the blocks after the previous slot's pin, up to its own pin. When an
 //!   occurrence is carried over, its window is read again. Events that a reorganisation removed are then missing.
@@ -69,7 +69,7 @@ pub fn overlapping_attempts(
     // Whether a period's due times all precede the workflow's publication or validity.
     let precedes_start = |period: Span| {
         let first = (period.first..=period.last).find(is_open);
-        network.edition(slot).rules().prompt_retries && !first.is_some_and(|first| may_be_due(Span { first, ..period }))
+        !first.is_some_and(|first| may_be_due(Span { first, ..period }))
     };
     let periods = (0..attempts.max(1)).zip(network.periods(workflow.id, slot));
     let spans = periods.map(|(_, period)| Span { first: *period.start(), last: *period.end() });

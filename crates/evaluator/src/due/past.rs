@@ -6,10 +6,9 @@ use std::sync::Arc;
 
 use alloy::primitives::Address;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Pace;
-use ditto_workflow::registry::{Publication, REVERTS, Workflow};
+use ditto_workflow::registry::{Publication, Workflow};
 
 use super::AtSlot;
 use super::history::{Execution, History, Unknown};
@@ -35,9 +34,6 @@ pub struct Past {
     pub parts: Vec<Slot>,
     /// Number of later executions of this publication that reverted.
     pub reverted: usize,
-    /// Whether the last success, too, came just before a suspension. Only the fifth edition reads it, and only if the
-    /// next revert would suspend.
-    pub follows_reverts: bool,
     /// Number of successes that count: exact up to the limit's count, and at least that many above it.
     pub successes: u64,
 }
@@ -58,8 +54,8 @@ impl Past {
 
     /// Whether a due time is not served yet, and keeps the workflow's `interval`.
     #[must_use]
-    pub fn allows(&self, workflow: &Workflow, edition: Edition, due_slot: Slot, pace: &Pace) -> bool {
-        workflow.allows_in(edition, due_slot, self.whole, self.counted_run(workflow), pace)
+    pub fn allows(&self, workflow: &Workflow, due_slot: Slot, pace: &Pace) -> bool {
+        workflow.allows(due_slot, self.whole, self.counted_run(workflow), pace)
     }
 
     /// Whether the last success left events or items.
@@ -86,8 +82,7 @@ impl<H: History> AtSlot<'_, H> {
         let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.count);
         let last = executed.last().map(|(occurrence, _)| occurrence.slot);
         let mut past = Past { last, successes: total.saturating_add(earlier), ..Past::default() };
-        let has_parts =
-            self.edition.rules().parts && executed.iter().any(|(_, execution)| execution.share.leaves_events());
+        let has_parts = executed.iter().any(|(_, execution)| execution.share.leaves_events());
         // Whether the success before the last one left something; `None` until that is known.
         let mut follows_part = if has_parts { None } else { Some(false) };
         for (occurrence, Execution { share, success, .. }) in executed.iter().copied().rev() {
@@ -119,10 +114,6 @@ impl<H: History> AtSlot<'_, H> {
             }
         }
         past.parts.reverse();
-        let rules = self.edition.rules();
-        if rules.parts && !rules.isolated_failures && past.reverted + 1 == REVERTS {
-            past.follows_reverts = Box::pin(self.follows_reverts(workflow, &past, &executed)).await?;
-        }
         if past.has_backlog() || follows_part == Some(true) {
             past.trailer = Box::pin(self.trailer_of_part(workflow, &past)).await?;
             past.whole = past.part().map(|part| part.first).or(past.whole);
@@ -130,41 +121,12 @@ impl<H: History> AtSlot<'_, H> {
         Ok(past)
     }
 
-    /// Whether the last success follows the most reverts that do not suspend a workflow.
-    async fn follows_reverts(
-        &self,
-        workflow: &Workflow,
-        past: &Past,
-        executed: &[(Occurrence, Execution)],
-    ) -> Result<bool, Unknown> {
-        let Some((last, _)) = past.handled else { return Ok(false) };
-        let before = executed.iter().rev().filter(|(occurrence, _)| occurrence.slot < last.slot).take(REVERTS - 1);
-        let mut reverts = 0;
-        for (occurrence, execution) in before {
-            let success = match execution.success {
-                Some(success) => success,
-                None => self.history.succeeded(workflow.account, *occurrence).await?,
-            };
-            if success || occurrence.workflow != workflow.id {
-                break;
-            }
-            reverts += 1;
-        }
-        Ok(reverts == REVERTS - 1)
-    }
-
     /// The recent executions of all versions in order, and the number of those that count.
     async fn executions(&self, workflow: &Workflow) -> Result<(Vec<(Occurrence, Execution)>, u64), Unknown> {
         let predecessor = |id: &WorkflowId| {
             // If the predecessor's publication is unknown, its whole bitmap is read.
             let fallback = Publication { id: *id, published_at: 0, overlap: true, ..workflow.publication() };
-            match workflow.predecessors.iter().find(|version| version.id == *id) {
-                // In the second edition, runs that left events count only for a version with event triggers.
-                Some(version) if version.has_events && !fallback.has_events && !self.edition.rules().takeovers => {
-                    Publication { published_at: version.published_at, ..fallback }
-                }
-                version => version.copied().unwrap_or(fallback),
-            }
+            workflow.predecessors.iter().copied().find(|version| version.id == *id).unwrap_or(fallback)
         };
         let versions = workflow.replaces().iter().map(predecessor).chain([workflow.publication()]);
         let reads = versions.map(|version| async move {
@@ -192,8 +154,7 @@ impl<H: History> AtSlot<'_, H> {
         let Some((last, share)) = past.handled else { return Ok(None) };
         let is_serial = version(workflow, last.workflow).is_some_and(|version| !version.overlap);
         if !is_serial
-            || !self.network.edition(last.slot).rules().parts
-            || !self.history.logs_trailers().await?
+            || last.slot < self.network.editions().trailers_since()
             || !self.reads_trailer(workflow, last, share).await?
         {
             return Ok(None);
@@ -201,8 +162,8 @@ impl<H: History> AtSlot<'_, H> {
         self.history.trailer(workflow.account, last).await.map(Some)
     }
 
-    /// Whether a success's trailer decides what is left. That of a preceding network counts from the fifth edition on, or
-    /// a run that continues across an account's move would pay its first items again.
+    /// Whether a success's trailer decides what is left. That of a preceding network counts too, or a run that
+    /// continues across an account's move would pay its first items again.
     pub(super) async fn reads_trailer(
         &self,
         workflow: &Workflow,
@@ -212,7 +173,7 @@ impl<H: History> AtSlot<'_, H> {
         if !self.history.is_inherited(workflow.account, execution, share).await? {
             return Ok(true);
         }
-        Ok(self.edition.rules().parts && Box::pin(self.history.has_trailer(workflow.account, execution)).await?)
+        Box::pin(self.history.has_trailer(workflow.account, execution)).await
     }
 
     /// The items that this version's last operation tried to execute, with any result.

@@ -2,7 +2,7 @@
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
-use ditto_workflow::registry::{REVERTS, RunOptions, Workflow};
+use ditto_workflow::registry::{REVERTS, Workflow};
 
 /// Even a workflow that pauses is suspended after this many, which takes months. Its last success must stay among the
 /// executions that operators keep.
@@ -13,7 +13,7 @@ const LONGEST_PAUSE_SECONDS: u64 = 86_400;
 /// The number of consecutive reverts that suspend a workflow.
 #[must_use]
 pub fn suspending_reverts(workflow: &Workflow) -> usize {
-    if RunOptions::from_workflow(workflow).pause_after_reverts { MOST_REVERTS } else { REVERTS }
+    if workflow.pauses_after_reverts() { MOST_REVERTS } else { REVERTS }
 }
 
 /// The first slot in which a workflow may run after this many reverts, of which the last has slot `last`. `None` if they

@@ -167,7 +167,6 @@ impl DryRuns {
     ///
     /// # Errors
     /// When the endpoint does not answer.
-    #[doc(hidden)]
     pub async fn limits(&self, account: Address, session_key: Address, block: B256) -> Result<Limits, RpcError> {
         let call = limitsOfCall { account, sessionKey: session_key };
         let asking = self.prices.node.call(self.module, &call, block, None);
@@ -185,15 +184,8 @@ impl DryRuns {
         self.prices.at(block).await
     }
 
-    /// Measures the gas of executing `call_data` on the account, up to `cap`.
-    ///
-    /// # Errors
-    /// When the endpoint does not answer.
-    pub async fn meter(&self, account: Address, call_data: &Bytes, cap: u64, block: B256) -> Result<Trial, RpcError> {
-        Ok(self.measure(account, call_data, cap, block).await?.trial)
-    }
-
-    /// Like [`Self::meter`], and also returns the lowest gas limit that needs no second dry run.
+    /// Measures the gas of executing `call_data` on the account, up to `cap`, and the lowest gas limit that needs no
+    /// second dry run.
     ///
     /// # Errors
     /// When the endpoint does not answer.

@@ -1,4 +1,4 @@
-//! The conversion of endpoints' results, for the fuzz targets. Not part of the public interface.
+//! The conversion of endpoints' results, for the fuzz targets.
 
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::Read;

@@ -6,7 +6,6 @@
 
 mod answer;
 mod config;
-#[doc(hidden)]
 pub mod fuzz_api;
 pub mod prefetch;
 
@@ -178,7 +177,6 @@ impl ReadCache {
     }
 
     /// As [`Self::at`], with the endpoint's error.
-    #[doc(hidden)]
     pub async fn try_at(&self, pin: Pin, read: Read) -> Result<ReadAnswer, Arc<RpcError>> {
         if let Some(answer) = answer::without_request(&read, &pin) {
             return Ok(answer);
@@ -283,7 +281,6 @@ impl SlotReads {
     }
 
     /// The configured chains, including those without a pin.
-    #[doc(hidden)]
     pub fn configured_chains(&self) -> impl Iterator<Item = u64> {
         self.cache.chains.keys().copied()
     }
@@ -301,7 +298,6 @@ impl SlotReads {
     }
 
     /// As [`Self::read`], with the endpoint's error.
-    #[doc(hidden)]
     pub async fn try_read(&self, chain_id: u64, read: Read) -> Result<ReadAnswer, Arc<RpcError>> {
         let Some(pin) = self.pins.get(&chain_id) else {
             self.cache.meters.refused.increment(1);

@@ -11,9 +11,6 @@ use tokio_util::sync::CancellationToken;
 use crate::reads::ReadCache;
 use crate::slot::begins;
 
-#[doc(hidden)]
-pub use crate::released::follow;
-
 /// Prefetches for one chain, slot by slot. Never falls behind: a slot without a pin is skipped at its end. If a
 /// clock that was ahead is corrected, it follows the clock back.
 pub async fn follow_pins(

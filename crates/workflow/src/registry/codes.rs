@@ -59,6 +59,8 @@ impl Codes {
         self.by_hash.lock().contains_key(&hash)
     }
 
+    /// The code of these hashes, each fetched once and checked. A code that cannot be fetched, or not before
+    /// `until`, is an error of that code alone.
     pub(super) async fn fetch(
         &self,
         node: &Batcher,
@@ -88,24 +90,6 @@ impl Codes {
 }
 
 impl Registry {
-    /// The code of these hashes, each fetched once and checked. A code that cannot be fetched, or not before
-    /// `until`, is an error of that code alone.
-    pub async fn codes(
-        &mut self,
-        node: &Batcher,
-        hashes: HashSet<B256>,
-        block: B256,
-        until: Deadline,
-    ) -> HashMap<B256, Result<Arc<[u8]>, CodeError>> {
-        self.codes.fetch(node, hashes, block, until).await
-    }
-
-    /// Whether [`Self::codes`] needs no request for this hash.
-    #[must_use]
-    pub fn has_code(&self, hash: B256) -> bool {
-        self.codes.has(hash)
-    }
-
     /// Drops code that no published workflow uses.
     pub fn forget_unused_code(&mut self) {
         let mut used: HashSet<_> = self.published.workflows().map(|workflow| workflow.code_hash).collect();

@@ -2,7 +2,6 @@
 //! them.
 
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::network::Edition;
 
 use crate::registry::Workflow;
 use crate::registry::options::Takeover;
@@ -136,24 +135,11 @@ impl Workflow {
 
     /// Whether a due time is still open after the last whole success, and far enough from the last success.
     #[must_use]
-    pub fn allows(&self, due_time: Slot, whole: Option<Slot>, success: Option<Slot>, schedule: &SlotSchedule) -> bool {
-        let start = |slot| schedule.start_seconds(slot);
-        whole < Some(due_time) && self.keeps_interval(start(due_time), success.map(start))
-    }
-
-    /// As [`Self::allows`], by an edition's rules.
-    #[must_use]
-    pub fn allows_in(
-        &self,
-        edition: Edition,
-        due_time: Slot,
-        whole: Option<Slot>,
-        success: Option<Slot>,
-        pace: &Pace,
-    ) -> bool {
+    pub fn allows(&self, due_time: Slot, whole: Option<Slot>, success: Option<Slot>, pace: &Pace) -> bool {
         let schedule = &pace.schedule;
-        if !edition.rules().interval_from_due_time || !self.is_serial(edition) || self.limit().is_none() {
-            return self.allows(due_time, whole, success, schedule);
+        if !self.is_serial() || self.limit().is_none() {
+            let start = |slot| schedule.start_seconds(slot);
+            return whole < Some(due_time) && self.keeps_interval(start(due_time), success.map(start));
         }
         // A slot may begin before its scheduled minute, by a different amount each time.
         let unit = if self.has_cron() { 60 } else { 1 };
@@ -192,13 +178,13 @@ impl Workflow {
     /// Later attempts at a missed due time are left out, because they depend on how its runs end. The exception is a
     /// due time at which an edit still waited for operations of the earlier version, or that it takes over.
     #[must_use]
-    pub fn due_slots(&self, pace: &Pace, edition: Edition, done: Done, from: Slot, count: usize) -> Option<Vec<Slot>> {
+    pub fn due_slots(&self, pace: &Pace, done: Done, from: Slot, count: usize) -> Option<Vec<Slot>> {
         if self.chains().next().is_some() || !self.is_scheduled() || self.feed_triggers().next().is_some() {
             return None;
         }
         let schedule = &pace.schedule;
         let period = pace.attempt_every;
-        let is_serial = self.is_serial(edition);
+        let is_serial = self.is_serial();
         let by_periods = !is_serial && self.limit().is_some();
         let first = self.first_due_time(pace);
         let from = from.max(first);
@@ -241,7 +227,7 @@ impl Workflow {
             if self.valid_until != 0 && schedule.start_seconds(slot) > self.valid_until {
                 break;
             }
-            let allowed = self.allows_in(edition, if is_serial { due_time } else { slot }, last, last, pace);
+            let allowed = self.allows(if is_serial { due_time } else { slot }, last, last, pace);
             if slot < from || !allowed || found.last() == Some(&slot) {
                 continue;
             }

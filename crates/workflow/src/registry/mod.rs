@@ -6,30 +6,24 @@
 //! The events are not trusted to be complete: `audit` compares the result with the contract's state.
 
 pub mod crossing;
-mod crossing_option;
 pub mod declared;
 pub mod due_slots;
 mod feeds;
 pub mod options;
-pub(crate) mod published;
-pub(crate) mod run_options;
-pub(crate) mod takeover;
+mod published;
+mod takeover;
 pub mod triggers;
 
-#[cfg(not(target_family = "wasm"))]
-pub use self::codes::Codes;
-pub use self::published::finality;
-pub use self::run_options::RunOptions;
-pub use self::takeover::{events_start, takeover_of_events, takeover_with_parts};
-pub use self::triggers::calendar::{declared_rules, local_time, zone_correction};
 pub use declared::{DeclaredError, declared_calls};
-pub use published::{Publication, Workflow};
+pub use published::{Publication, Workflow, finality};
+pub use takeover::{events_start, takeover_of_events};
+pub use triggers::calendar::{declared_rules, local_time, zone_correction};
 pub use triggers::{PublishedTrigger, Trigger, TriggerError};
 
 cfg_if::cfg_if! {
     if #[cfg(not(target_family = "wasm"))] {
         mod audit;
-        pub(crate) mod codes;
+        mod codes;
         mod history;
         mod probe;
         mod running;
@@ -45,7 +39,7 @@ cfg_if::cfg_if! {
         use audit::Audit;
         use published::Published;
 
-        pub use codes::CodeError;
+        pub use codes::{CodeError, Codes};
         pub use probe::FirstEvents;
         pub use running::Code;
     }
@@ -67,7 +61,7 @@ pub struct Registry {
     audit: Audit,
     published: Published,
     store: Option<store::EventStore>,
-    codes: Arc<codes::Codes>,
+    codes: Arc<Codes>,
 }
 
 #[cfg(not(target_family = "wasm"))]
@@ -83,7 +77,7 @@ impl Registry {
             audit: Audit::default(),
             published: Published::default(),
             store: None,
-            codes: Arc::new(codes::Codes::new(address)),
+            codes: Arc::new(Codes::new(address)),
         }
     }
 

@@ -1,7 +1,7 @@
-//! An author's options for the protocol's second edition, besides triggers and limits.
+//! An author's options, besides triggers and limits.
 //!
 //! The registry has no field for them, so they are part of the published arguments, under a key that scripts do not
-//! see: `{"amount": "5", "$ditto": {"late_hours": 48}}`. The first edition does not change the arguments.
+//! see: `{"amount": "5", "$ditto": {"late_hours": 48}}`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZero;
@@ -13,15 +13,20 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::feeds::{self, Source};
-use crate::registry::crossing_option::CrossingOption;
-pub use crate::registry::run_options::KEY;
-use crate::registry::run_options::RunOptions;
+use crate::registry::crossing::CrossingOption;
 
+/// The arguments' key for operators.
+pub const KEY: &str = "$ditto";
 /// Most earlier publications that one may continue. Each needs a read when executions are counted.
 pub const MAX_REPLACES: usize = 16;
 /// Longest delay of a due run, in hours: chains have stopped for half an hour, and people fix problems within a
 /// day.
 pub const MAX_LATE_HOURS: u64 = 72;
+/// The *run options*: how runs treat failures, old events and competition. They are the last fields of [`Options`].
+const RUN_KEYS: [&str; 6] =
+    ["skip_failures", "unexpired_since", "tip_wei", "spare_call_gas", "pause_after_reverts", "drain_events"];
+/// Serde also reads a struct from an array of its fields. Such an array may not reach the run options.
+const MAX_POSITIONAL: usize = 15;
 
 /// An author's options. Rare ones are boxed, because an operator keeps those of every workflow.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,30 +55,48 @@ pub struct Options {
     /// Its author's name for it, which has no effect.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// The runs that it takes over from the publications that it replaces. Invalid in the second edition.
+    /// The runs that it takes over from the publications that it replaces.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_null")]
     pub takes_over: Option<Box<Takeover>>,
-    /// Whether its runs keep [state](crate::state). Invalid in the second edition.
+    /// Whether its runs keep [state](crate::state).
     #[serde(skip_serializing_if = "std::ops::Not::not", deserialize_with = "not_empty")]
     pub state: bool,
-    /// The condition that fires once for each crossing. Invalid in the second edition.
+    /// The condition that fires once for each crossing.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
     pub crossing: Option<Box<CrossingOption>>,
-    /// Its sources of signed values, by name. Invalid in the second edition.
+    /// Its sources of signed values, by name.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "not_empty")]
     pub feeds: BTreeMap<String, Source>,
     /// The feeds that must have a new value for it to be due.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", deserialize_with = "not_empty")]
     pub feed_triggers: BTreeSet<String>,
-    /// Its events and conditions count only in finalized blocks of at least this age. Needs the fourth edition.
+    /// Its events and conditions count only in finalized blocks of at least this age.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
     pub finality_seconds: Option<NonZero<u16>>,
     /// Like `finality_seconds`, but the blocks need not be finalized.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
     pub confirmation_seconds: Option<NonZero<u16>>,
-    /// Successes before this slot, and those in `earlier`, do not disarm its crossing. Needs the fourth edition.
+    /// Successes before this slot, and those in `earlier`, do not disarm its crossing.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
     pub armed_from: Option<NonZero<Slot>>,
+    /// Whether an event or item whose calls fail is skipped. Otherwise the run waits for it.
+    #[serde(skip_serializing_if = "std::ops::Not::not", deserialize_with = "not_empty")]
+    pub skip_failures: bool,
+    /// The Unix time up to which the replaced version's events had expired. Later ones keep waiting after an edit.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
+    pub unexpired_since: Option<u64>,
+    /// The tip of its operations, in wei per gas.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
+    pub tip_wei: Option<u64>,
+    /// Call gas beyond the usual margin, for calls whose gas depends on a market.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
+    pub spare_call_gas: Option<u64>,
+    /// Whether consecutive reverts cause a growing pause instead of a suspension.
+    #[serde(skip_serializing_if = "std::ops::Not::not", deserialize_with = "not_empty")]
+    pub pause_after_reverts: bool,
+    /// Whether the events that a run cannot handle begin the next run. Otherwise that needs a later event.
+    #[serde(skip_serializing_if = "std::ops::Not::not", deserialize_with = "not_empty")]
+    pub drain_events: bool,
 }
 
 /// The Unix times from which a new version's triggers count, in place of its publication.
@@ -88,7 +111,7 @@ pub struct Takeover {
     pub events_since: Option<u64>,
 }
 
-/// Released operators refuse the key with any value, so `null` must not read as its absence.
+/// Refuses `null`, so that an absent option has only one spelling.
 fn not_null<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Box<Takeover>>, D::Error> {
     Box::deserialize(deserializer).map(Some)
 }
@@ -144,6 +167,12 @@ impl Default for Options {
             finality_seconds: None,
             confirmation_seconds: None,
             armed_from: None,
+            skip_failures: false,
+            unexpired_since: None,
+            tip_wei: None,
+            spare_call_gas: None,
+            pause_after_reverts: false,
+            drain_events: false,
         }
     }
 }
@@ -155,11 +184,12 @@ impl Options {
     /// # Errors
     /// When the options are invalid.
     pub fn read(args: &str) -> Result<Self, OptionsError> {
-        let Some(mut value) = arguments(args).and_then(|mut args| args.remove(KEY)) else { return Ok(Self::default()) };
-        let shape = |error: serde_json::Error| OptionsError::Shape(error.to_string());
-        let run_options = RunOptions::take(&mut value).map_err(shape)?;
-        let options: Self = serde_json::from_value(value).map_err(shape)?;
-        if options.overlap && run_options != RunOptions::default() {
+        let Some(value) = arguments(args).and_then(|mut args| args.remove(KEY)) else { return Ok(Self::default()) };
+        if value.as_array().is_some_and(|fields| fields.len() > MAX_POSITIONAL) {
+            return Err(OptionsError::Shape(format!("an array of more than {MAX_POSITIONAL} options")));
+        }
+        let options: Self = serde_json::from_value(value).map_err(|error| OptionsError::Shape(error.to_string()))?;
+        if options.overlap && options != options.clone().without_run_options() {
             let problem = "skipping, `unexpired_since`, a tip, spare gas and pauses cannot be combined with `overlap`";
             return Err(OptionsError::Shape(problem.to_owned()));
         }
@@ -185,7 +215,9 @@ impl Options {
         }
         feeds::check(&options.feeds, &options.feed_triggers, options.overlap)
             .map_err(|error| OptionsError::Shape(error.to_string()))?;
-        Ok(options)
+        // Run options whose keys are all spelled with JSON escapes are checked, but have no effect.
+        let names_run_option = RUN_KEYS.iter().any(|key| args.contains(key));
+        Ok(if names_run_option { options } else { options.without_run_options() })
     }
 
     /// Writes the options into arguments; defaults do not change them. `None` when the arguments are not an object.
@@ -195,8 +227,25 @@ impl Options {
             return Some(args.to_owned());
         }
         let mut args = if args.is_empty() { Map::new() } else { arguments(args)? };
-        args.insert(KEY.to_owned(), serde_json::to_value(self).ok()?);
+        let mut written = serde_json::to_value(self).ok()?;
+        // Run options alone are published without the default of `late_hours`.
+        if self.clone().without_run_options() == Self::default() {
+            written.as_object_mut()?.retain(|key, _| RUN_KEYS.contains(&key.as_str()));
+        }
+        args.insert(KEY.to_owned(), written);
         Some(Value::Object(args).to_string())
+    }
+
+    fn without_run_options(self) -> Self {
+        Self {
+            skip_failures: false,
+            unexpired_since: None,
+            tip_wei: None,
+            spare_call_gas: None,
+            pause_after_reverts: false,
+            drain_events: false,
+            ..self
+        }
     }
 }
 
@@ -254,6 +303,12 @@ mod tests {
             finality_seconds: NonZero::new(900),
             confirmation_seconds: NonZero::new(24),
             armed_from: NonZero::new(7),
+            skip_failures: true,
+            unexpired_since: Some(7),
+            tip_wei: Some(3),
+            spare_call_gas: Some(0),
+            pause_after_reverts: true,
+            drain_events: true,
         };
         let args = options.write(r#"{"amount":"5"}"#).unwrap();
         assert_eq!(Options::read(&args).unwrap(), options);
@@ -269,6 +324,25 @@ mod tests {
             assert_eq!(for_script(args), args);
             assert_eq!(Options::default().write(args).as_deref(), Some(args));
         }
+    }
+
+    #[test]
+    fn late_hours_is_written_unless_there_are_only_run_options() {
+        let skipping = Options { skip_failures: true, ..Options::default() };
+        assert_eq!(skipping.write("").unwrap(), r#"{"$ditto":{"skip_failures":true}}"#);
+        let named = Options { name: "rent".into(), ..skipping };
+        assert_eq!(named.write("").unwrap(), r#"{"$ditto":{"late_hours":24,"name":"rent","skip_failures":true}}"#);
+    }
+
+    #[test]
+    fn a_scripts_own_argument_is_no_option() {
+        assert_eq!(Options::read(r#"{"skip_failures":true}"#).unwrap(), Options::default());
+    }
+
+    #[test]
+    fn a_run_option_with_an_escaped_key_has_no_effect_alone() {
+        assert_eq!(Options::read(r#"{"$ditto":{"tip\u005fwei":3}}"#).unwrap(), Options::default());
+        assert_eq!(Options::read(r#"{"$ditto":{"tip\u005fwei":3,"drain_events":true}}"#).unwrap().tip_wei, Some(3));
     }
 
     #[test]
@@ -288,6 +362,18 @@ mod tests {
             (r#"{"finality_seconds":900,"overlap":true}"#, "cannot be combined"),
             (r#"{"confirmation_seconds":24,"overlap":true}"#, "cannot be combined"),
             (r#"{"finality_seconds":0}"#, "nonzero"),
+            (r#"{"skip_failures":false}"#, "leave out"),
+            (r#"{"pause_after_reverts":false}"#, "leave out"),
+            (r#"{"drain_events":false}"#, "leave out"),
+            (r#"{"unexpired_since":null}"#, "leave out"),
+            (r#"{"tip_wei":null}"#, "leave out"),
+            (r#"{"spare_call_gas":null}"#, "leave out"),
+            (r#"{"tip_wei":"3"}"#, "invalid type"),
+            (r#"{"tip_wei":3.0}"#, "invalid type"),
+            (r#"{"skip_failures":true,"overlap":true}"#, "cannot be combined"),
+            (r#"{"tip_wei":0,"overlap":true}"#, "cannot be combined"),
+            (r#"{"tip\u005fwei":3,"overlap":true}"#, "cannot be combined"),
+            ("[1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,true]", "more than 15"),
             (r#"{"takes_over":null}"#, "invalid type"),
             (r#"{"takes_over":{},"overlap":true}"#, "cannot be combined"),
         ] {

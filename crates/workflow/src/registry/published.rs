@@ -13,13 +13,10 @@ use alloy::rpc::types::Log;
 use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::{Payer, Paymaster};
 use ditto_protocol::task::{Occurrence, WorkflowId};
 
 use crate::registry::options::{Options, OptionsError, for_script};
-use crate::registry::run_options::RunOptions;
-use crate::registry::triggers::calendar::declared_rules;
 use crate::registry::triggers::{Calendar, Condition, EventFilter, Limit, Span, Trigger, TriggerError};
 
 /// Depth of a reorganisation that needs no complete reread.
@@ -42,7 +39,7 @@ pub struct Workflow {
     pub args: String,
     /// The arguments as the script sees them, cached on the first run.
     pub script_args: OnceLock<String>,
-    /// Its options of the second edition, or why they are invalid.
+    /// Its options, or why they are invalid.
     pub options: Result<Options, OptionsError>,
     /// First second of its validity.
     pub valid_after: u64,
@@ -69,14 +66,6 @@ pub struct Publication {
     pub has_discards: bool,
 }
 
-impl RunOptions {
-    /// A workflow's options.
-    #[must_use]
-    pub fn from_workflow(workflow: &Workflow) -> Self {
-        Self::read(&workflow.args)
-    }
-}
-
 /// The age in seconds that a block needs before the workflow's triggers see it; 0 without such an option.
 #[must_use]
 pub fn finality(workflow: &Workflow) -> u64 {
@@ -90,7 +79,6 @@ pub fn finality(workflow: &Workflow) -> u64 {
 
 impl Workflow {
     /// A workflow without triggers or owner, as a starting point for tests.
-    #[doc(hidden)]
     #[must_use]
     pub fn bare(id: WorkflowId) -> Self {
         Self {
@@ -138,27 +126,40 @@ impl Workflow {
         self.options.as_ref().is_ok_and(|options| options.crossing.is_some())
     }
 
-    /// Whether an edition has its kinds of schedule, state and crossing. Otherwise it is never due, as for operators of
-    /// earlier releases.
+    /// Whether it has the option `skip_failures`.
     #[must_use]
-    pub fn is_known_in(&self, edition: Edition) -> bool {
-        let rules = edition.rules();
-        let knows_options = (rules.third_sdk || !self.keeps_state())
-            && (rules.crossings || !self.has_crossing())
-            && (rules.feeds || !self.uses_feeds())
-            && (rules.urgency || !RunOptions::from_workflow(self).has_urgency())
-            && (rules.draining || !RunOptions::from_workflow(self).drain_events)
-            && (rules.parts || RunOptions::from_workflow(self) == RunOptions::default());
-        let declares_zone =
-            |trigger: &Trigger| matches!(trigger, Trigger::Calendar(calendar) if declared_rules(calendar).is_some());
-        if (!rules.finality && finality(self) != 0)
-            || (!rules.fresh_starts && self.options.as_ref().is_ok_and(|options| options.armed_from.is_some()))
-            || (!rules.zone_rules && self.triggers().iter().any(declares_zone))
-        {
-            return false;
-        }
-        // The first edition ignores all options.
-        (rules.calendars || self.calendar().is_none()) && (knows_options || !rules.one_in_flight)
+    pub fn skips_failures(&self) -> bool {
+        self.options.as_ref().is_ok_and(|options| options.skip_failures)
+    }
+
+    /// Whether it has the option `drain_events`.
+    #[must_use]
+    pub fn drains_events(&self) -> bool {
+        self.options.as_ref().is_ok_and(|options| options.drain_events)
+    }
+
+    /// Whether it has the option `pause_after_reverts`.
+    #[must_use]
+    pub fn pauses_after_reverts(&self) -> bool {
+        self.options.as_ref().is_ok_and(|options| options.pause_after_reverts)
+    }
+
+    /// Its option `unexpired_since`.
+    #[must_use]
+    pub fn unexpired_since(&self) -> Option<u64> {
+        self.options.as_ref().ok()?.unexpired_since
+    }
+
+    /// Its option `tip_wei`.
+    #[must_use]
+    pub fn tip_wei(&self) -> Option<u64> {
+        self.options.as_ref().ok()?.tip_wei
+    }
+
+    /// Its option `spare_call_gas`.
+    #[must_use]
+    pub fn spare_call_gas(&self) -> Option<u64> {
+        self.options.as_ref().ok()?.spare_call_gas
     }
 
     /// Its first schedule with a time zone.
@@ -191,7 +192,7 @@ impl Workflow {
         if code_hash == self.code_hash { self.clone() } else { Arc::new(Self { code_hash, ..Self::clone(self) }) }
     }
 
-    /// Its arguments for the script, in the second edition.
+    /// Its arguments for the script.
     #[must_use]
     pub fn script_args(&self) -> &str {
         self.script_args.get_or_init(|| for_script(&self.args))
@@ -218,18 +219,17 @@ impl Workflow {
         published && self.valid_after <= start && (self.valid_until == 0 || start <= self.valid_until)
     }
 
-    /// Whether it has one operation in flight at a time: in the second edition all workflows do, except those that
-    /// request several.
+    /// Whether it has one operation in flight at a time. All workflows do, except those with `overlap`.
     #[must_use]
-    pub fn is_serial(&self, edition: Edition) -> bool {
-        edition.rules().one_in_flight && !self.options.as_ref().is_ok_and(|options| options.overlap)
+    pub fn is_serial(&self) -> bool {
+        !self.options.as_ref().is_ok_and(|options| options.overlap)
     }
 
     /// The nonce lane of this occurrence's operation. A workflow with one operation in flight has one nonce: of the
     /// operations decided on the same state, the EntryPoint accepts one.
     #[must_use]
-    pub fn lane(&self, occurrence: Occurrence, edition: Edition) -> u32 {
-        if self.is_serial(edition) { occurrence.workflow_lane() } else { occurrence.lane() }
+    pub fn lane(&self, occurrence: Occurrence) -> u32 {
+        if self.is_serial() { occurrence.workflow_lane() } else { occurrence.lane() }
     }
 
     /// Whether it has an interval or a schedule, so that slots alone determine when it may be due.
@@ -244,19 +244,16 @@ impl Workflow {
         self.triggers().iter().all(|trigger| trigger.fires(slot, schedule))
     }
 
-    /// The contract that pays for its operations instead of the account. The first edition has none.
+    /// The contract that pays for its operations instead of the account.
     #[must_use]
-    pub fn paymaster(&self, edition: Edition) -> Option<&Paymaster> {
-        if !edition.rules().paymasters {
-            return None;
-        }
+    pub fn paymaster(&self) -> Option<&Paymaster> {
         self.options.as_ref().ok()?.paymaster.as_ref()
     }
 
     /// The payer of its operations.
     #[must_use]
-    pub fn payer(&self, edition: Edition) -> Payer {
-        match self.paymaster(edition) {
+    pub fn payer(&self) -> Payer {
+        match self.paymaster() {
             Some(paymaster) => Payer::Paymaster(paymaster.address),
             None => Payer::Account(self.account),
         }

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use alloy::primitives::B256;
 use ditto_chain::{Batcher, Head};
-use ditto_protocol::network::Edition;
 use ditto_runtime::stage::Deadline;
 use futures::future::join_all;
 
@@ -22,16 +21,16 @@ pub struct Code {
 }
 
 impl Registry {
-    /// The code that runs at this pin for workflows with these code hashes. It is their own content in the first edition,
-    /// or if no version is in force: a `Follow` is not runnable, so all operators refuse it for the same reason.
+    /// The code that runs at this pin for workflows with these code hashes. It is their own content if no version is in
+    /// force: a `Follow` is not runnable, so all operators refuse it for the same reason.
     pub async fn running(
         &mut self,
         node: &Batcher,
         hashes: HashSet<B256>,
-        (pin, edition): (&Head, Edition),
+        pin: &Head,
         until: Deadline,
     ) -> HashMap<B256, Result<Code, CodeError>> {
-        self.codes.running(node, hashes, pin, edition, until).await
+        self.codes.running(node, hashes, pin, until).await
     }
 }
 
@@ -42,21 +41,18 @@ impl Codes {
         node: &Batcher,
         hashes: HashSet<B256>,
         pin: &Head,
-        edition: Edition,
         until: Deadline,
     ) -> HashMap<B256, Result<Code, CodeError>> {
         let own = self.fetch(node, hashes, pin.hash, until).await;
         let registry = self.registry;
         let mut lookups = Vec::new();
-        if edition.rules().curators {
-            for (hash, code) in &own {
-                let Ok(code) = code else { continue };
-                let Some(follow) = Follow::read(code) else { continue };
-                lookups.push(async move {
-                    let version = until.within(curated::at_pin(node, registry, &follow, pin)).await;
-                    (*hash, version.map_or(Err(CodeError::Late), |version| version.map_err(CodeError::from)))
-                });
-            }
+        for (hash, code) in &own {
+            let Ok(code) = code else { continue };
+            let Some(follow) = Follow::read(code) else { continue };
+            lookups.push(async move {
+                let version = until.within(curated::at_pin(node, registry, &follow, pin)).await;
+                (*hash, version.map_or(Err(CodeError::Late), |version| version.map_err(CodeError::from)))
+            });
         }
         let versions: HashMap<B256, Result<Option<InForce>, CodeError>> = join_all(lookups).await.into_iter().collect();
         let in_force =

@@ -19,19 +19,6 @@ pub fn takeover_of_events(takeover: Takeover) -> Option<Takeover> {
     takeover.events_since.is_some().then_some(Takeover { due_since: None, ..takeover })
 }
 
-/// As [`Workflow::takeover_from`], from the fifth edition on. A run that only conditions or feeds began may have several
-/// operations, and the new version must finish it instead of beginning it again.
-#[must_use]
-pub fn takeover_with_parts(new: &Workflow, old: &Workflow, pace: &Pace, now: u64) -> Option<Takeover> {
-    let is_polled = |workflow: &Workflow| {
-        !workflow.is_scheduled() && workflow.events().next().is_none() && !workflow.publication().overlap
-    };
-    if new.account != old.account || !is_polled(new) || !is_polled(old) {
-        return new.takeover_from(old, pace, now);
-    }
-    Some(Takeover { due_since: Some(pace.schedule.start_seconds(old.first_due_time(pace))), events_since: None })
-}
-
 impl Workflow {
     /// The option `takes_over` for this workflow, if it replaces a running one at Unix time `now`.
     ///
@@ -44,6 +31,12 @@ impl Workflow {
         }
         let schedule = &pace.schedule;
         let first = old.first_due_time(pace);
+        // A run that only conditions or feeds began may have several operations, and the new version must finish it instead
+        // of beginning it again.
+        let is_polled = |workflow: &Self| !workflow.is_scheduled() && workflow.events().next().is_none();
+        if is_polled(self) && is_polled(old) {
+            return Some(Takeover { due_since: Some(schedule.start_seconds(first)), events_since: None });
+        }
         let slot = schedule.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default();
         let earliest = first.max(slot.saturating_sub(self.late_slots(schedule)));
         let due_since = if !self.is_scheduled() || !old.is_scheduled() {

@@ -20,7 +20,6 @@ use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::curators::Curators;
 use ditto_chain::{CallsAt, ChainConfig, Head, MockTransport, Rpc};
-use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
@@ -454,11 +453,11 @@ async fn unavailable_code_does_not_fail_other_code() {
     let mut registry = Registry::new(Address::ZERO, 0);
     node.chain().codes = vec![b"code".to_vec()];
     let (good, bad, pin) = (keccak256(b"code"), keccak256(b"lost"), node.chain().pin(10).hash);
-    let codes = registry.codes(&node.batcher, HashSet::from([good, bad]), pin, Deadline::none()).await;
+    let codes = registry.codes.fetch(&node.batcher, HashSet::from([good, bad]), pin, Deadline::none()).await;
     assert_eq!(codes[&good].as_ref().unwrap().as_ref(), b"code");
     assert!(matches!(codes[&bad], Err(CodeError::Hash { .. })));
     let late = Deadline::after(Duration::ZERO);
-    let codes = registry.codes(&node.batcher, HashSet::from([good, bad]), pin, late).await;
+    let codes = registry.codes.fetch(&node.batcher, HashSet::from([good, bad]), pin, late).await;
     assert!(codes[&good].is_ok() && matches!(codes[&bad], Err(CodeError::Late)), "known code needs no request");
 }
 
@@ -471,19 +470,18 @@ async fn a_follower_runs_the_version_in_force_at_the_pin() {
     let follow = Follow { curator, name, notice: 10, version: 1, since: 0, within }.encode();
     node.chain().codes = vec![follow.clone(), b"old".to_vec(), b"new".to_vec(), b"own".to_vec()];
     let (follows, own) = (keccak256(&follow), keccak256(b"own"));
-    let mut at = async |time: u64, edition| {
+    let mut at = async |time: u64| {
         let hash = node.chain().pin(10).hash;
         let pin = Head { number: 10, hash, parent: B256::ZERO, timestamp: time, base_fee: 0 };
         let asked = HashSet::from([follows, own]);
-        let codes = registry.running(&node.batcher, asked, (&pin, edition), Deadline::none()).await;
+        let codes = registry.running(&node.batcher, asked, &pin, Deadline::none()).await;
         assert_eq!(codes[&own].as_ref().unwrap().bytes.as_ref(), b"own");
         let code = codes[&follows].as_ref().unwrap().clone();
         assert_eq!(keccak256(&code.bytes), code.hash);
         code.bytes.to_vec()
     };
-    assert_eq!(at(100, Edition::Two).await, follow, "nothing is in force");
+    assert_eq!(at(100).await, follow, "nothing is in force");
     node.chain().curated = vec![(50, keccak256(b"old")), (190, keccak256(b"new"))];
-    assert_eq!(at(199, Edition::Two).await, b"old");
-    assert_eq!(at(200, Edition::Two).await, b"new");
-    assert_eq!(at(200, Edition::One).await, follow, "the first edition knows no curators");
+    assert_eq!(at(199).await, b"old");
+    assert_eq!(at(200).await, b"new");
 }

@@ -6,7 +6,7 @@
 //! limits how often the others may. Anybody may publish triggers, so parsing and checking one must have a bounded
 //! cost.
 
-pub(crate) mod calendar;
+pub(super) mod calendar;
 mod condition;
 mod cron;
 mod event;
@@ -58,7 +58,7 @@ pub enum Trigger {
     },
     /// Due in the slot that contains a minute of the schedule (five fields, UTC).
     Cron(Box<Cron>),
-    /// Like `Cron`, in a named time zone, from the third edition on.
+    /// Like `Cron`, in a named time zone.
     Calendar(Box<Calendar>),
     /// Due in the slot whose window contains a matching log.
     Event(Box<EventFilter>),

@@ -1,8 +1,6 @@
 #![allow(clippy::unwrap_used)]
 
 use alloy::sol_types::SolValue;
-use ditto_protocol::edition::EDITIONS;
-use ditto_protocol::network::Edition;
 use proptest::prelude::*;
 
 use super::super::{KIND_CRON, KIND_LIMIT, Trigger, time_zones};
@@ -71,11 +69,8 @@ fn an_interval_of_a_day_drops_no_run_when_clocks_change() {
         let triggers = Trigger::parse_all([(KIND_CRON, schedule.as_bytes()), (KIND_LIMIT, &limit[..])]);
         let workflow = Workflow { triggers, ..Workflow::bare(1) };
         for from in ["2027-03-26", "2027-10-29"] {
-            let due = workflow.due_slots(&pace, Edition::Three, Done::default(), midnight(from) / 12, 5);
+            let due = workflow.due_slots(&pace, Done::default(), midnight(from) / 12, 5);
             assert_eq!(due.unwrap(), slots(schedule, from, 5), "{schedule} from {from}");
-        }
-        for &edition in EDITIONS {
-            assert_eq!(workflow.is_known_in(edition), edition >= Edition::Three, "{edition:?}");
         }
     }
 }
