@@ -40,7 +40,6 @@ const types = (slack) => {
   return {
     batch: batch(task), sponsored_batch: batch(sponsored),
     vote: new ContainerType({ proposal: bytes32, index: uint16, set_id: uint32, attester: uint32, verdicts: bytes(256), signature: bytes96 }),
-    offer: new ContainerType({ slot: uint64, set_id: uint32, member: uint32, quota: uint32 }),
     split: new ContainerType({ proposal: bytes32, index: uint16, round: uint8, vectors: list(bytes(256), 256), signature: bytes65 }),
     claim: new ContainerType({ kind: uint8, chain_id: uint64, realm: bytes(64), key: bytes(256), signature: bytes(256) }),
     question: new ContainerType({ kind: uint8 }),
@@ -191,13 +190,6 @@ refusedFields("split", "257 vectors", "malformed", aSplit, (s) => { s.vectors = 
 refused("split", "of version 1", "version", flipped(encode(strict.split, aSplit), 0, 1));
 
 // ------------------------------------------------------------------ what an operator can do
-const anOffer = { slot: "1000", set_id: "7", member: "3", quota: "260" }, offerBytes = encode(strict.offer, anOffer);
-sound("offer", "260 occurrences", anOffer);
-sound("offer", "withdrawn", { ...anOffer, quota: "4294967295" });
-refused("offer", "a byte too long", "malformed", offerBytes + "00");
-refused("offer", "a byte too short", "malformed", offerBytes.slice(0, -2));
-refused("offer", "of version 1", "version", flipped(offerBytes, 0, 1));
-
 // ------------------------------------------------------------------ who a peer is
 const seed = (text) => getBytes(hash(text));
 // An identity multihash of the protobuf of an Ed25519 key.

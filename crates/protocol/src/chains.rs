@@ -5,8 +5,6 @@
 
 use alloy_core::primitives::{Address, address};
 
-use crate::edition::Edition;
-
 /// One chain. `Preset` in `ditto-core` describes the fields that it shares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Chain {
@@ -27,13 +25,11 @@ pub struct Chain {
     pub set_settles_blocks: u64,
     pub confirmations: u64,
     pub submission: &'static [(&'static str, u64)],
-    /// The default `preVerificationGas` of operations, from the second edition on.
+    /// The default `preVerificationGas` of operations.
     pub pre_verification_gas: u64,
-    /// The default tip of operations, from the second edition on.
+    /// The default tip of operations.
     pub priority_fee_wei: u64,
     pub data_price: Option<DataPrice>,
-    /// The first edition whose operations have these three terms. Earlier ones have an unknown chain's.
-    pub terms_from: Edition,
     /// Whether a block's bloom covers all its logs.
     pub has_full_blooms: bool,
     /// The first second of Osaka's rules, if calls can run in the operator's process.
@@ -46,7 +42,7 @@ pub struct Chain {
     pub transaction_bytes: Option<usize>,
     /// The compressed size above which its sequencer accepts a transaction and never includes it. This is no consensus rule.
     pub compressed_bytes: Option<usize>,
-    /// From the fifth edition on, operations are valid for at least this many seconds.
+    /// Operations are valid for at least this many seconds.
     pub least_validity_seconds: u64,
 }
 
@@ -85,7 +81,6 @@ const ANVIL: Chain = Chain {
     pre_verification_gas: 80_000,
     priority_fee_wei: 1_000_000,
     data_price: None,
-    terms_from: Edition::Two,
     has_full_blooms: true,
     osaka_from: None,
     pyth: None,
@@ -171,7 +166,6 @@ const OPTIMISM: Chain = Chain {
     set_settles_blocks: 900,
     confirmations: 2,
     data_price: Some(DataPrice::OpStack),
-    terms_from: Edition::Four,
     ..ANVIL
 };
 
@@ -238,7 +232,7 @@ impl Chain {
 
     /// Another chain with the same properties, such as a test network.
     const fn like(self, name: &'static str, id: u64) -> Self {
-        Self { name, id, terms_from: Edition::Four, ..self }
+        Self { name, id, ..self }
     }
 
     /// The known chain with this EIP-155 id.
@@ -247,10 +241,10 @@ impl Chain {
         CHAINS.iter().find(|chain| chain.id == id)
     }
 
-    /// The chain whose terms a target chain's operations have in an edition.
+    /// The chain whose terms a target chain's operations have.
     #[must_use]
-    pub fn for_terms(id: u64, edition: Edition) -> &'static Self {
-        Self::by_id(id).filter(|chain| edition >= chain.terms_from).unwrap_or(&ANVIL)
+    pub fn for_terms(id: u64) -> &'static Self {
+        Self::by_id(id).unwrap_or(&ANVIL)
     }
 
     /// Whether it is a local development chain, whose block time is configurable.
@@ -265,17 +259,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_test_network_has_its_mainnets_terms_from_the_fourth_edition_on() {
-        let price = |edition| Chain::for_terms(84_532, edition).data_price;
-        assert_eq!([Edition::Three, Edition::Four].map(price), [None, Some(DataPrice::OpStack)]);
-        assert_eq!(Chain::for_terms(11_155_111, Edition::Four).priority_fee_wei, ETHEREUM.priority_fee_wei);
-        assert_eq!(Chain::for_terms(BASE_ID, Edition::One).data_price, None);
+    fn a_test_network_has_its_mainnets_terms() {
+        assert_eq!(Chain::for_terms(84_532).data_price, Some(DataPrice::OpStack));
+        assert_eq!(Chain::for_terms(11_155_111).priority_fee_wei, ETHEREUM.priority_fee_wei);
     }
 
     #[test]
     fn hoodi_keeps_the_terms_of_an_unknown_chain() {
         let terms = |id| {
-            let chain = Chain::for_terms(id, Edition::NEWEST);
+            let chain = Chain::for_terms(id);
             let limits = (chain.transaction_bytes, chain.least_validity_seconds);
             (chain.pre_verification_gas, chain.priority_fee_wei, chain.certificate_gas, chain.data_price, limits)
         };

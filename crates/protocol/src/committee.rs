@@ -34,10 +34,6 @@ pub enum Eligibility {
     Unseated,
 }
 
-// Released names.
-#[doc(hidden)]
-pub use Eligibility as Standing;
-
 /// The members whose votes count for a slot's tasks: by power, or by seats where there is a cap and more are eligible.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Electorate {

@@ -1,226 +1,253 @@
-//! Editions of the protocol, and the rules that each one brings: `docs/spec/editions.md`.
+//! The edition of the protocol that this release runs, and the first slots of all editions: `docs/spec/editions.md`.
 //!
-//! Code asks for a rule, and never compares editions. A later edition then keeps every rule that it does not change.
+//! A release has one set of rules. To change them after a release, edit the rules, raise [`EDITION`], and give
+//! [`NetworkConfig`] the key of the edition after it.
+//!
+//! The first slots of earlier editions remain as data, because a workflow's history reaches back into them. Code that
+//! reads the past asks for them by what they changed, as in [`EditionStarts::lanes_since`].
 
-/// A version of the protocol's rules, in force from an announced slot.
-///
-/// A release also supports the earlier editions, so operators can upgrade one by one while the network runs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Edition {
-    /// Every occurrence has its own operation with its own EntryPoint nonce.
-    One,
-    /// A workflow has one operation in flight, unless it asks for several.
-    Two,
-    /// An edit keeps the runs that are owed, and a script can discard events.
-    Three,
-    /// Operations record a cursor in their workflow's events, and the contract checks a proposal's pin.
-    Four,
-    /// A run continues in as many operations as its events or items need.
-    Five,
-    /// Runs keep executing at high fees, and in competition with each other.
-    Six,
-    /// Owed work is not dropped: it is attempted in every slot, and waits for a paused contract.
-    Seven,
+use crate::clock::Slot;
+use crate::network::NetworkConfig;
+
+/// The edition whose rules this release has. Nodes work only in its slots.
+pub const EDITION: u32 = 7;
+
+/// The first edition that has to be announced. A network that announces none is in the one before it.
+const FIRST_ANNOUNCED: u32 = 2;
+
+/// The table ends with the edition after [`EDITION`]. Later ones cannot begin before it, so they never matter.
+const TABLE_LENGTH: usize = EDITION as usize;
+
+/// The `edition_N_from` fields of a [`NetworkConfig`], as an array that can also be assigned to.
+macro_rules! fields {
+    ($rules:ident) => {
+        [
+            $rules.edition_2_from,
+            $rules.edition_3_from,
+            $rules.edition_4_from,
+            $rules.edition_5_from,
+            $rules.edition_6_from,
+            $rules.edition_7_from,
+            $rules.edition_8_from,
+        ]
+    };
 }
 
-/// A module of its own, so that other crates reach the list only through `internal`.
-pub(crate) mod list {
-    use super::Edition;
+/// Why a slot does not have this release's rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum OutsideEdition {
+    #[error(
+        "this release runs edition {EDITION} of the protocol, which the network has not announced. Governance must set \
+         `network.edition_{EDITION}_from`, and every earlier edition's key, and run `ditto-network apply`; until that slot, use \
+         the network's current release (docs/operator/upgrading.md)"
+    )]
+    Unannounced,
+    #[error(
+        "this release runs edition {EDITION} of the protocol, which begins in slot {from}; wait for that slot, or use the \
+         network's current release until then (docs/operator/upgrading.md)"
+    )]
+    NotBegun { from: Slot },
+    #[error(
+        "this release runs edition {EDITION} of the protocol, which the network left in slot {from}; install the release \
+         for edition {} (docs/operator/upgrading.md)",
+        EDITION + 1
+    )]
+    Ended { from: Slot },
+}
 
-    /// Every edition, in order. Use this instead of [`Edition::ALL`], which ends with the fifth.
-    pub const EDITIONS: &[Edition] =
-        &[Edition::One, Edition::Two, Edition::Three, Edition::Four, Edition::Five, Edition::Six, Edition::Seven];
+/// The announced first slot of each edition, from the second to the one after [`EDITION`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct EditionStarts([Option<Slot>; TABLE_LENGTH]);
 
-    const _: () = assert!(EDITIONS.len() == Edition::NEWEST as usize + 1, "add the newest edition to `EDITIONS`");
-
-    /// The number of an edition in keys and messages, from 1.
+impl EditionStarts {
+    /// All editions up to [`EDITION`] begin in one slot. For a new network, that is slot 0.
     #[must_use]
-    pub fn edition_number(edition: Edition) -> usize {
-        edition as usize + 1
+    pub fn since(slot: Slot) -> Self {
+        Self::from_fn(|edition| (edition <= EDITION).then_some(slot))
     }
-}
 
-/// The rules that differ between editions. On a new network, all of them are true.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Rules {
-    /// A workflow has one operation in flight, unless it has the option `overlap`.
-    pub one_in_flight: bool,
-    /// A run that returns nothing ends its occurrence, which is not attempted again.
-    pub empty_run_is_final: bool,
-    /// A workflow is suspended after consecutive reverts.
-    pub suspends_after_reverts: bool,
-    /// Sessions and workflows can follow a curator.
-    pub curators: bool,
-    /// A workflow can name a paymaster.
-    pub paymasters: bool,
-    /// Gas limits and fees follow the target chain, and include a rollup's data fee.
-    pub chain_terms: bool,
-    /// Occurrences whose payer has no funds are not simulated.
-    pub checks_funds: bool,
-    /// Operators work on occurrences in a common order, and may send offers under overload.
-    pub quotas: bool,
-    /// A read-only chain without new blocks is left out of a slot's pins.
-    pub skips_paused_chains: bool,
-    /// Runs receive their events and the priority fee, and new workflows use the second SDK.
-    pub second_sdk: bool,
-    /// New workflows use the third SDK, and can keep state between runs.
-    pub third_sdk: bool,
-    /// A schedule can name a time zone and the last day of the month.
-    pub calendars: bool,
-    /// A condition can fire once for each crossing.
-    pub crossings: bool,
-    /// A new version of a workflow can take over its predecessor's open due time and waiting events.
-    pub takeovers: bool,
-    /// A scheduled workflow's `interval` counts from the due time that a run served, however late the run was.
-    pub interval_from_due_time: bool,
-    /// Operators act for Kernel accounts, which have their own layout of the nonce.
-    pub kernel_accounts: bool,
-    /// A script can discard its events with an operation that makes no call.
-    pub discards: bool,
-    /// A workflow can use signed values from outside the chain.
-    pub feeds: bool,
-    /// The common work order takes payers in turn.
-    pub fair_order: bool,
-    /// A missed due time is retried in every period at first, in a slot that depends on its workflow.
-    pub staggered_retries: bool,
-    /// A run gets the events after its version's start and after the cursor that the last success recorded.
-    pub cursors: bool,
-    /// A proposal names the target chain's pin, which the AttestationCenter checks.
-    pub checked_pins: bool,
-    /// A workflow's triggers can wait for finality.
-    pub finality: bool,
-    /// A workflow that is published after a cancellation begins without state, and with an armed crossing.
-    pub fresh_starts: bool,
-    /// A schedule can declare its time zone's rules.
-    pub zone_rules: bool,
-    /// The operations of a small batch pay for its whole certificate.
-    pub surcharges: bool,
-    /// Only announced chains are read, and a change of rules can add one.
-    pub added_chains: bool,
-    /// A run that does not fit one operation continues in further ones, and can skip events and items that fail.
-    pub parts: bool,
-    /// An operation's verification gas is measured if the terms' amount may not suffice.
-    pub measured_validation: bool,
-    /// Events do not expire while they wait for their workflow's schedule, interval or conditions.
-    pub long_waits: bool,
-    /// A due time is attempted in each of its first slots, and its retries count from when it could first act.
-    pub prompt_retries: bool,
-    /// Triggers that wait for finality also try older blocks, in case finality is slower than their author expects.
-    pub slow_finality: bool,
-    /// Proposals sign only the target chain's pin, and a slot does not wait for another chain.
-    pub separate_chains: bool,
-    /// Arbitrum's data fee is its price per byte, and `preVerificationGas` does not count towards `batch_gas`.
-    pub exact_data_fees: bool,
-    /// A late block or a remote endpoint extends a slot's deadlines, within its operations' validity. That has a minimum
-    /// on chains with short slots.
-    pub late_plans: bool,
-    /// A batch must fit the target chain's own limit on a transaction's size.
-    pub chain_size_limits: bool,
-    /// The operations of a large batch pay only their share of its certificate.
-    pub discounts: bool,
-    /// A run's parts shrink as the base fee rises, so that nodes accept their transactions.
-    pub parts_within_fee_cap: bool,
-    /// A workflow can offer a tip, ask for spare call gas, and pause after reverts instead of being suspended.
-    pub urgency: bool,
-    /// New publications pay their share of every certificate, and attesters abstain from needlessly split batches.
-    pub binding_prices: bool,
-    /// A run whose operation no performer proposed is attempted again in the next slot.
-    pub retries_unproposed: bool,
-    /// With skipping, failing items and events neither stop a run nor suspend its workflow, however many they are.
-    pub isolated_failures: bool,
-    /// A workflow can let its waiting events begin the next run.
-    pub draining: bool,
-    /// Operators certify the earnings that the funds of `Rewards` cover, and the rest stays owed.
-    pub partial_rewards: bool,
-    /// Governance can choose that an executor loses its earnings of an epoch in which it is certified idle.
-    pub idle_forfeits: bool,
-    /// A run without a result is attempted in every slot.
-    pub attempts_every_slot: bool,
-    /// A list skips an item only on evidence against that item, and pays nothing while it waits for some.
-    pub waiting_lists: bool,
-    /// Publications from before the sixth edition pay a surcharge in any small batch, not only in a proposal's only one.
-    pub surcharges_in_split_batches: bool,
-    /// A new publication's call gets all the gas of its policy, if its work depends on the gas that is left.
-    pub full_call_gas: bool,
-    /// A new publication offers its tip in every block, not only after a crowded one.
-    pub constant_tips: bool,
-    /// Attesters accept small batches that a sequencer's limit on bytes requires.
-    pub splits_by_bytes: bool,
-}
-
-impl Edition {
-    /// The edition that new networks and tools without a network assume.
-    pub const NEWEST: Self = Self::Seven;
-    /// The first five editions, in order.
-    ///
-    /// The length is part of this constant's released type, so later editions are not added. [`Self::NEWEST`] names the
-    /// last one.
-    pub const ALL: [Self; 5] = [Self::One, Self::Two, Self::Three, Self::Four, Self::Five];
-
-    /// The rules of this edition.
+    /// The starts in a network's own fields, without the announced ones.
     #[must_use]
-    pub fn rules(self) -> Rules {
-        let second = self >= Self::Two;
-        let third = self >= Self::Three;
-        let fourth = self >= Self::Four;
-        let fifth = self >= Self::Five;
-        let sixth = self >= Self::Six;
-        let seventh = self >= Self::Seven;
-        Rules {
-            one_in_flight: second,
-            empty_run_is_final: second,
-            suspends_after_reverts: second,
-            curators: second,
-            paymasters: second,
-            chain_terms: second,
-            checks_funds: second,
-            quotas: second,
-            skips_paused_chains: second,
-            second_sdk: second,
-            third_sdk: third,
-            calendars: third,
-            crossings: third,
-            takeovers: third,
-            interval_from_due_time: third,
-            kernel_accounts: third,
-            discards: third,
-            feeds: third,
-            fair_order: third,
-            staggered_retries: third,
-            cursors: fourth,
-            checked_pins: fourth,
-            finality: fourth,
-            fresh_starts: fourth,
-            zone_rules: fourth,
-            surcharges: fourth,
-            added_chains: fourth,
-            parts: fifth,
-            measured_validation: fifth,
-            long_waits: fifth,
-            prompt_retries: fifth,
-            slow_finality: fifth,
-            separate_chains: fifth,
-            exact_data_fees: fifth,
-            late_plans: fifth,
-            chain_size_limits: fifth,
-            discounts: fifth,
-            parts_within_fee_cap: sixth,
-            urgency: sixth,
-            binding_prices: sixth,
-            retries_unproposed: sixth,
-            isolated_failures: sixth,
-            draining: sixth,
-            partial_rewards: sixth,
-            idle_forfeits: sixth,
-            attempts_every_slot: seventh,
-            waiting_lists: seventh,
-            surcharges_in_split_batches: seventh,
-            full_call_gas: seventh,
-            constant_tips: seventh,
-            splits_by_bytes: seventh,
+    pub fn configured(network: &NetworkConfig) -> Self {
+        Self(fields!(network))
+    }
+
+    /// Calls `start` for each edition of the table.
+    pub fn from_fn(mut start: impl FnMut(u32) -> Option<Slot>) -> Self {
+        Self(std::array::from_fn(|index| start(FIRST_ANNOUNCED + index as u32)))
+    }
+
+    /// The key of an edition's start in the `[network]` table, such as `edition_2_from`.
+    #[must_use]
+    pub fn key(edition: u32) -> String {
+        format!("edition_{edition}_from")
+    }
+
+    /// The value of an edition's key. The first edition starts in slot 0.
+    #[must_use]
+    pub fn get(self, edition: u32) -> Option<Slot> {
+        match edition.checked_sub(FIRST_ANNOUNCED) {
+            Some(index) => *self.0.get(index as usize)?,
+            None => Some(0),
+        }
+    }
+
+    /// The editions of the table, each with the value of its key.
+    pub fn iter(self) -> impl Iterator<Item = (u32, Option<Slot>)> {
+        (FIRST_ANNOUNCED..).zip(self.0)
+    }
+
+    /// Takes the missing starts from `other`.
+    #[must_use]
+    pub fn or(self, other: Self) -> Self {
+        Self::from_fn(|edition| self.get(edition).or(other.get(edition)))
+    }
+
+    /// Writes these starts to a network's own fields.
+    pub fn configure(self, network: &mut NetworkConfig) {
+        fields!(network) = self.0;
+    }
+
+    /// The slot in which an edition begins. None begins before the previous one.
+    #[must_use]
+    pub fn first_slot(self, edition: u32) -> Option<Slot> {
+        (FIRST_ANNOUNCED..=edition).try_fold(0, |latest, edition| Some(self.get(edition)?.max(latest)))
+    }
+
+    /// The edition of a slot.
+    #[must_use]
+    pub fn edition(self, slot: Slot) -> u32 {
+        let begun = self.iter().take_while(|(_, from)| from.is_some_and(|from| from <= slot));
+        begun.last().map_or(1, |(edition, _)| edition)
+    }
+
+    /// Checks that a slot has this release's rules.
+    ///
+    /// # Errors
+    /// Names the slot to wait for, or the step to take.
+    pub fn check(self, slot: Slot) -> Result<(), OutsideEdition> {
+        let first = self.first_slot(EDITION).ok_or(OutsideEdition::Unannounced)?;
+        if slot < first {
+            return Err(OutsideEdition::NotBegun { from: first });
+        }
+        match self.first_slot(EDITION + 1) {
+            Some(from) if from <= slot => Err(OutsideEdition::Ended { from }),
+            _ => Ok(()),
         }
     }
 }
 
-pub use self::list::{EDITIONS, edition_number};
+/// The slots since which the chain records the past as it does today. Each is [`Slot::MAX`] until it is announced.
+impl EditionStarts {
+    /// Since this slot, a workflow's operations share a nonce lane. Each earlier one had its own nonce.
+    #[must_use]
+    pub fn lanes_since(self) -> Slot {
+        self.first_slot_or_never(2)
+    }
+
+    /// Since this slot, an operation without calls can discard events.
+    #[must_use]
+    pub fn discards_since(self) -> Slot {
+        self.first_slot_or_never(3)
+    }
+
+    /// Since this slot, operations log a cursor in their workflow's events.
+    #[must_use]
+    pub fn cursors_since(self) -> Slot {
+        self.first_slot_or_never(4)
+    }
+
+    /// Since this slot, a run can have several operations, whose trailers record its progress.
+    #[must_use]
+    pub fn trailers_since(self) -> Slot {
+        self.first_slot_or_never(5)
+    }
+
+    /// Since this slot, events do not expire while they wait for their workflow. Those that had expired stay expired.
+    #[must_use]
+    pub fn long_waits_since(self) -> Slot {
+        self.first_slot_or_never(5)
+    }
+
+    /// Since this slot, operations have their chain's least validity.
+    #[must_use]
+    pub fn least_validity_since(self) -> Slot {
+        self.first_slot_or_never(5)
+    }
+
+    /// Since this slot, an owner can record a payment by hand. What was given up earlier may have been paid without one.
+    #[must_use]
+    pub fn hand_payments_since(self) -> Slot {
+        self.first_slot_or_never(6)
+    }
+
+    /// Since this slot, an idle executor can forfeit an epoch's earnings.
+    #[must_use]
+    pub fn forfeits_since(self) -> Slot {
+        self.first_slot_or_never(6)
+    }
+
+    fn first_slot_or_never(self, edition: u32) -> Slot {
+        self.first_slot(edition).unwrap_or(Slot::MAX)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use serde_json::json;
+
+    use super::*;
+    use crate::network::tests::network;
+
+    fn next_edition_from(slot: Slot) -> EditionStarts {
+        EditionStarts::from_fn(|edition| (edition > EDITION).then_some(slot))
+    }
+
+    #[test]
+    fn each_start_has_its_own_key() {
+        let starts = EditionStarts::from_fn(|edition| Some(10 * Slot::from(edition)));
+        let mut network = network();
+        starts.configure(&mut network);
+        assert_eq!(network.editions(), starts);
+        assert_eq!(starts.iter().last().map(|(edition, _)| edition), Some(EDITION + 1));
+        for (edition, from) in starts.iter() {
+            let key = EditionStarts::key(edition);
+            assert_eq!(json!(network)[&key], json!(from));
+            assert!(NetworkConfig::is_optional_rule(&key));
+            assert_eq!(network.edition(10 * Slot::from(edition)), edition);
+        }
+    }
+
+    #[test]
+    fn a_release_works_only_between_its_editions_first_slot_and_the_next_ones() {
+        let starts = EditionStarts::since(10).or(next_edition_from(20));
+        assert_eq!(starts.check(9), Err(OutsideEdition::NotBegun { from: 10 }));
+        assert_eq!([10, 19].map(|slot| starts.check(slot)), [Ok(()); 2]);
+        assert_eq!(starts.check(20), Err(OutsideEdition::Ended { from: 20 }));
+        assert_eq!(EditionStarts::since(0).check(Slot::MAX), Ok(()));
+    }
+
+    #[test]
+    fn an_edition_needs_the_keys_of_all_earlier_ones() {
+        let starts = EditionStarts::from_fn(|edition| (edition <= EDITION && edition != 5).then_some(0));
+        assert_eq!(starts.check(100), Err(OutsideEdition::Unannounced));
+        assert_eq!([starts.cursors_since(), starts.forfeits_since()], [0, Slot::MAX]);
+        assert!(OutsideEdition::Unannounced.to_string().contains(&EditionStarts::key(EDITION)));
+    }
+
+    proptest! {
+        #[test]
+        fn a_slots_edition_is_the_last_that_has_begun(
+            starts in prop::array::uniform::<_, TABLE_LENGTH>(prop::option::weighted(0.9, 0..20_u64)),
+            slot in 0..25_u64,
+        ) {
+            let starts = EditionStarts(starts);
+            for edition in 1..=EDITION + 1 {
+                let has_begun = starts.first_slot(edition).is_some_and(|from| from <= slot);
+                prop_assert_eq!(has_begun, edition <= starts.edition(slot));
+            }
+            prop_assert_eq!(starts.check(slot).is_ok(), starts.edition(slot) == EDITION);
+        }
+    }
+}

@@ -47,7 +47,6 @@ pub mod paymaster;
 pub mod proposal;
 mod proposed_pins;
 pub mod quorum;
-mod released;
 mod signers;
 mod target_pin;
 pub mod task;
@@ -65,7 +64,7 @@ cfg_if::cfg_if! {
     }
 }
 
-pub use certificate_cost::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
+pub use certificate_cost::{CertificateCost, DEFAULT_SERVICE_GAS};
 pub use chains::{BASE_ID, CHAINS, Chain};
 pub use fee_cap::FeeCap;
 pub use proposed_pins::proposed_pins;

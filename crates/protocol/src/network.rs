@@ -4,12 +4,11 @@
 //! into [`NetworkConfig::id`], whose first bytes are part of the name of the p2p network
 //! ([`NetworkConfig::realm`]).
 
-pub(crate) mod batch_bytes;
-pub(crate) mod batch_gas;
-pub(crate) mod changes;
-pub(crate) mod route;
-pub(crate) mod starts;
-pub(crate) mod timing;
+mod batch_bytes;
+mod batch_gas;
+mod changes;
+mod route;
+mod timing;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -25,12 +24,10 @@ pub use self::changes::{
     set_rules_unknown_from,
 };
 pub use self::route::{Route, adopt_route, announced_route, await_route};
-pub use self::starts::EditionStarts;
-use self::starts::EditionStarts;
 pub use self::timing::{PAUSE_SLOTS, PinTimes};
 use crate::clock::{Slot, SlotSchedule};
 use crate::contracts::TargetChain;
-pub use crate::edition::Edition;
+use crate::edition::EditionStarts;
 #[cfg(not(target_family = "wasm"))]
 use crate::operators::Settling;
 use crate::task::Task;
@@ -94,84 +91,52 @@ pub struct NetworkConfig {
     /// higher. A policy with a lower fee cap is refused.
     #[serde(default = "NetworkConfig::default_priority_fee")]
     pub priority_fee_wei: u64,
-    /// The first slot under the protocol's second edition; unset: none. Governance announces it when most operators
-    /// run a release that supports it.
+    /// The first slot of the protocol's second edition; unset: none. No edition begins before the previous one. Nodes
+    /// need the first slots of earlier editions to read the past.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_2_from: Option<Slot>,
-    /// The first slot under the third edition; unset: none. It never begins before the second.
+    /// The first slot of the third edition.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_3_from: Option<Slot>,
-    /// The first slot under the fourth edition; unset: none. It never begins before the third.
+    /// The first slot of the fourth edition.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_4_from: Option<Slot>,
-    /// The first slot under the fifth edition; unset: none. It never begins before the fourth.
+    /// The first slot of the fifth edition.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_5_from: Option<Slot>,
-    /// The first slot under the sixth edition; unset: none. It never begins before the fifth.
+    /// The first slot of the sixth edition.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_6_from: Option<Slot>,
-    /// The first slot under the seventh edition; unset: none. It never begins before the sixth.
+    /// The first slot of the seventh edition.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_7_from: Option<Slot>,
+    /// The first slot of the eighth edition.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edition_8_from: Option<Slot>,
     /// Seconds after which a new operator set takes over. They replace [`Self::set_settles_blocks`] for sets that are
-    /// committed during the second edition, so that a chain with a new time between blocks changes nothing.
+    /// committed from `edition_2_from` on, so that a chain with a new time between blocks changes nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub set_settles_seconds: Option<u64>,
-    /// Replaces both `verification_gas` and the target chain's default, from the second edition on.
+    /// Replaces both `verification_gas` and the target chain's default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_2_verification_gas: Option<u64>,
-    /// Replaces both `pre_verification_gas` and the target chain's default, from the second edition on.
+    /// Replaces both `pre_verification_gas` and the target chain's default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_2_pre_verification_gas: Option<u64>,
-    /// Replaces both `priority_fee_wei` and the target chain's default, from the second edition on.
+    /// Replaces both `priority_fee_wei` and the target chain's default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_2_priority_fee_wei: Option<u64>,
-    /// The announced values of these rules, which apply if they are not set here.
+    /// The announced rules. An optional rule that is not set here has its announced value.
     #[serde(skip)]
     pub adopted: Adopted,
-}
-
-/// The rules that are newer than the first release. All are optional: the announced value applies if the file does
-/// not set one, so an operator that changes nothing follows the network.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Later {
-    /// [`NetworkConfig::edition_2_from`].
-    pub edition_2_from: Option<Slot>,
-    /// [`NetworkConfig::edition_3_from`].
-    pub edition_3_from: Option<Slot>,
-    /// [`NetworkConfig::edition_4_from`].
-    pub edition_4_from: Option<Slot>,
-    /// [`NetworkConfig::edition_5_from`].
-    pub edition_5_from: Option<Slot>,
-    /// [`NetworkConfig::edition_6_from`].
-    pub edition_6_from: Option<Slot>,
-    /// [`NetworkConfig::edition_7_from`].
-    pub edition_7_from: Option<Slot>,
-    /// [`NetworkConfig::set_settles_seconds`].
-    pub set_settles_seconds: Option<u64>,
-    /// [`NetworkConfig::edition_2_verification_gas`].
-    pub edition_2_verification_gas: Option<u64>,
-    /// [`NetworkConfig::edition_2_pre_verification_gas`].
-    pub edition_2_pre_verification_gas: Option<u64>,
-    /// [`NetworkConfig::edition_2_priority_fee_wei`].
-    pub edition_2_priority_fee_wei: Option<u64>,
-}
-
-impl Later {
-    /// The edition of the protocol for a slot.
-    #[must_use]
-    pub fn edition(&self, slot: Slot) -> Edition {
-        EditionStarts::from(*self).edition(slot)
-    }
 }
 
 /// The announced rules from the last check. Clones share them, so that an announcement reaches every part of a
 /// running node.
 #[derive(Clone, Debug, Default)]
 pub struct Adopted {
-    /// The announced values of the rules that are newer than the first release.
-    later: Arc<RwLock<Later>>,
+    /// The announced `[network]` table, of which only the optional rules apply.
+    table: Arc<RwLock<Option<NetworkConfig>>>,
     /// The announced changes of rules.
     changes: Arc<RwLock<Changes>>,
     route: Arc<RwLock<route::RouteState>>,
@@ -179,14 +144,6 @@ pub struct Adopted {
     founding_chains: Arc<RwLock<Option<BTreeSet<u64>>>>,
     /// The first slot whose rules depend on an announcement that the node could not verify.
     rules_unknown_from: Arc<RwLock<Option<Slot>>>,
-}
-
-impl Adopted {
-    /// Stores the current announcement. Returns whether it is new.
-    pub fn replace(&self, later: Later) -> bool {
-        let mut adopted = self.later.write();
-        std::mem::replace(&mut *adopted, later) != later
-    }
 }
 
 /// Announcements do not affect whether two configurations are equal.
@@ -255,63 +212,89 @@ impl NetworkConfig {
         SlotSchedule { genesis_seconds: self.genesis_seconds, slot_seconds: self.slot_seconds }
     }
 
-    /// The rules that are newer than the first release: the configured values, or else the announced ones.
+    /// Whether a key of the table is optional. A node that does not set such a rule follows the announcement, and the
+    /// rule is no part of [`Self::id`].
     #[must_use]
-    pub fn later(&self) -> Later {
-        let adopted = *self.adopted.later.read();
-        let starts = EditionStarts::configured(self).or(adopted.into());
-        starts.replace_in(Later {
-            set_settles_seconds: self.set_settles_seconds.or(adopted.set_settles_seconds),
-            edition_2_verification_gas: self.edition_2_verification_gas.or(adopted.edition_2_verification_gas),
-            edition_2_pre_verification_gas: self
-                .edition_2_pre_verification_gas
-                .or(adopted.edition_2_pre_verification_gas),
-            edition_2_priority_fee_wei: self.edition_2_priority_fee_wei.or(adopted.edition_2_priority_fee_wei),
-            ..adopted
-        })
+    pub fn is_optional_rule(key: &str) -> bool {
+        let is_edition = EditionStarts::default().iter().any(|(edition, _)| key == EditionStarts::key(edition));
+        is_edition
+            || matches!(
+                key,
+                "set_settles_seconds"
+                    | "edition_2_verification_gas"
+                    | "edition_2_pre_verification_gas"
+                    | "edition_2_priority_fee_wei"
+            )
+    }
+
+    /// Stores the announced table for all clones of these rules. Returns whether it is new.
+    pub fn adopt_table(&self, announced: &Self) -> bool {
+        let announced = Some(Self { adopted: Adopted::default(), ..announced.clone() });
+        let mut table = self.adopted.table.write();
+        let is_new = *table != announced;
+        *table = announced;
+        is_new
+    }
+
+    /// An optional rule's configured value, or else its announced one.
+    pub(crate) fn optional_rule(&self, rule: impl Fn(&Self) -> Option<u64>) -> Option<u64> {
+        rule(self).or_else(|| self.adopted.table.read().as_ref().and_then(&rule))
+    }
+
+    fn announced_editions(&self) -> EditionStarts {
+        self.adopted.table.read().as_ref().map(EditionStarts::configured).unwrap_or_default()
+    }
+
+    /// The editions' first slots: the configured ones, or else the announced ones.
+    #[must_use]
+    pub fn editions(&self) -> EditionStarts {
+        EditionStarts::configured(self).or(self.announced_editions())
     }
 
     /// The edition of the protocol for a slot.
     #[must_use]
-    pub fn edition(&self, slot: Slot) -> Edition {
-        self.later().edition(slot)
+    pub fn edition(&self, slot: Slot) -> u32 {
+        self.editions().edition(slot)
     }
 
     /// Whether the configured edition for a slot differs from the announced one, so that this node's votes do not count.
     #[must_use]
     pub fn contradicts(&self, slot: Slot) -> bool {
-        let announced = EditionStarts::from(*self.adopted.later.read());
-        let own = EditionStarts::new(self);
-        announced.or(own).edition(slot) != own.edition(slot)
+        let own = self.editions();
+        self.announced_editions().or(own).edition(slot) != own.edition(slot)
+    }
+
+    /// The configured `set_settles_seconds`, or else the announced value.
+    #[must_use]
+    pub fn set_settles_seconds(&self) -> Option<u64> {
+        self.optional_rule(|rules| rules.set_settles_seconds)
     }
 
     /// The delay before a new operator set takes over.
     #[must_use]
     #[cfg(not(target_family = "wasm"))]
     pub fn settling(&self) -> Settling {
-        let later = self.later();
-        let since = later.edition_2_from.map(|from| self.schedule().start_seconds(from));
-        Settling { blocks: self.set_settles_blocks, seconds: later.set_settles_seconds.zip(since) }
+        let since = self.optional_rule(|rules| rules.edition_2_from).map(|from| self.schedule().start_seconds(from));
+        Settling { blocks: self.set_settles_blocks, seconds: self.set_settles_seconds().zip(since) }
     }
 
     /// keccak256 over the rules, the target chain's contracts and its pin lag: equal on two nodes that can work
     /// together.
     ///
-    /// Rules that were added after the first release are left out. So a release without them computes the same id,
-    /// and works with newer ones until such a rule comes into force.
+    /// The optional rules are left out, so the id stays the same when governance announces one.
     #[must_use]
     pub fn id(&self, target: impl Into<TargetChain>) -> B256 {
         let target = target.into();
-        let mut first_release = Self {
+        let mut founding = Self {
             edition_2_verification_gas: None,
             edition_2_pre_verification_gas: None,
             edition_2_priority_fee_wei: None,
             set_settles_seconds: None,
             ..self.clone()
         };
-        EditionStarts::default().configure(&mut first_release);
+        EditionStarts::default().configure(&mut founding);
         // Numbers, strings and addresses always serialize.
-        keccak256(serde_json::to_vec(&(first_release, target.contracts, target.pin_lag_seconds)).unwrap_or_default())
+        keccak256(serde_json::to_vec(&(founding, target.contracts, target.pin_lag_seconds)).unwrap_or_default())
     }
 
     /// The name of the p2p network, like a fork digest. It contains the start of [`Self::id`], so nodes with other
@@ -383,19 +366,18 @@ impl NetworkConfig {
     pub fn fits(&self, tasks: &[Task]) -> bool {
         tasks.len() <= self.batch_tasks
             && batch_gas::gas_excess(self, tasks).is_none()
-            && batch_bytes::fits(self, tasks)
+            && Self::transaction_bytes(tasks) <= largest_transaction(self)
     }
 }
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
-mod tests {
+pub(crate) mod tests {
     use alloy_core::primitives::b256;
 
     use super::*;
-    use crate::edition::list::EDITIONS;
 
-    pub(super) fn network() -> NetworkConfig {
+    pub(crate) fn network() -> NetworkConfig {
         serde_json::from_value(serde_json::json!({
             "name": "test", "target_chain": 31_337, "genesis_seconds": 1_700_000_000, "slot_seconds": 2,
             "aggregator": Address::repeat_byte(7),
@@ -404,28 +386,13 @@ mod tests {
     }
 
     #[test]
-    fn later_rules_leave_the_network_id_as_the_first_release_computes_it() {
+    fn optional_rules_leave_the_network_id_as_the_first_release_computes_it() {
         let target = TargetChain { contracts: None, pin_lag_seconds: 1 };
-        let announced = NetworkConfig { edition_2_from: Some(9), set_settles_seconds: Some(1_800), ..network() };
+        let mut announced = NetworkConfig { set_settles_seconds: Some(1_800), ..network() };
+        EditionStarts::from_fn(|_| Some(9)).configure(&mut announced);
         assert_eq!(announced.id(target), network().id(target));
         let first_release = b256!("e5b7ea3c2a4e15add9bc2bc49b9f641181d542dcccd0f6263f2483d659ce2799");
         assert_eq!(network().id(target), first_release);
-    }
-
-    #[test]
-    fn an_edition_counts_from_its_slot() {
-        let announced = NetworkConfig { edition_2_from: Some(9), ..network() };
-        assert_eq!([8, 9].map(|slot| announced.edition(slot)), [Edition::One, Edition::Two]);
-        assert_eq!(network().edition(Slot::MAX), Edition::One);
-        let third = |from| NetworkConfig { edition_3_from: Some(from), ..announced.clone() };
-        let fourth = |from| NetworkConfig { edition_4_from: Some(from), ..third(12) };
-        let sixth = NetworkConfig { edition_5_from: Some(16), edition_6_from: Some(18), ..fourth(14) };
-        let seventh = NetworkConfig { edition_7_from: Some(20), ..sixth };
-        assert_eq!([8, 11, 12, 14, 16, 18, 20].map(|slot| seventh.edition(slot)), EDITIONS);
-        assert_eq!([11, 12].map(|slot| fourth(0).edition(slot)), [Edition::Two, Edition::Four]);
-        assert_eq!([8, 9].map(|slot| third(0).edition(slot)), [Edition::One, Edition::Three]);
-        let target = TargetChain { contracts: None, pin_lag_seconds: 1 };
-        assert_eq!(seventh.id(target), network().id(target));
     }
 
     #[test]
@@ -441,11 +408,13 @@ mod tests {
     fn announced_rules_apply_to_all_clones_unless_the_file_overrides_them() {
         let (silent, set) = (network(), NetworkConfig { edition_2_from: Some(9), ..network() });
         let stage = silent.clone();
-        let later = Later { edition_2_from: Some(7), ..Later::default() };
-        assert!(silent.adopted.replace(later) && !silent.adopted.replace(later));
-        set.adopted.replace(later);
-        assert_eq!([stage.edition(6), stage.edition(7)], [Edition::One, Edition::Two]);
-        assert_eq!([set.edition(7), set.edition(9)], [Edition::One, Edition::Two]);
+        let announced = NetworkConfig { edition_2_from: Some(7), edition_2_priority_fee_wei: Some(5), ..network() };
+        assert!(silent.adopt_table(&announced) && !silent.adopt_table(&announced));
+        set.adopt_table(&announced);
+        assert_eq!(stage.terms().priority_fee_wei, 5);
+        assert_eq!(EditionStarts::configured(&stage), EditionStarts::default());
+        assert_eq!([stage.edition(6), stage.edition(7)], [1, 2]);
+        assert_eq!([set.edition(7), set.edition(9)], [1, 2]);
         assert_eq!([6, 7, 8, 9].map(|slot| set.contradicts(slot)), [false, true, true, false]);
         assert!(!silent.contradicts(7) && !network().contradicts(7));
     }

@@ -38,7 +38,7 @@ impl Occurrence {
         u32::from_be_bytes([digest[0], digest[1], digest[2], digest[3]])
     }
 
-    /// The nonce lane that all operations of a workflow share in the protocol's second edition. Operations that
+    /// The nonce lane that all operations of a workflow share. Operations that
     /// were decided on the same state have the same nonce, so the EntryPoint accepts only one of them. Workflow
     /// numbers beyond 32 bits share lanes, and then wait for each other.
     #[must_use]

@@ -9,7 +9,6 @@ use alloy_core::primitives::{B256, U256, keccak256};
 use serde::{Deserialize, Serialize};
 
 use crate::consent::{Proposal, SigningDomain};
-use crate::edition::Edition;
 use crate::signers::has_signed;
 pub use crate::signers::recover;
 use crate::task::{Task, TaskHashes};
@@ -133,14 +132,6 @@ impl ProposedBatch {
         BatchId { proposal: domain.proposal_digest(&self.proposal), index: self.index }
     }
 
-    /// Whether nodes of this edition can decode it. They would penalise a peer that forwards another batch.
-    #[must_use]
-    pub fn is_known_in(&self, edition: Edition) -> bool {
-        let rules = edition.rules();
-        (rules.feeds || self.tasks.iter().all(|task| task.inputs.is_empty()))
-            && (rules.checked_pins || self.proposal.pins == hash_pins(&self.pins))
-    }
-
     /// Checks everything that needs no further knowledge: counts, hashes, chain and signature. Cheap checks come
     /// first.
     ///
@@ -186,7 +177,6 @@ impl ProposedBatch {
 }
 
 /// The pins' `hash` in the form that the AttestationCenter checks. Without a pin of the target chain, the hash itself.
-#[doc(hidden)]
 #[must_use]
 pub fn checked_pins(pins: &[Pin], hash: B256, target_chain: u64) -> B256 {
     let target = pins.iter().find(|pin| pin.chain_id == target_chain);

@@ -1,12 +1,9 @@
-//! The gas limits and fees of operations in each edition of the protocol.
+//! The gas limits and fees of operations.
 //!
 //! Accounts pay the submitter of their operations: the gas that the EntryPoint measures, `preVerificationGas` for the
-//! rest, and a tip. The first edition has three fixed numbers for it, which are part of the network's id. They are
-//! too low for a session's daily budgets, and on some chains a batch of five operations costs more than it earns.
-//!
-//! In the second edition, each target chain has its own numbers, and operations pay a rollup's data fee at the price
-//! that the chain reports at the pin. So all operators compute the same operation, and no rule must change when
-//! Ethereum's fees rise.
+//! rest, and a tip. Each target chain has its own numbers, and operations pay a rollup's data fee at the price that the
+//! chain reports at the pin. So all operators compute the same operation, and no rule must change when Ethereum's fees
+//! rise.
 
 use alloy_core::primitives::{Address, Bytes, U256, address};
 use alloy_core::sol;
@@ -14,9 +11,9 @@ use alloy_core::sol_types::SolCall;
 
 use crate::chains::Chain;
 pub use crate::chains::DataPrice;
-use crate::network::{Edition, NetworkConfig};
+use crate::network::NetworkConfig;
 
-/// The default from the second edition on. Daily budgets take the module up to 192,000 gas.
+/// The default. Daily budgets take the module up to 192,000 gas.
 const VERIFICATION_GAS: u64 = 200_000;
 
 sol! {
@@ -67,30 +64,21 @@ impl Terms {
 }
 
 impl NetworkConfig {
-    /// The terms of operations in an edition. For the second one, announced values replace the target chain's
-    /// defaults.
+    /// The terms of operations. Each is its `edition_2_` key, or else the higher of its plain key and the target
+    /// chain's default.
     #[must_use]
-    pub fn terms(&self, edition: Edition) -> Terms {
-        let first = Terms {
-            verification_gas: self.verification_gas,
-            pre_verification_gas: self.pre_verification_gas,
-            priority_fee_wei: self.priority_fee_wei,
-            data_wei: 0,
-        };
-        if !edition.rules().chain_terms {
-            return first;
-        }
-        let chain = Chain::for_terms(self.target_chain, edition);
-        let later = self.later();
-        let choose = |announced: Option<u64>, default: u64, first: u64| announced.unwrap_or(default.max(first));
+    pub fn terms(&self) -> Terms {
+        let chain = Chain::for_terms(self.target_chain);
         Terms {
-            verification_gas: choose(later.edition_2_verification_gas, VERIFICATION_GAS, first.verification_gas),
-            pre_verification_gas: choose(
-                later.edition_2_pre_verification_gas,
-                chain.pre_verification_gas,
-                first.pre_verification_gas,
-            ),
-            priority_fee_wei: choose(later.edition_2_priority_fee_wei, chain.priority_fee_wei, first.priority_fee_wei),
+            verification_gas: self
+                .optional_rule(|rules| rules.edition_2_verification_gas)
+                .unwrap_or(self.verification_gas.max(VERIFICATION_GAS)),
+            pre_verification_gas: self
+                .optional_rule(|rules| rules.edition_2_pre_verification_gas)
+                .unwrap_or(self.pre_verification_gas.max(chain.pre_verification_gas)),
+            priority_fee_wei: self
+                .optional_rule(|rules| rules.edition_2_priority_fee_wei)
+                .unwrap_or(self.priority_fee_wei.max(chain.priority_fee_wei)),
             data_wei: 0,
         }
     }
@@ -121,17 +109,10 @@ impl DataPrice {
         }
     }
 
-    /// The fee in wei per byte before the fifth edition, from the answer. For Arbitrum it is 16 times the chain's price.
-    #[must_use]
-    pub fn read(self, answer: &[u8]) -> Option<u128> {
-        self.read_in(Edition::Four, answer)
-    }
-
     /// The fee in wei per byte, from the answer. Both contracts count uncompressed bytes and charge for compressed
     /// ones. The difference pays for the certificate's bytes.
-    #[doc(hidden)]
     #[must_use]
-    pub fn read_in(self, edition: Edition, answer: &[u8]) -> Option<u128> {
+    pub fn read(self, answer: &[u8]) -> Option<u128> {
         match self {
             Self::OpStack => {
                 let fee = getL1FeeUpperBoundCall::abi_decode_returns(answer).ok()?;
@@ -139,8 +120,7 @@ impl DataPrice {
             }
             Self::Arbitrum => {
                 let prices = getPricesInWeiCall::abi_decode_returns(answer).ok()?;
-                let factor = if edition.rules().exact_data_fees { 1 } else { 16 };
-                Some(prices.l1Unit.saturating_to::<u128>().saturating_mul(factor))
+                Some(prices.l1Unit.saturating_to())
             }
         }
     }

@@ -11,9 +11,6 @@ use serde::{Deserialize, Serialize};
 use crate::occurrence::{Occurrence, Share};
 use crate::paymaster::{Payer, Paymaster};
 
-#[doc(hidden)]
-pub use crate::released::lane_keys;
-
 sol! {
     /// A user operation as EntryPoint v0.7 takes it.
     #[derive(Debug, PartialEq, Eq)]

@@ -74,7 +74,6 @@ impl Verdict {
     }
 
     /// Whether one of the two approves and the other rejects.
-    #[doc(hidden)]
     #[must_use]
     pub fn opposes(self, other: Self) -> bool {
         matches!((self, other), (Self::Approve, Self::Reject(_)) | (Self::Reject(_), Self::Approve))
@@ -140,7 +139,6 @@ impl VerdictVector {
     }
 
     /// Whether one of two vectors on the same batch approves a task that the other rejects.
-    #[doc(hidden)]
     #[must_use]
     pub fn opposes(&self, other: &Self) -> bool {
         self.0.iter().zip(&other.0).any(|(ours, theirs)| ours.opposes(*theirs))

@@ -2,7 +2,6 @@
 
 use super::NetworkConfig;
 use crate::chains::Chain;
-use crate::task::Task;
 
 /// The compressed size of a batch's transaction without its operations.
 pub const COMPRESSED_BATCH_BYTES: usize = 480;
@@ -24,16 +23,9 @@ pub fn compressed_bytes_alone(call_data: &[u8]) -> usize {
     COMPRESSED_BATCH_BYTES + compressed_bytes(call_data)
 }
 
-/// The largest transaction that the target chain accepts. Performers keep to it in every edition.
+/// The largest transaction that the target chain accepts.
 #[must_use]
 pub fn largest_transaction(network: &NetworkConfig) -> usize {
     let chain_limit = Chain::by_id(network.target_chain).and_then(|chain| chain.transaction_bytes);
     chain_limit.unwrap_or(NetworkConfig::TRANSACTION_BYTES)
-}
-
-/// Whether attesters accept a batch of this size.
-pub(super) fn fits(network: &NetworkConfig, tasks: &[Task]) -> bool {
-    let has_chain_limit = tasks.iter().any(|task| network.edition(task.occurrence.slot).rules().chain_size_limits);
-    let limit = if has_chain_limit { largest_transaction(network) } else { NetworkConfig::TRANSACTION_BYTES };
-    NetworkConfig::transaction_bytes(tasks) <= limit
 }

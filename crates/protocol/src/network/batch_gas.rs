@@ -3,12 +3,10 @@
 use super::NetworkConfig;
 use crate::task::Task;
 
-/// A task's part of `batch_gas`. From the fifth edition on, it excludes `preVerificationGas`, which is a payment and
-/// contains a rollup's data fee.
+/// A task's part of `batch_gas`. It excludes `preVerificationGas`, which is a payment and contains a rollup's data fee.
 #[must_use]
-pub fn batched_gas(network: &NetworkConfig, task: &Task) -> u64 {
-    let is_excluded = network.edition(task.occurrence.slot).rules().exact_data_fees;
-    let payment = if is_excluded { task.op.pre_verification_gas } else { 0 };
+pub fn batched_gas(task: &Task) -> u64 {
+    let payment = task.op.pre_verification_gas;
     NetworkConfig::task_gas(task).saturating_sub(payment.saturating_add(payment / 15))
 }
 
@@ -16,7 +14,7 @@ pub fn batched_gas(network: &NetworkConfig, task: &Task) -> u64 {
 #[must_use]
 pub fn gas_excess(network: &NetworkConfig, tasks: &[Task]) -> Option<(u64, u64)> {
     let overhead = NetworkConfig::transaction_gas(&[]);
-    let batched = tasks.iter().map(|task| batched_gas(network, task)).fold(overhead, u64::saturating_add);
+    let batched = tasks.iter().map(batched_gas).fold(overhead, u64::saturating_add);
     // The AttestationCenter requires gas for `preVerificationGas` too, although it uses none.
     let required = NetworkConfig::transaction_gas(tasks);
     let limits = [(batched, network.batch_gas), (required, network.batch_gas.max(NetworkConfig::TRANSACTION_GAS))];

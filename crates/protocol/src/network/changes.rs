@@ -53,17 +53,13 @@ impl Change {
         rules.validity_slots = self.validity_slots.unwrap_or(rules.validity_slots);
         rules.attempts = self.attempts.unwrap_or(rules.attempts);
         rules.event_catch_up_slots = self.event_catch_up_slots.unwrap_or(rules.event_catch_up_slots);
-        // Changed terms apply in every edition.
-        for (new, first, later) in [
-            (self.verification_gas, &mut rules.verification_gas, &mut rules.edition_2_verification_gas),
-            (self.pre_verification_gas, &mut rules.pre_verification_gas, &mut rules.edition_2_pre_verification_gas),
-            (self.priority_fee_wei, &mut rules.priority_fee_wei, &mut rules.edition_2_priority_fee_wei),
-        ] {
-            if let Some(new) = new {
-                *first = new;
-                *later = Some(new);
-            }
-        }
+        // A changed term replaces the target chain's default too.
+        rules.edition_2_verification_gas = self.verification_gas.or(rules.edition_2_verification_gas);
+        rules.edition_2_pre_verification_gas = self.pre_verification_gas.or(rules.edition_2_pre_verification_gas);
+        rules.edition_2_priority_fee_wei = self.priority_fee_wei.or(rules.edition_2_priority_fee_wei);
+        rules.verification_gas = self.verification_gas.unwrap_or(rules.verification_gas);
+        rules.pre_verification_gas = self.pre_verification_gas.unwrap_or(rules.pre_verification_gas);
+        rules.priority_fee_wei = self.priority_fee_wei.unwrap_or(rules.priority_fee_wei);
     }
 }
 
@@ -130,13 +126,11 @@ pub fn announced_chains(network: &NetworkConfig) -> BTreeMap<u64, Slot> {
     chains
 }
 
-/// Whether a configured chain has a pin in this slot. From the fourth edition on only announced chains do, so operators
-/// still agree if some configure a chain before it is added, or one that never is.
+/// Whether a configured chain has a pin in this slot. Only announced chains do, so operators still agree if some
+/// configure a chain before it is added, or one that never is.
 #[must_use]
 pub fn reads_chain(network: &NetworkConfig, chain: u64, slot: Slot) -> bool {
-    network.is_founded_with(chain)
-        || !network.edition(slot).rules().added_chains
-        || network.chain_addition(chain).is_some_and(|(from, _)| from <= slot)
+    network.is_founded_with(chain) || network.chain_addition(chain).is_some_and(|(from, _)| from <= slot)
 }
 
 impl NetworkConfig {
@@ -159,7 +153,6 @@ impl NetworkConfig {
 
 #[cfg(test)]
 mod tests {
-    use super::super::Edition;
     use super::super::tests::network;
     use super::*;
     use crate::contracts::TargetChain;
@@ -180,24 +173,17 @@ mod tests {
         assert!(rules.adopt_changes(changes()) && !rules.adopt_changes(changes()));
         assert_eq!([9, 10, 19, 20].map(|slot| clone.at(slot).ranks), [3, 5, 5, 2]);
         assert_eq!([9, 10, 20].map(|slot| clone.at(slot).aggregator), [rules.aggregator, NEXT, NEXT]);
-        assert_eq!([Edition::One, Edition::Two].map(|edition| clone.at(20).terms(edition).priority_fee_wei), [7, 7]);
+        assert_eq!(clone.at(20).terms().priority_fee_wei, 7);
         let target = TargetChain { contracts: None, pin_lag_seconds: 1 };
         assert_eq!(rules.id(target), network().id(target));
     }
 
     #[test]
     fn an_added_chain_is_read_from_its_slot_with_the_announced_lag() {
-        let from = Some(10);
-        let rules = NetworkConfig {
-            edition_2_from: from,
-            edition_3_from: from,
-            edition_4_from: from,
-            edition_5_from: from,
-            ..network()
-        };
+        let rules = network();
         assert!(reads_chain(&rules, 5, 100), "there is no announcement");
         adopt_founding_chains(&rules, [6].into());
-        assert_eq!([9, 10].map(|slot| reads_chain(&rules, 5, slot)), [true, false]);
+        assert!(!reads_chain(&rules, 5, 100));
         let chains = [(5, ChainChange { pin_lag_seconds: 30 })].into();
         rules.adopt_changes([(100, Change { chains, ..Change::default() })].into());
         assert_eq!([(5, 99), (5, 100), (6, 10)].map(|(id, slot)| reads_chain(&rules, id, slot)), [false, true, true]);

@@ -6,8 +6,7 @@
 use std::iter::{once, successors};
 use std::ops::RangeInclusive;
 
-use super::starts::EditionStarts;
-use super::{Change, Edition, NetworkConfig};
+use super::{Change, NetworkConfig};
 use crate::chains::Chain;
 use crate::clock::Slot;
 use crate::task::{Occurrence, WorkflowId};
@@ -83,16 +82,13 @@ impl NetworkConfig {
         announced.max(slot.saturating_add(self.least_validity_in(slot)))
     }
 
-    /// The fifth edition's first slot, and the minimum validity of operations from then on, in slots.
+    /// The slot since which operations have a minimum validity, and that validity in slots.
     fn least_validity(&self) -> Option<(Slot, u64)> {
         let seconds = Chain::by_id(self.target_chain)?.least_validity_seconds;
         if seconds == 0 {
             return None;
         }
-        // No edition begins before the previous one.
-        let mut starts = EditionStarts::new(self).iter().take_while(|(edition, _)| *edition <= Edition::Five);
-        let from = starts.try_fold(0, |latest, (_, from)| Some(from?.max(latest)))?;
-        Some((from, seconds.div_ceil(self.slot_seconds.max(1))))
+        Some((self.editions().least_validity_since(), seconds.div_ceil(self.slot_seconds.max(1))))
     }
 
     fn least_validity_in(&self, slot: Slot) -> u64 {
@@ -151,12 +147,6 @@ impl NetworkConfig {
     #[must_use]
     pub fn longest_pin_lag(&self) -> u64 {
         PAUSE_SLOTS.saturating_mul(self.slot_seconds)
-    }
-
-    /// As [`Self::attempts_in`] for an occurrence that an event triggered, without announced changes.
-    #[must_use]
-    pub fn event_attempts(&self) -> u64 {
-        self.attempts.max(1 + self.event_catch_up_slots / self.attempt_every())
     }
 
     /// Most attempts, including the first one, of the occurrences that are attempted in a slot.

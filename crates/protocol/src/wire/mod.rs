@@ -8,12 +8,10 @@
 //! decoded message is well-formed, but not yet valid: [`crate::proposal::ProposedBatch::check`] and the screening
 //! of votes follow.
 
-mod offer;
 mod proposal;
 mod split;
 mod vote;
 
-pub use offer::{OFFER_BYTES, Offer};
 pub use proposal::{decode_batch, encode_batch};
 pub use split::{MAX_SPLIT_BYTES, Split};
 pub use vote::{MAX_VOTE_BYTES, Vote};

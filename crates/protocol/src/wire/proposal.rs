@@ -32,7 +32,7 @@ struct BatchMessage {
     tasks: VariableList<AnyTask, N256>,
 }
 
-/// A task; one with a paymaster or signed values is wrapped. So a batch without them has the bytes of the first release.
+/// A task; one with a paymaster or signed values is wrapped. So a batch without them carries no bytes for either.
 ///
 /// A wrapper's first four bytes are its own length, 8 or 12, and the next four an offset beyond a whole task. A bare task
 /// begins with the number of its workflow, which never has that form.

@@ -3,7 +3,7 @@
 use std::fs;
 
 use alloy_core::primitives::Address;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::terms::DataPrice;
 use ditto_protocol::{CHAINS, Chain};
 
@@ -23,8 +23,8 @@ fn terms_row(name: &str, id: u64) -> String {
         "name": "n", "target_chain": id, "genesis_seconds": 0, "slot_seconds": 2, "aggregator": Address::ZERO,
     });
     let network: NetworkConfig = serde_json::from_value(settings).unwrap();
-    let terms = network.terms(Edition::Five);
-    let chain = Chain::for_terms(id, Edition::Five);
+    let terms = network.terms();
+    let chain = Chain::for_terms(id);
     let data_fee = match chain.data_price {
         None => "none",
         Some(DataPrice::OpStack) => "OP stack",

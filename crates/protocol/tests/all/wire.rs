@@ -211,7 +211,6 @@ proptest! {
         let _vote = Vote::decode(&bytes);
         let _batch = decode_batch(&bytes);
         let _split = Split::decode(&bytes);
-        let _offer = ditto_protocol::wire::Offer::decode(&bytes);
     }
 
     #[test]
