@@ -152,7 +152,6 @@ impl Recorded {
     }
 
     /// The same in a block with this base fee, which is at most [`GAS_PRICE`].
-    #[doc(hidden)]
     #[must_use]
     pub fn replay_at(&self, base_fee: u64, transaction: &Transaction, gas: u64, fork: SpecId) -> ExecutionResult {
         let Transaction { from, to, data, value, block, mut state } = transaction.clone();

@@ -21,6 +21,7 @@ mod head;
 mod hosted;
 mod intent;
 mod jsonrpc;
+mod known_code;
 mod log_probe;
 mod log_search;
 mod logs;
@@ -31,29 +32,38 @@ mod page_size;
 mod pager;
 mod refusals;
 mod refused;
-mod released_code;
 mod request;
 mod spent_words;
-#[doc(hidden)]
 pub mod storage_price;
 mod url;
 
 pub use ditto_protocol::contracts::ContractsConfig;
 
+pub use block_space::{BlockSpace, BlockUsage};
+pub use block_time::{DatedBlock, block_at, last_at};
 pub use config::{CallsAt, ChainConfig, EvmConfig, RpcConfigError, RpcLimits};
+pub use crowding::{CROWDED_PERCENT, is_crowded};
 pub use deployment::first_block;
 pub use head::Head;
+pub use hosted::{Host, hosted};
+pub use intent::Intent;
+pub use known_code::released;
+pub use log_probe::omits_logs;
 pub use logs::{LogEntry, LogFilter};
+pub use old_state::call_at;
 pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection};
+pub use pager::{Page, Pager, page_blocks};
+pub use refusals::{refusal_in_words, refusal_of_module};
 pub use request::{Anchor, Answer, CALL_GAS, Request, RpcError, at};
+pub use spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
 pub use storage_price::StoragePrice;
-pub use url::{RpcUrl, list as urls};
+pub use url::{RpcUrl, list as urls, optional_list as optional_urls};
 
 cfg_if::cfg_if! {
     if #[cfg(target_family = "wasm")] {
         mod wasm_rpc;
 
-        pub use wasm_rpc::{Batcher, Rpc};
+        pub use wasm_rpc::{Batcher, Rpc, connect_with};
     } else {
         mod arrivals;
         mod batcher;
@@ -66,7 +76,6 @@ cfg_if::cfg_if! {
         mod endpoint_watch;
         mod endpoints;
         mod evm;
-        #[doc(hidden)]
         pub mod fuzz_api;
         mod gathering;
         mod headers;
@@ -83,7 +92,6 @@ cfg_if::cfg_if! {
         mod pruning;
         mod reading;
         mod registration;
-        mod released;
         mod routine;
         mod rpc;
         mod rules;
@@ -94,52 +102,26 @@ cfg_if::cfg_if! {
 
         pub use ditto_protocol::operators::Settling;
 
-        pub use batcher::Batcher;
+        pub use batcher::{Batcher, in_shared_requests};
+        pub use call_sequence::{CallSequence, StepResult};
         pub use clients::Clients;
         pub use evm::{OwnCalls, Sender, mirror};
         pub use gathering::Gathering;
-        pub use heads::{Heads, stall};
-        pub use log_search::{LogPage, LogPager};
+        pub use heads::{Heads, head_arrival, next_opened, read_head, slot_opens, stall, subscribe_heads, unconfirmed_pin};
+        pub use log_search::{LogPage, LogPager, batched_logs};
         // `self`, because a dependency has the same name.
         pub use self::metrics::describe;
         pub use mock_transport::MockTransport;
-        pub use rpc::Rpc;
+        pub use obstacle::Obstacle;
+        pub use outage::is_filters_fault;
+        pub use pager::batch_blocks;
+        pub use pruning::{has_pruned_logs, require_logs};
+        pub use reading::ContractCall;
+        pub use registration::registration;
+        pub use routine::{routine_call, routine_calls, routine_read, routine_reads};
+        pub use rpc::{Rpc, is_congested, is_waiting_for_rate, obstacle, round_trip, yield_to_due_work};
         pub use rules::task_rule;
         pub use sets::{SetError, SetReader, TakesOver};
         pub use stall::Stall;
-
-        // Released names.
-        #[doc(hidden)]
-        pub use {heads::stall as still, mock_transport::MockTransport as Played, stall::Stall as Still};
     }
 }
-
-#[cfg(not(target_family = "wasm"))]
-pub use crate::{
-    batcher::in_shared_requests,
-    call_sequence::{CallSequence, StepResult},
-    heads::{head_arrival, next_opened, read_head, slot_opens, subscribe_heads, unconfirmed_pin},
-    log_search::batched_logs,
-    obstacle::Obstacle,
-    outage::is_filters_fault,
-    pager::batch_blocks,
-    pruning::{has_pruned_logs, require_logs},
-    reading::ContractCall,
-    registration::registration,
-    routine::{routine_call, routine_calls, routine_read, routine_reads},
-    rpc::{is_congested, is_waiting_for_rate, obstacle, round_trip, yield_to_due_work},
-};
-pub use block_space::{BlockSpace, BlockUsage};
-pub use block_time::{DatedBlock, block_at, last_at};
-pub use crowding::{CROWDED_PERCENT, is_crowded};
-pub use hosted::{Host, hosted};
-pub use intent::Intent;
-pub use log_probe::omits_logs;
-pub use old_state::call_at;
-pub use pager::{Page, Pager, page_blocks};
-pub use refusals::{refusal_in_words, refusal_of_module};
-pub use released_code::released;
-pub use spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
-pub use url::optional_list as optional_urls;
-#[cfg(target_family = "wasm")]
-pub use wasm_rpc::connect_with;

@@ -122,11 +122,11 @@ mod tests {
     }
 
     #[test]
-    fn an_exceeded_budget_keeps_the_text_that_released_tools_parse() {
+    fn an_exceeded_budget_keeps_the_text_that_tools_parse() {
         let exceeded = Module::BudgetExceeded { budget: U256::from(2), amount: U256::from(30), limit: U256::from(25) };
-        let released = "BudgetExceeded: the run would spend more than budget 2 of the session allows, 25 (counted: 30). A day's \
+        let expected = "BudgetExceeded: the run would spend more than budget 2 of the session allows, 25 (counted: 30). A day's \
                         budget begins again at 00:00 UTC";
-        assert_eq!(refusal_of_module(&exceeded.abi_encode()).unwrap(), released);
+        assert_eq!(refusal_of_module(&exceeded.abi_encode()).unwrap(), expected);
     }
 
     #[test]

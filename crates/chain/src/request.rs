@@ -19,7 +19,7 @@ pub type Answer = Result<Box<RawValue>, RpcError>;
 
 /// Most characters that are kept of an endpoint's error text.
 const MAX_ERROR_CHARS: usize = 200;
-/// The cause in [`RpcError::Transport`] after a rate limit has outlasted the wait. The released enum cannot gain a variant.
+/// The cause in [`RpcError::Transport`] after a rate limit has outlasted the wait.
 pub(crate) const RATE_LIMITED: &str = "its rate limit is reached";
 
 /// The block that an answer depends on.

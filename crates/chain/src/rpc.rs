@@ -478,7 +478,6 @@ impl Rpc {
     }
 
     /// Storage slots of a contract, thousands with one request. `None` if no endpoint delivers them.
-    #[doc(hidden)]
     pub async fn load_slots(&self, contract: Address, slots: &[U256], block: B256) -> Option<Vec<U256>> {
         self.mirrored.load_slots(&self.endpoints(), block, contract, slots).await
     }

@@ -132,8 +132,8 @@ impl Lookup<'_> {
         rpc.returned::<C>(to, answer)
     }
 
-    /// The suspended performers, with the end of each suspension. Empty if the power source is a governance key, or a
-    /// contract of an earlier release.
+    /// The suspended performers, with the end of each suspension. Empty if the power source is a governance key, or
+    /// another contract that governance has named.
     async fn resting(&mut self) -> Result<BTreeMap<Address, u64>, RpcError> {
         let source = self.call(&OBLS::powerSourceCall {}).await?;
         match self.call_to(source, &restingCall {}).await {

@@ -3,8 +3,6 @@
 use std::io::{Write, stderr};
 
 use ditto_runtime::panics;
-#[doc(hidden)]
-pub use ditto_runtime::panics::quietly;
 
 use crate::exposed::{self, HIDDEN, without_keys};
 
@@ -80,10 +78,6 @@ pub fn display_error(error: &str) -> String {
     }
     message.into_owned()
 }
-
-// Released names.
-#[doc(hidden)]
-pub use display_error as told;
 
 #[cfg(test)]
 mod tests {

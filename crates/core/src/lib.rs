@@ -30,11 +30,7 @@ cfg_if::cfg_if! {
         mod node_config;
         pub mod telemetry;
         pub mod top;
-    }
-}
 
-cfg_if::cfg_if! {
-    if #[cfg(not(target_family = "wasm"))] {
         pub use amount::{exact_ether, exact_gwei};
         pub use http_server::serve_http;
         pub use instance::{InstanceCommand, Role, as_service};
@@ -42,17 +38,3 @@ cfg_if::cfg_if! {
         pub use node_config::{ConfigCommand, find_state_dir, own_layers};
     }
 }
-
-// Released paths of modules that are in other crates or have another name: docs/design/compatibility.md.
-#[doc(hidden)]
-#[cfg(not(target_family = "wasm"))]
-pub use {
-    ditto_chain as chain,
-    ditto_p2p::{self as p2p, admission},
-    ditto_protocol::{
-        bls, clock, committee, consent, election, evidence, network, operators, paymaster, proposal, quorum, task,
-        terms, userop, verdict, wire,
-    },
-    ditto_runtime::{owner, ports, stage, store, threads},
-    onchain_config as announcement,
-};

@@ -6,9 +6,6 @@ use std::fmt;
 
 use zeroize::Zeroizing;
 
-#[doc(hidden)]
-pub use crate::keystore::{Kept, SecretError, SecretSource, SecretStorage};
-
 /// A 32-byte secret.
 pub struct Secret(Zeroizing<[u8; 32]>);
 

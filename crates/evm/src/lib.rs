@@ -38,10 +38,3 @@ pub use request::{Call, Override, Storage};
 pub use rules::{Fork, Rules};
 pub use state::{Account, Code, State, StateKey};
 pub use trace::{End, Step};
-
-// Released names.
-#[doc(hidden)]
-pub use {
-    engine::call_with_gas_profile as call_with_course, gas_profile::GasProfile as Course, probe::EmptyState as Nothing,
-    state::StateKey as Place,
-};

@@ -87,7 +87,7 @@ fn node(key: u8, bootstrap: &[Multiaddr]) -> (Network, mpsc::Receiver<Event>) {
     let (sender, events) = mpsc::channel(4_096);
     let (keypair, stop) = (Keypair::generate_ed25519(), CancellationToken::new());
     let (network, _) =
-        spawn(config, "bench", 1, keypair, Arc::new(Key(key)), Arc::new(AdmitAll), sender, stop).unwrap();
+        spawn(None, config, "bench", 1, keypair, Arc::new(Key(key)), Arc::new(AdmitAll), sender, stop).unwrap();
     (network, events)
 }
 

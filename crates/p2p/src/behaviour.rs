@@ -1,5 +1,7 @@
 //! Builds the swarm: transports, protocols and their limits.
 
+#![expect(unreachable_code, reason = "the derived `NetworkBehaviour` forwards events of behaviours that have none")]
+
 use std::time::Duration;
 
 use libp2p::allow_block_list::{self, BlockedPeers};

@@ -24,7 +24,7 @@ use tokio::sync::mpsc;
 use super::auth::Realm;
 use super::config::P2pConfig;
 use ditto_protocol::task::MAX_INPUT_BYTES;
-use ditto_protocol::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES, OFFER_BYTES};
+use ditto_protocol::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES};
 
 pub(super) type Gossip = gossipsub::Behaviour<IdentityTransform, WhitelistSubscriptionFilter>;
 
@@ -60,8 +60,6 @@ pub enum Topic {
     /// Operators' votes on messages to Ditto's own contracts, such as the next operator set. Only nodes that
     /// subscribe to it get them ([`super::Network::subscribe`]).
     Internal,
-    /// Overloaded operators' offers for the next slot. Only operators subscribe to it, and they forward nothing.
-    Offers,
     /// Signed values from outside the chain, each after the id of its feed. Only operators subscribe to it.
     Feeds,
 }
@@ -70,7 +68,7 @@ pub enum Topic {
 const MAX_INTERNAL_BYTES: usize = 256;
 
 impl Topic {
-    pub const ALL: [Self; 6] = [Self::Proposals, Self::Votes, Self::Splits, Self::Internal, Self::Offers, Self::Feeds];
+    pub const ALL: [Self; 5] = [Self::Proposals, Self::Votes, Self::Splits, Self::Internal, Self::Feeds];
     /// The topics to which every node subscribes.
     const BASIC: [Self; 3] = [Self::Proposals, Self::Votes, Self::Splits];
 
@@ -87,7 +85,6 @@ impl Topic {
             Self::Votes => MAX_VOTE_BYTES.min(max_message_bytes),
             Self::Splits => MAX_SPLIT_BYTES.min(max_message_bytes),
             Self::Internal => MAX_INTERNAL_BYTES.min(max_message_bytes),
-            Self::Offers => OFFER_BYTES.min(max_message_bytes),
             Self::Feeds => (B256::len_bytes() + MAX_INPUT_BYTES).min(max_message_bytes),
         }
     }
@@ -317,7 +314,7 @@ mod tests {
     fn the_behaviour_builds_and_topics_name_network_and_chain() {
         let realm = Realm { network: "devnet".into(), chain_id: 31337 };
         let mut gossip = build(&P2pConfig::default(), &realm).unwrap();
-        assert_eq!(gossip.topics().count(), 3, "as the first release");
+        assert_eq!(gossip.topics().count(), Topic::BASIC.len());
         subscribe(&mut gossip, Topic::Internal, &realm);
         assert_eq!(gossip.topics().count(), 4);
         assert_eq!(Topic::Votes.name(&realm).to_string(), "ditto/devnet/31337/votes/1");

@@ -236,7 +236,6 @@ impl Network {
 
     /// Like [`Self::watch_peers`], plus a copy of this operator that is not connected, but has just proven its key
     /// through a common peer.
-    #[doc(hidden)]
     #[must_use]
     pub fn watch_peers_and_copy(&self) -> watch::Receiver<Arc<[PeerInfo]>> {
         self.peers_and_copy.clone()

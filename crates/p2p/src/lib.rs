@@ -40,7 +40,6 @@ mod codec;
 mod config;
 mod copy_proof;
 mod describe;
-#[doc(hidden)]
 pub mod fuzz_api;
 mod gossip;
 mod handle;
@@ -64,6 +63,7 @@ pub use config::{ConfigError, P2pConfig};
 pub use describe::describe;
 pub use gossip::{Acceptance, MessageToken, Topic};
 pub use handle::{Event, Network, OthersRules, PeerInfo, PublishError, SendError, Transport};
+pub use host::{NoNameServer, has_name_server};
 pub use keyfile::{KeyFileError, known_peer_id, load_or_create};
 pub use null_transport::NullTransport;
 pub use probe::rules_of_bootstrap;
@@ -72,12 +72,3 @@ pub use vote::{VoteReceipt, VoteRefusal, VoteReply};
 
 pub use libp2p::identity::Keypair;
 pub use libp2p::{Multiaddr, PeerId};
-
-pub use host::{NoNameServer, has_name_server};
-pub use service::spawn_with_state;
-
-// Former names.
-#[doc(hidden)]
-pub use fuzz_api as hostile;
-#[doc(hidden)]
-pub use null_transport::NullTransport as Nowhere;

@@ -29,7 +29,7 @@ pub async fn rules_of_bootstrap(config: &P2pConfig, realm: &str, chain_id: u64) 
     let (events, _receiver) = mpsc::channel(1);
     let identity = Arc::new(Anonymous);
     let admission = Arc::new(Anonymous);
-    let started = spawn(config, realm, chain_id, Keypair::generate_ed25519(), identity, admission, events, stop);
+    let started = spawn(None, config, realm, chain_id, Keypair::generate_ed25519(), identity, admission, events, stop);
     // The service itself reports what is wrong with the configuration.
     let Ok((network, _service)) = started else { return OthersRules::Unknown };
     let mut rules = network.watch_others_rules();

@@ -84,7 +84,7 @@ async fn node(config: P2pConfig, key: u8, bootstrap: Vec<Multiaddr>) -> Node {
     let stop = CancellationToken::new();
     let (keypair, config) = (Keypair::generate_ed25519(), P2pConfig { bootstrap, ..config });
     let (network, _) =
-        spawn(config, "test", 7, keypair, Arc::new(Key(key)), Arc::new(Below100), sender, stop.clone()).unwrap();
+        spawn(None, config, "test", 7, keypair, Arc::new(Key(key)), Arc::new(Below100), sender, stop.clone()).unwrap();
     let mut listening = network.watch_listen_addresses();
     let listens = tokio::time::timeout(TIMEOUT, listening.wait_for(|addresses| !addresses.is_empty())).await;
     let address = listens.expect("the node listens").unwrap()[0].clone();
@@ -228,7 +228,7 @@ async fn a_listen_failure_is_reported_with_its_reason() {
     let (sender, _events) = mpsc::channel(1);
     let start = |config: P2pConfig, name: &str| {
         let keys = (Keypair::generate_ed25519(), Arc::new(Key(1)), Arc::new(Below100));
-        spawn(config, name, 7, keys.0, keys.1, keys.2, sender.clone(), CancellationToken::new()).map(|_| ())
+        spawn(None, config, name, 7, keys.0, keys.1, keys.2, sender.clone(), CancellationToken::new()).map(|_| ())
     };
     let error = start(config.clone(), "test").unwrap_err().to_string();
     assert!(error.to_lowercase().contains("in use"), "{error}");

@@ -70,7 +70,7 @@ pub struct CheckStatus {
     pub since_seconds: u64,
 }
 
-/// Decodes another process's check. The released format has no field for `Starting`, and reserves a reason for it.
+/// Decodes another process's check. The JSON has no field for `Starting`, and reserves a reason for it.
 impl From<&CheckStatus> for Condition {
     fn from(check: &CheckStatus) -> Self {
         match (check.ready, check.reason.as_deref()) {
@@ -155,7 +155,6 @@ impl Readiness {
     }
 
     /// The checks that are not ready only because they wait for something outside this machine.
-    #[doc(hidden)]
     #[must_use]
     pub fn waits(&self) -> BTreeMap<&'static str, Wait> {
         let all = self.lock();
@@ -202,7 +201,7 @@ impl Check {
         self.change(reason.map_or(Condition::Ready, Condition::Fails));
     }
 
-    #[doc(hidden)]
+    /// Reports the component's condition.
     pub fn change(&self, condition: Condition) {
         let as_gauge = |holds| if holds { 1.0 } else { 0.0 };
         gauge!("ditto_ready", "check" => self.name).set(as_gauge(!condition.fails()));

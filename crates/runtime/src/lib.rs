@@ -18,7 +18,6 @@ pub mod health;
 pub mod owner;
 pub mod panics;
 pub mod ports;
-mod released;
 pub mod stage;
 pub mod store;
 pub mod threads;
@@ -26,9 +25,3 @@ pub mod threads;
 pub use atomic_file::write_atomically;
 pub use condition::{Condition, Wait};
 pub use ditto_system::state_home;
-
-/// Whether blocking work may run on other threads.
-#[must_use]
-pub fn has_threads() -> bool {
-    crate::threads::enabled()
-}

@@ -13,6 +13,8 @@ pub fn do_without() {
     DISABLED.store(true, Ordering::Relaxed);
 }
 
-pub(crate) fn enabled() -> bool {
+/// Whether blocking work may run on other threads.
+#[must_use]
+pub fn enabled() -> bool {
     !DISABLED.load(Ordering::Relaxed)
 }

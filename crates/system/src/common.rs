@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 
 use crate::target::{create_dir_all, entry, home_dir, read_line, variables, write_file};
 
-#[doc(hidden)]
+/// `println!` for both targets.
 #[macro_export]
 macro_rules! print_line {
     () => { $crate::print("") };
     ($($format:tt)+) => { $crate::print(&format!($($format)+)) };
 }
 
-#[doc(hidden)]
+/// `eprintln!` for both targets.
 #[macro_export]
 macro_rules! print_error_line {
     ($($format:tt)+) => { $crate::print_error(&format!($($format)+)) };

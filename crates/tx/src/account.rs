@@ -19,9 +19,6 @@ use crate::signer::{SignError, Signer};
 use crate::submission::Signed;
 use crate::unmined::Unmined;
 
-#[doc(hidden)]
-pub use crate::released::Payload;
-
 pub struct Account {
     signer: Signer,
     chain_id: u64,

@@ -25,7 +25,6 @@ mod node_reply;
 mod nonces;
 mod pool;
 mod receipt;
-mod released;
 pub mod safe;
 pub mod sender;
 mod signer;
@@ -37,10 +36,13 @@ mod tracker;
 mod transmitter;
 mod unmined;
 
-pub use account::{Account, Call, NonceGuard, Payload};
+pub use account::{Account, Call, NonceGuard, release_nonce, upfront_cost};
 pub use broadcast::Broadcast;
+pub use data_gas::{data_gas, offered_data_gas};
 pub use fees::{FeeRule, Fees};
+pub use lookup::decode;
 pub use node_reply::NodeReply;
+pub use pool::{Pool, PoolFull, SenderState};
 pub use receipt::{Log, Receipt};
 pub use signer::{SignError, Signer};
 pub use state::{Seen, Stage, TxResult};
@@ -58,16 +60,8 @@ cfg_if::cfg_if! {
         mod relay;
         pub mod web3signer;
 
+        pub use broadcast::Private;
+        pub use bundles::{NextBlock, probe_builder};
         pub use relay::RelayError;
     }
 }
-
-#[cfg(not(target_family = "wasm"))]
-pub use crate::{
-    broadcast::Private,
-    bundles::{NextBlock, probe_builder},
-};
-pub use account::{release_nonce, upfront_cost};
-pub use data_gas::{data_gas, offered_data_gas};
-pub use lookup::decode;
-pub use pool::{Pool, PoolFull, SenderState};

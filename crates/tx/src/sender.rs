@@ -168,7 +168,6 @@ impl Sender {
     }
 
     /// Makes it a command's sender: it records its pending transaction for a repetition, and may ask on the terminal.
-    #[doc(hidden)]
     #[must_use]
     pub fn for_command(self) -> Self {
         let name = format!("{}-{}.json", self.rpc.chain(), self.address());
@@ -176,7 +175,6 @@ impl Sender {
     }
 
     /// Makes its estimates see a transaction that was mined in this block.
-    #[doc(hidden)]
     #[must_use]
     pub fn after_block(self, block: u64) -> Self {
         *self.payer.mined_in.lock() = Some(block);

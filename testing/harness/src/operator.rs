@@ -16,6 +16,7 @@ use ditto_operator::pipeline::build::Build;
 use ditto_operator::pipeline::messages::{Due, Simulated, SlotContext};
 use ditto_operator::pipeline::simulate::Runs;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{Pin, hash_pins};
@@ -86,17 +87,17 @@ impl Fixture {
         let rpc = Arc::new(Rpc::new(CHAIN, &config).unwrap());
         // The check of the chain does not belong to a slot.
         rpc.ask(ditto_chain::Request::block(0)).await.unwrap();
-        let network: NetworkConfig = serde_json::from_value(json!({
+        let mut network: NetworkConfig = serde_json::from_value(json!({
             "name": "test", "target_chain": CHAIN, "genesis_seconds": 1, "slot_seconds": 12, "aggregator": HOOK,
         }))
         .unwrap();
+        EditionStarts::since(0).configure(&mut network);
         let timestamp = 1_000;
         let head = Head { number: block.number, hash: block.hash, parent: B256::ZERO, timestamp, base_fee: BASE_FEE };
         let pins = vec![Pin { chain_id: CHAIN, number: block.number, hash: block.hash }];
         let context = Arc::new(SlotContext {
             slot: 100,
-            edition: ditto_protocol::network::Edition::Two,
-            terms: network.terms(ditto_protocol::network::Edition::Two),
+            terms: network.terms(),
             funds: Default::default(),
             room: Arc::default(),
             start_seconds: 1_201,
@@ -148,7 +149,7 @@ impl Fixture {
             network: self.network.clone(),
             contracts,
             domain: SigningDomain { chain_id: CHAIN, attestation_center: HOOK, entry_point: ENTRY_POINT },
-            engines: ditto_operator::pipeline::engines::Engines { one: B256::ZERO, two: B256::ZERO },
+            engine: B256::ZERO,
             dry_runs: DryRuns::start(&node, contracts, HOOK),
             sandbox: Arc::new(NoScripts),
             costs: Arc::new(ditto_operator::simulate::Costs::new(1)),

@@ -5,9 +5,9 @@ use std::fs;
 use ditto_chain::StoragePrice;
 use ditto_chain::storage_price::{PROBE, PROBE_GAS};
 use ditto_forks::{GAS_PRICE, Recorded, Transaction};
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::terms::Terms;
-use ditto_protocol::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
+use ditto_protocol::{CertificateCost, DEFAULT_SERVICE_GAS};
 use revm::primitives::hardfork::SpecId::{self, AMSTERDAM, OSAKA};
 use revm::primitives::{U256, keccak256};
 
@@ -37,7 +37,7 @@ fn bills(recorded: &Recorded, (name, call_data): (&str, usize), has_fee: bool, f
     let storage = StoragePrice(recorded.run(&PROBE, PROBE_GAS, fork).to());
     let terms = Terms { pre_verification_gas: 80_000, ..Terms::default() };
     let storage_gas = storage.validation_gas(0, false);
-    let cost = CertificateCost::new(1, Edition::Six, &terms, 1, MEMBERS, storage_gas).binding();
+    let cost = CertificateCost::new(1, &terms, 1, MEMBERS, storage_gas);
     let usual = terms.pre_verification(&vec![0; call_data], 1);
     let event = keccak256("UserOperationEvent(bytes32,address,address,uint256,bool,uint256,uint256)");
     let mut transaction = Transaction::read(&format!("{name}{}", if has_fee { "-fee" } else { "" }));
@@ -50,7 +50,7 @@ fn bills(recorded: &Recorded, (name, call_data): (&str, usize), has_fee: bool, f
         let measured: Vec<u64> =
             successes.map(|data| U256::from_be_slice(&data[96..]).to::<u64>() - WRITTEN_GAS).collect();
         assert_eq!(measured.len() as u64, operations, "{name}, {fork:?}: {result:?}");
-        let price = cost.price(usual, BatchSize { tasks: measured.len(), is_only_batch: true });
+        let price = cost.price(usual, measured.len());
         Bill {
             operations,
             used: result.gas().tx_gas_used(),

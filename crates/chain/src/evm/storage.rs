@@ -38,8 +38,7 @@ impl Evm {
         read()
     }
 
-    /// The values of these slots at any block, even if the node runs the calls. `None` if no endpoint delivers them, as the
-    /// released [`Rpc::load_slots`](crate::Rpc::load_slots) reports it.
+    /// The values of these slots at any block, even if the node runs the calls. `None` if no endpoint delivers them.
     pub(crate) async fn load_slots(
         &self,
         endpoints: &Arc<[Endpoint]>,

@@ -17,9 +17,9 @@
 mod announced;
 mod changes;
 mod distance;
-pub(crate) mod duration;
+mod duration;
 mod error;
-pub(crate) mod key_value;
+mod key_value;
 mod layers;
 mod lints;
 mod magnitude;
@@ -35,28 +35,24 @@ mod tests;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod urls;
 
-pub use self::duration::duration_seconds;
-pub use self::key_value::parse_key_value;
 use std::path::Path;
 
 use serde::de::DeserializeOwned;
 
 pub use announced::{Difference, rules};
 pub use changes::changes;
-
-/// Environment variables that have the configuration's prefix, but stand for flags of `ditto-operator`.
-pub const OPERATOR_FLAG_VARIABLES: [&str; 3] = ["DITTO_CONFIG", "DITTO_NODE_URL", "DITTO_CONTRACT_ADDR"];
 pub(crate) use distance::nearest;
+pub use duration::duration_seconds;
 pub use error::{ConfigError, Origin};
+pub use key_value::parse_key_value;
 pub use layers::Layers;
 pub use lints::Lint;
 pub(crate) use lints::is_example_address;
 pub use read::Loaded;
 pub use redact::redacted;
 
-// Released names.
-#[doc(hidden)]
-pub use lints::Lint as Doubt;
+/// Environment variables that have the configuration's prefix, but stand for flags of `ditto-operator`.
+pub const OPERATOR_FLAG_VARIABLES: [&str; 3] = ["DITTO_CONFIG", "DITTO_NODE_URL", "DITTO_CONTRACT_ADDR"];
 
 /// Loads a configuration: `file`, if given, overridden by the variables that begin with `env_prefix`, overridden by
 /// `overrides` (dotted key and value, from flags).

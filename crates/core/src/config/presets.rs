@@ -41,10 +41,6 @@ pub struct Preset {
     pub submission: &'static [(&'static str, u64)],
 }
 
-/// The presets of the first release. [`Preset::named`] knows more.
-pub const PRESETS: [Preset; 5] =
-    [preset(&CHAINS[0]), preset(&CHAINS[1]), preset(&CHAINS[2]), preset(&CHAINS[3]), preset(&CHAINS[4])];
-
 const fn preset(chain: &Chain) -> Preset {
     Preset {
         name: chain.name,
@@ -61,9 +57,14 @@ const fn preset(chain: &Chain) -> Preset {
 }
 
 impl Preset {
+    /// The presets of all known chains, beginning with the local one.
+    pub fn all() -> impl Iterator<Item = Self> {
+        CHAINS.iter().map(preset)
+    }
+
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
-        CHAINS.iter().find(|chain| chain.name == name).map(preset)
+        Self::all().find(|preset| preset.name == name)
     }
 
     /// The preset of a public chain.

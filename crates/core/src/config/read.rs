@@ -77,13 +77,11 @@ impl Layers {
     }
 
     /// The merged values, for a caller that expands shorthands before it loads them.
-    #[doc(hidden)]
     pub fn values_mut(&mut self) -> &mut serde_json::Map<String, Value> {
         &mut self.tree
     }
 
     /// Refuses a value before the tree is read.
-    #[doc(hidden)]
     #[must_use]
     pub fn refuse(&self, key: &str, cause: String) -> ConfigError {
         ConfigError::Wrong { key: key.to_owned(), origin: origin(&self.origins, key), cause: cause.into() }

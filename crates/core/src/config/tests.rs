@@ -6,7 +6,7 @@ use std::path::Path;
 use alloy::primitives::Address;
 use serde::Deserialize;
 
-use super::presets::PRESETS;
+use super::presets::Preset;
 use super::*;
 use crate::keystore::SecretSource;
 use ditto_chain::Heads;
@@ -327,12 +327,12 @@ fn a_preset_has_the_lowest_priority_and_is_named_as_the_origin() {
         "the chain mines nothing below this fee"
     );
     assert_eq!(loaded.value.submission.get("worth_percent"), None, "the value belongs to Ethereum's preset");
-    assert!(PRESETS.iter().all(|preset| (1..=Heads::DEEPEST).contains(&preset.confirmations)));
+    assert!(Preset::all().all(|preset| (1..=Heads::DEEPEST).contains(&preset.confirmations)));
     assert!(
-        PRESETS.iter().all(|preset| preset.pin_lag_seconds <= 2 * preset.slot_seconds),
+        Preset::all().all(|preset| preset.pin_lag_seconds <= 2 * preset.slot_seconds),
         "operators refuse a greater lag"
     );
-    for preset in PRESETS {
+    for preset in Preset::all() {
         let settles = preset.set_settles_blocks * preset.block_ms / 1_000;
         assert!(
             settles > preset.final_seconds,

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use alloy::eips::eip7825::MAX_TX_GAS_LIMIT_OSAKA;
 use alloy::primitives::{Address, B256, Bytes, U64, bytes};
 use ditto_chain::{
-    CallsAt, ChainConfig, ContractsConfig, Head, Obstacle, OwnCalls, Request, Rpc, RpcError, at, obstacle, still,
+    CallsAt, ChainConfig, ContractsConfig, Head, Obstacle, OwnCalls, Request, Rpc, RpcError, at, obstacle, stall,
 };
 use futures::future::join_all;
 use serde::Deserialize;
@@ -136,7 +136,7 @@ async fn check_endpoint(
     };
     let took = latency.as_millis();
     let detail = format!("answers in {took} ms, at block {}", head.number);
-    let stall = still(&rpc).await;
+    let stall = stall(&rpc).await;
     if let Some(stall) = stall {
         let fix = "Compare with an explorer. If the chain advances, this node is frozen: restart it, or use another one. If the explorer has \
                    the same block, the chain has stalled: there is nothing to fix here.";
@@ -337,10 +337,6 @@ async fn find_log_range(
         }
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use StalledChains as StandStill;
 
 /// The instruction to set a key in a configuration file: `chains.1.batch` is `batch` in `[chains.1]`.
 pub(super) fn to_write(key: &str, value: &impl std::fmt::Display) -> String {

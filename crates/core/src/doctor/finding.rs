@@ -40,7 +40,6 @@ pub struct Findings {
 
 impl Findings {
     /// With `requires_votes`, every [`Self::wait`] is a failure.
-    #[doc(hidden)]
     #[must_use]
     pub fn new(requires_votes: bool) -> Self {
         Self { list: Vec::new(), requires_votes }
@@ -48,7 +47,6 @@ impl Findings {
 
     /// Adds an expected wait during which votes do not count. By default it is a warning, because installation scripts
     /// run `doctor` right after they register or start an operator.
-    #[doc(hidden)]
     pub fn wait(&mut self, section: &'static str, what: impl Into<String>, detail: impl Into<String>, fix: &str) {
         let status = if self.requires_votes { Status::Fail } else { Status::Warn };
         self.add(section, what.into(), status, detail.into(), Some(fix.to_owned()));

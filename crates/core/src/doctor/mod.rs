@@ -9,7 +9,7 @@ pub mod disk;
 mod finding;
 mod holder;
 mod limits;
-pub(crate) mod listener;
+mod listener;
 pub mod network;
 pub mod pace;
 pub mod ports;
@@ -18,6 +18,6 @@ pub mod resolver;
 mod service;
 pub mod storage;
 
-pub use self::listener::Listener;
 pub use finding::{Finding, Findings, Status};
+pub use listener::Listener;
 pub use report::show;

@@ -351,10 +351,6 @@ pub fn id(network: &NetworkConfig, chains: &Chains) -> String {
     chains.get(&network.target_chain).map_or_else(String::new, |chain| network.id(chain).to_string())
 }
 
-// Released names.
-#[doc(hidden)]
-pub use describe_unconfirmed as untold;
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]

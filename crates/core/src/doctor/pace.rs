@@ -59,7 +59,7 @@ fn is_immediate_pin(network: &NetworkConfig, chain: u64, timestamp: u64, lag: u6
     let is_pin_time =
         timestamp.saturating_add(lag).abs_diff(network.genesis_seconds).is_multiple_of(network.slot_seconds);
     let has_unique_times = ditto_protocol::Chain::by_id(chain).is_some_and(|chain| chain.has_unique_times());
-    is_pin_time && has_unique_times && chain == network.target_chain && network.edition(u64::MAX).rules().checked_pins
+    is_pin_time && has_unique_times && chain == network.target_chain
 }
 
 /// Warns if slots wait long for their pin, which is known only once the block after it has arrived.

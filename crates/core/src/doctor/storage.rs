@@ -30,12 +30,12 @@ pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &
     if !price.is_dear() {
         return findings.ok(SECTION, WHAT, cost);
     }
-    // The first deployment has fixed terms.
     match node.rpc().call(contracts.attestation_center, &AttestationCenter::gasTermsCall {}, head.hash).await {
         Ok(terms) if u64::from(terms.reserveBase) >= MIN_RESERVE_BASE && u64::from(terms.alone) >= MIN_ALONE => {
             findings.ok(SECTION, WHAT, format!("{cost}, and the contracts' gas terms fit it"));
         }
-        Ok(_) | Err(_) => {
+        Err(error) => findings.skip(SECTION, WHAT, format!("{cost}, but the gas terms cannot be read: {error}")),
+        Ok(_) => {
             let fix = "Ask governance to call `setGasTerms` with the values in docs/spec/contracts.md. There is nothing \
                 to do on this machine.";
             findings.warn(SECTION, WHAT, format!("{cost}, but the contracts' gas terms are for cheaper storage"), fix);

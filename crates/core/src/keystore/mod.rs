@@ -35,10 +35,6 @@ pub use kdf::Cost;
 pub use password::{Password, PasswordError, PasswordSource};
 pub use source::{SecretError, SecretSource, SecretStorage};
 
-// Released names.
-#[doc(hidden)]
-pub use source::SecretStorage as Kept;
-
 use crate::secret::Secret;
 
 /// A keystore has a few hundred bytes of JSON, so a much longer file is something else.

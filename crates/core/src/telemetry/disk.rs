@@ -61,10 +61,6 @@ pub async fn wait_for_space(
     Ok(())
 }
 
-// Released names.
-#[doc(hidden)]
-pub use wait_for_space as wait_for_room;
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {

@@ -8,7 +8,6 @@ use tracing_subscriber::fmt::format::{DefaultFields, Format, Json, JsonFields};
 use tracing_subscriber::fmt::{MakeWriter, SubscriberBuilder};
 use tracing_subscriber::{EnvFilter, fmt};
 
-use super::log_targets::with_present_paths;
 use super::lossy::Lossy;
 use super::{LogConfig, LogFormat, TelemetryError, spans};
 use crate::config::nearest;
@@ -103,7 +102,7 @@ pub(super) fn filter(filter: &str) -> Result<EnvFilter, TelemetryError> {
         format!("all={part}").parse::<Directive>().map_err(invalid)?;
     }
     let always: Directive = spans::ALWAYS.parse().map_err(invalid)?;
-    let parsed = EnvFilter::builder().parse(with_present_paths(filter)).map_err(invalid)?.add_directive(always);
+    let parsed = EnvFilter::builder().parse(filter).map_err(invalid)?.add_directive(always);
     if filter.contains("libp2p") {
         return Ok(parsed);
     }

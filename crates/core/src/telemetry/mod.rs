@@ -19,7 +19,6 @@ pub(crate) mod free_space;
 mod http;
 pub mod kernel_clock;
 pub mod log;
-mod log_targets;
 mod lossy;
 mod process;
 mod recorder;

@@ -102,7 +102,6 @@ impl Metrics {
 
     /// Exports the network that this process serves. Alerts and dashboards join this one series, because a new label on all
     /// others would break programs that read them as text.
-    #[doc(hidden)]
     pub fn set_network(&self, name: &str, target_chain: u64) {
         gauge!("ditto_network_info", "network" => name.to_owned(), "target_chain" => target_chain.to_string()).set(1.0);
     }

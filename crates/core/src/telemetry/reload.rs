@@ -73,17 +73,10 @@ impl InForce {
 
     /// Reads the configuration again with `load`, applies the reloadable values, and logs the result for every changed
     /// key. An invalid configuration changes nothing. Waits for new endpoints to answer.
-    pub async fn reload<C: Serialize, E: std::fmt::Display>(
-        &mut self,
-        load: impl FnOnce() -> Result<C, E>,
-        select: impl FnOnce(&C) -> (&LogConfig, &Chains),
-    ) {
-        self.reload_with(load, select, |_| Vec::new()).await;
-    }
-
-    /// Like [`Self::reload`]. `missing` lists anything else that the next start would need and not find, such as key
+    ///
+    /// `missing` lists anything else that the next start would need and not find, such as key
     /// files, which the running process does not read again.
-    pub async fn reload_with<C: Serialize, E: std::fmt::Display>(
+    pub async fn reload<C: Serialize, E: std::fmt::Display>(
         &mut self,
         load: impl FnOnce() -> Result<C, E>,
         select: impl FnOnce(&C) -> (&LogConfig, &Chains),
@@ -239,21 +232,27 @@ mod tests {
         let mut in_force = InForce::new(&before, &before.chains, Log::none());
         in_force.clients().start(1, &before.chains[&1]).unwrap();
 
-        in_force.reload(|| Err::<Config, _>("`slots`\nis no number"), |config| (&config.log, &config.chains)).await;
+        in_force
+            .reload(
+                || Err::<Config, _>("`slots`\nis no number"),
+                |config| (&config.log, &config.chains),
+                |_| Vec::new(),
+            )
+            .await;
         let text = message().unwrap();
         assert!(text.contains("`slots` is no number") && text.contains("in force") && readiness.is_ready(), "{text}");
 
         let after = || Ok::<_, String>(config(3, "http://127.0.0.1:2/"));
-        in_force.reload(after, |config| (&config.log, &config.chains)).await;
+        in_force.reload(after, |config| (&config.log, &config.chains), |_| Vec::new()).await;
         let text = message().unwrap();
         for part in ["`slots`: it needs a restart; 2 is in force", "`chains.1.rpc`: ", "127.0.0.1:1"] {
             assert!(text.contains(part), "no {part:?} in {text}");
         }
         let same = || Ok::<_, String>(config(2, "http://127.0.0.1:1/"));
         let gone = |_: &Config| vec!["`keys.consensus`: there is no file".to_owned()];
-        in_force.reload_with(same, |config| (&config.log, &config.chains), gone).await;
+        in_force.reload(same, |config| (&config.log, &config.chains), gone).await;
         assert_eq!(message().unwrap(), "the next start would fail: `keys.consensus`: there is no file");
-        in_force.reload(|| Ok::<_, String>(before), |config| (&config.log, &config.chains)).await;
+        in_force.reload(|| Ok::<_, String>(before), |config| (&config.log, &config.chains), |_| Vec::new()).await;
         assert_eq!(message(), None);
     }
 }

@@ -6,7 +6,7 @@
 pub mod draw;
 pub mod fetch;
 mod screen;
-pub(crate) mod status_line;
+mod status_line;
 
 pub use self::status_line::log_status;
 use std::io::{IsTerminal, Write};

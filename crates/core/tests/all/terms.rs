@@ -1,8 +1,8 @@
 //! Checks that submitting a batch of five or more operations loses no money, at the fees of every preset.
 
 use alloy::primitives::{Address, U256};
-use ditto_core::config::presets::PRESETS;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_core::config::presets::Preset;
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::terms::{DataPrice, Terms};
 
 const GWEI: u128 = 1_000_000_000;
@@ -21,13 +21,13 @@ const COMPRESSED: u128 = 60;
 /// Call data of a token's transfer.
 const TRANSFER: usize = 260;
 
-/// The second edition's terms on a chain.
+/// The terms on a chain.
 fn terms(chain: u64) -> Terms {
     let rules: NetworkConfig = serde_json::from_value(serde_json::json!({
         "name": "n", "target_chain": chain, "genesis_seconds": 0, "slot_seconds": 2, "aggregator": Address::ZERO,
     }))
     .expect("rules");
-    rules.terms(Edition::Two)
+    rules.terms()
 }
 
 /// The earnings of a batch with this many operations, in percent of its cost.
@@ -64,7 +64,7 @@ const DATA: [u128; 4] = [GWEI / 200, GWEI / 20, GWEI, 10 * GWEI];
 
 #[test]
 fn submitting_loses_nothing_from_five_operations_on() {
-    for preset in PRESETS {
+    for preset in Preset::all() {
         let data = if DataPrice::of(preset.chain).is_some() { &DATA[..] } else { &[0] };
         for (certificate, base_fee) in
             CERTIFICATE.into_iter().flat_map(|gas| base_fees(preset.chain).map(|fee| (gas, fee)))
@@ -87,13 +87,13 @@ fn submitting_loses_nothing_from_five_operations_on() {
 #[test]
 fn daily_budgets_fit_into_the_usual_verification() {
     // From contracts/README.md: the module's highest gas for a session's limits.
-    for preset in PRESETS {
+    for preset in Preset::all() {
         assert!(terms(preset.chain).verification_gas >= 192_000, "{}", preset.name);
     }
 }
 
 #[test]
-fn the_first_edition_keeps_its_terms_and_an_announcement_overrides_the_defaults() {
+fn an_announcement_overrides_the_defaults() {
     let rules = |more: serde_json::Value| -> NetworkConfig {
         let mut rules = serde_json::json!({
             "name": "n", "target_chain": 137, "genesis_seconds": 0, "slot_seconds": 2, "aggregator": Address::ZERO,
@@ -102,19 +102,13 @@ fn the_first_edition_keeps_its_terms_and_an_announcement_overrides_the_defaults(
         serde_json::from_value(rules).expect("rules")
     };
     let plain = rules(serde_json::json!({}));
-    let first = plain.terms(Edition::One);
-    assert_eq!(
-        (first.verification_gas, first.pre_verification_gas, first.priority_fee_wei),
-        (100_000, 60_000, 1_000_000)
-    );
-    assert_eq!(plain.terms(Edition::Two).priority_fee_wei, 30_000_000_000);
+    assert_eq!(plain.terms().priority_fee_wei, 30_000_000_000);
     let more_expensive = rules(serde_json::json!({ "priority_fee_wei": 40_000_000_000u64 }));
-    assert_eq!(more_expensive.terms(Edition::Two).priority_fee_wei, 40_000_000_000, "more than usual stays");
+    assert_eq!(more_expensive.terms().priority_fee_wei, 40_000_000_000, "more than usual stays");
     let announced =
         rules(serde_json::json!({ "edition_2_priority_fee_wei": 5, "edition_2_verification_gas": 400_000 }));
-    let terms = announced.terms(Edition::Two);
+    let terms = announced.terms();
     assert_eq!((terms.priority_fee_wei, terms.verification_gas), (5, 400_000));
-    assert_eq!(announced.terms(Edition::One), first);
 }
 
 #[test]

@@ -115,24 +115,10 @@ pub(super) struct Service {
 }
 
 /// Starts the service on the current tokio runtime. It fails when it cannot listen on an address, but not when a
-/// bootstrap node is down.
+/// bootstrap node is down. With a `state_dir`, the node saves its peers' addresses there, and dials them
+/// after a restart.
 #[allow(clippy::too_many_arguments, reason = "each is a different thing the embedding node owns")]
 pub fn spawn(
-    config: P2pConfig,
-    network_name: &str,
-    chain_id: u64,
-    keypair: Keypair,
-    identity: Arc<dyn Identity>,
-    admission: Arc<dyn Admission>,
-    events: mpsc::Sender<Event>,
-    shutdown: CancellationToken,
-) -> Result<(Network, JoinHandle<()>), P2pError> {
-    spawn_with_state(None, config, network_name, chain_id, keypair, identity, admission, events, shutdown)
-}
-
-/// Like [`spawn`]. With a `state_dir`, the node saves its peers' addresses there, and dials them after a restart.
-#[allow(clippy::too_many_arguments, reason = "each is a different thing the embedding node owns")]
-pub fn spawn_with_state(
     state_dir: Option<&Path>,
     config: P2pConfig,
     network_name: &str,
@@ -224,7 +210,7 @@ fn listening_swarm(config: &P2pConfig, realm: &Realm, keypair: Keypair) -> Resul
             "p2p.max_peers_per_operator is 1, so copies of an operator cannot detect each other through this node"
         );
     }
-    // Not an error: earlier releases started like this, and the node can still dial.
+    // Not an error: the node can still dial.
     for address in config.listen.iter().filter(|address| host::is_in_use(address)) {
         tracing::warn!(
             "p2p.listen: {address} is already in use, so peers may reach the other process; choose a free port"

@@ -10,7 +10,7 @@ fn behind_nat(key: u8, bootstrap: &Node) -> (Network, CancellationToken) {
     let stop = CancellationToken::new();
     let keypair = Keypair::generate_ed25519();
     let (network, _) =
-        spawn(config, "test", 7, keypair, Arc::new(Key(key)), Arc::new(Below100), events, stop.clone()).unwrap();
+        spawn(None, config, "test", 7, keypair, Arc::new(Key(key)), Arc::new(Below100), events, stop.clone()).unwrap();
     (network, stop)
 }
 

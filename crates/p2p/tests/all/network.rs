@@ -9,7 +9,6 @@ use ditto_core::telemetry::measured;
 use ditto_p2p::{
     Acceptance, Admission, Claim, ClaimKind, Event, Identity, Keypair, Multiaddr, Network, OthersRules, P2pConfig,
     PublishError, Refusal, Role, SendError, Topic, Transport, VoteReceipt, VoteRefusal, rules_of_bootstrap, spawn,
-    spawn_with_state,
 };
 use ditto_protocol::wire::MAX_VOTE_BYTES;
 use tokio::sync::mpsc;
@@ -98,7 +97,8 @@ async fn start_holding(
     let (sender, events) = mpsc::channel(events);
     let (stop, wanted) = (CancellationToken::new(), config.listen.len());
     let set: Arc<dyn Admission> = Arc::clone(set) as _;
-    let (network, task) = spawn(config, name, 31337, keypair, Arc::new(Key(key)), set, sender, stop.clone()).unwrap();
+    let (network, task) =
+        spawn(None, config, name, 31337, keypair, Arc::new(Key(key)), set, sender, stop.clone()).unwrap();
     let mut listening = network.watch_listen_addresses();
     let addresses = tokio::time::timeout(TIMEOUT, listening.wait_for(|addresses| addresses.len() == wanted)).await;
     let addresses = addresses.expect("the node listens").unwrap().to_vec();
@@ -239,7 +239,7 @@ async fn a_copy_of_an_operator_meets_the_original() {
     }
 }
 
-/// The aggregator and earlier releases do not know the topic.
+/// The aggregator does not subscribe to the topic.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn internal_votes_reach_only_subscribers() {
     let set = Set::of(&[1, 2, 3]);
@@ -499,18 +499,9 @@ fn start_in(directory: &Path, config: &P2pConfig, key: u8, set: &Arc<Set>) -> No
     let stop = CancellationToken::new();
     let keypair = Keypair::generate_ed25519();
     let identity = Arc::new(Key(key));
-    let (network, task) = spawn_with_state(
-        Some(directory),
-        config.clone(),
-        "test",
-        31337,
-        keypair,
-        identity,
-        set.clone(),
-        sender,
-        stop.clone(),
-    )
-    .unwrap();
+    let (network, task) =
+        spawn(Some(directory), config.clone(), "test", 31337, keypair, identity, set.clone(), sender, stop.clone())
+            .unwrap();
     Node { network, events, addresses: config.listen.clone(), stop, task: Some(task) }
 }
 

@@ -13,7 +13,7 @@ use ditto_protocol::operators::{Member, OperatorSet};
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::proposal::{Malformed, ProposedBatch};
 use ditto_protocol::task::Task;
-use ditto_protocol::wire::{Offer, Split, VERSION, Vote, WireError, decode_batch, encode_batch};
+use ditto_protocol::wire::{Split, VERSION, Vote, WireError, decode_batch, encode_batch};
 
 /// A decoded message: its fields, our encoding, and the signed digest, if its signature is checked.
 type Read = (Value, Vec<u8>, Option<B256>);
@@ -161,14 +161,6 @@ impl Vectors {
                 let digest = Split::digest(&self.domain, split.batch, split.round, &split.vectors);
                 (fields, split.encode()?, Some(digest))
             }
-            "offer" => {
-                let offer = Offer::decode(message)?;
-                let fields = json!({
-                    "slot": number(offer.slot), "set_id": number(offer.set_id), "member": number(offer.member),
-                    "quota": number(offer.quota),
-                });
-                (fields, offer.encode(), None)
-            }
             "claim" => self.read_claim(message).ok_or_else(none)?,
             "question" => {
                 let again = fuzz_api::question(message).ok_or_else(none)?;
@@ -243,7 +235,7 @@ fn every_message_matches_the_encoding_of_other_implementations() {
             }
         }
     }
-    assert_eq!(seen.len(), 7 * 2 + 2, "seven message types, sound and unsound, and two answers: {seen:?}");
+    assert_eq!(seen.len(), 6 * 2 + 2, "six message types, sound and unsound, and two answers: {seen:?}");
 }
 
 /// Votes sign the terms and the occurrence of each task. If a relay could change them, honest votes would look

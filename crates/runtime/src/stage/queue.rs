@@ -288,14 +288,6 @@ impl<T: Send> Probe for Queue<T> {
     }
 }
 
-impl<T> Refused<T> {
-    pub fn into_item(self) -> T {
-        match self {
-            Self::Full(item) | Self::Expired(item) | Self::Closed(item) => item,
-        }
-    }
-}
-
 // Written by hand, because items need not implement `Debug`.
 impl<T> fmt::Debug for Refused<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -13,6 +13,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{ChainConfig, ContractsConfig, Request, Rpc};
 use ditto_protocol::bls::{Purpose, SecretKey, possession_digest};
 use ditto_protocol::consent::{Proposal, SigningDomain};
+use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{ProposedBatch, hash_batch, hash_batches, hash_pins};
 use ditto_protocol::task::{ConsentTerms, Occurrence, Task};
@@ -81,12 +82,6 @@ pub fn bytecode(artifact: &str) -> Bytes {
     serde_json::from_value(value["bytecode"].clone()).unwrap()
 }
 
-/// A contract of the first deployment.
-fn released(name: &str) -> Bytes {
-    let all: serde_json::Value = serde_json::from_str(include_str!("first_deployment.json")).unwrap();
-    serde_json::from_value(all[name].clone()).unwrap()
-}
-
 pub fn session_key() -> Address {
     Address::repeat_byte(0x5e)
 }
@@ -97,14 +92,11 @@ pub struct Rules {
     pub validity_slots: u64,
     /// Seconds after a slot's start from which others than the aggregator may submit.
     pub deadline: u32,
-    /// Whether to use the contracts of the first deployment, which networks still use, instead of the present
-    /// source.
-    pub first_deployment: bool,
 }
 
 impl Default for Rules {
     fn default() -> Self {
-        Self { validity_slots: 3, deadline: 60, first_deployment: false }
+        Self { validity_slots: 3, deadline: 60 }
     }
 }
 
@@ -127,11 +119,12 @@ impl Chain {
         let owner = owner[0];
         let submitter = PrivateKeySigner::random();
         let genesis = now_ms() / 1000 - 1_000;
-        let network: NetworkConfig = serde_json::from_value(json!({
+        let mut network: NetworkConfig = serde_json::from_value(json!({
             "name": "test", "target_chain": CHAIN, "genesis_seconds": genesis, "slot_seconds": SLOT_SECONDS,
             "aggregator": submitter.address(), "set_settles_blocks": 4, "validity_slots": rules.validity_slots,
         }))
         .unwrap();
+        EditionStarts::since(0).configure(&mut network);
         let zero = Address::ZERO;
         let mut chain = Self {
             anvil,
@@ -214,21 +207,16 @@ impl Chain {
     }
 
     async fn deploy(&mut self, owner: Address, rules: Rules) {
-        let code = |name: &str, current: &Bytes| if rules.first_deployment { released(name) } else { current.clone() };
         // At any address, because only the code matters, and nothing here uses the canonical address.
         let entry_point = self.create(owner, &npm::account_abstraction("EntryPoint").unwrap(), Vec::new()).await;
-        let obls = self.create(owner, &code("OBLS", &OBLS::BYTECODE), (owner, 600u64).abi_encode_params()).await;
+        let obls = self.create(owner, &OBLS::BYTECODE, (owner, 600u64).abi_encode_params()).await;
         let nonce = self.nonce(owner).await;
         let (module, center) = (owner.create(nonce + 1), owner.create(nonce + 2));
-        let hook = self
-            .create(owner, &code("DittoHook", &DittoHook::BYTECODE), (entry_point, center, module).abi_encode_params())
-            .await;
-        self.create(owner, &code("DittoValidatorModule", &DittoValidatorModule::BYTECODE), (hook,).abi_encode_params())
-            .await;
+        let hook = self.create(owner, &DittoHook::BYTECODE, (entry_point, center, module).abi_encode_params()).await;
+        self.create(owner, &DittoValidatorModule::BYTECODE, (hook,).abi_encode_params()).await;
         let arguments =
             (owner, obls, hook, entry_point, self.network.genesis_seconds, 2u32, rules.deadline).abi_encode_params();
-        let attestation_center = code("AttestationCenter", &AttestationCenter::BYTECODE);
-        assert_eq!(self.create(owner, &attestation_center, arguments).await, center);
+        assert_eq!(self.create(owner, &AttestationCenter::BYTECODE, arguments).await, center);
         self.contracts = ContractsConfig {
             attestation_center: center,
             obls,
@@ -239,11 +227,9 @@ impl Chain {
         };
         self.cap_attesters(owner, 0).await;
         self.send(owner, obls, OBLS::setPowerSourceCall { powerSource_: owner }.abi_encode(), 0).await;
-        if !rules.first_deployment {
-            // By default, sets and easier rules wait for a day.
-            let at_once = OBLS::setSettleSecondsCall { settleSeconds_: 0 };
-            self.send(owner, obls, at_once.abi_encode(), 0).await;
-        }
+        // By default, sets and easier rules wait for a day.
+        let at_once = OBLS::setSettleSecondsCall { settleSeconds_: 0 };
+        self.send(owner, obls, at_once.abi_encode(), 0).await;
         let counter = bytecode(include_str!("../../../../abi/OccurrenceCounter.json"));
         self.counter = self.create(owner, &counter, Vec::new()).await;
         self.mischief = self.create(owner, &bytecode(include_str!("../../../../abi/Mischief.json")), Vec::new()).await;
