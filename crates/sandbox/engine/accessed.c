@@ -4,7 +4,7 @@
  * access and which no script can tell from a plain one. The fields are converted to that kind, so one that is still unfilled
  * at the end was never read. */
 
-/* More than any edition's `ctx` has. With more fields, every run counts as having read one. */
+/* More than `ctx` has. With more fields, every run counts as having read one. */
 #define MOST_FIELDS 12
 
 static struct {
@@ -14,7 +14,7 @@ static struct {
     JSModuleDef values[MOST_FIELDS];
 } watched;
 
-/* Fields that depend only on the workflow. Any other name is watched, including those of later editions. */
+/* Fields that depend only on the workflow. Any other name is watched, including those that are added later. */
 static bool is_constant(JSContext *ctx, JSAtom atom)
 {
     static const char *const constants[] = { "workflow", "account", "args", "log", "chain" };

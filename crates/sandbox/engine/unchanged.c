@@ -197,7 +197,7 @@ static bool follow(JSContext *ctx, JSObject *object)
     return found;
 }
 
-/* Collects the built-ins that sdk/1/lockdown.js leaves mutable: new global names, and a few methods of the roots. */
+/* Collects the built-ins that sdk/lockdown.js leaves mutable: new global names, and a few methods of the roots. */
 static bool find_built_ins(JSContext *ctx)
 {
     JSObject *global = JS_VALUE_GET_OBJ(ctx->global_obj);

@@ -8,7 +8,7 @@ use rustix::{
 };
 
 use crate::{
-    engine::{Answer, Compiled, Engine, Port},
+    engine::{Answer, Compiled, Engine, Port, compile_module},
     frame::Decoder,
     job::ReadAnswer,
     message::{self, JobHead},
@@ -35,7 +35,7 @@ pub(crate) fn run(mut engine: Engine, socket: OwnedFd) -> ! {
     match String::from_utf8(code.to_vec()) {
         Ok(source) => {
             let javascript = cached.map(Ok).unwrap_or_else(|| {
-                let javascript = engine.transpile(&source, head.limits.code_nesting)?;
+                let javascript = compile_module(&source, head.limits.code_nesting)?;
                 // Sent before any of it runs, so that it cannot depend on the run's input.
                 let fits = javascript.len() < message::javascript_bound(source.len());
                 message::write_javascript(&mut wire.unsent, if fits { &javascript } else { "" });

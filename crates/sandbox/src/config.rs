@@ -2,9 +2,9 @@
 
 use std::{collections::BTreeMap, path::PathBuf};
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::IgnoredAny};
 
-use crate::{edition::Edition, limits::Limits};
+use crate::limits::Limits;
 
 /// Stricter limits of one workflow: each given value replaces the general one if it is smaller, and is otherwise
 /// ignored.
@@ -82,8 +82,10 @@ pub struct SandboxConfig {
     /// The zygote's executable: it must call [`crate::enter_if_zygote`] first in `main`. Default: this executable.
     /// Tests use a small helper.
     pub program: Option<PathBuf>,
-    /// Other executables for single editions of the SDK, for releases whose engine cannot run an earlier edition.
-    pub programs: BTreeMap<Edition, PathBuf>,
+    /// Ignored. Files from `config show` of release 1.0.0-rc.3 and earlier have this key, and must load.
+    #[serde(skip_serializing)]
+    #[schemars(skip)]
+    pub programs: IgnoredAny,
 }
 
 impl Default for SandboxConfig {
@@ -100,7 +102,7 @@ impl Default for SandboxConfig {
             longest_wall_ms: 30_000,
             stricter: BTreeMap::new(),
             program: None,
-            programs: BTreeMap::new(),
+            programs: IgnoredAny,
         }
     }
 }
@@ -118,7 +120,10 @@ impl SandboxConfig {
 }
 
 #[cfg(test)]
+#[allow(clippy::unwrap_used)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[test]
@@ -130,6 +135,17 @@ mod tests {
         assert_eq!(config.limits_of("8"), general);
         assert_eq!(config.limits_of("7"), Limits { reads: 4, wall_ms: 200, ..general.clone() });
         assert_eq!(config.limits_of("7").times(3).wall_ms, 600);
+    }
+
+    #[test]
+    fn the_key_programs_loads_but_is_not_shown() {
+        for programs in [json!({}), json!({ "one": "/usr/lib/ditto-zygote" })] {
+            let config: SandboxConfig = serde_json::from_value(json!({ "workers": 3, "programs": programs })).unwrap();
+            assert_eq!((config.workers, &config.program), (3, &None));
+            assert_eq!(serde_json::to_value(&config).unwrap().get("programs"), None);
+        }
+        let schema = schemars::schema_for!(SandboxConfig).to_value();
+        assert_eq!(schema["properties"].get("programs"), None);
     }
 
     #[test]

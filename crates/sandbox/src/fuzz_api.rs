@@ -1,5 +1,5 @@
 //! The parts that process untrusted input, callable without a child, for the fuzz targets and for tests that
-//! impersonate a child. Not part of the public interface.
+//! impersonate a child.
 
 pub use crate::engine::fuzz_api::{sdk, too_deep};
 pub use crate::host::fuzz_api::HostRun;

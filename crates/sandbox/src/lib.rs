@@ -22,7 +22,7 @@
 //! - `engine`: deno_core on QuickJS, the removal of everything that is not deterministic, the compiler (oxc), the SDK.
 //!
 //! # Guarantees
-//! - A run is a pure function of code, engine ([`engine_id`]), input and the answers to its reads.
+//! - A run is a pure function of code, engine ([`engine_id()`]), input and the answers to its reads.
 //! - A run ends with one typed [`Outcome`], at the latest at its deadline, which the host enforces by killing the process.
 //! - Whatever a child does or sends, the host does not crash, does not wait, and does not allocate beyond the job's limits.
 //! - Every queue is bounded; [`Busy`] reports a full one.
@@ -40,7 +40,6 @@ mod engine;
 mod engine_id;
 mod fd_passing;
 mod frame;
-#[doc(hidden)]
 pub mod fuzz_api;
 mod host;
 mod message;
@@ -53,13 +52,12 @@ mod supervision;
 mod template;
 mod zygote;
 
-use ditto_sandbox_api::{edition, event, job, limits, outcome, read};
+use ditto_sandbox_api::{event, job, limits, outcome, read};
 
 pub use allocator::HostAllocator;
 pub use config::{SandboxConfig, StricterLimits};
-pub use edition::Edition;
-pub use engine::{compile_module, compile_module_of};
-pub use engine_id::{engine_id, engine_id_of, engine_id_with};
+pub use engine::compile_module;
+pub use engine_id::engine_id;
 pub use event::{Event, MAX_EVENT_BYTES, MAX_EVENTS, first_events, next_run};
 pub use host::{Busy, describe_metrics};
 pub use job::{Input, Job, ReadAnswer, ReadReply, ReadRequest, Reads};

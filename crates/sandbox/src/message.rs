@@ -6,19 +6,15 @@
 use thiserror::Error;
 
 use crate::{
-    edition::Edition,
     event, frame,
     job::Input,
     limits::Limits,
     outcome::{Call, Outcome},
 };
 
-const JOB: u8 = 1;
+/// Zygotes of release 1.0.0-rc.3 and earlier refuse this tag. They have other SDKs, and `sandbox.program` could name one.
+const JOB: u8 = 6;
 const ANSWER: u8 = 2;
-/// A job of the second edition: the first one's fields, and the new ones. 3 belongs to templates.
-const JOB_TWO: u8 = 4;
-/// A job of the third edition: the second one's fields, and the additions as JSON.
-const JOB_THREE: u8 = 5;
 const READ: u8 = 1;
 const LOG: u8 = 2;
 const END: u8 = 3;
@@ -86,8 +82,8 @@ pub(crate) struct JobHead {
     pub(crate) limits: Limits,
 }
 
-/// Writes the job: the limits and the input's numbers, its texts and chains with their lengths, then the source.
-/// Uses words and bytes instead of JSON, because every run reads it.
+/// Writes the job: the limits and the input's numbers, its texts and chains with their lengths, the events, the additions,
+/// then the source. Uses words and bytes instead of JSON, because every run reads it.
 pub(crate) fn write_job(out: &mut Vec<u8>, input: &Input, limits: &Limits, code: &[u8]) {
     let mut head = Vec::new();
     let words = [
@@ -117,29 +113,17 @@ pub(crate) fn write_job(out: &mut Vec<u8>, input: &Input, limits: &Limits, code:
     for chain in &input.chains {
         head.extend_from_slice(&chain.to_le_bytes());
     }
-    match input.edition {
-        // Exactly the format of the first release, so that its zygotes can read it.
-        Edition::One => frame::write(out, JOB, &[&head, code]),
-        Edition::Two | Edition::Three => {
-            head.extend_from_slice(&input.priority_fee_wei.to_le_bytes());
-            head.push(u8::from(input.more_events));
-            event::write(&input.events, &mut head);
-            if input.edition == Edition::Two {
-                return frame::write(out, JOB_TWO, &[&head, code]);
-            }
-            let additions = serde_json::to_vec(&input.additions).unwrap_or_default();
-            frame::write(out, JOB_THREE, &[&head, &length(additions.len()), &additions, code]);
-        }
-    }
+    head.extend_from_slice(&input.priority_fee_wei.to_le_bytes());
+    head.push(u8::from(input.more_events));
+    event::write(&input.events, &mut head);
+    let additions = serde_json::to_vec(&input.additions).unwrap_or_default();
+    frame::write(out, JOB, &[&head, &length(additions.len()), &additions, code]);
 }
 
 pub(crate) fn read_job(tag: u8, payload: &[u8]) -> Option<(JobHead, &[u8])> {
-    let edition = match tag {
-        JOB => Edition::One,
-        JOB_TWO => Edition::Two,
-        JOB_THREE => Edition::Three,
-        _ => return None,
-    };
+    if tag != JOB {
+        return None;
+    }
     let mut rest = payload;
     let mut words = [0u64; 12];
     for word in &mut words {
@@ -167,7 +151,12 @@ pub(crate) fn read_job(tag: u8, payload: &[u8]) -> Option<(JobHead, &[u8])> {
     let chains = u32::from_le_bytes(take(&mut rest)?) as usize;
     let (chains, mut code) = rest.split_at_checked(chains.checked_mul(8)?)?;
     let chains = chains.as_chunks::<8>().0.iter().map(|chain| u64::from_le_bytes(*chain)).collect();
-    let mut input = Input {
+    let priority_fee_wei = u64::from_le_bytes(take(&mut code)?);
+    let more_events = take(&mut code)? != [0];
+    let events = event::read(&mut code)?;
+    let length = u32::from_le_bytes(take(&mut code)?) as usize;
+    let additions = serde_json::from_slice(code.split_off(..length)?).ok()?;
+    let input = Input {
         workflow,
         occurrence,
         account,
@@ -176,18 +165,11 @@ pub(crate) fn read_job(tag: u8, payload: &[u8]) -> Option<(JobHead, &[u8])> {
         seed,
         args_json,
         chains,
-        edition,
-        ..Input::default()
+        events,
+        more_events,
+        priority_fee_wei,
+        additions,
     };
-    if edition >= Edition::Two {
-        input.priority_fee_wei = u64::from_le_bytes(take(&mut code)?);
-        input.more_events = take(&mut code)? != [0];
-        input.events = event::read(&mut code)?;
-    }
-    if edition >= Edition::Three {
-        let length = u32::from_le_bytes(take(&mut code)?) as usize;
-        input.additions = serde_json::from_slice(code.split_off(..length)?).ok()?;
-    }
     let limits = Limits {
         wall_ms,
         memory_bytes,
@@ -367,10 +349,10 @@ fn calls(mut body: &[u8], limit: usize) -> Result<Vec<Call>, MessageError> {
 }
 
 /// Decodes an empty job, which faults in the decoder's code pages before the fork, so that no run pays for that.
-pub(crate) fn rehearse(edition: Edition) {
+pub(crate) fn rehearse() {
     let mut job = Vec::new();
     let mut decoder = frame::Decoder::new(usize::MAX);
-    write_job(&mut job, &Input { edition, ..Input::default() }, &Limits::default(), &[]);
+    write_job(&mut job, &Input::default(), &Limits::default(), &[]);
     decoder.push(&job);
     std::hint::black_box(decoder.next().ok().flatten().and_then(|(tag, payload)| read_job(tag, payload)));
 }

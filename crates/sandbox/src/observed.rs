@@ -7,6 +7,6 @@ pub enum Observed {
     /// and the answers to its reads. With the same of those, it returns nothing in any slot. The priority fee is only
     /// visible together with a read of the pinned block.
     ReadsOnly,
-    /// Any other run, including all of the first SDK.
+    /// Any other run.
     Slot,
 }

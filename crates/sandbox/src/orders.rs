@@ -20,10 +20,8 @@ pub(crate) struct Fork {
 /// Zygote to worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Notice {
-    /// The engine is loaded, with this edition of the SDK.
-    Ready {
-        edition: u64,
-    },
+    /// The engine is loaded.
+    Ready,
     /// The child runs; the message includes its pidfd.
     Forked {
         token: u64,
@@ -76,7 +74,7 @@ impl Notice {
         // The first word contains the kind, and above it a pid or errno.
         let kind = |kind: u64, detail: u32| kind | u64::from(detail) << 32;
         encode_words(match self {
-            Notice::Ready { edition } => [kind(0, 0), edition, 0, 0],
+            Notice::Ready => [kind(0, 0), 0, 0, 0],
             Notice::Forked { token, pid } => [kind(1, pid), token, 0, 0],
             Notice::ForkFailed { token, errno } => [kind(2, errno), token, 0, 0],
             Notice::Reaped { token, cpu_us, peak_bytes } => [kind(3, 0), token, cpu_us, peak_bytes],
@@ -88,7 +86,7 @@ impl Notice {
         let [first, token, cpu_us, peak_bytes] = decode_words::<4>(bytes)?;
         let detail = (first >> 32) as u32;
         Some(match first & 0xffff_ffff {
-            0 => Notice::Ready { edition: token },
+            0 => Notice::Ready,
             1 => Notice::Forked { token, pid: detail },
             2 => Notice::ForkFailed { token, errno: detail },
             3 => Notice::Reaped { token, cpu_us, peak_bytes },
@@ -126,7 +124,7 @@ mod tests {
             assert_eq!(Order::from_bytes(&order.to_bytes()), Some(order));
         }
         for notice in [
-            Notice::Ready { edition: 2 },
+            Notice::Ready,
             Notice::Forked { token: 1, pid: u32::MAX },
             Notice::ForkFailed { token: 1, errno: 11 },
             Notice::Reaped { token: 1, cpu_us: 2, peak_bytes: 3 },

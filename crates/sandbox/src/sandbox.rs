@@ -1,20 +1,12 @@
 //! The public handle of the sandbox.
 
-use std::{
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
-    time::{Duration, Instant},
-};
+use std::{sync::Arc, time::Duration};
 
 use crossbeam_channel::bounded;
-use parking_lot::Mutex;
 use thiserror::Error;
 
 use crate::{
     config::SandboxConfig,
-    edition::Edition,
     host::{Busy, Pool, Queued},
     job::{Job, Reads},
     limits::Limits,
@@ -36,9 +28,6 @@ pub enum SandboxError {
 }
 
 /// A running sandbox. Clones share it. When the last one is dropped, it stops after reporting every accepted job.
-///
-/// Each edition of the SDK has its own workers. Those of the first edition start with the sandbox, the others with
-/// their first job or [`Sandbox::ready`]. Workers that were idle for long end if another edition has jobs.
 #[derive(Clone)]
 pub struct Sandbox {
     shared: Arc<Shared>,
@@ -46,21 +35,14 @@ pub struct Sandbox {
 
 struct Shared {
     config: SandboxConfig,
-    /// At most one for each edition.
-    pools: Mutex<Vec<Arc<Pool>>>,
-    stopped: AtomicBool,
+    pool: Pool,
 }
 
 impl Sandbox {
     /// Starts the workers, and waits until every zygote has loaded the engine.
     pub fn start(config: SandboxConfig) -> Result<Sandbox, SandboxError> {
-        Sandbox::start_with(Edition::One, config)
-    }
-
-    /// The same with the workers of another edition, if that one is in effect.
-    pub fn start_with(edition: Edition, config: SandboxConfig) -> Result<Sandbox, SandboxError> {
         config.check()?;
-        let (pool, ready) = Pool::start(edition, &config)?;
+        let (pool, ready) = Pool::start(&config)?;
         let patience = Duration::from_millis(config.zygote_patience_ms) + Duration::from_secs(1);
         for _ in 0..config.workers {
             match ready.recv_timeout(patience) {
@@ -69,14 +51,7 @@ impl Sandbox {
                 Err(_) => return Err(SandboxError::Zygote { why: "did not answer".into() }),
             }
         }
-        let pools = Mutex::new(vec![Arc::new(pool)]);
-        let stopped = AtomicBool::new(false);
-        Ok(Sandbox { shared: Arc::new(Shared { config, pools, stopped }) })
-    }
-
-    /// Starts an edition's workers if there are none, without waiting. Call it before the edition's first job.
-    pub fn ready(&self, edition: Edition) {
-        self.shared.pool(edition);
+        Ok(Sandbox { shared: Arc::new(Shared { config, pool }) })
     }
 
     /// The limits of a performer's run of this workflow, by id (decimal): the general ones, or stricter values.
@@ -96,8 +71,7 @@ impl Sandbox {
         reads: Arc<dyn Reads>,
         done: Box<dyn FnOnce(Report, Observed) + Send>,
     ) -> Result<(), Busy> {
-        let pool = self.shared.pool(job.input.edition).ok_or(Busy)?;
-        pool.submit(Queued { job, reads, done, lost: 0 })
+        self.shared.pool.submit(Queued { job, reads, done, lost: 0 })
     }
 
     /// Runs a job and waits for it. For tests and tools: it retries while the queue is full.
@@ -125,59 +99,8 @@ impl Sandbox {
 
     /// Accepts no more jobs, waits until every accepted job is reported, and ends zygotes and threads.
     pub fn shutdown(self) {
-        for pool in self.shared.stop() {
-            pool.join();
-        }
-    }
-}
-
-impl Shared {
-    /// The workers of this edition, started if there are none. `None` when the sandbox is stopping, or they cannot
-    /// start.
-    fn pool(&self, edition: Edition) -> Option<Arc<Pool>> {
-        let mut pools = self.pools.lock();
-        if self.stopped.load(Ordering::Relaxed) {
-            return None;
-        }
-        let now = Instant::now();
-        let pool = match pools.iter().find(|pool| pool.edition == edition) {
-            Some(pool) => pool.clone(),
-            None => match Pool::start(edition, &self.config) {
-                Ok((pool, _)) => {
-                    let pool = Arc::new(pool);
-                    pools.push(pool.clone());
-                    pool
-                }
-                Err(error) => {
-                    tracing::error!(%error, ?edition, "cannot start the sandbox's workers");
-                    return None;
-                }
-            },
-        };
-        pool.used(now);
-        pools.retain(|other| {
-            let stays = other.edition == edition || !other.idle(now);
-            if !stays {
-                other.stop();
-            }
-            stays
-        });
-        Some(pool)
-    }
-
-    fn stop(&self) -> Vec<Arc<Pool>> {
-        let mut pools = self.pools.lock();
-        self.stopped.store(true, Ordering::Relaxed);
-        for pool in pools.iter() {
-            pool.stop();
-        }
-        std::mem::take(&mut pools)
-    }
-}
-
-impl Drop for Shared {
-    fn drop(&mut self) {
-        self.stop();
+        self.shared.pool.stop();
+        self.shared.pool.join();
     }
 }
 

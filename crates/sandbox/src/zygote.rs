@@ -15,7 +15,6 @@ use thiserror::Error;
 use crate::{
     child,
     confine::{self, ChildLimits, ConfineError, Filters},
-    edition::Edition,
     engine::{Engine, EngineError},
     fd_passing,
     orders::{Notice, ORDER_BYTES, Order},
@@ -26,8 +25,6 @@ use crate::{
 /// bytes.
 pub(crate) const MARKER: &str = "--ditto-sandbox-zygote";
 pub(crate) const CEILING: &str = "DITTO_SANDBOX_ZYGOTE";
-/// The number of the SDK's edition; the first one if it is not set.
-pub(crate) const EDITION: &str = "DITTO_SANDBOX_EDITION";
 
 /// Address space in addition to the zygote's own and twice the JavaScript heap: for heap fragmentation
 /// (`SPARE_HEAP`), the engine's headroom, the compiler and the stack. Enough that the kernel never refuses memory
@@ -42,8 +39,6 @@ const USUAL_CHILDREN: usize = 1_024;
 enum ZygoteError {
     #[error("{CEILING} is not a number of bytes")]
     Ceiling,
-    #[error("{EDITION} is not the number of an edition that this executable has")]
-    Edition,
     #[error("{0} threads run; enter_if_zygote must be called first thing in main")]
     Threads(usize),
     #[error(transparent)]
@@ -61,14 +56,8 @@ pub fn enter_if_zygote() {
         return;
     }
     let Some(ceiling) = std::env::var_os(CEILING) else { return };
-    let number = |text: &std::ffi::OsStr| text.to_str().and_then(|text| text.parse().ok());
-    let edition =
-        std::env::var_os(EDITION).map_or(Some(Edition::One), |text| number(&text).and_then(Edition::numbered));
-    let result = match (number(&ceiling), edition) {
-        (Some(ceiling), Some(edition)) => serve(edition, ceiling),
-        (None, _) => Err(ZygoteError::Ceiling),
-        (_, None) => Err(ZygoteError::Edition),
-    };
+    let ceiling = ceiling.to_str().and_then(|text| text.parse().ok());
+    let result = ceiling.ok_or(ZygoteError::Ceiling).and_then(serve);
     // The worker is gone (a normal end), or the start failed: the worker shows the last line of this in its error.
     if let Err(error) = result {
         eprintln!("ditto-sandbox zygote: {error}");
@@ -103,14 +92,14 @@ fn lower_priority() {
     unsafe { libc::nice(NICE) };
 }
 
-fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
+fn serve(memory_ceiling: u64) -> Result<(), ZygoteError> {
     let call = |what| move |error: rustix::io::Errno| ZygoteError::Call(what, error.into());
     // SAFETY: requests a signal for the death of the worker's thread; accesses no memory.
     unsafe { libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL as libc::c_ulong, 0, 0, 0) };
     lower_priority();
     // Allocated before the engine's large pages, because a write after a fork would split one.
     let mut children: Vec<Child> = Vec::with_capacity(USUAL_CHILDREN);
-    let engine = Engine::new(edition, memory_ceiling)?;
+    let engine = Engine::new(memory_ceiling)?;
     // From here on a panic must neither unwind into the engine's frames nor print from a confined child.
     std::panic::set_hook(Box::new(|_| {
         // SAFETY: ends this process at once.
@@ -130,7 +119,7 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
     let control = control.as_fd();
     // SAFETY: takes nothing, cannot fail.
     let own_pid = unsafe { libc::getpid() };
-    fd_passing::send(control, &Notice::Ready { edition: edition.number() }.to_bytes(), None).map_err(call("send"))?;
+    fd_passing::send(control, &Notice::Ready.to_bytes(), None).map_err(call("send"))?;
 
     loop {
         let mut polled = [PollFd::new(&control, PollFlags::IN), PollFd::new(&deaths, PollFlags::IN)];

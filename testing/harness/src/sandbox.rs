@@ -1,42 +1,28 @@
-//! Shared by the integration tests: a sandbox with the helper zygote, inputs, and readers.
+//! Shared by the sandbox's integration tests: inputs, jobs, and readers.
 
-use std::collections::BTreeMap;
-use std::sync::{Arc, LazyLock, Mutex, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
-use ditto_sandbox::{
-    Edition, Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
-};
+use ditto_sandbox::{Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report};
 use serde_json::json;
 
 pub const CHAIN: u64 = 31337;
 /// Longer than any run takes on any machine: a host that has not answered by then hangs.
 pub const TIMEOUT: Duration = ditto_testing::PATIENCE;
 
-/// Every edition of the SDK. A zygote finds its edition by number too, so none that can run is missing.
-pub fn editions() -> impl Iterator<Item = Edition> {
-    (0..=u8::MAX.into()).filter_map(Edition::numbered)
+/// Whether a run has state, feeds and handled items. The SDK drives the two kinds of run in different ways.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Additions {
+    Without,
+    With,
 }
 
-/// One way in which an edition of the SDK drives a run.
-#[derive(Clone, Copy, Debug)]
-pub struct Sdk {
-    pub edition: Edition,
-    /// Whether the run has state, feeds and handled items. The third edition leaves other runs to the second's driver.
-    pub has_additions: bool,
-}
+impl Additions {
+    pub const ALL: [Self; 2] = [Self::Without, Self::With];
 
-impl Sdk {
-    pub fn all() -> Vec<Self> {
-        let plain = editions().map(|edition| Self { edition, has_additions: false });
-        let later = editions().filter(|edition| *edition >= Edition::Three);
-        plain.chain(later.map(|edition| Self { edition, has_additions: true })).collect()
-    }
-
-    /// The input for this SDK. Its state is given, so the run makes no further read.
-    pub fn input(self, input: Input) -> Input {
-        let mut input = Input { edition: self.edition, ..input };
-        if self.has_additions {
+    /// The input for this kind of run. Its state is given, so the run makes no further read.
+    pub fn input(self, mut input: Input) -> Input {
+        if self == Self::With {
             let registry = "0x2222222222222222222222222222222222222222";
             let key = "0x3333333333333333333333333333333333333333";
             let state = json!({ "chain": CHAIN.to_string(), "registry": registry, "sessionKey": key, "bytes": "0x" });
@@ -46,23 +32,6 @@ impl Sdk {
         }
         input
     }
-}
-
-/// For the tests of `ditto-sandbox`: cargo builds that package's `ditto-zygote` into the directory above them.
-pub fn config(workers: usize) -> SandboxConfig {
-    let program = std::env::current_exe().unwrap().parent().unwrap().with_file_name("ditto-zygote");
-    SandboxConfig { workers, program: Some(program), ..SandboxConfig::default() }
-}
-
-/// A sandbox for all runs of a test that have nothing to do with each other, because starting one costs more than a run.
-pub fn shared(edition: Edition) -> &'static Sandbox {
-    static SHARED: LazyLock<BTreeMap<Edition, OnceLock<Sandbox>>> =
-        LazyLock::new(|| editions().map(|edition| (edition, OnceLock::new())).collect());
-    SHARED[&edition].get_or_init(|| Sandbox::start_with(edition, config(1)).expect("the sandbox starts"))
-}
-
-pub fn sandbox(workers: usize) -> Sandbox {
-    Sandbox::start(config(workers)).expect("the sandbox starts")
 }
 
 pub fn input(args: &str) -> Input {

@@ -1,7 +1,7 @@
 //! Measures runs of the sandbox: how many per second, how much memory, how long after a deadline.
 
 use std::{
-    path::PathBuf,
+    path::Path,
     sync::{Arc, Mutex, mpsc},
     time::{Duration, Instant},
 };
@@ -20,12 +20,9 @@ const WARM: usize = 200;
 pub const IN_MEMORY: usize = 100;
 pub const DEADLINE_MS: u64 = 100;
 
-pub fn target() -> PathBuf {
-    // The bench runs in its package's directory, wherever the target directory is.
-    let here = std::env::current_exe().unwrap();
-    let deps = here.ancestors().find(|path| path.ends_with("deps"));
-    let target = deps.and_then(|deps| deps.parent()?.parent()).map_or_else(|| "../../target".into(), PathBuf::from);
-    std::path::absolute(target).unwrap()
+/// Cargo's target directory. The bench runs in its package's directory, wherever that one is.
+pub fn target() -> &'static Path {
+    Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap()
 }
 
 pub struct Speed {

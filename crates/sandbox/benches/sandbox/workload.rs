@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use ditto_sandbox::{Edition, Input, Job, Limits, ReadAnswer, ReadReply, ReadRequest, Reads};
+use ditto_sandbox::{Input, Job, Limits, ReadAnswer, ReadReply, ReadRequest, Reads};
 
 pub const DENSE: &str = include_str!("dense.ts");
 pub const ACCOUNT: &str = "0x1111111111111111111111111111111111111111";
@@ -70,7 +70,7 @@ pub fn unseen(number: u64) -> Arc<[u8]> {
 const TRANSFER: &str = include_str!("../../../../workflows/examples/recurring-transfer.ts");
 const REBALANCE: &str = include_str!("../../../../workflows/examples/threshold-rebalance.ts");
 
-/// Examples with one read and two encoded calls each, in the current edition.
+/// Examples with one read and two encoded calls each.
 pub fn examples() -> [Job; 2] {
     let transfer = format!(r#"{{"chainId":1,"token":"{POOL}","to":"{MANAGER}","amount":"1000","counter":"{ORACLE}"}}"#);
     let rebalance = format!(
@@ -78,7 +78,7 @@ pub fn examples() -> [Job; 2] {
     );
     [(TRANSFER, transfer), (REBALANCE, rebalance)].map(|(code, args_json)| {
         let job = job(code.as_bytes().into());
-        let input = Input { args_json, edition: Edition::Two, ..job.input };
+        let input = Input { args_json, ..job.input };
         Job { input, ..job }
     })
 }

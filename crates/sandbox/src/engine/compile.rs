@@ -11,7 +11,6 @@ use oxc::semantic::SemanticBuilder;
 use oxc::span::{SourceType, Span};
 use oxc::transformer::{TransformOptions, Transformer};
 
-use crate::edition::Edition;
 use crate::engine::compile_error::{CompileError, line_of};
 use crate::engine::{WORKFLOW_FILE, holdings, imports};
 use crate::outcome::Outcome;
@@ -39,27 +38,27 @@ impl Compiled {
 }
 
 /// Returns JavaScript for the engine, or the outcome of every run.
-pub(super) fn compile(edition: Edition, source: &str, brackets: u32) -> Result<Compiled, Outcome> {
+pub(super) fn compile(source: &str, brackets: u32) -> Result<Compiled, Outcome> {
     if ditto_sandbox_api::nests_deeper(source, brackets) {
         return Err(CompileError::TooDeep.outcome(source));
     }
-    generate(edition, source, None).map_err(|error| error.outcome(source))
+    generate(source, None).map_err(|error| error.outcome(source))
 }
 
 /// Compiles a source of our own, so that every fork inherits what the first compilation prepares: tables, and the
 /// libraries' detection of processor features, which is slow in a virtual machine.
-pub(super) fn rehearse(edition: Edition) {
+pub(super) fn rehearse() {
     let source = "import { defineWorkflow } from \"@ditto/workflow\";\nenum A { B = 1 }\nexport default defineWorkflow({ async run(ctx: unknown): Promise<string> { return `${A.B}${/x/.test(\"x\")}`; } });\n";
-    compile(edition, source, 64).ok();
+    compile(source, 64).ok();
 }
 
 /// The author's line (from 1) for a position (line and column from 1) in the JavaScript that `compile` returned.
 /// Compiles again, this time with a source map, because only failing runs need one.
-pub(super) fn original_line(edition: Edition, source: &str, line: u32, column: u32) -> Option<u32> {
+pub(super) fn original_line(source: &str, line: u32, column: u32) -> Option<u32> {
     let mut found = None;
     let mut look =
         |map: &dyn Fn(u32, u32) -> Option<u32>| found = map(line.saturating_sub(1), column.saturating_sub(1));
-    generate(edition, source, Some(&mut look)).ok()?;
+    generate(source, Some(&mut look)).ok()?;
     found.map(|line| line + 1)
 }
 
@@ -88,7 +87,7 @@ pub(super) fn regular_expressions(source: &str) -> Vec<RegularExpression> {
 
 type Look<'l> = &'l mut dyn FnMut(&dyn Fn(u32, u32) -> Option<u32>);
 
-fn generate(edition: Edition, source: &str, look: Option<Look<'_>>) -> Result<Compiled, CompileError> {
+fn generate(source: &str, look: Option<Look<'_>>) -> Result<Compiled, CompileError> {
     let allocator = Allocator::default();
     let parsed = Parser::new(&allocator, source, SourceType::ts()).parse();
     if let Some(problem) = parsed.diagnostics.first() {
@@ -109,14 +108,14 @@ fn generate(edition: Edition, source: &str, look: Option<Look<'_>>) -> Result<Co
     if let Some(problem) = analysed.diagnostics.first() {
         return Err(refused(&problem.message, problem.labels.first().map(|label| label.offset())));
     }
-    imports::check_namespaces(edition, &program, &analysed.semantic)?;
+    imports::check_namespaces(&program, &analysed.semantic)?;
     let path = Path::new(WORKFLOW_FILE);
     let transformed = Transformer::new(&allocator, path, &TransformOptions::default())
         .build_with_scoping(analysed.semantic.into_scoping(), &mut program);
     if let Some(problem) = transformed.diagnostics.first() {
         return Err(refused(&problem.message, problem.labels.first().map(|label| label.offset())));
     }
-    imports::check_named(edition, &program)?;
+    imports::check_named(&program)?;
     let options = CodegenOptions {
         source_map_path: look.is_some().then(|| path.to_path_buf()),
         comments: CommentOptions::disabled(),
@@ -149,16 +148,16 @@ mod tests {
     fn strips_types_and_keeps_the_lines() {
         let source = "import { type Hex, keccak256 } from \"viem\";\n\ninterface A {\n  a: string;\n}\n\nexport default {\n  run() {\n    throw new Error('x' as string);\n  },\n};\n";
         // `keccak256` is unused, so its import is removed together with the types.
-        let js = compile(Edition::One, source, 64).unwrap().javascript;
+        let js = compile(source, 64).unwrap().javascript;
         assert!(!js.contains("interface") && !js.contains("as string"));
         let (index, line) = js.lines().enumerate().find(|(_, line)| line.contains("throw")).unwrap();
         let column = line.find("throw").unwrap() as u32 + 1;
-        assert_eq!(original_line(Edition::One, source, index as u32 + 1, column), Some(9));
+        assert_eq!(original_line(source, index as u32 + 1, column), Some(9));
     }
 
     #[test]
     fn refuses_imports_with_their_names() {
-        let forbidden = |source: &str| match compile(Edition::One, source, 64) {
+        let forbidden = |source: &str| match compile(source, 64) {
             Err(Outcome::ForbiddenImport { specifier }) => specifier,
             other => panic!("{:?}", other.err()),
         };
@@ -166,12 +165,12 @@ mod tests {
         assert_eq!(forbidden("export * from './other.ts';"), "./other.ts");
         assert_eq!(forbidden("import 'https://x.y/z.js';"), "https://x.y/z.js");
         assert_eq!(forbidden("const x = await import('viem');"), "viem");
-        assert!(matches!(compile(Edition::One, "let = ;", 64), Err(Outcome::Threw { line: Some(1), .. })));
+        assert!(matches!(compile("let = ;", 64), Err(Outcome::Threw { line: Some(1), .. })));
     }
 
     #[test]
     fn a_missing_export_is_named_with_a_hint() {
-        let missing = |source: &str| match compile(Edition::One, source, 64) {
+        let missing = |source: &str| match compile(source, 64) {
             Err(Outcome::Threw { message, line }) => (message, line),
             other => panic!("{source}: {:?}", other.err()),
         };
@@ -193,13 +192,13 @@ mod tests {
         );
         // Names read from the namespace, as far as the source shows them.
         for taken in [
-            "v.toBytes('0x')",
-            "v['toBytes']('0x')",
-            "const { toBytes } = v; toBytes()",
-            "const { 'toBytes': t, ...r } = v; t(r)",
+            "v.padHex('0x')",
+            "v['padHex']('0x')",
+            "const { padHex } = v; padHex()",
+            "const { 'padHex': t, ...r } = v; t(r)",
         ] {
             let (message, line) = missing(&format!("import * as v from 'viem';\n{taken};"));
-            assert_eq!((message, line), (says("toBytes", "use fromHex(hex, \"bytes\")"), Some(2)), "{taken}");
+            assert_eq!((message, line), (says("padHex", "use pad"), Some(2)), "{taken}");
         }
         assert!(
             missing("import * as w from '@ditto/workflow'; w.defineWorkflows({})")
@@ -209,16 +208,16 @@ mod tests {
         for fine in [
             "import * as v from 'viem'; let a: v.Hex; v.keccak256('0x'); const { parseAbi, ...rest } = v; rest[a]; parseAbi",
             "import { type Nothing, type Hex } from 'viem'; import type { Client } from 'viem'; let a: Hex | Client | Nothing;",
-            "import * as v from 'viem'; { const v = {}; v.toBytes; }",
+            "import * as v from 'viem'; { const v = {}; v.padHex; }",
             "import * as v from 'viem'; type A = v.Client;",
         ] {
-            assert_eq!(compile(Edition::One, fine, 64).err(), None, "{fine}");
+            assert_eq!(compile(fine, 64).err(), None, "{fine}");
         }
     }
 
     #[test]
     fn a_module_with_inspectable_state_exports_its_top_level_names() {
-        let opened = |source: &str| compile(Edition::One, source, 64).unwrap().opened();
+        let opened = |source: &str| compile(source, 64).unwrap().opened();
         let (javascript, open) = opened("const held = 1, b: number = 2;\nexport default { run() {} };");
         assert!(open && javascript.ends_with("export { held as held_0, b as held_1 };\n"), "{javascript}");
         let (javascript, open) = opened("enum A { B }\nexport default { run() { return A; } };");
@@ -230,22 +229,17 @@ mod tests {
     #[test]
     fn bounds_nesting_before_it_parses() {
         for deep in ["(".repeat(100_000), "!".repeat(100_000), "a?".repeat(100_000), "[".repeat(100_000)] {
-            assert_eq!(compile(Edition::One, &deep, 256).err(), Some(Outcome::CodeTooLarge));
+            assert_eq!(compile(&deep, 256).err(), Some(Outcome::CodeTooLarge));
         }
     }
 
     #[test]
-    fn an_edition_has_imports_of_its_own() {
+    fn only_the_packages_of_the_sdk_can_be_imported() {
         let source = "import { erc20Abi } from 'viem'; import { base } from 'viem/chains'; erc20Abi; base;";
-        assert!(compile(Edition::Two, source, 64).is_ok());
-        assert!(matches!(compile(Edition::One, source, 64).err(), Some(Outcome::Threw { .. })));
+        assert!(compile(source, 64).is_ok());
         for own in ["ditto:native", "ditto:driver"] {
             let source = format!("import {{ raw }} from '{own}'; raw;");
-            let refused = Some(Outcome::ForbiddenImport { specifier: own.into() });
-            assert_eq!(
-                [Edition::One, Edition::Two].map(|edition| compile(edition, &source, 64).err()),
-                [refused.clone(), refused]
-            );
+            assert_eq!(compile(&source, 64).err(), Some(Outcome::ForbiddenImport { specifier: own.into() }));
         }
     }
 }

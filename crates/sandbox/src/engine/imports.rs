@@ -7,15 +7,14 @@ use oxc::ast::ast::{
 };
 use oxc::semantic::Semantic;
 
-use crate::edition::Edition;
 use crate::engine::compile_error::CompileError;
-use crate::engine::sdk::Sdk;
+use crate::engine::sdk;
 
 /// Least similarity between a missing name and a suggested one: 1 is equal, 0 has nothing in common.
 const LIKE: f64 = 0.75;
 
 /// Names of viem that the SDK has under another name, or that workflows cannot use.
-const INSTEAD: [(&[&str], &str); 12] = [
+const INSTEAD: [(&[&str], &str); 5] = [
     (
         &[
             "createPublicClient",
@@ -29,22 +28,15 @@ const INSTEAD: [(&[&str], &str); 12] = [
         ],
         "a workflow has no client: read with ctx.chain(id), and return the calls to make",
     ),
-    (&["erc20Abi", "erc721Abi", "erc4626Abi", "multicall3Abi"], "write what you call of it with parseAbi"),
-    (&["stringToHex", "bytesToHex", "boolToHex"], "use toHex"),
-    (&["toBytes", "hexToBytes", "stringToBytes"], "use fromHex(hex, \"bytes\")"),
-    (&["hexToBool"], "use fromHex(hex, \"boolean\")"),
-    (&["concatHex", "concatBytes"], "use concat"),
     (&["padHex", "padBytes"], "use pad"),
     (&["sliceHex", "sliceBytes"], "use slice"),
-    (&["toFunctionHash", "toFunctionSignature", "getFunctionSelector"], "use toFunctionSelector"),
-    (&["toEventHash", "toEventSignature", "getEventSelector"], "use toEventSelector"),
-    (&["getCreateAddress", "getCreate2Address"], "use getContractAddress"),
-    (&["parseGwei", "formatGwei"], "use parseUnits and formatUnits with 9 decimals"),
+    (&["getFunctionSelector"], "use toFunctionSelector"),
+    (&["getEventSelector"], "use toEventSelector"),
 ];
 
 /// The names that a package exports, read from its source: the SDK writes each on its own line.
-pub(super) fn exports(edition: Edition, package: &str) -> impl Iterator<Item = &'static str> {
-    let source = Sdk::of(edition).package(package).unwrap_or_default();
+fn exports(package: &str) -> impl Iterator<Item = &'static str> {
+    let source = sdk::package(package).unwrap_or_default();
     source.lines().filter_map(|line| {
         let listed = line.strip_prefix("  ").and_then(|line| line.strip_suffix(','));
         let declared = || {
@@ -58,15 +50,15 @@ pub(super) fn exports(edition: Edition, package: &str) -> impl Iterator<Item = &
     })
 }
 
-fn check(edition: Edition, package: &str, name: &str, start: u32) -> Result<(), CompileError> {
-    if exports(edition, package).any(|export| export == name) {
+fn check(package: &str, name: &str, start: u32) -> Result<(), CompileError> {
+    if exports(package).any(|export| export == name) {
         return Ok(());
     }
     let instead = INSTEAD.iter().find(|(names, _)| package == "viem" && names.contains(&name));
     let hint = match instead {
         Some((_, hint)) => (*hint).to_string(),
         None if name == "default" => format!("import it by name: import {{ ... }} from \"{package}\""),
-        None => exports(edition, package)
+        None => exports(package)
             .map(|export| (strsim::jaro_winkler(export, name), export))
             .max_by(|(a, _), (b, _)| a.total_cmp(b))
             .filter(|(like, _)| *like >= LIKE)
@@ -80,7 +72,7 @@ fn check(edition: Edition, package: &str, name: &str, start: u32) -> Result<(), 
 }
 
 /// Checks the imports that remain after the types are removed.
-pub(super) fn check_named(edition: Edition, program: &Program<'_>) -> Result<(), CompileError> {
+pub(super) fn check_named(program: &Program<'_>) -> Result<(), CompileError> {
     for statement in &program.body {
         let (specifier, names) = match statement {
             Statement::ImportDeclaration(import) => {
@@ -108,11 +100,11 @@ pub(super) fn check_named(edition: Edition, program: &Program<'_>) -> Result<(),
             _ => continue,
         };
         let package = specifier.value.as_str();
-        if Sdk::of(edition).package(package).is_none() {
+        if sdk::package(package).is_none() {
             return Err(CompileError::ForbiddenImport { specifier: package.chars().take(200).collect() });
         }
         for (name, start) in names {
-            check(edition, package, &name, start)?;
+            check(package, &name, start)?;
         }
     }
     Ok(())
@@ -133,15 +125,11 @@ pub(super) fn has_namespace(program: &Program<'_>) -> bool {
 /// Checks the names that the code reads from `import * as it`: `it.name`, `it["name"]`, `const { name } = it`.
 /// Types do not count. A name that is computed at run time cannot be checked here; if it is missing, its value is
 /// `undefined`.
-pub(super) fn check_namespaces(
-    edition: Edition,
-    program: &Program<'_>,
-    semantic: &Semantic<'_>,
-) -> Result<(), CompileError> {
+pub(super) fn check_namespaces(program: &Program<'_>, semantic: &Semantic<'_>) -> Result<(), CompileError> {
     for statement in &program.body {
         let Statement::ImportDeclaration(import) = statement else { continue };
         let package = import.source.value.as_str();
-        if Sdk::of(edition).package(package).is_none() {
+        if sdk::package(package).is_none() {
             continue; // refused by `check_named`, if it is more than types
         }
         for entry in import.specifiers.iter().flatten() {
@@ -150,11 +138,11 @@ pub(super) fn check_namespaces(
             for reference in semantic.scoping().get_resolved_references(symbol) {
                 match semantic.nodes().parent_kind(reference.node_id()) {
                     AstKind::StaticMemberExpression(member) => {
-                        check(edition, package, member.property.name.as_str(), member.property.span.start)?;
+                        check(package, member.property.name.as_str(), member.property.span.start)?;
                     }
                     AstKind::ComputedMemberExpression(member) => {
                         if let Expression::StringLiteral(name) = &member.expression {
-                            check(edition, package, name.value.as_str(), name.span.start)?;
+                            check(package, name.value.as_str(), name.span.start)?;
                         }
                     }
                     AstKind::VariableDeclarator(VariableDeclarator {
@@ -163,7 +151,7 @@ pub(super) fn check_namespaces(
                     }) => {
                         for property in &pattern.properties {
                             if let Some(name) = property.key.static_name() {
-                                check(edition, package, &name, property.span.start)?;
+                                check(package, &name, property.span.start)?;
                             }
                         }
                     }

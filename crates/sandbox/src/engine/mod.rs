@@ -4,7 +4,7 @@
 //! `compile` converts TypeScript to JavaScript, `runtime` loads the SDK, locks the engine down and makes a run,
 //! `ops` has all functions that JavaScript can call, `abi` the native half of the SDK, `ens` the normal form of names,
 //! `imports` checks a module's imports, `nesting` limits the compiler's input, `holdings` finds modules whose state can be checked between
-//! runs, `state` checks it, `lines` finds the author's line of an error, `sdk` has the SDK's editions, of which a process loads one.
+//! runs, `state` checks it, `lines` finds the author's line of an error, `sdk` has the SDK's JavaScript.
 
 mod abi;
 mod compile;
@@ -28,24 +28,15 @@ mod state;
 
 pub(crate) use self::port::{Answer, Port};
 pub(crate) use self::runtime::{Compiled, Engine, EngineError};
-use crate::edition::Edition;
 
-/// Compiles TypeScript with the newest edition, or returns how every run of it would end: a syntax error, a
-/// forbidden import, a missing export. `nesting` is [`crate::Limits::code_nesting`]. For authors' tools only: it
-/// parses in the caller's own process, which must never read untrusted code.
+/// Compiles TypeScript, or returns how every run of it would end: a syntax error, a
+/// forbidden import, a missing export. `nesting` is [`crate::Limits::code_nesting`]. It parses in the caller's own
+/// process, so only authors' tools and confined children may call it: a host must never read untrusted code.
 ///
 /// # Errors
 /// The outcome of every run of this code.
 pub fn compile_module(source: &str, nesting: u32) -> Result<String, crate::Outcome> {
-    compile_module_of(Edition::Two, source, nesting)
-}
-
-/// The same for a workflow of this edition.
-///
-/// # Errors
-/// The outcome of every run of this code.
-pub fn compile_module_of(edition: Edition, source: &str, nesting: u32) -> Result<String, crate::Outcome> {
-    compile::compile(edition, source, nesting).map(|compiled| compiled.javascript)
+    compile::compile(source, nesting).map(|compiled| compiled.javascript)
 }
 
 /// The file name of the compiled workflow; only stack frames of this file belong to the author.

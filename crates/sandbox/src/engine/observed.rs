@@ -14,8 +14,7 @@ thread_local! {
     static REPORTED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Starts a run with the `ctx` that its driver returned. The first edition's driver returns none, and does not report
-/// the clock either, so all its runs count as having observed their slot.
+/// Starts a run with the `ctx` that its driver returned.
 pub(super) fn watch(scope: &mut v8::PinScope<'_, '_>, ctx: v8::Local<'_, v8::Value>) {
     REPORTED.set(false);
     let context = scope.get_current_context();

@@ -6,7 +6,6 @@ use std::cell::{Cell, RefCell};
 
 use deno_core::{op2, v8};
 
-use crate::edition::Edition;
 use crate::engine::port::Port;
 use crate::engine::{abi, compile, ens, lines, observed, state};
 use crate::limits::Limits;
@@ -17,7 +16,6 @@ use crate::outcome::{Call, Outcome};
 struct Running {
     port: Box<dyn Port>,
     source: String,
-    edition: Edition,
     /// Whether this process may make another run.
     repeats: bool,
     /// The run has reported its end, but the process still exists.
@@ -48,11 +46,10 @@ pub(super) fn rehearse() {
 const MAX_REJECTED: usize = 4_096;
 
 /// Starts a run; `limit` sets its limits.
-pub(super) fn begin(port: Box<dyn Port>, edition: Edition, source: String, repeats: bool) {
+pub(super) fn begin(port: Box<dyn Port>, source: String, repeats: bool) {
     RUNNING.set(Some(Running {
         port,
         source,
-        edition,
         repeats,
         paused: false,
         max_reads: 0,
@@ -143,14 +140,14 @@ pub(super) fn end(outcome: Outcome) {
 }
 
 pub(super) fn end_threw(message: String, position: Option<(u32, u32)>) {
-    if let Some(outcome) = with(|running| threw(running.edition, &running.source, message, position)) {
+    if let Some(outcome) = with(|running| threw(&running.source, message, position)) {
         end(outcome);
     }
 }
 
 /// An exception at this position of the code that `source` compiles to.
-pub(super) fn threw(edition: Edition, source: &str, message: String, position: Option<(u32, u32)>) -> Outcome {
-    let line = position.and_then(|(line, column)| compile::original_line(edition, source, line, column));
+pub(super) fn threw(source: &str, message: String, position: Option<(u32, u32)>) -> Outcome {
+    let line = position.and_then(|(line, column)| compile::original_line(source, line, column));
     Outcome::Threw { message: cut(message, 2_000), line }
 }
 
@@ -304,11 +301,6 @@ fn op_of_the_run() {
     observed::report();
 }
 
-#[op2(fast)]
-fn op_output_limit() -> u32 {
-    with(|running| running.max_output).unwrap_or(0)
-}
-
 /// The run ended without an exception.
 #[op2(fast)]
 fn op_end(scope: &mut v8::PinScope<'_, '_>, #[string] kind: String, #[string] detail: String) {
@@ -435,7 +427,6 @@ deno_core::extension!(
         op_log,
         op_chain_read,
         op_of_the_run,
-        op_output_limit,
         op_end,
         op_threw,
     ],

@@ -4,12 +4,10 @@
 use deno_core::{JsRuntime, RuntimeOptions, v8};
 use thiserror::Error;
 
-use crate::edition::Edition;
 use crate::engine::large_pages::LargePages;
 use crate::engine::port::Port;
-use crate::engine::sdk::Sdk;
 use crate::engine::stack::{Watched, Watermark};
-use crate::engine::{WORKFLOW_FILE, abi, compile, floats, holes, lines, observed, ops, program_text, state};
+use crate::engine::{WORKFLOW_FILE, abi, compile, floats, holes, lines, observed, ops, program_text, sdk, state};
 use crate::event;
 use crate::message::{self, JobHead};
 use crate::outcome::Outcome;
@@ -25,7 +23,6 @@ pub(crate) enum EngineError {
 }
 
 pub(crate) struct Engine {
-    edition: Edition,
     runtime: JsRuntime,
     prepare: v8::Global<v8::Function>,
     drive: v8::Global<v8::Function>,
@@ -64,9 +61,8 @@ thread_local! {
 
 impl Engine {
     /// Loads the SDK and locks the engine down. `memory_bytes` is the maximum; a run may lower it.
-    pub(crate) fn new(edition: Edition, memory_bytes: u64) -> Result<Engine, EngineError> {
+    pub(crate) fn new(memory_bytes: u64) -> Result<Engine, EngineError> {
         floats::keep();
-        abi::keep_byte_order_marks(edition != Edition::One);
         let large_pages = LargePages::begin();
         let bytes = usize::try_from(memory_bytes).unwrap_or(usize::MAX);
         let mut runtime = JsRuntime::new(RuntimeOptions {
@@ -77,23 +73,22 @@ impl Engine {
         script(&mut runtime, "ditto:boot", "globalThis.__ditto = Deno.core.ops; undefined")?;
         // The C library looks for the time zone's file at its first use, which a confined process must not do.
         script(&mut runtime, "ditto:zone", "new Date(0).toString()")?;
-        compile::rehearse(edition);
+        compile::rehearse();
         // Most runs use neither the compiler nor the code that started the process.
         program_text::unmap();
         ops::rehearse();
         abi::rehearse();
         lines::rehearse();
-        message::rehearse(edition);
+        message::rehearse();
         // Maps the C library's formatting, with which the engine escapes the mark of a bigint.
         script(&mut runtime, "ditto:escape", r"JSON.stringify('\0')")?;
-        let sdk = Sdk::of(edition);
-        for (name, source) in sdk.modules {
+        for (name, source) in sdk::MODULES {
             deno_core::scope!(scope, runtime);
             load(scope, name, source)?;
         }
         let [prepare, drive, answer] = {
             deno_core::scope!(scope, runtime);
-            let driver = load(scope, sdk.driver.0, sdk.driver.1)?;
+            let driver = load(scope, sdk::DRIVER.0, sdk::DRIVER.1)?;
             [function(scope, driver, "prepare")?, function(scope, driver, "drive")?, function(scope, driver, "answer")?]
         };
         LOADED.set(true);
@@ -102,14 +97,14 @@ impl Engine {
         let stack = Watermark::find(|| overflown = script(&mut runtime, "ditto:stack", overflow));
         overflown?;
         let stack = stack.ok_or(EngineError::Stack)?;
-        let left = script(&mut runtime, sdk.lockdown.0, sdk.lockdown.1)?;
+        let left = script(&mut runtime, sdk::LOCKDOWN.0, sdk::LOCKDOWN.1)?;
         if !left.is_empty() {
             return Err(EngineError::Lockdown(left));
         }
         let isolate = runtime.v8_isolate();
         isolate.set_prepare_stack_trace_callback(lines::prepare_stack_trace);
         isolate.set_promise_reject_callback(ops::note_rejection);
-        let mut engine = Engine { edition, runtime, prepare, drive, answer, stack };
+        let mut engine = Engine { runtime, prepare, drive, answer, stack };
         {
             deno_core::scope!(scope, engine.runtime);
             holes::postpone_collection(scope);
@@ -130,13 +125,8 @@ impl Engine {
     /// Compiles and links a module for a template, without evaluating it. So a run cannot tell whether this happened
     /// in its own process. The module is opened, so that its runs can be followed by others.
     pub(crate) fn compile(&mut self, source: String, nesting: u32) -> Compiled {
-        let javascript = compile::compile(self.edition, &source, nesting).map(compile::Compiled::opened);
+        let javascript = compile::compile(&source, nesting).map(compile::Compiled::opened);
         self.load(source, javascript)
-    }
-
-    /// The JavaScript of a source, for a single run.
-    pub(crate) fn transpile(&self, source: &str, nesting: u32) -> Result<String, Outcome> {
-        compile::compile(self.edition, source, nesting).map(|compiled| compiled.javascript)
     }
 
     /// Links a source's JavaScript, which comes with whether it is opened.
@@ -220,7 +210,7 @@ impl Engine {
             v8::Local::<v8::Object>::try_from(exception).ok()?.get(scope, stack.into())?;
             lines::position_of(scope, exception)
         });
-        Err(ops::threw(self.edition, source, message, position))
+        Err(ops::threw(source, message, position))
     }
 
     /// The engine does not report the position of a regular expression that only it refuses: it is the first one
@@ -241,7 +231,7 @@ impl Engine {
             Ok(module) => module,
             Err(outcome) => port.end(outcome),
         };
-        ops::begin(Box::new(Watched { port, mark: self.stack }), self.edition, source, repeats);
+        ops::begin(Box::new(Watched { port, mark: self.stack }), source, repeats);
         // Once is enough: a run that reached the end of the stack is never followed by another.
         self.stack.clear();
         // Created once, because the engine scans all its handles when one is released.
@@ -276,11 +266,11 @@ impl Engine {
         evaluated: Option<&(v8::Global<v8::Promise>, v8::Global<v8::Value>)>,
         job: &JobHead,
     ) -> Option<()> {
-        let Engine { edition, runtime, prepare, drive, answer, .. } = self;
+        let Engine { runtime, prepare, drive, answer, .. } = self;
         v8::scope_with_context!(scope, runtime.v8_isolate(), context);
         v8::tc_scope!(let scope, scope);
         let undefined: v8::Local<v8::Value> = v8::undefined(scope).into();
-        let operands = operands(scope, *edition, job)?;
+        let operands = operands(scope, job)?;
         let prepare = v8::Local::new(scope, &*prepare);
         if let Some(ctx) = prepare.call(scope, undefined, &operands) {
             observed::watch(scope, ctx);
@@ -330,7 +320,6 @@ fn refuses(scope: &mut v8::PinScope<'_, '_>, expression: &compile::RegularExpres
 /// The arguments of the driver's `prepare`.
 fn operands<'s>(
     scope: &mut v8::PinScope<'s, '_>,
-    edition: Edition,
     JobHead { input, limits }: &JobHead,
 ) -> Option<Vec<v8::Local<'s, v8::Value>>> {
     let chains = input.chains.iter().map(u64::to_string).collect::<Vec<_>>().join(",");
@@ -347,13 +336,11 @@ fn operands<'s>(
     let [w4, w5, w6, w7] = [word(4)?, word(5)?, word(6)?, word(7)?];
     let mut operands =
         vec![workflow, occurrence, account, slot, timestamp, chains, args, w0, w1, w2, w3, w4, w5, w6, w7];
-    if edition != Edition::One {
-        operands.push(v8::String::new(scope, &event::for_script(&input.events))?.into());
-        operands.push(v8::Boolean::new(scope, input.more_events).into());
-        operands.push(v8::String::new(scope, &input.priority_fee_wei.to_string())?.into());
-        operands.push(v8::Integer::new_from_unsigned(scope, limits.output_bytes).into());
-    }
-    if edition >= Edition::Three && !input.additions.is_empty() {
+    operands.push(v8::String::new(scope, &event::for_script(&input.events))?.into());
+    operands.push(v8::Boolean::new(scope, input.more_events).into());
+    operands.push(v8::String::new(scope, &input.priority_fee_wei.to_string())?.into());
+    operands.push(v8::Integer::new_from_unsigned(scope, limits.output_bytes).into());
+    if !input.additions.is_empty() {
         operands.push(v8::String::new(scope, &serde_json::to_string(&input.additions).ok()?)?.into());
     }
     Some(operands)

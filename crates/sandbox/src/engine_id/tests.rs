@@ -1,12 +1,11 @@
 #![allow(clippy::unwrap_used)]
 
-use alloy::primitives::{b256, hex};
+use alloy::primitives::hex;
 
 use super::*;
+use crate::engine::sdk;
 
-const EDITIONS: [Edition; 3] = [Edition::One, Edition::Two, Edition::Three];
-
-/// Everything that can change a result of the second edition, besides the versions in its id.
+/// Everything that can change a result, besides the SDK's JavaScript and the versions in the id.
 const SOURCES: [&str; 14] = [
     include_str!("../engine/abi/mod.rs"),
     include_str!("../engine/abi/signature.rs"),
@@ -25,32 +24,24 @@ const SOURCES: [&str; 14] = [
 ];
 
 #[test]
-fn the_first_edition_is_the_first_release() {
-    // From `workflow run --json` of that release.
-    assert_eq!(engine_id(), b256!("42f001b58acead3e7b645389d3cacedcf68a19696c2867645f1eed80e2197d98"));
-}
-
-#[test]
 fn every_observable_limit_changes_the_engine_id() {
     let default = Limits::default();
     let all = serde_json::to_value(&default).unwrap();
-    for edition in EDITIONS {
-        let id = engine_id_of(edition, &default);
-        for (name, value) in all.as_object().unwrap() {
-            let mut other = all.clone();
-            other[name] = (value.as_u64().unwrap() + 1).into();
-            let other: Limits = serde_json::from_value(other).unwrap();
-            let shows = !["wall_ms", "log_lines", "log_line_bytes"].contains(&name.as_str());
-            assert_eq!(engine_id_of(edition, &other) != id, shows, "{name}");
-        }
-        // Another timeout for attesters does not make another engine.
-        assert_eq!(engine_id_of(edition, &default.times(3)), id);
+    let id = engine_id(&default);
+    for (name, value) in all.as_object().unwrap() {
+        let mut other = all.clone();
+        other[name] = (value.as_u64().unwrap() + 1).into();
+        let other: Limits = serde_json::from_value(other).unwrap();
+        let shows = !["wall_ms", "log_lines", "log_line_bytes"].contains(&name.as_str());
+        assert_eq!(engine_id(&other) != id, shows, "{name}");
     }
+    // Another timeout for attesters does not make another engine.
+    assert_eq!(engine_id(&default.times(3)), id);
 }
 
 #[test]
-fn the_second_edition_id_covers_dependencies_but_not_the_release() {
-    let text = description(Edition::Two, &Limits::default());
+fn the_id_covers_dependencies_but_not_the_release() {
+    let text = description(&Limits::default());
     for part in [DENO_CORE, BACKEND, V8X, OXC, DYN_ABI, LIBM, "reads 64"] {
         assert!(text.contains(part), "{part}: {text}");
     }
@@ -59,8 +50,7 @@ fn the_second_edition_id_covers_dependencies_but_not_the_release() {
 
 #[test]
 fn a_change_that_could_change_results_is_noticed() {
-    let sdk = crate::engine::sdk::Sdk::of(Edition::Two);
-    let modules = sdk.modules.iter().chain([&sdk.driver, &sdk.lockdown]).map(|(_, source)| *source);
+    let modules = sdk::MODULES.iter().chain([&sdk::DRIVER, &sdk::LOCKDOWN]).map(|(_, source)| *source);
     // Comments and tests cannot change results.
     let code = |source: &str| {
         let source = source.split("#[cfg(test)]").next().unwrap_or_default();
@@ -73,8 +63,7 @@ fn a_change_that_could_change_results_is_noticed() {
     assert_eq!(
         now,
         (1, "c8d2b26b1204e978".into()),
-        "could a run of the second edition now end otherwise? Then raise REVISION, from the first release that has the edition on. \
-         If not, only the fingerprint here is new"
+        "could a run now end otherwise than in the last release? Then raise REVISION. If not, only the fingerprint here is new"
     );
 }
 
@@ -89,9 +78,4 @@ fn names_the_pinned_versions() {
     assert!(lock.contains(&format!("name = \"v8x\"\nversion = \"{V8X}\"")));
     assert!(lock.contains(&format!("name = \"alloy-dyn-abi\"\nversion = \"{DYN_ABI}\"")));
     assert_eq!(lock.matches("name = \"alloy-dyn-abi\"").count(), 1);
-    // The first edition cannot use another engine: that would need a separate executable
-    // (docs/spec/decisions/0014-editions.md).
-    for version in [DENO_CORE, BACKEND, V8X, OXC, DYN_ABI, LIBM] {
-        assert!(FIRST.contains(version), "{version}");
-    }
 }

@@ -1,5 +1,5 @@
 //! The JavaScript that sources compile to, for runs without a template. An entry takes kilobytes where a template takes
-//! a megabyte, and serves all workers of an edition.
+//! a megabyte, and serves all workers.
 //!
 //! The host never parses it. A source that compromises the compiler can affect only runs of the same source.
 

@@ -16,10 +16,9 @@ use rustix::{
 
 use crate::{
     config::SandboxConfig,
-    edition::Edition,
     fd_passing,
     orders::{NOTICE_BYTES, Notice, Order},
-    zygote::{CEILING, EDITION, MARKER},
+    zygote::{CEILING, MARKER},
 };
 
 pub(crate) struct Link {
@@ -28,17 +27,15 @@ pub(crate) struct Link {
 }
 
 impl Link {
-    /// Starts a zygote with this edition's SDK; it sends `Notice::Ready` when it can fork.
-    pub(crate) fn start(config: &SandboxConfig, edition: Edition) -> io::Result<Link> {
+    /// Starts a zygote; it sends `Notice::Ready` when it can fork.
+    pub(crate) fn start(config: &SandboxConfig) -> io::Result<Link> {
         let (control, theirs) = socketpair(AddressFamily::UNIX, SocketType::SEQPACKET, SocketFlags::CLOEXEC, None)?;
         rustix::io::ioctl_fionbio(&control, true)?;
-        let program = config.programs.get(&edition).or(config.program.as_ref()).cloned();
-        let program = program.unwrap_or_else(|| PathBuf::from("/proc/self/exe"));
+        let program = config.program.clone().unwrap_or_else(|| PathBuf::from("/proc/self/exe"));
         let process = Command::new(program)
             .arg(MARKER)
             .env_clear()
             .env(CEILING, config.limits.memory_bytes.to_string())
-            .env(EDITION, edition.number().to_string())
             // Otherwise the engine would keep an unverified bytecode cache on disk.
             .env("V82JSC_NO_BC_CACHE", "1")
             .env("TZ", "UTC0")

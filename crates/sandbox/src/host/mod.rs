@@ -1,6 +1,6 @@
 //! The host's side: worker threads, each with a zygote, each polling its children.
 //!
-//! `pool` has the workers of one edition of the SDK, `worker` is their loop, `run` one child's state and protocol,
+//! `pool` has the workers and their queue, `worker` is their loop, `run` one child's state and protocol,
 //! `link` the zygote's process, `template` a process that has compiled one workflow, `templates` all of those,
 //! `code_cache` has compiled code for runs without one,
 //! `greeting` identifies a template's forks, `wake` interrupts a worker's poll, and `meter` has the metrics.

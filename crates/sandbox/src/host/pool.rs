@@ -1,4 +1,4 @@
-//! The workers of one edition of the SDK, and their shared queue.
+//! The workers, and their shared queue.
 
 use std::{
     sync::{
@@ -6,7 +6,6 @@ use std::{
         atomic::{AtomicUsize, Ordering},
     },
     thread::JoinHandle,
-    time::{Duration, Instant},
 };
 
 use crossbeam_channel::{Receiver, Sender, TrySendError, bounded};
@@ -14,10 +13,7 @@ use parking_lot::Mutex;
 use thiserror::Error;
 
 use super::{code_cache::CodeCache, run::Queued, scheduling, wake::Bell, worker::Booted, worker::Worker};
-use crate::{config::SandboxConfig, edition::Edition};
-
-/// Workers without a job for this long end if another edition has jobs: a network changes its edition only once.
-const IDLE: Duration = Duration::from_secs(600);
+use crate::config::SandboxConfig;
 
 /// The queue is full, or the sandbox is shutting down. The job was not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
@@ -25,18 +21,16 @@ const IDLE: Duration = Duration::from_secs(600);
 pub struct Busy;
 
 pub(crate) struct Pool {
-    pub(crate) edition: Edition,
     jobs: Sender<Queued>,
     bells: Vec<Arc<Bell>>,
     /// The worker that is offered the next job first.
     next_worker: AtomicUsize,
     threads: Mutex<Vec<JoinHandle<()>>>,
-    last_use: Mutex<Instant>,
 }
 
 impl Pool {
-    /// Starts the workers. Each reports once whether its zygote has loaded the engine; earlier jobs wait for that.
-    pub(crate) fn start(edition: Edition, config: &SandboxConfig) -> std::io::Result<(Pool, Receiver<Booted>)> {
+    /// Starts the workers. Each reports once whether its zygote has loaded the engine.
+    pub(crate) fn start(config: &SandboxConfig) -> std::io::Result<(Pool, Receiver<Booted>)> {
         let (jobs, queue) = bounded(config.queue);
         let (booted, ready) = bounded(config.workers);
         let mut bells = Vec::new();
@@ -44,8 +38,7 @@ impl Pool {
         let cache = CodeCache::new(config.templates_bytes / 4);
         for index in 0..config.workers {
             let bell = Arc::new(Bell::new().map_err(std::io::Error::from)?);
-            let worker =
-                Worker::new(edition, config.clone(), cache.clone(), queue.clone(), bell.clone(), booted.clone());
+            let worker = Worker::new(config.clone(), cache.clone(), queue.clone(), bell.clone(), booted.clone());
             bells.push(bell);
             let workers = config.workers;
             let work = move || {
@@ -55,14 +48,7 @@ impl Pool {
             };
             threads.push(std::thread::Builder::new().name(format!("sandbox-{index}")).spawn(work)?);
         }
-        let pool = Pool {
-            edition,
-            jobs,
-            bells,
-            next_worker: AtomicUsize::new(0),
-            threads: Mutex::new(threads),
-            last_use: Mutex::new(Instant::now()),
-        };
+        let pool = Pool { jobs, bells, next_worker: AtomicUsize::new(0), threads: Mutex::new(threads) };
         Ok((pool, ready))
     }
 
@@ -87,15 +73,6 @@ impl Pool {
         Ok(())
     }
 
-    pub(crate) fn used(&self, now: Instant) {
-        *self.last_use.lock() = now;
-    }
-
-    pub(crate) fn idle(&self, now: Instant) -> bool {
-        let last_use = *self.last_use.lock();
-        now.saturating_duration_since(last_use) > IDLE
-    }
-
     /// Accepts no more jobs. The threads end when every accepted job has been reported.
     pub(crate) fn stop(&self) {
         for bell in &self.bells {
@@ -116,22 +93,5 @@ impl Pool {
 impl Drop for Pool {
     fn drop(&mut self) {
         self.stop();
-    }
-}
-
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_pool_is_idle_after_a_long_time_without_jobs() {
-        let config = SandboxConfig { workers: 1, program: Some("/bin/false".into()), ..SandboxConfig::default() };
-        let (pool, _) = Pool::start(Edition::Two, &config).unwrap();
-        let now = Instant::now();
-        pool.used(now);
-        assert!(!pool.idle(now + IDLE) && pool.idle(now + IDLE + Duration::from_millis(1)));
-        pool.stop();
-        pool.join();
     }
 }

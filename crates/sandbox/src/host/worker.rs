@@ -25,7 +25,6 @@ use super::{
 };
 use crate::{
     config::SandboxConfig,
-    edition::Edition,
     orders::{Fork, Order},
     outcome::{Outcome, Report},
 };
@@ -58,7 +57,6 @@ impl Zygote {
 }
 
 pub(crate) struct Worker {
-    edition: Edition,
     config: SandboxConfig,
     jobs: Receiver<Queued>,
     bell: Arc<Bell>,
@@ -79,7 +77,6 @@ pub(crate) struct Worker {
 
 impl Worker {
     pub(crate) fn new(
-        edition: Edition,
         config: SandboxConfig,
         cache: Arc<CodeCache>,
         jobs: Receiver<Queued>,
@@ -89,7 +86,6 @@ impl Worker {
         let templates = Templates::new(config.templates_bytes / config.workers.max(1) as u64);
         let meter = Meter::new(&config);
         Worker {
-            edition,
             config,
             templates,
             cache,
@@ -333,7 +329,7 @@ impl Worker {
                     self.lose_zygote("did not load the engine in time");
                 }
             }
-            Zygote::Down(until) if *until <= now => match Link::start(&self.config, self.edition) {
+            Zygote::Down(until) if *until <= now => match Link::start(&self.config) {
                 Ok(link) => self.zygote = Zygote::Booting(link, now),
                 Err(error) => self.lose_zygote(&format!("does not start: {error}")),
             },

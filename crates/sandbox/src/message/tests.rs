@@ -30,20 +30,17 @@ proptest! {
         chains in prop::collection::vec(any::<u64>(), 0..5),
         code in prop::collection::vec(any::<u8>(), 0..50),
         cut in any::<prop::sample::Index>(),
-        second in any::<Option<(u64, bool, u8)>>(),
-        third in any::<Option<(String, String)>>(),
+        (priority_fee_wei, more_events) in any::<(u64, bool)>(),
+        events in prop_oneof![Just(0), any::<u8>()],
+        addition in any::<Option<(String, String)>>(),
     ) {
         let [workflow, occurrence, account, args_json] = texts;
         let [slot, timestamp_ms, wall_ms, memory_bytes] = numbers;
-        let mut input = Input { workflow, occurrence, account, slot, timestamp_ms, seed, args_json, chains, ..Input::default() };
-        if let Some((priority_fee_wei, more_events, events)) = second {
-            let events = vec![event::Event { data: vec![1; 40].into(), ..event::Event::default() }; events.into()];
-            input = Input { edition: Edition::Two, priority_fee_wei, more_events, events, ..input };
-        }
-        if let Some((key, value)) = third {
-            input.edition = Edition::Three;
-            input.additions.insert(key, value.into());
-        }
+        let events = vec![event::Event { data: vec![1; 40].into(), ..event::Event::default() }; events.into()];
+        let additions = addition.into_iter().map(|(key, value)| (key, value.into())).collect();
+        let input = Input {
+            workflow, occurrence, account, slot, timestamp_ms, seed, args_json, chains, events, more_events, priority_fee_wei, additions,
+        };
         let [reads, read_request_bytes, read_answer_bytes, output_bytes, code_bytes, code_nesting, log_lines, log_line_bytes] = small;
         let limits = Limits {
             wall_ms, memory_bytes, reads, read_request_bytes, read_answer_bytes, output_bytes, code_bytes, code_nesting, log_lines, log_line_bytes,

@@ -1,5 +1,6 @@
 //! A run is a pure function: every example workflow, and every script written to show the opposite, returns the
-//! same bytes again and again, on every SDK, on several zygotes at once, in whatever order its reads are answered.
+//! same bytes again and again, with and without additions, on several zygotes at once, in whatever order its reads
+//! are answered.
 //!
 //! `DITTO_DETERMINISM_RUNS=1000` sets the number of runs of each script.
 
@@ -14,8 +15,7 @@ use std::{
 
 use alloy::primitives::{Address, U256, b256, keccak256};
 use ditto_sandbox::{
-    Edition, Event, Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox,
-    SandboxConfig,
+    Event, Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
 };
 
 use crate::support::*;
@@ -125,32 +125,32 @@ fn difference(a: &str, b: &str) -> String {
 }
 
 struct Bench {
-    sdk: Sdk,
+    additions: Additions,
     sandboxes: Vec<Sandbox>,
     reads: Arc<Shuffled>,
 }
 
 impl Bench {
     /// Two workers that share a queue, and another sandbox with a different memory limit.
-    fn start(sdk: Sdk) -> Bench {
+    fn start(additions: Additions) -> Bench {
         let other = SandboxConfig {
             limits: Limits { memory_bytes: 96 << 20, ..Limits::default() },
             running_per_worker: 5,
             ..config(1)
         };
-        let sandboxes = [config(2), other].map(|config| Sandbox::start_with(sdk.edition, config).unwrap()).into();
-        Bench { sdk, sandboxes, reads: Shuffled::start() }
+        let sandboxes = [config(2), other].map(|config| Sandbox::start(config).unwrap()).into();
+        Bench { additions, sandboxes, reads: Shuffled::start() }
     }
 
     fn check(&self, path: &Path, args: &str, runs: usize) -> Report {
-        let name = format!("{:?}, {}", self.sdk, path.file_name().unwrap().display());
+        let name = format!("{:?}, {}", self.additions, path.file_name().unwrap().display());
         let start = std::time::Instant::now();
         let (sender, reports) = channel();
         let code: Arc<[u8]> = std::fs::read(path).unwrap().into();
         let submit = |index: usize| {
             // Performers and attesters differ only in their deadline.
             let limits = Limits { wall_ms: 20_000, ..Limits::default() }.times(1 + index as u32 % 3);
-            let input = self.sdk.input(Input { events: vec![deposit(1), deposit(2)], ..input(args) });
+            let input = self.additions.input(Input { events: vec![deposit(1), deposit(2)], ..input(args) });
             let job = Job { code: code.clone(), input, limits, until: None };
             let sender = sender.clone();
             let done = Box::new(move |report: Report| sender.send(report).unwrap_or_default());
@@ -184,36 +184,37 @@ fn runs() -> usize {
 fn examples_give_the_same_bytes() {
     let examples = scripts(EXAMPLES);
     assert!(examples.len() >= 2);
-    // The examples use names that the first edition lacks.
-    for sdk in Sdk::all().into_iter().filter(|sdk| sdk.edition != Edition::One) {
-        let bench = Bench::start(sdk);
+    for additions in Additions::ALL {
+        let bench = Bench::start(additions);
         for path in &examples {
             let first = bench.check(path, ARGS, runs());
             // An example that throws tests nothing: add its arguments to corpus/determinism/args.json.
-            assert!(matches!(first.outcome, Outcome::Calls(_)), "{sdk:?}, {}: {first:?}", path.display());
+            assert!(matches!(first.outcome, Outcome::Calls(_)), "{additions:?}, {}: {first:?}", path.display());
         }
     }
 }
 
 #[test]
 fn probes_give_the_same_bytes() {
-    Sdk::all().into_iter().for_each(probes);
+    Additions::ALL.into_iter().for_each(probes);
 }
 
-fn probes(sdk: Sdk) {
-    let bench = Bench::start(sdk);
+fn probes(additions: Additions) {
+    let bench = Bench::start(additions);
     let probes = scripts(PROBES);
     assert!(probes.len() >= 10);
     for path in &probes {
         let first = bench.check(path, "{}", runs());
         // Nothing that depends on the stack may become a verdict.
         let deep = path.ends_with("depth.ts");
-        assert_eq!(first.outcome.trouble(), deep, "{sdk:?}, {}: {first:?}", path.display());
+        assert_eq!(first.outcome.trouble(), deep, "{additions:?}, {}: {first:?}", path.display());
         match &first.outcome {
             Outcome::Threw { message, line } if path.ends_with("errors.ts") => {
-                assert_eq!((message.as_str(), *line), ("TypeError: last", Some(53)), "{sdk:?}");
+                assert_eq!((message.as_str(), *line), ("TypeError: last", Some(53)), "{additions:?}");
             }
-            outcome => assert!(!matches!(outcome, Outcome::Threw { .. }), "{sdk:?}, {}: {outcome:?}", path.display()),
+            outcome => {
+                assert!(!matches!(outcome, Outcome::Threw { .. }), "{additions:?}, {}: {outcome:?}", path.display())
+            }
         }
     }
 }

@@ -1,31 +1,31 @@
 //! Attacks that need more than a script and its outcome to judge. All others are in `corpus` (`hostile_corpus.rs`).
 
-use ditto_sandbox::{Edition, Job, Outcome, Sandbox};
+use ditto_sandbox::{Job, Outcome, Sandbox};
 
 use crate::support::*;
 
-/// A job for this SDK whose `run` has this body.
-fn body_for(sdk: Sdk, code: &str) -> Job {
+/// A job whose `run` has this body.
+fn body_for(additions: Additions, code: &str) -> Job {
     let job = body(code);
-    Job { input: sdk.input(job.input), ..job }
+    Job { input: additions.input(job.input), ..job }
 }
 
 /// Runs the code, and checks that the next run is unaffected.
 #[track_caller]
-fn run(sandbox: &Sandbox, sdk: Sdk, code: &str) -> Outcome {
-    let report = sandbox.run_blocking(body_for(sdk, code), always("\"0x1\""));
-    let after = sandbox.run_blocking(body_for(sdk, "return [{ to: ctx.account }];"), none());
-    assert_eq!(after.outcome.kind(), "calls", "{sdk:?}, after {code}: {after:?}");
+fn run(sandbox: &Sandbox, additions: Additions, code: &str) -> Outcome {
+    let report = sandbox.run_blocking(body_for(additions, code), always("\"0x1\""));
+    let after = sandbox.run_blocking(body_for(additions, "return [{ to: ctx.account }];"), none());
+    assert_eq!(after.outcome.kind(), "calls", "{additions:?}, after {code}: {after:?}");
     report.outcome
 }
 
 #[test]
 fn scripts_cannot_escape_the_sandbox() {
-    Sdk::all().into_iter().for_each(try_to_escape);
+    Additions::ALL.into_iter().for_each(try_to_escape);
 }
 
-fn try_to_escape(sdk: Sdk) {
-    let sandbox = Sandbox::start_with(sdk.edition, config(1)).unwrap();
+fn try_to_escape(additions: Additions) {
+    let sandbox = sandbox(1);
     let code = "
         const found = [];
         const attempt = (name, f) => { try { const v = f(); if (v !== undefined) found.push(name + ': ' + typeof v); } catch {} };
@@ -56,9 +56,9 @@ fn try_to_escape(sdk: Sdk) {
         ctx.log(found.join());
         ctx.log(Object.getOwnPropertyNames(globalThis).sort().join());
     ";
-    let report = sandbox.run_blocking(body_for(sdk, code), none());
-    assert_eq!(report.outcome, Outcome::NothingToDo, "{sdk:?}: {report:?}");
-    assert_eq!(report.logs[0], "", "{sdk:?}: {:?}", report.logs);
+    let report = sandbox.run_blocking(body_for(additions, code), none());
+    assert_eq!(report.outcome, Outcome::NothingToDo, "{additions:?}: {report:?}");
+    assert_eq!(report.logs[0], "", "{additions:?}: {:?}", report.logs);
     // Constructors at the top level, and changes to what the driver uses.
     for code in [
         "Array.isArray = () => false; JSON.stringify = () => 'x'; Object.freeze = null; Promise.prototype.then = null; return [{ to: ctx.account }];",
@@ -67,15 +67,13 @@ fn try_to_escape(sdk: Sdk) {
         "globalThis.Error = null; throw 1;",
         "delete globalThis.BigInt; return [{ to: ctx.account }];",
     ] {
-        let outcome = run(&sandbox, sdk, code);
-        assert!(!outcome.trouble(), "{sdk:?}, {code}: {outcome:?}");
+        let outcome = run(&sandbox, additions, code);
+        assert!(!outcome.trouble(), "{additions:?}, {code}: {outcome:?}");
     }
 }
 
 #[test]
 fn deep_source_is_refused() {
-    // The compiler is the same for every SDK.
-    let sdk = Sdk { edition: Edition::One, has_additions: false };
     let sandbox = sandbox(1);
     // The repeated text before the middle, and the one after it.
     for (before, after) in [
@@ -102,7 +100,7 @@ fn deep_source_is_refused() {
         ("class A{a=", "}"),
     ] {
         let source = |depth| format!("let a;{}a{}", before.repeat(depth), after.repeat(depth));
-        assert_eq!(run(&sandbox, sdk, &source(20_000)), Outcome::CodeTooLarge, "{before} {after}");
+        assert_eq!(run(&sandbox, Additions::Without, &source(20_000)), Outcome::CodeTooLarge, "{before} {after}");
         // The deepest source that is accepted still leaves the compiler enough stack.
         let (mut passes, mut refused) = (1, 20_000);
         while refused - passes > 1 {

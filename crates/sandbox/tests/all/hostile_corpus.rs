@@ -1,5 +1,5 @@
-//! Runs every script of `tests/corpus` in the real sandbox, on every SDK: twice in a row it must end as its first line
-//! says, and the honest run after it in the same zygote must end as always.
+//! Runs every script of `tests/corpus` in the real sandbox, with and without additions: twice in a row it must end as
+//! its first line says, and the honest run after it in the same zygote must end as always.
 //!
 //! The first line of a script is a comment of `key: value` pairs, separated by `; `:
 //! - `expect`: the kind of outcome; several, separated by ` | `, if they depend on the size and speed of the machine;
@@ -20,7 +20,7 @@ use std::{
     sync::{Arc, Mutex, mpsc},
 };
 
-use ditto_sandbox::{Edition, Job, Limits, Outcome, ReadAnswer, ReadRequest, Reads, Report, Sandbox};
+use ditto_sandbox::{Job, Limits, Outcome, ReadAnswer, ReadRequest, Reads, Report, Sandbox};
 
 use crate::support::*;
 
@@ -29,7 +29,7 @@ const CORPUS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/corpus");
 const PROBES: &str = "determinism";
 /// Number of zygotes. Each has a sandbox of its own, so it is known which scripts ran next to each other.
 const ZYGOTES: usize = 2;
-/// Outcomes that the engine and the host decide, whatever the SDK is.
+/// Outcomes that the engine and the host decide, whatever the SDK does.
 const WITHOUT_SDK: [&str; 2] = ["out_of_memory", "timed_out"];
 
 struct Script {
@@ -134,11 +134,11 @@ fn corpus() -> Vec<Script> {
 }
 
 /// Runs the job, and fails if it takes too long.
-fn run(sandbox: &Sandbox, sdk: Sdk, job: Job, reads: Arc<dyn Reads>, what: &str) -> Report {
+fn run(sandbox: &Sandbox, additions: Additions, job: Job, reads: Arc<dyn Reads>, what: &str) -> Report {
     let (sender, receiver) = mpsc::channel();
-    let job = Job { input: sdk.input(job.input), ..job };
+    let job = Job { input: additions.input(job.input), ..job };
     sandbox.submit(job, reads, Box::new(move |report| sender.send(report).unwrap_or_default())).unwrap();
-    receiver.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("{sdk:?}, {what}: no report"))
+    receiver.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("{additions:?}, {what}: no report"))
 }
 
 /// Uses everything that hostile scripts tamper with: primordials, the SDK, time, randomness, reads, logs.
@@ -153,41 +153,41 @@ const HONEST: &str = "
 /// The parts of a report that operators compare, and the run's logs.
 type Compared = (Outcome, Vec<String>, Vec<(ReadRequest, [u8; 32])>);
 
-fn honest(sandbox: &Sandbox, sdk: Sdk, after: &str) -> Compared {
+fn honest(sandbox: &Sandbox, additions: Additions, after: &str) -> Compared {
     let job = Job { limits: Limits { wall_ms: 20_000, ..Limits::default() }, ..body(HONEST) };
-    let report = run(sandbox, sdk, job, always("\"0x7\""), after);
+    let report = run(sandbox, additions, job, always("\"0x7\""), after);
     (report.outcome, report.logs, report.reads)
 }
 
 #[test]
 fn every_script_ends_as_declared_and_affects_no_other_run() {
-    let complaints: Vec<String> = Sdk::all().into_iter().flat_map(every_script).collect();
+    let complaints: Vec<String> = Additions::ALL.into_iter().flat_map(every_script).collect();
     assert!(complaints.is_empty(), "{} runs:\n{}", complaints.len(), complaints.join("\n"));
 }
 
 /// Returns the wrong outcomes.
-fn every_script(sdk: Sdk) -> Vec<String> {
+fn every_script(additions: Additions) -> Vec<String> {
     let only = std::env::var("DITTO_CORPUS").ok();
     let mut scripts = corpus();
     // The engine is the same, so scripts that need nothing else end alike.
-    scripts.retain(|script| script.needs_sdk || sdk.edition == Edition::One);
+    scripts.retain(|script| script.needs_sdk || additions == Additions::Without);
     assert!(scripts.len() >= 60, "{}", scripts.len());
     scripts.retain(|script| only.as_ref().is_none_or(|only| script.name.contains(only.as_str())));
     let (queue, complaints) = (Mutex::new(scripts.iter()), Mutex::new(Vec::new()));
     std::thread::scope(|scope| {
         for _ in 0..ZYGOTES {
             scope.spawn(|| {
-                let sandbox = Sandbox::start_with(sdk.edition, config(1)).unwrap();
-                let expected = honest(&sandbox, sdk, "nothing");
+                let sandbox = sandbox(1);
+                let expected = honest(&sandbox, additions, "nothing");
                 assert_eq!(expected.0.kind(), "calls", "{expected:?}");
                 loop {
                     let Some(script) = queue.lock().unwrap().next() else { break };
                     // The second time its code is already known.
                     for _ in 0..2 {
-                        let report = run(&sandbox, sdk, script.job(), script.reads(), &script.name);
+                        let report = run(&sandbox, additions, script.job(), script.reads(), &script.name);
                         if only.is_some() {
                             println!(
-                                "{sdk:?} {:?} {} {} {:?}",
+                                "{additions:?} {:?} {} {} {:?}",
                                 report.wall,
                                 script.name,
                                 brief(&report.outcome),
@@ -195,10 +195,15 @@ fn every_script(sdk: Sdk) -> Vec<String> {
                             );
                         }
                         let bounded = report.logs.len() <= 64 && report.reads.len() <= 64;
-                        let complaint = script.complaint(&report.outcome).map(|why| format!("{sdk:?}, {why}"));
+                        let complaint = script.complaint(&report.outcome).map(|why| format!("{additions:?}, {why}"));
                         complaints.lock().unwrap().extend(complaint);
                         assert!(bounded, "{}: {} logs, {} reads", script.name, report.logs.len(), report.reads.len());
-                        assert_eq!(honest(&sandbox, sdk, &script.name), expected, "{sdk:?}, after {}", script.name);
+                        assert_eq!(
+                            honest(&sandbox, additions, &script.name),
+                            expected,
+                            "{additions:?}, after {}",
+                            script.name
+                        );
                     }
                 }
             });

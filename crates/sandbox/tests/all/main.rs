@@ -8,9 +8,16 @@ mod observed;
 mod reads;
 mod runs;
 mod scripts;
+mod sdk_features;
 mod sdk_reads;
-mod second_edition;
 mod state;
+#[path = "../support/mod.rs"]
+mod support;
 mod viem;
 
-use ditto_harness::sandbox as support;
+use std::sync::LazyLock;
+
+use ditto_sandbox::Sandbox;
+
+/// A sandbox for all runs that have nothing to do with each other, because starting one costs more than a run.
+static SHARED: LazyLock<Sandbox> = LazyLock::new(|| support::sandbox(1));

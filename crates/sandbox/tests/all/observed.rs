@@ -1,13 +1,12 @@
 //! The host learns whether an empty run depended on its slot, and the script cannot tell.
 
-use ditto_sandbox::{Edition, Job, Observed, Outcome, Report};
+use ditto_sandbox::{Job, Observed, Outcome, Report};
 
-use crate::support::*;
+use crate::{SHARED, support::*};
 
-fn run(edition: Edition, mut job: Job) -> (Report, Observed) {
-    job.input.edition = edition;
+fn run(mut job: Job) -> (Report, Observed) {
     job.limits.wall_ms = 20_000;
-    shared(edition).run_observed(job, always("\"0x7\""))
+    SHARED.run_observed(job, always("\"0x7\""))
 }
 
 #[test]
@@ -37,7 +36,7 @@ fn every_way_to_the_slot_is_noticed_in_the_run_that_takes_it() {
         // Enough runs for cached code, a template and a reused process.
         for look in [false, true].repeat(4) {
             job.input.args_json = format!(r#"{{"look":{look}}}"#);
-            let (report, observed) = run(Edition::Two, job.clone());
+            let (report, observed) = run(job.clone());
             let expected = if look { Observed::Slot } else { Observed::ReadsOnly };
             assert_eq!((report.outcome, observed), (Outcome::NothingToDo, expected), "{expression}");
         }
@@ -45,13 +44,12 @@ fn every_way_to_the_slot_is_noticed_in_the_run_that_takes_it() {
 }
 
 #[test]
-fn only_empty_runs_of_a_watched_sdk_hold_in_other_slots() {
+fn only_empty_runs_hold_in_other_slots() {
     let constant = body("const { workflow, args, log } = ctx; log(workflow, args, new Date(5), 'slot' in ctx);");
-    assert_eq!(run(Edition::Two, constant.clone()).1, Observed::ReadsOnly);
-    assert_eq!(run(Edition::One, constant).1, Observed::Slot);
+    assert_eq!(run(constant).1, Observed::ReadsOnly);
     let early = job("const now = Date.now(); export default { run() {} };");
     for job in [early, body("return [{ to: ctx.account }];"), body("throw 1;")] {
-        (0..4).for_each(|_| assert_eq!(run(Edition::Two, job.clone()).1, Observed::Slot));
+        (0..4).for_each(|_| assert_eq!(run(job.clone()).1, Observed::Slot));
     }
 }
 
@@ -72,7 +70,7 @@ fn watched_fields_behave_like_those_of_a_frozen_copy() {
             "const show = (it) => {{ try {{ ctx.log({expression}); }} catch (error) {{ ctx.log(error); }} }};
              show(ctx); show(Object.freeze({{ ...ctx }}));"
         );
-        let logs = run(Edition::Two, body(&code)).0.logs;
+        let logs = run(body(&code)).0.logs;
         assert_eq!(logs[0], logs[1], "{expression}");
     }
 }
@@ -82,7 +80,7 @@ fn state_is_no_observation_of_the_slot() {
     let with_state = |code: &str| {
         let mut job = body(code);
         job.input.additions.insert("state".into(), serde_json::json!({ "bytes": "0x31" }));
-        run(Edition::Three, job).1
+        run(job).1
     };
     assert_eq!(with_state("return { state: ctx.state };"), Observed::ReadsOnly);
     assert_eq!(with_state("if (ctx.slot === 0n) return { state: 2 };"), Observed::Slot);

@@ -1,5 +1,5 @@
-//! Typical automations, written in idiomatic viem: `workflows/tests/*.ts` run in the second edition, and must
-//! return the calls that their first lines state.
+//! Typical automations, written in idiomatic viem: `workflows/tests/*.ts` must return the calls that their first
+//! lines state.
 
 use std::{path::Path, sync::Arc};
 
@@ -7,7 +7,7 @@ use alloy::{
     primitives::{Address, U256, hex, keccak256},
     sol_types::SolValue,
 };
-use ditto_sandbox::{Edition, Event, Input, Job, Outcome, Read, ReadAnswer, ReadRequest, Sandbox};
+use ditto_sandbox::{Event, Input, Job, Outcome, Read, ReadAnswer, ReadRequest, Sandbox};
 
 use crate::support::*;
 
@@ -79,7 +79,7 @@ fn check(sandbox: &Sandbox, path: &Path) {
         |key: &str| source.lines().find_map(|line| line.strip_prefix("// ")?.strip_prefix(key)).unwrap().trim();
     let mut chains = vec![CHAIN, 10];
     chains.sort_unstable();
-    let input = Input { edition: Edition::Two, timestamp_ms: NOW * 1_000, chains, ..input(directive("args:")) };
+    let input = Input { timestamp_ms: NOW * 1_000, chains, ..input(directive("args:")) };
     let report = sandbox.run_blocking(Job { input, ..job(&source) }, Arc::new(Answers(chain)));
     let Outcome::Calls(calls) = &report.outcome else { panic!("{name}: {:?}", report.outcome) };
     let made: Vec<Vec<u8>> = calls.iter().map(|call| call.data.iter().take(4).copied().collect()).collect();
@@ -94,7 +94,7 @@ fn check(sandbox: &Sandbox, path: &Path) {
 
 #[test]
 fn idiomatic_viem_scripts_run() {
-    let sandbox = Sandbox::start_with(Edition::Two, config(2)).unwrap();
+    let sandbox = sandbox(2);
     let mut count = 0;
     for entry in std::fs::read_dir(SCRIPTS).unwrap() {
         let path = entry.unwrap().path();
@@ -129,9 +129,9 @@ fn split_deposits_shares_each_deposit_once() {
         Address::repeat_byte(0x22),
         Address::repeat_byte(0x33)
     );
-    let sandbox = Sandbox::start_with(Edition::Two, config(1)).unwrap();
+    let sandbox = sandbox(1);
     let share = |events: Vec<Event>, more_events| {
-        let input = Input { edition: Edition::Two, events, more_events, ..input(&args) };
+        let input = Input { events, more_events, ..input(&args) };
         match sandbox.run_blocking(Job { input, ..job(code) }, Arc::new(Answers(chain))).outcome {
             Outcome::Calls(calls) => Some(U256::from_be_slice(&calls[0].data[36..])),
             Outcome::NothingToDo => None,

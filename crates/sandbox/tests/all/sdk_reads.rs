@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, U256, keccak256};
-use ditto_sandbox::{BLOCK_FIELDS, Edition, LOG_FIELDS, Outcome, Read, ReadAnswer, ReadRequest, Report};
+use ditto_sandbox::{BLOCK_FIELDS, LOG_FIELDS, Outcome, Read, ReadAnswer, ReadRequest, Report};
 
-use crate::support::*;
+use crate::{SHARED, support::*};
 
 const BLOCK: &str = r#"{"number":"0x10","hash":"0xaa","parentHash":"0xbb","timestamp":"0x64","gasLimit":"0x5208","gasUsed":"0x0","baseFeePerGas":null,"miner":"0xd8da6bf26964af9d7eed9e03e53415d37aa96045","mixHash":"0xcc"}"#;
 const TOKEN: [u8; 20] = [0x22; 20];
@@ -46,7 +46,7 @@ fn answer(request: &ReadRequest) -> ReadAnswer {
         Ok(Read::Balance { .. }) => "\"0x5\"".into(),
         Ok(Read::Code { .. }) => "\"0x\"".into(),
         Ok(Read::StorageAt { slot, .. }) => format!("\"{slot:#066x}\""),
-        // The first edition makes no other requests.
+        // These tests make no other requests.
         Ok(Read::CallFrom { .. } | Read::Past { .. }) | Err(_) => return ReadAnswer::Failed,
     };
     ReadAnswer::Ok(json)
@@ -55,7 +55,7 @@ fn answer(request: &ReadRequest) -> ReadAnswer {
 fn run(code: &str) -> Report {
     let imports = "import { parseAbi, parseAbiItem } from \"viem\";\nconst transfer = parseAbiItem(\"event Transfer(address indexed from, address indexed to, uint256 value)\");\nconst approval = parseAbiItem(\"event Approval(address indexed owner, address indexed spender, uint256 value)\");";
     let show = "const show = (v: any): string => typeof v === 'bigint' ? v + 'n' : Array.isArray(v) ? '[' + v.map(show).join() + ']' : v && typeof v === 'object' ? '{' + Object.entries(v).map(([k, x]) => k + ':' + show(x)).join() + '}' : JSON.stringify(v);";
-    shared(Edition::One).run_blocking(
+    SHARED.run_blocking(
         job(&format!(
             "{imports}\n{show}\nexport default {{ async run(ctx: any) {{ const chain = ctx.chain(31337);\nconst token = \"0x2222222222222222222222222222222222222222\";\n{code}\n}} }};"
         )),

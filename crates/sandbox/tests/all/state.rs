@@ -1,14 +1,14 @@
-//! State between runs, in the third SDK.
+//! State between runs.
 
 use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes};
 use alloy::sol;
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_sandbox::{Edition, Outcome, Read, ReadAnswer, ReadRequest, Report};
+use ditto_sandbox::{Outcome, Read, ReadAnswer, ReadRequest, Report};
 use serde_json::json;
 
-use crate::support::*;
+use crate::{SHARED, support::*};
 
 sol! {
     function saveState(address sessionKey, bytes state);
@@ -20,7 +20,6 @@ const SESSION: Address = Address::repeat_byte(0x33);
 
 fn run(code: &str, stored: &str) -> Report {
     let mut job = body(code);
-    job.input.edition = Edition::Three;
     let state = json!({ "chain": CHAIN.to_string(), "registry": REGISTRY, "sessionKey": SESSION });
     job.input.additions.insert("state".into(), state);
     let data = stateOfCall { account: job.input.account.parse().unwrap(), sessionKey: SESSION }.abi_encode();
@@ -29,7 +28,7 @@ fn run(code: &str, stored: &str) -> Report {
     let reads = move |request: &ReadRequest| {
         if request.read() == expected { ReadAnswer::Ok(answer.clone()) } else { ReadAnswer::Failed }
     };
-    shared(Edition::Three).run_blocking(job, Arc::new(Answers(reads)))
+    SHARED.run_blocking(job, Arc::new(Answers(reads)))
 }
 
 /// The number of calls, and the state in the last one.

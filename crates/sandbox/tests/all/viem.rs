@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use ditto_sandbox::{Edition, Job, Limits, Sandbox, SandboxConfig, compile_module_of};
+use ditto_sandbox::{Job, Limits, Sandbox, SandboxConfig, compile_module};
 use serde::Deserialize;
 
 use crate::support::*;
@@ -23,69 +23,50 @@ struct Row {
     /// Why the sandbox throws although viem returns `result`.
     #[serde(default)]
     stricter: Option<String>,
-    /// The first edition's result, if it differs.
-    #[serde(default)]
-    first: Option<Given>,
-    /// Whether it uses a name that is missing from the first edition.
-    #[serde(default)]
-    second: bool,
-}
-
-#[derive(Deserialize)]
-struct Given {
-    result: Option<String>,
 }
 
 impl Row {
-    /// The expected result in an edition; `None` when it throws.
-    fn expected(&self, edition: Edition) -> Option<&String> {
-        match &self.first {
-            Some(first) if edition == Edition::One => first.result.as_ref(),
-            _ => self.result.as_ref().filter(|_| self.stricter.is_none()),
-        }
+    /// The expected result; `None` when it throws.
+    fn expected(&self) -> Option<&String> {
+        self.result.as_ref().filter(|_| self.stricter.is_none())
     }
 }
 
 /// Rows tested in one run.
 const ROWS: usize = 200;
 
-const FIRST: &str = include_str!("../../src/sdk/1/viem.js");
-const SECOND: &str = include_str!("../../src/sdk/2/viem.js");
+const VIEM: &str = include_str!("../../src/sdk/viem.js");
 const TYPES: &str = include_str!("../../../../workflows/sdk/viem.d.ts");
 
-/// The names that an edition's viem.js lists. Later editions have the second one's.
-fn names(edition: Edition) -> Vec<&'static str> {
-    let source = if edition == Edition::One { FIRST } else { SECOND };
-    source.lines().filter_map(|line| line.strip_prefix("  ")?.strip_suffix(',')).collect()
+/// The names that viem.js lists.
+fn names() -> Vec<&'static str> {
+    VIEM.lines().filter_map(|line| line.strip_prefix("  ")?.strip_suffix(',')).collect()
 }
 
-/// The first edition keeps its own results where they differ.
 #[test]
 fn every_row_of_the_table_is_answered_as_viem_does() {
-    Sdk::all().into_iter().for_each(every_row);
+    Additions::ALL.into_iter().for_each(every_row);
 }
 
-fn every_row(sdk: Sdk) {
-    let edition = sdk.edition;
-    let table: Table = serde_json::from_str(include_str!("../viem/table.json")).unwrap();
-    let rows: Vec<&Row> = table.rows.iter().filter(|row| edition != Edition::One || !row.second).collect();
+fn every_row(additions: Additions) {
+    let Table { rows } = serde_json::from_str(include_str!("../viem/table.json")).unwrap();
     assert!(rows.len() > 3_000);
     let limits = Limits { wall_ms: 30_000, log_lines: 2 * ROWS as u32, log_line_bytes: 64 << 10, ..Limits::default() };
-    let sandbox = Sandbox::start_with(edition, SandboxConfig { limits: limits.clone(), ..config(1) }).unwrap();
+    let sandbox = Sandbox::start(SandboxConfig { limits: limits.clone(), ..config(1) }).unwrap();
     let encode = include_str!("../viem/generate/encode.js").replace("export function", "function");
-    let imports = names(edition).join(", ");
+    let imports = names().join(", ");
     let mut wrong = Vec::new();
     for rows in rows.chunks(ROWS) {
         let lines: String = rows.iter().map(|row| format!("  () => ({}),\n", row.code)).collect();
         let code = format!(
             "import {{ {imports} }} from 'viem';\n{encode}\nconst rows: any[] = [\n{lines}];\nexport default {{ run(ctx: any) {{\n  for (const row of rows) {{\n    let line;\n    try {{ line = '=' + encode(row()); }} catch (error) {{ line = error instanceof Error ? '!' + error.message : '?'; }}\n    ctx.log(line);\n  }}\n}} }};"
         );
-        let input = sdk.input(input("{}"));
+        let input = additions.input(input("{}"));
         let report = sandbox.run_blocking(Job { limits: limits.clone(), input, ..job(&code) }, none());
-        assert_eq!(report.logs.len(), rows.len(), "{sdk:?}: {:?}", report.outcome);
+        assert_eq!(report.logs.len(), rows.len(), "{additions:?}: {:?}", report.outcome);
         for (row, log) in rows.iter().zip(&report.logs) {
             assert!(row.throws != row.result.is_some(), "{}", row.code);
-            let expected = row.expected(edition).map(|result| format!("={result}"));
+            let expected = row.expected().map(|result| format!("={result}"));
             match expected {
                 Some(expected) if *log == expected => {}
                 None if log.starts_with('!') && log.len() > 1 => {}
@@ -94,12 +75,12 @@ fn every_row(sdk: Sdk) {
             }
         }
     }
-    assert!(wrong.is_empty(), "{sdk:?}, {} of {} rows:\n{}", wrong.len(), rows.len(), wrong.join("\n"));
+    assert!(wrong.is_empty(), "{additions:?}, {} of {} rows:\n{}", wrong.len(), rows.len(), wrong.join("\n"));
 }
 
 #[test]
 fn the_table_covers_and_the_types_declare_every_export() {
-    let names = names(Edition::Two);
+    let names = names();
     assert!(names.len() >= 80 && names.contains(&"hashTypedData"), "{names:?}");
     let table: Table = serde_json::from_str(include_str!("../viem/table.json")).unwrap();
     for name in &names {
@@ -153,10 +134,8 @@ fn wrong_arguments_are_named() {
 #[test]
 fn an_import_outside_the_subset_fails_before_the_run() {
     let nesting = Limits::default().code_nesting;
-    for edition in editions() {
-        let all: String = names(edition).iter().map(|name| format!("v.{name};")).collect();
-        assert!(compile_module_of(edition, &format!("import * as v from 'viem';\n{all}"), nesting).is_ok());
-    }
+    let all: String = names().iter().map(|name| format!("v.{name};")).collect();
+    assert!(compile_module(&format!("import * as v from 'viem';\n{all}"), nesting).is_ok());
     let sandbox = sandbox(1);
     let report = sandbox.run_blocking(
         job("import { parseAbi, createPublicClient } from 'viem';\nexport default { run() { createPublicClient(parseAbi([])); } };"),

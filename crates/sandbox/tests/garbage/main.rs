@@ -4,7 +4,7 @@
 
 use std::os::fd::{AsFd, OwnedFd};
 
-use ditto_harness::sandbox::{CHAIN, body, config, none};
+use ditto_harness::sandbox::{CHAIN, body, none};
 use ditto_sandbox::fuzz_api::fd_passing;
 use ditto_sandbox::{Outcome, Sandbox, SandboxConfig};
 use rustix::{
@@ -73,7 +73,8 @@ fn main() {
 fn every_lie_is_a_crash() {
     let program = std::env::current_exe().unwrap();
     // The lying zygote makes no templates.
-    let sandbox = Sandbox::start(SandboxConfig { program: Some(program), templates_bytes: 0, ..config(1) }).unwrap();
+    let config = SandboxConfig { workers: 1, program: Some(program), templates_bytes: 0, ..SandboxConfig::default() };
+    let sandbox = Sandbox::start(config).unwrap();
     for (what, _, _) in lies() {
         let report = sandbox.run_blocking(body(""), none());
         assert_eq!(report.outcome, Outcome::Crashed, "{what}");

@@ -4,9 +4,10 @@
 mod housekeeping;
 mod queue;
 mod reuse;
+#[path = "../support/mod.rs"]
+mod support;
 mod templates;
 
-use ditto_harness::sandbox as support;
 use parking_lot::{Mutex, MutexGuard};
 
 /// Waits until no other test runs.

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, mpsc};
 
-use ditto_sandbox::{Edition, Job, Limits, Outcome, ReadAnswer, Report, Sandbox, SandboxConfig};
+use ditto_sandbox::{Job, Limits, Outcome, ReadAnswer, Report, Sandbox, SandboxConfig};
 
 use crate::{alone, support::*, templates, waits_to_fork};
 
@@ -105,11 +105,10 @@ fn nth_job(code: &str, number: u8) -> Job {
 }
 
 /// Runs the code repeatedly, compares each run with one in a fresh process, and counts the forks that were saved.
-fn compared(edition: Edition, reusing: &Sandbox, plain: &Sandbox, code: &str) -> u32 {
+fn compared(reusing: &Sandbox, plain: &Sandbox, code: &str) -> u32 {
     let observable = |report: Report| (report.outcome, report.logs, report.reads);
     let compare = |number| {
-        let mut job = nth_job(code, number);
-        job.input.edition = edition;
+        let job = nth_job(code, number);
         assert_eq!(observable(run(reusing, &job)), observable(run(plain, &job)), "run {number} of {code}");
     };
     let (before, others) = (measured(SPARED), templates());
@@ -122,30 +121,14 @@ fn compared(edition: Edition, reusing: &Sandbox, plain: &Sandbox, code: &str) ->
 
 #[test]
 fn runs_in_a_reused_process_equal_runs_in_fresh_ones() {
-    let before = measured("ditto_sandbox_forks_spared_total");
-    check_reuse(Edition::One);
-    assert!(measured("ditto_sandbox_forks_spared_total") > before);
-}
-
-#[test]
-fn process_reuse_is_invisible_in_the_second_edition() {
-    check_reuse(Edition::Two);
-}
-
-#[test]
-fn process_reuse_is_invisible_in_the_third_edition() {
-    check_reuse(Edition::Three);
-}
-
-fn check_reuse(edition: Edition) {
     let _alone = alone();
     let plain = started(SandboxConfig { templates_bytes: 0, ..config(1) });
     let reusing = started(config(1));
     for code in CLEAN.into_iter().chain([LOCKED]) {
-        assert!(compared(edition, &reusing, &plain, code) > 0, "no process was reused: {code}");
+        assert!(compared(&reusing, &plain, code) > 0, "no process was reused: {code}");
     }
     for code in LEAVING {
-        assert_eq!(compared(edition, &reusing, &plain, code), 0, "a process was reused although it kept state: {code}");
+        assert_eq!(compared(&reusing, &plain, code), 0, "a process was reused although it kept state: {code}");
     }
 }
 

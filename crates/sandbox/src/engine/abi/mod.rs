@@ -20,8 +20,6 @@ use alloy::{
 };
 use serde::Deserialize;
 
-pub(super) use value::keep_byte_order_marks;
-
 pub(super) type Answer = Result<String, String>;
 
 /// Most array brackets in one type. This also limits recursion.

@@ -1,7 +1,5 @@
 //! Converts values between JSON and the ABI.
 
-use std::sync::atomic::{AtomicBool, Ordering};
-
 use alloy::{
     dyn_abi::{DynSolType, DynSolValue},
     primitives::{Address, B256, I256, U256, hex},
@@ -179,17 +177,9 @@ pub(super) fn raw(kind: &DynSolType) -> DynSolType {
     }
 }
 
-/// Whether a string keeps its byte order mark, as in viem from 2.58 on. A process has one edition of the SDK.
-static KEEPS_MARK: AtomicBool = AtomicBool::new(false);
-
-pub(in crate::engine) fn keep_byte_order_marks(keep: bool) {
-    KEEPS_MARK.store(keep, Ordering::Relaxed);
-}
-
-/// Decodes bytes as a browser does: invalid UTF-8 is replaced, and a byte order mark is removed unless it is kept.
+/// Decodes bytes as viem does: invalid UTF-8 is replaced, and a byte order mark is kept.
 pub(super) fn text_of(bytes: &[u8]) -> String {
-    let text = bytes.strip_prefix(b"\xef\xbb\xbf").filter(|_| !KEEPS_MARK.load(Ordering::Relaxed)).unwrap_or(bytes);
-    String::from_utf8_lossy(text).into_owned()
+    String::from_utf8_lossy(bytes).into_owned()
 }
 
 /// Writes a value that was decoded with the [`raw`] type of `kind`.

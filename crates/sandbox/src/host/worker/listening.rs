@@ -27,11 +27,7 @@ impl Worker {
                 Some(Err(_)) => return self.lose_zygote("died"),
             };
             match notice {
-                // The executable is configured for another edition, or is too old for this one.
-                (Notice::Ready { edition }, _) if edition != self.edition.number() => {
-                    return self.lose_zygote("has another edition of the SDK");
-                }
-                (Notice::Ready { .. }, _) => {
+                (Notice::Ready, _) => {
                     let placeholder = Zygote::Down(Instant::now());
                     if let Zygote::Booting(link, _) | Zygote::Ready(link) =
                         std::mem::replace(&mut self.zygote, placeholder)

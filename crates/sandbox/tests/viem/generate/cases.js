@@ -9,7 +9,7 @@ const THREE = "0x3333333333333333333333333333333333333333";
 const q = (value) => JSON.stringify(value);
 
 export function* cases() {
-  for (const part of [constants, bytes, numbers, texts, units, addresses, signatures, selectors, encoding, decoding, packed, functions, overloads, events, typedData, randomCases, second]) {
+  for (const part of [constants, bytes, numbers, texts, units, addresses, signatures, selectors, encoding, decoding, packed, functions, overloads, events, typedData, randomCases, additions]) {
     for (const one of part()) yield typeof one === "string" ? { code: one } : one;
   }
 }
@@ -143,7 +143,7 @@ function* selectors() {
   yield* ["toFunctionSelector({ type: 'function', name: 'f', inputs: [{ type: 'uint' }] })", "toFunctionSelector({ type: 'function', name: 'f' })", "toFunctionSelector(undefined)"];
   for (const text of ["constructor(uint256 x)", "receive() external payable"]) yield { code: `toFunctionSelector(parseAbiItem(${q(text)}))`, stricter: "only functions and events have one; viem hashes the keyword too" };
   yield { code: "toFunctionSelector({})", stricter: "only functions and events have one" };
-  yield* ['toFunctionSelector(parseAbiItem("error Bad(uint256 x)"))', "toFunctionSelector('error Bad(uint256)')"].map((code) => ({ code, first: "throws" }));
+  yield* ['toFunctionSelector(parseAbiItem("error Bad(uint256 x)"))', "toFunctionSelector('error Bad(uint256)')"];
 }
 
 /** Valid and invalid values for one type each. */
@@ -302,7 +302,7 @@ function* typedData() {
     if (domain === "{ version: 5 }") continue;
     yield `hashTypedData({ domain: ${domain}, types: ${types}, primaryType: 'Mail', message: ${message} })`;
   }
-  yield { code: `hashTypedData({ domain: { version: 5 }, types: ${types}, primaryType: 'Mail', message: ${message} })`, first: "throws" };
+  yield `hashTypedData({ domain: { version: 5 }, types: ${types}, primaryType: 'Mail', message: ${message} })`;
   yield* [
     `hashTypedData({ types: ${types}, primaryType: 'Person', message: { name: 'x', wallet: zeroAddress } })`, `hashTypedData({ types: ${types}, primaryType: 'Person', message: { name: 'x', wallet: zeroAddress, extra: 1 } })`, `hashTypedData({ types: ${types}, primaryType: 'Person', message: { name: 'x' } })`, `hashTypedData({ types: ${types}, primaryType: 'Person', message: { wallet: zeroAddress } })`, `hashTypedData({ types: ${types}, primaryType: 'Missing', message: {} })`, `hashTypedData({ types: ${types}, primaryType: 'Mail' })`, `hashTypedData({ types: ${types}, primaryType: 'Mail', message: { from: null, to: null, contents: '' } })`, `hashTypedData({ types: ${types}, primaryType: 'EIP712Domain', domain: { name: 'x' } })`,
     `hashTypedData({ types: { EIP712Domain: [{ name: 'name', type: 'string' }, { name: 'chain', type: 'uint8' }], A: [{ name: 'x', type: 'uint256' }] }, primaryType: 'A', domain: { name: 'n', chain: 5 }, message: { x: 1n } })`, `hashTypedData({ types: { EIP712Domain: [{ name: 'version', type: 'string' }], A: [] }, primaryType: 'A', domain: { name: 'n' }, message: {} })`, `hashTypedData({ types: { EIP712Domain: [], A: [] }, primaryType: 'A', domain: { name: 'n' }, message: {} })`, "hashTypedData({ types: { A: [] }, primaryType: 'A', message: {} })",
@@ -310,14 +310,9 @@ function* typedData() {
   ];
   const fields = { uint8: ["5", "255n", "256", "-1", "'5'", "undefined"], int8: ["-128", "-129"], uint256: ["maxUint256", "maxUint256 + 1n"], bool: ["true", "false", "1"], address: [q(A), q(WRONG), "'0x12'"], bytes: ["'0x'", "'0x1234'", "undefined"], bytes4: ["'0x12345678'", "'0x1234'"], string: ["''", "'é'", "'5'", "undefined"], "uint8[]": ["[]", "[1, 2]", "[256]", "5"], "string[]": ["[]", "['a', 'b']"], "bytes[2]": ["['0x', '0x12']"], "uint8[2][]": ["[[1, 2], [3, 4]]"], uint: ["1n"], "int[]": ["[1n]"] };
   for (const [type, values] of Object.entries(fields)) for (const value of values) yield `hashTypedData({ domain: { name: 'd', chainId: 5 }, types: { A: [{ name: 'x', type: '${type}' }] }, primaryType: 'A', message: { x: ${value} } })`;
-  yield { code: "hashTypedData({ types: { A: [{ name: 'x', type: 'string' }] }, primaryType: 'A', message: { x: 5 } })", first: "throws" };
-  yield { code: "hashTypedData({ types: { A: [{ name: 'x', type: 'uint8[2]' }] }, primaryType: 'A', message: { x: [1] } })", first: "throws" };
+  yield "hashTypedData({ types: { A: [{ name: 'x', type: 'string' }] }, primaryType: 'A', message: { x: 5 } })";
+  yield "hashTypedData({ types: { A: [{ name: 'x', type: 'uint8[2]' }] }, primaryType: 'A', message: { x: [1] } })";
   yield { code: "hashTypedData({ types: { A: [{ name: 'next', type: 'A[]' }] }, primaryType: 'A', message: { next: [] } })", stricter: "types that contain themselves are not supported" };
-}
-
-/** Functions that only the second edition has. */
-function* second() {
-  for (const one of additions()) yield { ...(typeof one === "string" ? { code: one } : one), second: true };
 }
 
 function* additions() {

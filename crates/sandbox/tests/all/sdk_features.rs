@@ -1,18 +1,15 @@
-//! The second edition's additions: the events that triggered the run, reads with exact options, prices.
+//! Features of the SDK: the events that triggered the run, reads with exact options, prices.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use alloy::{
     primitives::{Address, B256, U256, hex, keccak256},
     sol,
     sol_types::{SolCall, SolError, SolValue},
 };
-use ditto_sandbox::{
-    Edition, Event, Input, Outcome, Read, ReadAnswer, ReadRequest, Report, Sandbox, SandboxConfig, engine_id,
-    engine_id_of,
-};
+use ditto_sandbox::{Event, Input, Outcome, Read, ReadAnswer, ReadRequest, Report};
 
-use crate::support::*;
+use crate::{SHARED, support::*};
 
 sol! {
     struct Call3 { address target; bool allowFailure; bytes callData; }
@@ -93,12 +90,12 @@ fn chain(request: &ReadRequest) -> ReadAnswer {
     contract(to, &data).map_or_else(ReadAnswer::Reverted, ok)
 }
 
-fn input_two(args: &str) -> Input {
-    Input { edition: Edition::Two, priority_fee_wei: 7, ..input(args) }
+fn input_with_fee(args: &str) -> Input {
+    Input { priority_fee_wei: 7, ..input(args) }
 }
 
 fn run_with(input: Input, code: &str) -> Report {
-    shared(Edition::Two).run_blocking(ditto_sandbox::Job { input, ..job(code) }, Arc::new(Answers(chain)))
+    SHARED.run_blocking(ditto_sandbox::Job { input, ..job(code) }, Arc::new(Answers(chain)))
 }
 
 /// Runs a body that has a chain and some addresses.
@@ -106,7 +103,7 @@ fn run(body: &str) -> Report {
     let addresses = [("weth", WETH), ("usdc", USDC), ("feed", FEED), ("pool", POOL)]
         .map(|(name, byte)| format!("const {name} = \"{:#x}\";", Address::repeat_byte(byte)));
     run_with(
-        input_two("{}"),
+        input_with_fee("{}"),
         &format!(
             "import {{ defineWorkflow, minimumFromFeeds, minimumFromPool }} from '@ditto/workflow'; import * as viem from 'viem'; import {{ erc20Abi, parseAbi }} from 'viem'; {}; const bad = parseAbi(['function bad() view returns (uint256)', 'error Nope(uint256 why)']);\nexport default defineWorkflow({{ async run(ctx) {{ const chain = ctx.chain({CHAIN}); const show = (v: any): string => typeof v === 'bigint' ? v + 'n' : Array.isArray(v) ? '[' + v.map(show).join() + ']' : `${{v}}`;\n{body}\n}} }});",
             addresses.join(" ")
@@ -142,7 +139,7 @@ fn a_run_sees_the_events_that_made_it_due() {
         ..Event::default()
     };
     let code = "import { erc20Abi, parseEventLogs } from 'viem';\nexport default { run(ctx: any) {\n  const [log] = ctx.events;\n  ctx.log(ctx.events.length, ctx.moreEvents, Object.keys(log).join(), log.address, log.blockNumber, log.logIndex, Object.isFrozen(log));\n  ctx.log(parseEventLogs({ abi: erc20Abi, logs: ctx.events }).map((log) => `${log.eventName} ${log.args.value}`).join());\n} };";
-    let input = Input { events: vec![event(5, 1), event(6, 2)], more_events: true, ..input_two("{}") };
+    let input = Input { events: vec![event(5, 1), event(6, 2)], more_events: true, ..input_with_fee("{}") };
     let report = run_with(input.clone(), code);
     assert_eq!(
         report.logs,
@@ -151,14 +148,8 @@ fn a_run_sees_the_events_that_made_it_due() {
             "Transfer 5,Transfer 6"
         ]
     );
-    // The first edition has no events, whatever its input contains.
-    let sandbox = sandbox(1);
-    let run = |body: &str| {
-        let input = Input { edition: Edition::One, ..input.clone() };
-        let code = format!("export default {{ run(ctx: any) {{ ctx.log({body}); }} }};");
-        sandbox.run_blocking(ditto_sandbox::Job { input, ..job(&code) }, none()).logs
-    };
-    assert_eq!(run("Object.keys(ctx).join()"), ["workflow,occurrence,account,slot,timestamp,args,log,chain"]);
+    let report = run_with(input, "export default { run(ctx: any) { ctx.log(Object.keys(ctx).join()); } };");
+    assert_eq!(report.logs, ["workflow,occurrence,account,slot,timestamp,args,events,moreEvents,log,chain"]);
 }
 
 #[test]
@@ -279,35 +270,6 @@ fn a_minimum_comes_from_a_feed_or_an_average() {
         refused(&format!("{};", pool("amount: 1n, sell: usdc, buy: weth, maxAgeSeconds: 99")))
             .starts_with("StalePrice: ")
     );
-}
-
-#[test]
-fn one_sandbox_serves_both_editions() {
-    let helper = env!("CARGO_BIN_EXE_ditto-zygote");
-    // The first edition's engine may be another executable.
-    let config = SandboxConfig {
-        program: Some(helper.into()),
-        programs: BTreeMap::from([(Edition::One, helper.into())]),
-        ..config(1)
-    };
-    let sandbox = Sandbox::start(config).unwrap();
-    for _ in 0..3 {
-        for (edition, events) in [(Edition::One, "undefined"), (Edition::Two, "0")] {
-            let code = "export default { run(ctx: any) { ctx.log(ctx.events?.length); } };";
-            let input = Input { edition, ..input("{}") };
-            let report = sandbox.run_blocking(ditto_sandbox::Job { input, ..job(code) }, none());
-            assert_eq!(report.logs, [events]);
-        }
-    }
-    sandbox.shutdown();
-    assert_ne!(engine_id(), engine_id_of(Edition::Two, &Default::default()));
-}
-
-#[test]
-fn an_executable_without_the_edition_is_rejected() {
-    let config = SandboxConfig { programs: BTreeMap::from([(Edition::Two, "/bin/false".into())]), ..config(1) };
-    assert!(Sandbox::start_with(Edition::Two, config.clone()).is_err());
-    assert!(Sandbox::start(config).is_ok());
 }
 
 #[test]
