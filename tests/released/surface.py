@@ -2,15 +2,18 @@
 """Lists or checks what a release offers on its command lines.
 
 surface.py BIN_DIR            prints every command with its flags, one a line
-surface.py BIN_DIR FILE       says which lines of FILE, an earlier release's list, are gone; exits 1 if any is
+surface.py BIN_DIR FILE       says which lines of FILE, an earlier release's list, are gone unannounced; exits 1 if any is
 
 BIN_DIR has the workspace's binaries, or is a node_modules/.bin with the npm package's `ditto-workflow`.
 """
 import os
+import pathlib
 import re
 import subprocess
 import sys
 from collections.abc import Iterator
+
+import removed
 
 
 def flags(binary: str, path: tuple[str, ...]) -> tuple[list[str], list[str]]:
@@ -39,9 +42,7 @@ def main() -> int:
     if len(sys.argv) < 3:
         print("\n".join(now))
         return 0
-    gone = [line for line in open(sys.argv[2]).read().splitlines() if line not in set(now)]
-    print("\n".join(f"gone: {line}" for line in gone) or f"all {len(now)} commands and flags of the release are there")
-    return int(bool(gone))
+    return removed.report(pathlib.Path(sys.argv[2]), now)
 
 
 sys.exit(main())
