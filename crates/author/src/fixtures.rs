@@ -4,14 +4,16 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, U256, Uint};
-use alloy::sol_types::SolValue;
+use alloy::primitives::{Address, B256, Bytes, U256, Uint};
+use alloy::sol_types::{SolCall, SolValue};
 use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, MockTransport, Rpc, StoragePrice};
+use ditto_protocol::edition::EditionStarts;
 use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT};
 use futures::future::BoxFuture;
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::chain::block::{Block, Rules};
@@ -146,6 +148,27 @@ pub(crate) fn network(rpc: Rpc) -> Network {
         account: None,
         flags: String::new(),
     }
+}
+
+/// The announcement of a network on chain 1 whose editions have these first slots.
+pub(crate) fn announcement(starts: EditionStarts) -> String {
+    let line = |(edition, first): (u32, Option<u64>)| {
+        Some(format!("#: network.{} = {}\n", EditionStarts::key(edition), first?))
+    };
+    let editions = String::from_iter(starts.iter().filter_map(line));
+    format!("{editions}[network]\nname = \"n\"\n[chains.1]\npin_lag_seconds = 16\n")
+}
+
+/// The target and the data in the parameters of an `eth_call`.
+pub(crate) fn call_data(params: &Value) -> (Address, Vec<u8>) {
+    let call = &params[0];
+    let data = Bytes::deserialize(call.get("data").unwrap_or(&call["input"])).unwrap();
+    (Address::deserialize(&call["to"]).unwrap(), data.into())
+}
+
+/// An endpoint's answer to a call that returns this value.
+pub(crate) fn returned<C: SolCall>(value: &C::Return) -> Result<Value, Value> {
+    Ok(json!(Bytes::from(C::abi_encode_returns(value))))
 }
 
 /// An endpoint's error for a call that reverts.

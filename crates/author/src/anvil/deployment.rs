@@ -128,7 +128,7 @@ async fn deploy(anvil: &Anvil, dir: &Path) -> anyhow::Result<()> {
 /// Gives an account the module and a deposit. An address without code becomes a DittoAccount.
 pub(super) async fn prepare_account(anvil: &Anvil, network: &Network, account: Address) -> anyhow::Result<()> {
     let wallet = Wallet::read(&network.rpc, account, network.block.hash).await?;
-    wallet.check(ENTRY_POINT, network.block.rules.edition)?;
+    wallet.check(ENTRY_POINT)?;
     let installation = if wallet.maker == Maker::Safe {
         ensure!(anvil.has_code(safe::ADAPTER).await?, "`account`: a Safe needs Safe7579, so fork a chain that has it");
         let (steps, _) = safe::plan(network, account, safe::ADAPTER, false).await?;

@@ -8,7 +8,7 @@ use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::hook::DittoHook::handoverCall;
 use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder};
-use ditto_evaluator::{Built, Code, Decided, Diagnostic, Evaluation, Join, MAX_ITEMS, Owed, Stop, Unknown};
+use ditto_evaluator::{Built, Code, Decided, Diagnostic, Evaluation, MAX_ITEMS, Owed, Stop, Unknown};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
@@ -171,7 +171,7 @@ impl Test<'_> {
         self.report.logs.extend_from_slice(&evaluated.run.report.logs);
         match &evaluated.evaluation {
             Evaluation::Operation(built) => {
-                self.add_differences(network.rpc.chain(), built);
+                self.add_size_warning(network.rpc.chain(), built);
                 self.report.outcome = self.execute(&network, built).await?;
                 return Ok(self.report.outcome == Outcome::Executed && built.task.terms.share.leaves_events());
             }
@@ -236,16 +236,12 @@ impl Test<'_> {
         Ok(None)
     }
 
-    /// Reports why a real network may treat an operation differently: anvil has the newest rules, and no sequencer.
-    fn add_differences(&mut self, chain: u64, built: &Built) {
-        let mut found = Vec::from_iter(size::above_limit(chain, &built.task.op.call_data));
-        if built.depends_on_gas {
-            let message = "its calls depend on the gas that is left, so they get all of `policy.max_call_gas`";
-            let remedy = "That needs a publication in the seventh edition; `workflow run` checks your network";
-            found.push(Code::NeedsEdition.note(message).remedy(Join::Sentence, remedy));
+    /// Reports an operation that a real chain's sequencer would refuse, once. anvil has none.
+    fn add_size_warning(&mut self, chain: u64, built: &Built) {
+        let Some(warning) = size::above_limit(chain, &built.task.op.call_data) else { return };
+        if self.report.diagnostics.iter().all(|reported| reported.code != warning.code) {
+            self.report.diagnostics.push(warning);
         }
-        found.retain(|new| self.report.diagnostics.iter().all(|reported| reported.code != new.code));
-        self.report.diagnostics.extend(found);
     }
 
     /// Hands an operation to the hook at the start of its slot, as a batch of its own.

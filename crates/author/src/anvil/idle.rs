@@ -60,7 +60,7 @@ pub(super) fn missed_due_time(version: Version<'_>, last_empty: Option<Slot>) ->
     }
     let due_slot = chains.last_due_time(0, chains.slot)?;
     let pace = chains.pace();
-    if last_empty >= Some(due_slot) || !past.allows(workflow, chains.now().edition, due_slot, &pace) {
+    if last_empty >= Some(due_slot) || !past.allows(workflow, due_slot, &pace) {
         return None;
     }
     let due = pace.schedule.start_seconds(due_slot);

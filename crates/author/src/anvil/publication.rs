@@ -62,7 +62,7 @@ impl Installed {
         Ok(Self { anvil, project, account })
     }
 
-    /// The network at a new block, with the newest edition's rules.
+    /// The network at a new block, with the rules of a new network.
     pub(super) async fn network(&self) -> anyhow::Result<Network> {
         let mut rpc = self.anvil.rpc.clone();
         // anvil shows the base fee to a call without a gas price, and the nodes of public chains do not.

@@ -52,7 +52,6 @@ impl NewAccount {
     }
 
     /// The account's address, and whether it exists. Refuses one that has another owner by now.
-    #[doc(hidden)]
     pub async fn find(&self, rpc: &Rpc, block: B256) -> anyhow::Result<(Address, bool)> {
         let account = self.address(rpc, block).await?;
         if wallet::code(rpc, account, block).await?.is_empty() {

@@ -1,29 +1,34 @@
 //! Reads a network's rules from its announcement.
 
 use alloy::primitives::{Address, B256, U256};
+use anyhow::Context;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::{ChainConfig, Rpc, RpcError};
 use ditto_core::config;
 use ditto_core::onchain_config::{Announcement, AnnouncementError};
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::network::{EditionStarts, NetworkConfig};
+use ditto_protocol::edition::EditionStarts;
+use ditto_protocol::network::NetworkConfig;
 use serde_json::{Value, json};
 
 use crate::chain::block::{Block, Rules};
+use crate::chain::network::Network;
+use crate::chain::owners::optional;
 
 impl Rules {
-    /// The rules for a chain whose network is not known: the newest edition's, whose operations cost more.
+    /// The rules for a chain whose network is not known: those of a new network.
     #[must_use]
     pub fn usual(chain: u64) -> Self {
         let Some(mut network) = config::rules(chain, "") else { return Self::without_terms(chain) };
-        EditionStarts::from_fn(|_| Some(0)).configure(&mut network);
+        EditionStarts::since(0).configure(&mut network);
         Self::at(&network, None, 1)
     }
 
     /// The network's rules at this block. A file's `[network]` table takes precedence over the announced rules.
     ///
     /// # Errors
-    /// When the endpoint fails. The rules would otherwise seem to be the first edition's.
+    /// When the endpoint fails. The network would otherwise seem to have announced nothing.
     pub async fn read(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> anyhow::Result<Self> {
         let Some(contracts) = chain.contracts else {
             return Ok(Self::usual(rpc.chain()).with_prices(rpc, block.hash).await);
@@ -33,8 +38,8 @@ impl Rules {
             anyhow::bail!("cannot read the network's rules at block {}: {cause}", block.number);
         }
         let slots = if table.is_null() {
-            // Without slot times, every announced edition is assumed to be in force.
-            slots(rpc, contracts.attestation_center, block.hash).await.unwrap_or_default()
+            let slots = optional(slots(rpc, contracts.attestation_center, block.hash).await);
+            slots.context("cannot read the network's slots")?.flatten()
         } else {
             None
         };
@@ -82,6 +87,43 @@ impl Rules {
     }
 }
 
+impl Network {
+    /// Adds the first slots of the editions, which a dapp's description of the network lacks.
+    ///
+    /// # Errors
+    /// When the announcement cannot be read, or the network's slots are unknown.
+    pub(crate) async fn with_announced_editions(mut self) -> anyhow::Result<Self> {
+        let Self { rpc, contracts, block, schedule, .. } = &mut self;
+        let schedule = schedule.context("the network's slots are unknown")?;
+        // A description does not name it.
+        if contracts.attestation_center.is_zero() {
+            contracts.attestation_center =
+                rpc.call(contracts.hook, &DittoHook::attestationCenterCall {}, block.hash).await?;
+        }
+        let text = rpc.call(contracts.attestation_center, &AttestationCenter::announcementCall {}, block.hash).await?;
+        let slot = schedule.slot_at_ms(block.timestamp.saturating_mul(1_000)).unwrap_or_default();
+        block.rules = block.rules.with_editions(editions_in(&text), schedule, slot);
+        Ok(self)
+    }
+}
+
+/// The values of an announcement's lines `#: network.edition_N_from = SLOT`. It needs no TOML parser, which would make the
+/// dapps' module much larger. A key in another notation counts as not announced, so that nothing is published.
+fn editions_in(text: &str) -> EditionStarts {
+    let value = |line: &str, key: &str| {
+        let (name, value) = line.trim_start_matches('\u{feff}').trim_start().strip_prefix("#:")?.split_once('=')?;
+        if name.trim().strip_prefix("network.")? != key {
+            return None;
+        }
+        let without_comment = value.split('#').next()?;
+        without_comment.trim().replace('_', "").parse().ok()
+    };
+    EditionStarts::from_fn(|edition| {
+        let key = EditionStarts::key(edition);
+        text.lines().find_map(|line| value(line, &key))
+    })
+}
+
 /// The announced rules with the keys of a `[network]` table. `None` without a table, or if the result is invalid.
 fn overridden(announced: &NetworkConfig, table: &Value) -> Option<NetworkConfig> {
     let mut merged = serde_json::to_value(announced).ok()?;
@@ -99,32 +141,88 @@ async fn slots(rpc: &Rpc, center: Address, block: B256) -> Result<Option<Value>,
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
-    use ditto_protocol::network::Edition;
+    use alloy::sol_types::SolCall;
+    use ditto_protocol::edition::{EDITION, OutsideEdition};
 
     use super::*;
+    use crate::fixtures::{NOW, announcement, call_data, endpoint, network, returned};
+
+    const SLOTS: SlotSchedule = SlotSchedule { genesis_seconds: 1_000, slot_seconds: 10 };
+
+    fn rules_at(text: &str, now: u64) -> Rules {
+        Rules::from_announcement(1, text, &json!(SLOTS), 1, now, |_| ())
+    }
 
     #[test]
-    fn the_terms_are_those_of_the_edition_that_applies() {
-        let network = json!({ "genesis_seconds": 1_000, "slot_seconds": 10 });
-        let announced = "[network]\nname = \"n\"\npriority_fee_wei = 1000000000\n[chains.1]\npin_lag_seconds = 16\n";
-        let first = Rules::from_announcement(1, announced, &network, 1, 2_000, |_| ());
-        assert_eq!((first.edition, first.terms.priority_fee_wei, first.pin_lag), (Edition::One, 1_000_000_000, 16));
-        let later = format!("#: network.edition_2_from = 100\n{announced}");
-        let at = |now| Rules::from_announcement(1, &later, &network, 1, now, |_| ());
-        assert_eq!(at(1_999).terms, first.terms, "announced, and not in force yet");
-        assert_eq!(at(2_000).edition, Edition::Two);
-        assert_eq!([1_999, 2_000].map(|time| at(9_000).edition_at(time)), [Edition::One, Edition::Two]);
-        assert!(at(2_000).terms.verification_gas > first.terms.verification_gas);
-        assert_eq!(
-            Rules::from_announcement(1, &later, &Value::Null, 1, 0, |_| ()).terms,
-            at(2_000).terms,
-            "it is unknown when slots begin"
-        );
-        // A node's configuration file takes precedence.
-        let own = json!({ "genesis_seconds": 1_000, "slot_seconds": 10, "edition_2_from": 50, "validity_slots": 7 });
-        let rules = Rules::from_announcement(1, announced, &own, 1, 1_500, |_| ());
-        assert_eq!((rules.edition, rules.attempt_every), (Edition::Two, 9));
+    fn the_terms_are_this_release_s_before_its_edition_too() {
+        let text = announcement(EditionStarts::since(100));
+        let [before, after] = [1_999, 2_000].map(|now| rules_at(&text, now));
+        assert_eq!([before.outside, after.outside], [Some(OutsideEdition::NotBegun { from: 100 }), None]);
+        assert_eq!((before.terms, before.pin_lag), (after.terms, 16));
+
+        let unannounced = rules_at(&announcement(EditionStarts::default()), 2_000);
+        assert_eq!((unannounced.outside, unannounced.terms), (Some(OutsideEdition::Unannounced), after.terms));
+    }
+
+    #[test]
+    fn without_slot_times_an_announcement_is_enough() {
+        let rules = |starts| Rules::from_announcement(1, &announcement(starts), &Value::Null, 1, 0, |_| ());
+        assert_eq!(rules(EditionStarts::since(100)).outside, None);
+        assert_eq!(rules(EditionStarts::default()).outside, Some(OutsideEdition::Unannounced));
+    }
+
+    #[test]
+    fn a_node_s_configuration_takes_precedence() {
+        let mut own = json!({ "genesis_seconds": 1_000, "slot_seconds": 10, "validity_slots": 7 });
+        for edition in 2..=EDITION {
+            own[EditionStarts::key(edition)] = json!(50);
+        }
+        let rules = Rules::from_announcement(1, &announcement(EditionStarts::since(100)), &own, 1, 1_500, |_| ());
+        assert_eq!((rules.outside, rules.attempt_every), (None, 9));
+    }
+
+    #[test]
+    fn the_past_keeps_its_editions() {
+        let text = announcement(EditionStarts::since(100));
+        let after = rules_at(&text, 9_000);
+        assert_eq!(after.starts.hand_payments_since(), 2_000);
+        assert_eq!(after.network(SLOTS).unwrap().editions(), EditionStarts::since(100));
+
+        // In slot 50, everything so far has happened under earlier rules.
+        for text in [text, announcement(EditionStarts::default())] {
+            let before = rules_at(&text, 1_500);
+            assert_eq!(before.starts.hand_payments_since(), 1_510);
+            assert_eq!(before.network(SLOTS).unwrap().editions(), EditionStarts::since(51));
+        }
+    }
+
+    #[test]
+    fn dapps_read_the_editions_as_nodes_do() {
+        let plain = announcement(EditionStarts::from_fn(|edition| Some(1_000 * u64::from(edition))));
+        let untidy = plain.replace("#: ", "  #:").replace(" = 3000", "=3_000 # moved").replace('\n', "\r\n");
+        let commented = plain.replace("#: network.edition_4", "# network.edition_4");
+        for text in [plain, untidy, commented, announcement(EditionStarts::default())] {
+            assert_eq!(editions_in(&text), config::rules(1, &text).unwrap().editions(), "{text}");
+        }
+    }
+
+    #[tokio::test]
+    async fn a_described_network_gets_its_editions_from_the_chain() {
+        const CENTER: Address = Address::repeat_byte(0xce);
+        let described = async |first_slot| {
+            let text = announcement(EditionStarts::since(first_slot));
+            let rpc = endpoint(move |_, params| match call_data(params) {
+                (_, data) if data == DittoHook::attestationCenterCall::SELECTOR => {
+                    returned::<DittoHook::attestationCenterCall>(&CENTER)
+                }
+                (CENTER, _) => returned::<AttestationCenter::announcementCall>(&text),
+                other => panic!("{other:?}"),
+            });
+            let schedule = Some(SlotSchedule { genesis_seconds: NOW - 100, slot_seconds: 1 });
+            Network { schedule, ..network(rpc) }.with_announced_editions().await.unwrap().block.rules
+        };
+        let begun = described(60).await;
+        assert_eq!((begun.outside, begun.starts.long_waits_since()), (None, NOW - 40));
+        assert_eq!(described(101).await.outside, Some(OutsideEdition::NotBegun { from: 101 }));
     }
 }

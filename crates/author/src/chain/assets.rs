@@ -53,7 +53,7 @@ async fn in_publication(network: &Network, publication: &Publication) -> anyhow:
         let policy = published::policy_of(network, session.policyHash).await?;
         permitted.extend(policy.iter().flat_map(|policy| &policy.rules).map(|rule| rule.target));
     }
-    // Limits outlive their session.
+    // Limits outlive their session. The module of 0.1 has none, and its accounts must be able to close.
     let limits = limitsOfCall { account: workflow.account, sessionKey: workflow.sessionKey };
     let limits = optional(rpc.call(contracts.validator_module, &limits, block.hash).await)?;
     let mut written = in_text(&workflow.args);

@@ -1,7 +1,7 @@
 //! Lets the checks of one command share what they read about a block.
 //!
-//! [`Network`]'s fields are released, so it cannot hold the cache. A command holds it instead, and reads find it by
-//! their client and block.
+//! A command holds the cache, and reads find it by their client and block. So a copy of a [`Network`] at another block
+//! does not share it.
 
 use std::any::Any;
 use std::collections::BTreeMap;

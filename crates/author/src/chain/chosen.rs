@@ -76,7 +76,7 @@ impl Chosen {
         }
     }
 
-    /// Whether this is the workflow. Networks of the first edition publish no names, but the session key is derived
+    /// Whether this is the workflow. Not every publication has a name, but the session key is derived
     /// from the name.
     #[must_use]
     pub fn is(&self, id: WorkflowId, workflow: &WorkflowRegistry::Workflow) -> bool {

@@ -16,8 +16,8 @@ use crate::model::amount::Amount;
 use crate::model::manifest::Manifest;
 
 /// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for
-/// validation, nonce and payment, and the rest for a new word of spent occurrences. Older modules need one for every daily
-/// run, today's for every tenth. The gas limit for this is several times higher, because session limits may need it.
+/// validation, nonce and payment, and the rest for a new word of spent occurrences. Every tenth daily run needs
+/// one. The gas limit for this is several times higher, because session limits may need it.
 pub(super) const OVERHEAD_GAS: u64 = 52_000;
 /// Data of a script's calls, if it is not known, in bytes: several calls with a few arguments.
 const USUAL_DATA: usize = 1_024;
@@ -35,7 +35,6 @@ const GRANTED_TRANSFER_GAS: u64 = 170_000;
 pub(crate) const GRANTED_TRANSFER_DATA: usize = 2_600;
 
 /// EntryPoint v0.7 has the same address on every chain (ERC-4337's deployments).
-#[doc(hidden)]
 pub(crate) const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
 
 /// The account's deposit at the EntryPoint, and its own balance, in wei.
@@ -66,14 +65,12 @@ pub(crate) fn least_fee(block: &Block) -> u128 {
     block.rules.terms.least_fee(block.base_fee_per_gas.unwrap_or_default())
 }
 
-/// The block with its priority fee set to the tip that a new publication of this manifest pays in every run.
+/// The block with its priority fee set to the tip that this manifest pays in every run.
 #[must_use]
 pub(crate) fn tipped(block: &Block, manifest: &Manifest) -> Block {
     match manifest.tip {
-        Some(tip) if block.rules.edition.rules().constant_tips => {
-            with_tip(block, tip.0.saturating_to(), manifest.policy.max_fee_per_gas.0.saturating_to())
-        }
-        _ => *block,
+        Some(tip) => with_tip(block, tip.0.saturating_to(), manifest.policy.max_fee_per_gas.0.saturating_to()),
+        None => *block,
     }
 }
 
@@ -87,9 +84,9 @@ pub(crate) fn with_tip(block: &Block, tip: u64, cap: u128) -> Block {
 }
 
 fn certificate_cost(block: &Block) -> CertificateCost {
-    let Rules { chain, edition, terms, storage, .. } = block.rules;
+    let Rules { chain, terms, storage, .. } = block.rules;
     let base_fee = block.base_fee_per_gas.unwrap_or_default();
-    CertificateCost::new(chain, edition, &terms, base_fee, OPERATORS, storage.validation_gas(0, false))
+    CertificateCost::new(chain, &terms, base_fee, OPERATORS, storage.validation_gas(0, false))
 }
 
 /// What a run pays in addition if it is alone in its slot, in wei.
@@ -196,10 +193,9 @@ pub(crate) fn least_prefund(built: &Built, block: &Block) -> U256 {
     U256::from(least.gas().saturating_add(surcharge)) * U256::from(least.max_fee.min(own.max_fee))
 }
 
-/// An operation's gas limits, with the surcharge of a lone one if it cannot run without that.
+/// An operation's gas limits, with the surcharge of a lone one.
 pub(crate) fn prefunded_gas(built: &Built) -> u64 {
-    let surcharge = if built.certificate.is_binding() { built.certificate.surcharge(1) } else { 0 };
-    built.task.op.gas().saturating_add(surcharge)
+    built.task.op.gas().saturating_add(built.certificate.surcharge(1))
 }
 
 /// What an operation pays for a unit of gas at this block, with its own tip.
@@ -210,12 +206,10 @@ pub(crate) fn effective_fee(built: &Built, block: &Block) -> U256 {
     )
 }
 
-/// As [`operation`], with the surcharge of a lone one if a new publication cannot run without that.
+/// As [`operation`], with the surcharge of a lone one.
 pub(crate) fn alone(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> UserOperation {
     let mut alone = operation(block, call_gas, call_data, paymaster);
-    if block.rules.edition.rules().binding_prices {
-        alone.pre_verification_gas = alone.pre_verification_gas.saturating_add(certificate_cost(block).surcharge(1));
-    }
+    alone.pre_verification_gas = alone.pre_verification_gas.saturating_add(certificate_cost(block).surcharge(1));
     alone
 }
 
@@ -304,10 +298,10 @@ mod tests {
     }
 
     #[test]
-    fn from_the_sixth_edition_the_prefund_covers_the_lone_surcharge() {
-        use ditto_protocol::network::Edition;
-        let gas = |edition| offered(&block(Rules { edition, ..Rules::default() }), 40_000, &[], None, U256::ONE);
-        assert_eq!(gas(Edition::Six) - gas(Edition::Five), U256::from(223_600));
+    fn the_prefund_covers_the_lone_surcharge() {
+        let block = block(Rules::default());
+        let limits = operation(&block, with_margin(40_000), &[], None).gas();
+        assert_eq!(offered(&block, 40_000, &[], None, U256::ONE), U256::from(limits + 223_600));
     }
 
     #[test]

@@ -2,7 +2,9 @@
 
 use alloy::primitives::Address;
 use ditto_chain::Rpc;
-use ditto_core::onchain_config::{Announcement, Noticed, deployer_of, noticed, noticed_on_l1, remaining_faults};
+use ditto_core::onchain_config::{
+    Announcement, ContractsError, Noticed, check_contracts, deployer_of, foreign_power_source, noticed, noticed_on_l1,
+};
 use ditto_workflow::governance::{Pending, PendingSet};
 use serde::{Deserialize, Serialize};
 
@@ -41,10 +43,14 @@ pub(crate) async fn read(network: &Network) -> anyhow::Result<Changes> {
     Ok(Changes { pending: Pending::read(rpc, contracts, block.hash, block.timestamp).await?, noticed })
 }
 
-/// The faults of the network's contracts, if they are an earlier release's.
+/// Reports contracts that are too old for this release, or else a foreign power source.
 pub(crate) async fn faults(network: &Network) -> anyhow::Result<Option<String>> {
     let Network { rpc, contracts, block, .. } = network;
-    Ok(remaining_faults(rpc, contracts.validator_module, contracts.attestation_center, block.hash).await?)
+    match check_contracts(rpc, contracts.validator_module, contracts.attestation_center, block.hash).await {
+        Ok(()) => Ok(foreign_power_source(rpc, contracts.attestation_center, block.hash).await?),
+        Err(too_old @ ContractsError::TooOld) => Ok(Some(too_old.to_string())),
+        Err(ContractsError::Rpc(error)) => Err(error.into()),
+    }
 }
 
 /// One sentence for each pending change.

@@ -4,7 +4,7 @@ use alloy::primitives::U256;
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::FeeCap;
 use ditto_workflow::policy::Policy;
-use ditto_workflow::registry::{RunOptions, Workflow};
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::with_margin;
 
 use crate::chain::block::Block;
@@ -47,13 +47,12 @@ pub struct Headroom {
 impl Headroom {
     #[must_use]
     pub fn new(workflow: &Workflow, policy: &Policy, measured: Option<RunGas>, funds: GasFunds, block: &Block) -> Self {
-        let options = RunOptions::from_workflow(workflow);
-        let is_urgent = options.tip_wei.is_some() || workflow.conditions().next().is_some();
+        let is_urgent = workflow.tip_wei().is_some() || workflow.conditions().next().is_some();
         let call_gas = with_margin(if is_urgent { URGENT_CALL_GAS } else { cost::LEAST_CALL_GAS })
-            .saturating_add(options.spare_call_gas.unwrap_or_default())
+            .saturating_add(workflow.spare_call_gas().unwrap_or_default())
             .min(u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX));
         let gas = measured.unwrap_or_else(|| {
-            let operation = cost::alone(block, call_gas, &[], workflow.paymaster(block.rules.edition));
+            let operation = cost::alone(block, call_gas, &[], workflow.paymaster());
             RunGas { prefunded: operation.gas(), ..RunGas::default() }
         });
         Self {
@@ -61,7 +60,7 @@ impl Headroom {
             gas,
             assumed_call_gas: measured.is_none().then_some(call_gas),
             base_fee: block.base_fee_per_gas.unwrap_or_default(),
-            tip: options.tip_wei.unwrap_or_default().max(block.rules.terms.priority_fee_wei).into(),
+            tip: workflow.tip_wei().unwrap_or_default().max(block.rules.terms.priority_fee_wei).into(),
             cap: policy.maxFeePerGas,
             is_urgent,
         }

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolEvent;
 use anyhow::Context;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall};
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_evaluator::{
     AtSlot, Executed, Execution, History, Position, Trailer, Unknown, Window, Windows, suspending_reverts,
@@ -28,7 +28,6 @@ use crate::chain::cache::Cache;
 use crate::chain::executions::Operations;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
-use crate::chain::owners::optional;
 use crate::chain::published::{self, Found};
 use crate::chain::read_error::ReadError;
 use crate::chain::{block_search, holding, logs, operation_logs, publication_time, residence, spent, trigger_logs};
@@ -70,17 +69,16 @@ pub(crate) struct Before<'a> {
 }
 
 impl<'a> Chains<'a> {
-    /// Reads a workflow's operations. `None` unless the network's slots are known, and its operations record cursors.
+    /// Reads a workflow's operations. `None` unless the network's slots are known, and the workflow is serial.
     pub(crate) async fn open(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
-        let edition = network.block.rules.edition;
         let workflow = found.for_operators();
-        if !(edition.rules().cursors && workflow.is_serial(edition) && workflow.options.is_ok()) {
+        if !(workflow.is_serial() && workflow.options.is_ok()) {
             return Ok(None);
         }
         Self::open_any(network, found).await
     }
 
-    /// As [`Self::open`], for any workflow and edition. `None` unless the network's slots are known.
+    /// As [`Self::open`], for any workflow. `None` unless the network's slots are known.
     pub(crate) async fn open_any(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
         let Block { rules: block_rules, number, hash, timestamp, .. } = network.block;
         let mut workflow = found.for_operators();
@@ -139,7 +137,7 @@ impl<'a> Chains<'a> {
     /// The rules in an earlier slot. Its pins are the present ones.
     pub(crate) fn before(&self, slot: Slot) -> AtSlot<'_, Before<'_>> {
         let history = Before { chains: self, slot };
-        AtSlot { history, network: &self.rules, slot, edition: self.rules.edition(slot), pins: &self.pins }
+        AtSlot { history, network: &self.rules, slot, pins: &self.pins }
     }
 
     /// The time of an event, in Unix seconds.
@@ -232,12 +230,6 @@ impl History for Before<'_> {
             _ => network.block.rules.pin_lag,
         };
         self.chains.rules.pin_times(chain, pin_lag)
-    }
-
-    async fn logs_trailers(&self) -> Result<bool, Unknown> {
-        let Network { rpc, contracts, block, .. } = self.chains.network;
-        let answer = optional(rpc.call(contracts.validator_module, &recordsCursorsCall {}, block.hash).await);
-        Ok(answer.map_err(|cause| self.chains.record_failure(cause))?.is_some())
     }
 
     async fn executions(&self, publication: Publication) -> Result<Executed, Unknown> {

@@ -23,14 +23,14 @@ use crate::chain::published::{self, Found, Past};
 use crate::chain::read_error::ReadError;
 use crate::chain::reverts::{self, Reverts};
 use crate::chain::run_gas::RunGas;
-use crate::chain::{cost, publication_time, recent, spent, wallet};
+use crate::chain::{cost, recent, spent, wallet};
 use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::manifest::Demand;
 use crate::model::state::State;
 use crate::model::units::date;
 
-/// The number of consecutive reverted operations after which a workflow is suspended in the second edition.
+/// The number of consecutive reverted operations after which a workflow is suspended.
 const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
 /// The number of latest operations that are checked for a workflow with a `count`, because reverted ones do not
 /// count.
@@ -55,7 +55,7 @@ impl Next {
         self.with_slot(date(self.at.unsigned_abs()))
     }
 
-    #[doc(hidden)]
+    /// A text for the time, with the slot if that is known.
     pub fn with_slot(&self, time: String) -> String {
         match self.slot {
             Some(slot) => format!("{time} (slot {slot})"),
@@ -81,34 +81,28 @@ pub struct WorkflowStatus {
     /// The problems that prevent it from running.
     pub hindrances: Vec<String>,
     /// The hindrances as diagnostics, and findings that do not prevent it from running.
-    #[doc(hidden)]
     pub diagnostics: Vec<Diagnostic>,
     /// The successes, also of earlier versions.
     done: Done,
     /// The operations of all versions that count towards no limit.
-    #[doc(hidden)]
     pub uncounted: Uncounted,
     /// Its last run, if that needs further operations.
-    #[doc(hidden)]
     pub unfinished: Option<Unfinished>,
     /// Whether a run may be in progress, and the endpoint does not serve the logs that would tell.
     pub(crate) may_be_unfinished: bool,
     /// Why an execution's result is unknown, if one is. It then counts as a success.
     pub(crate) unknown_result: Option<ReadError>,
     /// The further operations of its latest runs, by the slot of their first.
-    #[doc(hidden)]
     pub continued: BTreeMap<Slot, Vec<Execution>>,
     /// The wallet's permission that funds it.
-    #[doc(hidden)]
     pub grant: Option<GrantStatus>,
     /// The cost of a run, estimated from the latest ones.
     pub run_wei: U256,
     /// The funds that a run needs at its start.
     pub(crate) prefund: U256,
     /// The gas of its next run, once a dry run has measured it.
-    #[doc(hidden)]
     pub run_gas: Option<RunGas>,
-    #[doc(hidden)]
+    /// Its latest reverts, and the pause that they cause.
     pub reverts: Reverts,
 }
 
@@ -121,7 +115,6 @@ pub struct Uncounted {
 
 impl WorkflowStatus {
     /// Adds problems that prevent it from running.
-    #[doc(hidden)]
     pub fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
         for problem in problems {
             self.hindrances.push(problem.to_string());
@@ -129,13 +122,12 @@ impl WorkflowStatus {
         }
     }
 
-    #[doc(hidden)]
+    /// Whether it should run, but does not work.
     pub fn is_failing(&self) -> bool {
         published::is_failing(self.state, &self.diagnostics)
     }
 
     /// How far the base fee can rise; `None` if it has ended, or has no policy.
-    #[doc(hidden)]
     pub fn headroom(&self, network: &Network) -> Option<Headroom> {
         let found = &self.found;
         if self.state.is_over() {
@@ -146,11 +138,10 @@ impl WorkflowStatus {
             Some(paymaster) => GasFunds { deposit: paymaster.deposit_wei, balance: U256::ZERO },
             None => GasFunds { deposit: found.deposit, balance: found.balance },
         };
-        Some(Headroom::new(&found.for_operators(), policy, self.run_gas, funds, &found.priced_at(&network.block)))
+        Some(Headroom::new(&found.for_operators(), policy, self.run_gas, funds, &found.tipped(&network.block)))
     }
 
     /// Whether its crossing can fire; `None` without one, or if its last result is unknown.
-    #[doc(hidden)]
     pub fn is_armed(&self) -> Option<bool> {
         let workflow = self.found.for_operators();
         let is_known = self.latest().is_none_or(|last| last.ended != Ended::Unknown);
@@ -164,16 +155,14 @@ impl WorkflowStatus {
         if !self.state.goes_on() {
             return Vec::new();
         }
-        let operators = network.pace().map(|pace| (pace, network.block.rules.edition));
         let from = due::now().max(self.reverts.pause_end.unwrap_or_default());
-        let next = due::next_published(&self.found.for_operators(), operators, self.done, from, count);
+        let next = due::next_published(&self.found.for_operators(), network.pace(), self.done, from, count);
         let next = next.unwrap_or_default().into_iter();
         next.map(|(slot, at)| Next { slot: network.schedule.map(|_| slot), at: at.timestamp() }).collect()
     }
 
     /// Whether its next scheduled run executes after midnight (UTC), when the session's budgets renew. A reverted run
     /// is owed at once.
-    #[doc(hidden)]
     pub fn waits_for_another_day(&self, network: &Network) -> bool {
         // A slot may begin before its scheduled time.
         let slot_seconds = network.schedule.map_or(0, |schedule| schedule.slot_seconds);
@@ -188,7 +177,6 @@ impl WorkflowStatus {
     }
 
     /// Whether `count` or `valid_until` leaves it no more than this many due times.
-    #[doc(hidden)]
     pub fn ends_within(&self, network: &Network, runs: u16) -> bool {
         let count = self.found.limit().count;
         let has_end = self.follows_clock() && network.schedule.is_some() && self.found.window().1 != 0;
@@ -203,7 +191,6 @@ impl WorkflowStatus {
     }
 
     /// The slot of the last of these successes.
-    #[doc(hidden)]
     pub fn last_success(&self) -> Option<Slot> {
         self.done.last
     }
@@ -215,7 +202,6 @@ impl WorkflowStatus {
     }
 
     /// The slot of its latest operation of any kind.
-    #[doc(hidden)]
     pub fn last_operation(&self) -> Option<Slot> {
         let last = self.latest().map(|last| last.slot).max(self.uncounted.last);
         last.max(self.unfinished.map(|unfinished| unfinished.last))
@@ -276,28 +262,18 @@ pub async fn all(
     let _cache = Cache::open(network);
     let inspect = |publication: Publication| async move {
         let Publication { id, workflow, block, cancelled } = publication;
-        let time = match recent::block(network, block).await {
-            None if !cancelled && publication_time::affects_prices(network) => {
-                publication_time::exact(network, id).await.map(Some)
-            }
-            recent => Ok(recent),
-        };
-        let unknown_prices = time.as_ref().err().map(publication_time::unknown_prices);
-        let found = published::surrounded(network, id, workflow, cancelled, time.unwrap_or_default()).await?;
+        let time = recent::block(network, block).await;
+        let found = published::surrounded(network, id, workflow, cancelled, time).await?;
         let history = ExecutionHistory::read(network, &found).await?;
-        anyhow::Ok((found, history, unknown_prices))
+        anyhow::Ok((found, history))
     };
-    let loaded: Vec<(Found, ExecutionHistory, Option<Diagnostic>)> =
+    let loaded: Vec<(Found, ExecutionHistory)> =
         stream::iter(published).map(inspect).buffered(CONCURRENCY).try_collect().await?;
-    let both = loaded.iter().map(|(found, history, _)| (found, history));
+    let both = loaded.iter().map(|(found, history)| (found, history));
     let operations = operations(network, account, both, last).await;
     let mut statuses = Vec::new();
-    for (found, history, unknown_prices) in loaded {
-        let mut status = evaluate(network, found, history, &operations, last, decoder);
-        if !status.state.is_over() {
-            status.diagnostics.extend(unknown_prices);
-        }
-        statuses.push(status);
+    for (found, history) in loaded {
+        statuses.push(evaluate(network, found, history, &operations, last, decoder));
     }
     add_account_problems(network, account, &mut statuses).await?;
     Ok(statuses)
@@ -384,13 +360,10 @@ impl ExecutionHistory {
             return Ok(Self::default());
         }
         let options = found.options();
-        let rules = network.block.rules.edition.rules();
-        // Before this rule, versions do not continue each other.
-        let mut versions = if rules.one_in_flight { options.replaces } else { Vec::new() };
+        let mut versions = options.replaces;
         versions.push(found.id);
         let all = spent::all_operations(network, found.workflow.account, &versions).await?;
-        let elsewhere = if rules.one_in_flight { options.earlier.count } else { 0 };
-        let mut history = Self { elsewhere, ..Self::default() };
+        let mut history = Self { elsewhere: options.earlier.count, ..Self::default() };
         let mut continues_run = false;
         for (occurrence, share) in &all {
             if share.makes_calls() {
@@ -405,10 +378,10 @@ impl ExecutionHistory {
             {
                 history.continued.entry(first.slot).or_default().push(*occurrence);
             }
-            continues_run = rules.parts && share.leaves_events();
+            continues_run = share.leaves_events();
         }
         let most_reverts = suspending_reverts(&found.for_operators());
-        let has_parts = rules.parts && all.iter().rev().take(most_reverts + 1).any(|(_, share)| share.leaves_events());
+        let has_parts = all.iter().rev().take(most_reverts + 1).any(|(_, share)| share.leaves_events());
         if has_parts
             && !found.cancelled
             && let Some(chains) = Chains::open(network, found).await?
@@ -433,10 +406,7 @@ impl ExecutionHistory {
     ) -> Reverts {
         let in_a_row = match &self.evaluated {
             Some(past) => past.reverted,
-            None if network.block.rules.edition.rules().suspends_after_reverts => {
-                reverts_in_a_row(found.id, runs, self.uncounted.last)
-            }
-            None => 0,
+            None => reverts_in_a_row(found.id, runs, self.uncounted.last),
         };
         let reverted = runs.iter().chain(continued.values().flatten()).filter(|one| one.ended == Ended::Reverted);
         let today = reverted.filter(|one| one.due / due::DAY >= network.block.timestamp / due::DAY).count();
@@ -450,8 +420,8 @@ impl ExecutionHistory {
     }
 
     /// The latest executions, whose results are read.
-    fn last(&self, network: &Network, found: &Found, shown: usize) -> &[Occurrence] {
-        let counts = network.block.rules.edition.rules().one_in_flight && found.limit().count > 0;
+    fn last(&self, found: &Found, shown: usize) -> &[Occurrence] {
+        let counts = found.limit().count > 0;
         let wanted = shown.max(suspending_reverts(&found.for_operators())).max(if counts { COUNTED } else { 0 });
         &self.occurrences[self.occurrences.len().saturating_sub(wanted)..]
     }
@@ -467,7 +437,7 @@ async fn operations<'a>(
     let mut workflows = Vec::new();
     for (found, history) in histories {
         let mut wanted = Vec::new();
-        for first in history.last(network, found, shown) {
+        for first in history.last(found, shown) {
             wanted.push(*first);
             wanted.extend(history.continued.get(&first.slot).into_iter().flatten());
         }
@@ -497,18 +467,17 @@ fn evaluate(
         }
         Some(run)
     };
-    let latest: Vec<Execution> = history.last(network, &found, shown).iter().rev().filter_map(whole_run).collect();
+    let latest: Vec<Execution> = history.last(&found, shown).iter().rev().filter_map(whole_run).collect();
     let unknown_result = latest.iter().any(|one| one.ended == Ended::Unknown).then(|| operations.unknown_cause());
     let paid = latest.iter().filter_map(|execution| execution.cost_wei).max();
-    let paymaster = found.active_paymaster();
+    let paymaster = found.options().paymaster;
     let run_wei = paid.unwrap_or_else(|| {
         cost::run_cost(&found.tipped(&network.block), cost::LEAST_CALL_GAS, &[], paymaster.as_ref())
     });
     let own = |execution: &Execution| execution.workflow == found.id;
     let executed = history.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
     let executed_earlier = history.occurrences.len() as u64 - executed + history.elsewhere;
-    let retries_reverts = network.block.rules.edition.rules().one_in_flight;
-    let mut past = past(found.id, executed, executed_earlier, &latest, retries_reverts);
+    let mut past = past(found.id, executed, executed_earlier, &latest);
     let reverts = history.reverts(network, &found, &latest, &continued);
     past.rests = reverts.in_a_row >= suspending_reverts(&found.for_operators());
     let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = latest.into_iter().partition(own);
@@ -558,9 +527,9 @@ fn reverts_in_a_row(id: WorkflowId, executions: &[Execution], uncounted: Option<
     own.take_while(|one| one.ended == Ended::Reverted && uncounted < Some(one.slot)).count()
 }
 
-/// The executions that decide whether a workflow continues. If reverts are retried, only successful ones count.
-fn past(id: WorkflowId, own: u64, earlier: u64, executions: &[Execution], retries_reverts: bool) -> Past {
-    let reverted = |execution: &&Execution| retries_reverts && execution.ended == Ended::Reverted;
+/// The executions that decide whether a workflow continues. Reverts are retried, so they do not count.
+fn past(id: WorkflowId, own: u64, earlier: u64, executions: &[Execution]) -> Past {
+    let reverted = |execution: &&Execution| execution.ended == Ended::Reverted;
     let all_reverts = executions.iter().filter(reverted).count() as u64;
     let own_reverts = executions.iter().filter(reverted).filter(|execution| execution.workflow == id).count() as u64;
     let earlier = earlier.saturating_sub(all_reverts - own_reverts);
@@ -571,10 +540,6 @@ fn past(id: WorkflowId, own: u64, earlier: u64, executions: &[Execution], retrie
         rests: false,
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use WorkflowStatus as Standing;
 
 #[cfg(test)]
 mod tests;

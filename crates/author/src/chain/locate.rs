@@ -10,7 +10,7 @@ use anyhow::{Context, bail};
 use clap::Args;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{ChainConfig, ContractsConfig, Request, Rpc, RpcUrl};
-use ditto_core::config::{Layers, OPERATOR_FLAG_VARIABLES, rules};
+use ditto_core::config::{Layers, OPERATOR_FLAG_VARIABLES};
 use ditto_core::onchain_config::announced_changes;
 use ditto_protocol::clock::SlotSchedule;
 use serde::{Deserialize, Serialize};
@@ -77,7 +77,6 @@ impl NetworkFlags {
     }
 
     /// Connects to the network that these settings name.
-    #[doc(hidden)]
     pub async fn connect(&self, layers: Layers, flags: String) -> anyhow::Result<Network> {
         let settings: NetworkSettings = layers.load()?.value;
         let chain = settings.target_chain.or(settings.network.as_ref().and_then(|network| network.target_chain));
@@ -142,7 +141,6 @@ impl NetworkFlags {
     }
 
     /// The contract that locates the network. A named file comes first, because the address may be from a variable.
-    #[doc(hidden)]
     pub fn contract(&self) -> Option<Address> {
         if self.network.is_some() { None } else { self.contract_addr }
     }
@@ -187,40 +185,19 @@ async fn announced(node: &str, contract: Address) -> anyhow::Result<(Layers, Str
     Ok((layers, format!(" --node-url {shown} --contract-addr {contract}")))
 }
 
-/// Whether the network announced the second edition for this block. If the network's slots are unknown, an
-/// announcement is enough.
-pub async fn follows_second_edition(
-    rpc: &Rpc,
-    contracts: &ContractsConfig,
-    block: &Block,
-    schedule: Option<SlotSchedule>,
-) -> bool {
-    let announced = announced_for(rpc, contracts, block).await.unwrap_or_default();
-    let slot = schedule.map(|schedule| schedule.slot_at_ms(block.timestamp.saturating_mul(1_000)).unwrap_or_default());
-    announced.second_edition_from.is_some_and(|from| slot.is_none_or(|slot| slot >= from))
-}
-
-/// The features that a network's announcement makes available to workflows.
-#[derive(Debug, Default, PartialEq, Eq)]
-pub struct Announced {
-    /// The announced chains, including the target chain; empty if none are announced.
-    pub chains: Vec<u64>,
-    /// The first slot under the second edition.
-    pub second_edition_from: Option<u64>,
-}
-
-/// Reads the announcement; `None` if that fails.
-pub async fn announced_for(rpc: &Rpc, contracts: &ContractsConfig, block: &Block) -> Option<Announced> {
+/// The announced chains, including the target chain; empty if none are announced. `None` if the announcement cannot be
+/// read.
+pub(crate) async fn announced_chains(rpc: &Rpc, contracts: &ContractsConfig, block: &Block) -> Option<Vec<u64>> {
     let request = AttestationCenter::announcementCall {};
     let text: String = rpc.call(contracts.attestation_center, &request, block.hash).await.ok()?;
-    let mut announced = read(&text)?;
-    if !announced.chains.is_empty() && !announced.chains.contains(&rpc.chain()) {
-        announced.chains.push(rpc.chain());
+    let mut chains = chains_in(&text)?;
+    if !chains.is_empty() && !chains.contains(&rpc.chain()) {
+        chains.push(rpc.chain());
     }
-    Some(announced)
+    Some(chains)
 }
 
-fn read(text: &str) -> Option<Announced> {
+fn chains_in(text: &str) -> Option<Vec<u64>> {
     let table: toml::Table = text.parse().ok()?;
     let chains = table.get("chains").and_then(toml::Value::as_table);
     let mut chains: Vec<u64> =
@@ -230,8 +207,7 @@ fn read(text: &str) -> Option<Announced> {
             chains.push(chain);
         }
     }
-    let second_edition_from = rules(0, text).and_then(|rules| rules.later().edition_2_from);
-    Some(Announced { chains, second_edition_from })
+    Some(chains)
 }
 
 #[cfg(test)]
@@ -239,12 +215,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_announcement_gives_chains_and_edition() {
+    fn an_announcement_gives_its_chains() {
         let text = "[network]\nname = \"n\"\n#: network.edition_2_from = 77\n[chains.10]\npin_lag_seconds = 2\n[chains.1]\npin_lag_seconds = 16\n";
-        assert_eq!(read(text), Some(Announced { chains: vec![1, 10], second_edition_from: Some(77) }));
+        assert_eq!(chains_in(text), Some(vec![1, 10]));
         let added = format!("{text}#: changes.90.chains.5.pin_lag_seconds = 3\n");
-        assert_eq!(read(&added).unwrap().chains, [1, 10, 5]);
-        assert_eq!(read(""), Some(Announced::default()));
-        assert_eq!(read("{"), None);
+        assert_eq!(chains_in(&added).unwrap(), [1, 10, 5]);
+        assert_eq!(chains_in(""), Some(Vec::new()));
+        assert_eq!(chains_in("{"), None);
     }
 }

@@ -1,7 +1,7 @@
 //! Reads names from the author's own files: the name of a published workflow, and those of its events and functions.
 //!
-//! The registry contains only ids and hashes. Since the second edition, a publication includes its name. For earlier
-//! ones, and for the names in triggers, this module reads the manifests near the current directory.
+//! The registry contains only ids and hashes. A publication includes its name, unless it is old or has no room. For
+//! those, and for the names in triggers, this module reads the manifests near the current directory.
 
 use std::collections::HashMap;
 use std::fs;

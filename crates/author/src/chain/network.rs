@@ -8,7 +8,6 @@ use anyhow::Context;
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::{ChainConfig, ContractsConfig, Rpc};
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::network::Edition;
 use ditto_workflow::registry::due_slots::Pace;
 
 use crate::chain::block::{Block, Rules};
@@ -37,12 +36,6 @@ pub struct Network {
 }
 
 impl Network {
-    /// Whether the network now follows the protocol's second edition.
-    #[must_use]
-    pub fn is_in_second_edition(&self) -> bool {
-        self.block.rules.edition >= Edition::Two
-    }
-
     /// How fast its operators act, if its slots are known.
     #[must_use]
     pub fn pace(&self) -> Option<Pace> {

@@ -32,7 +32,7 @@ const MAX_REPORT_BYTES: usize = 64 * 1024;
 pub(crate) struct Report {
     /// The latest runs, newest first.
     pub runs: Vec<Run>,
-    /// The names of its readiness checks that fail. Released operators do not report them.
+    /// The names of its readiness checks that fail. An operator of an early release does not report them.
     #[serde(default)]
     pub failing_checks: Vec<String>,
 }
@@ -43,8 +43,7 @@ impl Report {
         let slots = self.runs.iter().map(|run| run.slot);
         let Some((first, last)) = slots.clone().min().zip(slots.max()) else { return false };
         let since = first.saturating_sub(PARTS_SLOTS);
-        network.block.rules.edition.rules().parts
-            && executed(&[Region::Parts], network, account, id, since..=last).await.is_ok_and(|parts| !parts.is_empty())
+        executed(&[Region::Parts], network, account, id, since..=last).await.is_ok_and(|parts| !parts.is_empty())
     }
 
     /// Adds names to the reasons, and marks the operations that do not count as executions.

@@ -58,7 +58,7 @@ impl Chains<'_> {
     /// The latest due time, unless it is too old for the present slot.
     pub(crate) fn open_due_time(&self) -> Option<Slot> {
         let pace = self.pace();
-        let open = open_slots(self.now().edition, &self.workflow, &pace.schedule, pace.attempt_every);
+        let open = open_slots(&self.workflow, &pace.schedule, pace.attempt_every);
         self.last_due_time(self.slot.saturating_sub(open), self.slot)
     }
 
@@ -114,7 +114,7 @@ impl Chains<'_> {
     }
 
     async fn decide(&self, at: &AtSlot<'_, Before<'_>>, past: &Past, due_time: Option<Slot>) -> Result<Decided, Stop> {
-        if !self.workflow.is_serial(at.edition) {
+        if !self.workflow.is_serial() {
             let due_time = due_time.filter(|due| past.last < Some(*due)).ok_or(NotDue::Served)?;
             return Ok(Box::pin(self.decide_overlapping(at, past, due_time)).await?.ok_or(NotDue::Idle)?);
         }

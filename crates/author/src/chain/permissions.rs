@@ -38,11 +38,7 @@ impl Permissions {
         let Network { rpc, block, .. } = network;
         let module = network.contracts.validator_module;
         let request = limitsOfCall { account: session.account, sessionKey: session.session_key };
-        let limits = match rpc.call(module, &request, block.hash).await {
-            // The module of the first deployment has no limits.
-            Err(RpcError::Reverted(_)) => Limits { rules: Vec::new(), budgets: Vec::new() },
-            answer => answer?,
-        };
+        let limits = rpc.call(module, &request, block.hash).await?;
         let today = numbering::spent_today(rpc, module, block, session, limits.budgets.len()).await?;
         let mut tokens: Vec<Address> = Vec::new();
         for rule in &limits.rules {

@@ -5,7 +5,6 @@ use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowPublished, countCall, workflowOfCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::enabledAtCall;
 use ditto_chain::{Request, RpcError};
-use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 
@@ -23,20 +22,6 @@ const BLOCKS_PER_SECOND: u64 = 10;
 /// The time of a publication, in Unix seconds. Fails if the endpoint has neither the log nor the state of that time.
 pub(crate) async fn exact(network: &Network, id: WorkflowId) -> Result<u64, ReadError> {
     cache::once(network, Key::Published(id), Box::pin(search(network, id))).await
-}
-
-/// Whether the funds that a run needs depend on that time, because the network has switched to binding prices.
-pub(crate) fn affects_prices(network: &Network) -> bool {
-    network.block.rules.binding_prices_since() > Some(0)
-}
-
-/// Says that a workflow's costs are estimated without that time.
-pub(crate) fn unknown_prices(cause: &ReadError) -> Diagnostic {
-    let message = format!(
-        "it is unknown when it was published ({}), so its runs may cost more than estimated, and need more funds",
-        cause.public_cause()
-    );
-    Code::EndpointIncomplete.note(message).with("unknown", "publication")
 }
 
 pub(super) fn filter(network: &Network, id: WorkflowId) -> Value {

@@ -7,14 +7,12 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_evaluator::{Code, Diagnostic, Join, rendered};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
-use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::policy::{self, Policy};
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Limit, Trigger};
-use ditto_workflow::registry::{Publication, RunOptions, Workflow};
+use ditto_workflow::registry::{Publication, Workflow};
 
 use crate::chain::block::Block;
 use crate::chain::following::{Following, content, policies};
@@ -111,15 +109,6 @@ pub(crate) async fn published_at(network: &Network, found: &Found) -> Result<u64
     Ok(schedule.start_seconds(first.slot))
 }
 
-/// The edition in which a workflow was published. Fails if the endpoint does not show when that was.
-pub(crate) async fn edition(network: &Network, id: WorkflowId) -> Result<Edition, ReadError> {
-    let rules = network.block.rules;
-    if rules.edition_at(0) == rules.edition {
-        return Ok(rules.edition);
-    }
-    Ok(rules.edition_at(exact(network, id).await?))
-}
-
 /// What operators keep of a replaced version, without its time of publication.
 pub(crate) async fn as_publication(network: &Network, id: WorkflowId) -> Result<Publication, RpcError> {
     let request = WorkflowRegistry::workflowOfCall { id };
@@ -154,9 +143,7 @@ pub async fn surrounded(
     let (deposit, balance) = cost::funds(rpc, contracts.entry_point, block.hash, account).await?;
     let published_at = published_at.unwrap_or_default();
     let mut found = Found { id, workflow, cancelled, published_at, session, policy, deposit, balance, paymaster: None };
-    if network.block.rules.edition.rules().paymasters
-        && let Some(named) = found.options().paymaster
-    {
+    if let Some(named) = found.options().paymaster {
         found.paymaster = Some(Sponsor::read(rpc, contracts.entry_point, block.hash, named.address).await?);
     }
     Ok(found)
@@ -250,7 +237,7 @@ impl Found {
         Trigger::parse_all(published).map_err(|error| error.to_string())
     }
 
-    #[doc(hidden)]
+    /// Shows its due times as its schedule names them.
     pub fn due_dates(&self) -> DueDates {
         DueDates::new(self.triggers().unwrap_or_default())
     }
@@ -261,52 +248,19 @@ impl Found {
         Workflow::new(self.id, self.workflow.clone(), self.published_at)
     }
 
-    /// The start of binding prices, if it keeps the earlier ones: it is not known to have been published since.
-    fn predates_binding_prices(&self, block: &Block) -> Option<u64> {
-        let start = block.rules.binding_prices_since()?;
-        let is_earlier = self.published_at < start && !RunOptions::from_workflow(&self.for_operators()).has_urgency();
-        is_earlier.then_some(start)
-    }
-
     /// The block with its priority fee set to the tip that each of this workflow's runs pays.
     pub(crate) fn tipped(&self, block: &Block) -> Block {
-        match (RunOptions::from_workflow(&self.for_operators()).tip_wei, &self.policy) {
-            (Some(tip), Some(policy)) if block.rules.edition_at(self.published_at).rules().constant_tips => {
-                cost::with_tip(block, tip, policy.maxFeePerGas)
-            }
+        match (self.options().tip_wei, &self.policy) {
+            (Some(tip), Some(policy)) => cost::with_tip(block, tip, policy.maxFeePerGas),
             _ => *block,
         }
     }
 
-    /// The block with the edition whose prices it pays, and with its tip.
-    pub(crate) fn priced_at(&self, block: &Block) -> Block {
-        let mut priced = self.tipped(block);
-        if self.predates_binding_prices(block).is_some() {
-            priced.rules.edition = Edition::Five;
-        }
-        priced
-    }
-
-    /// The workflow with the latest time of publication at which it would need the same funds.
-    #[doc(hidden)]
-    pub fn for_dry_run(&self, block: &Block) -> Workflow {
-        let later_offers = block.rules.full_offers_since().filter(|start| self.published_at < *start);
-        let published_at =
-            self.predates_binding_prices(block).or(later_offers).map_or(block.timestamp, |start| start - 1);
-        Workflow { published_at, ..self.for_operators() }
-    }
-
     /// The funds that an operation with such calls needs, which also count against its daily fee limit.
-    #[doc(hidden)]
     pub fn prefund(&self, block: &Block, call_gas: u64, call_data: &[u8]) -> U256 {
-        let paymaster = self.active_paymaster();
+        let paymaster = self.options().paymaster;
         let cap = self.policy.as_ref().map_or(U256::MAX, |policy| U256::from(policy.maxFeePerGas));
-        cost::offered(&self.priced_at(block), call_gas, call_data, paymaster.as_ref(), cap)
-    }
-
-    /// The paymaster in its options, if the network's edition has paymasters.
-    pub(crate) fn active_paymaster(&self) -> Option<Paymaster> {
-        if self.paymaster.is_some() { self.options().paymaster } else { None }
+        cost::offered(&self.tipped(block), call_gas, call_data, paymaster.as_ref(), cap)
     }
 
     /// The options for operators in its arguments. Invalid options count as none, as they do for operators.
@@ -458,7 +412,7 @@ impl Found {
 
     /// Reports that the payer cannot afford an operation.
     fn missing_funds(&self, network: &Network) -> Option<Diagnostic> {
-        let named = self.active_paymaster();
+        let named = self.options().paymaster;
         if let Some((named, policy)) = named.as_ref().zip(self.policy.as_ref())
             && let Err(breach) = policy.check_paymaster(named.address)
         {
@@ -470,7 +424,6 @@ impl Found {
     }
 
     /// Reports that its payer has less than this prefund.
-    #[doc(hidden)]
     pub fn lacks_prefund(&self, network: &Network, needed: U256) -> Option<Diagnostic> {
         let paymaster = self.paymaster.map(|paymaster| paymaster.address);
         cost::lacks_prefund(self.funds(), needed, paymaster, network.contracts.entry_point)
@@ -510,10 +463,8 @@ impl Following {
 #[cfg(test)]
 mod tests {
     use alloy::primitives::Uint;
-    use ditto_protocol::network::EditionStarts;
 
     use super::*;
-    use crate::chain::block::Rules;
     use crate::fixtures::twice;
 
     const NOW: u64 = 1_000;
@@ -526,16 +477,6 @@ mod tests {
             ..session
         });
         found
-    }
-
-    #[test]
-    fn a_dry_run_keeps_the_edition_of_the_publication() {
-        let starts = EditionStarts::from_fn(|edition| Some(if edition == Edition::Seven { 500 } else { 0 }));
-        let rules = Rules { edition: Edition::Seven, starts, ..Rules::default() };
-        let block = Block { number: 1, hash: B256::ZERO, timestamp: NOW, base_fee_per_gas: None, rules };
-        let edition =
-            |published_at| rules.edition_at(Found { published_at, ..twice() }.for_dry_run(&block).published_at);
-        assert_eq!([499, 500].map(edition), [Edition::Six, Edition::Seven]);
     }
 
     #[test]

@@ -1,8 +1,9 @@
 //! Makes an owner's calls safe to execute late or twice.
 //!
 //! A batch that can permit more begins with a call that reverts unless the session is as it was when the batch was
-//! prepared. The module counts revisions for that. Earlier modules do not, so a `StateGuard` compares the session there, and
-//! nonces that the account raises at the EntryPoint take the place of the revision.
+//! prepared. The module counts revisions for that. Those of 0.1 to 0.3 do not, and owners must still be able to pause and
+//! cancel there. So a `StateGuard` compares the session, and nonces that the account raises at the EntryPoint take the place
+//! of the revision. The same two make a payment execute once, on any module.
 
 use std::collections::BTreeMap;
 
@@ -167,7 +168,8 @@ async fn replace(network: &Network, account: Address, mut session: Session) -> R
     Ok(calls)
 }
 
-/// A call that reverts unless these reads give the answers that they give now.
+/// A call that reverts unless these reads give the answers that they give now. It always reverts if one of them reverts
+/// without data, as a missing function does.
 pub(crate) async fn unchanged(network: &Network, reads: &[Call]) -> Result<Call, RpcError> {
     let expect = async |read: &Call| {
         let answer =

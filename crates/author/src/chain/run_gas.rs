@@ -71,7 +71,7 @@ impl RunGas {
         let prefunded = cost::prefunded_gas(built).saturating_sub(other_items_gas);
         let mut transaction = measured_limit(built, block).min(lone_gas(built));
         let mut parts = None;
-        if block.rules.edition.rules().parts_within_fee_cap && items > 1 {
+        if items > 1 {
             let first_gas = with_one_item(built, other_items_gas, block);
             transaction = transaction.min(first_gas);
             parts = Some(Parts::new(built, items as u64, first_gas, block));
@@ -99,7 +99,7 @@ impl RunGas {
 /// Estimates the limit that a submitter measures: the gas that is used, the calls' limit, the reserve, and a fifteenth more.
 fn measured_limit(built: &Built, block: &Block) -> u64 {
     let operation = &built.task.op;
-    let certificate = Chain::for_terms(block.rules.chain, block.rules.edition).certificate_gas;
+    let certificate = Chain::for_terms(block.rules.chain).certificate_gas;
     // The certificate and the reserve each include a new storage slot.
     let overhead = certificate + RESERVE_GAS + block.rules.storage.validation_gas(0, false);
     let sum = overhead + built.gas_used + NetworkConfig::calldata_gas(&operation.call_data) + operation.call_gas;

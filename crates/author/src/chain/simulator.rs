@@ -10,7 +10,7 @@ use alloy::sol_types::{SolCall, SolStruct, SolValue};
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::bindings::item_meter::ItemMeter;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, isInitializedCall, revisionOfCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, isInitializedCall};
 use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, StoragePrice, at};
 use ditto_evaluator::Simulator;
 use ditto_protocol::consent::SigningDomain;
@@ -21,7 +21,6 @@ use ditto_workflow::{Metered, Trial};
 use serde_json::{Map, Value, json};
 
 use crate::chain::block::Block;
-use crate::chain::owners::optional;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{self, Maker, Wallet};
 
@@ -49,8 +48,7 @@ pub(crate) struct Assumed<'a> {
     pub session: Option<Value>,
 }
 
-/// The overrides that open a session with these limits. `None` if the account has not installed the module, or the module
-/// is from an earlier release, whose storage has another layout.
+/// The overrides that open a session with these limits. `None` if the account has not installed the module.
 pub(crate) async fn open_session(
     rpc: &Rpc,
     block: B256,
@@ -60,14 +58,12 @@ pub(crate) async fn open_session(
 ) -> anyhow::Result<Option<Value>> {
     let SessionId { account, session_key: key } = session;
     let installed = isInitializedCall { account };
-    let revision = revisionOfCall { account, sessionKey: key };
-    let (is_installed, revision, wallet, is_detached) = futures::join!(
+    let (is_installed, wallet, is_detached) = futures::join!(
         rpc.call(module, &installed, block),
-        rpc.call(module, &revision, block),
         Wallet::read(rpc, account, block),
         wallet::is_detached(rpc, module, account, block),
     );
-    if !is_installed? || optional(revision)?.is_none() || is_detached? {
+    if !is_installed? || is_detached? {
         return Ok(None);
     }
     let entry = |mapping: u8, outer: B256| {
@@ -138,10 +134,6 @@ impl Simulator for Assumed<'_> {
 
     async fn limits(&self, _: Address, _: Address) -> Result<Limits, RpcError> {
         Ok(self.limits.clone())
-    }
-
-    async fn is_crowded(&self) -> Result<bool, RpcError> {
-        ditto_chain::is_crowded(self.rpc, self.block.hash).await
     }
 
     async fn storage_price(&self) -> Result<StoragePrice, RpcError> {

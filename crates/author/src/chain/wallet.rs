@@ -3,7 +3,6 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, Join};
-use ditto_protocol::edition::Edition;
 use serde_json::json;
 
 use crate::chain::owners::optional;
@@ -86,14 +85,14 @@ impl Wallet {
     }
 
     /// Refuses accounts for which operators cannot act, even with the module installed.
-    pub(crate) fn check(&self, entry_point: Address, edition: Edition) -> anyhow::Result<()> {
-        match self.refusal(entry_point, edition) {
+    pub(crate) fn check(&self, entry_point: Address) -> anyhow::Result<()> {
+        match self.refusal(entry_point) {
             Some(problem) => Err(KeyError { key: "account", problem }.into()),
             None => Ok(()),
         }
     }
 
-    fn refusal(&self, entry_point: Address, edition: Edition) -> Option<Diagnostic> {
+    fn refusal(&self, entry_point: Address) -> Option<Diagnostic> {
         let Self { address, id, .. } = self;
         if let Some(other) = self.entry_point.filter(|other| *other != entry_point) {
             let version = ENTRY_POINTS.iter().find(|(address, _)| *address == other).map_or("", |(_, version)| version);
@@ -115,19 +114,11 @@ impl Wallet {
         }
         // 3.0 cannot allow `execute` for a validator when it installs one.
         let is_supported = id.strip_prefix("kernel.advanced.v0.3.").is_some_and(|minor| !minor.starts_with('0'));
-        if !is_supported {
-            return Some(self.unsupported(format!("{address} is {id}, and operators serve Kernel 3 from 3.1 on")));
+        if is_supported {
+            return None;
         }
-        (!edition.rules().kernel_accounts).then(|| {
-            self.unsupported(format!(
-                "{address} is a Kernel, which operators serve from the protocol's third edition on, and this network \
-                 follows an earlier one"
-            ))
-        })
-    }
-
-    fn unsupported(&self, problem: String) -> Diagnostic {
-        Code::AccountUnusable.error(problem).command(Join::Sentence, self.alternative())
+        let problem = format!("{address} is {id}, and operators serve Kernel 3 from 3.1 on");
+        Some(Code::AccountUnusable.error(problem).command(Join::Sentence, self.alternative()))
     }
 
     /// What the owner of an unsupported account can do.
@@ -201,8 +192,6 @@ pub(crate) async fn code(rpc: &Rpc, address: Address, block: B256) -> Result<Byt
 
 #[cfg(test)]
 mod tests {
-    use ditto_protocol::edition::EDITIONS;
-
     use super::*;
 
     fn wallet(id: &str) -> Wallet {
@@ -217,11 +206,9 @@ mod tests {
     }
 
     #[test]
-    fn kernel_needs_version_3_1_and_the_third_edition() {
-        let works = |id, edition| wallet(id).check(Address::ZERO, edition).is_ok();
-        for &edition in EDITIONS {
-            assert_eq!(works("kernel.advanced.v0.3.3", edition), edition >= Edition::Three, "{edition:?}");
-        }
-        assert!(!works("kernel.advanced.v0.3.0-beta", Edition::Three) && !works("kernel.v0.4", Edition::Three));
+    fn kernel_needs_version_3_1() {
+        let works = |id| wallet(id).check(Address::ZERO).is_ok();
+        assert!(works("kernel.advanced.v0.3.3"));
+        assert!(!works("kernel.advanced.v0.3.0-beta") && !works("kernel.v0.4"));
     }
 }

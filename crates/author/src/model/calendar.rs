@@ -9,7 +9,7 @@ const UTC: &str = "UTC";
 /// The index of the field for the day of the month.
 const DAYS: usize = 2;
 
-/// A schedule in UTC without `L` keeps the form that all editions read. An error has the key and the problem.
+/// A schedule in UTC without `L` is published without a zone. An error has the key and the problem.
 pub(crate) fn trigger(schedule: &str, zone: Option<&str>) -> Result<PublishedTrigger, (&'static str, String)> {
     let zone = published_zone(zone.unwrap_or(UTC)).map_err(|problem| ("time_zone", problem))?;
     let fields: Vec<&str> = schedule.split_whitespace().collect();

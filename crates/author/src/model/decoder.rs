@@ -170,7 +170,6 @@ impl Decoder {
     }
 
     /// Adds the items of a JSON ABI.
-    #[doc(hidden)]
     pub fn learn_abi<'a>(&mut self, items: impl Iterator<Item = &'a Value>) {
         for item in items {
             self.learn_one(item["type"].as_str().unwrap_or_default(), &item.to_string(), &Structs::default());
@@ -184,7 +183,6 @@ impl Decoder {
     }
 
     /// Names the calls that a policy's rules allow, such as `harvest() on 0x…`.
-    #[doc(hidden)]
     pub fn rules(&self, rules: &[&Rule]) -> String {
         let named = |rule: &&Rule| match self.signature(rule.selector.0) {
             _ if rule.selector.is_zero() => format!("transfers of ether to {}", rule.target),

@@ -6,7 +6,6 @@ use alloy::sol_types::SolValue;
 use chrono::{DateTime, Utc};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::network::Edition;
 use ditto_workflow::registry::due_slots::{Done, Pace};
 use ditto_workflow::registry::triggers::{
     Calendar, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, PublishedTrigger, Trigger,
@@ -82,7 +81,7 @@ pub(crate) fn next_unpublished(
     count: usize,
 ) -> Option<Vec<DueSlot>> {
     // Nothing is published yet that could delay it.
-    let pace = schedule.map(|schedule| (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::NEWEST));
+    let pace = schedule.map(|schedule| Pace { schedule, attempt_every: 1, pin_lag: 0 });
     next_published(&unpublished(triggers, validity), pace, Done::default(), now, count)
 }
 
@@ -101,30 +100,30 @@ pub(crate) fn unpublished(triggers: &[PublishedTrigger], validity: Validity) -> 
     Workflow::new(0, workflow, 0)
 }
 
-/// The next slots in which a published workflow is due, after its successes so far. `network`: its operators' pace and
-/// edition, if its slots are known.
+/// The next slots in which a published workflow is due, after its successes so far. `pace` is known if the network's
+/// slots are.
 #[must_use]
 pub(crate) fn next_published(
     workflow: &Workflow,
-    network: Option<(Pace, Edition)>,
+    pace: Option<Pace>,
     done: Done,
     now: u64,
     count: usize,
 ) -> Option<Vec<DueSlot>> {
     let counts_slots = |trigger: &Trigger| matches!(trigger, Trigger::Interval { .. });
-    let (pace, edition) = match network {
-        Some(network) => network,
+    let pace = match pace {
+        Some(pace) => pace,
         None if workflow.triggers.as_ref().is_ok_and(|triggers| triggers.iter().any(counts_slots)) => return None,
         // Without the network's slots, minutes are used instead, because a schedule does not depend on the length of
         // slots.
         None => {
             let schedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 60 };
-            (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::NEWEST)
+            Pace { schedule, attempt_every: 1, pin_lag: 0 }
         }
     };
     let mut from = pace.slot_from(now);
     // The search covers a limited number of slots, and an interval may be longer.
-    if !workflow.triggers.iter().flatten().any(Trigger::is_cron) && workflow.is_serial(edition) {
+    if !workflow.triggers.iter().flatten().any(Trigger::is_cron) && workflow.is_serial() {
         let served_due_time = |last: Slot| {
             let first = workflow.first_due_time(&pace).max(last.saturating_sub(workflow.late_slots(&pace.schedule)));
             workflow.last_due_time(first, last, &pace.schedule).unwrap_or(last)
@@ -132,7 +131,7 @@ pub(crate) fn next_published(
         let end = interval_end(workflow, done.last.map(|last| pace.schedule.start_seconds(served_due_time(last))));
         from = from.max(pace.slot_from(end));
     }
-    let slots = workflow.due_slots(&pace, edition, done, from, count)?;
+    let slots = workflow.due_slots(&pace, done, from, count)?;
     let dated = |slot: Slot| {
         let start = i64::try_from(pace.schedule.start_seconds(slot)).ok()?;
         Some((slot, DateTime::from_timestamp(start, 0)?))

@@ -7,7 +7,7 @@ use ditto_sandbox_api::outcome::Outcome;
 
 use crate::model::units::counted;
 
-/// A released report as JSON, with the diagnostics behind its strings.
+/// A report as JSON, with the diagnostics behind its strings.
 #[derive(Serialize)]
 pub(crate) struct WithDiagnostics<'a, R> {
     #[serde(flatten)]

@@ -7,7 +7,6 @@ use alloy::primitives::{Address, B256, keccak256};
 use anyhow::{Context, bail, ensure};
 use ditto_core::config::ConfigError;
 use ditto_core::text;
-use ditto_sandbox_api::Edition;
 
 use crate::model::bundle::{Bundle, Piece, bundle, check_nesting, libraries};
 pub use crate::model::declared::{Declared, declared};
@@ -105,7 +104,6 @@ impl Project {
     }
 
     /// Makes it act for another account, which its steps may name.
-    #[doc(hidden)]
     pub fn set_account(&mut self, account: Address) -> Result<(), ManifestError> {
         self.manifest.account = Some(account);
         if !self.manifest.steps.is_empty() {
@@ -269,10 +267,6 @@ fn read(path: &Path) -> anyhow::Result<String> {
 pub const MAX_CODE: usize = 128 * 1024;
 /// The code that one transaction can store within its gas cap (EIP-7825).
 pub(crate) const MAX_UPLOAD: usize = 70 * 1024;
-
-/// The SDK edition that authors target: the newest. `run` and `publish` report the features that are missing on a
-/// network with an earlier edition.
-pub const EDITION: Edition = Edition::Three;
 
 #[cfg(test)]
 mod tests {

@@ -4,15 +4,14 @@ use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, FixedBytes};
 use alloy::sol_types::SolValue;
-use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::policy::{Policy, Rule, rule_of_paymaster};
 use ditto_workflow::registry::crossing::CrossingOption;
+use ditto_workflow::registry::options;
 use ditto_workflow::registry::triggers::{
     EventFilter, KIND_INTERVAL, KIND_LIMIT, MAX_TRIGGERS, PublishedTrigger, Trigger,
 };
-use ditto_workflow::registry::{RunOptions, options};
 
 use crate::model::document::{self, Options, TriggerKind};
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, OnFailure, TriggerTable, selector};
@@ -98,14 +97,15 @@ fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<Publ
             calendar::trigger(schedule, table.time_zone.as_deref())
                 .map_err(|(key, problem)| ManifestError::new(format!("triggers[{index}].{key}"), problem))
         }
-        TriggerTable { cron: None, every: Some(0), event: None, onchain: None, .. } => Err(wrong(
+        TriggerTable { cron: None, every: Some(0), event: None, onchain: None, .. } => Err(ManifestError::new(
+            format!("triggers[{index}].every"),
             "`every` is 0, and no slot comes after 0 slots: write `every = 1` for each slot, and `count = 1` at the top of the file \
-             for what happens once"
-                .into(),
+             for what happens once",
         )),
         TriggerTable { cron: None, every: Some(every), phase, event: None, onchain: None, .. } => {
             let data = (*every, phase.unwrap_or(0)).abi_encode();
-            Trigger::parse(KIND_INTERVAL, &data).map_err(|error| wrong(error.to_string()))?;
+            Trigger::parse(KIND_INTERVAL, &data)
+                .map_err(|error| ManifestError::new(format!("triggers[{index}].phase"), error.to_string()))?;
             Ok(PublishedTrigger { kind: KIND_INTERVAL, data })
         }
         TriggerTable { cron: None, every: None, phase: None, event: Some(params), onchain: None, .. } => {
@@ -114,7 +114,9 @@ fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<Publ
         TriggerTable { cron: None, every: None, phase: None, event: None, onchain: Some(params), .. } => {
             from_params(TriggerKind::Onchain, "onchain", params)
         }
-        _ => Err(wrong("write one of `cron`, `every` (with `phase`, if you like), `feed`, `event` and `onchain`".into())),
+        _ => {
+            Err(wrong("write one of `cron`, `every` (with `phase`, if you like), `feed`, `event` and `onchain`".into()))
+        }
     }
 }
 
@@ -258,46 +260,6 @@ pub(crate) fn crossing_option(manifest: &Manifest) -> Result<Option<CrossingOpti
         .map_err(|(key, problem)| ManifestError::new(key, problem))
 }
 
-/// Refuses feeds, state, crossings and calendars on a network whose operators would never run them.
-pub(crate) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(), ManifestError> {
-    let rules = edition.rules();
-    let declares_zone =
-        manifest.triggers.iter().any(|table| table.time_zone.as_ref().is_some_and(|zone| zone.contains('=')));
-    if let Some(key) = manifest.waiting_key()
-        && !rules.finality
-    {
-        return Err(ManifestError::new(key, "it needs the fourth edition, which this network does not follow yet"));
-    }
-    if declares_zone && !rules.zone_rules {
-        let problem = "a `time_zone` with rules needs the fourth edition, which this network does not follow yet";
-        return Err(ManifestError::new("triggers", problem));
-    }
-    for (key, is_used) in
-        [("payments", manifest.payments.is_some()), ("on_failure", manifest.on_failure == OnFailure::Skip)]
-    {
-        if is_used && !rules.parts {
-            return Err(ManifestError::new(key, "it needs the fifth edition, which this network does not follow yet"));
-        }
-    }
-    if !manifest.feeds.is_empty() && !rules.feeds {
-        let problem = "they need the protocol's third edition, which this network does not follow yet";
-        return Err(ManifestError::new("feeds", problem));
-    }
-    let is_calendar = |one: &PublishedTrigger| matches!(Trigger::parse(one.kind, &one.data), Ok(Trigger::Calendar(_)));
-    let (key, what, instead) = if manifest.state && !rules.third_sdk {
-        ("state", "state between runs", "keep the value in a contract")
-    } else if !rules.crossings && manifest.triggers.iter().any(TriggerTable::is_crossing) {
-        ("triggers", "`once_per_crossing` or `rearm_at`", "limit the runs with `count` or `interval`")
-    } else if !rules.calendars && triggers(manifest).unwrap_or_default().iter().any(is_calendar) {
-        ("triggers", "`time_zone` or `L`", "write the schedule in UTC, and `0 0 1 * *` for a month's end")
-    } else {
-        return Ok(());
-    };
-    let problem =
-        format!("{what} needs the third edition, which this network does not follow yet. Until then, {instead}");
-    Err(ManifestError::new(key, problem))
-}
-
 /// Values of a publication that the manifest does not contain.
 #[derive(Clone, Debug, Default)]
 pub struct Beside {
@@ -305,7 +267,7 @@ pub struct Beside {
     pub replaces: Vec<WorkflowId>,
     /// Their successes in an earlier deployment. The manifest's `earlier` takes precedence.
     pub counted: options::Successes,
-    /// Whether the options include the workflow's name. Scripts of the first edition would find it in their arguments.
+    /// Whether the options include the workflow's name. A publication has it, but versions are compared without it.
     pub named: bool,
 }
 
@@ -347,23 +309,6 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
     if overlap && let Some(key) = manifest.waiting_key() {
         return Err(ManifestError::new(key, "it cannot be combined with `overlap`: leave one of them out"));
     }
-    let defaults = options::Options::default();
-    let without_name = options::Options {
-        replaces,
-        earlier,
-        overlap,
-        any_event: manifest.any_event,
-        paymaster: manifest.paymaster.clone(),
-        late_hours: manifest.late_hours.unwrap_or(defaults.late_hours),
-        feeds: manifest.feeds.clone(),
-        feed_triggers,
-        state,
-        crossing: crossing.map(Box::new),
-        finality_seconds: manifest.finality_seconds,
-        confirmation_seconds: manifest.confirmation_seconds,
-        ..defaults
-    };
-    let with_name = options::Options { name: manifest.name.clone(), ..without_name.clone() };
     let skip_failures = manifest.on_failure == OnFailure::Skip;
     if overlap && (skip_failures || manifest.payments.is_some()) {
         return Err(ManifestError::new(
@@ -371,16 +316,32 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
             "it cannot be combined with `on_failure` or `[payments]`: remove it",
         ));
     }
-    let run_options = RunOptions { skip_failures, ..urgency::options(manifest)? };
-    let write = |options: &options::Options| run_options.write(&options.write(&args)?);
+    let urgent = urgency::options(manifest)?;
+    let without_name = options::Options {
+        replaces,
+        earlier,
+        overlap,
+        any_event: manifest.any_event,
+        paymaster: manifest.paymaster.clone(),
+        late_hours: manifest.late_hours.unwrap_or(urgent.late_hours),
+        feeds: manifest.feeds.clone(),
+        feed_triggers,
+        state,
+        crossing: crossing.map(Box::new),
+        finality_seconds: manifest.finality_seconds,
+        confirmation_seconds: manifest.confirmation_seconds,
+        skip_failures,
+        ..urgent
+    };
+    let with_name = options::Options { name: manifest.name.clone(), ..without_name.clone() };
     // Leaves the name out if there is no room for it.
     if named
-        && let Some(written) = write(&with_name)
+        && let Some(written) = with_name.write(&args)
         && written.len() <= MAX_ARGS
     {
         return Ok(written);
     }
-    let written = write(&without_name);
+    let written = without_name.write(&args);
     check_args_size(
         written.ok_or_else(|| ManifestError::new("args", "they are not a JSON object, so no options can be added"))?,
     )
@@ -430,7 +391,6 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use alloy::primitives::{U256, hex};
-    use ditto_protocol::edition::EDITIONS;
     use ditto_workflow::registry::triggers::KIND_CRON;
 
     use super::*;
@@ -494,17 +454,6 @@ mod tests {
     }
 
     #[test]
-    fn earlier_editions_refuse_state_crossings_and_calendars() {
-        let crossing = format!("{BELOW}\nrearm_at = 1");
-        for manifest in [with("state = true", "every = 1"), with("", &crossing), with("", "cron = \"0 9 L * *\"")] {
-            for &edition in EDITIONS {
-                assert_eq!(check_edition(&manifest, edition).is_ok(), edition >= Edition::Three, "{edition:?}");
-            }
-        }
-        assert_eq!(check_edition(&load(GOOD).unwrap(), Edition::One), Ok(()));
-    }
-
-    #[test]
     fn options_are_added_to_the_arguments_only_if_set() {
         let manifest = load(GOOD).unwrap();
         assert_eq!(published_args(&manifest, Beside::default()).unwrap(), args(&manifest).unwrap());
@@ -550,8 +499,8 @@ mod tests {
     fn a_workflow_that_would_never_run_is_rejected_with_the_fix() {
         for (from, to, key, fix) in [
             ("cron = \"0 * * * *\"", "cron = \"61 * * * *\"", "triggers[0].cron", "61"),
-            ("cron = \"0 * * * *\"", "every = 0", "triggers[0]", "`count = 1`"),
-            ("cron = \"0 * * * *\"", "every = 3\nphase = 3", "triggers[0]", "everySlots > phase"),
+            ("cron = \"0 * * * *\"", "every = 0", "triggers[0].every", "`count = 1`"),
+            ("cron = \"0 * * * *\"", "every = 3\nphase = 3", "triggers[0].phase", "everySlots > phase"),
             ("cron = \"0 * * * *\"", "cron = \"0 * * * *\"\nevery = 3", "triggers[0]", "one of"),
             ("[[triggers]]\n    cron = \"0 * * * *\"", "", "triggers", "a `triggers` entry"),
             ("transfer(address to,", "transfer(adress to,", "policy.allow[1].call", "transfer(address to"),

@@ -41,7 +41,6 @@ impl State {
     }
 
     /// The state in a heading.
-    #[doc(hidden)]
     pub fn label(self, failing: bool) -> &'static str {
         if failing { "active, but failing" } else { self.word() }
     }

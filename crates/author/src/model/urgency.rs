@@ -1,17 +1,11 @@
 //! The manifest's keys for runs that must not wait: `tip`, `spare_call_gas`, `after_reverts` and `drain_events`.
 
 use alloy::primitives::U256;
-use ditto_evaluator::{Code, Diagnostic, Join};
-use ditto_protocol::network::Edition;
-use ditto_workflow::registry::RunOptions;
+use ditto_evaluator::{Code, Diagnostic};
+use ditto_workflow::registry::options::Options;
 
 use crate::model::amount::Amount;
 use crate::model::manifest::{AfterReverts, Manifest, ManifestError};
-
-/// Arbitrum One, Nova and Sepolia. Their headers show a gas limit that no block approaches.
-const NEVER_CROWDED: [u64; 3] = [42_161, 42_170, 421_614];
-/// Polygon and Amoy, whose base fee aims at blocks that are 65% full.
-const USUALLY_CROWDED: [u64; 2] = [137, 80_002];
 
 /// The keys that the manifest sets.
 fn keys(manifest: &Manifest) -> Vec<&'static str> {
@@ -24,8 +18,8 @@ fn keys(manifest: &Manifest) -> Vec<&'static str> {
     all.into_iter().filter(|(_, is_set)| *is_set).map(|(key, _)| key).collect()
 }
 
-/// Validates the keys, and converts them into the options for operators.
-pub(crate) fn options(manifest: &Manifest) -> Result<RunOptions, ManifestError> {
+/// Validates the keys, and converts them into options for operators. All others have their defaults.
+pub(crate) fn options(manifest: &Manifest) -> Result<Options, ManifestError> {
     if manifest.overlap
         && let Some(key) = keys(manifest).first()
     {
@@ -47,12 +41,12 @@ pub(crate) fn options(manifest: &Manifest) -> Result<RunOptions, ManifestError> 
     if manifest.drain_events {
         check_draining(manifest).map_err(|problem| ManifestError::new("drain_events", problem))?;
     }
-    Ok(RunOptions {
+    Ok(Options {
         tip_wei,
         drain_events: manifest.drain_events,
         spare_call_gas: manifest.spare_call_gas,
         pause_after_reverts,
-        ..RunOptions::default()
+        ..Options::default()
     })
 }
 
@@ -69,45 +63,8 @@ fn check_draining(manifest: &Manifest) -> Result<(), &'static str> {
     Ok(())
 }
 
-fn unsupported(manifest: &Manifest, edition: Edition) -> Option<Diagnostic> {
-    let keys = keys(manifest);
-    (!keys.is_empty() && !edition.rules().urgency).then(|| {
-        let keys = keys.join("`, `");
-        let message =
-            format!("this network does not follow the sixth edition yet, so the workflow runs without `{keys}`");
-        Code::NeedsEdition.warning(message).remedy(Join::Sentence, "Publish it again once the network does")
-    })
-}
-
-/// Removes the keys before the sixth edition, whose predecessors never run a workflow that has them. Returns the warning.
-pub(crate) fn remove_unsupported(manifest: &mut Manifest, edition: Edition) -> Option<Diagnostic> {
-    let warning = unsupported(manifest, edition)?;
-    manifest.tip = None;
-    manifest.drain_events = false;
-    manifest.spare_call_gas = None;
-    manifest.after_reverts = AfterReverts::Suspend;
-    Some(warning)
-}
-
-/// When a publication of this edition offers its tip on this chain.
-#[must_use]
-pub(crate) fn when_tipped(published: Edition, chain: u64) -> &'static str {
-    if published.rules().constant_tips {
-        "in every run"
-    } else if NEVER_CROWDED.contains(&chain) {
-        "only after a crowded block (over 60% full), and Arbitrum never counts as crowded"
-    } else if USUALLY_CROWDED.contains(&chain) {
-        "only after a crowded block (over 60% full), and Polygon usually counts as crowded"
-    } else {
-        "only after a crowded block (over 60% full)"
-    }
-}
-
-/// Reports values that do not have their full effect on a network with this edition and this tip of its own.
-pub(crate) fn warnings(manifest: &Manifest, edition: Edition, usual_tip: u64) -> Vec<Diagnostic> {
-    if let Some(unsupported) = unsupported(manifest, edition) {
-        return vec![unsupported];
-    }
+/// Reports values that do not have their full effect on a network with this tip of its own.
+pub(crate) fn warnings(manifest: &Manifest, usual_tip: u64) -> Vec<Diagnostic> {
     let usual = Amount(U256::from(usual_tip));
     let cap = manifest.policy.max_fee_per_gas;
     let too_low = manifest.tip.filter(|tip| *tip <= usual).map(|tip| {
@@ -142,7 +99,7 @@ mod tests {
 
     #[test]
     fn the_keys_are_published_for_operators() {
-        let read = RunOptions::read(&published(&with(ALL)));
+        let read = Options::read(&published(&with(ALL))).unwrap();
         assert_eq!([read.tip_wei, read.spare_call_gas], [Some(3_000_000_000), Some(150_000)]);
         assert!(read.pause_after_reverts);
         assert_eq!(published(&with("after_reverts = 'suspend'\nattempts = 5")), r#"{"amount":"5"}"#);
@@ -165,25 +122,6 @@ mod tests {
     }
 
     #[test]
-    fn an_earlier_edition_gets_the_publication_without_them() {
-        let mut manifest = with(ALL);
-        assert_eq!(remove_unsupported(&mut manifest, Edition::Six), None);
-        assert_eq!(published(&manifest), published(&with(ALL)));
-        let warning = remove_unsupported(&mut manifest, Edition::Five).unwrap();
-        assert!(warning.message.ends_with("`tip`, `spare_call_gas`, `after_reverts`"), "{warning}");
-        assert_eq!(published(&manifest), published(&with("")));
-        assert_eq!(remove_unsupported(&mut manifest, Edition::Five), None);
-    }
-
-    #[test]
-    fn only_an_earlier_publication_s_tip_depends_on_the_chain() {
-        assert_eq!([1, 42_161, 137].map(|chain| when_tipped(Edition::Seven, chain)), ["in every run"; 3]);
-        assert!(when_tipped(Edition::Six, 421_614).contains("Arbitrum never"));
-        assert!(when_tipped(Edition::Six, 137).contains("Polygon usually"));
-        assert!(when_tipped(Edition::Six, 1).ends_with("(over 60% full)"));
-    }
-
-    #[test]
     fn a_bad_value_names_its_key() {
         for (top, expected) in [
             ("tip = 0", "`tip`: write a price"),
@@ -199,7 +137,7 @@ mod tests {
 
     #[test]
     fn a_value_without_its_full_effect_is_a_warning() {
-        let count = |top| warnings(&with(top), Edition::Six, 10_000_000).len();
+        let count = |top| warnings(&with(top), 10_000_000).len();
         assert_eq!([ALL, "tip = 3", "tip = '3 ether'", "spare_call_gas = 500000"].map(count), [0, 1, 1, 1]);
     }
 }

@@ -1,7 +1,6 @@
 //! What is read and checked around a publication's plan, by the command line and by the npm package.
 
 use alloy::primitives::U256;
-use anyhow::ensure;
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Options;
@@ -33,7 +32,7 @@ pub(crate) struct Existing {
     pub unsearched: Option<Diagnostic>,
 }
 
-/// Reads the chain's state for a publication, and refuses what this network does not support.
+/// Reads the chain's state for a publication.
 ///
 /// `is_new`: an earlier transaction of the same plan creates the account.
 pub(crate) async fn existing(
@@ -62,15 +61,6 @@ pub(crate) async fn existing(
             }
         }
     }
-    ensure!(
-        manifest.paymaster.is_none() || network.block.rules.edition.rules().paymasters,
-        "`paymaster`: accounts pay for their operations on this network, which follows the first edition of the protocol. \
-         Remove the table, or publish when the network has switched to the second one"
-    );
-    ensure!(
-        wanted.follows.is_none() || network.block.rules.edition.rules().curators,
-        "`follow`: this network follows the first edition of the protocol, in which operators know no curators"
-    );
     let suspended = suspended::find(network, &found, wanted, decoder).await;
     found.suspended = suspended.iter().map(|version| version.id).collect();
     Ok(Existing {

@@ -54,13 +54,12 @@ impl FirstRun {
         }
         // A run that is due somewhat earlier is retried until then.
         let from = now.max(ready.saturating_sub(status.found.options().late_hours * 3_600));
-        let operators = network.pace().map(|pace| (pace, network.block.rules.edition));
         let done = Done { successes: status.counted(), last: status.last_success() };
         let last = network.schedule.zip(done.last).map(|(schedule, slot)| schedule.start_seconds(slot));
         let rested = due::interval_end(&workflow, last);
         let cause =
             if rested > now { ", because the interval since an earlier version's run still counts" } else { "" };
-        let Some(next) = due::next_published(&workflow, operators, done, from, 1) else {
+        let Some(next) = due::next_published(&workflow, network.pace(), done, from, 1) else {
             let earliest = date(ready.max(rested).max(workflow.valid_after));
             return undated(&format!("comes when its triggers hold, from {earliest} on{cause}"));
         };

@@ -14,7 +14,6 @@ use crate::send::plan::Plan;
 
 /// Reports the earlier versions that may act once more.
 pub(crate) async fn warnings(network: &Network, plan: &Plan, decoder: &Decoder) -> Vec<String> {
-    let waits = network.block.rules.edition.rules().one_in_flight;
     let mut messages = Vec::new();
     for EarlierVersion { id, workflow } in &plan.replaced {
         let found = published::surrounded(network, *id, workflow.clone(), false, None).await;
@@ -28,7 +27,7 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, decoder: &Decoder) 
                 || "for a few slots after this change".to_owned(),
                 |seconds| format!("for about {seconds} seconds after this change"),
             );
-            messages.push(describe(*id, &until, waits));
+            messages.push(describe(*id, &until));
         }
     }
     if let Some(EarlierVersion { id, .. }) = &plan.resumed
@@ -37,21 +36,16 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, decoder: &Decoder) 
         let cancelled = recent::event(network, WorkflowCancelled::SIGNATURE_HASH, *id).await;
         let until = cancelled.map(|cancelled| cancelled.saturating_add(seconds));
         if let Some(until) = until.filter(|until| *until > network.block.timestamp) {
-            messages.push(describe(*id, &format!("until {}", date(until)), waits));
+            messages.push(describe(*id, &format!("until {}", date(until))));
         }
     }
     messages
 }
 
-fn describe(id: u64, until: &str, waits: bool) -> String {
-    let then = if waits {
-        "The new version waits until then, and counts it for `count` and `interval`"
-    } else {
-        "The new version does not wait for it, so both may act"
-    };
+fn describe(id: u64, until: &str) -> String {
     format!(
         "if an operation of workflow {id} is in flight, it may still execute once {until}, and pay what that version \
-         says. {then}"
+         says. The new version waits until then, and counts it for `count` and `interval`"
     )
 }
 
@@ -61,8 +55,7 @@ mod tests {
 
     #[test]
     fn an_edit_warns_that_the_old_amount_may_still_be_paid() {
-        let second = describe(4, "for about 14 seconds after this change", true);
-        assert!(second.contains("workflow 4") && second.contains("14 seconds") && second.contains("waits"), "{second}");
-        assert!(describe(4, "until then", false).contains("both may act"), "the first edition's versions do not wait");
+        let text = describe(4, "for about 14 seconds after this change");
+        assert!(text.contains("workflow 4") && text.contains("14 seconds") && text.contains("waits"), "{text}");
     }
 }

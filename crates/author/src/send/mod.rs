@@ -13,6 +13,8 @@ pub(crate) mod gas_limit;
 pub(crate) mod in_flight;
 pub(crate) mod modules;
 pub(crate) mod network_override;
+#[cfg(test)]
+mod old_module_tests;
 pub(crate) mod onchain;
 pub(crate) mod opening;
 pub(crate) mod operation;
@@ -22,7 +24,6 @@ pub(crate) mod permits;
 pub(crate) mod plan;
 pub(crate) mod preparation;
 mod preview;
-pub(crate) mod renewal;
 pub(crate) mod replaced;
 mod retries;
 pub(crate) mod room;

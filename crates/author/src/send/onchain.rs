@@ -37,9 +37,8 @@ pub(crate) struct OnChain {
     pub has_policy: bool,
     /// The account's session with its policy and validity, if it exists.
     pub session: Option<DittoValidatorModule::Session>,
-    /// The session's limits, without rules if it has none; `None` for a module of the first deployment, which does
-    /// not support limits.
-    pub limits: Option<DittoValidatorModule::Limits>,
+    /// The session's limits, without rules if it has none.
+    pub limits: DittoValidatorModule::Limits,
     /// The account's deposit at the EntryPoint, in wei.
     pub deposit: U256,
     /// The account's own balance, in wei.
@@ -54,8 +53,6 @@ pub(crate) struct OnChain {
     pub earlier_successes: Successes,
     /// The publications that equal the wanted one and are suspended because their operations reverted.
     pub suspended: Vec<WorkflowId>,
-    /// Those that equal the wanted one and are published again to get the current SDK and rules.
-    pub outdated: Vec<WorkflowId>,
 }
 
 /// The items to look up.
@@ -101,7 +98,7 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
         has_content(rpc, contracts, block, &code, lookup.code),
         has_content(rpc, contracts, block, &policy, lookup.policy),
         rpc.call(module, &session, block.hash).map(unless_reverted),
-        rpc.call(module, &limits, block.hash).map(unless_reverted),
+        rpc.call(module, &limits, block.hash).err_into(),
         cost::funds(rpc, entry_point, block.hash, account).err_into(),
         async {
             if lookup.is_new { Ok(Vec::new()) } else { published(rpc, registry, block, *first_block, account).await }
@@ -128,7 +125,6 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
         cancelled,
         earlier_successes: Successes::default(),
         suspended: Vec::new(),
-        outdated: Vec::new(),
     })
 }
 

@@ -48,7 +48,7 @@ pub(crate) fn opening(
     let open = found.session.as_ref().filter(|session| Opening::of(session, found.now).goes_on());
     let has_end = open.is_some_and(|session| session.validUntil.to::<u64>() == until);
     let has_policy = found.session.as_ref().is_some_and(|session| session.policyHash == wanted.policy_hash);
-    let has_limits = limits == found.limits.as_ref().filter(|limits| !limits.rules.is_empty());
+    let has_limits = limits == Some(&found.limits).filter(|limits| !limits.rules.is_empty());
     if has_policy && has_limits && has_end {
         return None;
     }
@@ -77,7 +77,7 @@ pub(crate) fn opening(
 
 /// Whether the session has limits, and should have none.
 pub(crate) fn loses_limits(wanted: Option<&Limits>, found: &OnChain) -> bool {
-    wanted.is_none() && found.limits.as_ref().is_some_and(|limits| !limits.rules.is_empty())
+    wanted.is_none() && !found.limits.rules.is_empty()
 }
 
 #[cfg(test)]
@@ -105,7 +105,7 @@ mod tests {
         Target::for_session(Address::repeat_byte(7), POLICY, workflow)
     }
 
-    fn chain(policy: Option<B256>, limits: Option<Limits>) -> OnChain {
+    fn chain(policy: Option<B256>, limits: Limits) -> OnChain {
         let session = policy.map(|policy| Session {
             sessionKey: Address::repeat_byte(7),
             validAfter: Uint::ZERO,
@@ -131,7 +131,6 @@ mod tests {
             cancelled,
             earlier_successes: Default::default(),
             suspended: Vec::new(),
-            outdated: Vec::new(),
         }
     }
 
@@ -141,19 +140,17 @@ mod tests {
 
     #[test]
     fn without_limits_nothing_is_new() {
-        for module in [None, Some(none())] {
-            let (data, what) = opening(None, &chain(None, module.clone()), &target(), 0).unwrap();
-            assert_eq!((data.get(..4).unwrap(), what), (&enableSessionCall::SELECTOR[..], "open the session"));
-            assert_eq!(opening(None, &chain(Some(POLICY), module.clone()), &target(), 0), None);
-            let (_, what) = opening(None, &chain(Some(B256::ZERO), module), &target(), 0).unwrap();
-            assert_eq!(what, "give the session its new policy");
-        }
+        let (data, what) = opening(None, &chain(None, none()), &target(), 0).unwrap();
+        assert_eq!((data.get(..4).unwrap(), what), (&enableSessionCall::SELECTOR[..], "open the session"));
+        assert_eq!(opening(None, &chain(Some(POLICY), none()), &target(), 0), None);
+        let (_, what) = opening(None, &chain(Some(B256::ZERO), none()), &target(), 0).unwrap();
+        assert_eq!(what, "give the session its new policy");
     }
 
     #[test]
     fn a_pause_outlasts_an_edit_and_an_ended_session_does_not() {
         let with = |policy, (after, until): (u64, u64), wanted| {
-            let mut found = chain(Some(policy), None);
+            let mut found = chain(Some(policy), none());
             let session = found.session.as_mut().unwrap();
             session.validAfter = Uint::from(after);
             session.validUntil = Uint::from(until);
@@ -166,7 +163,7 @@ mod tests {
         assert_eq!(with(B256::ZERO, (5_000, 9_000), 9_000), Some((5_000, 9_000, "give the session its new policy")));
         assert_eq!(with(POLICY, (0, 1_000), 0), Some((0, 0, "open the session again")));
         let new_end = "give the session its new end";
-        assert_eq!(with(POLICY, (0, 0), 9_000), Some((0, 9_000, new_end)), "the first release gave sessions no end");
+        assert_eq!(with(POLICY, (0, 0), 9_000), Some((0, 9_000, new_end)), "a session without an end gets one");
         assert_eq!(with(POLICY, (NEVER, 0), 9_000), Some((9_000, 9_000, new_end)), "paused until somebody resumes it");
         assert_eq!(with(POLICY, (9_000, 9_000), 0), Some((NEVER, 0, new_end)), "paused until somebody resumes it");
         assert_eq!(with(POLICY, (5_000, 0), 4_000), Some((4_000, 4_000, new_end)), "a session begins before it ends");
@@ -185,21 +182,21 @@ mod tests {
         let bounded = encode(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]"));
         let plain = encode(GOOD);
 
-        let (data, what) = opening(Some(&bounded), &chain(None, Some(none())), &target(), 0).unwrap();
+        let (data, what) = opening(Some(&bounded), &chain(None, none()), &target(), 0).unwrap();
         assert_eq!(what, "open the session, with its limits");
         let sent = enableSessionWithLimitsCall::abi_decode(&data).unwrap();
         assert_eq!((sent.session.policyHash, sent.limits.rules.len()), (POLICY, 2));
-        let there = chain(Some(POLICY), Some(sent.limits.clone()));
+        let there = chain(Some(POLICY), sent.limits.clone());
         assert_eq!(opening(Some(&bounded), &there, &target(), 0), None, "equal limits need no change");
-        let (_, what) = opening(Some(&bounded), &chain(Some(POLICY), Some(none())), &target(), 0).unwrap();
+        let (_, what) = opening(Some(&bounded), &chain(Some(POLICY), none()), &target(), 0).unwrap();
         assert_eq!(what, "give the session its new limits");
 
         assert!(loses_limits(None, &there) && opening(None, &there, &target(), 0).is_some());
         // Limits that were removed from the manifest are also removed from the chain.
         let (data, what) = opening(Some(&plain), &there, &target(), 0).unwrap();
         assert_eq!(what, "give the session its new limits");
-        let released = enableSessionWithLimitsCall::abi_decode(&data).unwrap().limits;
-        assert!(released.rules.iter().all(|rule| rule.arguments.is_empty() && rule.budget == 0));
-        assert_eq!(opening(Some(&plain), &chain(Some(POLICY), Some(released)), &target(), 0), None);
+        let relaxed = enableSessionWithLimitsCall::abi_decode(&data).unwrap().limits;
+        assert!(relaxed.rules.iter().all(|rule| rule.arguments.is_empty() && rule.budget == 0));
+        assert_eq!(opening(Some(&plain), &chain(Some(POLICY), relaxed), &target(), 0), None);
     }
 }

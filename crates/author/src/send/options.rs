@@ -67,21 +67,17 @@ pub struct PublishOptions {
     /// File with another key that sends the transactions, and pays for code, policy and deposit
     #[arg(long, value_name = "FILE")]
     pub payer_key: Option<PathBuf>,
-    /// Publish an unchanged workflow again if it keeps the SDK or the rules of an earlier edition
-    #[arg(long)]
-    pub renew: bool,
     /// Clear the saved state, which otherwise stays through edits
     #[arg(long)]
     pub reset_state: bool,
-    /// After `cancel`, continue with the saved state and a crossing that has fired. Before the fourth edition, this is
-    /// the default
+    /// After `cancel`, continue with the saved state and a crossing that has fired.
     #[arg(long, conflicts_with = "reset_state")]
     pub keep_state: bool,
     /// Keep earlier versions of the workflow next to the new one
     #[arg(long)]
     pub keep_earlier: bool,
-    /// Publish it although a workflow under another name does the same, so that both act. With `--yes`, a network of
-    /// the second edition needs this
+    /// Publish it although a workflow under another name does the same, so that both act. `--yes` needs this for
+    /// such a workflow
     #[arg(long)]
     pub beside: bool,
     #[command(flatten)]

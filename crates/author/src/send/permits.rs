@@ -15,7 +15,7 @@ use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::{AllowTable, Manifest};
 use crate::model::tokens::Units;
 use crate::model::units::{counted, date, grouped};
-use crate::model::{due, limits, sentence, urgency};
+use crate::model::{due, limits, sentence};
 use crate::send::onchain::OnChain;
 use crate::send::preview::Preview;
 use crate::send::retries::Retries;
@@ -60,9 +60,8 @@ pub(crate) struct Permits {
     most_wei: U256,
     retries: Retries,
     tip: Option<Amount>,
-    /// What the tip adds to a run that offers it.
+    /// What the tip adds to a run.
     tip_wei: U256,
-    when_tipped: &'static str,
     /// The prefund of a run, if its calls get all of `max_call_gas`.
     full_prefund: Option<U256>,
     spare_call_gas: Option<u64>,
@@ -107,10 +106,7 @@ impl Permits {
         let paymaster = manifest.paymaster.as_ref();
         let tipped = cost::tipped(block, manifest);
         let least = cost::offered(&tipped, cost::LEAST_CALL_GAS, &[], paymaster, manifest.policy.max_fee_per_gas.0);
-        let full_prefund = match expected.gas {
-            Some(gas) if block.rules.edition.rules().full_call_gas => gas.full_prefund,
-            _ => None,
-        };
+        let full_prefund = expected.gas.and_then(|gas| gas.full_prefund);
         let tip = manifest.tip.unwrap_or_default().min(manifest.policy.max_fee_per_gas);
         let sponsored = expected.sponsor.map(|sponsor| sponsor.deposit_wei);
         let funds = match paymaster {
@@ -141,7 +137,6 @@ impl Permits {
             retries: Retries::new(manifest, session_limits.as_ref(), repeats, expected.most_wei),
             tip: manifest.tip,
             tip_wei: tip.0.saturating_mul(U256::from(expected.charged_gas(&tipped))),
-            when_tipped: urgency::when_tipped(block.rules.edition, manifest.target_chain),
             full_prefund,
             spare_call_gas: manifest.spare_call_gas,
             headroom: None,
@@ -186,7 +181,7 @@ impl Permits {
         }
         if let Some(tip) = self.tip {
             let cost = Amount(self.tip_wei).rounded();
-            lines.push(("", format!("it pays a tip of {tip} per gas, or about {cost}, {}", self.when_tipped)));
+            lines.push(("", format!("it pays a tip of {tip} per gas, or about {cost}, in every run")));
         }
         if let Some(prefund) = self.full_prefund {
             let prefund = Amount(prefund).rounded();
@@ -305,7 +300,7 @@ mod tests {
             has_code: true,
             has_policy: true,
             session: None,
-            limits: Some(Limits { rules: Vec::new(), budgets: Vec::new() }),
+            limits: Limits { rules: Vec::new(), budgets: Vec::new() },
             deposit: U256::from(10_u64.pow(17)),
             balance: U256::ZERO,
             earlier: Vec::new(),
@@ -313,7 +308,6 @@ mod tests {
             cancelled: None,
             earlier_successes: Successes::default(),
             suspended: Vec::new(),
-            outdated: Vec::new(),
         };
         let expected = Expected {
             watching: Vec::new(),
@@ -329,13 +323,12 @@ mod tests {
             }],
             units: [(TOKEN, Unit::new(18, "DEMO"))].into(),
             warnings: Vec::new(),
-            threw: false,
             effects: Default::default(),
         };
         let rules = crate::chain::block::Rules::default();
         let block = Block { number: 1, hash: B256::ZERO, timestamp: 1_700_000_000, base_fee_per_gas: Some(5), rules };
         let account = Address::repeat_byte(0xaa);
-        let enforced = Enforced::decide(&manifest, found.limits.as_ref(), 200_000).unwrap();
+        let enforced = Enforced::decide(&manifest, &found.limits).unwrap();
         Permits::new(PermitInputs {
             manifest: &manifest,
             account,
@@ -356,7 +349,7 @@ mod tests {
     #[test]
     fn only_a_session_without_limits_gets_a_warning() {
         let none = Limits { rules: Vec::new(), budgets: Vec::new() };
-        let warning = |text: &str| Enforced::decide(&load(text).unwrap(), Some(&none), 200_000).unwrap().warning();
+        let warning = |text: &str| Enforced::decide(&load(text).unwrap(), &none).unwrap().warning();
         assert_eq!(warning(GOOD), None);
         let unlimited = warning(&GOOD.replace("[policy]", "[policy]\nenforce_on_chain = false"));
         assert!(unlimited.unwrap().contains("no limits on the chain"));

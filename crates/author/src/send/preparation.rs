@@ -20,12 +20,12 @@ use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::chain::open_grants::{self, OpenGrant};
 use crate::chain::wallet::{self, Wallet};
-use crate::chain::{following, pruning, rehearsal, sdk};
+use crate::chain::{following, pruning, rehearsal, support};
 use crate::model::decoder::Decoder;
+use crate::model::limits;
 use crate::model::manifest::{Form, Manifest};
 use crate::model::project::Project;
 use crate::model::tokens::Units;
-use crate::model::{limits, publication, urgency};
 use crate::send::checks::{self, Existing};
 use crate::send::edit::Sending;
 use crate::send::onchain::OnChain;
@@ -34,7 +34,7 @@ use crate::send::permits::{PermitInputs, Permits};
 use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
 use crate::send::preview::Preview;
 use crate::send::steps::Steps;
-use crate::send::{network_override, operation, owner, renewal};
+use crate::send::{network_override, operation, owner};
 use crate::system::PROGRAM;
 use crate::trial::compile::build;
 use crate::trial::{ScriptRunner, attempt, expected, hazards};
@@ -115,13 +115,12 @@ impl Prepared {
             .map(|file| owner::load("--payer-key", Some(file), &options.signing))
             .transpose()?;
         let (rpc, block) = connect_target(&project.manifest).await?;
-        publication::check_edition(&project.manifest, block.rules.edition)?;
-        let unsupported = urgency::remove_unsupported(&mut project.manifest, block.rules.edition);
+        let mut network = network(&project, &rpc, contracts, block);
+        support::require(&network).await?;
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
         if followed.is_some() {
             with_all_chains = project.clone();
         }
-        let mut network = network(&project, &rpc, contracts, block);
         let first_block =
             ditto_chain::first_block(&rpc, &contracts, network.first_block, (block.number, block.hash).into());
         // If the search fails, logs are read from the manifest's first block.
@@ -131,7 +130,6 @@ impl Prepared {
         }
         let _cache = Cache::open(&network);
         let mut warnings = mistakes(&mut project, &network).await?;
-        warnings.extend(unsupported);
         let manifest = &project.manifest;
         let wallet = read_wallet(&project, &network, owner.as_ref(), options).await?;
         let code = build(&project)?.code;
@@ -145,10 +143,8 @@ impl Prepared {
             decoder.units = Units::on(rpc.chain());
             decoder.units.learn(&rpc, block.hash, declared.calls.iter().map(|call| call.to.into())).await;
         }
-        let Existing { mut found, warnings: suspended, unsearched } =
+        let Existing { found, warnings: suspended, unsearched } =
             checks::existing(&network, manifest, &wanted, false, &decoder).await?;
-        let (outdated, notes) = renewal::outdated(&network, &project, &found, &wanted, options.renew).await;
-        found.outdated = outdated;
         let PublishOptions { reset_state, keep_state, keep_earlier, .. } = *options;
         let choices = Choices { reset_state, keep_state, keep_earlier, sending: sending(options, &wanted.wallet) };
         let inputs = Inputs {
@@ -161,9 +157,7 @@ impl Prepared {
         };
         let mut plan = Plan::make(inputs, wanted).await?;
         let steps = Steps::estimate(&mut plan, inputs, options, &keys.payer).await?;
-        warnings.extend(
-            unsearched.into_iter().chain(suspended).chain(Code::Outdated.warnings(notes)).chain(plan.warnings.clone()),
-        );
+        warnings.extend(unsearched.into_iter().chain(suspended).chain(plan.warnings.clone()));
         warnings.extend(Code::FeeLimit.warnings(steps.above_fee_cap(&network)));
         warnings.extend(Code::EndpointIncomplete.warnings(pruning::warning(&network).await));
         let review = Box::pin(Review::read(inputs, &plan, &Nearby::around(&project.dir), AccountState::Deployed)).await;
@@ -199,22 +193,7 @@ impl Prepared {
         if !prepared.steps.all.is_empty() {
             prepared.try_run(&with_all_chains, options).await?;
         }
-        prepared.check_kept_gas(options).await;
         Ok(prepared)
-    }
-
-    /// Warns about the gas of an unchanged workflow. It keeps the rules of its publication, whereas the plan's dry run
-    /// uses those of a new one.
-    async fn check_kept_gas(&mut self, options: &PublishOptions) {
-        let Self { network, plan, steps, warnings, .. } = self;
-        let Some(id) = plan.published else { return };
-        let published = plan.edition(network).await;
-        let is_tried = !steps.all.is_empty() && !network.block.rules.has_replaced_offers(published);
-        if published.rules().full_call_gas || is_tried {
-            return;
-        }
-        // Without a dry run there is nothing to warn of, and `status` says why.
-        warnings.extend(renewal::call_gas(network, id, &options.rpc).await.unwrap_or_default());
     }
 
     /// Makes a dry run on all of its chains, and compares the session's permissions with the result.
@@ -227,32 +206,19 @@ impl Prepared {
             // The dry run does not see the deposit that this publication adds.
             expected.warnings.retain(|warning| warning.code != Code::NoGasFunds);
         }
-        let edition = block.rules.edition;
-        if expected.threw
-            && plan.publishes.is_some()
-            && let Some(problem) = sdk::warning(&project.code, sdk::for_edition(edition), edition)
-        {
-            bail!("operators could not run it: {problem}");
-        }
         if let Some(limits) = limits::explicit(&project.manifest)? {
             expected.units = rehearsal::units(rpc, block.hash, &limits.tokens()).await;
         }
         let manifest = &project.manifest;
-        // With one operation in flight, a missed run is retried, and a reverted run counts as missed.
-        let repeats =
-            network.block.rules.edition.rules().one_in_flight && !manifest.overlap && manifest.late_hours != Some(0);
-        let mut priced = *block;
-        let published = plan.edition(network).await;
-        if block.rules.has_replaced_offers(published) {
-            priced.rules.edition = published;
-        }
+        // A missed run is retried, and a reverted run counts as missed.
+        let repeats = !manifest.overlap && manifest.late_hours != Some(0);
         let mut permits = Permits::new(PermitInputs {
             manifest,
             account: plan.wanted.account,
             until: plan.session_until,
             found,
             expected: &expected,
-            block: &priced,
+            block,
             repeats,
             enforced: &plan.enforced,
             decoder,
@@ -355,7 +321,7 @@ async fn read_wallet(
         Some(account) => Wallet::read(rpc, account, block.hash).await?,
         None => Wallet::default(),
     };
-    wallet.check(contracts.entry_point, block.rules.edition)?;
+    wallet.check(contracts.entry_point)?;
     operation::try_key(&mut wallet, rpc, owner, block.hash).await?;
     anyhow::ensure!(
         owner.is_none() || wallet.signs_here() || wallet.maker == wallet::Maker::Safe || options.dry_run,

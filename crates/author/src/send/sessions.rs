@@ -5,6 +5,7 @@
 
 use alloy::primitives::{Address, Bytes};
 use anyhow::Context;
+use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     enableSessionCall, enableSessionWithLimitsCall, limitsOfCall, onUninstallCall, sessionKeysOfCall, sessionOfCall,
 };
@@ -33,17 +34,23 @@ impl Move {
         let mut reads = vec![call(old, &sessionKeysOfCall { account })];
         let mut calls = Vec::new();
         for key in keys.iter().copied() {
-            let session = sessionOfCall { account, sessionKey: key };
-            let limits = limitsOfCall { account, sessionKey: key };
-            reads.extend([call(old, &session), call(old, &limits)]);
-            let session = rpc.call(old, &session, block).await?;
-            let limits = rpc.call(old, &limits, block).await.context("cannot read a session's limits")?;
+            let request = sessionOfCall { account, sessionKey: key };
+            reads.push(call(old, &request));
+            let session = rpc.call(old, &request, block).await?;
+            let request = limitsOfCall { account, sessionKey: key };
+            let limits = match rpc.call(old, &request, block).await {
+                // The module of 0.1 has no limits. The guard would revert if it called the missing function.
+                Err(RpcError::Reverted(_)) => None,
+                answer => {
+                    reads.push(call(old, &request));
+                    Some(answer.context("cannot read a session's limits")?)
+                }
+            };
             // A change of the session on this network voids the batch too.
             calls.extend(guard(network, account, key).await?);
-            calls.push(if limits.rules.is_empty() {
-                call(module, &enableSessionCall { session })
-            } else {
-                call(module, &enableSessionWithLimitsCall { session, limits })
+            calls.push(match limits.filter(|limits| !limits.rules.is_empty()) {
+                Some(limits) => call(module, &enableSessionWithLimitsCall { session, limits }),
+                None => call(module, &enableSessionCall { session }),
             });
         }
         // `uninstallModule` differs between makers, so the account calls the module directly. After this call the old

@@ -1,9 +1,12 @@
 //! The calls with which an owner pauses, resumes, cancels, revokes and withdraws. An invalid value gives a
 //! [`ManifestError`] with its key.
+//!
+//! They work on every network, whatever its edition, and also on the contracts of 0.1 to 0.3.
 
 use alloy::primitives::{Address, U256};
 use alloy::sol;
 use anyhow::{Context, bail};
+use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry::cancelCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     Session, revokeAllSessionsCall, revokeSessionCall, sessionKeysOfCall,
@@ -106,28 +109,44 @@ pub(crate) fn revoke_session(network: &Network, key: Address) -> Call {
 pub(crate) struct Revocation {
     pub calls: Vec<Call>,
     pub sessions: usize,
-    /// Whether the calls also end sessions that are opened before they execute. The first release's module cannot.
+    /// Whether the calls also end sessions that are opened before they execute. The module of 0.1 cannot.
     pub ends_all: bool,
     pub residence: Residence,
 }
 
 pub(crate) async fn revoke(network: &Network, account: Address) -> anyhow::Result<Revocation> {
-    let rpc = &network.rpc;
     let module = network.contracts.validator_module;
-    let block = network.block.hash;
-    let keys = rpc.call(module, &sessionKeysOfCall { account }, block).await;
-    let keys = keys.context("cannot read the account's sessions from the validator module")?;
-    let all = revision::call(module, &revokeAllSessionsCall {});
-    let ends_all = optional(call_from(rpc, account, module, &all.data.clone().into(), block).await)?.is_some();
-    let mut calls = if ends_all { vec![all] } else { keys.iter().map(|key| revoke_session(network, *key)).collect() };
+    let keys = session_keys(network, module, account).await?;
+    let all = revoke_all(network, module, account).await?;
+    let ends_all = all.is_some();
+    let mut calls = all.map_or_else(|| revoke_each(module, &keys), |all| vec![all]);
     let residence = Residence::read(network, account).await?;
     if let Residence::Predecessor(old) = residence {
-        calls.push(revision::call(old, &revokeAllSessionsCall {}));
+        match revoke_all(network, old, account).await? {
+            Some(all) => calls.push(all),
+            None => calls.extend(revoke_each(old, &session_keys(network, old, account).await?)),
+        }
     }
     if residence != Residence::Here || revision::read(network, account, Address::ZERO).await?.is_none() {
         calls.push(revision::supersede(network, Address::ZERO));
     }
     Ok(Revocation { calls, sessions: keys.len(), ends_all, residence })
+}
+
+async fn session_keys(network: &Network, module: Address, account: Address) -> anyhow::Result<Vec<Address>> {
+    let keys = network.rpc.call(module, &sessionKeysOfCall { account }, network.block.hash).await;
+    keys.context("cannot read the account's sessions from the validator module")
+}
+
+/// The call that ends all sessions at a module; `None` for that of 0.1, which lacks the function.
+async fn revoke_all(network: &Network, module: Address, account: Address) -> Result<Option<Call>, RpcError> {
+    let all = revision::call(module, &revokeAllSessionsCall {});
+    let tried = call_from(&network.rpc, account, module, &all.data.clone().into(), network.block.hash).await;
+    Ok(optional(tried)?.map(|_| all))
+}
+
+fn revoke_each(module: Address, keys: &[Address]) -> Vec<Call> {
+    keys.iter().map(|key| revision::call(module, &revokeSessionCall { sessionKey: *key })).collect()
 }
 
 /// The call that takes an amount out of this deposit.

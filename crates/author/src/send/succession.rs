@@ -6,16 +6,14 @@
 
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::recordsCursorsCall;
 use ditto_evaluator::{Code, Diagnostic, Join, Past, waits_long};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::options::{Successes, Takeover};
-use ditto_workflow::registry::{Workflow, takeover_of_events, takeover_with_parts};
+use ditto_workflow::registry::{Workflow, takeover_of_events};
 
 use crate::chain::executions::Ended;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
-use crate::chain::owners::optional;
 use crate::chain::{inspect, publication_time, published};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
@@ -40,9 +38,8 @@ pub(crate) async fn takeover(
     let status = inspect::at(network, found, 1, decoder).await?;
     let is_done = status.state == State::Done;
     let now = network.block.timestamp;
-    let rules = network.block.rules.edition.rules();
     let mut old = Workflow::new(id, old.workflow.clone(), 0);
-    let has_events = old.events().next().is_some() && old.is_serial(network.block.rules.edition);
+    let has_events = old.events().next().is_some() && old.is_serial();
     let dropped = |why: &str| {
         has_events.then(|| drops(id, format!("this drops any events that still wait for workflow {id}, because {why}")))
     };
@@ -57,13 +54,7 @@ pub(crate) async fn takeover(
     let published = publication_time::exact(network, id).await;
     old.published_at = published.as_ref().map_or(assumed_time, |time| *time);
     let new = Workflow::new(0, new.clone(), now);
-    let takeover = if rules.parts {
-        takeover_with_parts(&new, &old, &pace, now)
-    } else if rules.takeovers {
-        new.takeover_from(&old, &pace, now)
-    } else {
-        None
-    };
+    let takeover = new.takeover_from(&old, &pace, now);
     if !has_events && let Some(unfinished) = status.unfinished {
         return continuing(id, pace.schedule.start_seconds(unfinished.due), takeover);
     }
@@ -98,15 +89,10 @@ pub(crate) async fn takeover(
     if takeover.is_some_and(|takeover| takeover.events_since.is_some())
         && (is_done || has_other_events || open.is_err())
     {
-        let mut warning = format!(
+        let warning = format!(
             "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
              the last handled one, within `late_hours`"
         );
-        if has_other_events && !(rules.cursors && records_cursors(network).await?) {
-            warning.push_str(
-                ". This network records no cursors, so during a backlog, other triggers repeat or skip events: wait until it has ended",
-            );
-        }
         return Ok((takeover, Some(takes_over(id, warning))));
     }
     let open = match open {
@@ -117,7 +103,7 @@ pub(crate) async fn takeover(
     };
     let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
     let warning = match open {
-        Some(due) => Some(open_run_warning(network, &old, due, takeover)),
+        Some(due) => Some(open_run_warning(&old, due, takeover)),
         None if takes_events => None,
         None => dropped("the new version cannot take them over"),
     };
@@ -125,20 +111,15 @@ pub(crate) async fn takeover(
 }
 
 /// Says what becomes of the run that was due at this Unix time.
-fn open_run_warning(network: &Network, old: &Workflow, due: u64, takeover: Option<Takeover>) -> Diagnostic {
+fn open_run_warning(old: &Workflow, due: u64, takeover: Option<Takeover>) -> Diagnostic {
     let id = old.id;
     let owed = match old.events().next() {
         Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
         None => format!("the open run of workflow {id} (due at {})", date(due)),
     };
-    let reason = if network.block.rules.edition.rules().takeovers {
-        "its triggers differ, or it has `overlap`"
-    } else {
-        "the network is not in its third edition"
-    };
     match takeover {
         Some(_) => takes_over(id, format!("the new version takes over {owed}, and acts within a few slots")),
-        None => drops(id, format!("this edit drops {owed}, because {reason}")).command(
+        None => drops(id, format!("this edit drops {owed}, because its triggers differ, or it has `overlap`")).command(
             Join::Sentence,
             "Make up for it with `workflow account send`, or with a workflow that has `count = 1`",
         ),
@@ -186,7 +167,7 @@ fn continuing(
 /// The time up to which the old version's events have expired, if they can wait for something besides the network,
 /// such as a schedule.
 pub(crate) async fn unexpired_since(network: &Network, old: &EarlierVersion) -> anyhow::Result<Option<u64>> {
-    if !network.block.rules.edition.rules().long_waits || !waits_long(&Workflow::new(old.id, old.workflow.clone(), 0)) {
+    if !waits_long(&Workflow::new(old.id, old.workflow.clone(), 0)) {
         return Ok(None);
     }
     let found = published::surrounded(network, old.id, old.workflow.clone(), false, None).await?;
@@ -205,12 +186,6 @@ pub(crate) async fn unexpired_since(network: &Network, old: &EarlierVersion) -> 
     }
     let past = chains.past().await.map_err(|_| unknown_history(old.id, "whether its last run succeeded"))?;
     Ok(Some(expired(past.success)))
-}
-
-/// Whether the network's module records event cursors. An earlier release's module lacks this function.
-pub(crate) async fn records_cursors(network: &Network) -> anyhow::Result<bool> {
-    let answer = network.rpc.call(network.contracts.validator_module, &recordsCursorsCall {}, network.block.hash).await;
-    Ok(optional(answer)?.is_some())
 }
 
 /// The successes of a version and of all before it. They are carried as a sum once the list of versions is full.

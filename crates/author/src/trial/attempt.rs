@@ -9,10 +9,9 @@ use alloy::primitives::{U256, keccak256};
 use anyhow::bail;
 use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::limitsOfCall;
 use ditto_evaluator::{Built, Code, Join, Severity, rendered};
 use ditto_protocol::clock::Slot;
-use ditto_sandbox_api::Edition as Sdk;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::options::for_script;
@@ -24,12 +23,10 @@ use crate::chain::block::Block;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At, RpcFlag};
-use crate::chain::owners::optional;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::{self, Found};
-use crate::chain::read_error::ReadError;
 use crate::chain::session_id::SessionId;
-use crate::chain::{cost, curators, following, sdk};
+use crate::chain::{cost, curators, following};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{FollowTable, FollowedPolicy, Manifest, TriggerTable};
 use crate::model::outcome::Attempt;
@@ -108,21 +105,14 @@ pub(super) async fn dry_run_with_policy(
     let feeds = FeedFlags { values: Vec::new(), operator: network.operator.clone() };
     // Programs read the calls of `status --json`.
     let options = RunOptions { id: found.id, slot, feeds, json: true, ..RunOptions::default() };
-    let (sdk, unknown_sdk) = match own_sdk(network, found, &project).await {
-        Ok(sdk) => (sdk, None),
-        Err(cause) => (None, Some(cause)),
-    };
     let limits = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
-    // The module of the first deployment has no limits.
-    let limits = optional(network.rpc.call(network.contracts.validator_module, &limits, network.block.hash).await)?;
-    let limits = limits.unwrap_or(Limits { rules: Vec::new(), budgets: Vec::new() });
+    let limits = network.rpc.call(network.contracts.validator_module, &limits, network.block.hash).await?;
     let is_owed = owed.is_some();
-    let workflow = found.for_dry_run(&network.block);
-    let subject = Subject { workflow: workflow.into(), limits, owed: owed.unwrap_or_default() };
+    let subject = Subject { workflow: found.for_operators().into(), limits, owed: owed.unwrap_or_default() };
     let has_begun = subject.has_begun();
     let has_events = !subject.owed.logs.is_empty();
     let has_more_events = subject.owed.part;
-    let published = Some(Published { sdk, subject, is_owed, at: At::Hash(network.block.hash) });
+    let published = Some(Published { subject, is_owed, at: At::Hash(network.block.hash) });
     let run = simulate_with::<ScriptRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
     let DryRun { mut report, mut warnings, keys, operation, gas, mut is_incomplete, .. } = run;
@@ -132,12 +122,8 @@ pub(super) async fn dry_run_with_policy(
         problems = vec![Code::NotTried.error(plain(&failed.message)).remedy(Join::Sentence, plain(&failed.advice))];
         is_incomplete = true;
     }
-    if let Some(cause) = unknown_sdk {
-        warnings.push(Code::EndpointIncomplete.warning(format!(
-            "the dry run may have used another SDK than operators do, because the time of publication is unknown ({})",
-            cause.public_cause()
-        )));
-    }
+    // The assessment reports that once for the workflow.
+    warnings.retain(|warning| warning.code != Code::NeedsEdition);
     let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));
     problems.extend(stops.map(|stop| stop.with_severity(Severity::Error)));
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < named_chains {
@@ -186,17 +172,6 @@ pub(super) async fn dry_run_with_policy(
     Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei, gas, is_incomplete, is_empty })
 }
 
-/// The SDK with which operators run the script. `None` for steps, and for a version that is not published yet.
-async fn own_sdk(network: &Network, found: &Found, project: &Project) -> Result<Option<Sdk>, ReadError> {
-    if project.declared.is_some() {
-        return Ok(None);
-    }
-    match sdk::for_workflow(network, found.id).await {
-        Err(ReadError::NotPublished) => Ok(None),
-        sdk => sdk.map(Some),
-    }
-}
-
 /// The published terms of a workflow that follows a curator, as a manifest's table.
 async fn read_follow_table(network: &Network, found: &Found) -> anyhow::Result<Option<FollowTable>> {
     let Network { rpc, contracts, block, .. } = network;
@@ -209,8 +184,7 @@ async fn read_follow_table(network: &Network, found: &Found) -> anyhow::Result<O
     }))
 }
 
-/// Checks the next operation, or else the run's calls, against today's spending and the session's limits. The module of the
-/// first deployment has no limits.
+/// Checks the next operation, or else the run's calls, against today's spending and the session's limits.
 async fn check_session(
     network: &Network,
     found: &Found,
@@ -270,7 +244,7 @@ pub(crate) fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::
         table.once_per_crossing = Some(true);
     }
     manifest.policy = found.policy.as_ref().map(policy).unwrap_or_default();
-    manifest.paymaster = found.active_paymaster();
+    manifest.paymaster = found.options().paymaster;
     let (text, declared) = text_or_calls(code)?;
     Ok(Project {
         dir: PathBuf::new(),

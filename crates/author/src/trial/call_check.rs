@@ -278,7 +278,7 @@ async fn estimate_cost(
 ) -> anyhow::Result<Cost> {
     let named = manifest.paymaster.as_ref();
     let data = ditto_workflow::policy::account::execute(calls);
-    let for_limits = limits::enforced::gas(manifest, context.block.rules.validation_room());
+    let for_limits = limits::enforced::gas(manifest);
     let tipped = cost::tipped(context.block, manifest);
     let run_wei = cost::run_cost(&tipped, gas.saturating_add(for_limits), &data, named);
     let policy = &manifest.policy;

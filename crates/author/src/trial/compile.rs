@@ -5,8 +5,8 @@ use anyhow::bail;
 use ditto_sandbox_api::limits::Limits;
 
 use crate::model::manifest::Form;
-use crate::model::project::{EDITION, MAX_CODE, Project};
-use crate::system::{IS_NATIVE, compile_module_of};
+use crate::model::project::{MAX_CODE, Project};
+use crate::system::{IS_NATIVE, compile_module};
 use crate::trial::explain::{Facts, explain};
 
 /// The code in its published form.
@@ -32,7 +32,7 @@ pub fn build(project: &Project) -> anyhow::Result<Built> {
         bail!("{problem}");
     }
     let limits = Limits::default();
-    let compile = |code: &str| compile_module_of(EDITION, code, limits.code_nesting);
+    let compile = |code: &str| compile_module(code, limits.code_nesting);
     let compiled = match compile(&project.code) {
         Ok(compiled) => compiled,
         Err(outcome) => {

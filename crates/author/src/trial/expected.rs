@@ -40,8 +40,6 @@ pub(crate) struct Expected {
     pub units: BTreeMap<Address, Unit>,
     /// Its probable mistakes.
     pub warnings: Vec<Diagnostic>,
-    /// Whether the script ended with an error.
-    pub threw: bool,
     /// How operators watch it while it is idle.
     pub watching: Vec<String>,
     pub effects: Effects,
@@ -75,14 +73,12 @@ pub(crate) async fn estimate<R: Runner>(
 ) -> Expected {
     let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
     let units = BTreeMap::new();
-    let mut threw = false;
     let mut gas = None;
     let mut watching = Vec::new();
     let mut effects = Effects::default();
     let (cost, changes, warnings) = match simulate::<R>(project, &options, &Notes::default()).await {
         Ok(DryRun { report, mut warnings, refusal, keys, gas: measured, operation, .. }) => {
             gas = measured;
-            threw = matches!(report.outcome, "threw" | "forbidden_import");
             watching = report.watching;
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
             let problem = report.problem.map(|problem| problem.message);
@@ -110,7 +106,7 @@ pub(crate) async fn estimate<R: Runner>(
     };
     if let Some(cost) = cost {
         let Cost { run_wei, most_wei, paymaster: sponsor, .. } = cost;
-        return Expected { run_wei, most_wei, gas, sponsor, changes, units, warnings, threw, watching, effects };
+        return Expected { run_wei, most_wei, gas, sponsor, changes, units, warnings, watching, effects };
     }
     // Without a measured cost, assume that of a small call.
     let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
@@ -131,7 +127,6 @@ pub(crate) async fn estimate<R: Runner>(
         changes,
         units,
         warnings,
-        threw,
         watching,
         effects,
     }

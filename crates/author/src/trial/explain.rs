@@ -8,9 +8,8 @@ use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{LOG_RANGE_BLOCKS, ReadAnswer};
 
 use crate::model::foreign_packages;
-use crate::model::project::EDITION;
 use crate::model::units::{bytes, counted, grouped, millis};
-use crate::system::compile_module_of;
+use crate::system::compile_module;
 use crate::trial::bad_bigint::{self, RejectedValue};
 use crate::trial::recorder::RecordedRead;
 use crate::trial::{bad_address, bad_return, hazards, location};
@@ -147,7 +146,7 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
 fn rejected_by_bigint(outcome: &Outcome, facts: &Facts<'_>) -> Option<RejectedValue> {
     let Outcome::Threw { message, line } = outcome else { return None };
     // Code that does not compile was never run.
-    if !message.contains("BigInt") || compile_module_of(EDITION, facts.code, facts.limits.code_nesting).is_err() {
+    if !message.contains("BigInt") || compile_module(facts.code, facts.limits.code_nesting).is_err() {
         return None;
     }
     let text = line.and_then(|line| line_text(facts.code, line)).unwrap_or_default();
@@ -184,7 +183,7 @@ fn exception_advice(message: &str, text: &str, facts: &Facts<'_>) -> String {
             facts.limits.reads
         );
     }
-    let compiled = compile_module_of(EDITION, facts.code, facts.limits.code_nesting);
+    let compiled = compile_module(facts.code, facts.limits.code_nesting);
     // Besides wrong syntax, the compiler throws only for an imported name that does not exist.
     if matches!(compiled, Err(Outcome::Threw { .. })) && !message.starts_with("SyntaxError") {
         return "Operators provide a part of viem; the types in sdk/viem.d.ts list all of it.".into();

@@ -202,7 +202,7 @@ impl Version<'_> {
         let Self { found, chains, past } = self;
         let pace = chains.pace();
         let mut first = due_slot.max(chains.new_run_from(past));
-        if chains.workflow.is_serial(chains.rules.edition(first)) {
+        if chains.workflow.is_serial() {
             first = first.max(chains.workflow.first_turn(&pace));
         }
         if chains.workflow.is_scheduled() {
@@ -217,7 +217,7 @@ impl Version<'_> {
     async fn is_in_flight(self, slot: Slot, pin: Block) -> anyhow::Result<bool> {
         let Chains { network, workflow, rules, operations, .. } = self.chains;
         let Some((last, share)) = operations.last() else { return Ok(false) };
-        if !workflow.is_serial(rules.edition(slot)) || slot >= last.slot + rules.attempt_every_in(last.slot) {
+        if !workflow.is_serial() || slot >= last.slot + rules.attempt_every_in(last.slot) {
             return Ok(false);
         }
         let number = (U256::from(last.workflow) << 64) | U256::from(share.code(last.slot));

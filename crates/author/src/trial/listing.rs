@@ -122,14 +122,6 @@ pub fn executed(own: u64, earlier: u64) -> String {
     }
 }
 
-/// Reads an account's publications and their states.
-///
-/// # Errors
-/// When the node does not respond.
-pub async fn lines(network: &Network, account: Address, nearby: &Nearby) -> anyhow::Result<Vec<Line>> {
-    Ok(entries(network, account, nearby, View::Plain).await?.into_iter().map(|entry| entry.line).collect())
-}
-
 pub(crate) async fn entries(
     network: &Network,
     account: Address,

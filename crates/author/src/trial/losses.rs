@@ -495,10 +495,10 @@ struct Expired {
 
 /// The events that had expired unhandled when this slot began.
 async fn expired_before(chains: &Chains<'_>, slot: Slot) -> Result<Expired, Unknown> {
-    let at = if slot == chains.slot { chains.now() } else { chains.before(slot) };
-    if !at.edition.rules().cursors {
+    if slot < chains.rules.editions().cursors_since() {
         return Ok(Expired::default());
     }
+    let at = if slot == chains.slot { chains.now() } else { chains.before(slot) };
     let past = at.past(&chains.workflow).await?;
     let events = at.expired_events(&chains.workflow, &past).await?;
     let list = past.part().zip(past.handled).map(|(part, (last, _))| {
@@ -520,8 +520,7 @@ async fn is_ignored(
     if !rest.is_empty() {
         return false;
     }
-    let progress = network.block.rules.edition.rules().parts.then(|| Progress::default().into());
-    let owed = Owed { logs: first.into(), progress, ..Owed::default() };
+    let owed = Owed { logs: first.into(), progress: Some(Progress::default().into()), ..Owed::default() };
     let tried =
         attempt::dry_run(ScriptRun { network, nodes, found: &status.found, code, slot: None, owed: Some(owed) }).await;
     tried.is_ok_and(|tried| tried.attempt.outcome == "nothing_to_do")

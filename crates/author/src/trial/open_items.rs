@@ -160,7 +160,7 @@ struct OpenRuns {
 }
 
 async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<OpenRuns> {
-    let has_lists = network.block.rules.edition.rules().parts && !found.cancelled && !found.options().overlap;
+    let has_lists = !found.cancelled && !found.options().overlap;
     if !has_lists || declared_calls(&published::code(network, found).await?).is_some() {
         return Ok(OpenRuns::default());
     }

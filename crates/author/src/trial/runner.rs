@@ -6,7 +6,6 @@ use std::sync::Arc;
 use alloy::primitives::B256;
 use ditto_chain::Rpc;
 use ditto_protocol::proposal::Pin;
-use ditto_sandbox_api::Edition;
 use ditto_sandbox_api::job::Job;
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Report;
@@ -25,7 +24,7 @@ pub(crate) trait Runner: FeedReader {
     /// Names the operators' limits that a run here does not check.
     fn unchecked() -> Option<String>;
 
-    fn engine_id(sdk: Edition, limits: &Limits) -> B256;
+    fn engine_id(limits: &Limits) -> B256;
 
     /// Runs a script up to its first read.
     fn without_chain(job: Job) -> anyhow::Result<Report>;

@@ -9,7 +9,7 @@ use anyhow::{Context, anyhow};
 use ditto_chain::{Batcher, Rpc};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{
-    Edition, Job, Limits, Observed, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
+    Job, Limits, Observed, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
 };
 use ditto_workflow::feeds::{Feed, Value};
 use ditto_workflow::reads::{Reader, SlotReads};
@@ -47,12 +47,12 @@ impl Runner for SandboxRunner {
         None
     }
 
-    fn engine_id(sdk: Edition, limits: &Limits) -> B256 {
-        ditto_sandbox::engine_id_of(sdk, limits).into()
+    fn engine_id(limits: &Limits) -> B256 {
+        ditto_sandbox::engine_id(limits).into()
     }
 
     fn without_chain(job: Job) -> anyhow::Result<Report> {
-        let sandbox = start(&job)?;
+        let sandbox = start()?;
         let report = sandbox.run_blocking(job, Arc::new(NoChain));
         sandbox.shutdown();
         Ok(report)
@@ -86,7 +86,7 @@ impl SandboxRunner {
         let reader = Reader { reads: self.reads.clone(), runtime: Handle::current(), span: Span::none() };
         let recorder = Arc::new(Recorder::new(Arc::new(reader)));
         let running = tokio::task::spawn_blocking(move || {
-            let sandbox = start(&job)?;
+            let sandbox = start()?;
             let (report, observed) = sandbox.run_observed(job, recorder.clone());
             sandbox.shutdown();
             Ok(RecordedRun { report, depends_only_on_reads: observed == Observed::ReadsOnly, reads: recorder.reads() })
@@ -101,8 +101,8 @@ fn needs_less_than(run: &RecordedRun, time: Duration) -> bool {
     reading.is_some_and(|reading| run.report.cpu + reading < time)
 }
 
-fn start(job: &Job) -> anyhow::Result<Sandbox> {
-    Sandbox::start_with(job.input.edition, SandboxConfig { workers: 1, ..SandboxConfig::default() })
+fn start() -> anyhow::Result<Sandbox> {
+    Sandbox::start(SandboxConfig { workers: 1, ..SandboxConfig::default() })
         .map_err(|error| anyhow!("the sandbox does not start here ({error}); see `ditto-operator doctor`"))
 }
 

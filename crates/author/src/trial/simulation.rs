@@ -13,10 +13,8 @@ use clap::Args;
 use ditto_chain::Rpc;
 use ditto_evaluator::{Code, Diagnostic, LONGEST_WAIT_DAYS, List, rendered, waits_long};
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox_api::Edition as Sdk;
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::registry::triggers::Trigger;
@@ -26,13 +24,14 @@ use crate::chain::block::Block;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::nodes::{self, At, BlockFlag, RpcFlag};
 use crate::chain::saved_state::{self, StateChange};
-use crate::chain::{holding, later, sdk};
+use crate::chain::support::Unsupported;
+use crate::chain::{holding, later};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
-use crate::model::project::{EDITION, Project};
+use crate::model::project::Project;
 use crate::model::tokens::Units;
 use crate::model::{limits, publication};
-use crate::system::compile_module_of;
+use crate::system::compile_module;
 use crate::trial::call_check::RunContext;
 use crate::trial::dry_run::DryRun;
 use crate::trial::evaluation::{self, Case, Subject};
@@ -77,6 +76,9 @@ pub struct RunOptions {
     /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
+    /// Run on the network of this file instead of the manifest's: a workflow's directory, or a node's configuration
+    #[arg(long, value_name = "FILE")]
+    pub network: Option<PathBuf>,
 }
 
 /// Runs the workflow, and tries its calls. A list continues the published version's run, if that is unfinished.
@@ -97,7 +99,7 @@ pub(crate) async fn simulate<R: Runner>(
     let Some(block) = block else { return Ok(fresh) };
     match Box::pin(in_progress::subject(manifest, block)).await {
         Ok(Some((id, subject))) => {
-            let published = Published { sdk: None, subject, is_owed: true, at: At::Hash(block.hash) };
+            let published = Published { subject, is_owed: true, at: At::Hash(block.hash) };
             let mut rest = Box::pin(simulate_with::<R>(project, options, notes, Some(published))).await?;
             let message = format!("the dry run covers only the open items of workflow {id}'s run in progress");
             rest.add_warning(Code::EditTakesOver.note(message).with("workflow", id));
@@ -114,7 +116,6 @@ pub(crate) async fn simulate<R: Runner>(
 
 /// What a published workflow has in place of a new publication's defaults.
 pub(crate) struct Published {
-    pub sdk: Option<Sdk>,
     pub subject: Subject,
     /// Whether the subject has the events and items of a due run. Otherwise the last events serve as an example.
     pub is_owed: bool,
@@ -147,13 +148,15 @@ pub(crate) async fn simulate_with<R: Runner>(
     read_rules(manifest, &chains, &mut blocks).await?;
     let mut warnings = later::advance(&mut chains, &mut blocks, target).await?;
     let pins = pins(&blocks);
-    let edition = blocks[&manifest.target_chain].rules.edition;
-    publication::check_edition(manifest, edition)?;
     let rpc = &chains[&manifest.target_chain];
     let block = &blocks[&manifest.target_chain];
+    let unsupported = match manifest.contracts() {
+        Some(contracts) => Unsupported::find(rpc, &contracts, block).await?,
+        None => None,
+    };
+    warnings.extend(unsupported.map(|unsupported| unsupported.diagnostic(manifest.network)));
     let state = saved_state::initial(manifest, options.state.as_deref(), rpc, block.hash).await?;
-    let sdk = published.as_ref().and_then(|published| published.sdk).unwrap_or_else(|| sdk::for_edition(edition));
-    let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
+    let pinned = Pinned::new(manifest, &blocks, options.slot);
 
     let runner = R::new(manifest, &chains, &pins, notes);
     let (subject, events) = subject_and_events(project, published, options.id, &chains, &blocks, &pins).await;
@@ -167,7 +170,7 @@ pub(crate) async fn simulate_with<R: Runner>(
     let evaluated = match &subject {
         Some(subject) if recorded.report.outcome != Outcome::NothingToDo => {
             let case = Case {
-                contracts: manifest.contracts(),
+                contracts: manifest.contracts().filter(|_| unsupported != Some(Unsupported::Contracts)),
                 schedule: manifest.network,
                 subject,
                 policy: &policy,
@@ -199,13 +202,12 @@ pub(crate) async fn simulate_with<R: Runner>(
     let mut described = describe_run::<R>(project, &recorded, &pinned, &decoder, notes, &limits);
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &decoder).await;
     described.watching = runner.watching(manifest, &recorded, &blocks).await;
-    described.watching.extend(subject.as_ref().and_then(|subject| longest_wait(subject, edition)));
+    described.watching.extend(subject.as_ref().and_then(longest_wait));
     described.discards = discards;
     described.state = state;
     let mut refusal = Code::ScriptFails;
     let mut refuser = None;
-    warnings.extend(refuse_discards(project, edition, &mut described));
-    warnings.extend(static_warnings::<R>(project, sdk, &chains, &blocks).await);
+    warnings.extend(static_warnings::<R>(project, &chains, &blocks).await);
     if let Outcome::Calls(calls) = &recorded.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);
         let mut checked =
@@ -256,7 +258,7 @@ fn compile_failure<R: Runner>(project: &Project, decoder: &Decoder, notes: &Note
     if project.declared.is_some() || project.code.len() > limits.code_bytes as usize {
         return None;
     }
-    let outcome = compile_module_of(EDITION, &project.code, limits.code_nesting).err()?;
+    let outcome = compile_module(&project.code, limits.code_nesting).err()?;
     Some(DryRun {
         report: describe_run::<R>(
             project,
@@ -285,7 +287,6 @@ fn item_keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {
 /// The warnings that do not depend on what a run returns.
 async fn static_warnings<R: Runner>(
     project: &Project,
-    sdk: Sdk,
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
 ) -> Vec<Diagnostic> {
@@ -297,7 +298,6 @@ async fn static_warnings<R: Runner>(
         warnings.extend(Code::NotTried.warnings(R::unchecked()));
     }
     warnings.extend(hazards::chain::check_project(project, rpc, block).await);
-    warnings.extend(Code::NeedsEdition.warnings(sdk::warning(&project.code, sdk, block.rules.edition)));
     warnings.extend(Code::InvalidTrigger.warnings(hazards::events::check_signatures(manifest, chains, blocks).await));
     if let Some(account) = manifest.account {
         warnings.extend(hazards::chain::check_account(rpc, block, account).await);
@@ -328,7 +328,7 @@ async fn subject_and_events(
             };
             let subject = other.map(|published| published.subject);
             let subject = subject.or_else(|| Subject::unpublished(manifest, id, block));
-            (subject.map(|subject| subject.with_events(events.clone(), more, pins, block)), RunEvents { events, more })
+            (subject.map(|subject| subject.with_events(events.clone(), more, pins)), RunEvents { events, more })
         }
     }
 }
@@ -352,28 +352,13 @@ fn show_plain_calls(
     returned
 }
 
-fn longest_wait(subject: &Subject, edition: Edition) -> Option<String> {
+fn longest_wait(subject: &Subject) -> Option<String> {
     let workflow = &subject.workflow;
-    let has_events = workflow.events().next().is_some() && workflow.is_serial(edition);
-    let waits = has_events && edition.rules().long_waits && waits_long(workflow);
+    let has_events = workflow.events().next().is_some() && workflow.is_serial();
+    let waits = has_events && waits_long(workflow);
     waits.then(|| {
         format!("its events wait for its other triggers and its `interval`, for at most {LONGEST_WAIT_DAYS} days")
     })
-}
-
-/// Reports `return "discard"` on a network that does not know it.
-fn refuse_discards(project: &Project, edition: Edition, described: &mut RunReport) -> Option<Diagnostic> {
-    if edition.rules().discards || !(described.discards || sdk::may_discard(&project.code)) {
-        return None;
-    }
-    let problem = "`return \"discard\"` needs the third edition: this network refuses such a run, and keeps its events";
-    if described.discards {
-        let advice = "Return [] instead, and skip old events by their `blockNumber`.".into();
-        described.problem = Some(Problem { message: problem.into(), line: None, columns: None, advice });
-        described.outcome = "bad_output";
-        described.discards = false;
-    }
-    Some(Code::NeedsEdition.warning(problem))
 }
 
 /// The problems that the manifest and the code show without a run.
@@ -432,8 +417,6 @@ struct Pinned {
     slot: u64,
     seconds: u64,
     blocks: Vec<ChainBlock>,
-    /// `None` before the network's edition is known.
-    sdk: Option<Sdk>,
 }
 
 impl Pinned {
@@ -449,7 +432,7 @@ impl Pinned {
             }
             None => (0, at.saturating_add(lag)),
         };
-        Self { slot, seconds, blocks: shown, sdk: None }
+        Self { slot, seconds, blocks: shown }
     }
 }
 
@@ -482,7 +465,7 @@ fn describe_run<R: Runner>(
         workflow: project.manifest.name.clone(),
         code_hash: project.code_hash(),
         declared: project.declared.is_some(),
-        engine_id: R::engine_id(pinned.sdk.unwrap_or(EDITION), limits),
+        engine_id: R::engine_id(limits),
         blocks: pinned.blocks.iter().map(|pin| ChainBlock { chain: pin.chain, block: pin.block }).collect(),
         slot: pinned.slot,
         timestamp_ms: pinned.seconds.saturating_mul(1_000),

@@ -66,10 +66,7 @@ fn why_awake(manifest: &Manifest, run: &RecordedRun) -> Option<String> {
     } else if report.reads.iter().any(|(request, _)| request.read().is_ok_and(|read| query_of(read).is_none())) {
         Some("its script runs at every due time, because it reads blocks, logs, fees or past state".to_owned())
     } else if !run.depends_only_on_reads {
-        Some(
-            "its script runs at every due time, because it uses the time, the slot, random numbers or the first SDK"
-                .to_owned(),
-        )
+        Some("its script runs at every due time, because it uses the time, the slot or random numbers".to_owned())
     } else {
         (!are_few(&report.reads)).then(|| {
             format!("its script runs at every due time, because it has more than {MAX_READS} reads, or a very long one")

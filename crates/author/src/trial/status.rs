@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::{BlockSpace, RpcError};
 use ditto_evaluator::{Code, Diagnostic, Severity, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Run;
-use ditto_workflow::registry::RunOptions;
 use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::state::Store;
 use serde::Serialize;
@@ -25,21 +24,19 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found, is_failing};
-use crate::chain::read_error::{ReadError, public_cause, rpc_cause};
+use crate::chain::read_error::ReadError;
 use crate::chain::sponsor::Sponsor;
-use crate::chain::{operator, outdated, publication_time, saved_state};
+use crate::chain::{operator, outdated, saved_state};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
+use crate::model::describe;
 use crate::model::due_dates::DueDates;
 use crate::model::outcome::Attempt;
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
-use crate::model::{describe, urgency};
-use crate::system::PROGRAM;
 use crate::trial::assessment::{Assessment, Attempted, Memory, RunScript, Scope, ScriptRun, Verdict, assess};
 use crate::trial::attempt;
-use crate::trial::hazards::editions;
 use crate::trial::losses::{Losses, Search};
 use crate::trial::overdue::Overdue;
 use crate::trial::summary::{REPEATED, Summary};
@@ -137,21 +134,7 @@ pub struct Status {
     pub runs_left: Option<U256>,
 }
 
-/// Reads a workflow. If endpoints besides the network's own are given, it also makes a dry run.
-///
-/// # Errors
-/// When the workflow does not exist, or the endpoint does not respond.
-pub async fn look(
-    network: &Network,
-    id: WorkflowId,
-    last: usize,
-    nearby: &Nearby,
-    nodes: Option<&Vec<RpcFlag>>,
-) -> anyhow::Result<Status> {
-    Ok(FullStatus::read(network, id, last, nearby, nodes, None).await?.status)
-}
-
-/// A [`Status`], with what views need besides its released fields.
+/// A [`Status`], with what views need besides its JSON.
 pub(crate) struct FullStatus {
     pub status: Status,
     pub verdict: Verdict,
@@ -173,12 +156,13 @@ pub(crate) struct FullStatus {
     /// `None` for a workflow that has ended.
     pub summary: Option<Summary>,
     pub headroom: Option<Headroom>,
-    /// Its own tip, and when it is offered.
+    /// Its own tip, as text.
     pub tip: Option<String>,
 }
 
 impl FullStatus {
-    /// Like [`look`]. Skipped and expired work is searched in the last `searched_runs` runs.
+    /// Reads a workflow. If endpoints besides the network's own are given, it also makes a dry run.
+    /// Skipped and expired work is searched in the last `searched_runs` runs.
     pub(crate) async fn read(
         network: &Network,
         id: WorkflowId,
@@ -231,8 +215,6 @@ impl FullStatus {
         }
         let (feeds, mut warnings) = check_outside_data(network, &status).await;
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
-        warnings.extend(unknown_prices(network, &status).await);
-        warnings.extend(skipping_list(network, &status, &code));
         status.diagnostics.extend(warnings.iter().cloned());
         warnings.extend(status.diagnostics.iter().filter(|found| found.code == Code::OldState).cloned());
         verdict.include(&status.diagnostics);
@@ -245,7 +227,7 @@ impl FullStatus {
         let budget_renews = is_spent_today && budgets_renew;
         let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, budget_renews)));
         let headroom = status.headroom(network);
-        let tip = describe_tip(network, &status);
+        let tip = describe_tip(&status);
         // Health needs the latest executions, also if none is shown.
         status.executions.truncate(last);
         status.earlier.truncate(last);
@@ -387,50 +369,13 @@ async fn check_outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<
     (feeds, Code::Outdated.warnings(outdated))
 }
 
-/// Reports a time of publication that is needed for its prices, and could not be read. The command's cache has the cause.
-async fn unknown_prices(network: &Network, status: &WorkflowStatus) -> Option<Diagnostic> {
-    if status.state.is_over() || status.found.published_at != 0 || !publication_time::affects_prices(network) {
-        return None;
-    }
-    let time = publication_time::exact(network, status.found.id).await;
-    time.as_ref().err().map(publication_time::unknown_prices)
-}
-
-fn skipping_list(network: &Network, status: &WorkflowStatus, code: &anyhow::Result<Bytes>) -> Option<Diagnostic> {
-    let workflow = status.found.for_operators();
-    let skips_events = RunOptions::from_workflow(&workflow).skip_failures && workflow.events().next().is_some();
-    if status.state.is_over() || !skips_events {
-        return None;
-    }
-    match code {
-        Ok(code) => editions::skipping_list(&String::from_utf8_lossy(code), network.block.rules.edition),
-        Err(error) => {
-            let cause = public_cause(&rpc_cause(error)?);
-            let message = format!("its code was not checked for mistakes, because it cannot be read ({cause})");
-            Some(Code::EndpointIncomplete.note(message))
-        }
-    }
-}
-
-/// Describes the workflow's own priority fee, and when it is offered.
-fn describe_tip(network: &Network, status: &WorkflowStatus) -> Option<String> {
+/// Describes the workflow's own priority fee.
+fn describe_tip(status: &WorkflowStatus) -> Option<String> {
     if status.state.is_over() {
         return None;
     }
-    let found = &status.found;
-    let tip = Amount(U256::from(RunOptions::from_workflow(&found.for_operators()).tip_wei?));
-    let rules = network.block.rules;
-    let published = rules.edition_at(found.published_at);
-    let offer = format!("{tip} per gas {}", urgency::when_tipped(published, network.rpc.chain()));
-    Some(if !rules.has_replaced_offers(published) {
-        offer
-    } else if found.published_at == 0 {
-        format!(
-            "{offer}; or in every run, if it was published in the seventh edition, which the endpoint does not show"
-        )
-    } else {
-        format!("{offer}. After `{PROGRAM} publish --renew`, every run offers it")
-    })
+    let tip = Amount(U256::from(status.found.options().tip_wei?));
+    Some(format!("{tip} per gas in every run"))
 }
 
 async fn read_saved_state(network: &Network, found: &Found) -> anyhow::Result<Option<String>> {

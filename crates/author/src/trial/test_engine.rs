@@ -11,7 +11,7 @@ use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::job::Job;
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::{Outcome, Report};
-use ditto_sandbox_api::{Edition, ReadAnswer, ReadRequest, event};
+use ditto_sandbox_api::{ReadAnswer, ReadRequest, event};
 use ditto_workflow::feeds::{Feed, Value};
 use futures::lock::Mutex;
 use serde::Deserialize;
@@ -60,13 +60,13 @@ impl Runner for TestEngine {
     fn unchecked() -> Option<String> {
         Some(format!(
             "the script ran outside the operators' sandbox, so their limits on time ({} ms), memory, stack depth and the size of \
-         a read's answer were not checked. It had the newest SDK, and esbuild compiled it. ditto-operator checks all of that, on Linux",
+         a read's answer were not checked. It was compiled with esbuild. ditto-operator checks all of that, on Linux",
             Limits::default().wall_ms
         ))
     }
 
     /// Zero, because no operator has this engine.
-    fn engine_id(_: Edition, _: &Limits) -> B256 {
+    fn engine_id(_: &Limits) -> B256 {
         B256::ZERO
     }
 

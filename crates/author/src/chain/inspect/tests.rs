@@ -11,10 +11,8 @@ fn execution(workflow: WorkflowId, slot: Slot, ended: Ended) -> Execution {
 #[test]
 fn reverted_executions_do_not_count_and_retries_are_limited() {
     let mixed = [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
-    let text = past(4, 10, 2, &mixed, true);
+    let text = past(4, 10, 2, &mixed);
     assert_eq!((text.counted, text.earlier, text.last), (11, 2, Some(7)));
-    let first = past(4, 12, 0, &mixed, false);
-    assert_eq!((first.counted, first.last), (12, Some(9)), "the first edition counts all");
     let failing: Vec<_> = (0..7).rev().map(|slot| execution(4, slot, Ended::Reverted)).collect();
     assert_eq!([None, Some(2)].map(|uncounted| reverts_in_a_row(4, &failing, uncounted)), [7, 4]);
     assert_eq!(reverts_in_a_row(4, &mixed, None), 1);

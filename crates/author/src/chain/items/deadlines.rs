@@ -52,7 +52,7 @@ impl Timeline {
         let delayed = preceding.map_or(0, |run| run.until.max(last_prompt_slot(&self.rules, run.last_success)));
         self.follow(due.workflow, slot, |workflow| {
             workflow.last_due_time(slot, slot, schedule)?;
-            let late = delayed.max(slot + open_slots(self.rules.edition(slot), workflow, schedule, *attempt_every));
+            let late = delayed.max(slot + open_slots(workflow, schedule, *attempt_every));
             // Operators catch up only on the latest due time.
             Some(workflow.next_due_time(slot + 1, late, schedule).map_or(late, |next| next - 1))
         })

@@ -8,7 +8,7 @@ use ditto_chain::RpcError;
 use ditto_evaluator::{Key, MAX_ITEMS, Part, Skipped, Unknown, last_chance};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
-use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_sandbox_api::Call;
 
 use super::deadlines::{Deadline, Preceding, Timeline};
@@ -114,16 +114,20 @@ impl Ledger {
         later.flat_map(|other| other.with(Outcome::Executed)).any(|other| other.key == item.key)
     }
 
-    /// Reads the logs of the operations from this slot on whose trailer can record a [`Part`].
+    /// Reads the logs of the operations that [`Self::with_trailers`] returns.
     async fn logged(&self, network: &Network, rules: &NetworkConfig, from: Slot) -> anyhow::Result<Vec<Logged>> {
-        let mut operations = self.lineage.operations.clone();
-        operations.retain(|(one, _)| {
-            let edition = rules.edition(one.slot);
-            one.slot >= from && edition.rules().parts && self.lineage.versions[&one.workflow].is_serial(edition)
-        });
+        let operations = self.with_trailers(rules, from);
         let Some((first, _)) = operations.first() else { return Ok(Vec::new()) };
         let since = rules.pin_times(rules.target_chain, network.block.rules.pin_lag).at(first.slot);
         operations::read(network, self.nonces.account, &operations, since).await
+    }
+
+    /// The operations from this slot on whose trailer can record a [`Part`].
+    fn with_trailers(&self, rules: &NetworkConfig, from: Slot) -> Vec<(Occurrence, Share)> {
+        let from = from.max(rules.editions().trailers_since());
+        let mut operations = self.lineage.operations.clone();
+        operations.retain(|(one, _)| one.slot >= from && self.lineage.versions[&one.workflow].is_serial());
+        operations
     }
 
     fn lacks_logs(&self, logged: &Logged) -> bool {
@@ -286,8 +290,12 @@ impl Run {
 #[cfg(test)]
 mod tests {
     use alloy::primitives::U256;
+    use ditto_protocol::clock::SlotSchedule;
+    use ditto_protocol::edition::EditionStarts;
+    use ditto_workflow::registry::Workflow;
 
     use super::*;
+    use crate::chain::block::Rules;
     use crate::model::payments::rows::Row;
 
     /// The sheet in which the id `E1` has the address that ends in this byte. With 0, it has no row.
@@ -304,6 +312,24 @@ mod tests {
         let mut run = Run { version: 1, ..Run::default() };
         run.add_unhandled(ledger.nonces, sheet(addresses[0]));
         ledger.new_address(&run, &run.items[0])
+    }
+
+    #[test]
+    fn no_trailer_is_expected_of_an_operation_from_before_trailers() {
+        let mut ledger = Ledger::default();
+        ledger.lineage.versions.insert(1, Workflow::bare(1));
+        for slot in [40, 99, 100, 160] {
+            ledger.lineage.operations.push((Occurrence { workflow: 1, slot }, Share::Whole));
+        }
+        let expected = |announced| {
+            let schedule = SlotSchedule { genesis_seconds: 1_000, slot_seconds: 12 };
+            let rules = Rules::without_terms(1).with_editions(announced, schedule, 200).network(schedule).unwrap();
+            Vec::from_iter(ledger.with_trailers(&rules, 0).iter().map(|(one, _)| one.slot))
+        };
+        assert_eq!(expected(EditionStarts::since(100)), [100, 160]);
+        assert_eq!(expected(EditionStarts::since(0)), [40, 99, 100, 160]);
+        assert!(expected(EditionStarts::since(300)).is_empty());
+        assert!(expected(EditionStarts::default()).is_empty());
     }
 
     #[test]

@@ -40,12 +40,7 @@ pub(super) async fn all_operations(
 ) -> Result<Vec<(Occurrence, Share)>, RpcError> {
     let Some(pace) = network.pace() else { return Ok(Vec::new()) };
     let last = pace.slot_from(network.block.timestamp.saturating_add(pace.pin_lag));
-    let rules = network.block.rules.edition.rules();
-    let regions: &[Region] = if rules.discards {
-        &[Region::Whole, Region::Parts, Region::Discards]
-    } else {
-        &[Region::Whole, Region::Parts]
-    };
+    let regions = &[Region::Whole, Region::Parts, Region::Discards];
     let mut reads = Vec::new();
     for &workflow in versions {
         let read = Box::pin(executed(regions, network, account, workflow, 0..=last));

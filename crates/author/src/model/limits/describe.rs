@@ -6,8 +6,8 @@ use ditto_sandbox_api::Call;
 
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes;
-use crate::model::limits::{Allowed, Argument, Bound, Budget, Entry, SessionLimits, encoded};
-use crate::model::units::{counted, grouped};
+use crate::model::limits::{Allowed, Argument, Bound, Budget, Entry, SessionLimits};
+use crate::model::units::counted;
 
 impl SessionLimits {
     /// One line for each call with a limit, and one for gas; none if everything that the policy allows is possible.
@@ -43,21 +43,6 @@ impl SessionLimits {
             ))
         };
         self.entries.iter().filter_map(words).collect()
-    }
-
-    /// Warns if a network gives an operation's validation too little gas for checking all these limits.
-    #[must_use]
-    pub(crate) fn gas_warning(&self, verification_gas: u64) -> Option<String> {
-        let needed = encoded::validation_gas(&self.encoded);
-        (needed > verification_gas).then(|| {
-            format!(
-                "the module takes up to about {} gas to check the limits, and the network's `verification_gas` is {}: runs may fail. Fewer \
-                 entries, listed values and `per_day` budgets take less; the network's second edition has 200,000 and more, once governance \
-                 announces its first slot (`#: network.edition_2_from = …`)",
-                grouped(needed),
-                grouped(verification_gas)
-            )
-        })
     }
 
     /// The reasons for which the module would refuse these calls in one operation. Earlier spending on the same day

@@ -25,26 +25,13 @@ pub(crate) enum Enforced {
 }
 
 impl Enforced {
-    /// Decides a session's limits. `current`: those that it has, or `None` if the module supports none.
-    /// `verification_gas`: the gas that is available for checking them.
+    /// Decides a session's limits. `current` are those that it has.
     ///
     /// Default limits are dropped where they would stop a workflow. The author's own limits never are, and a session
     /// loses its limits only on request.
-    pub(crate) fn decide(
-        manifest: &Manifest,
-        current: Option<&Limits>,
-        verification_gas: u64,
-    ) -> Result<Self, ManifestError> {
+    pub(crate) fn decide(manifest: &Manifest, current: &Limits) -> Result<Self, ManifestError> {
         let requested =
             crate::model::limits::explicit(manifest)?.is_some() || manifest.policy.enforce_on_chain == Some(true);
-        let Some(current) = current else {
-            let problem = "this network's validator module is of the first deployment, which cannot enforce limits: remove \
-                           `where`, `budget`, `max_fees_per_day` and `enforce_on_chain`";
-            if requested {
-                return Err(ManifestError::new("policy", problem));
-            }
-            return Ok(Self::Unlimited("This network's validator module cannot enforce any"));
-        };
         if manifest.policy.enforce_on_chain == Some(false) {
             return Ok(Self::Unlimited(match manifest.follow {
                 Some(_) => "A follower gets limits by listing the calls in [[policy.allow]]",
@@ -53,17 +40,16 @@ impl Enforced {
         }
         let required = requested || !current.rules.is_empty();
         match crate::model::limits::from_policy(manifest).map(|limits| with_defaults(limits.encoded, manifest)) {
-            Ok(limits) if required || validation_gas(&limits) <= verification_gas => Ok(Self::Limited(limits)),
-            Ok(_) => Ok(Self::Unlimited("The network's `verification_gas` is too low to check this policy")),
+            Ok(limits) => Ok(Self::Limited(limits)),
             Err(error) if required => Err(error),
             Err(_) => Ok(Self::Unlimited("The policy has more entries than the validator module takes")),
         }
     }
 
     /// Also requires the arguments of the manifest's `[[steps]]`.
-    pub(crate) fn with_steps(mut self, manifest: &Manifest, verification_gas: u64) -> Self {
+    pub(crate) fn with_steps(mut self, manifest: &Manifest) -> Self {
         if let Self::Limited(limits) = &mut self {
-            crate::model::limits::steps::fix_arguments(limits, manifest, verification_gas);
+            crate::model::limits::steps::fix_arguments(limits, manifest);
         }
         self
     }
@@ -86,17 +72,15 @@ impl Enforced {
 }
 
 /// Gas that a new session's limits add to each operation.
-pub(crate) fn gas(manifest: &Manifest, verification_gas: u64) -> u64 {
-    let limits = for_new_session(manifest, verification_gas);
+pub(crate) fn gas(manifest: &Manifest) -> u64 {
+    let limits = for_new_session(manifest);
     if limits.rules.is_empty() { 0 } else { validation_gas(&limits).saturating_sub(GAS_WITHOUT_LIMITS) }
 }
 
 /// The limits of a new session; without rules if it gets none.
-pub(crate) fn for_new_session(manifest: &Manifest, verification_gas: u64) -> Limits {
+pub(crate) fn for_new_session(manifest: &Manifest) -> Limits {
     let none = Limits { rules: Vec::new(), budgets: Vec::new() };
-    match Enforced::decide(manifest, Some(&none), verification_gas)
-        .map(|enforced| enforced.with_steps(manifest, verification_gas))
-    {
+    match Enforced::decide(manifest, &none).map(|enforced| enforced.with_steps(manifest)) {
         Ok(Enforced::Limited(limits)) => limits,
         _ => none,
     }
@@ -146,13 +130,14 @@ mod tests {
     use crate::chain::cost;
     use crate::fixtures::{GOOD, load};
     use crate::model::limits::onchain::{refused, refused_fee};
+    use crate::model::manifest::AllowTable;
 
     const NONE: Limits = Limits { rules: Vec::new(), budgets: Vec::new() };
 
     #[test]
     fn targets_ether_and_fee_are_limited_by_default() {
         let manifest = load(GOOD).unwrap();
-        let enforced = Enforced::decide(&manifest, Some(&NONE), 200_000).unwrap();
+        let enforced = Enforced::decide(&manifest, &NONE).unwrap();
         let limits = enforced.limits().unwrap();
         let pay = |to, times| {
             refused(
@@ -178,19 +163,22 @@ mod tests {
     #[test]
     fn only_the_defaults_give_way() {
         let mut manifest = load(GOOD).unwrap();
-        let is_limited = |manifest: &Manifest, current, gas| {
-            Enforced::decide(manifest, current, gas).map(|enforced| enforced.limits().is_some()).ok()
+        let is_limited = |manifest: &Manifest, current: &Limits| {
+            Enforced::decide(manifest, current).map(|enforced| enforced.limits().is_some()).ok()
         };
-        let none = NONE;
         let some = crate::model::limits::from_policy(&manifest).unwrap().encoded;
-        assert_eq!(is_limited(&manifest, None, 200_000), Some(false));
-        assert_eq!(is_limited(&manifest, Some(&none), 70_000), Some(false));
-        assert_eq!(is_limited(&manifest, Some(&some), 70_000), Some(true));
-        manifest.policy.enforce_on_chain = Some(true);
-        assert_eq!(is_limited(&manifest, None, 200_000), None);
+        let mut large = manifest.clone();
+        let entry = |last| AllowTable { target: Address::with_last_byte(last), ..manifest.policy.allow[0].clone() };
+        large.policy.allow = (1..=MAX_RULES as u8 + 1).map(entry).collect();
+        assert_eq!(is_limited(&large, &NONE), Some(false));
+        assert_eq!(is_limited(&large, &some), None);
+        large.policy.enforce_on_chain = Some(true);
+        assert_eq!(is_limited(&large, &NONE), None);
+
+        assert_eq!(is_limited(&manifest, &some), Some(true));
         manifest.policy.enforce_on_chain = Some(false);
-        assert_eq!(is_limited(&manifest, Some(&some), 200_000), Some(false));
+        assert_eq!(is_limited(&manifest, &some), Some(false));
         manifest.policy.max_fees_per_day = "1 ether".parse().ok();
-        assert_eq!(is_limited(&manifest, Some(&some), 200_000), None);
+        assert_eq!(is_limited(&manifest, &some), None);
     }
 }

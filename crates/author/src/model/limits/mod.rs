@@ -334,7 +334,10 @@ fn budget(allow: &AllowTable, inputs: Option<&[Param]>, table: &BudgetTable) -> 
     let amount = match (&table.amount, inputs) {
         (None, _) if allow.call.is_none() => None,
         (None, _) => {
-            return Err(("", "`amount` is missing: the name of the argument that says how much is spent".into()));
+            return Err((
+                ".amount",
+                "`amount` is missing: the name of the argument that says how much is spent".into(),
+            ));
         }
         (Some(_), None) => return Err((".amount", no_arguments_message(allow))),
         (Some(name), Some(inputs)) => {
@@ -351,7 +354,7 @@ fn budget(allow: &AllowTable, inputs: Option<&[Param]>, table: &BudgetTable) -> 
     let per_run = table.per_run.map(|amount| amount.0);
     let per_day = table.per_day.map(|amount| amount.0);
     match (per_run, per_day) {
-        (None, None) => return Err(("", "write `per_run`, `per_day` or both".into())),
+        (None, None) => return Err((".per_run", "write `per_run`, `per_day` or both".into())),
         // The contract treats a daily budget of zero as no budget.
         (_, Some(day)) if day.is_zero() => {
             return Err((".per_day", "nothing could be spent: leave the call out of the policy".into()));

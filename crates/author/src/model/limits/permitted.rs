@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CallRule, Limits};
-use ditto_protocol::network::Edition;
 
 use crate::model::amount::Amount;
 use crate::model::erc20::{approveCall, transferCall, transferFromCall};
@@ -13,16 +12,15 @@ use crate::model::grant::MANAGER;
 use crate::model::limits::phrase::{fixed_values, token_action};
 use crate::model::limits::{Allowed, Entry, entries};
 use crate::model::manifest::{Manifest, ManifestError};
+use crate::model::sentence;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, date};
-use crate::model::{sentence, urgency};
 
-/// `enforced` has the limits on the chain, if there are any. `published` is the edition of the publication.
+/// `enforced` has the limits on the chain, if there are any.
 pub(crate) fn sentences(
     manifest: &Manifest,
     units: &Units,
     enforced: Option<&Limits>,
-    published: Edition,
 ) -> Result<Vec<String>, ManifestError> {
     let policy = &manifest.policy;
     let grant = manifest.granted();
@@ -39,8 +37,7 @@ pub(crate) fn sentences(
     let entries = entries(&manifest.allowed_by_author())?;
     let own = entries.iter().filter(|entry| grant.is_none() || entry.target != MANAGER);
     let daily = policy.max_fees_per_day.map(|most| format!(", and at most {most} a day")).unwrap_or_default();
-    let when = urgency::when_tipped(published, manifest.target_chain);
-    let tip = manifest.tip.map(|tip| format!(" That includes a tip of {tip} {when}.")).unwrap_or_default();
+    let tip = manifest.tip.map(|tip| format!(" That includes a tip of {tip} in every run.")).unwrap_or_default();
     let gas = match manifest.paymaster {
         Some(_) => "A paymaster pays for the gas.".to_owned(),
         None => format!("The account pays for the gas: at most {} a unit{daily}.{tip}", policy.max_fee_per_gas),

@@ -7,7 +7,7 @@ use ditto_sandbox_api::Call;
 
 use crate::model::declared::declared;
 use crate::model::grant::MANAGER;
-use crate::model::limits::encoded::{MAX_RULES, validation_gas};
+use crate::model::limits::encoded::MAX_RULES;
 use crate::model::manifest::{AllowTable, Manifest, selector};
 
 /// Maximum number of argument rules and listed recipients in the narrowed limits. Each costs a run up to 800 gas.
@@ -17,8 +17,8 @@ const PAYMENTS: [(&str, u16); 3] =
     [("transfer(address,uint256)", 0), ("approve(address,uint256)", 0), ("transferFrom(address,address,uint256)", 1)];
 
 /// Replaces each rule by one for every different step that it allows, which fixes the arguments that `where` leaves open.
-/// A rule stays as it is if the result would be too large, or take more than `verification_gas`.
-pub(crate) fn fix_arguments(limits: &mut Limits, manifest: &Manifest, verification_gas: u64) {
+/// A rule stays as it is if the result would be too large.
+pub(crate) fn fix_arguments(limits: &mut Limits, manifest: &Manifest) {
     let Ok(Some(declared)) = declared(manifest) else { return };
     let is_for = |rule: &CallRule, allow: &&AllowTable| {
         allow.target == rule.target && selector(allow).is_ok_and(|selector| selector == rule.selector)
@@ -35,7 +35,7 @@ pub(crate) fn fix_arguments(limits: &mut Limits, manifest: &Manifest, verificati
         let mut narrower = limits.clone();
         narrower.rules.splice(index..=index, exact);
         let words: usize = narrower.rules.iter().map(|rule| rule.arguments.len() + rule.recipients.len()).sum();
-        if narrower.rules.len() <= MAX_RULES && words <= MAX_WORDS && validation_gas(&narrower) <= verification_gas {
+        if narrower.rules.len() <= MAX_RULES && words <= MAX_WORDS {
             *limits = narrower;
         }
     }
@@ -130,13 +130,13 @@ mod tests {
     use crate::model::limits::onchain::refused;
 
     /// Steps that pay each of these addresses its own number, and their limits.
-    fn paying(recipients: impl IntoIterator<Item = u8>, keys: &str, gas: u64) -> (Manifest, Limits) {
+    fn paying(recipients: impl IntoIterator<Item = u8>, keys: &str) -> (Manifest, Limits) {
         let mut manifest = load(&GOOD.replace("[network]", &format!("{keys}\n[network]"))).unwrap();
         let step = |to| json!({ "target": Address::with_last_byte(2), "abi": PAYMENTS[0].0, "args": [Address::with_last_byte(to), to] });
         manifest.steps = recipients.into_iter().map(step).collect();
         manifest.args.clear();
         let mut limits = crate::model::limits::from_policy(&manifest).unwrap().encoded;
-        fix_arguments(&mut limits, &manifest, gas);
+        fix_arguments(&mut limits, &manifest);
         (manifest, limits)
     }
 
@@ -147,7 +147,7 @@ mod tests {
 
     #[test]
     fn only_the_steps_pass() {
-        let (manifest, limits) = paying([7, 9, 7], "budget = { amount = 1, per_day = 50 }", 200_000);
+        let (manifest, limits) = paying([7, 9, 7], "budget = { amount = 1, per_day = 50 }");
         assert!(allows(&limits, 7, 7) && allows(&limits, 9, 9));
         assert!(!allows(&limits, 8, 7) && !allows(&limits, 7, 9));
         assert!(limits.rules.iter().map(|rule| rule.budget).eq([0, 1, 1]));
@@ -156,21 +156,21 @@ mod tests {
 
     #[test]
     fn a_bound_on_the_amount_does_not_open_the_recipient() {
-        let (_, limits) = paying([7], "where.1.min = 5", 200_000);
+        let (_, limits) = paying([7], "where.1.min = 5");
         assert!(allows(&limits, 7, 5) && !allows(&limits, 7, 4) && !allows(&limits, 8, 7));
     }
 
     #[test]
     fn a_listed_recipient_gets_only_its_own_amount() {
         let list = format!("where.0 = ['{}', '{}']", Address::with_last_byte(7), Address::with_last_byte(9));
-        let (_, limits) = paying([7, 9], &list, 200_000);
+        let (_, limits) = paying([7, 9], &list);
         assert!(allows(&limits, 7, 7) && allows(&limits, 9, 9));
         assert!(!allows(&limits, 7, 9) && !allows(&limits, 9, 7));
     }
 
     #[test]
     fn a_call_without_a_daily_budget_is_reported() {
-        let (_, mut limits) = paying([7], "budget = { amount = 1, per_day = 50 }", 200_000);
+        let (_, mut limits) = paying([7], "budget = { amount = 1, per_day = 50 }");
         assert!(open_repeats(&limits).is_some());
         limits.rules.retain(|rule| rule.budget != 0);
         assert_eq!(open_repeats(&limits), None);
@@ -178,9 +178,9 @@ mod tests {
 
     #[test]
     fn an_open_recipient_is_reported() {
-        let script = paying([], "", 200_000);
-        let many = paying(1..=40, "", 900_000);
-        for (manifest, limits) in [script, many, paying([7], "", 83_000)] {
+        let script = paying([], "");
+        let many = paying(1..=40, "");
+        for (manifest, limits) in [script, many] {
             assert!(allows(&limits, 99, 1) && !are_fixed(&limits, &manifest));
             assert!(open_recipients(&limits)[0].contains("`where.0 = "));
         }

@@ -95,14 +95,6 @@ fn the_fees_of_a_day_have_a_rule_and_a_budget_of_their_own() {
 }
 
 #[test]
-fn insufficient_verification_gas_gets_a_warning() {
-    let daily = explicit(&with(PAYMENTS)).unwrap().unwrap();
-    assert!(daily.gas_warning(100_000).unwrap().contains("`verification_gas` is 100,000"));
-    assert_eq!(daily.gas_warning(150_000), None);
-    assert_eq!(explicit(&with("where.amount = 5")).unwrap().unwrap().gas_warning(100_000), None);
-}
-
-#[test]
 fn unsupported_limits_are_rejected_by_name() {
     let many = format!("where.amount = {:?}", (1..33).collect::<Vec<u64>>());
     for (function, keys, key, why) in [
@@ -118,8 +110,8 @@ fn unsupported_limits_are_rejected_by_name() {
         ("say(int8 a)", "where.a.min = 1", "where.a", "only a uint"),
         ("say(uint8 a)", "where.b = 1", "where.b", "there is a"),
         ("0xa9059cbb", "where.to = 1", "where", "signature"),
-        ("say(uint8 a)", "budget = { amount = \"a\" }", "budget", "per_run"),
-        ("say(uint8 a)", "budget = { per_day = 1 }", "budget", "`amount`"),
+        ("say(uint8 a)", "budget = { amount = \"a\" }", "budget.per_run", "per_run"),
+        ("say(uint8 a)", "budget = { per_day = 1 }", "budget.amount", "`amount`"),
         ("say(bool a)", "budget = { amount = \"a\", per_day = 1 }", "budget.amount", "not an amount"),
         ("say(uint8 a)", "budget = { amount = 0, per_day = 0 }", "budget.per_day", "nothing"),
         ("say(uint8 a)", "budget = { amount = 0, per_day = 1, per_run = 2 }", "budget.per_run", "more than"),

@@ -40,7 +40,6 @@ const PREFIX: &str = "WORKFLOW_";
 /// Stands for the workflow's account, in the arguments of steps and in `where`.
 pub(crate) const ACCOUNT: &str = "$account";
 
-// Every field must be public, because users write `Manifest { interval, ..other }` (docs/design/compatibility.md).
 #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Manifest {
@@ -80,7 +79,6 @@ pub struct Manifest {
     #[serde(default)]
     pub triggers: Vec<TriggerTable>,
     /// For each trigger with `every`, in order: its seconds, if it was written as a duration.
-    #[doc(hidden)]
     #[serde(skip)]
     pub every_seconds: Vec<Option<u64>>,
     /// Maximum number of executions. Default: unlimited.
@@ -143,7 +141,6 @@ pub struct Manifest {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub follow: Option<FollowTable>,
     /// A follower's two policies, once the curator's has been read from the chain.
-    #[doc(hidden)]
     #[serde(skip)]
     pub followed_policy: Option<FollowedPolicy>,
     /// The contract that pays for the operations' gas. Default: the account pays.
@@ -166,7 +163,6 @@ pub struct Manifest {
 /// Whether an item or event whose calls fail is skipped, or makes the run wait.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum OnFailure {
     /// The run waits until the calls succeed.
     #[default]
@@ -184,7 +180,6 @@ impl OnFailure {
 /// What follows five reverts in a row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum AfterReverts {
     /// The workflow stops until it is published again.
     #[default]
@@ -327,7 +322,6 @@ impl Manifest {
 
     /// The allowed calls: the author's, and the one that saves this workflow's state. A follower without calls of its
     /// own leaves that one to its curator, too.
-    #[doc(hidden)]
     pub fn allowed(&self) -> Vec<AllowTable> {
         let mut allowed = self.allowed_by_author();
         let leaves_calls_to_curator = self.follow.is_some() && allowed.is_empty();
@@ -349,7 +343,6 @@ impl Manifest {
     }
 
     /// Its wallet's permission, if it has a valid one.
-    #[doc(hidden)]
     pub fn granted(&self) -> Option<Grant> {
         Grant::read(&self.grant.as_ref()?.context).ok()
     }
@@ -376,7 +369,7 @@ impl Manifest {
         Ok(loaded)
     }
 
-    #[doc(hidden)]
+    /// The sources that [`Self::load`] reads.
     pub fn layers(path: &Path, overrides: &[(String, String)]) -> Result<Layers, ConfigError> {
         let mut layers = system::layers(path)?;
         layers.overrides(overrides)?;

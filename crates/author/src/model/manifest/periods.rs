@@ -45,7 +45,6 @@ pub(crate) fn take(manifest: &mut Map<String, Value>) -> Result<Vec<Option<u64>>
 impl Manifest {
     /// Sets the network's slots, and converts the durations into them. They are rounded up, so that the workflow never runs
     /// more often than its author wrote.
-    #[doc(hidden)]
     pub fn set_network(&mut self, network: Option<SlotSchedule>) {
         self.network = network;
         let slot_seconds = slot_seconds(self);

@@ -112,7 +112,7 @@ impl Previous {
 
     /// For how many slots a version keeps a due time open.
     pub(super) fn open_slots(&self, version: &Workflow) -> u64 {
-        open_slots(self.rules.edition(self.slot), version, &self.pace.schedule, self.pace.attempt_every)
+        open_slots(version, &self.pace.schedule, self.pace.attempt_every)
     }
 }
 

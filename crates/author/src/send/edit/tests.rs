@@ -2,6 +2,7 @@
 
 use alloy::primitives::U256;
 use ditto_evaluator::{Key, Past};
+use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_workflow::registry::due_slots::Pace;
@@ -82,7 +83,8 @@ fn version(cron: &str, late_hours: u64) -> Workflow {
 fn at_noon(late_hours: u64, share: Option<Share>, run: Run) -> Previous {
     let rules =
         json!({ "name": "", "target_chain": 1, "aggregator": Address::ZERO, "genesis_seconds": 0, "slot_seconds": 1 });
-    let rules: NetworkConfig = serde_json::from_value(rules).unwrap();
+    let mut rules: NetworkConfig = serde_json::from_value(rules).unwrap();
+    EditionStarts::since(0).configure(&mut rules);
     let success = share.map(|_| NINE);
     let handled = share.map(|share| (Occurrence { workflow: 1, slot: NINE }, share));
     Previous {

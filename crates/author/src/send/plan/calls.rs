@@ -9,7 +9,6 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{removeLimits
 use ditto_evaluator::{Code, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
-use ditto_workflow::registry::RunOptions;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
 use crate::chain::session_id::SessionId;
@@ -25,7 +24,7 @@ use crate::send::{opening, room, succession};
 impl Plan {
     /// Whether it follows a cancellation, and so begins without state and with an armed crossing.
     fn starts_fresh(&self, inputs: Inputs<'_>) -> bool {
-        self.resumed.is_some() && inputs.network.block.rules.edition.rules().fresh_starts && !inputs.choices.keep_state
+        self.resumed.is_some() && !inputs.choices.keep_state
     }
 
     /// The call that clears the saved state. Otherwise warns about the state that a new version inherits.
@@ -64,23 +63,19 @@ impl Plan {
         let keep_earlier = inputs.choices.keep_earlier;
         let mut calls = Vec::new();
         let mut parts = Vec::new();
-        if let (Enforced::Limited(limits), Some(current)) = (&mut self.enforced, &found.limits) {
+        if let Enforced::Limited(limits) = &mut self.enforced {
             let session_id = SessionId { account: wanted.account, session_key: wanted.session_key };
-            let inexact = numbering::keep(network, session_id, current, limits).await?;
+            let inexact = numbering::keep(network, session_id, &found.limits, limits).await?;
             self.warnings.extend(Code::SessionLimits.warnings(inexact));
         }
-        let revoke = |key| call_to(module, revokeSessionCall { sessionKey: key }.abi_encode());
         if found.session.is_none()
             && let Some(key) = room::session_to_remove(network, wanted.account, decoder).await?
         {
-            calls.push(revoke(key));
+            calls.push(call_to(module, revokeSessionCall { sessionKey: key }.abi_encode()));
             parts.push(format!("remove the unused session {key}"));
         }
         if opening::loses_limits(self.enforced.limits(), found) {
-            let has_revisions = revision::read(network, wanted.account, wanted.session_key).await?.is_some();
-            let remove = revision::call(module, &removeLimitsCall { sessionKey: wanted.session_key });
-            // An earlier module forgets limits with their session.
-            calls.push(if has_revisions { remove } else { revoke(wanted.session_key) });
+            calls.push(revision::call(module, &removeLimitsCall { sessionKey: wanted.session_key }));
         }
         // Earlier versions that stay need the session, too.
         let kept = if keep_earlier { &found.earlier[..] } else { &[] };
@@ -104,29 +99,20 @@ impl Plan {
     pub(crate) async fn add_account_calls(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
         let found = inputs.found;
         let contracts = &inputs.network.contracts;
-        if let Some(key) = inputs.manifest.waiting_key()
-            && !succession::records_cursors(inputs.network).await?
-        {
-            let problem = "this network's module is from an earlier release, and cannot record which events still wait";
-            anyhow::bail!(ManifestError::new(key, problem));
-        }
         let (mut calls, mut parts) = self.session_calls(inputs).await?;
         let wanted = &self.wanted;
         let keep_earlier = inputs.choices.keep_earlier;
-        // Only a new version ends a suspension, or changes the SDK and the rules.
-        let is_stale = |old: &EarlierVersion| found.suspended.contains(&old.id) || found.outdated.contains(&old.id);
-        let mut running = found.earlier.iter().rev().filter(|earlier| !is_stale(earlier));
+        // Only a new version ends a suspension.
+        let is_suspended = |old: &EarlierVersion| found.suspended.contains(&old.id);
+        let mut running = found.earlier.iter().rev().filter(|earlier| !is_suspended(earlier));
         let same = running.find(|earlier| is_same(&earlier.workflow, &wanted.workflow));
         self.published = same.map(|same| same.id);
         let published = self.published;
-        let replaced = found.earlier.iter().filter(|old| (!keep_earlier || is_stale(old)) && Some(old.id) != published);
+        let replaced =
+            found.earlier.iter().filter(|old| (!keep_earlier || is_suspended(old)) && Some(old.id) != published);
         for old in replaced.clone() {
             calls.push(call_to(contracts.registry, WorkflowRegistry::cancelCall { id: old.id }.abi_encode()));
-            let state = match old.id {
-                id if found.suspended.contains(&id) => "which is suspended, and which",
-                id if found.outdated.contains(&id) => "which has an earlier edition's SDK or rules, and which",
-                _ => "which",
-            };
+            let state = if is_suspended(old) { "which is suspended, and which" } else { "which" };
             parts.push(format!("cancel workflow {}, {state} this replaces", old.id));
         }
         self.replaced = replaced.clone().cloned().collect();
@@ -181,10 +167,8 @@ impl Plan {
     ) -> anyhow::Result<WorkflowRegistry::Workflow> {
         let Inputs { network, manifest, decoder, .. } = inputs;
         let unlisted = replaces.get(MAX_REPLACES).copied();
-        let named = network.block.rules.edition.rules().second_sdk;
-        let args = publication::published_args(manifest, Beside { replaces, counted, named })?;
+        let args = publication::published_args(manifest, Beside { replaces, counted, named: true })?;
         let mut options = read_options(args.as_bytes());
-        let mut run_options = RunOptions::read(&args);
         if let Some(id) = unlisted {
             let Successes { count, last } = succession::successes_until(network, id, decoder).await?;
             options.earlier = Successes {
@@ -205,13 +189,12 @@ impl Plan {
             let waits = Code::SavedState
                 .warning("if an earlier version has fired, this one acts only after the value has returned");
             let to_arm = |remedy: &str| format!("to start armed, {remedy}");
-            self.warnings.push(match (fresh, network.block.rules.edition.rules().fresh_starts, &self.resumed) {
-                (Some(_), ..) => Code::SavedState
+            self.warnings.push(match (fresh, &self.resumed) {
+                (Some(_), _) => Code::SavedState
                     .warning("it starts armed, even if the cancelled version has fired")
                     .command(Join::Semicolon, "`--keep-state` prevents that"),
-                (None, true, Some(_)) => waits.command(Join::Semicolon, to_arm("leave out `--keep-state`")),
-                (None, true, None) => waits.remedy(Join::Semicolon, to_arm("cancel that version first")),
-                (None, false, _) => waits.remedy(Join::Semicolon, to_arm("cancel that version and use another `name`")),
+                (None, Some(_)) => waits.command(Join::Semicolon, to_arm("leave out `--keep-state`")),
+                (None, None) => waits.remedy(Join::Semicolon, to_arm("cancel that version first")),
             });
         }
         if let Some(old) = self.replaced.last() {
@@ -220,7 +203,7 @@ impl Plan {
             options.takes_over = takeover.map(Box::new);
             self.warnings.extend(warning);
             if takeover.is_some_and(|takeover| takeover.events_since.is_some()) {
-                run_options.unexpired_since = succession::unexpired_since(network, old).await?;
+                options.unexpired_since = succession::unexpired_since(network, old).await?;
             }
         }
         if let Some(old) = self.replaced.last().or(self.resumed.as_ref()) {
@@ -237,7 +220,7 @@ impl Plan {
             self.warnings.extend(review.warnings);
             self.calls.extend(review.guards);
         }
-        let args = options.write(&for_script(&args)).and_then(|args| run_options.write(&args));
+        let args = options.write(&for_script(&args));
         let args = args.filter(|args| args.len() <= publication::MAX_ARGS);
         let args = args.ok_or_else(|| {
             ManifestError::new("args", "they leave no room for the references to earlier versions: shorten them")
@@ -280,13 +263,10 @@ pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowR
         name: String::new(),
         takes_over: None,
         armed_from: None,
+        unexpired_since: None,
         ..published_options
     };
-    let run_options = RunOptions { unexpired_since: None, ..RunOptions::read(args) };
-    let args = without_history
-        .write(&for_script(args))
-        .and_then(|args| run_options.write(&args))
-        .unwrap_or_else(|| args.to_owned());
+    let args = without_history.write(&for_script(args)).unwrap_or_else(|| args.to_owned());
     let published = WorkflowRegistry::Workflow { args: wanted.args.clone(), ..published.clone() };
     published == *wanted && crate::model::same_json::same(&args, &String::from_utf8_lossy(&wanted.args))
 }

@@ -8,14 +8,11 @@ use alloy::sol_types::SolCall;
 use ditto_chain::Intent;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_evaluator::Diagnostic;
-use ditto_protocol::network::Edition;
 use ditto_sandbox_api::Call;
 
 pub(crate) use self::calls::is_same;
 pub(crate) use self::target::{Target, wanted};
 use crate::chain::network::Network;
-use crate::chain::published;
-use crate::chain::wallet::Maker;
 use crate::model::decoder::Decoder;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::Manifest;
@@ -23,15 +20,6 @@ use crate::model::units::bytes;
 use crate::send::edit::{Changes, Sending};
 use crate::send::onchain::{EarlierVersion, OnChain};
 use crate::trial::assessment::RunScript;
-
-/// Validation gas that the default limits leave for an account that pays from its balance.
-const PREFUND_GAS: u64 = 35_000;
-/// The same for a Safe or a Nexus, which take more than a DittoAccount.
-const WALLET_VALIDATION_GAS: u64 = 60_000;
-/// A Kernel also writes a new storage slot for each operation.
-const KERNEL_VALIDATION_GAS: u64 = 80_000;
-/// With `overlap`, an operation opens a nonce lane even when it also writes two words of spent occurrences.
-const OVERLAP_GAS: u64 = 5_500;
 
 /// What happens to the earlier versions and their state.
 #[derive(Clone, Copy, Default)]
@@ -112,18 +100,11 @@ impl Plan {
     /// # Errors
     /// When the manifest cannot be published on this network, the edit could repeat a payment, or a read fails.
     pub(crate) async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
-        let Inputs { network, manifest, choices, found, .. } = inputs;
-        let reserve = match wanted.wallet.maker {
-            Maker::Other => PREFUND_GAS,
-            Maker::Safe | Maker::Nexus => WALLET_VALIDATION_GAS,
-            Maker::Kernel => KERNEL_VALIDATION_GAS,
-        };
-        let reserve = reserve + if manifest.overlap { OVERLAP_GAS } else { 0 };
-        let verification_gas = network.block.rules.validation_room().saturating_sub(reserve);
-        let enforced = Enforced::decide(manifest, found.limits.as_ref(), verification_gas)?;
+        let Inputs { manifest, choices, found, .. } = inputs;
+        let enforced = Enforced::decide(manifest, &found.limits)?;
         let mut plan = Self {
             // Versions that stay share the session, and have other steps.
-            enforced: if choices.keep_earlier { enforced } else { enforced.with_steps(manifest, verification_gas) },
+            enforced: if choices.keep_earlier { enforced } else { enforced.with_steps(manifest) },
             warnings: Vec::new(),
             already: Vec::new(),
             uploads: Vec::new(),
@@ -176,12 +157,5 @@ impl Plan {
             };
             self.uploads.push(Upload { content: what, intent });
         }
-    }
-
-    /// The edition of the workflow's publication after this plan. Like a dry run, it assumes the first if that is unknown.
-    pub(crate) async fn edition(&self, network: &Network) -> Edition {
-        let rules = network.block.rules;
-        let Some(id) = self.published else { return rules.edition };
-        published::edition(network, id).await.unwrap_or(rules.edition_at(0))
     }
 }

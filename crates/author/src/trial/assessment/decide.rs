@@ -15,13 +15,15 @@ pub(super) fn decide(status: &[Diagnostic], facts: Facts) -> Assessment {
     let predicted = facts.predicted().to_vec();
     let all = Vec::from_iter(status.iter().chain(&findings).chain(&predicted));
     let verdict = verdict(&facts, &all);
-    let overdue = owed_run(&facts).filter(|owed| owed.is_late == Ok(true)).map(|owed| Overdue {
+    // Operators that follow other rules may not owe the run.
+    let late = owed_run(&facts).filter(|owed| owed.is_late == Ok(true) && facts.unsupported.is_none());
+    let overdue = late.map(|owed| Overdue {
         since: owed.since,
         has_begun: owed.has_begun,
         causes: rendered(all.iter().copied().filter(|found| found.is_error())),
         has_operator: facts.has_operator,
     });
-    let failed_read = first_failed_read(&facts).map(FailedRead::diagnostic);
+    let failed_read = facts.unsupported.clone().or_else(|| first_failed_read(&facts).map(FailedRead::diagnostic));
     let gas = facts.gas();
     let mut budgets_renew = facts.outlook.renews;
     let attempted = match facts.script {
@@ -58,6 +60,9 @@ fn verdict(facts: &Facts, diagnostics: &[&Diagnostic]) -> Verdict {
     }
     if let Some(&refusal) = diagnostics.iter().find(|found| is_refusal(found)) {
         return Verdict::Refused { reason: refusal.clone() };
+    }
+    if let Some(reason) = facts.unsupported.clone() {
+        return Verdict::Unknown { reason };
     }
     if let Some(failed) = failed_read {
         return Verdict::Unknown { reason: failed.diagnostic() };
@@ -209,6 +214,22 @@ mod tests {
         assert_eq!(assessment.verdict, refused(&error));
         assert!(assessment.failed_read.is_some());
         assert_eq!(assessment.overdue.unwrap().causes, ["refused"]);
+    }
+
+    #[test]
+    fn under_other_rules_a_workflow_is_neither_well_nor_overdue() {
+        let reason = Code::NeedsEdition.warning("not begun");
+        let outside = |facts| Facts { unsupported: Some(reason.clone()), ..facts };
+        for facts in [Facts::default(), declared(due(Ok(false))), declared(due(Ok(true)))] {
+            let assessment = decide(&[], outside(facts));
+            assert_eq!(assessment.verdict, Verdict::Unknown { reason: reason.clone() });
+            assert!(assessment.overdue.is_none());
+        }
+
+        // Its owner learns what the coming rules will refuse, and that they are not in force yet.
+        let error = Code::NoGasFunds.error("too little");
+        let assessment = decide(std::slice::from_ref(&error), outside(Facts::default()));
+        assert_eq!((assessment.verdict, assessment.failed_read), (refused(&error), Some(reason.clone())));
     }
 
     #[test]

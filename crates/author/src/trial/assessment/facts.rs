@@ -14,6 +14,8 @@ use crate::trial::summary::Summary;
 pub(super) struct Facts {
     /// Whether the view knows an operator's URL. Otherwise the report of an overdue run suggests naming one.
     pub has_operator: bool,
+    /// Set if the network does not run workflows by this release's rules.
+    pub unsupported: Option<Diagnostic>,
     /// Set if the head's timestamp is far from the clock.
     pub stale_head: Option<FailedRead>,
     /// Set if the result or the progress of the last run is unknown.

@@ -1,7 +1,6 @@
 //! Loads the facts of an assessment. It skips the requests that earlier results have made pointless.
 
 use ditto_evaluator::{Code, Diagnostic, Join, rendered};
-use ditto_workflow::registry::RunOptions;
 
 use super::due_run::DueRun;
 use super::facts::{Due, Facts, ScriptCheck, StepsCheck};
@@ -16,6 +15,7 @@ use crate::chain::grant::GrantState;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::published;
 use crate::chain::read_error::rpc_cause;
+use crate::chain::support::Unsupported;
 use crate::model::state::State;
 use crate::trial::first_attempt::closed_note;
 use crate::trial::hazards::old_state;
@@ -48,6 +48,11 @@ impl<'a> Loader<'a> {
         let Self { scope, status, .. } = *self;
         let network = scope.network;
         self.facts.background.extend(last_revert(status));
+        let unsupported = Unsupported::find(&network.rpc, &network.contracts, &network.block).await?;
+        self.facts.unsupported = unsupported.map(|unsupported| unsupported.diagnostic(network.schedule));
+        if unsupported == Some(Unsupported::Contracts) {
+            return Ok(());
+        }
         self.facts.background.extend(old_state::check_published(network, &status.found).await);
 
         // The other checks are still useful if it is unknown whether a run is due.
@@ -170,10 +175,8 @@ impl<'a> Loader<'a> {
     fn explain(&self, problem: Diagnostic) -> Diagnostic {
         let block = &self.scope.network.block;
         let workflow = self.status.found.for_operators();
-        let needs_event = !workflow.is_scheduled()
-            && workflow.events().next().is_some()
-            && !RunOptions::from_workflow(&workflow).drain_events;
-        if problem.code == Code::RunLimit && needs_event && block.rules.edition.rules().draining {
+        let needs_event = !workflow.is_scheduled() && workflow.events().next().is_some() && !workflow.drains_events();
+        if problem.code == Code::RunLimit && needs_event {
             let remedy = "The other events wait until a later one begins the next run. With `drain_events = true`, they begin it themselves";
             return problem.remedy(Join::Sentence, remedy);
         }

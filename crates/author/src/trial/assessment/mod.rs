@@ -2,7 +2,7 @@
 //!
 //! `load` reads the facts: the evaluator says whether a run is due (`due_run`), and whether operators would accept it (`steps`,
 //! `script`). `decide` then derives the verdict in a pure function. A `FailedRead` makes the verdict unknown, unless a refusal is
-//! certain.
+//! certain. So does a network that does not follow this release's rules.
 
 mod decide;
 mod due_run;

@@ -3,7 +3,6 @@
 use alloy::sol_types::SolCall;
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_sandbox_api::Call;
-use ditto_workflow::registry::RunOptions;
 
 use super::due_run::DueRun;
 use crate::chain::executions::Ended;
@@ -31,7 +30,7 @@ impl Outlook {
             is_expected: is_scheduled || due.is_some(),
             renews: is_ahead && status.waits_for_another_day(network),
             is_routine: is_ahead && status.latest().is_some_and(|last| last.ended == Ended::Succeeded),
-            skips_failures: RunOptions::from_workflow(&status.found.for_operators()).skip_failures,
+            skips_failures: status.found.options().skip_failures,
         }
     }
 

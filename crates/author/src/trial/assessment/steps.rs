@@ -62,9 +62,9 @@ impl Steps<'_> {
         }
 
         let pin = Pin { chain_id: rpc.chain(), number: block.number, hash: block.hash };
-        let workflow = found.for_dry_run(block).into();
+        let workflow = found.for_operators().into();
         let subject = Subject { workflow, limits: permissions.limits.clone(), owed: Default::default() };
-        let subject = subject.with_events(Vec::new(), false, &[pin], block);
+        let subject = subject.with_events(Vec::new(), false, &[pin]);
         let context = RunContext { rpc, block, seconds: block.timestamp };
         let case = Case {
             contracts: Some(network.contracts),

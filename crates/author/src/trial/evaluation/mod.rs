@@ -21,8 +21,8 @@ use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, Event};
 use ditto_workflow::policy::Policy;
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::PublishedTrigger;
-use ditto_workflow::registry::{RunOptions, Workflow};
 
 use self::estimate::Estimate;
 use self::later_items::Failing;
@@ -36,7 +36,6 @@ use crate::model::limits::enforced;
 use crate::model::manifest::Manifest;
 use crate::model::publication::{self, Beside};
 use crate::trial::call_check::RunContext;
-use crate::trial::hazards::editions::CallGas;
 
 /// Stands in for a network's slots if the manifest has none. They only number the operation and end its validity.
 const USUAL_SLOTS: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 12 };
@@ -64,7 +63,7 @@ impl Subject {
             validAfter: Default::default(),
             validUntil: Default::default(),
         };
-        let limits = enforced::for_new_session(manifest, block.rules.validation_room());
+        let limits = enforced::for_new_session(manifest);
         Some(Self { workflow: Arc::new(Workflow::new(id, published, block.timestamp)), limits, owed: Owed::default() })
     }
 
@@ -74,12 +73,10 @@ impl Subject {
     }
 
     /// Makes the run the first one for these events, which end at the pins. `more` says whether further ones wait.
-    pub(crate) fn with_events(mut self, events: Vec<Event>, more: bool, pins: &[Pin], block: &Block) -> Self {
-        let edition = block.rules.edition;
-        let is_serial = self.workflow.is_serial(edition);
-        let has_cursor = is_serial && edition.rules().cursors;
-        let cursor = if has_cursor { Cursor::after(&self.workflow, pins) } else { Cursor::default() };
-        let progress = (is_serial && edition.rules().parts).then(|| Arc::new(Progress::default()));
+    pub(crate) fn with_events(mut self, events: Vec<Event>, more: bool, pins: &[Pin]) -> Self {
+        let is_serial = self.workflow.is_serial();
+        let cursor = if is_serial { Cursor::after(&self.workflow, pins) } else { Cursor::default() };
+        let progress = is_serial.then(|| Arc::new(Progress::default()));
         self.owed = Owed { logs: events.into(), more, end: cursor.clone(), cursor, progress, ..Owed::default() };
         self
     }
@@ -122,7 +119,6 @@ pub(crate) struct Evaluated {
     limits: Limits,
     /// What its earlier operations have spent.
     spent: Spent,
-    call_gas: CallGas,
 }
 
 /// How messages refer to a run in progress, or to a predicted one.
@@ -175,7 +171,6 @@ async fn evaluate(
     let slot = network.pin_times(rpc.chain(), block.rules.pin_lag.max(1)).first_showing(block.timestamp);
     let pricing = Pricing {
         slot,
-        edition: block.rules.edition,
         terms: block.rules.terms,
         timestamp: block.timestamp,
         base_fee: block.base_fee_per_gas.unwrap_or_default(),
@@ -228,11 +223,10 @@ async fn evaluate(
         estimate,
         is_validated: chain.session.is_some(),
         later,
-        skips_failures: RunOptions::from_workflow(workflow).skip_failures,
+        skips_failures: workflow.skips_failures(),
         has_begun: subject.has_begun(),
         limits: limits.clone(),
         spent: owed.progress.as_ref().map(|progress| progress.spent.clone()).unwrap_or_default(),
-        call_gas: CallGas::new(workflow, policy, &block.rules),
     }))
 }
 
@@ -293,7 +287,7 @@ impl Evaluated {
 
     /// Whether its calls get the policy's whole limit, because their work depends on the gas that is left.
     fn gets_all_gas(&self) -> bool {
-        self.call_gas.may_use_all() && self.operation().is_some_and(|built| built.depends_on_gas)
+        self.operation().is_some_and(|built| built.depends_on_gas)
     }
 
     /// Whether the first operation skips an item or event.

@@ -71,7 +71,6 @@ pub(crate) async fn check_calls(
         Evaluation::Refused(refusal) => add_refusal(&mut checked, evaluated, refusal, returned.len(), decoder),
         Evaluation::Nothing | Evaluation::Trouble(_) => {}
     }
-    checked.warnings.extend(evaluated.call_gas.warning(&evaluated.evaluation));
     checked
 }
 

@@ -16,7 +16,7 @@ use crate::model::project::Project;
 use crate::model::tokens::LOGGED_ETHER;
 use crate::model::{due, limits, publication, urgency};
 use crate::system::PROGRAM;
-use crate::trial::hazards::{editions, interval, payments, written};
+use crate::trial::hazards::{interval, payments, written};
 
 /// A fee cap above this multiple of the current fee is a mistake.
 const TOO_HIGH: u128 = 100;
@@ -30,18 +30,14 @@ const PRECOMPILED: u32 = 0x1_0000;
 /// [`check_network`] for a workflow's directory.
 pub(crate) async fn check_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
     let announced = match project.manifest.contracts() {
-        Some(contracts) => crate::chain::locate::announced_for(rpc, &contracts, block).await,
+        Some(contracts) => crate::chain::locate::announced_chains(rpc, &contracts, block).await,
         None => None,
     };
     let written = written::read_file(&project.manifest_path);
-    let chains = announced.map(|announced| announced.chains);
-    let mut warnings = check_network(&project.manifest, &written, rpc, block, chains.as_deref()).await;
-    warnings.extend(editions::skipping_manifest(&project.manifest, &project.code, block.rules.edition));
-    warnings
+    check_network(&project.manifest, &written, rpc, block, announced.as_deref()).await
 }
 
-/// Finds features that the workflow uses but its network lacks: options of later editions, and chains other than the
-/// `announced` ones.
+/// Finds values that do not suit the network's fees and tokens, and chains other than the `announced` ones.
 pub(crate) async fn check_network(
     manifest: &Manifest,
     written: &Value,
@@ -50,29 +46,13 @@ pub(crate) async fn check_network(
     announced: Option<&[u64]>,
 ) -> Vec<Diagnostic> {
     let mut messages = Code::FeeLimit.warnings(fee_cap(&manifest.policy, block));
-    messages.extend(urgency::warnings(manifest, block.rules.edition, block.rules.terms.priority_fee_wei));
+    messages.extend(urgency::warnings(manifest, block.rules.terms.priority_fee_wei));
     messages.extend(Code::FeeLimit.warnings(daily_fees(manifest, block)));
-    messages.extend(Code::Schedule.warnings(interval::warning(manifest, Some(block.rules.edition), block.timestamp)));
+    messages.extend(Code::Schedule.warnings(interval::warning(manifest, block.timestamp)));
     messages.extend(Code::ManifestMistake.warnings(budget_units(manifest, written, rpc, block).await));
     let list_warnings = payments::check(manifest, rpc, block.hash).await;
     messages.extend(list_warnings.unwrap_or_else(|error| vec![Code::ManifestMistake.warning(format!("{error:#}"))]));
-    if manifest.contracts().is_none() {
-        return messages;
-    }
-    let limits = limits::explicit(manifest).ok().flatten();
-    messages.extend(
-        Code::SessionLimits.warnings(limits.and_then(|limits| limits.gas_warning(block.rules.validation_room()))),
-    );
-    let Some(announced) = announced else { return messages };
-    if manifest.any_event && !block.rules.edition.rules().one_in_flight {
-        messages.push(Code::NeedsEdition.warning(
-            "`any_event` needs the protocol's second edition, which the network does not follow yet. Until then, all \
-             events must occur in one slot",
-        ));
-    }
-    if announced.is_empty() {
-        return messages;
-    }
+    let Some(announced) = announced.filter(|chains| !chains.is_empty()) else { return messages };
     let mut wanted: Vec<u64> = manifest.chain_ids().into_iter().collect();
     let triggers = publication::triggers(manifest).unwrap_or_default();
     wanted.extend(triggers.iter().filter_map(|trigger| match Trigger::parse(trigger.kind, &trigger.data).ok()? {

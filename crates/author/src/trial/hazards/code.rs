@@ -18,7 +18,7 @@ use crate::trial::hazards::{Hazard, Severity, first_event, unawaited};
 use crate::trial::location;
 
 /// The module that removes everything but the language from a run. It lists the names that stay.
-const LOCKDOWN: &str = include_str!("../../../../sandbox/src/sdk/1/lockdown.js");
+const LOCKDOWN: &str = include_str!("../../../../sandbox/src/sdk/lockdown.js");
 /// Replacements for commonly used globals that a run does not have.
 const INSTEAD: [(&str, &str); 8] = [
     ("fetch", "a run reads chains and nothing else, so that all operators see the same"),

@@ -1,6 +1,5 @@
 //! Finds an `interval` that is meant as a safeguard for a schedule, but drops some of its runs.
 
-use ditto_protocol::network::Edition;
 use ditto_workflow::registry::triggers::{KIND_CRON, KIND_INTERVAL, Trigger};
 
 use crate::model::manifest::Manifest;
@@ -9,8 +8,8 @@ use crate::model::{due, publication};
 /// Due times that are compared: enough for a monthly schedule to include a February.
 const DUE_TIMES: usize = 14;
 
-/// The warning for a network in this edition; `edition` is `None` offline.
-pub(crate) fn warning(manifest: &Manifest, edition: Option<Edition>, now: u64) -> Option<String> {
+/// The warning for the due times after `now`.
+pub(crate) fn warning(manifest: &Manifest, now: u64) -> Option<String> {
     let interval = manifest.interval?;
     let mut schedules = publication::triggers(manifest).ok()?;
     schedules.retain(|trigger| matches!(trigger.kind, KIND_CRON | KIND_INTERVAL));
@@ -45,13 +44,9 @@ pub(crate) fn warning(manifest: &Manifest, edition: Option<Edition>, now: u64) -
         ));
     }
     let slack = shortest - interval;
-    let counts_from_due_time =
-        !manifest.overlap && edition.is_some_and(|edition| edition.rules().interval_from_due_time);
-    let scope = if edition.is_none() && !manifest.overlap { "before the network's third edition, " } else { "" };
-    (!counts_from_due_time && slack <= shortest / 10).then(|| {
-        format!(
-            "`interval`: {scope}a run that is more than {slack} seconds late drops the next scheduled one. {remedy}"
-        )
+    // With `overlap`, the interval counts from the last run instead of its due time.
+    (manifest.overlap && slack <= shortest / 10).then(|| {
+        format!("`interval`: a run that is more than {slack} seconds late drops the next scheduled one. {remedy}")
     })
 }
 
@@ -62,18 +57,19 @@ mod tests {
     use super::*;
     use crate::fixtures::{GOOD, load};
 
-    fn check(cron: &str, interval: u64, edition: Edition) -> Option<String> {
-        let manifest = Manifest { interval: Some(interval), ..load(&GOOD.replace("0 * * * *", cron)).unwrap() };
+    fn check(cron: &str, interval: u64, overlap: bool) -> Option<String> {
+        let manifest =
+            Manifest { interval: Some(interval), overlap, ..load(&GOOD.replace("0 * * * *", cron)).unwrap() };
         // 10 February 2027.
-        warning(&manifest, Some(edition), 1_802_217_600)
+        warning(&manifest, 1_802_217_600)
     }
 
     #[test]
     fn an_interval_that_drops_runs_is_reported() {
-        assert!(check("17 9 * * *", 86_400, Edition::Two).unwrap().contains("drops the next"));
-        assert!(check("0 9 1 * *", 30 * 86_400, Edition::Three).unwrap().contains("2028-03-01"));
-        assert_eq!(check("17 9 * * *", 86_400, Edition::Three), None);
-        assert_eq!(check("17 9 * * *", 43_200, Edition::Two), None);
-        assert_eq!(check("17 9 * * MON", 10 * 86_400, Edition::Two), None, "every other week");
+        assert!(check("17 9 * * *", 86_400, true).unwrap().contains("drops the next"));
+        assert!(check("0 9 1 * *", 30 * 86_400, false).unwrap().contains("2028-03-01"));
+        assert_eq!(check("17 9 * * *", 86_400, false), None);
+        assert_eq!(check("17 9 * * *", 43_200, true), None);
+        assert_eq!(check("17 9 * * MON", 10 * 86_400, true), None, "every other week");
     }
 }

@@ -101,7 +101,6 @@ impl DueRun<'_> {
             contracts: *contracts,
             pricing: Pricing {
                 slot,
-                edition: block.rules.edition,
                 terms: block.rules.terms,
                 timestamp: block.timestamp,
                 base_fee: block.base_fee_per_gas.unwrap_or_default(),

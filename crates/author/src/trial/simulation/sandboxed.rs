@@ -13,7 +13,7 @@ use ditto_workflow::slot;
 use super::{Pinned, RunOptions};
 use crate::chain::block::Block;
 use crate::chain::saved_state;
-use crate::model::project::{EDITION, Project};
+use crate::model::project::Project;
 use crate::model::publication;
 use crate::trial::recorder::RecordedRun;
 use crate::trial::report::EventReport;
@@ -98,15 +98,7 @@ impl<R: Runner> Sandboxed<'_, R> {
         let Self { project, options, pinned, pins, .. } = *self;
         let manifest = &project.manifest;
         let target = pinned.blocks.iter().find(|pin| pin.chain == manifest.target_chain);
-        let sdk = pinned.sdk.unwrap_or(EDITION);
         let rules = target.map_or_else(crate::chain::block::Rules::default, |pin| pin.block.rules);
-        // The first edition passes the published arguments unchanged, and no events.
-        let (args_json, events) = if rules.edition.rules().second_sdk {
-            (publication::args(manifest)?, events)
-        } else {
-            let args = publication::published_args(manifest, publication::Beside::default())?;
-            (args, RunEvents { events: Vec::new(), more: false })
-        };
         let mut job = Job {
             code: project.code.as_bytes().into(),
             input: Input {
@@ -116,9 +108,8 @@ impl<R: Runner> Sandboxed<'_, R> {
                 slot: pinned.slot,
                 timestamp_ms: pinned.seconds.saturating_mul(1_000),
                 seed: slot::seed(pinned.slot, options.id, hash_pins(pins)).0,
-                args_json,
+                args_json: publication::args(manifest)?,
                 chains: pins.iter().map(|pin| pin.chain_id).collect(),
-                edition: sdk,
                 events: events.events,
                 more_events: events.more,
                 priority_fee_wei: rules.terms.priority_fee_wei,
