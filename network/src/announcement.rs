@@ -1,19 +1,19 @@
 //! Renders the announcement, and checks it with the nodes' own loader.
 
 use ditto_core::onchain_config::{
-    Addresses, Announced, FOUNDER_PREFIX, extension_lines, needs_notice, settled_text, validate,
+    Addresses, Announced, FOUNDER_PREFIX, NOTICE_SLOTS, extension_lines, needs_notice, settled_text, validate,
 };
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::network::{Edition, EditionStarts, Later};
+use ditto_protocol::network::NetworkConfig;
 use serde_json::json;
 
-use crate::bindings::{AttestationCenter, OBLS};
+use crate::bindings::AttestationCenter;
 use crate::contracts::{Contract, Kind};
 use crate::error::{Error, Result, require};
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::units::date;
-use crate::{editions, expiry};
+use crate::{editions, expiry, govern};
 
 /// Nodes read these from the AttestationCenter itself.
 const ON_CHAIN_RULES: [&str; 3] = ["target_chain", "genesis_seconds", "slot_seconds"];
@@ -34,15 +34,14 @@ pub fn render(spec: &Spec) -> Result<(String, Announced)> {
 
     let unwritable = |error| Error::invalid("network", error);
     let mut rules = toml::Table::try_from(&spec.network).map_err(unwritable)?;
-    // The first release refuses newer rules, unless they are comments to it.
-    let later = json!(Later::default());
-    for (key, value) in rules.iter().filter(|(key, _)| later.get(key).is_some()) {
+    // A release refuses unknown keys, unless they are in such comments.
+    for (key, value) in rules.iter().filter(|(key, _)| NetworkConfig::is_optional_rule(key)) {
         text += &format!("#: network.{key} = {value}\n");
     }
     for (key, value) in json!(spec.submission).as_object().into_iter().flatten() {
         text += &format!("#: submission.{key} = {value}\n");
     }
-    rules.retain(|key, _| later.get(key).is_none() && !ON_CHAIN_RULES.contains(&key));
+    rules.retain(|key, _| !NetworkConfig::is_optional_rule(key) && !ON_CHAIN_RULES.contains(&key));
     let mut chains = json!(spec.chains);
     chains[chain.to_string()]["contracts"] = json!({ "registry": layout.address(Kind::Registry) });
     let mut tables = json!({ "registry_first_block": spec.registry_first_block, "network": rules, "chains": chains });
@@ -63,23 +62,32 @@ pub fn check_replaces(planner: &mut Planner, spec: &Spec) -> Result<String> {
 /// As [`check_replaces`], for any text.
 pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, text: &str) -> Result<String> {
     let new = validate(text, center.chain, slots)?;
-    crate::timing::check_short_lag(planner, center, &new)?;
     let current = planner.try_read(center, AttestationCenter::announcementCall {})?.unwrap_or_default();
+    let new_starts = new.network.editions();
+    if current.is_empty() {
+        editions::check_founding(new_starts)?;
+        return Ok(current);
+    }
     let Ok(old) = validate(&current, center.chain, slots) else {
-        if !current.is_empty() {
-            planner.note(
-                "the current announcement is broken or from a newer release, so the new one was not compared with it",
-            );
-        }
+        planner.note(
+            "the current announcement is broken or from a newer release, so the new one was not compared with it",
+        );
         return Ok(current);
     };
-    let slot = slots.slot_at_ms(planner.head(center.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
-    editions::note_moves(planner, &old, &new, slot);
+    let old_starts = old.network.editions();
+    let now = planner.head(center.chain)?.timestamp;
+    let slot = slots.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default();
+    editions::note_changes(planner, old_starts, new_starts, slots, slot);
     // Nodes have not adopted a text that waits for its notice, so returning to the earlier one splits nobody.
     if new.check_replaces(&old, slot).is_err()
         && read_settled_text(planner, center)?.is_some_and(|settled| settled == text)
     {
         return Ok(current);
+    }
+    let gives_notice = govern::gives_notice(planner, center)?;
+    editions::check_served(old_starts, new_starts)?;
+    if gives_notice {
+        editions::check_notice(old_starts, new_starts, slots, now)?;
     }
     if let Err(error) = new.check_replaces(&old, slot) {
         let lines = missing_lines(&current, text);
@@ -95,13 +103,10 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
         "restore {first_block}, or new nodes miss workflows"
     );
     if let Some(from) = expiry::first_difference(&old, &new) {
-        let deadline = date(slots.start_seconds(from.saturating_sub(ditto_core::onchain_config::NOTICE_SLOTS)));
+        let deadline = date(expiry::deadline(&old, &new, from.saturating_sub(NOTICE_SLOTS), gives_notice));
         planner.note(format!(
             "the announcement must be on chain by {deadline}; after that, discard it and schedule the change again"
         ));
-        let obls =
-            Contract { kind: Kind::Obls, address: planner.read(center, AttestationCenter::oblsCall {})?, ..center };
-        let gives_notice = planner.try_read(obls, OBLS::settleSecondsCall {})?.unwrap_or_default() != 0;
         if gives_notice && new.changes.get(&from).is_some_and(|change| needs_notice(&old.network, from, change)) {
             planner.note(
                 "higher fees and other chains' pin lags apply no sooner than seven days after their announcement",
@@ -137,9 +142,8 @@ pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     if announced.p2p.bootstrap.is_empty() {
         planner.note("`p2p.bootstrap` is empty, so each node must name its peers itself; add the aggregator's address");
     }
-    if EditionStarts::configured(&spec.network).get(Edition::NEWEST).is_none() {
-        let key = EditionStarts::key(Edition::NEWEST);
-        planner.note(format!("without `network.{key}`, the network runs an old edition of the protocol"));
+    if let Some(keys) = editions::missing_keys(announced.network.editions()) {
+        planner.note(format!("nodes of this release wait for a hard fork; to announce it, set {keys} to its slot"));
     }
     if !current.is_empty() {
         for line in missing_lines(&current, &text) {

@@ -3,8 +3,8 @@
 use alloy::primitives::Address;
 use ditto_chain::released;
 use ditto_core::doctor::{Finding, Findings};
-use ditto_core::onchain_config::Announced;
-use ditto_protocol::network::{Edition, EditionStarts};
+use ditto_core::onchain_config::{Announced, foreign_power_source};
+use ditto_protocol::edition::EDITION;
 use ditto_stake::unlisted_strategies;
 use revm::bytecode::opcode::PUSH32;
 use tokio::runtime::Handle;
@@ -17,7 +17,7 @@ use crate::layout::ENTRY_POINT;
 use crate::planner::Planner;
 use crate::timing::{self, Timing};
 use crate::units::{date, duration};
-use crate::{decode, gas_terms, govern, operators, pending, quorum};
+use crate::{decode, editions, gas_terms, govern, operators, pending, quorum};
 
 const SETTINGS: &str = "settings";
 const EIGENLAYER: &str = "EigenLayer";
@@ -65,8 +65,12 @@ fn check_code(planner: &mut Planner, deployment: &Deployment, findings: &mut Fin
             findings.fail("code", kind.name(), detail, "verify its creation transaction in an explorer");
         }
     }
-    if let Some(faults) = remaining_faults(planner, deployment)? {
-        findings.warn("code", "release", faults, "found a successor with `init --succeeds`");
+    let center = deployment.require(Kind::Center)?;
+    let remote = planner.fork(center.chain)?.remote();
+    if let Some(detail) =
+        Handle::current().block_on(foreign_power_source(&remote.rpc, center.address, remote.head.hash))?
+    {
+        findings.warn("code", "power source", detail, DISTRUST);
     }
     if let Some(chain) = deployment.unreachable_l1 {
         findings.warn(
@@ -93,18 +97,6 @@ fn is_inherited(planner: &mut Planner, deployment: &Deployment, registry: Contra
     let code =
         Handle::current().block_on(released(&remote.rpc, "WorkflowRegistry", registry.address, remote.head.hash))?;
     Ok(is_shared && code.is_some())
-}
-
-fn remaining_faults(planner: &mut Planner, deployment: &Deployment) -> Result<Option<String>> {
-    let module = deployment.address(Kind::Module)?;
-    let center = deployment.require(Kind::Center)?;
-    let remote = planner.fork(center.chain)?.remote();
-    Ok(Handle::current().block_on(ditto_core::onchain_config::remaining_faults(
-        &remote.rpc,
-        module,
-        center.address,
-        remote.head.hash,
-    ))?)
 }
 
 /// Compares runtime code with the compiler's template, in which each immutable is a `PUSH32` of zero.
@@ -171,9 +163,10 @@ fn check_settings(planner: &mut Planner, deployment: &Deployment, findings: &mut
         "announcement",
         format!("network {:?} in slot {slot}, with the aggregator {aggregator}", network.name),
     );
-    if EditionStarts::new(network).get(Edition::NEWEST).is_none() {
-        let key = EditionStarts::key(Edition::NEWEST);
-        findings.warn(SETTINGS, "edition", format!("`network.{key}` is not announced"), CORRECT_FILE);
+    if let Some(keys) = editions::missing_keys(network.editions()) {
+        let detail = format!("edition {EDITION} is not announced, so nodes of this release wait");
+        let fix = format!("governance must set {keys} to the slot of the hard fork, and run `apply`");
+        findings.warn(SETTINGS, "edition", detail, fix);
     }
     if let Some(warning) = gas_terms::warning(planner, center)? {
         findings.warn(SETTINGS, "gas terms", warning, format!("governance must {}", gas_terms::remedy()));

@@ -2,7 +2,7 @@
 
 use alloy::primitives::U256;
 use alloy::primitives::utils::format_units;
-use ditto_protocol::{BatchSize, CertificateCost, Chain, DEFAULT_SERVICE_GAS};
+use ditto_protocol::{CertificateCost, Chain, DEFAULT_SERVICE_GAS};
 
 use crate::bindings::MAX_GAS_REWARDED;
 use crate::contracts::Kind;
@@ -27,33 +27,25 @@ fn describe(planner: &mut Planner, spec: &Spec, load: Load) -> Result<(Vec<Strin
     let spec = &*spec.on(planner.target_chain());
     let chain = spec.network.target_chain;
     let network = announcement::render(spec)?.1.network;
-    let edition = network.edition(u64::MAX);
     let base_fee = planner.head(chain)?.base_fee_per_gas;
-    let terms = network.at(u64::MAX).terms(edition);
+    let terms = network.at(u64::MAX).terms();
     let members = operators::set_in_force(planner, spec.layout().contract(Kind::Obls))?.len();
     let (members, assumed) = if members == 0 { (OPERATORS, "an assumed") } else { (members, "a") };
     let storage = planner.fork(chain)?.remote().storage_price().validation_gas(0, false);
-    let certificate = CertificateCost::new(chain, edition, &terms, base_fee, members, storage);
+    let certificate = CertificateCost::new(chain, &terms, base_fee, members, storage);
     let price = |tasks: usize| {
-        let gas = certificate.price(terms.pre_verification_gas, BatchSize { tasks, is_only_batch: true });
+        let gas = certificate.price(terms.pre_verification_gas, tasks);
         gwei(terms.least_fee(base_fee).saturating_mul(gas.into()))
     };
     let mut lines =
         vec![format!("who pays whom, with {assumed} set of {members} and a base fee of {}:", gwei(base_fee))];
     let full = network.at(u64::MAX).batch_tasks;
     let alone = price(1);
-    if certificate.surcharge(1) == 0 {
-        lines.push(format!(
-            "Accounts pay the submitter their own gas and {alone} for the certificate. It loses on batches of fewer \
-             than five runs."
-        ));
-    } else {
-        let shared = price(full);
-        lines.push(format!(
-            "Accounts pay the submitter their own gas, and for the certificate {alone} alone or {shared} in a batch of \
-             {full}. That covers its costs at any load, before a service fee."
-        ));
-    }
+    let shared = price(full);
+    lines.push(format!(
+        "Accounts pay the submitter their own gas, and for the certificate {alone} alone or {shared} in a batch of {full}. \
+         That covers its costs at any load, before a service fee."
+    ));
     let assumptions = Assumptions { load, operators: members, base_fee_wei: U256::from(base_fee) };
     let Some(rewards) = &spec.rewards else {
         lines.push("Operators earn nothing for workflows, because the file has no [rewards].".to_owned());
@@ -80,15 +72,13 @@ fn describe(planner: &mut Planner, spec: &Spec, load: Load) -> Result<(Vec<Strin
         0 => "Operators earn nothing at these rates.".to_owned(),
         each => format!("An operator earns {} a run.", gwei(each)),
     });
-    // With discounts, the price leaves room for the default fee, and no more.
-    let has_discounts = edition.rules().discounts;
-    let included = if has_discounts { DEFAULT_SERVICE_GAS } else { 0 };
-    let excess = service_gas.saturating_sub(included);
-    let needed = Chain::for_terms(chain, edition).pre_verification_gas + u64::from(excess);
+    // The price leaves room for the default fee, and no more.
+    let excess = service_gas.saturating_sub(DEFAULT_SERVICE_GAS);
+    let needed = Chain::for_terms(chain).pre_verification_gas + u64::from(excess);
     if excess > 0 && terms.pre_verification_gas < needed {
-        let risk = if has_discounts { ", and may lose money on every batch" } else { "" };
         lines.push(format!(
-            "Submitters bear the service fee{risk}. To pass it on: `schedule pre_verification_gas={needed}`."
+            "Submitters bear the service fee, and may lose money on every batch. To pass it on: \
+             `schedule pre_verification_gas={needed}`."
         ));
     }
     Ok((lines, Income::estimate(assumptions, for_operators)))

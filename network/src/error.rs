@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use alloy::primitives::{Address, U256};
 use ditto_chain::RpcError;
 use ditto_core::config::ConfigError;
+use ditto_core::onchain_config::ContractsError;
 
 use crate::units::ether;
 
@@ -21,6 +22,8 @@ pub enum Error {
     File { path: PathBuf, cause: std::io::Error },
     #[error(transparent)]
     Rpc(#[from] RpcError),
+    #[error(transparent)]
+    Contracts(#[from] ContractsError),
     /// A transaction reverted in the simulation.
     #[error("cannot {what}: the contract would revert with {reason}")]
     Refused { what: String, reason: String },

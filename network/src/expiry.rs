@@ -10,11 +10,11 @@ use ditto_protocol::clock::{Slot, SlotSchedule};
 
 use crate::bindings::{AnnouncementGuard, NetworkDeployer};
 use crate::contracts::Contract;
-use crate::editions;
 use crate::error::Result;
 use crate::fork::Message;
 use crate::planner::Planner;
 use crate::units::date;
+use crate::{editions, govern};
 
 /// The step's purpose. It must be in the same batch as the next step.
 pub const GUARD: &str = "refuse an outdated announcement";
@@ -25,8 +25,19 @@ const LAST_SLOTS: u64 = NOTICE_SLOTS / 2;
 pub fn first_difference(old: &Announced, new: &Announced) -> Option<Slot> {
     let slots = old.changes.keys().chain(new.changes.keys()).copied();
     let changed = slots.filter(|slot| old.changes.get(slot) != new.changes.get(slot));
-    let starts = editions::changes(old, new).flat_map(|edition| [edition.before, edition.after]).flatten();
+    let editions = editions::changes(old.network.editions(), new.network.editions());
+    let starts = editions.flat_map(|edition| [edition.before, edition.after]).flatten();
     changed.chain(starts).min()
+}
+
+/// The Unix time by which `new` must be on chain: the start of the slot `last`, or earlier if a fork needs its notice.
+pub fn deadline(old: &Announced, new: &Announced, last: Slot, gives_notice: bool) -> u64 {
+    let slots = new.network.schedule();
+    let latest = slots.start_seconds(last);
+    match editions::notice_deadline(old.network.editions(), new.network.editions(), slots) {
+        Some(for_notice) if gives_notice => latest.min(for_notice),
+        _ => latest,
+    }
 }
 
 /// Plans the guard, if the owner is a contract. A key sends at once, and needs none.
@@ -52,7 +63,9 @@ pub fn guard(
             return Ok(());
         }
     };
-    let deadline = first_difference(&old, &new).map(|slot| slots.start_seconds(slot.saturating_sub(LAST_SLOTS)));
+    let gives_notice = govern::gives_notice(planner, center)?;
+    let deadline =
+        first_difference(&old, &new).map(|slot| deadline(&old, &new, slot.saturating_sub(LAST_SLOTS), gives_notice));
     let arguments = (center.address, keccak256(current), deadline.unwrap_or(u64::MAX)).abi_encode_params().into();
     let unique = keccak256([planner.head(center.chain)?.hash.as_slice(), text.as_bytes()].concat());
     let call =

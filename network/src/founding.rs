@@ -25,7 +25,7 @@ use crate::units::ether;
 const FIRST_POWER: u64 = 100;
 /// 0.15 ether, for a local chain's aggregator: half as much again as the balance below which `DittoBalanceLow` fires.
 const LOCAL_AGGREGATOR_WEI: u64 = 150_000_000_000_000_000;
-/// 0.05 ether. It is a released default, and a higher one would spend more than a founder's script expects.
+/// 0.05 ether.
 const DEFAULT_WEI: u64 = 50_000_000_000_000_000;
 /// The nodes' default port.
 const P2P_PORT: u16 = 9_100;
@@ -63,7 +63,7 @@ impl FirstNodes {
             self.submitter,
             self.directory.display()
         );
-        crate::spec_file::check_chain(planner, spec)?;
+        crate::spec_file::check_target(planner, spec)?;
         aggregator_port(spec)?;
         setup::plan(planner, spec, entry_point)?;
         let founder = spec.founder;

@@ -35,9 +35,7 @@ pub(crate) fn remedy() -> String {
 
 /// Reports terms that are too low, on a chain that has Glamsterdam or will get it.
 pub(crate) fn warning(planner: &mut Planner, center: Contract) -> Result<Option<&'static str>> {
-    // The first release has no such setting, which `check` reports with its other faults.
-    let terms = planner.probe(center.chain, center.address, &gasTermsCall {}, 0)?;
-    if terms.as_ref().is_none_or(fit_glamsterdam) {
+    if fit_glamsterdam(&planner.read(center, gasTermsCall {})?) {
         return Ok(None);
     }
     if has_forked(planner)? {

@@ -5,7 +5,7 @@ use alloy::eips::eip7702::constants::EIP7702_DELEGATION_DESIGNATOR;
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, U256, keccak256};
 
-use crate::bindings::{AvsGovernance, Erc20, InternalTaskHandler, OBLS, Ownable, StakerPayments};
+use crate::bindings::{AttestationCenter, AvsGovernance, Erc20, InternalTaskHandler, OBLS, Ownable, StakerPayments};
 use crate::contracts::{Contract, Kind};
 use crate::deployment::Deployment;
 use crate::error::{Error, Result, require};
@@ -73,10 +73,17 @@ pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address,
 
 /// The timelock, in seconds, of a new quorum rule and of a set that does not follow stake.
 pub(crate) fn notice(planner: &mut Planner, obls: Contract) -> Result<u64> {
-    match planner.try_read(obls, OBLS::noticeSecondsCall {})? {
-        Some(seconds) => Ok(seconds),
-        None => planner.read(obls, OBLS::settleSecondsCall {}),
+    planner.read(obls, OBLS::noticeSecondsCall {})
+}
+
+/// Whether higher fees and a hard fork need notice on the network of this AttestationCenter. One that is not deployed yet
+/// gives none.
+pub(crate) fn gives_notice(planner: &mut Planner, center: Contract) -> Result<bool> {
+    if !planner.exists(center)? {
+        return Ok(false);
     }
+    let obls = Contract { kind: Kind::Obls, address: planner.read(center, AttestationCenter::oblsCall {})?, ..center };
+    Ok(planner.read(obls, OBLS::settleSecondsCall {})? != 0)
 }
 
 /// Jails or releases an operator. Where power follows stake, this happens on L1, and operators certify the change.
@@ -174,7 +181,6 @@ pub fn handover(planner: &mut Planner, deployment: &Deployment, to: Address, l1_
                 Ownable::transferOwnershipCall { newOwner: new_owner },
             )?;
         }
-        // The contracts of earlier releases change owners in one step.
         if planner.owner(contract)? != new_owner {
             offered.push((contract, new_owner));
         }
@@ -197,7 +203,9 @@ pub fn handover(planner: &mut Planner, deployment: &Deployment, to: Address, l1_
     if let Some(handler) = deployment.get(Kind::Handler) {
         let rescuer = planner.read(handler, InternalTaskHandler::rescuerCall {})?;
         if !rescuer.is_zero() && rescuer != to {
-            planner.note(format!("`stake.rescuer` is still {rescuer}; name the new governance in the file, and run `apply`. Earlier contracts cannot change it"));
+            planner.note(format!(
+                "`stake.rescuer` is still {rescuer}; name the new governance in the file, and run `apply`"
+            ));
         }
     }
     Ok(())
@@ -218,8 +226,8 @@ pub fn fund(
     wei: U256,
 ) -> Result<()> {
     let mut contract = deployment.require(kind)?;
-    // Only an earlier release's manager pays bounties itself.
-    if kind == Kind::Challenges && planner.read(contract, crate::bindings::ChallengeManager::bountyCall {})?.is_zero() {
+    // AvsGovernance pays the bounties.
+    if kind == Kind::Challenges {
         deployment.require_l1()?;
         contract = deployment.get(Kind::Avs).unwrap_or(contract);
     }

@@ -49,17 +49,16 @@ mod timing;
 pub mod units;
 
 pub use add_target::{NewTarget, add_target};
-pub use economics::who_pays_whom;
-pub use founding::FirstNodes;
-pub use income::{Income, Load};
-pub use successor::{init_successor, preset_of};
-
 pub use contracts::Kind;
 pub use deployment::Deployment;
+pub use economics::who_pays_whom;
 pub use endpoints::Endpoints;
 pub use error::{Error, Result};
+pub use founding::FirstNodes;
+pub use income::{Income, Load};
 pub use layout::{ENTRY_POINT, Layout};
 pub use plan::{Plan, Step};
 pub use planner::Planner;
 pub use send::Wallet;
 pub use spec::Spec;
+pub use successor::{init_successor, preset_of};

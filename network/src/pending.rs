@@ -12,8 +12,8 @@ use serde::Serialize;
 use tokio::runtime::Handle;
 
 use crate::bindings::{
-    AttestationCenter, AvsGovernance, ChallengeManager, DISTANT_SLOT, DittoValidatorModule, InternalTaskHandler, OBLS,
-    OPTIONAL_FAULTS, Ownable, ProtocolFees, Rewards, Slasher,
+    AttestationCenter, AvsGovernance, ChallengeManager, DISTANT_SLOT, DittoHook, DittoValidatorModule,
+    InternalTaskHandler, OBLS, OPTIONAL_FAULTS, Ownable, ProtocolFees, Rewards, Slasher,
 };
 use crate::contracts::{Contract, Kind};
 use crate::deployment::Deployment;
@@ -160,7 +160,7 @@ impl Scan<'_> {
 
     /// Adds a proposal that the contract's state shows, unless its log was found.
     fn add_unlogged(&mut self, name: &str, notice_ends: impl SolCall<Return = U256>, logged: &[u64]) -> Result<()> {
-        let from: u64 = self.planner.try_read(self.contract, notice_ends)?.unwrap_or_default().saturating_to();
+        let from: u64 = self.read(notice_ends)?.saturating_to();
         if from != 0 && from.saturating_add(LAPSE) > self.now && logged.iter().all(|logged_from| *logged_from < from) {
             let detail = "governance has proposed a change whose log the endpoint does not return".to_owned();
             self.found.push(self.change(name, detail, from));
@@ -342,8 +342,8 @@ impl Scan<'_> {
     }
 
     fn service_fee(&mut self) -> Result<()> {
-        let fee = self.planner.try_read(self.contract, crate::bindings::DittoHook::serviceFeeCall {})?;
-        if let Some(fee) = fee.filter(|fee| fee.gas != 0 && fee.from.to::<u64>() > self.now) {
+        let fee = self.read(DittoHook::serviceFeeCall {})?;
+        if fee.gas != 0 && fee.from.to::<u64>() > self.now {
             let detail = format!("submitters pay {} gas for each operation to {}", fee.gas, fee.recipient);
             self.found.push(self.change("service_fee", detail, fee.from.to()));
         }

@@ -185,9 +185,7 @@ impl Planner {
     pub(crate) fn set_announced(&mut self, what: &str, avs: Contract, call: impl SolCall) -> Result<bool> {
         let getter = announcedFromCall { hash: keccak256(call.abi_encode()) };
         let now = self.head(avs.chain)?.timestamp;
-        let announced_from = |planner: &mut Self| {
-            Ok::<u64, Error>(planner.try_read(avs, getter.clone())?.unwrap_or_default().saturating_to())
-        };
+        let announced_from = |planner: &mut Self| Ok::<u64, Error>(planner.read(avs, getter.clone())?.saturating_to());
         if announced_from(self)? <= now {
             self.call(what, avs, call)?;
             let delay = announced_from(self)?.saturating_sub(now);

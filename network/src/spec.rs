@@ -33,11 +33,11 @@ tables! {
         pub registry_first_block: u64,
         pub aggregator_deadline_seconds: u32,
         /// The gas of each executed operation, at the base fee, that funds `[rewards]`: at most 20,000.
-        /// The default is 4,000 in a network that begins with the fifth edition. Other networks keep their fee.
+        /// The default is 4,000 if `network.edition_5_from` is 0. Other networks keep their fee.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub service_fee_gas: Option<u16>,
-        /// With `[rewards]`: an executor loses its earnings of an epoch in which it is certified idle. This needs the
-        /// sixth edition, and a change applies from the epoch after next.
+        /// With `[rewards]`: an executor loses its earnings of an epoch in which it is certified idle. A change applies
+        /// from the epoch after next.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub idle_executors_forfeit: bool,
         pub network: NetworkConfig,
@@ -225,8 +225,8 @@ impl Spec {
 
     /// The service fee that the hook should have; `None` to keep its present one.
     pub(crate) fn service_fee(&self) -> Option<u16> {
-        // No file of an earlier release begins with these rules, so the default changes no existing network.
-        let has_default = self.rewards.is_some() && self.network.edition(0).rules().discounts;
+        // A network that was founded without the default must not get it unasked.
+        let has_default = self.rewards.is_some() && self.network.editions().service_fee_since() == 0;
         self.service_fee_gas.or(has_default.then_some(DEFAULT_SERVICE_GAS))
     }
 }

@@ -7,18 +7,19 @@ use ditto_chain::RpcError;
 use ditto_core::config::Layers;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::{NOTICE_SECONDS, NOTICE_SLOTS, change_settings, needs_notice};
+use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::network::Change;
 use ditto_protocol::{Chain, DEFAULT_SERVICE_GAS};
 use serde_json::Value;
 
-use crate::bindings::{MAX_GAS_REWARDED, OBLS};
+use crate::bindings::MAX_GAS_REWARDED;
 use crate::contracts::Kind;
 use crate::error::{Error, Result, require};
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::timing::{Timing, is_for_tests};
 use crate::units::{DAY, parse_address};
-use crate::{announcement, gas_terms, targets};
+use crate::{announcement, deployment, gas_terms, govern, targets};
 
 /// The length of an executor's turn. The DittoEntryPoint needs at least 8 blocks.
 const VAULT_SLOT_MS: u64 = 96_000;
@@ -146,6 +147,12 @@ fn short_slots(slot_seconds: u64, validity_seconds: u64) -> String {
     format!("validity_slots = {validity}\nevent_catch_up_slots = {catch_up}\n{fallback}")
 }
 
+/// The keys of all editions. With one missing, an older release would take the network for one of its own.
+fn editions() -> String {
+    let line = |(edition, from): (u32, Option<u64>)| Some(format!("{} = {}", EditionStarts::key(edition), from?));
+    EditionStarts::since(0).iter().filter_map(line).collect::<Vec<_>>().join("\n")
+}
+
 pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> String {
     let preset = founding.preset;
     let minimum_tip = preset.submission.iter().find(|(key, _)| *key == "min_priority_fee_wei");
@@ -187,6 +194,7 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         ("aggregator", founding.aggregator.to_string()),
         ("bootstrap", toml::Value::from(founding.bootstrap.clone()).to_string()),
         ("short_slots", if validity > 0 { short_slots(slot_seconds, validity) } else { String::new() }),
+        ("editions", editions()),
         ("submission", if builders.is_empty() { String::new() } else { submission(builders) }),
         ("name", toml::Value::from(founding.name.as_str()).to_string()),
     ];
@@ -331,7 +339,7 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     let chain = planner.target_chain();
     let table = if file.targets.contains_key(&chain) { format!("targets.{chain}.changes") } else { "changes".into() };
     let spec = file.on(chain);
-    check_chain(planner, &spec)?;
+    check_target(planner, &spec)?;
     let slots = spec.network.schedule();
     let least = NOTICE_SLOTS.saturating_mul(slots.slot_seconds);
     require!(
@@ -352,8 +360,7 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     let rules = announcement::render(&spec)?.1.network;
     let time = planner.head(spec.network.target_chain)?.timestamp + u64::from(notice);
     let slot_after = |time: u64| slots.slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default() + 1;
-    let gives_notice =
-        planner.try_read(spec.layout().contract(Kind::Obls), OBLS::settleSecondsCall {})?.unwrap_or_default() != 0;
+    let gives_notice = govern::gives_notice(planner, spec.layout().contract(Kind::Center))?;
     let mut slot = slot_after(time);
     if gives_notice && needs_notice(&rules, slot, &change) {
         slot = slot_after(time + NOTICE_SECONDS);
@@ -362,7 +369,7 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     while spec.changes.contains_key(&slot) {
         slot += 1;
     }
-    let tip = rules.terms(rules.edition(slot)).priority_fee_wei.max(GWEI);
+    let tip = rules.terms().priority_fee_wei.max(GWEI);
     if change.priority_fee_wei.is_some_and(|new| new / UNUSUAL_FACTOR > tip) {
         planner.note("`priority_fee_wei` is in wei, and this tip exceeds most sessions' fee limits");
     }
@@ -374,7 +381,7 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     for id in change.chains.keys().filter(|id| !is_read(id)) {
         planner.note(format!(
             "this adds chain {id} for good, so check the id. Every operator must set `chains.{id}.rpc` and restart. An outage \
-             there delays the workflows that read it, and before the fifth edition can stop all others too"
+             there delays the workflows that read it"
         ));
     }
     let change = change_settings(&change).join("\n");
@@ -391,8 +398,8 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     Ok((slot, start))
 }
 
-/// Checks that the node is on the file's target chain.
-pub fn check_chain(planner: &Planner, spec: &Spec) -> Result<()> {
+/// Checks that the node is on the file's target chain, and that this release can govern the contracts there.
+pub(crate) fn check_target(planner: &mut Planner, spec: &Spec) -> Result<()> {
     let chain = spec.network.target_chain;
     let found = planner.target_chain();
     require!(
@@ -401,15 +408,15 @@ pub fn check_chain(planner: &Planner, spec: &Spec) -> Result<()> {
         "it is {chain}, but `--node-url` is on chain {found}; give a node of chain {chain}, or run \
          `ditto-network add-target`"
     );
-    Ok(())
+    let layout = spec.layout();
+    deployment::refuse_old_contracts(planner, layout.address(Kind::Module), layout.address(Kind::Center))
 }
 
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, clippy::expect_used)]
 
-    use ditto_core::config::presets::PRESETS;
-    use ditto_protocol::CHAINS;
+    use ditto_protocol::edition::EDITION;
 
     use super::*;
 
@@ -426,9 +433,10 @@ mod tests {
 
     #[test]
     fn every_preset_announces_the_newest_edition() {
-        for preset in CHAINS.map(|chain| Preset::named(chain.name).unwrap()) {
+        for preset in Preset::all() {
             let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
-            assert_eq!(announced.network.edition(0), ditto_protocol::network::Edition::NEWEST);
+            assert_eq!(announced.network.editions(), EditionStarts::since(0));
+            assert_eq!(announced.network.edition(u64::MAX), EDITION);
             assert_eq!(announced.first_block, Some(7));
             assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());
         }
@@ -437,7 +445,7 @@ mod tests {
     #[test]
     fn a_file_has_gas_terms_only_after_glamsterdam() {
         let terms = |text: &str| parse(Path::new("file"), text).unwrap().gas_terms;
-        for before in PRESETS.map(text) {
+        for before in Preset::all().map(text) {
             assert!(terms(&before).is_none());
             let after = terms(&with_gas_terms(&before)).unwrap();
             assert_eq!([after.reserve_base, after.alone, after.base], [170_000, 320_000, 350_000]);
@@ -446,7 +454,7 @@ mod tests {
 
     #[test]
     fn only_test_chains_give_no_notice() {
-        for preset in CHAINS.map(|chain| Preset::named(chain.name).unwrap()) {
+        for preset in Preset::all() {
             let has_value = [1, 10, 137, 8_453, 42_161, 42_170].contains(&preset.chain);
             let sets = parse(Path::new("file"), &text(preset)).unwrap().sets;
             assert_eq!(sets.settle_seconds, if has_value { 86_400 } else { 0 }, "{}", preset.name);
@@ -466,21 +474,19 @@ mod tests {
     #[test]
     fn a_file_saved_on_windows_loads() {
         let file = tempfile::NamedTempFile::new().unwrap();
-        std::fs::write(&file, format!("\u{feff}{}", text(PRESETS[0]).replace('\n', "\r\n"))).unwrap();
+        std::fs::write(&file, format!("\u{feff}{}", text(Preset::ETHEREUM).replace('\n', "\r\n"))).unwrap();
         assert_eq!(load(file.path()).unwrap().network.name, "example");
     }
 
     #[test]
     fn errors_name_the_key() {
+        let from_start = editions();
+        let from_later = from_start.replace("= 0", "= 9");
         for (from, to, expected) in [
             ("set_settles_blocks", "set_settle_blocks", "set_settles_blocks"),
             ("set_settles_blocks = 128", "set_settles_blocks = 8", "network.set_settles_blocks"),
             ("grace_seconds = 3072", "grace_seconds = 600", "sets.grace_seconds"),
-            (
-                "4_from = 0\nedition_5_from = 0\nedition_6_from = 0\nedition_7_from = 0",
-                "4_from = 9\nedition_5_from = 9\nedition_6_from = 9\nedition_7_from = 9",
-                "pin_lag_seconds",
-            ),
+            (from_start.as_str(), from_later.as_str(), "pin_lag_seconds"),
             ("pin_lag_seconds = 1", "pin_lag_seconds = 99", "pin_lag_seconds"),
             ("slot_seconds = 12", "slot_seconds = 0", "slot_seconds"),
             ("deadline_seconds = 18", "deadline_seconds = 12", "aggregator_deadline_seconds"),
@@ -493,14 +499,24 @@ mod tests {
             ("[task_definitions.1]", "[task_definitions.2]", "[task_definitions.1]"),
             ("epoch_slots = 100", "epoch_slots = -1", "vaults.epoch_slots"),
         ] {
-            let error = parse(Path::new("file"), &text(PRESETS[0]).replacen(from, to, 1)).expect_err(to).to_string();
+            let error =
+                parse(Path::new("file"), &text(Preset::ETHEREUM).replacen(from, to, 1)).expect_err(to).to_string();
             assert!(error.contains(expected), "{to}: {error}");
         }
     }
 
     #[test]
-    fn a_file_of_format_version_1_is_valid() {
-        let text = include_str!("../../tests/released/9e081520/state/network.toml");
-        assert_eq!(parse(Path::new("network.toml"), text).unwrap().network.edition_3_from, Some(0));
+    fn every_released_file_is_valid_and_keeps_its_editions() {
+        let releases = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/released")).unwrap();
+        let paths = releases.map(|release| release.unwrap().path().join("state/network.toml"));
+        let paths: Vec<_> = paths.filter(|path| path.exists()).collect();
+        assert!(!paths.is_empty());
+        for path in paths {
+            let text = read(&path).unwrap();
+            for (edition, from) in parse(&path, &text).unwrap().network.editions().iter() {
+                let is_written = text.contains(&format!("\n{} = 0", EditionStarts::key(edition)));
+                assert_eq!(from, is_written.then_some(0), "{}: {edition}", path.display());
+            }
+        }
     }
 }

@@ -6,7 +6,9 @@
 use alloy::primitives::Address;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::Announced;
-use ditto_protocol::network::{Change, Changes, Edition, EditionStarts, NetworkConfig};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::edition::{EDITION, EditionStarts};
+use ditto_protocol::network::{Change, Changes, NetworkConfig};
 use serde_json::json;
 
 use crate::bindings::{AttestationCenter, DittoValidatorModule};
@@ -32,15 +34,9 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
     require!(own != center, "--name", "the preceding network has this founder and name; choose another");
     let deadline = planner.read(deployment.require(Kind::Center)?, AttestationCenter::aggregatorDeadlineCall {})?;
     let text = crate::spec_file::adapt_to_node(planner, template(new, old.first_block.unwrap_or_default(), 0))?;
-    let now = planner.head(old.network.target_chain)?.timestamp.saturating_mul(1_000);
-    let slot = deployment.slots.slot_at_ms(now).unwrap_or_default();
+    let now = current_slot(planner, &deployment)?;
     let mut network = NetworkConfig { name: new.name.clone(), aggregator: new.aggregator, ..old.network.clone() };
-    let old_starts = EditionStarts::configured(&old.network);
-    let starts = EditionStarts::from_fn(|edition| match edition {
-        Edition::Two => old_starts.get(edition),
-        _ => Some(old_starts.get(edition).map_or(slot, |from| from.min(slot))),
-    });
-    starts.configure(&mut network);
+    continued(old.network.editions(), now).configure(&mut network);
     let unwritable = |error| Error::invalid(KEY, error);
     let chains = old.pin_lags.iter().map(|(id, lag)| (id.to_string(), json!({ "pin_lag_seconds": lag })));
     let mut tables =
@@ -70,7 +66,7 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
 /// Names the predecessor's module in the new one, which is possible only before the first announcement.
 pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     let module = spec.layout().contract(Kind::Module);
-    let named = planner.try_read(module, DittoValidatorModule::predecessorCall {})?.unwrap_or_default();
+    let named = planner.read(module, DittoValidatorModule::predecessorCall {})?;
     let Some(predecessor) = &spec.predecessor else {
         require!(named.is_zero(), KEY, "restore this table; it names the registry");
         return Ok(());
@@ -81,17 +77,12 @@ pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     let (deployment, old) = find(planner, predecessor.attestation_center)?;
     require!(predecessor.registry == old.registry, "predecessor.registry", "that network announces {}", old.registry);
     let network = &spec.network;
-    let timing = |rules: &NetworkConfig| (rules.schedule(), rules.edition_2_from, rules.validity_slots, rules.attempts);
-    let starts = EditionStarts::configured(network);
-    let starts_no_later = EditionStarts::configured(&old.network)
-        .iter()
-        .filter(|(edition, _)| *edition != Edition::Four)
-        .all(|(edition, from)| from.is_none_or(|from| starts.get(edition).is_some_and(|own| own <= from)));
+    let timing = |rules: &NetworkConfig| (rules.schedule(), rules.validity_slots, rules.attempts);
     let is_same = timing(network) == timing(&old.network)
-        && starts_no_later
+        && keeps_the_past(old.network.editions(), network.editions(), current_slot(planner, &deployment)?)
         && old.pin_lags.iter().all(|(id, lag)| spec.chains.get(id).is_some_and(|chain| chain.pin_lag_seconds == *lag))
         && without_aggregators(&old.changes).iter().all(|(slot, change)| spec.changes.get(slot) == Some(change));
-    require!(is_same, KEY, "keep its slots, editions, pin lags and changes, as `init --succeeds` writes them");
+    require!(is_same, KEY, "keep its slots, editions, pin lags and changes, as `init --succeeds` writes them now");
     let owner = planner.owner(spec.layout().contract(Kind::Center))?;
     let old_module = deployment.address(Kind::Module)?;
     planner.call_as(
@@ -106,13 +97,65 @@ fn find(planner: &mut Planner, center: Address) -> Result<(Deployment, Announced
     let deployment = Deployment::find(planner, center)?;
     let old =
         deployment.announced.clone().map_err(|problem| Error::invalid(KEY, format!("its announcement: {problem}")))?;
-    let now = planner.head(old.network.target_chain)?.timestamp;
-    let has_begun = old.network.edition_2_from.is_some_and(|from| deployment.slots.start_seconds(from) <= now);
-    require!(has_begun, KEY, "it must begin the second edition first, in which each workflow has its own nonce");
+    let now = current_slot(planner, &deployment)?;
+    let starts = old.network.editions();
+    require!(
+        starts.lanes_since() <= now,
+        KEY,
+        "it must first begin the second edition, in which each workflow has its own nonce; use a release from 0.2 to \
+         1.0.0-rc.3 for that"
+    );
+    require!(starts.edition(now) <= EDITION, KEY, "it is in a later edition than this release; use its own release");
     Ok((deployment, old))
+}
+
+fn current_slot(planner: &mut Planner, deployment: &Deployment) -> Result<Slot> {
+    let now = planner.head(planner.target_chain())?.timestamp;
+    Ok(deployment.slots.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default())
+}
+
+/// The editions of a successor that begins in this slot. Those that have begun keep their first slots, by which nodes read
+/// the past. The others begin at once, and need no notice, because each owner signs the move.
+fn continued(old: EditionStarts, begins: Slot) -> EditionStarts {
+    let start = |edition| old.get(edition).map_or(begins, |from| from.min(begins));
+    EditionStarts::from_fn(|edition| (edition <= EDITION).then(|| start(edition)))
+}
+
+/// Whether a successor's editions continue the old ones, including every one that has begun by the slot `now`.
+fn keeps_the_past(old: EditionStarts, new: EditionStarts, now: Slot) -> bool {
+    let mut begun = old.iter().filter(|(_, from)| from.is_some_and(|from| from <= now));
+    new.get(EDITION).is_some_and(|begins| new == continued(old, begins))
+        && begun.all(|(edition, from)| new.get(edition) == from)
 }
 
 fn without_aggregators(changes: &Changes) -> Changes {
     let changes = changes.iter().map(|(slot, change)| (*slot, Change { aggregator: None, ..change.clone() }));
     changes.filter(|(_, change)| *change != Change::default()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The second edition begins in slot 10, the third in 20, and the fourth in 200.
+    fn old() -> EditionStarts {
+        EditionStarts::from_fn(|edition| [10, 20, 200].get(edition as usize - 2).copied())
+    }
+
+    #[test]
+    fn a_successor_keeps_past_starts_and_begins_the_other_editions_at_once() {
+        let new = continued(old(), 100);
+        assert_eq!([new.lanes_since(), new.discards_since(), new.cursors_since()], [10, 20, 100]);
+        assert_eq!([new.get(EDITION), new.get(EDITION + 1)], [Some(100), None]);
+        assert!(keeps_the_past(old(), new, 199));
+        assert_eq!(continued(EditionStarts::since(5), 100), EditionStarts::since(5));
+    }
+
+    #[test]
+    fn editions_that_would_misread_the_past_are_refused() {
+        assert!(!keeps_the_past(old(), continued(old(), 100), 200), "the old network has begun another edition since");
+        assert!(!keeps_the_past(old(), EditionStarts::since(0), 100));
+        assert!(!keeps_the_past(old(), EditionStarts::since(100), 100));
+        assert!(!keeps_the_past(old(), old(), 100), "this release's edition is missing");
+    }
 }

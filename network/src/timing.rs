@@ -7,8 +7,7 @@ use ditto_core::onchain_config::Announced;
 use ditto_protocol::Chain;
 use ditto_protocol::network::NetworkConfig;
 
-use crate::bindings::{AttestationCenter, DittoHook, DittoValidatorModule, EigenLayer};
-use crate::contracts::{Contract, Kind};
+use crate::bindings::EigenLayer;
 use crate::error::{Error, Result, require};
 use crate::fork::BLOCK_SECONDS;
 use crate::planner::Planner;
@@ -61,28 +60,6 @@ pub struct Timing<'a> {
     pub conviction: Option<u64>,
 }
 
-/// Refuses a pin lag below the block time on contracts that do not check pins. Nodes would wait for the next block, and
-/// miss their slots.
-pub(crate) fn check_short_lag(planner: &mut Planner, center: Contract, announced: &Announced) -> Result<()> {
-    let chain = center.chain;
-    let founding = announced.pin_lags.get(&center.chain).copied().unwrap_or_default();
-    let lag = announced.network.pin_times(chain, founding).announced_lag(u64::MAX);
-    let least = Chain::by_id(chain).map_or(0, |chain| chain.block_ms.div_ceil(1_000));
-    if lag >= least {
-        return Ok(());
-    }
-    // A network that is not deployed yet gets this release's contracts.
-    let Some(address) = planner.try_read(center, AttestationCenter::hookCall {})? else { return Ok(()) };
-    let address = planner.read(Contract { kind: Kind::Hook, chain, address }, DittoHook::moduleCall {})?;
-    let module = Contract { kind: Kind::Module, chain, address };
-    require!(
-        planner.try_read(module, DittoValidatorModule::recordsCursorsCall {})?.is_some(),
-        format!("chains.{chain}.pin_lag_seconds"),
-        "use at least {least}: this network's contracts are from an earlier release, and do not check the pin"
-    );
-    Ok(())
-}
-
 /// A pin lag that the founding rules or a change set.
 struct PinLag {
     /// Its key in the file.
@@ -97,7 +74,7 @@ impl PinLag {
     fn check(self, network: &NetworkConfig) -> Result<()> {
         let least = match Chain::by_id(self.chain).filter(|chain| !chain.is_local()) {
             Some(chain) if self.chain != network.target_chain => chain.block_ms / 1_000 + 1,
-            Some(chain) if !chain.has_unique_times() || !network.edition(self.from).rules().checked_pins => {
+            Some(chain) if !chain.has_unique_times() || self.from < network.editions().checked_pins_since() => {
                 chain.block_ms.div_ceil(1_000)
             }
             _ => 0,
@@ -155,7 +132,7 @@ impl Timing<'_> {
         for lag in lags {
             lag.check(network)?;
         }
-        let (key, switch) = match network.later().set_settles_seconds {
+        let (key, switch) = match network.set_settles_seconds() {
             Some(seconds) => ("network.set_settles_seconds", seconds),
             None => ("network.set_settles_blocks", network.set_settles_blocks.saturating_mul(block_ms) / 1_000),
         };

@@ -9,13 +9,13 @@ use std::sync::Arc;
 
 use anyhow::{Context, anyhow, ensure};
 use clap::CommandFactory;
-use ditto_core::config::presets::PRESETS;
+use ditto_core::config::presets::Preset;
 use ditto_network::setup::HONEST_PENALTIES;
 use ditto_network::spec_file::{self, Founding};
 use ditto_network::units::{date, parse_address};
 use ditto_network::{
-    Error, FirstNodes, Kind, Load, NewTarget, add_target, check, govern, operators, pending, preset_of, setup, sources,
-    who_pays_whom,
+    Deployment, Error, FirstNodes, Kind, Load, NewTarget, add_target, check, govern, operators, pending, preset_of,
+    setup, sources, who_pays_whom,
 };
 use serde_json::json;
 
@@ -61,7 +61,7 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
                 .find(|kind| kind.name().eq_ignore_ascii_case(&contract))
                 .with_context(|| format!("name one of {}", names()))?;
             let address = match common.contract_addr {
-                Some(_) => common.inspect(move |_, network| network.address(*kind)).await?,
+                Some(center) => common.read(move |planner| Deployment::find(planner, center)?.address(*kind)).await?,
                 None => common.spec()?.layout().address(*kind),
             };
             common.print(&json!({ "address": address }), &address.to_string());
@@ -203,7 +203,7 @@ async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<String> 
     ensure!(!common.file().exists(), "{path} exists already; name another `--file`");
     let text = common.read(move |planner| {
         // A successor inherits its timing, and takes only values such as the vaults' terms from the preset.
-        let preset = preset.or_else(|| preset_of(planner)).unwrap_or(PRESETS[0]);
+        let preset = preset.or_else(|| preset_of(planner)).unwrap_or(Preset::ETHEREUM);
         let founding = Founding { preset, name, founder, aggregator, bootstrap };
         match succeeds {
             Some(center) => ditto_network::init_successor(planner, &founding, center),

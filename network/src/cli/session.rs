@@ -43,7 +43,7 @@ impl Common {
         let center = self.contract_addr;
         let file = self.file().to_owned();
         move |planner| match center {
-            Some(center) => Deployment::find(planner, center),
+            Some(center) => Deployment::open(planner, center),
             None => Deployment::of(planner, &spec_file::load(&file)?),
         }
     }

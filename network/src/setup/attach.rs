@@ -28,7 +28,7 @@ pub fn staker_pay(planner: &mut Planner, avs: Address, spec: &Stakers, allowance
     govern::approve_payments(setup.planner, setup.layout.contract(Kind::StakerPayments), allowance)
 }
 
-/// Lets a quorum on L1 slash through a MessageHandler, as networks of release `eb6ccadc` do. Unlike a Slasher, it needs
+/// Lets a quorum on L1 slash through a MessageHandler. Unlike a Slasher, it needs
 /// no target chain, and verifies no proof. An existing slasher stays. Returns the source of L1's powers.
 pub fn quorum_slashing(planner: &mut Planner, avs: Address, obls: Address, settle_seconds: u64) -> Result<Address> {
     let chain = planner.target_chain();

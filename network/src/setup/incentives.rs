@@ -9,7 +9,7 @@ use crate::bindings::{
     Rewards, StakerPayments,
 };
 use crate::contracts::{Contract, Kind};
-use crate::error::{Result, require};
+use crate::error::Result;
 use crate::pending;
 use crate::planner::Planner;
 use crate::spec::{Rates, Stakers};
@@ -45,9 +45,6 @@ pub fn rewards(setup: &mut Setup) -> Result<()> {
         let rates = if is_wanted { forfeits } else { Rewards::Rates { performer: 0, ..forfeits } };
         set_rates(planner, rewards, "idle_executors_forfeit", FORFEITS_DEFINITION, rates)?;
     }
-    if is_wanted && setup.spec.network.edition_6_from.is_none() {
-        planner.note("`idle_executors_forfeit` has no effect before `network.edition_6_from`");
-    }
     if planner.read(rewards, Rewards::freeCall {})?.is_zero() {
         planner.note("there is no ether for rewards; run `ditto-network fund rewards AMOUNT`");
     }
@@ -74,11 +71,7 @@ pub fn service_fee(setup: &mut Setup) -> Result<()> {
     let [hook, center, rewards] = [Kind::Hook, Kind::Center, Kind::Rewards].map(|kind| setup.layout.contract(kind));
     let planner = &mut *setup.planner;
     let recipient = rewards.address;
-    let Some(fee) = planner.try_read(hook, DittoHook::serviceFeeCall {})? else {
-        let is_wanted = setup.spec.service_fee_gas.is_some_and(|gas| gas > 0);
-        require!(!is_wanted, "service_fee_gas", "this network's contracts are from an earlier release, and have none");
-        return Ok(());
-    };
+    let fee = planner.read(hook, DittoHook::serviceFeeCall {})?;
     if fee.gas != gas || (gas != 0 && fee.recipient != recipient) {
         let owner = planner.owner(center)?;
         planner.call_as(Some(owner), "set `service_fee_gas`", hook, DittoHook::setServiceFeeCall { recipient, gas })?;
@@ -121,12 +114,6 @@ pub fn challenges(setup: &mut Setup) -> Result<()> {
                 planner.note(format!("`{key}`: {HONEST_PENALTIES}"));
             }
         }
-    }
-    // An earlier release's manager pays the bounty itself.
-    if !planner.read(manager, ChallengeManager::bountyCall {})?.is_zero()
-        && planner.read(manager, ChallengeManager::freeCall {})?.is_zero()
-    {
-        planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
     }
     let owner = planner.owner(obls)?;
     let setter = InternalTaskHandler::setChallengesCall { challenges_: manager.address };

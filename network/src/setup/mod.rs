@@ -4,7 +4,7 @@
 pub mod attach;
 mod base;
 mod deploy;
-pub(crate) mod incentives;
+mod incentives;
 mod prerequisites;
 mod replace;
 mod stake;
@@ -35,7 +35,7 @@ pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()
 
 fn plan_target(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()> {
     // Other keys are validated against the chain and the slot length, so these two come first.
-    spec_file::check_chain(planner, spec)?;
+    spec_file::check_target(planner, spec)?;
     match planner.try_read(spec.layout().contract(Kind::Center), AttestationCenter::slotSecondsCall {})? {
         Some(seconds) => require!(
             spec.network.slot_seconds == u64::from(seconds),

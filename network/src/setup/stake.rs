@@ -8,7 +8,7 @@ use super::deploy::Setup;
 use super::incentives::wad;
 use crate::bindings::{AvsGovernance, InternalTaskHandler, OBLS, Slasher, StakePowers};
 use crate::contracts::{Contract, Kind};
-use crate::error::{Error, Result, require};
+use crate::error::{Result, require};
 use crate::planner::Planner;
 use crate::spec::{Spec, Stake};
 use crate::units::duration;
@@ -81,14 +81,12 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
         )?;
     }
     weights(planner, avs, stake)?;
-    if planner.try_read(avs, AvsGovernance::bountyCall {})?.is_some() {
-        let amount = U96::from(challenges.bounty_wei);
-        planner.set("challenges.bounty_wei", avs, AvsGovernance::setBountyCall { amount })?;
-        if !amount.is_zero()
-            && planner.fork(avs.chain)?.remote().account_field::<U256>("eth_getBalance", avs.address)?.is_zero()
-        {
-            planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
-        }
+    let amount = U96::from(challenges.bounty_wei);
+    planner.set("challenges.bounty_wei", avs, AvsGovernance::setBountyCall { amount })?;
+    if !amount.is_zero()
+        && planner.fork(avs.chain)?.remote().account_field::<U256>("eth_getBalance", avs.address)?.is_zero()
+    {
+        planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
     }
     // First, because a new power source needs notice once sets wait.
     planner.set("stake", obls, OBLS::setPowerSourceCall { powerSource_: powers })?;
@@ -140,9 +138,7 @@ fn register_target(setup: &mut Setup, slasher: Contract, avs: Contract) -> Resul
         );
         return Ok(());
     }
-    let Some(notice) = planner.try_read(slasher, Slasher::noticeCall {})? else {
-        return Err(Error::invalid("targets", "the Slasher is from an earlier release, and cannot add one"));
-    };
+    let notice = planner.read(slasher, Slasher::noticeCall {})?;
     let owner = planner.owner(avs)?;
     planner.call_as(Some(owner), "let the stake secure this chain", slasher, Slasher::addTargetCall { target })?;
     planner.delay_last(notice);

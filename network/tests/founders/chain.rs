@@ -69,6 +69,12 @@ impl Chain {
         self.control("evm_mine", json!([]));
     }
 
+    /// The latest block's Unix time.
+    pub fn time(&self) -> u64 {
+        let mut head: Value = self.request("eth_getBlockByNumber", json!(["latest", false]));
+        serde_json::from_value::<U64>(head["timestamp"].take()).unwrap().to()
+    }
+
     pub fn nonce(&self, address: Address, block: &str) -> u64 {
         self.request::<U64>("eth_getTransactionCount", json!([address, block])).to()
     }
@@ -91,8 +97,12 @@ impl Chain {
 
     pub fn deploy(&self, artifact: impl AsRef<Path>, arguments: &[u8]) -> Address {
         let code: Bytes = serde_json::from_value(read_json(artifact)["bytecode"].take()).unwrap();
-        serde_json::from_value(self.transact(ANYBODY, None, [&code[..], arguments].concat())["contractAddress"].take())
-            .unwrap()
+        self.create(&code, arguments)
+    }
+
+    pub fn create(&self, code: &[u8], arguments: &[u8]) -> Address {
+        let mut receipt = self.transact(ANYBODY, None, [code, arguments].concat());
+        serde_json::from_value(receipt["contractAddress"].take()).unwrap()
     }
 
     fn transact(&self, from: Address, to: Option<Address>, data: Vec<u8>) -> Value {

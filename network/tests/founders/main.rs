@@ -12,3 +12,4 @@ mod replacing;
 mod revision;
 mod safe;
 mod stake;
+mod successor;

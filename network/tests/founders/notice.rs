@@ -4,11 +4,17 @@ use alloy::primitives::Address;
 use ditto_chain::RpcUrl;
 use ditto_chain::bindings::attestation_center::AttestationCenter::{announceCall, announcementCall};
 use ditto_core::config::Layers;
-use ditto_core::onchain_config::Announcement;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_core::onchain_config::{Announcement, NOTICE_SLOTS, earliest_edition_start};
+use ditto_protocol::edition::{EDITION, EditionStarts};
+use ditto_protocol::network::NetworkConfig;
 use serde_json::{Value, json};
 
 use crate::founder::{Founder, REPOSITORY, column};
+use crate::safe::Safe;
+
+const APPLY: &str = "apply --key founder.json --yes";
+/// The slots of a day on Ethereum.
+const DAY: u64 = 7_200;
 
 struct Network {
     founder: Founder,
@@ -21,7 +27,39 @@ struct Network {
 struct Used {
     registry: Address,
     tip: u64,
-    edition: Edition,
+    edition: u32,
+}
+
+/// An edition's line in a network file.
+fn line(edition: u32, from: u64) -> String {
+    format!("{} = {from}\n", EditionStarts::key(edition))
+}
+
+/// The lines of a fork in this slot, for a network that lacks the last two editions.
+fn fork(from: u64) -> String {
+    line(EDITION - 1, from) + &line(EDITION, from)
+}
+
+/// The last edition's line in the file of such a network.
+fn last_line() -> String {
+    line(EDITION - 2, 0)
+}
+
+/// The same line, followed by these.
+fn with_lines(lines: &str) -> String {
+    last_line() + lines
+}
+
+/// A deployed network that lacks the last two editions, as an earlier release founded it. It has no operator set yet, so it
+/// gives no notice.
+fn without_fork() -> Founder {
+    let founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    founder.edit(&fork(0), &fork(DAY));
+    founder.send("apply");
+    founder.edit(&fork(DAY), "");
+    founder.send("apply");
+    founder
 }
 
 impl Network {
@@ -29,6 +67,11 @@ impl Network {
         let founder = Founder::new(1);
         founder.init("ethereum", founder.address);
         founder.send("apply");
+        Self::with_operator(founder)
+    }
+
+    /// Commits the first operator set, from which on the network gives notice.
+    fn with_operator(founder: Founder) -> Self {
         founder.send(&format!("power {}=1", founder.register(1)));
         let center = founder.contract("AttestationCenter");
         Self { text: founder.chain.read(center, announcementCall {}), center, founder }
@@ -59,9 +102,7 @@ impl Network {
     }
 
     fn slot(&self, network: &NetworkConfig) -> u64 {
-        let head: Value = self.founder.chain.request("eth_getBlockByNumber", json!(["latest", false]));
-        let now = u64::from_str_radix(&head["timestamp"].as_str().unwrap()[2..], 16).unwrap();
-        network.schedule().slot_at_ms(now * 1_000).unwrap()
+        network.schedule().slot_at_ms(self.founder.chain.time() * 1_000).unwrap()
     }
 
     fn used(&self) -> Result<Used, String> {
@@ -69,7 +110,7 @@ impl Network {
         let slot = self.slot(&network);
         let registry = serde_json::from_value(config["chains"]["1"]["contracts"]["registry"].clone()).unwrap();
         let edition = network.edition(slot);
-        Ok(Used { registry, tip: network.at(slot).terms(edition).priority_fee_wei, edition })
+        Ok(Used { registry, tip: network.at(slot).terms().priority_fee_wei, edition })
     }
 }
 
@@ -78,11 +119,12 @@ fn a_registry_and_a_fee_wait_seven_days_and_an_edition_stays() {
     let network = Network::found();
     let (chain, before) = (&network.founder.chain, network.used().unwrap());
     let registry = crate::replacing::through_deployer(&network.founder, "WorkflowRegistry", Vec::new());
-    let hostile = network
-        .with_registry(registry)
-        .replace("#: network.edition_4_from = 0\n#: network.edition_5_from = 0\n#: network.edition_6_from = 0\n", "")
-        .replace("#: network.edition_7_from = 0\n", "")
-        + "#: changes.0.priority_fee_wei = 45000000000\n";
+    let without_editions = (4..=EDITION).fold(network.with_registry(registry), |text, edition| {
+        let announced = format!("#: network.{}", line(edition, 0));
+        assert!(text.contains(&announced));
+        text.replace(&announced, "")
+    });
+    let hostile = without_editions + "#: changes.0.priority_fee_wei = 45000000000\n";
     let is_reported = |name: &str| network.founder.pending().contains(&format!("AttestationCenter.{name}"));
 
     // Neither a text that stood briefly, nor one that nodes skip, starts the notice.
@@ -99,7 +141,7 @@ fn a_registry_and_a_fee_wait_seven_days_and_an_edition_stays() {
         network.announce(&format!("{hostile}#: changes.{}.ranks = 2\n", 1_000_000 + days));
     }
     chain.skip_days(1);
-    assert_eq!(network.used().unwrap(), Used { registry, tip: 45_000_000_000, edition: Edition::NEWEST });
+    assert_eq!(network.used().unwrap(), Used { registry, tip: 45_000_000_000, edition: EDITION });
     assert!(!is_reported("registry") && !is_reported("fees"));
 
     network.announce(&hostile.replace("45000000000", "7"));
@@ -203,34 +245,105 @@ fn the_contracts_tests_try_every_power_in_the_manuals_table() {
 }
 
 #[test]
-fn an_edition_is_postponed_and_withdrawn_until_it_is_too_late() {
-    let founder = Founder::new(1);
-    founder.init("ethereum", founder.address);
-    founder.edit("edition_5_from = 0\nedition_6_from = 0\nedition_7_from = 0\n", "");
-    founder.send("apply");
-    founder.send(&format!("power {}=1", founder.register(1)));
-    let center = founder.contract("AttestationCenter");
-    let network = Network { text: String::new(), center, founder };
+fn a_fork_gets_seven_days_of_notice_and_names_its_timer() {
+    let network = Network::with_operator(without_fork());
     let founder = &network.founder;
+    let keys = format!("`network.{}`, `network.{}`", EditionStarts::key(EDITION - 1), EditionStarts::key(EDITION));
+    assert!(founder.run("check").to_string().contains(&format!("must set {keys} to the slot of the hard fork")));
 
-    // A day has 7,200 slots.
-    founder.edit("edition_4_from = 0", "edition_4_from = 0\nedition_5_from = 5000\nedition_6_from = 5000");
-    founder.send("apply");
-    founder.refuses_edit(
-        "edition_5_from = 5000",
-        "edition_5_from = 10000",
-        "needs an `edition_5_from` at or before it",
-    );
-    founder.edit("edition_5_from = 5000\nedition_6_from = 5000", "edition_5_from = 10000");
-    let notes = founder.send("apply")["notes"].to_string();
-    for expected in ["edition 5 moves to", "aggregator of release 1.0.0-rc.1", "edition 6 is withdrawn", "on chain by"]
-    {
-        assert!(notes.contains(expected), "{expected}: {notes}");
+    let slots = network.started().unwrap().1.schedule();
+    let earliest = earliest_edition_start(slots, founder.chain.time()) + NOTICE_SLOTS;
+    for from in [0, earliest - 1] {
+        founder.refuses_edit(&last_line(), &with_lines(&fork(from)), "the fork raises the prices");
     }
+    founder.refuses_edit(&last_line(), &with_lines(&fork(DAY)), &format!("The earliest slot is {earliest},"));
+    founder.edit(&last_line(), &with_lines(&fork(earliest)));
+    let notes = founder.send("apply")["notes"].to_string();
+    let timer = format!("`systemd-run --on-calendar=@{} apt-get install -y FILE`", slots.start_seconds(earliest));
+    assert!(notes.contains(&timer), "{notes}");
+    assert!(!founder.run("check").to_string().contains("hard fork"));
+
+    founder.chain.skip_days(6);
     founder.assert_converged();
+    founder.refuses_edit(&fork(earliest), &fork(earliest - 1), "the fork raises the prices");
+    assert_eq!(network.used().unwrap().edition, EDITION - 2);
+    founder.chain.skip_days(2);
+    let (_, rules) = network.started().unwrap();
+    assert_eq!([earliest - 1, earliest].map(|slot| rules.edition(slot)), [EDITION - 2, EDITION]);
+}
+
+#[test]
+fn a_fork_needs_no_seven_days_on_a_network_without_notice() {
+    let founder = without_fork();
+    founder.refuses_edit(&last_line(), &with_lines(&fork(0)), "slots of notice");
+    founder.edit(&last_line(), &with_lines(&fork(DAY)));
+    assert!(founder.send("apply")["notes"].to_string().contains("systemd-run"));
+}
+
+#[test]
+fn a_safe_cannot_announce_a_fork_after_its_notice_should_have_begun() {
+    let Network { founder, .. } = Network::with_operator(without_fork());
+    let safe = Safe::deploy(&founder.chain);
+    founder.send(&format!("handover --to {} --safe-file accept.json", safe.address));
+    safe.execute(founder.path("accept.json"));
+    founder.edit(&last_line(), &with_lines(&fork(8 * DAY)));
+    founder.run("apply --safe-file fork.json");
+    assert!(!safe.reverts(founder.path("fork.json")));
     founder.chain.skip_days(1);
-    assert_eq!(network.used().unwrap().edition, Edition::Four);
+    assert!(safe.reverts(founder.path("fork.json")));
+}
+
+#[test]
+fn editions_that_this_release_cannot_serve_are_not_announced() {
+    let later = "announce a later one with the release that has its rules";
+    let missing = format!("set `network.{}`", EditionStarts::key(EDITION));
+    let new = Founder::new(1);
+    new.init("ethereum", new.address);
+    new.refuses_edit(&fork(0), &(fork(0) + &line(EDITION + 1, DAY)), later);
+    new.edit(&line(EDITION, 0), "");
+    new.refused(APPLY, &missing);
+
+    let founder = without_fork();
+    founder.refuses_edit(&last_line(), &with_lines(&(fork(DAY) + &line(EDITION + 1, DAY))), later);
+    founder.refuses_edit(&last_line(), &with_lines(&line(EDITION - 1, DAY)), &missing);
+}
+
+#[test]
+fn a_fork_is_postponed_and_withdrawn_until_it_is_too_late() {
+    let network = Network::with_operator(without_fork());
+    let founder = &network.founder;
+    let notes_contain = |expected: &[&str]| {
+        let notes = founder.send("apply")["notes"].to_string();
+        for expected in expected {
+            assert!(notes.contains(expected), "{expected}: {notes}");
+        }
+        founder.assert_converged();
+    };
+    founder.edit(&last_line(), &with_lines(&fork(8 * DAY)));
+    founder.send("apply");
+    founder.edit(&fork(8 * DAY), "");
+    notes_contain(&[&format!("edition {EDITION} is withdrawn"), "stop the timer"]);
+
+    founder.edit(&last_line(), &with_lines(&fork(8 * DAY)));
+    founder.send("apply");
+    let needs_previous = format!("needs an `{}` at or before it", EditionStarts::key(EDITION - 1));
+    founder.refuses_edit(&line(EDITION - 1, 8 * DAY), &line(EDITION - 1, 10 * DAY), &needs_previous);
+    // A later slot needs no new notice.
+    founder.chain.skip_days(7);
+    founder.edit(&fork(8 * DAY), &fork(10 * DAY));
+    let time = network.started().unwrap().1.schedule().start_seconds(10 * DAY);
+    let timer = format!("--on-calendar=@{time} ");
+    notes_contain(&[
+        &format!("edition {EDITION} moves to"),
+        "release 1.0.0-rc.1",
+        "on chain by",
+        "stop the timer",
+        &timer,
+    ]);
+
+    founder.chain.skip_days(2);
+    assert_eq!(network.used().unwrap().edition, EDITION - 2);
     founder.chain.skip_days(1);
-    assert_eq!(network.used().unwrap().edition, Edition::Five);
-    founder.refuses_edit("edition_5_from = 10000", "edition_5_from = 90000", "has begun");
+    assert_eq!(network.used().unwrap().edition, EDITION);
+    founder.refuses_edit(&fork(10 * DAY), &fork(90 * DAY), "has begun");
 }

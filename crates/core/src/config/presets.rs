@@ -57,7 +57,10 @@ const fn preset(chain: &Chain) -> Preset {
 }
 
 impl Preset {
-    /// The presets of all known chains, beginning with the local one.
+    /// The preset of Ethereum.
+    pub const ETHEREUM: Self = preset(&CHAINS[0]);
+
+    /// The presets of all known chains.
     pub fn all() -> impl Iterator<Item = Self> {
         CHAINS.iter().map(preset)
     }
