@@ -217,8 +217,6 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 return Err(Failed::Nothing);
             }
             Outcome::Calls(calls) => calls,
-            // Otherwise these events would hide the later ones.
-            Outcome::NothingToDo if owed.part => Vec::new(),
             other => return Err(outcome_failure(&other)),
         };
         self.require_no_items(&calls)?;

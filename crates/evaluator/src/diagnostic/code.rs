@@ -107,7 +107,7 @@ pub enum Code {
     OperatorReport,
     /// The session's limits on the chain do not allow a call's arguments or amount.
     OutOfLimits,
-    /// A time zone's rules, Pyth's signers or the SDK have changed since the publication. Publish again.
+    /// A time zone's rules or Pyth's signers have changed since the publication. Publish again.
     Outdated,
     /// A run is owed and has not executed in time. The message has the cause, if it is known.
     Overdue,

@@ -2,7 +2,8 @@
 
 use alloy::primitives::Address;
 use ditto_evaluator::{Cursor, Key, Position};
-use ditto_protocol::network::{Edition, EditionStarts, NetworkConfig};
+use ditto_protocol::edition::EditionStarts;
+use ditto_protocol::network::NetworkConfig;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::{Trigger, Workflow};
 use serde_json::{Value, json};
@@ -12,13 +13,13 @@ pub const WORKFLOW: u64 = 7;
 pub const ACCOUNT: Address = Address::repeat_byte(0xac);
 pub const SESSION_KEY: Address = Address::repeat_byte(0x5e);
 
-/// A network with slots of ten seconds, which has had this edition from the start.
-pub fn network(edition: Edition) -> NetworkConfig {
+/// A new network with slots of ten seconds.
+pub fn network() -> NetworkConfig {
     let mut network = serde_json::from_value(json!({
         "name": "test", "target_chain": TARGET, "genesis_seconds": 0, "slot_seconds": 10, "aggregator": Address::ZERO,
     }))
     .unwrap();
-    EditionStarts::from_fn(|announced| (announced <= edition).then_some(0)).configure(&mut network);
+    EditionStarts::since(0).configure(&mut network);
     network
 }
 

@@ -168,7 +168,7 @@ impl Workflow {
 
     /// Whether it may execute in a slot, if it has a limit and is not serial.
     #[must_use]
-    pub fn has_period_until(&self, slot: Slot, attempt_every: u64) -> bool {
+    fn has_period_until(&self, slot: Slot, attempt_every: u64) -> bool {
         slot.wrapping_add(self.id).is_multiple_of(attempt_every)
     }
 

@@ -6,7 +6,6 @@ use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolError;
 use ditto_chain::bindings::EntryPoint::FailedOpWithRevert;
 use ditto_evaluator::{Evaluation, Failure, Refusal};
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
@@ -247,14 +246,13 @@ fn declared_calls_execute_once_for_all_waiting_events() {
     let run = Run { is_declared: true, ..Run::of_calls(payments(0..1)).with_events(3).with_more_events() };
     let built = run.built();
     assert_eq!((built.trailer.cursor, built.task.terms.share), (cursor(BLOCK + 1, 0), Share::Whole));
-    let run = Run { is_declared: true, ..Run::of_calls(payments(0..6)).with_events(3) };
-    assert!(matches!(run.refusal(), Refusal::Policy(Breach::Gas { .. })));
+    let run = Run { is_declared: true, ..Run::of_calls(payments(0..8)).with_events(3) };
+    assert_eq!(run.refusal(), reverts(b"", OPERATION_GAS));
 }
 
 #[test]
-fn in_the_fourth_edition_the_calls_for_all_events_must_fit_one_operation() {
-    let run = Run::of_events(each(payments(0..6))).in_edition(Edition::Four);
-    assert!(matches!(run.refusal(), Refusal::Policy(Breach::Gas { .. })));
-    let built = Run::of_events(each(payments(0..5))).with_more_events().in_edition(Edition::Four).built();
-    assert_eq!((built.trailer.encode(), built.task.terms.share), (cursor(BLOCK, 5).encode(), Share::Part));
+fn with_overlap_the_calls_for_all_events_must_fit_one_operation() {
+    let overlapping = |count| Run::of_events(each(payments(0..count))).with_options(json!({ "overlap": true }));
+    assert_eq!(overlapping(7).built().calls, payments(0..7));
+    assert_eq!(overlapping(8).refusal(), reverts(b"", OPERATION_GAS));
 }

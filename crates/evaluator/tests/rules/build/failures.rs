@@ -8,7 +8,8 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Breach;
 
 use super::ledger::{
-    Behaviour, OPERATION_GAS, POOL, TOKEN, TREASURY, VAULT, call, charge, forbidden, padded, pay, person, send, work,
+    Behaviour, OPERATION_GAS, POOL, TOKEN, TREASURY, VAULT, call, charge, forbidden, oversized, padded, pay, person,
+    send, work,
 };
 use super::run::{Run, assert_skips, at, each, executed, list, part, payments, reverts};
 use crate::fixtures::ACCOUNT;
@@ -135,20 +136,19 @@ fn an_empty_treasury_skips_nobody_and_holds_back_the_next_run() {
 }
 
 #[test]
-fn another_call_is_skipped_only_if_an_item_works_on_all_of_its_contracts() {
+fn another_call_is_skipped_only_if_an_item_works_and_no_other_fails_at_its_contract() {
     let with = |other: Vec<Call>| Run::of_items(vec![vec![work(1), reverting(POOL)], other]).skipping();
     let pool = || call(POOL, 1, Behaviour::Works);
-    for other in [vec![work(1)], vec![pool()], vec![work(1), reverting(POOL)]] {
-        assert_eq!(with(other).refusal(), at("0", reverts(&[0xee; 120], OPERATION_GAS)));
-    }
-    for other in [vec![pool(), work(1)], vec![pool(), call(VAULT, 1, Behaviour::NeedsAccount)]] {
+    assert_eq!(with(vec![work(1), reverting(POOL)]).refusal(), at("0", reverts(&[0xee; 120], OPERATION_GAS)));
+    let needs_account = call(VAULT, 1, Behaviour::NeedsAccount);
+    for other in [vec![work(1)], vec![pool()], vec![pool(), work(1)], vec![pool(), needs_account]] {
         assert_skips(&with(other).built(), &[("0", Failure::Reverted)]);
     }
 }
 
 #[test]
 fn a_forbidden_or_oversized_item_is_skipped_only_if_any_other_works() {
-    for (bad, failure) in [(forbidden(), Failure::NotAllowed), (work(600_000), Failure::TooLarge)] {
+    for (bad, failure) in [(forbidden(), Failure::NotAllowed), (oversized(600_000), Failure::TooLarge)] {
         for (run, prefix) in both(each([bad.clone()])) {
             assert!(
                 matches!(run.skipping().refusal(), Refusal::At { key, .. } if key == Key::new(&format!("{prefix}0")))
@@ -165,8 +165,8 @@ fn the_calls_before_the_items_are_never_skipped_and_prove_nothing() {
     let mut run = Run::of_calls(list(vec![pay(TREASURY, 1)], each(payments(0..1)))).skipping();
     run.ledger.blocked.insert(TREASURY);
     assert!(matches!(run.refusal(), Refusal::At { key, .. } if key.is_opening()));
-    let built = Run::of_calls(list(vec![work(1)], each([reverting(VAULT)]))).skipping().built();
-    assert_eq!((&built.calls[..], part(&built).left), (&[work(1)][..], 1));
+    let run = Run::of_calls(list(vec![work(1)], each([reverting(VAULT)]))).skipping();
+    assert_eq!(run.refusal(), at("0", reverts(&[0xee; 120], OPERATION_GAS)));
 }
 
 #[test]
@@ -191,12 +191,12 @@ fn an_operation_takes_eight_payments_after_two_reverts_and_one_after_three() {
 }
 
 #[test]
-fn the_first_payment_is_skipped_after_four_reverts_unless_the_last_success_followed_four() {
-    for (reverts, follows_reverts, is_skipped) in [(3, false, false), (4, false, true), (4, true, false)] {
+fn the_first_payment_is_skipped_after_four_reverts() {
+    for (reverts, is_skipped) in [(3, false), (4, true)] {
         for (run, prefix) in both(each(payments(0..3))) {
             let mut run = run.skipping();
             run.progress.reverts = reverts;
-            run.progress.follows_reverts = follows_reverts;
+            run.progress.reverted_items = vec![Key::new("0")];
             let built = run.built();
             let key = format!("{prefix}0");
             let skipped = [(key.as_str(), Failure::RevertedOnChain)];

@@ -1,8 +1,7 @@
 //! How a run's parts shrink at high base fees. A transaction with one payment has 1.24 million gas, and each further
 //! payment adds 0.14 million.
 
-use ditto_evaluator::Failure;
-use ditto_protocol::network::Edition;
+use ditto_evaluator::{Failure, read_call_data};
 use serde_json::json;
 
 use super::ledger::person;
@@ -13,7 +12,7 @@ const GWEI: u64 = 1_000_000_000;
 
 fn at_fee(gwei: u64, mut run: Run) -> Run {
     run.ledger.base_fee = (gwei * GWEI).into();
-    run.in_edition(Edition::Six)
+    run
 }
 
 /// Twelve payments, as a list and as events.
@@ -22,13 +21,11 @@ fn jobs(gwei: u64) -> [Run; 2] {
 }
 
 #[test]
-fn at_ordinary_fees_the_operation_and_its_trials_are_those_of_the_fifth_edition() {
+fn at_ordinary_fees_no_smaller_operation_is_tried() {
     for run in [1, 400].into_iter().flat_map(jobs) {
-        let task = run.built().task;
+        assert_eq!(run.built().calls, payments(0..5));
         let dry_runs = run.ledger.dry_runs.take();
-        let fifth = run.in_edition(Edition::Five);
-        assert_eq!(fifth.built().task, task);
-        assert_eq!(fifth.ledger.dry_runs.take(), dry_runs);
+        assert!(dry_runs.iter().all(|op| read_call_data(&op.call_data).unwrap().0.len() >= 5));
     }
 }
 
@@ -37,7 +34,6 @@ fn a_part_fits_one_ether_after_the_base_fee_has_risen_by_a_quarter() {
     for (gwei, count) in [(430, 5), (460, 4), (500, 3), (560, 2), (620, 1)] {
         for run in jobs(gwei) {
             assert_eq!(run.built().calls, payments(0..count), "{gwei} gwei");
-            assert_eq!(run.in_edition(Edition::Five).built().calls, payments(0..5));
         }
     }
 }
@@ -54,8 +50,7 @@ fn one_payment_needs_to_fit_only_at_the_pins_fee_and_otherwise_nothing_shrinks()
 #[test]
 fn the_tip_counts_towards_the_cap() {
     for run in jobs(400) {
-        let mut run = run.with_options(json!({ "tip_wei": 125 * GWEI }));
-        run.ledger.is_crowded = Some(true);
+        let run = run.with_options(json!({ "tip_wei": 125 * GWEI }));
         assert_eq!(run.built().calls, payments(0..3));
     }
 }
@@ -90,8 +85,9 @@ fn calls_that_do_not_shrink_keep_their_operation_and_all_of_its_events() {
         let run = at_fee(620, Run::of_calls(payments(0..5)).with_events(events).skipping());
         let built = run.built();
         assert!(run.tried().len() <= 13, "at most twelve smaller operations are tried");
-        let fifth = run.in_edition(Edition::Five).built();
-        assert_eq!((built.task, built.reads), (fifth.task, fifth.reads));
+        let ordinary = at_fee(1, run).built();
+        assert_eq!(built.task.op.call_data, ordinary.task.op.call_data);
+        assert_eq!((built.task.terms, built.reads), (ordinary.task.terms, ordinary.reads));
     }
 }
 

@@ -3,9 +3,8 @@
 use alloy::primitives::Address;
 use ditto_chain::StoragePrice;
 use ditto_evaluator::Refusal;
-use ditto_protocol::BatchSize;
-use ditto_protocol::network::{Edition, NetworkConfig};
-use ditto_workflow::policy::{Breach, rule_of_paymaster};
+use ditto_protocol::network::NetworkConfig;
+use ditto_workflow::policy::rule_of_paymaster;
 use futures::executor::block_on;
 use serde_json::json;
 
@@ -24,11 +23,10 @@ fn measures_first(run: &Run) -> bool {
 fn the_call_gas_is_the_measured_gas_with_a_margin_and_at_most_max_call_gas() {
     let built = Run::of_calls(vec![work(100_000)]).built();
     assert_eq!((built.call_gas_used, built.task.op.call_gas), (100_000, 135_000));
-    assert_eq!(Run::of_calls(vec![work(552_000)]).built().task.op.call_gas, OPERATION_GAS);
-    assert_eq!(
-        Run::of_calls(vec![work(552_001)]).refusal(),
-        Refusal::Policy(Breach::Gas { gas: 705_000, cap: 700_000 })
-    );
+    for (gas, lacks_margin) in [(552_000, false), (552_001, true)] {
+        let built = Run::of_calls(vec![work(gas)]).built();
+        assert_eq!((built.task.op.call_gas, built.depends_on_gas), (OPERATION_GAS, lacks_margin));
+    }
     assert_eq!(Run::of_calls(vec![work(700_001)]).refusal(), reverts(b"", OPERATION_GAS));
 }
 
@@ -47,10 +45,10 @@ fn calls_must_also_succeed_with_their_final_gas_limit_unless_that_is_known() {
     let mut run = Run::of_calls(vec![call(VAULT, 100_000, Behaviour::NeedsAllGas)]);
     for enough_gas in [None, Some(135_001)] {
         run.ledger.enough_gas = enough_gas;
-        assert_eq!(run.refusal(), reverts(&[0xee; 120], 135_000));
+        assert_eq!(run.built().task.op.call_gas, OPERATION_GAS);
     }
     run.ledger.enough_gas = Some(135_000);
-    assert!(run.is_built());
+    assert_eq!(run.built().task.op.call_gas, 135_000);
 }
 
 #[test]
@@ -65,7 +63,7 @@ fn an_expected_gas_limit_changes_no_result_and_costs_a_dry_run_only_if_it_is_wro
         let run = expecting(Behaviour::Works, Some(gas));
         assert_eq!(run.built().task, plain);
         assert_eq!(run.ledger.dry_runs.borrow().len(), dry_runs, "{gas}");
-        assert_eq!(expecting(Behaviour::NeedsAllGas, Some(gas)).refusal(), reverts(&[0xee; 120], 135_000));
+        assert_eq!(expecting(Behaviour::NeedsAllGas, Some(gas)).built().task.op.call_gas, OPERATION_GAS);
     }
 }
 
@@ -90,7 +88,6 @@ fn a_serial_operations_verification_gas_marks_its_slot_and_pays_for_a_trailer() 
 fn validation_is_measured_first_for_more_than_four_calls_and_skipped_items() {
     assert!(!measures_first(&Run::of_calls(payments(0..4))));
     assert!(measures_first(&Run::of_calls(payments(0..5))));
-    assert!(!measures_first(&Run::of_calls(payments(0..5)).in_edition(Edition::Four)));
     for count in [4, 5] {
         let mut run = Run::of_items(each(payments(0..count))).skipping();
         run.ledger.blocked.insert(person(0));
@@ -120,13 +117,6 @@ fn measured_verification_gas_has_a_margin_and_40_000_more_but_is_at_least_the_te
 }
 
 #[test]
-fn the_fourth_edition_never_measures_validation() {
-    let mut run = Run::of_calls(payments(0..1)).in_edition(Edition::Four);
-    run.ledger.validation_gas = 300_000;
-    assert!(matches!(run.refusal(), Refusal::Validation { .. }));
-}
-
-#[test]
 fn a_refused_operation_is_not_tried_again_without_more_verification_gas() {
     for (calls, is_measured_last) in [(1, true), (5, false)] {
         let mut run = Run::of_calls(payments(0..calls));
@@ -138,82 +128,29 @@ fn a_refused_operation_is_not_tried_again_without_more_verification_gas() {
 }
 
 #[test]
-fn an_operation_whose_payer_cannot_afford_the_fourth_editions_surcharge_runs_without_it() {
-    let mut run = Run::of_calls(payments(0..1)).in_edition(Edition::Four);
-    let built = run.built();
-    assert_ne!(built.certificate.surcharge(1), 0);
-    let most = built.task.op.pre_verification_gas;
-    run.ledger.refusal = Box::new(move |op| (op.pre_verification_gas > most).then(|| failed_op("AA21")));
-    assert_eq!(run.built().certificate.surcharge(1), 0);
+fn an_operation_pays_the_surcharge_of_a_small_batch_and_gets_the_discount_of_a_large_one() {
+    let built = Run::of_calls(payments(0..1)).built();
+    let usual = built.task.op.pre_verification_gas;
+    assert!(built.certificate.price(usual, 1) > usual);
+    assert!(!built.certificate.allows(usual, usual, 1));
+    assert_eq!(built.certificate.discount(24), 47_400);
 }
 
 #[test]
-fn an_operation_that_is_exempt_from_the_surcharge_gets_the_fifth_editions_discount() {
+fn an_operation_whose_payer_cannot_afford_the_surcharge_is_refused() {
     let mut run = Run::of_calls(payments(0..1));
     let most = run.built().task.op.pre_verification_gas;
     run.ledger.refusal = Box::new(move |op| (op.pre_verification_gas > most).then(|| failed_op("AA21")));
-    let certificate = run.built().certificate;
-    assert_eq!((certificate.surcharge(1), certificate.discount(24)), (0, 47_400));
+    assert_eq!(run.refusal(), Refusal::Validation { data: failed_op("AA21") });
 }
 
 #[test]
-fn an_operation_that_would_exceed_a_batch_with_the_fourth_editions_surcharge_runs_without_it() {
-    let mut run = Run::of_calls(payments(0..1)).in_edition(Edition::Four);
-    run.network.batch_gas = NetworkConfig::transaction_gas(&[run.built().task]);
-    assert_eq!(run.built().certificate.surcharge(1), 0);
-}
-
-#[test]
-fn a_workflow_from_before_the_fourth_edition_pays_no_surcharge() {
-    for (published_at, pays) in [(49, false), (50, true)] {
-        let mut run = Run::of_calls(payments(0..1)).in_edition(Edition::Three);
-        run.network.edition_4_from = Some(5);
-        run.workflow.published_at = published_at;
-        assert_eq!(run.built().certificate.surcharge(1) > 0, pays);
-    }
-}
-
-/// The sixth edition begins at second 50.
-fn published_at(second: u64) -> Run {
-    let mut run = Run::of_calls(payments(0..1));
-    run.network.edition_6_from = Some(5);
-    run.workflow.published_at = second;
-    run
-}
-
-#[test]
-fn only_a_publication_of_the_sixth_edition_has_to_pay_the_surcharge_in_every_batch() {
-    for (second, is_binding) in [(49, false), (50, true)] {
-        let built = published_at(second).built();
-        let usual = built.task.op.pre_verification_gas;
-        let lone = BatchSize { tasks: 1, is_only_batch: true };
-        assert_eq!(built.certificate.allows(usual, usual, lone), !is_binding);
-        assert_eq!(built.certificate.price(usual, BatchSize { is_only_batch: false, ..lone }) > usual, is_binding);
-    }
-}
-
-#[test]
-fn a_small_deposit_waives_the_surcharge_only_for_earlier_publications() {
-    let [earlier, later] = [49, 50].map(published_at).map(|mut run| {
-        let most = run.built().task.op.pre_verification_gas;
-        run.ledger.refusal = Box::new(move |op| (op.pre_verification_gas > most).then(|| failed_op("AA21")));
-        run
-    });
-    assert_eq!(earlier.built().certificate.surcharge(1), 0);
-    assert_eq!(later.refusal(), Refusal::Validation { data: failed_op("AA21") });
-}
-
-#[test]
-fn a_binding_surcharge_has_to_fit_the_transaction() {
-    let [earlier, later] = [49, 50].map(published_at).map(|run| {
-        // With their margin, the calls leave 100,000 gas of a transaction.
-        let mut run = Run { code: Run::of_calls(vec![work(11_850_000)]).code, ..run };
-        run.ledger.policy.maxCallGas = u128::MAX;
-        run.network.batch_gas = NetworkConfig::TRANSACTION_GAS;
-        run
-    });
-    assert_eq!(earlier.built().certificate.surcharge(1), 0);
-    assert!(matches!(later.refusal(), Refusal::Transaction { .. }));
+fn the_surcharge_has_to_fit_the_transaction() {
+    // With their margin, the calls leave 100,000 gas of a transaction.
+    let mut run = Run::of_calls(vec![work(11_850_000)]);
+    run.ledger.policy.maxCallGas = u128::MAX;
+    run.network.batch_gas = NetworkConfig::TRANSACTION_GAS;
+    assert!(matches!(run.refusal(), Refusal::Transaction { .. }));
 }
 
 #[test]
@@ -230,7 +167,7 @@ fn an_endpoints_failure_is_no_refusal() {
 fn authors_learn_how_many_atomic_calls_would_fit() {
     let mut run = Run::of_calls(Vec::new());
     let fitting = |run: &Run, count| run.with_evaluator(|evaluator| block_on(evaluator.fitting(&payments(0..count))));
-    assert_eq!([0, 1, 5, 6, 20].map(|count| fitting(&run, count).unwrap()), [0, 1, 5, 5, 5]);
+    assert_eq!([0, 1, 7, 8, 20].map(|count| fitting(&run, count).unwrap()), [0, 1, 7, 7, 7]);
     run.ledger.answers_dry_runs = false;
     assert!(fitting(&run, 2).is_err());
 }

@@ -1,16 +1,10 @@
-//! From the sixth edition on, failing items and events neither stop nor suspend a workflow that skips.
+//! Failing items and events neither stop nor suspend a workflow that skips.
 
 use ditto_evaluator::{Failure, Narrowing, Refusal};
-use ditto_protocol::network::Edition;
 use ditto_sandbox_api::Call;
 
-use super::ledger::{Behaviour, POOL, VAULT, call, work};
-use super::run::{BLOCK, Run, assert_skips, each, list, part};
-use crate::fixtures::cursor;
-
-fn sixth(run: Run) -> Run {
-    run.skipping().in_edition(Edition::Six)
-}
+use super::ledger::{Behaviour, POOL, VAULT, call, oversized, work};
+use super::run::{Run, assert_skips, each, list, part};
 
 /// Lapsed customers, and then solvent ones.
 fn customers(lapsed: usize, solvent: usize) -> Vec<Vec<Call>> {
@@ -32,7 +26,9 @@ fn play(run: &mut Run, bad: &[Call]) -> Totals {
         if !run.is_built() {
             continue;
         }
-        if run.built().calls.iter().any(|call| bad.contains(call)) {
+        let tried = run.built();
+        if tried.calls.iter().any(|call| bad.contains(call)) {
+            run.progress.reverted_items = tried.trailer.part.map(|part| part.executed).unwrap_or_default();
             totals.reverts += 1;
             run.progress.reverts += 1;
             assert!(run.progress.reverts < 5, "it is suspended");
@@ -54,8 +50,6 @@ fn lapsed_customers_are_skipped_across_pages_and_if_each_trial_ends_after_five()
     for most_outcomes in [usize::MAX, 5] {
         let mut run = Run { page: Some(100), ..Run::of_items(customers(256, 4)).skipping() };
         run.ledger.most_outcomes = most_outcomes;
-        assert!(!run.is_built());
-        let mut run = sixth(run);
         let totals = play(&mut run, &[]);
         assert_eq!((totals.calls, run.skipped.len()), (4, 256));
         assert!(totals.operations <= 5, "{totals:?}");
@@ -64,40 +58,32 @@ fn lapsed_customers_are_skipped_across_pages_and_if_each_trial_ends_after_five()
 
 #[test]
 fn more_failing_events_than_one_search_passes_are_skipped() {
-    let run = Run::of_events(customers(40, 3)).skipping();
-    assert!(!run.is_built());
-    let mut run = sixth(run);
+    let mut run = Run::of_events(customers(40, 3)).skipping();
     assert_eq!((play(&mut run, &[]).calls, run.skipped.len()), (3, 40));
 }
 
 #[test]
 fn a_paused_contract_skips_nobody() {
-    for run in [Run { page: Some(100), ..Run::of_items(customers(256, 0)) }, Run::of_events(customers(40, 0))] {
-        assert!(matches!(sixth(run).refusal().cause(), Refusal::Reverts { .. }));
+    for run in [
+        Run { page: Some(100), ..Run::of_items(customers(256, 0)) },
+        Run::of_events(customers(40, 0)),
+        Run::of_calls(list(vec![work(1)], customers(100, 0))),
+    ] {
+        assert!(matches!(run.skipping().refusal().cause(), Refusal::Reverts { .. }));
     }
-    let built = sixth(Run::of_calls(list(vec![work(1)], customers(100, 0)))).built();
-    assert_skips(&built, &[]);
 }
 
 #[test]
 fn a_customer_with_a_contract_of_its_own_is_skipped() {
-    let built = sixth(Run::of_items(each([call(POOL, 1, Behaviour::Reverts), work(1)]))).built();
+    let built = Run::of_items(each([call(POOL, 1, Behaviour::Reverts), work(1)])).skipping().built();
     assert_skips(&built, &[("0", Failure::Reverted)]);
 }
 
 #[test]
 fn an_oversized_item_is_not_its_own_proof() {
-    let mut run = sixth(Run::of_items(each([work(600_000), work(600_000)])));
+    let mut run = Run::of_items(each([oversized(600_000), oversized(600_000)])).skipping();
     run.ledger.most_outcomes = 1;
     assert!(!run.is_built());
-}
-
-#[test]
-fn the_failing_rest_of_a_list_is_skipped_once_it_holds_up_later_events() {
-    let mut run = sixth(Run::of_items(customers(1, 0))).with_events(2);
-    run.progress.listed_until = cursor(BLOCK, 2);
-    assert!(!run.is_built());
-    assert_skips(&run.with_more_events().built(), &[("0", Failure::Reverted)]);
 }
 
 #[test]
@@ -106,7 +92,7 @@ fn each_customer_who_fails_only_on_the_chain_costs_four_reverts() {
         let calls = each((0..40).map(work));
         let bad = Vec::from_iter(positions.iter().copied().map(work));
         for run in [Run::of_items(calls.clone()), Run::of_events(calls)] {
-            let totals = play(&mut sixth(run), &bad);
+            let totals = play(&mut run.skipping(), &bad);
             assert_eq!((totals.calls, totals.reverts), (40 - bad.len(), 4 * bad.len()), "{positions:?}");
         }
     }
@@ -114,7 +100,7 @@ fn each_customer_who_fails_only_on_the_chain_costs_four_reverts() {
 
 #[test]
 fn operations_grow_again_once_all_suspects_have_executed() {
-    let mut run = sixth(Run::of_items(customers(0, 20)));
+    let mut run = Run::of_items(customers(0, 20)).skipping();
     run.progress.reverts = 3;
     assert_eq!(part(&run.step()).narrowing, Some(Narrowing { reverts: 3, within: 7 }));
     run.progress.reverts = 0;
@@ -122,10 +108,8 @@ fn operations_grow_again_once_all_suspects_have_executed() {
 }
 
 #[test]
-fn the_fifth_edition_and_runs_that_do_not_skip_record_no_search() {
-    let items = || Run::of_items(customers(0, 20));
-    for mut run in [items().skipping(), items().in_edition(Edition::Six)] {
-        run.progress.reverts = 2;
-        assert_eq!(part(&run.built()).narrowing, None);
-    }
+fn a_run_that_does_not_skip_records_no_search() {
+    let mut run = Run::of_items(customers(0, 20));
+    run.progress.reverts = 2;
+    assert_eq!(part(&run.built()).narrowing, None);
 }

@@ -6,7 +6,7 @@ use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Breach;
 
-use super::ledger::{Behaviour, VAULT, call, failed_op, forbidden, padded, pay, person, redeem, work};
+use super::ledger::{Behaviour, VAULT, call, failed_op, forbidden, oversized, padded, pay, person, redeem, work};
 use super::run::{Run, assert_skips, at, each, executed, list, part, payments};
 
 fn taken(items: Vec<Vec<Call>>) -> String {
@@ -39,9 +39,10 @@ fn items_are_taken_while_their_gas_and_2_000_for_each_call_fit_with_the_margin()
 }
 
 #[test]
-fn a_first_item_is_taken_if_its_own_gas_fits_with_the_margin() {
+fn a_first_item_is_taken_if_its_own_gas_fits_with_the_margin_or_it_works_with_all_gas() {
     assert_eq!(taken(each([work(552_000), work(1)])), "0");
-    let too_large = Run::of_items(each([work(552_001), work(1)]));
+    assert_eq!(taken(each([work(552_001), work(1)])), "0");
+    let too_large = Run::of_items(each([oversized(552_001), work(1)]));
     assert!(matches!(too_large.refusal().cause(), Refusal::Policy(Breach::Gas { cap: 700_000, .. })));
     let built = too_large.skipping().built();
     assert_eq!(executed(&built), "1");

@@ -79,9 +79,8 @@ pub struct Ledger {
     pub policy: Policy,
     pub limits: Limits,
     pub storage: StoragePrice,
-    /// The pin's base fee, and whether it is crowded; `None` if its header cannot be read.
+    /// The pin's base fee.
     pub base_fee: u128,
-    pub is_crowded: Option<bool>,
     /// The gas of the account's own code, which `ItemMeter` does not measure.
     pub account_gas: u64,
     /// The least verification gas of an operation.
@@ -131,6 +130,11 @@ pub fn call(to: Address, gas: u64, behaviour: Behaviour) -> Call {
 
 pub fn work(gas: u64) -> Call {
     call(VAULT, gas, Behaviour::Works)
+}
+
+/// A call that leaves no room for the margin, and cannot get all gas instead, because it reverts on the real account.
+pub fn oversized(gas: u64) -> Call {
+    call(VAULT, gas, Behaviour::RevertsOnAccount)
 }
 
 /// The same call with this many bytes of data.
@@ -185,7 +189,6 @@ impl Default for Ledger {
             limits: Limits { rules: Vec::new(), budgets: Vec::new() },
             storage: StoragePrice::CHEAP,
             base_fee: BASE_FEE,
-            is_crowded: Some(false),
             account_gas: 0,
             validation_gas: 50_000,
             refusal: Box::new(|_| None),
@@ -332,10 +335,6 @@ impl Simulator for Ledger {
 
     async fn storage_price(&self) -> Result<StoragePrice, RpcError> {
         Ok(self.storage)
-    }
-
-    async fn is_crowded(&self) -> Result<bool, RpcError> {
-        self.is_crowded.ok_or(RpcError::Late { chain: 1 })
     }
 
     async fn meter(&self, _: Address, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError> {

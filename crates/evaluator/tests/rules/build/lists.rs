@@ -1,7 +1,6 @@
 //! Lists: each item executes at most once in a run.
 
 use ditto_evaluator::{Item, Key, List, Refusal};
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
@@ -34,10 +33,8 @@ fn the_items_that_the_sdk_has_left_out_stay_open() {
 
 #[test]
 fn a_list_needs_a_run_that_can_have_several_operations() {
-    let run = || Run::of_items(each(payments(0..1)));
-    for run in [run().in_edition(Edition::Four), run().with_options(json!({ "overlap": true }))] {
-        assert_eq!(run.refusal(), Refusal::ItemsUnknown);
-    }
+    let run = Run::of_items(each(payments(0..1))).with_options(json!({ "overlap": true }));
+    assert_eq!(run.refusal(), Refusal::ItemsUnknown);
 }
 
 #[test]

@@ -3,7 +3,6 @@
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolValue;
 use ditto_evaluator::{Evaluation, Owed, Part, Refusal, read_call_data, without_script};
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_sandbox_api::outcome::Outcome;
 use serde_json::json;
@@ -90,26 +89,21 @@ fn every_operation_that_follows_a_part_keeps_the_runs_totals() {
 
 #[test]
 fn a_script_with_nothing_to_do_consumes_its_events_only_if_more_wait() {
-    for edition in [Edition::Four, Edition::Five] {
-        let idle = || Run::of_outcome(Outcome::NothingToDo).in_edition(edition);
-        assert!(idle().has_nothing_to_do() && idle().with_events(2).has_nothing_to_do());
-        let built = idle().with_events(2).with_more_events().built();
-        assert_eq!((built.trailer.cursor, built.task.terms.share), (cursor(BLOCK, 2), Share::Idle));
-        assert!(built.trailer.part.is_none_or(|part| !part.is_counted));
-    }
+    let idle = || Run::of_outcome(Outcome::NothingToDo);
+    assert!(idle().has_nothing_to_do() && idle().with_events(2).has_nothing_to_do());
+    let built = idle().with_events(2).with_more_events().built();
+    assert_eq!((built.trailer.cursor, built.task.terms.share), (cursor(BLOCK, 2), Share::Idle));
+    assert!(built.trailer.part.is_none_or(|part| !part.is_counted));
 }
 
 #[test]
-fn discard_consumes_the_events_from_the_third_edition_on() {
-    let discarding = |edition| Run::of_calls(Vec::new()).in_edition(edition);
-    for edition in [Edition::Four, Edition::Five] {
-        assert!(discarding(edition).has_nothing_to_do());
-        let built = discarding(edition).with_events(2).built();
-        let trailer = cursor(BLOCK + 1, 0).encode();
-        assert_eq!(read_call_data(&built.task.op.call_data), Some((Vec::new(), &trailer[..])));
-        assert_eq!((built.task.terms.share, built.reads[31]), (Share::Discarded, 1));
-    }
-    assert_eq!(discarding(Edition::Two).with_events(2).refusal(), Refusal::DiscardUnknown);
+fn discard_consumes_the_events() {
+    let discarding = || Run::of_calls(Vec::new());
+    assert!(discarding().has_nothing_to_do());
+    let built = discarding().with_events(2).built();
+    let trailer = cursor(BLOCK + 1, 0).encode();
+    assert_eq!(read_call_data(&built.task.op.call_data), Some((Vec::new(), &trailer[..])));
+    assert_eq!((built.task.terms.share, built.reads[31]), (Share::Discarded, 1));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use ditto_evaluator::{
     Built, Evaluation, Evaluator, Failure, Item, Key, List, Owed, Part, Pricing, Progress, Ran, Refusal, Script,
 };
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, Event};
@@ -124,11 +124,11 @@ pub fn assert_skips(built: &Built, expected: &[(&str, Failure)]) {
 }
 
 impl Run {
-    /// A run in the fifth edition, without options and events. The account has 1,000 tokens.
+    /// A run without options and events. The account has 1,000 tokens.
     pub fn of_script(code: impl Fn(Range<u64>) -> Outcome + 'static) -> Self {
         Self {
             ledger: Ledger { balances: [(ACCOUNT, 1_000)].into(), ..Ledger::default() },
-            network: network(Edition::Five),
+            network: network(),
             workflow: workflow(&[], &json!({})),
             is_declared: false,
             owed: Owed::default(),
@@ -186,10 +186,6 @@ impl Run {
     pub fn with_balances(mut self, balances: &[(Address, u64)]) -> Self {
         self.ledger.balances = balances.iter().copied().collect();
         self
-    }
-
-    pub fn in_edition(self, edition: Edition) -> Self {
-        Self { network: network(edition), ..self }
     }
 
     /// Lets it follow a first operation in slot 3, which counted and left work.
@@ -271,10 +267,9 @@ impl Run {
     }
 
     pub fn with_evaluator<T>(&self, ask: impl FnOnce(&Evaluator<'_, Ledger, Self>) -> T) -> T {
-        let edition = self.network.edition(SLOT);
-        let progress = edition.rules().parts && self.workflow.is_serial(edition);
+        let progress = self.workflow.is_serial();
         let owed = Owed { progress: progress.then(|| Arc::new(self.progress.clone())), ..self.owed.clone() };
-        let terms = self.network.terms(edition);
+        let terms = self.network.terms();
         ask(&Evaluator {
             chain: &self.ledger,
             script: self,
@@ -289,7 +284,6 @@ impl Run {
             },
             pricing: Pricing {
                 slot: self.slot,
-                edition,
                 terms,
                 timestamp: TIMESTAMP,
                 base_fee: self.ledger.base_fee,

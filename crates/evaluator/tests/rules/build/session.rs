@@ -3,7 +3,6 @@
 use alloy::primitives::aliases::U48;
 use alloy::primitives::{Address, U256};
 use ditto_evaluator::Refusal;
-use ditto_protocol::network::Edition;
 use ditto_protocol::userop::kernel_key;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::{Breach, Rule, account, rule_of_paymaster};
@@ -77,7 +76,6 @@ fn no_rule_allows_a_call_that_could_change_who_controls_the_account() {
 fn only_the_last_call_may_save_state() {
     let run = Run::of_calls(vec![save_state(), work(1)]);
     assert!(matches!(run.refusal(), Refusal::SavesState(_)));
-    assert!(run.in_edition(Edition::Two).is_built());
 }
 
 #[test]
@@ -102,15 +100,10 @@ fn an_operation_has_at_most_65_536_bytes_of_call_data() {
 }
 
 #[test]
-fn a_kernel_account_needs_the_third_edition_and_an_empty_batch_in_place_of_no_calls() {
+fn a_kernel_account_needs_an_empty_batch_in_place_of_no_calls() {
     let mut run = Run::of_calls(Vec::new());
     run.owed.rearms = true;
     assert!(run.built().task.op.call_data.is_empty());
     run.ledger.standing.nonce = (kernel_key(MODULE, 7) << 64) + U256::ONE;
     assert_eq!(run.built().task.op.call_data, account::empty_batch());
-
-    let mut second = payment().in_edition(Edition::Two);
-    assert!(second.is_built());
-    second.ledger.standing = run.ledger.standing;
-    assert_eq!(second.refusal(), Refusal::KernelUnknown);
 }

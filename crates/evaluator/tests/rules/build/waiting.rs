@@ -1,19 +1,14 @@
-//! From the seventh edition on, a list skips an item only on evidence against it, and pays nothing while it waits.
+//! A list skips an item only on evidence against it, and pays nothing while it waits.
 
 use std::ops::Range;
 
 use ditto_evaluator::{Failure, Item, Key, List, Refusal};
-use ditto_protocol::network::Edition;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, Event};
 
 use super::ledger::{Behaviour, POOL, VAULT, call, redeem, work};
 use super::run::{BLOCK, Run, assert_skips, each, executed, list, part};
 use crate::fixtures::{TARGET, cursor};
-
-fn seventh(run: Run) -> Run {
-    run.skipping().in_edition(Edition::Seven)
-}
 
 fn paused() -> Call {
     call(VAULT, 1, Behaviour::Reverts)
@@ -45,35 +40,33 @@ fn orders(calls: Vec<Call>) -> Run {
 
 #[test]
 fn an_item_at_another_contract_is_no_witness() {
-    let run = Run::of_items(each([paused(), paused(), elsewhere()])).skipping().in_edition(Edition::Six);
-    assert_eq!(part(&run.built()).skipped.len(), 2);
-    assert_waits_at(&seventh(run), "0");
+    let run = Run::of_items(each([paused(), paused(), elsewhere()])).skipping();
+    assert_waits_at(&run, "0");
 }
 
 #[test]
 fn any_item_is_a_witness_if_no_other_calls_the_contract() {
-    let built = seventh(Run::of_items(each([paused(), elsewhere()]))).built();
+    let built = Run::of_items(each([paused(), elsewhere()])).skipping().built();
     assert_skips(&built, &[("0", Failure::Reverted)]);
     let mut items = vec![paused()];
     items.extend(vec![elsewhere(); 30]);
     items.push(paused());
-    assert_waits_at(&Run { page: Some(10), ..seventh(Run::of_items(each(items))) }, "0");
+    assert_waits_at(&Run { page: Some(10), ..Run::of_items(each(items)).skipping() }, "0");
 }
 
 #[test]
 fn the_witness_may_be_on_a_later_page() {
     let items = [vec![paused(); 25], vec![elsewhere(); 10], vec![work(1)]].concat();
-    let mut run = Run { page: Some(10), ..seventh(Run::of_items(each(items))) };
+    let mut run = Run { page: Some(10), ..Run::of_items(each(items)).skipping() };
     run.finish();
     assert_eq!(run.skipped.len(), 25);
 }
 
 #[test]
 fn later_events_prove_a_failure_only_if_one_of_them_works() {
-    let run = orders(vec![paused(); 1_200]).skipping().in_edition(Edition::Six);
-    assert_eq!(part(&run.built()).skipped.len(), 2);
-    assert_waits_at(&seventh(run), "0");
-    let run = seventh(orders([vec![paused(); 1_200], vec![work(1)]].concat()));
+    let run = orders(vec![paused(); 1_200]).skipping();
+    assert_waits_at(&run, "0");
+    let run = orders([vec![paused(); 1_200], vec![work(1)]].concat()).skipping();
     assert_skips(&run.built(), &[("0", Failure::Reverted), ("1", Failure::Reverted)]);
 }
 
@@ -81,15 +74,14 @@ fn later_events_prove_a_failure_only_if_one_of_them_works() {
 fn the_shared_calls_do_not_execute_before_an_item_that_waits() {
     for skips in [false, true] {
         let run = Run::of_calls(list(vec![redeem()], each([paused(), paused()])));
-        let run = if skips { run.skipping() } else { run }.in_edition(Edition::Six);
-        assert_eq!(run.built().calls, [redeem()]);
-        assert_waits_at(&run.in_edition(Edition::Seven), "0");
+        let run = if skips { run.skipping() } else { run };
+        assert_waits_at(&run, "0");
     }
 }
 
 #[test]
 fn only_a_complete_search_ends_a_run_for_the_next_one() {
-    let mut run = seventh(Run::of_items(each(vec![paused(); 10]))).begun();
+    let mut run = Run::of_items(each(vec![paused(); 10])).skipping().begun();
     run.progress.has_successor = true;
     assert!(run.built().calls.is_empty() && !run.built().task.terms.share.leaves_events());
     run.ledger.most_outcomes = 3;
@@ -98,7 +90,7 @@ fn only_a_complete_search_ends_a_run_for_the_next_one() {
 
 #[test]
 fn reverts_on_the_chain_skip_only_the_item_that_caused_them() {
-    let mut run = seventh(Run::of_items(each([work(1), work(2)])));
+    let mut run = Run::of_items(each([work(1), work(2)])).skipping();
     run.progress.reverts = 4;
     run.progress.reverted_items = vec![Key::new("0")];
     assert_skips(&run.built(), &[("0", Failure::RevertedOnChain)]);

@@ -1,8 +1,8 @@
 //! The slots in which a run is attempted.
 
-use ditto_evaluator::{NotDue, is_attempt, is_attempt_after, is_continued, is_prompt_retry, last_chance};
+use ditto_evaluator::{NotDue, is_attempt, is_attempt_after, is_continued, last_chance};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Share;
 use serde_json::json;
 
@@ -16,35 +16,18 @@ fn first_chance(scenario: &Scenario, slot: Slot) -> Slot {
 }
 
 #[test]
-fn the_second_editions_attempts_back_off_and_never_end() {
-    let attempts = (7..2_000).filter(|slot| is_attempt(Edition::Two, 1, 7, *slot, 5));
-    let behind: Vec<Slot> = attempts.map(|slot| slot - 7).collect();
-    assert_eq!(behind, [0, 5, 10, 20, 40, 80, 160, 320, 640, 960, 1_280, 1_600, 1_920]);
-    assert!(!is_attempt(Edition::Two, 1, 8, 7, 5));
-}
-
-#[test]
 fn staggered_retries_spread_a_burst_evenly_and_never_overlap() {
-    for (edition, longest) in [(Edition::Four, 320), (Edition::Five, 20)] {
-        let attempted = |behind: u64| (0..640).filter(|id| is_attempt(edition, *id, 7, 7 + behind, 5)).count() as u64;
-        let late = 640 / longest;
-        assert_eq!([0, 1, 4, 5, 6, 320, 321, 9_999].map(attempted), [640, 0, 0, 128, 128, 128, late, late]);
-        for id in 0..20 {
-            let slots: Vec<Slot> = (0..1_000).filter(|slot| is_attempt(edition, id, 7, *slot, 5)).collect();
-            assert!(slots.windows(2).all(|pair| (5..=longest).contains(&(pair[1] - pair[0]))), "{slots:?}");
-        }
+    let attempted = |behind: u64| (0..640).filter(|id| is_attempt(*id, 7, 7 + behind, 5)).count();
+    assert_eq!([0, 1, 4, 5, 6, 320, 321, 9_999].map(attempted), [640, 0, 0, 128, 128, 128, 32, 32]);
+    for id in 0..20 {
+        let slots: Vec<Slot> = (0..1_000).filter(|slot| is_attempt(id, 7, *slot, 5)).collect();
+        assert_eq!(slots[0], 7);
+        assert!(slots.windows(2).all(|pair| (5..=20).contains(&(pair[1] - pair[0]))), "{slots:?}");
     }
 }
 
 #[test]
-fn only_the_fifth_edition_retries_within_the_first_period() {
-    let slots = |edition| (0..20).filter(|slot| is_prompt_retry(edition, 7, *slot, 5)).collect::<Vec<_>>();
-    assert_eq!(slots(Edition::Five), [8, 9, 10, 11]);
-    assert!(slots(Edition::Four).is_empty());
-}
-
-#[test]
-fn the_seventh_edition_attempts_every_slot_except_between_a_result_and_the_next_regular_attempt() {
+fn every_slot_is_an_attempt_except_between_a_result_and_the_next_regular_attempt() {
     let skipped = |result| (0..20).filter(|slot| !is_attempt_after(result, 0, 2, *slot, 5)).collect::<Vec<_>>();
     assert_eq!([None, Some(1)].map(skipped), [[0, 1], [0, 1]]);
     assert_eq!(skipped(Some(2)), [0, 1, 3, 4, 5, 6]);
@@ -52,7 +35,7 @@ fn the_seventh_edition_attempts_every_slot_except_between_a_result_and_the_next_
 }
 
 #[test]
-fn a_run_that_always_reverts_does_so_no_more_often_in_the_seventh_edition() {
+fn a_run_that_always_reverts_does_so_only_in_its_regular_attempts() {
     for workflow in 0..20 {
         let mut results = Vec::new();
         for slot in 7..1_000 {
@@ -60,22 +43,24 @@ fn a_run_that_always_reverts_does_so_no_more_often_in_the_seventh_edition() {
                 results.push(slot);
             }
         }
-        let regular: Vec<Slot> = (7..1_000).filter(|slot| is_attempt(Edition::Six, workflow, 7, *slot, 5)).collect();
+        let regular: Vec<Slot> = (7..1_000).filter(|slot| is_attempt(workflow, 7, *slot, 5)).collect();
         assert_eq!(results, regular);
     }
 }
 
 #[test]
 fn an_unfinished_run_is_attempted_in_each_slot_of_two_periods_and_then_as_a_due_time() {
-    let network = network(Edition::Five);
-    let slots: Vec<Slot> = (90..125).filter(|slot| is_continued(&network, WORKFLOW, 100, None, *slot)).collect();
-    assert_eq!(slots, [101, 102, 103, 104, 105, 106, 107, 108, 109, 110, 113, 118, 123]);
+    let network = network();
+    let is_attempted = |result, slot| is_continued(&network, WORKFLOW, 100, result, slot);
+    let after_results: Vec<Slot> = (90..125).filter(|slot| is_attempted(Some(slot - 1), *slot)).collect();
+    assert_eq!(after_results, [101, 102, 103, 104, 105, 106, 107, 108, 109, 110, 113, 118, 123]);
+    assert!((90..125).filter(|slot| is_attempted(None, *slot)).eq(101..125));
 }
 
 #[test]
 fn an_unfinished_run_has_late_hours_and_the_longer_of_two_periods_and_five_minutes() {
     for (slot_seconds, late_hours, expected) in [(10, 0, 130), (60, 0, 110), (10, 2, 850)] {
-        let network = NetworkConfig { slot_seconds, ..network(Edition::Five) };
+        let network = NetworkConfig { slot_seconds, ..network() };
         assert_eq!(last_chance(&network, &workflow(&[], &json!({ "late_hours": late_hours })), 100), expected);
     }
 }
@@ -97,13 +82,10 @@ fn every_slot_is_an_attempt_with_a_condition_or_finality_seconds() {
 
 #[test]
 fn other_attempts_count_from_the_latest_of_the_event_the_last_success_and_the_intervals_end() {
-    for (edition, triggers, block, expected) in [
-        (Edition::Five, vec![orders()], 1_150, 115),
-        (Edition::Five, vec![orders()], 1_060, 111),
-        (Edition::Five, vec![orders(), interval(100)], 1_150, 120),
-        (Edition::Four, vec![orders(), interval(100)], 1_150, 115),
-    ] {
-        let mut scenario = Scenario::of(&triggers).in_edition(edition);
+    for (triggers, block, expected) in
+        [(vec![orders()], 1_150, 115), (vec![orders()], 1_060, 111), (vec![orders(), interval(100)], 1_150, 120)]
+    {
+        let mut scenario = Scenario::of(&triggers);
         scenario.succeed_with_cursor(110, Share::Whole, cursor(1_051, 0));
         scenario.emit(block, 1);
         assert_eq!(first_chance(&scenario, 130), expected);

@@ -3,7 +3,6 @@
 use alloy::primitives::U256;
 use ditto_evaluator::{Cursor, Failure, Key, NotDue, Part, Position, Skipped, Spent, Stop};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use ditto_workflow::registry::Trigger;
 use futures::executor::block_on;
@@ -144,13 +143,14 @@ fn a_run_with_events_and_no_schedule_continues_until_they_expire() {
 }
 
 #[test]
-fn only_a_run_without_schedule_and_conditions_waits_for_its_attempts() {
-    for (triggers, is_due) in
-        [(vec![orders()], false), (vec![orders(), every(100)], true), (vec![orders(), price_below(2)], true)]
-    {
+fn a_run_waits_for_its_attempts_unless_it_has_conditions_and_no_schedule() {
+    for (triggers, expected, could_act) in [
+        (vec![orders()], not_due(NotDue::BetweenAttempts), Some(202)),
+        (vec![orders(), every(100)], not_due(NotDue::BetweenAttempts), Some(200)),
+        (vec![orders(), price_below(2)], Ok(200), None),
+    ] {
         let scenario = Scenario { is_attempted: false, ..events(&triggers, json!({})) };
-        assert_eq!(scenario.due(220), if is_due { Ok(200) } else { not_due(NotDue::BetweenAttempts) });
-        assert_eq!(scenario.could_act.get(), (!is_due).then_some(202));
+        assert_eq!((scenario.due(220), scenario.could_act.get()), (expected, could_act));
     }
 }
 
@@ -271,11 +271,9 @@ fn a_run_continues_across_an_accounts_move_if_the_old_module_logged_its_trailer(
 
 #[test]
 fn a_backlog_that_recorded_no_part_is_no_unfinished_run() {
-    let mut before_edition = Scenario::of(&[every(100)]).in_edition(Edition::Four);
-    before_edition.network.edition_5_from = Some(203);
-    let without_logs = Scenario { logs_trailers: false, ..Scenario::of(&[every(100)]) };
+    let inherited = Scenario { founded: 205, ..Scenario::of(&[every(100)]) };
     let overlapping = Scenario::new(&[every(100)], json!({ "overlap": true }));
-    for mut scenario in [before_edition, without_logs, overlapping] {
+    for mut scenario in [inherited, overlapping] {
         scenario.record(202, Share::Part, true, None);
         scenario.edit(2_050, &[every(100)], json!({}));
         assert_eq!(scenario.due(300), Ok(300));

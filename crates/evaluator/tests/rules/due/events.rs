@@ -2,7 +2,6 @@
 
 use ditto_evaluator::{Cursor, NotDue, Part, Position, Stop, Trailer};
 use ditto_protocol::evidence::Observed;
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use futures::executor::block_on;
 use serde_json::json;
@@ -127,13 +126,13 @@ fn after_a_list_without_events_they_count_from_its_last_operations_pin() {
 #[test]
 fn a_later_valid_after_passes_the_cursor_however_far_that_is_behind_its_pin() {
     let ended = Some(Part { first: 9_000, ..Part::default() });
-    for (edition, slot, share, part, options) in [
-        (Edition::Five, 110, Share::Whole, None, json!({})),
-        (Edition::Five, 10_000, Share::Whole, None, json!({ "finality_seconds": 1 })),
-        (Edition::Five, 10_000, Share::Discarded, ended, json!({})),
-        (Edition::Four, 10_000, Share::Part, None, json!({})),
+    for (slot, share, part, options) in [
+        (110, Share::Whole, None, json!({})),
+        (10_000, Share::Whole, None, json!({ "finality_seconds": 1 })),
+        (10_000, Share::Discarded, ended, json!({})),
+        (10_000, Share::Part, None, json!({})),
     ] {
-        let mut scenario = with_orders(&[1_059, 1_060]).in_edition(edition);
+        let mut scenario = with_orders(&[1_059, 1_060]);
         scenario.record(slot - 1, Share::Part, true, None);
         scenario.record(slot, share, true, Some(Trailer { cursor: cursor(1_050, 0), part }));
         scenario.edit(slot * 10 + 50, &[orders()], options);
@@ -143,13 +142,9 @@ fn a_later_valid_after_passes_the_cursor_however_far_that_is_behind_its_pin() {
 }
 
 #[test]
-fn a_preceding_networks_cursor_counts_from_the_fifth_edition_on_if_its_module_logged_one() {
-    for (edition, is_logged, expected) in [
-        (Edition::Five, true, vec![1_060, 1_150]),
-        (Edition::Five, false, vec![1_150]),
-        (Edition::Four, true, vec![1_150]),
-    ] {
-        let mut scenario = Scenario { founded: 120, ..with_orders(&[1_040, 1_060, 1_150]).in_edition(edition) };
+fn a_preceding_networks_cursor_counts_if_its_module_logged_one() {
+    for (is_logged, expected) in [(true, vec![1_060, 1_150]), (false, vec![1_150])] {
+        let mut scenario = Scenario { founded: 120, ..with_orders(&[1_040, 1_060, 1_150]) };
         scenario.record(110, Share::Whole, true, is_logged.then(|| Trailer { cursor: cursor(1_050, 0), part: None }));
         assert_eq!(scenario.blocks(130), expected);
     }
@@ -180,10 +175,10 @@ fn each_event_trigger_needs_an_event_unless_any_event_is_set() {
 }
 
 #[test]
-fn one_trigger_suffices_for_a_versions_own_backlog_in_the_fourth_edition() {
+fn one_trigger_suffices_for_a_versions_own_backlog_that_recorded_only_a_cursor() {
     let triggers = [orders(), on(TARGET, REFUND)];
     let after = |share| {
-        let mut scenario = Scenario::of(&triggers).in_edition(Edition::Four);
+        let mut scenario = Scenario::of(&triggers);
         scenario.emit(1_060, 1);
         scenario.succeed_with_cursor(110, share, cursor(1_050, 0));
         scenario
@@ -219,14 +214,12 @@ fn the_evidence_has_the_first_four_logs_of_each_trigger() {
 
 #[test]
 fn a_cursor_never_moves_back_when_an_edit_adds_confirmation_seconds() {
-    for edition in [Edition::Four, Edition::Five] {
-        let triggers = [orders(), on(OTHER, ORDER)];
-        let mut scenario = Scenario::of(&triggers).in_edition(edition);
-        scenario.succeed_with_cursor(110, Share::Whole, on_both(1_101, 1_010));
-        scenario.edit(1_110, &triggers, json!({ "any_event": true, "confirmation_seconds": 150 }));
-        scenario.emit_on(OTHER, ORDER, 1_020);
-        assert_eq!(scenario.owed(120).cursor, on_both(1_101, 1_046));
-    }
+    let triggers = [orders(), on(OTHER, ORDER)];
+    let mut scenario = Scenario::of(&triggers);
+    scenario.succeed_with_cursor(110, Share::Whole, on_both(1_101, 1_010));
+    scenario.edit(1_110, &triggers, json!({ "any_event": true, "confirmation_seconds": 150 }));
+    scenario.emit_on(OTHER, ORDER, 1_020);
+    assert_eq!(scenario.owed(120).cursor, on_both(1_101, 1_046));
 }
 
 #[test]

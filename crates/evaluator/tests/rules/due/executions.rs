@@ -4,7 +4,6 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_evaluator::{Executed, Execution, Unknown, outcome_in, predecessors};
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_protocol::userop::nonce_keys;
 use ditto_workflow::registry::Publication;
@@ -66,21 +65,12 @@ fn an_unknown_predecessor_is_searched_from_the_start_and_in_all_lanes() {
 }
 
 #[test]
-fn the_second_edition_reads_a_predecessors_backlog_only_for_a_version_with_events() {
-    for (edition, old, new, is_as_published) in [
-        (Edition::Two, orders(), every(100), false),
-        (Edition::Two, orders(), orders(), true),
-        (Edition::Two, every(100), every(100), true),
-        (Edition::Three, orders(), every(100), true),
-    ] {
-        let mut scenario = Scenario::of(&[old]).in_edition(edition);
-        let published = scenario.workflow.publication();
-        scenario.republish(1_500, &[new], json!({}));
-        scenario.emit(1_600, 1);
-        assert!(scenario.due(200).is_ok());
-        let without_events = Publication { has_events: false, has_discards: false, overlap: true, ..published };
-        assert_eq!(scenario.publications_read.take()[0], if is_as_published { published } else { without_events });
-    }
+fn a_predecessor_is_read_as_it_was_published() {
+    let mut scenario = Scenario::of(&[orders()]);
+    let published = scenario.workflow.publication();
+    scenario.republish(1_500, &[every(100)], json!({}));
+    assert_eq!(scenario.due(200), Ok(200));
+    assert_eq!(scenario.publications_read.take()[0], published);
 }
 
 #[test]

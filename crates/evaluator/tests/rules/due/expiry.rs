@@ -2,7 +2,6 @@
 
 use alloy::primitives::Address;
 use ditto_evaluator::{NotDue, waits_long};
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use futures::executor::block_on;
 use serde_json::json;
@@ -97,14 +96,6 @@ fn events_do_not_expire_until_the_intervals_end_is_late() {
         // The publication less the lateness is 700.
         assert_eq!([DAY + 12_290, DAY + 12_300].map(|time| expiry(&scenario, time)), [700, DAY + 12_000]);
     }
-}
-
-#[test]
-fn events_expire_while_they_wait_before_the_fifth_edition_and_stay_expired() {
-    let mut scenario = Scenario::new(&[orders(), price_below(2)], json!({ "late_hours": 0 })).in_edition(Edition::Four);
-    assert_eq!(expiry(&scenario, 90_300), 90_000);
-    scenario.network.edition_5_from = Some(6_030);
-    assert_eq!([30_300, 60_300, 90_300].map(|time| expiry(&scenario, time)), [30_000, 60_000, 60_000]);
 }
 
 #[test]

@@ -3,7 +3,6 @@
 use alloy::primitives::keccak256;
 use ditto_evaluator::{NotDue, Stop};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
 use serde_json::json;
 
 use super::scenario::{ORDER, OTHER, Scenario, every, not_due, on, orders, price_below};
@@ -85,11 +84,9 @@ fn with_finality_seconds_each_slot_draws_its_age() {
 }
 
 #[test]
-fn the_age_is_fixed_with_confirmation_seconds_and_in_the_fourth_edition() {
-    for (edition, option) in [(Edition::Five, "confirmation_seconds"), (Edition::Four, "finality_seconds")] {
-        let scenario = Scenario::new(&[price_below(2)], json!({ option: 101 })).in_edition(edition);
-        assert_eq!(age(&scenario, slot_with(3)), 101);
-    }
+fn the_age_is_fixed_with_confirmation_seconds() {
+    let scenario = Scenario::new(&[price_below(2)], json!({ "confirmation_seconds": 101 }));
+    assert_eq!(age(&scenario, slot_with(3)), 101);
 }
 
 #[test]

@@ -3,11 +3,11 @@
 mod attempts;
 mod conditions;
 mod continuing;
-mod earlier_editions;
 mod events;
 mod executions;
 mod expiry;
 mod finality;
+mod old_executions;
 mod pauses;
 mod scenario;
 mod serial;

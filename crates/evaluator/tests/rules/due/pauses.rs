@@ -2,7 +2,6 @@
 
 use ditto_evaluator::NotDue;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
 use serde_json::json;
 
 use super::scenario::{Scenario, every, not_due};
@@ -12,7 +11,7 @@ const LAST: Slot = 300;
 
 fn after_reverts(reverts: u64, pauses: bool) -> Scenario {
     let options = if pauses { json!({ "pause_after_reverts": true }) } else { json!({}) };
-    let mut scenario = Scenario::new(&[every(1)], options).in_edition(Edition::Six);
+    let mut scenario = Scenario::new(&[every(1)], options);
     scenario.revert(LAST + 1 - reverts..=LAST);
     scenario
 }

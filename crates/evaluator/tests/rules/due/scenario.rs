@@ -13,7 +13,7 @@ use ditto_evaluator::{
     Unknown, open_slots, pace,
 };
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::{Edition, NetworkConfig, PinTimes};
+use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_sandbox_api::Event;
@@ -94,7 +94,6 @@ pub struct Scenario {
     pub prices: BTreeMap<u64, u64>,
     /// The last finalized block of the chains whose finality is late.
     pub finalized: BTreeMap<u64, u64>,
-    pub logs_trailers: bool,
     /// Executions before this slot belong to a preceding network.
     pub founded: Slot,
     pub answers_conditions: bool,
@@ -111,17 +110,16 @@ pub struct Scenario {
 }
 
 impl Scenario {
-    /// A workflow that is published at second 1,000, in the fifth edition. The price is 1.
+    /// A workflow that is published at second 1,000, on a new network. The price is 1.
     pub fn new(triggers: &[Trigger], options: Value) -> Self {
         Self {
-            network: network(Edition::Five),
+            network: network(),
             chains: vec![TARGET, OTHER],
             workflow: Workflow { published_at: 1_000, ..workflow(triggers, &options) },
             records: Vec::new(),
             events: Vec::new(),
             prices: [(0, 1)].into(),
             finalized: BTreeMap::new(),
-            logs_trailers: true,
             founded: 0,
             answers_conditions: true,
             has_new_values: true,
@@ -136,10 +134,6 @@ impl Scenario {
 
     pub fn of(triggers: &[Trigger]) -> Self {
         Self::new(triggers, json!({}))
-    }
-
-    pub fn in_edition(self, edition: Edition) -> Self {
-        Self { network: network(edition), ..self }
     }
 
     /// Publishes a version that takes over the due times and events of the earlier ones.
@@ -198,15 +192,14 @@ impl Scenario {
     pub fn at<T>(&self, slot: Slot, ask: impl FnOnce(&AtSlot<'_, &Self>, &Arc<Workflow>) -> T) -> T {
         let pin = |chain: &u64| block(*chain, History::pin_times(&self, *chain).at(slot));
         let pins: Vec<Pin> = self.chains.iter().map(pin).collect();
-        let edition = self.network.edition(slot);
-        let rules = AtSlot { history: self, network: &self.network, slot, edition, pins: &pins };
+        let rules = AtSlot { history: self, network: &self.network, slot, pins: &pins };
         ask(&rules, &Arc::new(self.workflow.clone()))
     }
 
     pub fn decide(&self, slot: Slot) -> Result<Decided, Stop> {
         self.at(slot, |rules, workflow| {
             let pace = pace(&self.network, &rules.history.pin_times(TARGET), workflow);
-            let open = open_slots(rules.edition, workflow, &pace.schedule, pace.attempt_every);
+            let open = open_slots(workflow, &pace.schedule, pace.attempt_every);
             let first = workflow.first_due_time(&pace).max(slot.saturating_sub(open));
             let due_time = workflow.last_due_time(first, slot, &pace.schedule);
             let past = block_on(rules.past(workflow))?;
@@ -247,10 +240,6 @@ fn block(chain_id: u64, number: u64) -> Pin {
 impl History for &Scenario {
     fn pin_times(&self, chain: u64) -> PinTimes<'_> {
         self.network.pin_times(chain, if chain == OTHER { 5 } else { 0 })
-    }
-
-    async fn logs_trailers(&self) -> Result<bool, Unknown> {
-        Ok(self.logs_trailers)
     }
 
     async fn executions(&self, of: Publication) -> Result<Executed, Unknown> {

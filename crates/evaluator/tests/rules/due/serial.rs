@@ -1,7 +1,6 @@
 //! When a run begins: due times, the limit and suspension.
 
 use ditto_evaluator::{NotDue, Stop};
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use serde_json::json;
 
@@ -16,9 +15,8 @@ fn only_the_latest_due_time_counts() {
 
 #[test]
 fn a_due_time_stays_open_for_late_hours_or_below_attempt_every() {
-    for (edition, late_hours, last) in [(Edition::Five, 1, 1_360), (Edition::Five, 0, 1_004), (Edition::Four, 0, 1_000)]
-    {
-        let scenario = Scenario::new(&[every(1_000)], json!({ "late_hours": late_hours })).in_edition(edition);
+    for (late_hours, last) in [(1, 1_360), (0, 1_004)] {
+        let scenario = Scenario::new(&[every(1_000)], json!({ "late_hours": late_hours }));
         assert_eq!(scenario.due(last), Ok(1_000));
         assert_eq!(scenario.due(last + 1), not_due(NotDue::Served));
     }
@@ -97,12 +95,10 @@ fn interval_counts_from_the_last_success_with_calls() {
 }
 
 #[test]
-fn a_late_run_delays_a_schedules_interval_only_in_the_second_edition() {
-    for (edition, is_due) in [(Edition::Two, false), (Edition::Three, true)] {
-        let mut scenario = Scenario::of(&[every(100), interval(1_000)]).in_edition(edition);
-        scenario.succeed(203);
-        assert_eq!(scenario.due(300).is_ok(), is_due);
-    }
+fn a_late_run_does_not_delay_a_schedules_interval() {
+    let mut scenario = Scenario::of(&[every(100), interval(1_000)]);
+    scenario.succeed(203);
+    assert_eq!(scenario.due(300), Ok(300));
 }
 
 #[test]
@@ -126,28 +122,6 @@ fn a_success_ends_a_series_of_reverts() {
 }
 
 #[test]
-fn a_run_knows_whether_its_last_success_also_followed_four_reverts() {
-    for (before, follows_reverts) in [(3, false), (4, true)] {
-        let mut scenario = Scenario::of(&[every(100)]);
-        scenario.succeed(100);
-        scenario.revert(200..200 + before);
-        scenario.succeed(210);
-        scenario.revert(300..304);
-        assert_eq!(scenario.progress(310).follows_reverts, follows_reverts);
-    }
-}
-
-#[test]
-fn a_replaced_versions_reverts_do_not_precede_a_success() {
-    let mut scenario = Scenario::of(&[every(100)]);
-    scenario.revert(200..204);
-    scenario.edit(2_050, &[every(100)], json!({}));
-    scenario.succeed(210);
-    scenario.revert(300..304);
-    assert!(!scenario.progress(310).follows_reverts);
-}
-
-#[test]
 fn no_run_begins_while_an_operation_is_in_flight() {
     let scenario = Scenario { is_in_flight: true, ..Scenario::of(&[every(100)]) };
     assert_eq!(scenario.due(200), Err(Stop::InFlight));
@@ -157,12 +131,4 @@ fn no_run_begins_while_an_operation_is_in_flight() {
 fn no_run_begins_without_new_values_of_its_feed_triggers() {
     let scenario = Scenario { has_new_values: false, ..Scenario::of(&[every(100)]) };
     assert_eq!(scenario.due(200), not_due(NotDue::Served));
-}
-
-#[test]
-fn a_run_can_have_parts_only_in_the_fifth_edition_and_with_a_module_that_logs_trailers() {
-    for (edition, logs_trailers) in [(Edition::Five, true), (Edition::Five, false), (Edition::Four, true)] {
-        let scenario = Scenario { logs_trailers, ..Scenario::of(&[every(100)]).in_edition(edition) };
-        assert_eq!(scenario.owed(200).progress.is_some(), edition == Edition::Five && logs_trailers);
-    }
 }
