@@ -63,7 +63,7 @@ fn stack(fails_first: HashSet<u8>, config: &ReadsConfig) -> Stack {
     let node = Arc::new(Mutex::new(Node { fails_first, ..Node::default() }));
     let mut chain = ChainConfig::new(vec!["http://node.test".into()]);
     chain.limits.batch_wait_us = 100;
-    let rpc = Rpc::playing(1, &chain, Arc::new(Transport(node.clone()))).unwrap();
+    let rpc = Rpc::with_transport(1, &chain, Arc::new(Transport(node.clone()))).unwrap();
     let batcher = Batcher::start(Arc::new(rpc), 50);
     Stack { node, cache: ReadCache::new(Arc::new(BTreeMap::from([(1, batcher)])), config) }
 }

@@ -186,7 +186,7 @@ impl Endpoints {
         let mut config = ChainConfig::new(urls.collect());
         config.limits.log_blocks = log_blocks;
         config.evm.calls = CallsAt::Node;
-        Batcher::start(Arc::new(Rpc::playing(1, &config, Arc::new(self)).unwrap()), 100)
+        Batcher::start(Arc::new(Rpc::with_transport(1, &config, Arc::new(self)).unwrap()), 100)
     }
 }
 
@@ -450,7 +450,7 @@ async fn the_probe_is_bounded_and_accepts_an_empty_registry() {
 #[tokio::test]
 async fn unavailable_code_does_not_fail_other_code() {
     let node = Node::start(10);
-    let mut registry = Registry::new(Address::ZERO, 0);
+    let registry = Registry::new(Address::ZERO, 0);
     node.chain().codes = vec![b"code".to_vec()];
     let (good, bad, pin) = (keccak256(b"code"), keccak256(b"lost"), node.chain().pin(10).hash);
     let codes = registry.codes.fetch(&node.batcher, HashSet::from([good, bad]), pin, Deadline::none()).await;
