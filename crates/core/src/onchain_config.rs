@@ -6,24 +6,25 @@
 //! rules that differ from the defaults, and the bootstrap addresses. Governance is not trusted with these: a registry
 //! must be [a release's](origin), some values apply only after a [notice](guarded), and none changes [the past](past).
 
-pub(crate) mod extensions;
+mod contracts;
+mod extensions;
 #[cfg(not(target_family = "wasm"))]
 mod files;
 #[cfg(not(target_family = "wasm"))]
 mod flags;
 #[cfg(not(target_family = "wasm"))]
-pub(crate) mod follow;
-pub(crate) mod guarded;
+mod follow;
+mod guarded;
 mod history;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod named;
 mod notice;
-pub(crate) mod origin;
+mod origin;
 mod pages;
 mod past;
-pub(crate) mod pending;
+mod pending;
 #[cfg(not(target_family = "wasm"))]
-pub(crate) mod powers;
+mod powers;
 #[cfg(not(target_family = "wasm"))]
 mod progress;
 #[cfg(test)]
@@ -39,35 +40,33 @@ mod stored;
 mod tracker;
 mod validation;
 #[cfg(not(target_family = "wasm"))]
-pub(crate) mod with_state;
+mod with_state;
 
 use std::path::Path;
 
 use alloy::primitives::{Address, B256, U64};
 use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl, released};
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::network::{
-    Changes, EditionStarts, Later, NetworkConfig, adopt_founding_chains, adopt_route, announced_route,
-};
+use ditto_protocol::edition::EditionStarts;
+use ditto_protocol::network::{Changes, NetworkConfig, adopt_founding_chains, adopt_route, announced_route};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+pub use self::contracts::{ContractsError, check_contracts};
 use self::extensions::Extensions;
 pub use self::extensions::{Addresses, announced_changes, change_settings, extension_lines};
 #[cfg(not(target_family = "wasm"))]
 pub use self::flags::{ContractFlags, parse_with_contract};
 #[cfg(not(target_family = "wasm"))]
-pub use self::follow::Follower;
-#[cfg(not(target_family = "wasm"))]
-pub use self::follow::{follow_announced_editions, follow_for_signing, follow_for_submitting};
+pub use self::follow::{Follower, follow_announced_editions, follow_for_signing, follow_for_submitting};
 use self::guarded::is_guarded;
-pub use self::guarded::{NOTICE_SECONDS, needs_notice};
+pub use self::guarded::{NOTICE_SECONDS, earliest_edition_start, needs_notice};
 use self::history::{Entry, History, Text, followed};
 use self::notice::{Notice, Settled};
 pub use self::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
 use self::past::Timeline;
 pub use self::pending::{
-    NOTICED_KINDS, Noticed, deployer_of, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
+    NOTICED_KINDS, Noticed, deployer_of, foreign_power_source, noticed, noticed_on_l1, read_quickly, settled_text,
     with_any_registry,
 };
 #[cfg(not(target_family = "wasm"))]
@@ -121,7 +120,8 @@ pub struct Announcement {
     text: Option<String>,
     /// Why nodes do not follow the stored text.
     broken: Option<String>,
-    /// The Unix time of the stored text, which earlier releases' contracts lack.
+    /// The Unix time of the stored text, which contracts from before release 0.4 lack. Owners leave those
+    /// networks, and governance founds their successors, with this release.
     announced_at: Option<u64>,
     /// The texts that were read, the oldest first.
     entries: Vec<Entry>,
@@ -369,8 +369,8 @@ impl Announcement {
         Ok(layers)
     }
 
-    /// The editions and changes for a node with these rules.
-    fn rules_for(&self, network: &NetworkConfig) -> (Later, Changes) {
+    /// The announced table, with the editions that apply, and the changes for a node with these rules.
+    fn rules_for(&self, network: &NetworkConfig) -> (NetworkConfig, Changes) {
         let notice = if self.is_for_report { None } else { self.notice };
         Timeline::new(network, &self.texts()).rules(notice)
     }
@@ -383,10 +383,10 @@ impl Announcement {
         if self.text.is_none() {
             return;
         }
-        let (later, changes) = self.rules_for(network);
+        let (table, changes) = self.rules_for(network);
         let lines = extension_lines(&Addresses::default(), &changes);
-        if network.adopted.replace(later) {
-            tracing::info!(rules = %json!(later), "adopted the announced rules of the network");
+        if network.adopt_table(&table) {
+            tracing::info!(rules = %json!(table), "adopted the announced rules of the network");
         }
         let founding = self.announced().map(|layers| layers.names_in("chains")).unwrap_or_default();
         // An empty text announces nothing.
@@ -427,15 +427,6 @@ impl Announcement {
         let mut differing = announced.differing(config);
         differing.retain(|difference| !difference.key.starts_with("p2p."));
         Ok(differing)
-    }
-
-    /// The announced rules that are newer than the first release.
-    ///
-    /// # Errors
-    /// When the announcement is not a valid configuration.
-    pub fn later(&self) -> Result<Later, ConfigError> {
-        let announced = self.layers()?;
-        Ok(announced.later())
     }
 
     /// The rules that the configuration changes from the default and the contract does not announce. Nodes that
@@ -501,7 +492,7 @@ pub fn beyond_defaults(network: &NetworkConfig, target: &ChainConfig) -> Vec<Dif
         }
     };
     for (name, value) in found.as_object().into_iter().flatten() {
-        // By default, the later rules are not set.
+        // By default, the optional rules are not set.
         compare(format!("network.{name}"), value.clone(), default.get(name).cloned().unwrap_or_default());
     }
     let default_lag = ChainConfig::new(Vec::new()).pin_lag_seconds;

@@ -157,6 +157,18 @@ impl EditionStarts {
         self.first_slot_or_never(4)
     }
 
+    /// Since this slot, the AttestationCenter checks a proposal's pin, so a pin needs no later block.
+    #[must_use]
+    pub fn checked_pins_since(self) -> Slot {
+        self.first_slot_or_never(4)
+    }
+
+    /// Since this slot, an operation's price includes the default service fee.
+    #[must_use]
+    pub fn service_fee_since(self) -> Slot {
+        self.first_slot_or_never(5)
+    }
+
     /// Since this slot, a run can have several operations, whose trailers record its progress.
     #[must_use]
     pub fn trailers_since(self) -> Slot {

@@ -7,11 +7,10 @@ use alloy::primitives::Address;
 use serde_json::{Map, Value, json};
 
 use super::{ConfigError, Layers, Origin};
-use ditto_protocol::network::{Later, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 
-/// Prefix of lines that only releases after the first one read. The first release refuses unknown keys, but treats
-/// such a line as a comment.
-const LATER: &str = "#:";
+/// Prefix of the lines that a node skips if it does not know their keys. An unknown key on another line breaks the text.
+const EXTENSION: &str = "#:";
 
 /// Longest announcement that is read, in bytes. A network's rules take a few hundred.
 const MAX_BYTES: usize = 16 * 1024;
@@ -46,7 +45,7 @@ impl Layers {
         if text.len() > MAX_BYTES {
             return Err(wrong("announcement", format!("{} bytes; at most {MAX_BYTES} are allowed", text.len())));
         }
-        let later = Self::extensions(contract, text, is_later_rule)?;
+        let optional = Self::extensions(contract, text, is_optional_rule)?;
         let mut plain = Self::new();
         plain.text(&source_name(contract), text)?;
         if let Some(key) = plain.origins.keys().find(|key| !is_shared(key)) {
@@ -57,13 +56,13 @@ impl Layers {
             };
             return Err(wrong(key, cause.to_owned()));
         }
-        for (key, value) in later.values().chain(plain.values()) {
+        for (key, value) in optional.values().chain(plain.values()) {
             self.set_if_absent(key, value.clone(), &origin)?;
         }
         Ok(self)
     }
 
-    /// Parses an announcement's lines that begin with [`LATER`], and keeps the `wanted` keys.
+    /// Parses an announcement's lines that begin with [`EXTENSION`], and keeps the `wanted` keys.
     pub(crate) fn extensions(
         contract: Address,
         text: &str,
@@ -71,7 +70,8 @@ impl Layers {
     ) -> Result<Self, ConfigError> {
         // The other lines stay as empty ones, so that errors have the right line number.
         let lines = text.trim_start_matches('\u{feff}').lines();
-        let lines: Vec<&str> = lines.map(|line| line.trim_start().strip_prefix(LATER).unwrap_or_default()).collect();
+        let lines: Vec<&str> =
+            lines.map(|line| line.trim_start().strip_prefix(EXTENSION).unwrap_or_default()).collect();
         let mut all = Self::new();
         all.text(&source_name(contract), &lines.join("\n"))?;
         let values = all.values().filter(|(key, _)| wanted(key));
@@ -134,9 +134,9 @@ fn source_name(contract: Address) -> PathBuf {
     if contract.is_zero() { "the announcement".into() } else { format!("the announcement of {contract}").into() }
 }
 
-/// Whether a key is that of a rule that was added after the first release.
-fn is_later_rule(key: &str) -> bool {
-    key.strip_prefix("network.").is_some_and(|name| json!(Later::default()).get(name).is_some())
+/// Whether a key is that of an [optional rule](NetworkConfig::is_optional_rule).
+fn is_optional_rule(key: &str) -> bool {
+    key.strip_prefix("network.").is_some_and(NetworkConfig::is_optional_rule)
 }
 
 /// The announced rules for a network on this chain, with defaults for missing ones; `None` if the announcement cannot
@@ -154,13 +154,6 @@ pub fn rules(chain: u64, text: &str) -> Option<NetworkConfig> {
 }
 
 impl Layers {
-    /// The announced rules that are newer than the first release.
-    pub(crate) fn later(&self) -> Later {
-        let announced = self.get("network").cloned().unwrap_or_default();
-        // A value that is not a number was refused, or belongs to a newer release.
-        serde_json::from_value(announced).unwrap_or_default()
-    }
-
     pub(crate) fn has(&self, key: &str) -> bool {
         self.get(key).is_some()
     }
@@ -190,18 +183,17 @@ pub struct Difference {
 }
 
 impl Difference {
-    /// Whether nodes with different values cannot connect. Rules of later editions apply from a slot on, and each
+    /// Whether nodes with different values cannot connect. Optional rules apply from a slot on, and each
     /// node chooses for itself where it starts to read.
     #[must_use]
     pub fn keeps_apart(&self) -> bool {
-        !is_later_rule(&self.key) && self.key != "registry_first_block"
+        !is_optional_rule(&self.key) && self.key != "registry_first_block"
     }
 
-    /// Whether the configuration leaves out a rule that is newer than the first release. Then the network's value
-    /// applies.
+    /// Whether the configuration leaves out an optional rule. Then the network's value applies.
     #[must_use]
     pub fn is_adopted(&self) -> bool {
-        self.found.is_null() && is_later_rule(&self.key)
+        self.found.is_null() && is_optional_rule(&self.key)
     }
 }
 

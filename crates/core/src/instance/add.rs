@@ -11,10 +11,10 @@ use super::error::InstanceError;
 use super::layout::{CONFIG_DIR, Instance, Role, STATE_ROOT, files_in, is_config_dir, network_of, read, text};
 use super::ports::{Ports, addresses, local_address};
 use super::service::read_secret;
-use crate::config::key_value::parse_key_value;
+use crate::config::parse_key_value;
 use crate::config::{ConfigError, Layers, Origin};
 use crate::keystore::{self, FileError};
-use crate::onchain_config::extensions::announced_changes;
+use crate::onchain_config::announced_changes;
 use crate::onchain_config::named::NamedNetwork;
 use crate::onchain_config::{Announcement, ContractFlags};
 

@@ -1,10 +1,12 @@
 //! The parts of an announcement that are not keys of a node's configuration: addresses, changes of rules, and the
 //! submitters' route.
 
+use std::collections::BTreeMap;
+
 use alloy::primitives::Address;
 #[cfg(not(target_family = "wasm"))]
 use alloy::transports::http::reqwest::Url;
-use ditto_protocol::network::{Change, Changes, Later, Route};
+use ditto_protocol::network::{Change, Changes, NetworkConfig, Route};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -27,8 +29,9 @@ pub struct Addresses {
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct Extensions {
+    /// The optional rules. Only their type is checked here.
     #[serde(rename = "network")]
-    _later: Later,
+    _rules: BTreeMap<String, u64>,
     pub addresses: Addresses,
     pub changes: Changes,
     pub submission: Route,
@@ -95,7 +98,7 @@ impl Extensions {
 
 fn is_known(key: &str) -> bool {
     match key.split('.').collect::<Vec<_>>()[..] {
-        ["network", name] => json!(Later::default()).get(name).is_some(),
+        ["network", name] => NetworkConfig::is_optional_rule(name),
         ["addresses", name] => json!(Addresses::default()).get(name).is_some(),
         ["changes", _, name] => json!(Change::default()).get(name).is_some(),
         ["changes", _, "chains", _, "pin_lag_seconds"] => true,

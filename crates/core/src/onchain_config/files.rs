@@ -15,7 +15,7 @@ pub(super) async fn save(path: PathBuf, content: &impl Serialize) {
         }
     };
     // A simulation has one thread.
-    if ditto_runtime::has_threads() {
+    if ditto_runtime::threads::enabled() {
         drop(tokio::task::spawn_blocking(write).await);
     } else {
         write();

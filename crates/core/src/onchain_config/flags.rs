@@ -20,7 +20,7 @@ use crate::config::show::Shown;
 use crate::config::{ConfigError, Layers};
 use crate::journald::print_warning;
 
-#[derive(Args)]
+#[derive(Args, Default)]
 pub struct ContractFlags {
     /// JSON-RPC node of the target chain. With `--contract-addr`, no configuration file is needed. Put a URL with a
     /// password into the variable, because everybody on the machine can see flags.
@@ -94,13 +94,11 @@ fn announcement_error(error: impl ToString) -> ConfigError {
 
 impl ContractFlags {
     /// Bounds the search for earlier announcements. The configuration may then only be passed to [`Self::render`].
-    #[doc(hidden)]
     pub fn only_for_show(&mut self) {
         self.is_for_show = true;
     }
 
     /// The output of `config show`.
-    #[doc(hidden)]
     #[must_use]
     pub fn render(&self, shown: Vec<Shown>, is_json: bool) -> String {
         super::show::render(shown, self.announcement.get(), is_json)
@@ -116,7 +114,6 @@ impl ContractFlags {
     }
 
     /// As [`Self::read`], with the history of announcements that a node has stored.
-    #[doc(hidden)]
     pub fn read_with_state(
         &self,
         overrides: &mut Vec<(String, String)>,
@@ -148,25 +145,16 @@ impl ContractFlags {
     }
 
     /// Keeps [`Self::read_named`] from using an endpoint. The configuration may then only be checked.
-    #[doc(hidden)]
     pub fn only_for_offline_check(&mut self) {
         self.is_offline = true;
     }
 
     /// No flags, as after [`Self::only_for_offline_check`].
     pub(crate) fn offline() -> Self {
-        Self {
-            node_url: None,
-            contract_addr: None,
-            announcement: OnceLock::new(),
-            is_for_show: false,
-            is_offline: true,
-            has_placeholders: AtomicBool::new(false),
-        }
+        Self { is_offline: true, ..Self::default() }
     }
 
     /// Whether an offline check has found no stored settings, so that the network's values are placeholders.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_placeholders(&self) -> bool {
         self.has_placeholders.load(Ordering::Relaxed)
@@ -176,7 +164,6 @@ impl ContractFlags {
     ///
     /// # Errors
     /// Names the key to correct.
-    #[doc(hidden)]
     pub fn read_named(
         &self,
         layers: &mut Layers,
@@ -202,7 +189,6 @@ impl ContractFlags {
     }
 
     /// Stores the announcement with which a node starts, if it has read one. A failure only warns.
-    #[doc(hidden)]
     pub fn store(&self, state_dir: &Path) {
         if let Some(announcement) = self.announcement.get()
             && let Err(error) = snapshot::save(state_dir, announcement.clone())

@@ -13,8 +13,9 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use ditto_chain::{Head, Heads, Rpc, next_opened};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::edition::{EDITION, EditionStarts};
 use ditto_protocol::network::{
-    EditionStarts, Later, NetworkConfig, adopt_route, announced_route, await_route, knows_rules, set_rules_unknown_from,
+    NetworkConfig, adopt_route, announced_route, await_route, knows_rules, set_rules_unknown_from,
 };
 use ditto_runtime::health::Check;
 use tokio_util::sync::CancellationToken;
@@ -128,8 +129,10 @@ pub fn follow_announced_editions(network: &mut NetworkConfig, origins: &BTreeMap
     };
     let announced = EditionStarts::from_fn(|edition| if is_announced(edition) { starts.get(edition) } else { None });
     let own = EditionStarts::from_fn(|edition| if is_announced(edition) { None } else { starts.get(edition) });
+    let mut table = network.clone();
+    announced.configure(&mut table);
     own.configure(network);
-    network.adopted.replace(announced.replace_in(Later::default()));
+    network.adopt_table(&table);
 }
 
 impl Follower {
@@ -293,11 +296,18 @@ impl Follower {
     fn adopt(&self, announcement: &Announcement) {
         announcement.adopt(&self.network);
         let unknown = Extensions::unknown(announcement.text()).join(", ");
-        match announcement.broken() {
-            Some(problem) => self.check.warn(problem),
-            None if announcement.lacks_history() => self.check.warn(NO_HISTORY),
-            None if unknown.is_empty() => self.check.ready(),
-            None => self.check.warn(format!("this release does not know the announced {unknown}; upgrade soon")),
+        if let Some(problem) = announcement.broken() {
+            self.check.warn(problem);
+        } else if announcement.lacks_history() {
+            self.check.warn(NO_HISTORY);
+        } else if let Some(from) = self.network.editions().first_slot(EDITION + 1) {
+            let next = EDITION + 1;
+            self.check
+                .warn(format!("this release stops in slot {from}; install the one for edition {next} at that time"));
+        } else if unknown.is_empty() {
+            self.check.ready();
+        } else {
+            self.check.warn(format!("this release does not know the announced {unknown}; upgrade soon"));
         }
     }
 }

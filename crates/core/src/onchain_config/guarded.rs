@@ -2,15 +2,25 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ditto_protocol::clock::Slot;
-use ditto_protocol::network::{Change, Changes, EditionStarts, Later, NetworkConfig};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::{Change, Changes, NetworkConfig};
 use serde_json::{Value, json};
 
 use super::extensions::Addresses;
-use super::validation::{Announced, FIRST_MOVABLE_EDITION};
+use super::validation::Announced;
 
 /// As `NOTICE` in the contracts.
 pub const NOTICE_SECONDS: u64 = 7 * 86_400;
+
+/// From this edition on, a first slot needs notice, because the new rules and prices apply to existing workflows too.
+pub(super) const FIRST_NOTICED_EDITION: u32 = 8;
+
+/// The earliest first slot of an edition that is announced at this Unix time, on a network that gives notice.
+#[must_use]
+pub fn earliest_edition_start(schedule: SlotSchedule, announced_at: u64) -> Slot {
+    let notice_ends = announced_at.saturating_add(NOTICE_SECONDS);
+    notice_ends.saturating_sub(schedule.genesis_seconds).div_ceil(schedule.slot_seconds.max(1))
+}
 
 /// Whether a key of the configuration needs notice on a network with this target chain.
 pub(super) fn is_guarded(key: &str, target: u64) -> bool {
@@ -25,21 +35,22 @@ pub(super) fn is_guarded(key: &str, target: u64) -> bool {
     }
 }
 
-/// The part of a text that needs notice, for comparing texts. The editions that release 0.4 knows belong to it,
-/// so that its nodes compute the same notice.
+/// The part of a text that needs notice, for comparing texts. Each edition has [its own](super::past::editions).
 pub(super) fn guarded_values(announced: &Announced) -> Value {
     let network = &announced.network;
     let Addresses { l1_chain, avs_governance, l1_obls, .. } = announced.addresses;
-    let starts = EditionStarts::new(network);
-    let fixed =
-        EditionStarts::from_fn(|edition| if edition < FIRST_MOVABLE_EDITION { starts.get(edition) } else { None });
-    let later = fixed.replace_in(network.later());
+    let optional = [
+        network.set_settles_seconds,
+        network.edition_2_verification_gas,
+        network.edition_2_pre_verification_gas,
+        network.edition_2_priority_fee_wei,
+    ];
     let mut lags = announced.pin_lags.clone();
     lags.remove(&network.target_chain);
     let changes = announced.changes.iter().map(|(slot, change)| (slot, guarded_part(change, network.target_chain)));
     let changes: BTreeMap<_, _> = changes.filter(|(_, change)| *change != Change::default()).collect();
     let charges = (network.pre_verification_gas, network.priority_fee_wei);
-    json!([announced.registry, l1_chain, avs_governance, l1_obls, charges, later, lags, changes])
+    json!([announced.registry, l1_chain, avs_governance, l1_obls, charges, optional, lags, changes])
 }
 
 fn guarded_part(change: &Change, target: u64) -> Change {
@@ -58,7 +69,7 @@ pub(super) struct Charges {
 }
 
 pub(super) fn charges(network: &NetworkConfig, slot: Slot) -> Charges {
-    let terms = network.at(slot).terms(network.edition(slot));
+    let terms = network.at(slot).terms();
     Charges { gas: terms.pre_verification_gas, tip: terms.priority_fee_wei }
 }
 
@@ -78,9 +89,9 @@ pub(super) struct Rules {
 }
 
 impl Rules {
-    pub(super) fn new(own: &NetworkConfig, later: Later, changes: Changes) -> Self {
+    pub(super) fn new(own: &NetworkConfig, table: &NetworkConfig, changes: Changes) -> Self {
         let network = NetworkConfig { adopted: Default::default(), ..own.clone() };
-        network.adopted.replace(later);
+        network.adopt_table(table);
         network.adopt_changes(changes.clone());
         Self { network, changes }
     }
@@ -98,8 +109,7 @@ impl Rules {
     pub(super) fn limited_by(&self, settled: &Self, end: Slot) -> Changes {
         let target = self.network.target_chain;
         let mut changes = self.changes.clone();
-        let editions = [self.network.later().edition_2_from, settled.network.later().edition_2_from];
-        let slots = self.changes.keys().chain(settled.changes.keys()).copied().chain(editions.into_iter().flatten());
+        let slots = self.changes.keys().chain(settled.changes.keys()).copied();
         let slots: BTreeSet<Slot> = slots.chain([0]).filter(|slot| *slot < end).collect();
         let capped_charges = |slot| {
             let new = charges(&self.network, slot);
@@ -107,7 +117,7 @@ impl Rules {
             if slot < end { Charges { gas: new.gas.min(old.gas), tip: new.tip.min(old.tip) } } else { new }
         };
         if slots.iter().any(|slot| capped_charges(*slot) != charges(&self.network, *slot)) {
-            for slot in slots.iter().copied().chain([end]).chain(editions[0]) {
+            for slot in slots.iter().copied().chain([end]) {
                 let Charges { gas, tip } = capped_charges(slot);
                 let change = changes.entry(slot).or_default();
                 change.pre_verification_gas = Some(gas);
@@ -142,7 +152,7 @@ mod tests {
     const END: Slot = 20;
 
     fn own() -> NetworkConfig {
-        crate::config::rules(1, "#: network.edition_2_from = 7").unwrap()
+        crate::config::rules(1, "").unwrap()
     }
 
     fn rules() -> impl Strategy<Value = Rules> {
@@ -154,7 +164,7 @@ mod tests {
             ..Change::default()
         });
         (prop::collection::btree_map(0..2 * END, change, 0..4), amount()).prop_map(|(changes, gas)| {
-            Rules::new(&own(), Later { edition_2_pre_verification_gas: gas, ..Later::default() }, changes)
+            Rules::new(&own(), &NetworkConfig { edition_2_pre_verification_gas: gas, ..own() }, changes)
         })
     }
 
@@ -162,7 +172,8 @@ mod tests {
         #[test]
         fn charges_fall_at_once_and_rise_only_after_the_notice(new in rules(), settled in rules()) {
             let adopted = NetworkConfig { adopted: Default::default(), ..own() };
-            adopted.adopted.replace(new.network.later());
+            let gas = Some(new.network.terms().pre_verification_gas);
+            adopted.adopt_table(&NetworkConfig { edition_2_pre_verification_gas: gas, ..own() });
             adopted.adopt_changes(new.limited_by(&settled, END));
             let lag = |network: &NetworkConfig, slot| network.pin_times(2, 0).announced_lag(slot);
             for slot in 0..3 * END {

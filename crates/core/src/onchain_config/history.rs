@@ -84,7 +84,7 @@ pub(super) fn followed(entries: &[Entry]) -> Vec<Text<'_>> {
 pub(super) struct History {
     /// The oldest first.
     pub entries: Vec<Entry>,
-    /// The contract's `announcedAt`, which those of earlier releases lack.
+    /// The contract's `announcedAt`, which those from before release 0.4 lack.
     pub announced_at: Option<u64>,
     /// The number and the Unix time of the block up to which it was read.
     pub block: u64,

@@ -6,10 +6,11 @@
 use std::collections::BTreeSet;
 
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::{ChainChange, Change, Changes, EditionStarts, Later, NetworkConfig};
+use ditto_protocol::edition::EditionStarts;
+use ditto_protocol::network::{ChainChange, Change, Changes, NetworkConfig};
 use serde_json::json;
 
-use super::guarded::Rules;
+use super::guarded::{FIRST_NOTICED_EDITION, Rules, earliest_edition_start};
 use super::history::Text;
 use super::notice::{self, Notice, Settled};
 use super::validation::NOTICE_SLOTS;
@@ -23,32 +24,47 @@ impl Text<'_> {
         self.content.announced.network.schedule().slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default()
     }
 
-    /// The first slot that this text governs. It also stands in for any unknown texts before it.
-    fn first_slot(&self) -> Slot {
-        self.slot_at(self.unknown_since.unwrap_or(self.entry.time)) + DELAY_SLOTS
+    /// The Unix time of this text. It also stands in for any unknown texts before it.
+    fn time(&self) -> u64 {
+        self.unknown_since.unwrap_or(self.entry.time)
     }
 
-    fn later(&self) -> Later {
-        self.content.announced.network.later()
+    /// The first slot that this text governs.
+    fn first_slot(&self) -> Slot {
+        self.slot_at(self.time()) + DELAY_SLOTS
     }
 
     fn starts(&self) -> EditionStarts {
-        self.later().into()
+        self.content.announced.network.editions()
+    }
+
+    /// The slot in which an edition's notice ends, if this text is the first to announce it.
+    fn end_of_notice(&self, edition: u32) -> Slot {
+        let follows_known_text = !self.entry.is_founding && self.unknown_since != Some(0);
+        if edition >= FIRST_NOTICED_EDITION && self.entry.needs_notice && follows_known_text {
+            earliest_edition_start(self.content.announced.network.schedule(), self.time())
+        } else {
+            0
+        }
     }
 }
 
 /// The editions' first slots under these texts. An edition that has begun stays, and no other begins before its text
-/// applies.
+/// applies and its notice has ended.
 pub(super) fn editions(texts: &[Text]) -> EditionStarts {
-    // The first text states the editions that nodes had in their files until then.
-    let mut texts = texts.iter().skip_while(|text| text.entry.text.is_empty());
-    let mut editions = texts.next().map(Text::starts).unwrap_or_default();
-    for text in texts {
-        let first = text.first_slot();
+    let mut editions = EditionStarts::default();
+    for (index, text) in texts.iter().skip_while(|text| text.entry.text.is_empty()).enumerate() {
+        // The first text states the editions that nodes had in their files until then.
+        let first = if index == 0 { 0 } else { text.first_slot() };
         let announced = text.starts();
         editions = EditionStarts::from_fn(|edition| {
-            let begun = editions.get(edition).filter(|from| *from < first);
-            begun.or(announced.get(edition).map(|from| from.max(first)))
+            let previous = editions.get(edition);
+            if previous.is_some_and(|from| from < first) {
+                return previous;
+            }
+            // The slot of an earlier text has had its notice, and so has any later slot.
+            let noticed = text.end_of_notice(edition).min(previous.unwrap_or(Slot::MAX));
+            announced.get(edition).map(|from| from.max(first).max(noticed))
         });
     }
     editions
@@ -105,12 +121,12 @@ impl<'a> Timeline<'a> {
         Self { own, texts, editions: editions(texts), edited_rules, edited_lags }
     }
 
-    /// The editions and the changes that give each slot its rules. `running` is the last text's notice.
-    pub(super) fn rules(&self, running: Option<Notice>) -> (Later, Changes) {
-        let Some(newest) = self.texts.last() else { return Default::default() };
-        let later = self.later(newest);
-        let announced = Rules::new(self.own, later, newest.content.announced.changes.clone());
-        let mut spliced = Rules::new(self.own, later, Changes::new());
+    /// The announced table and the changes that give each slot its rules. `running` is the last text's notice.
+    pub(super) fn rules(&self, running: Option<Notice>) -> (NetworkConfig, Changes) {
+        let Some(newest) = self.texts.last() else { return (self.own.clone(), Changes::new()) };
+        let table = self.table(newest);
+        let announced = Rules::new(self.own, &table, newest.content.announced.changes.clone());
+        let mut spliced = Rules::new(self.own, &table, Changes::new());
         let mut is_as_announced = true;
         for (index, text) in self.texts.iter().enumerate() {
             let first = if index == 0 { 0 } else { text.first_slot() };
@@ -143,11 +159,14 @@ impl<'a> Timeline<'a> {
                 spliced.add(slot, change);
             }
         }
-        (later, if is_as_announced { announced.changes } else { spliced.changes })
+        (table, if is_as_announced { announced.changes } else { spliced.changes })
     }
 
-    fn later(&self, text: &Text) -> Later {
-        self.editions.replace_in(text.later())
+    /// A text's `[network]` table, with the editions' first slots that apply.
+    fn table(&self, text: &Text) -> NetworkConfig {
+        let mut table = text.content.announced.network.clone();
+        self.editions.configure(&mut table);
+        table
     }
 
     /// The node's rules under this text alone, without a notice.
@@ -168,29 +187,32 @@ impl<'a> Timeline<'a> {
         }
         // Every value comes from a table of the same type.
         let network = serde_json::from_value(table).unwrap_or_else(|_| self.own.clone());
-        Rules::new(&network, self.later(text), changes)
+        Rules::new(&network, &self.table(text), changes)
     }
 
     fn with_notice(&self, text: &Text, notice: Option<Notice>) -> Rules {
         let rules = self.as_written(text);
         let Some(Notice { ends, settled }) = notice else { return rules };
-        let later = self.later(text);
+        let table = self.table(text);
         let settled = match settled {
             Settled::Text(index) => self.as_written(&self.texts[index]),
             // Without an earlier text, the node's own rules are the limit.
             Settled::Unknown => {
-                let own = Later { edition_2_pre_verification_gas: None, edition_2_priority_fee_wei: None, ..later };
-                Rules::new(self.own, own, Changes::new())
+                let own = NetworkConfig {
+                    edition_2_pre_verification_gas: None,
+                    edition_2_priority_fee_wei: None,
+                    ..table.clone()
+                };
+                Rules::new(self.own, &own, Changes::new())
             }
         };
-        Rules::new(&rules.network, later, rules.limited_by(&settled, text.slot_at(ends) + 1))
+        Rules::new(&rules.network, &table, rules.limited_by(&settled, text.slot_at(ends) + 1))
     }
 }
 
 /// The slots in which a value can differ from the slot before.
 fn change_slots(rules: &Rules) -> impl Iterator<Item = Slot> {
-    let starts = EditionStarts::new(&rules.network).iter().filter_map(|(_, from)| from);
-    rules.changes.keys().copied().chain(starts).chain([0])
+    rules.changes.keys().copied().chain([0])
 }
 
 /// The validity that a change sets in this slot. Such a change interrupts the periods of overlapping workflows, even if
@@ -203,7 +225,7 @@ fn new_validity(rules: &Rules, slot: Slot) -> Option<u64> {
 fn values(rules: &Rules, slot: Slot) -> Change {
     let Rules { network, changes } = rules;
     let rules = network.at(slot);
-    let terms = rules.terms(network.edition(slot));
+    let terms = rules.terms();
     Change {
         aggregator: Some(rules.aggregator),
         ranks: Some(rules.ranks),

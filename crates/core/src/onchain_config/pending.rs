@@ -2,13 +2,10 @@
 
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::bindings::attestation_center::AttestationCenter::announcedAtCall;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::revisionOfCall;
 use ditto_chain::{Request, Rpc, RpcError, RpcUrl, released};
-use ditto_protocol::network::Edition;
 
-use super::guarded::{Charges, NOTICE_SECONDS, Rules, charges};
+use super::guarded::{Charges, FIRST_NOTICED_EDITION, NOTICE_SECONDS, Rules, charges};
 use super::origin::{Deployer, Review};
 use super::reads::{Block, call_if_supported};
 use super::search::Depth;
@@ -91,15 +88,15 @@ pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Res
     {
         change.detail += origin_warning(announcement.is_trusted_registry(rpc, registry, block).await);
     }
-    if let Some(grace) = call_if_supported(rpc, announcement.obls, OBLS::nextGraceSecondsCall {}, block).await? {
-        let detail = format!("a replaced operator set stays accepted for {} seconds", grace.next);
-        all.push(Noticed { kind: "grace", detail, from: grace.from });
-    }
-    let source = call_if_supported(rpc, announcement.obls, OBLS::powerSourceCall {}, block).await?.unwrap_or_default();
-    let appointed = call_if_supported(rpc, announcement.obls, OBLS::powerSourceNoticeEndsCall {}, block).await?;
-    if let Some(from) = appointed.filter(|from| *from > now) {
+    let obls = announcement.obls;
+    let grace = rpc.call(obls, &OBLS::nextGraceSecondsCall {}, block).await?;
+    let detail = format!("a replaced operator set stays accepted for {} seconds", grace.next);
+    all.push(Noticed { kind: "grace", detail, from: grace.from });
+    let source = rpc.call(obls, &OBLS::powerSourceCall {}, block).await?;
+    let from = rpc.call(obls, &OBLS::powerSourceNoticeEndsCall {}, block).await?;
+    if from > now {
         let mut detail = format!("{source} chooses the operator sets");
-        for review in review_source(rpc, deployer, announcement.contract, announcement.obls, source, block).await? {
+        for review in review_source(rpc, deployer, announcement.contract, obls, source, block).await? {
             detail = format!("{detail}; {}", review.detail);
         }
         all.push(Noticed { kind: "power_source", detail, from });
@@ -211,31 +208,11 @@ pub async fn noticed_on_l1(l1: &Rpc, deployer: Deployer, governance: Address) ->
     Ok(all)
 }
 
-/// The faults that the contracts of an earlier release have, or a foreign power source.
+/// Describes a power source that claims to follow stake, but is not the network's own handler.
 ///
 /// # Errors
 /// When the endpoint does not answer.
-pub async fn remaining_faults(
-    rpc: &Rpc,
-    module: Address,
-    center: Address,
-    block: B256,
-) -> Result<Option<String>, RpcError> {
-    let probe = revisionOfCall { account: Address::ZERO, sessionKey: Address::ZERO };
-    let mut faults = Vec::new();
-    if call_if_supported(rpc, module, probe, block).await?.is_none() {
-        faults.push("revoking a session removes its limits, and a file of an earlier release can reopen it");
-    }
-    if call_if_supported(rpc, center, announcedAtCall {}, block).await?.is_none() {
-        faults
-            .push("a batch can execute after a reorganisation, and a new quorum needs less than seven days of notice");
-    }
-    if !faults.is_empty() {
-        return Ok(Some(format!(
-            "the contracts are an earlier release's: {} (docs/operator/upgrading.md)",
-            faults.join("; ")
-        )));
-    }
+pub async fn foreign_power_source(rpc: &Rpc, center: Address, block: B256) -> Result<Option<String>, RpcError> {
     let obls = rpc.call(center, &oblsCall {}, block).await?;
     let (deployer, source) =
         futures::try_join!(Deployer::read(rpc, center, block), rpc.call(obls, &OBLS::powerSourceCall {}, block))?;
@@ -257,15 +234,6 @@ impl Announcement {
             for (chain, lag) in current.pin_lags.iter().filter(|(chain, _)| !old.pin_lags.contains_key(chain)) {
                 add("pin_lag", format!("workflows read chain {chain} as it was {lag} seconds earlier"));
             }
-            // The edition itself needs no notice, so these could apply at any time afterwards.
-            let new_terms = current.network.terms(Edition::Two);
-            let old_terms = old.network.terms(Edition::Two);
-            let gas = new_terms.pre_verification_gas;
-            let tip = new_terms.priority_fee_wei;
-            let is_higher = gas > old_terms.pre_verification_gas || tip > old_terms.priority_fee_wei;
-            if is_higher && current.network.edition(self.slot_at(notice.ends)) == Edition::One {
-                add("fees", format!("operations of later editions pay {gas} extra gas and a tip of {tip} wei"));
-            }
             let has_other_keys = current.addresses.l1_obls != old.addresses.l1_obls;
             let stake = |announced: &Announced| announced.addresses.l1_chain.zip(announced.addresses.avs_governance);
             if let Some((chain, governance)) = stake(current)
@@ -274,8 +242,16 @@ impl Announcement {
                 add("stake", format!("voting power follows {governance} on chain {chain}"));
             }
         }
-        let (later, changes) = self.rules_for(&current.network);
-        let Rules { network, changes } = Rules::new(&current.network, later, changes);
+        let (table, changes) = self.rules_for(&current.network);
+        let Rules { network, changes } = Rules::new(&current.network, &table, changes);
+        let editions = past::editions(&self.texts());
+        for (edition, _) in editions.iter().filter(|(edition, _)| *edition >= FIRST_NOTICED_EDITION) {
+            let from = editions.first_slot(edition).map(|slot| self.schedule.start_seconds(slot));
+            if let Some(from) = from.filter(|from| *from > now) {
+                let detail = format!("edition {edition} of the protocol sets the rules and prices of all workflows");
+                all.push(Noticed { kind: "fees", detail, from });
+            }
+        }
         let present = self.slot_at(now);
         let Charges { gas: old_gas, tip: old_tip } = charges(&network, present);
         for (slot, change) in changes.range(present + 1..) {

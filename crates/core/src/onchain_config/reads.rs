@@ -26,7 +26,7 @@ pub(super) async fn block_time(rpc: &Rpc, number: u64) -> Result<Option<u64>, Rp
     }
 }
 
-/// Calls a function. `None` if the contract is from a release without this function.
+/// Calls a function. `None` if the contract lacks it, as an old one or one that governance has named may.
 pub(super) async fn call_if_supported<C: SolCall>(
     rpc: &Rpc,
     contract: Address,

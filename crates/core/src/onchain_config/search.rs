@@ -17,7 +17,6 @@ use ditto_chain::has_pruned_logs;
 use ditto_chain::{Rpc, RpcError};
 
 use super::Announcement;
-use super::guarded::NOTICE_SECONDS;
 use super::history::{Content, Entry, History, followed};
 use super::notice::{self, Settled};
 use super::pages::{Pages, Scope, Step};
@@ -38,8 +37,6 @@ const SHORT_SEARCH_PAGES: usize = 8;
 const MAX_ERRORS: usize = 3;
 /// Most texts that are read at a time. Governance can only stop new nodes by announcing more within a notice.
 const MAX_TEXTS: usize = 256;
-/// The first step back in the search for a block from before the notice: two days of Ethereum.
-const FIRST_STEP: u64 = 16_384;
 /// This many blocks of a stored history are searched again, because a reorganisation may have added a text to them.
 const REORG_BLOCKS: u64 = 32;
 
@@ -128,11 +125,6 @@ impl<'a> Search<'a> {
         let stored_entry = self.stored_entry();
         if self.stored.announced_at == Some(0) {
             return Ok(self.history(vec![Entry { is_founding: true, ..stored_entry }]));
-        }
-        // Earlier contracts do not store the time, and their last text may be years old.
-        if self.stored.announced_at.is_none() && self.needs_notice {
-            let pages = if depth == Depth::Report { QUICK_SEARCH_PAGES } else { LONG_SEARCH_PAGES };
-            self.extend(self.block_before_notice().await?, pages, 1).await?;
         }
         let mut end = End::Enough;
         while end == End::Enough && self.found.len() < MAX_TEXTS {
@@ -312,19 +304,6 @@ impl<'a> Search<'a> {
         let mut history = History { entries, announced_at, block: self.head.number, time: self.now };
         history.compact();
         history
-    }
-
-    /// A block that is at least a notice old, or the first one.
-    async fn block_before_notice(&self) -> Result<u64, RpcError> {
-        let mut step = FIRST_STEP;
-        while step < self.head.number {
-            let time = block_time(self.rpc, self.head.number - step).await?;
-            if time.is_none_or(|time| time + NOTICE_SECONDS <= self.now) {
-                break;
-            }
-            step *= 2;
-        }
-        Ok(self.head.number.saturating_sub(step))
     }
 }
 

@@ -8,8 +8,8 @@ use ditto_chain::ChainConfig;
 #[cfg(not(target_family = "wasm"))]
 use ditto_p2p::P2pConfig;
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::edition::EDITIONS;
-use ditto_protocol::network::{Change, Changes, Edition, EditionStarts, Later, NetworkConfig};
+use ditto_protocol::edition::EditionStarts;
+use ditto_protocol::network::{Change, Changes, NetworkConfig};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -25,10 +25,6 @@ const MAX_CATCH_UP: u64 = 7_200;
 /// Most slots of validity and most attempts that a change may set. Operators keep the state of 64 slots, and evaluate
 /// every attempt in every slot.
 const MAX_CHANGED_COUNT: u64 = 60;
-
-/// From this edition on, a first slot can still change once it is announced. An operator of release 0.4 or older keeps the
-/// slots that were announced when it started, but it knows only the earlier editions.
-pub(super) const FIRST_MOVABLE_EDITION: Edition = Edition::Five;
 
 /// WebAssembly has no peers and submits nothing, so it checks neither this table nor the builders.
 #[cfg(target_family = "wasm")]
@@ -80,8 +76,9 @@ pub fn validate(text: &str, chain: u64, schedule: SlotSchedule) -> Result<Announ
         return Err(refuse(lint.key, lint.cause));
     }
     Extensions::lint(text)?;
-    let starts = EditionStarts::new(&announced.network);
-    for (&previous, (edition, from)) in EDITIONS.iter().zip(starts.iter()) {
+    let starts = announced.network.editions();
+    for (edition, from) in starts.iter() {
+        let previous = edition - 1;
         if from.is_some_and(|from| starts.get(previous).is_none_or(|before| before > from)) {
             let cause = format!("it needs an `{}` at or before it", EditionStarts::key(previous));
             return Err(refuse(format!("network.{}", EditionStarts::key(edition)), &cause));
@@ -89,7 +86,7 @@ pub fn validate(text: &str, chain: u64, schedule: SlotSchedule) -> Result<Announ
     }
     for (table, slot) in tables(&announced.changes) {
         let rules = announced.network.at(slot);
-        let terms = rules.terms(rules.edition(slot));
+        let terms = rules.terms();
         let operation = terms.verification_gas.saturating_add(terms.pre_verification_gas);
         let least = NetworkConfig::transaction_gas(&[]).saturating_add(operation);
         let most = NetworkConfig::TRANSACTION_GAS;
@@ -141,8 +138,7 @@ pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSch
     let pin_lag = target.map_or(0, |target| target.pin_lag_seconds);
     check_rules(&network, pin_lag).map_err(|(key, cause)| refuse(key, cause))?;
     for (slot, change) in &changes {
-        check_change(*slot, change, &network, &chains)
-            .map_err(|(key, cause)| refuse(format!("changes.{slot}.{key}"), cause))?;
+        check_change(change, &network).map_err(|(key, cause)| refuse(format!("changes.{slot}.{key}"), cause))?;
     }
     network.adopt_changes(changes.clone());
     for (table, slot) in tables(&changes) {
@@ -159,21 +155,11 @@ pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSch
 }
 
 /// Returns the key of an unusable time or count, and its problem.
-fn check_change(
-    slot: Slot,
-    change: &Change,
-    network: &NetworkConfig,
-    chains: &BTreeMap<u64, ChainConfig>,
-) -> Result<(), (String, String)> {
+fn check_change(change: &Change, network: &NetworkConfig) -> Result<(), (String, String)> {
     for (name, count) in [("validity_slots", change.validity_slots), ("attempts", change.attempts)] {
         if count.is_some_and(|count| !(1..=MAX_CHANGED_COUNT).contains(&count)) {
             return Err((name.to_owned(), format!("give 1 to {MAX_CHANGED_COUNT}")));
         }
-    }
-    let may_add = network.edition(slot).rules().added_chains;
-    if let Some(id) = change.chains.keys().find(|id| !may_add && !chains.contains_key(id)) {
-        let cause = "the network does not read this chain, and adding one needs the fourth edition; correct the id";
-        return Err((format!("chains.{id}"), cause.to_owned()));
     }
     if let Some(target) = change.chains.get(&network.target_chain) {
         check_rules(network, target.pin_lag_seconds)?;
@@ -233,13 +219,13 @@ impl Announced {
             };
             let changeable = name.trim_start_matches("edition_2_");
             // A node without a file keeps the values that it read at its start, so only unset ones can be added.
-            let is_added = json!(Later::default()).get(name).is_some() && old["network"][name].is_null();
+            let is_added = NetworkConfig::is_optional_rule(name) && old["network"][name].is_null();
             let cause = if is_added && name.ends_with("_from") {
                 (!is_ahead(name)).then(|| too_early.clone())
             } else if name.ends_with("_from")
                 && let Some(from) = old["network"][name].as_u64()
             {
-                refusal_to_move(name, from, now).or_else(|| (!is_ahead(name)).then(|| too_early.clone()))
+                refusal_to_move(from, now).or_else(|| (!is_ahead(name)).then(|| too_early.clone()))
             } else if is_added && is_ahead("edition_2_from") {
                 None
             } else if json!(Change::default()).get(changeable).is_some() {
@@ -275,16 +261,10 @@ impl Announced {
     }
 }
 
-/// The reason, if any, why the edition with this key must keep its announced first slot.
-fn refusal_to_move(name: &str, from: Slot, now: Slot) -> Option<String> {
-    let is_movable =
-        EDITIONS.iter().any(|&edition| edition >= FIRST_MOVABLE_EDITION && EditionStarts::key(edition) == name);
+/// The reason, if any, why an edition must keep its announced first slot.
+fn refusal_to_move(from: Slot, now: Slot) -> Option<String> {
     let cause = if from <= now {
         "this edition has begun, and nodes stay in it".to_owned()
-    } else if !is_movable {
-        "only editions from the fifth on can be postponed or withdrawn: operators of release 0.4 or older keep the slot \
-         that was announced when they started, so another value would split the nodes"
-            .to_owned()
     } else if from < now.saturating_add(NOTICE_SLOTS) {
         format!("it is slot {now}, and nodes need {NOTICE_SLOTS} slots of notice to postpone or withdraw an edition")
     } else {
@@ -340,7 +320,6 @@ mod tests {
             ("#: changes.9.validity_slots = 0", "`changes.9.validity_slots`"),
             ("#: changes.9.attempts = 1000", "`changes.9.attempts`"),
             ("#: changes.9.chains.1.pin_lag_seconds = 25", "`changes.9.chains.1.pin_lag_seconds`"),
-            ("#: changes.9.chains.2.pin_lag_seconds = 2", "`changes.9.chains.2`"),
             ("#: changes.monday.ranks = 4", "`changes.monday`"),
             ("#: network.edition_3_from = 0", "needs an `edition_2_from`"),
             ("#: network.edition_4_from = 0", "needs an `edition_3_from`"),
@@ -396,7 +375,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_future_edition_that_no_old_operator_knows_can_move() {
+    fn only_a_future_edition_can_move() {
         let cases: [(&[Slot], &[Slot], Option<&str>); 13] = [
             (&[0, 0, 0, 110], &[0, 0, 0, 9_000], None),
             (&[0, 0, 0, 110], &[0, 0, 0], None),
@@ -416,9 +395,9 @@ mod tests {
                 Some("10 slots of notice to postpone or withdraw an edition; keep 101"),
             ),
             (&[0, 0, 0, 100], &[0, 0, 0], Some("has begun")),
-            (&[0, 0, 500], &[0, 0, 9_000], Some("release 0.4 or older")),
-            (&[0, 500], &[0], Some("release 0.4 or older")),
-            (&[500], &[], Some("release 0.4 or older")),
+            (&[0, 0, 500], &[0, 0, 9_000], None),
+            (&[0, 500], &[0], None),
+            (&[500], &[], None),
         ];
         for (old, new, refusal) in cases {
             let error =

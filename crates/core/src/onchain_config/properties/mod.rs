@@ -2,6 +2,7 @@
 
 mod catching_up;
 mod chain;
+mod fork;
 mod old_chain;
 mod postponing;
 
@@ -9,13 +10,14 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use proptest::prelude::*;
 use serde_json::Value;
 
 use self::chain::{BLOCKS_PER_DAY, CENTER, CHAIN, Chain, Endpoint, FOUNDED, GENESIS, REGISTRIES, SLOT_SECONDS, time};
 use super::Announcement;
 use super::follow::follow_announced_editions;
+use super::guarded::FIRST_NOTICED_EDITION;
 use super::search::Depth;
 use super::tracker::Tracker;
 use crate::config::Layers;
@@ -75,7 +77,7 @@ fn edit() -> impl Strategy<Value = Edit> {
             let key = slot.map_or(format!("{table}{name}"), |slot| format!("#: changes.{slot}.{name}"));
             Edit::Set(key, (value * unit).to_string())
         }),
-        2 => (2..=4, slot()).prop_map(|(edition, slot)| Edit::Set(format!("#: network.edition_{edition}_from"), slot.to_string())),
+        2 => (2..=FIRST_NOTICED_EDITION, slot()).prop_map(|(edition, slot)| Edit::Set(format!("#: network.edition_{edition}_from"), slot.to_string())),
         1 => (1..8_u64).prop_map(|tip| Edit::Set("#: network.edition_2_priority_fee_wei".into(), format!("{tip}0000000"))),
         2 => prop::sample::select(&REGISTRIES[..]).prop_map(|registry| Edit::Set(REGISTRY.into(), format!("'{registry}'"))),
         2 => (0..4_usize).prop_map(Edit::Remove),
@@ -150,7 +152,7 @@ impl Config {
     }
 
     /// What decides which events and executions belong to a slot. If it changes later, an event can be paid again.
-    fn timing(&self, slot: Slot) -> (Edition, [u64; 5]) {
+    fn timing(&self, slot: Slot) -> (u32, [u64; 5]) {
         let network = &self.network;
         let target = network.pin_times(CHAIN, self.lags[0]).at(slot);
         let other = network.pin_times(OTHER_CHAIN, self.lags[1]).at(slot);
@@ -162,7 +164,7 @@ impl Config {
     }
 
     fn fees(&self, slot: Slot) -> [u64; 2] {
-        let terms = self.network.at(slot).terms(self.network.edition(slot));
+        let terms = self.network.at(slot).terms();
         [terms.pre_verification_gas, terms.priority_fee_wei]
     }
 }

@@ -1,7 +1,6 @@
 //! What running and restarted operators do when governance moves an edition's first slot.
 
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
 
 use super::chain::{BLOCKS_PER_DAY, Endpoint};
 use super::{Config, Edit, Watch, announce, founded, founding, render, slot_of};
@@ -36,7 +35,7 @@ async fn move_fifth_edition(from: Slot, to: Option<Slot>) -> Outcome {
     operators.push((Config::load(&chain, endpoint).await.unwrap(), with_state()));
     for (config, tracker) in &mut operators {
         assert!(config.poll(tracker, &chain, endpoint).await);
-        assert_eq!(config.network.edition(from), Edition::Five);
+        assert_eq!(config.network.edition(from), 5);
     }
 
     chain.head = MOVED_AT;
@@ -49,7 +48,7 @@ async fn move_fifth_edition(from: Slot, to: Option<Slot>) -> Outcome {
     let mut first_slots = Vec::new();
     for (config, tracker) in &mut operators {
         assert!(config.poll(tracker, &chain, endpoint).await);
-        first_slots.push(config.network.later().edition_5_from);
+        first_slots.push(config.network.editions().get(5));
     }
     let mut watch = Watch::default();
     watch.look(&chain, endpoint).await;
