@@ -62,7 +62,7 @@ fn a_change_that_could_change_results_is_noticed() {
     let now = (REVISION, hex::encode(&keccak256(all.join("\n"))[..8]));
     assert_eq!(
         now,
-        (1, "c8d2b26b1204e978".into()),
+        (1, "21d4317f325a589e".into()),
         "could a run now end otherwise than in the last release? Then raise REVISION. If not, only the fingerprint here is new"
     );
 }

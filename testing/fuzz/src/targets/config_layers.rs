@@ -8,7 +8,7 @@ use std::path::Path;
 use alloy::primitives::Address;
 use ditto_chain::ChainConfig;
 use ditto_core::config::{Layers, Origin};
-use ditto_core::secret::SecretSource;
+use ditto_core::keystore::SecretSource;
 use ditto_p2p::P2pConfig;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::StageConfig;
