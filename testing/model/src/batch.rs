@@ -1,15 +1,13 @@
 //! The terms on which a batch executes: tips, gas limits, sizes, and what its submitter earns. Fees are in wei per gas.
 
-use crate::history::{History, Urgency};
-use crate::price::PricedBatch;
+use crate::history::Urgency;
+use crate::price::fair_prices;
 use crate::violation::BatchViolation;
 
 /// Nodes refuse a transaction that offers more wei in fees.
 const FEE_CAP: u128 = 1_000_000_000_000_000_000;
 /// What a transaction's gas limit needs besides the limits of its operations.
 const TRANSACTION_GAS: u64 = 500_000;
-/// A block is crowded from this use of its gas limit on.
-const CROWDED_PERCENT: u64 = 61;
 /// Smaller batches do not pay for their certificate at the usual price.
 const ECONOMIC_OPERATIONS: u64 = 5;
 /// The highest gas limit of a transaction.
@@ -20,17 +18,13 @@ const LEEWAY: u64 = 4;
 /// The operations of one proposed batch that one transaction executed.
 #[derive(Clone, Debug, Default)]
 pub struct Batch {
-    pub slot: u64,
     pub pin: Pin,
     /// As it was proposed.
     pub shape: Shape,
-    pub is_only_batch: bool,
     /// The batches before and after it in its proposal.
     pub neighbours: Vec<Shape>,
     /// Whether a transaction of the aggregator was recently cancelled or has reverted. Batches may be smaller then.
     pub follows_cancellation: bool,
-    /// Whether its performer is a liar that changes prices. It may waive the surcharge of older publications.
-    pub may_waive: bool,
     pub executed: Vec<Operation>,
     pub receipt: Receipt,
 }
@@ -41,8 +35,6 @@ pub struct Pin {
     pub base_fee: u128,
     /// The network's tip.
     pub usual_tip: u128,
-    pub gas_used: u64,
-    pub gas_limit: u64,
     /// Whether it and the blocks just before it had room for the largest transaction.
     pub has_room: bool,
 }
@@ -58,9 +50,8 @@ pub struct Shape {
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Operation {
-    /// The id of its version, and the time of the block that published it.
+    /// The id of its version.
     pub id: u64,
-    pub published: u64,
     pub urgency: Urgency,
     /// The limits of its policy.
     pub allowed_fee: u128,
@@ -72,8 +63,6 @@ pub struct Operation {
     /// Whether its calls do less work with little gas.
     pub depends_on_gas: bool,
     pub call_gas: u64,
-    /// Whether its publication knew of surcharges.
-    pub knows_surcharges: bool,
     /// Its `preVerificationGas`, without that for its call data.
     pub price: u64,
     /// The sum of its gas limits.
@@ -92,71 +81,53 @@ pub struct Receipt {
     pub earned: u128,
 }
 
-impl History {
-    /// Checks the terms of a batch.
+impl Batch {
+    /// Checks its terms.
     ///
     /// # Errors
     /// Its first violation.
-    pub fn judge_batch(&self, batch: &Batch) -> Result<(), BatchViolation> {
-        batch.executed.iter().try_for_each(|operation| self.check_operation(batch, operation))?;
-        if !self.has_sixth(batch.slot) {
-            return Ok(());
-        }
-        if batch.executed.iter().any(|operation| operation.tip != batch.shape.tip) {
+    pub fn judge(&self) -> Result<(), BatchViolation> {
+        self.executed.iter().try_for_each(|operation| self.check_operation(operation))?;
+        if self.executed.iter().any(|operation| operation.tip != self.shape.tip) {
             return Err(BatchViolation::MixedTips);
         }
-        if !batch.follows_cancellation && batch.neighbours.iter().any(|neighbour| batch.should_join(*neighbour)) {
+        if !self.follows_cancellation && self.neighbours.iter().any(|neighbour| self.should_join(*neighbour)) {
             return Err(BatchViolation::NeedlessSplit);
         }
-        let Receipt { base_fee, gas_used, earned } = batch.receipt;
+        let Receipt { base_fee, gas_used, earned } = self.receipt;
         let cost = u128::from(gas_used) * base_fee;
         // The base fee may pass an operation's limit after its transaction was sent.
-        let repays = |operation: &Operation| {
-            let is_charged = operation.knows_surcharges && self.has_seventh(batch.slot) && !batch.may_waive;
-            let has_surcharge = self.is_binding(operation) || is_charged;
-            has_surcharge && operation.max_fee >= base_fee
-        };
-        let is_whole = batch.executed.len() as u64 == batch.shape.operations;
-        if is_whole && batch.executed.iter().all(repays) && earned < cost {
+        let repays = |operation: &Operation| operation.max_fee >= base_fee;
+        let is_whole = self.executed.len() as u64 == self.shape.operations;
+        if is_whole && self.executed.iter().all(repays) && earned < cost {
             return Err(BatchViolation::NotRepaid { earned, cost });
         }
         Ok(())
     }
 
-    fn check_operation(&self, batch: &Batch, operation: &Operation) -> Result<(), BatchViolation> {
+    fn check_operation(&self, operation: &Operation) -> Result<(), BatchViolation> {
         let Operation { id, tip, call_gas, price, .. } = *operation;
-        let is_new = self.has_seventh(self.slot_at(operation.published));
-        let owed = operation.owed_tip(batch.pin, is_new);
+        let owed = operation.owed_tip(self.pin);
         if tip != owed {
             return Err(BatchViolation::WrongTip { id, paid: tip, owed });
         }
-        let fee = batch.pin.base_fee + tip;
+        let fee = self.pin.base_fee + tip;
         if !(fee..=operation.allowed_fee).contains(&operation.max_fee) {
             return Err(BatchViolation::WrongMaxFee { id });
         }
-        if let Some(owed) = operation.owed_call_gas(is_new).filter(|owed| *owed != call_gas) {
+        if let Some(owed) = operation.owed_call_gas().filter(|owed| *owed != call_gas) {
             return Err(BatchViolation::WrongCallGas { id, given: call_gas, owed });
         }
-        let has_surcharge = batch.is_only_batch || self.has_seventh(batch.slot);
-        let size = PricedBatch { operations: batch.shape.operations, has_surcharge };
-        if !size.fair_prices(self.is_binding(operation)).contains(&price) {
+        if !fair_prices(self.shape.operations).contains(&price) {
             return Err(BatchViolation::WrongPrice { id, paid: price });
         }
         // This assumes a fee at which a single payment fits.
-        let can_shrink = self.has_sixth(batch.slot) && self.has_parts(batch.slot) && operation.payments > 1;
-        if can_shrink && u128::from(TRANSACTION_GAS + operation.gas) * fee > FEE_CAP {
+        if operation.payments > 1 && u128::from(TRANSACTION_GAS + operation.gas) * fee > FEE_CAP {
             return Err(BatchViolation::OverFeeCap { id });
         }
         Ok(())
     }
 
-    /// An edition needs no notice, so earlier publications keep their terms.
-    fn is_binding(&self, operation: &Operation) -> bool {
-        self.has_sixth(self.slot_at(operation.published))
-    }
-}
-
-impl Batch {
     fn should_join(&self, neighbour: Shape) -> bool {
         let gas = LEEWAY * (TRANSACTION_GAS + self.shape.gas + neighbour.gas);
         let fits = gas <= MOST_GAS && u128::from(gas) * (self.pin.base_fee + neighbour.tip) <= FEE_CAP;
@@ -165,16 +136,13 @@ impl Batch {
 }
 
 impl Operation {
-    /// A publication `is_new` from the seventh edition on.
-    fn owed_tip(&self, pin: Pin, is_new: bool) -> u128 {
-        let is_crowded = 100 * pin.gas_used >= CROWDED_PERCENT * pin.gas_limit;
-        let offered = if is_new || is_crowded { u128::from(self.urgency.tip) } else { 0 };
-        offered.min(self.allowed_fee.saturating_sub(pin.base_fee)).max(pin.usual_tip)
+    fn owed_tip(&self, pin: Pin) -> u128 {
+        u128::from(self.urgency.tip).min(self.allowed_fee.saturating_sub(pin.base_fee)).max(pin.usual_tip)
     }
 
     /// The usual margin is a quarter and 10,000 gas, rounded up to 5,000.
-    fn owed_call_gas(&self, is_new: bool) -> Option<u64> {
-        if is_new && self.depends_on_gas {
+    fn owed_call_gas(&self) -> Option<u64> {
+        if self.depends_on_gas {
             return Some(self.allowed_call_gas);
         }
         let usual = (self.measured_gas? * 5 / 4 + 10_000).next_multiple_of(5_000);

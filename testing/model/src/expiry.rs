@@ -14,11 +14,9 @@ const LONGEST_WAIT: u64 = 100 * DAY;
 impl History {
     /// The time up to which a version's events on a chain have expired in a slot.
     ///
-    /// Before the fifth edition, an event is late from its block on. Since then, it is late only once a run could have
-    /// taken it.
+    /// An event is late only once a run could have taken it.
     pub(crate) fn expired(&self, version: &Version, ledger: &Ledger, chain: u64, slot: u64) -> u64 {
         let late = self.too_late(version, chain, slot);
-        let Some(fifth) = self.fifth_in(slot) else { return late };
         let needs_several_events = version.filters.len() > 1 && !version.any_event;
         let has_known_turn = version.condition.is_none() && !version.follows_feed && !needs_several_events;
         let missed = match (version.schedule, version.interval) {
@@ -34,14 +32,12 @@ impl History {
             (Some(_), _) => 0,
         };
         let longest = (self.pin_time_on(chain, slot) - LONGEST_WAIT - version.finality) / DAY * DAY;
-        // Their owner may have paid them by hand.
-        let before_edition = if fifth.from == 0 { 0 } else { self.too_late(version, chain, fifth.from) };
-        missed.max(longest).max(before_edition).min(late)
+        missed.max(longest).min(late)
     }
 
     /// The last slot in which a run can continue after its operation of slot `last`.
     pub(crate) fn last_chance(&self, version: &Version, last: u64) -> u64 {
-        last + (GRACE / self.slot_seconds).max(2 * self.period()) + version.late_hours * HOUR / self.slot_seconds
+        last + (GRACE / self.slot_seconds).max(2 * self.period) + version.late_hours * HOUR / self.slot_seconds
     }
 
     /// Work that could have been done up to this time is too late in a slot. It moves in steps of a minute.

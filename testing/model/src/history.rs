@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use serde::Deserialize;
+
 /// The canonical chains of a network, and its workflows.
 #[derive(Clone, Debug, Default)]
 pub struct History {
@@ -14,12 +16,8 @@ pub struct History {
     pub chains: BTreeMap<u64, Vec<Block>>,
     /// The first slot of each chain that governance added later.
     pub added: BTreeMap<u64, u64>,
-    /// `None` if the network stays in the fourth edition.
-    pub fifth: Option<Fifth>,
-    /// The first slot of the sixth edition.
-    pub sixth: Option<u64>,
-    /// The first slot of the seventh.
-    pub seventh: Option<u64>,
+    /// The slots between two retries.
+    pub period: u64,
     /// The seconds after which a block is final.
     pub finality: u64,
     pub curator: Curator,
@@ -41,17 +39,6 @@ pub struct Release {
     pub announced: u64,
     pub withdrawn: Option<u64>,
     pub max_value: u64,
-}
-
-/// The fifth edition in a network.
-#[derive(Clone, Copy, Debug)]
-pub struct Fifth {
-    /// Its first slot.
-    pub from: u64,
-    /// The slots between two retries.
-    pub period: u64,
-    /// Whether the contracts record a run's progress, so that it can have several operations.
-    pub has_parts: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -117,7 +104,8 @@ pub enum Action {
 }
 
 /// A version's triggers and options.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Version {
     pub schedule: Option<Schedule>,
     pub filters: Vec<Filter>,
@@ -164,10 +152,11 @@ pub struct Version {
     pub urgency: Urgency,
 }
 
-/// The options of the sixth edition.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+/// The options of a workflow that competes with others.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Urgency {
-    /// What it offers, in wei per gas. A publication from before the seventh edition does so only on a crowded pin.
+    /// What it offers, in wei per gas.
     pub tip: u64,
     /// Call gas beyond the usual margin.
     pub spare_gas: u64,
@@ -178,7 +167,7 @@ pub struct Urgency {
 }
 
 /// What a script pays in a run.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 pub enum Payments {
     /// Its calls do not depend on the token.
     #[default]
@@ -188,7 +177,7 @@ pub enum Payments {
     PerItem,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub enum Schedule {
     Every {
         slots: u64,
@@ -202,13 +191,15 @@ pub enum Schedule {
 }
 
 /// Matches a chain's events with one of these topics; without topics, all.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Filter {
     pub chain: u64,
     pub topics: Vec<u64>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Condition {
     pub chain: u64,
     pub at_least: u64,
@@ -233,7 +224,7 @@ pub struct Execution {
     pub part: Part,
 }
 
-/// What an operation of the fifth edition does besides.
+/// What an operation does besides.
 #[derive(Clone, Debug, Default)]
 pub struct Part {
     /// The items that its calls pay.
@@ -290,27 +281,6 @@ impl History {
 
     fn lag_on(&self, chain: u64) -> u64 {
         self.pin_lags.get(&chain).copied().unwrap_or(self.pin_lag)
-    }
-
-    pub(crate) fn fifth_in(&self, slot: u64) -> Option<Fifth> {
-        self.fifth.filter(|fifth| fifth.from <= slot)
-    }
-
-    pub(crate) fn has_sixth(&self, slot: u64) -> bool {
-        self.sixth.is_some_and(|from| from <= slot)
-    }
-
-    pub(crate) fn has_seventh(&self, slot: u64) -> bool {
-        self.seventh.is_some_and(|from| from <= slot)
-    }
-
-    /// Whether a slot's runs can have several operations.
-    pub(crate) fn has_parts(&self, slot: u64) -> bool {
-        self.fifth_in(slot).is_some_and(|fifth| fifth.has_parts)
-    }
-
-    pub(crate) fn period(&self) -> u64 {
-        self.fifth.map_or(0, |fifth| fifth.period)
     }
 
     /// The number of a chain's events up to a time.

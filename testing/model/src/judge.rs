@@ -20,7 +20,7 @@ pub struct Patience {
     pub healthy: Range<u64>,
     /// A run may stay owed for this many of them.
     pub slots: u64,
-    /// Before the fifth edition, older runs are retried too rarely to be judged.
+    /// The most slots before them that are searched for the reason why a due time is closed.
     pub max_age: u64,
 }
 
@@ -98,8 +98,7 @@ impl History {
             let is_open = |run: &Run| {
                 let was_empty = workflow.empty_runs.iter().any(|empty| (run.due..=slot).contains(empty));
                 let was_idle = run.version.schedule.is_some() && run.open.is_none() && did_not_fire >= Some(run.due);
-                let is_retried = self.fifth_in(slot).is_some() || slot - run.due < patience.max_age;
-                !was_empty && !was_idle && is_retried
+                !was_empty && !was_idle
             };
             let can_execute = patience.healthy.contains(&slot) && !workflow.failed_runs.contains(&slot);
             let run = owed.ok().filter(|run| can_execute && is_open(run));
@@ -127,7 +126,7 @@ impl History {
             return false;
         }
         if !workflow.needs_no_retry {
-            return slot >= due + 2 * self.period() && self.is_undisturbed(workflow, due, patience);
+            return slot >= due + 2 * self.period && self.is_undisturbed(workflow, due, patience);
         }
         let is_in_flight = |execution: &Execution| execution.slot < due && execution.time > self.pin_time(due);
         slot >= due + PROMPT_SLOTS
@@ -135,20 +134,19 @@ impl History {
             && !workflow.executions.iter().any(is_in_flight)
     }
 
-    /// Whether nothing can have kept operators from a due time of the fifth edition: no fault, edit or operation in the
-    /// two periods before it, in which they may wait for what they have approved.
+    /// Whether nothing can have kept operators from a due time: no fault, edit or operation in the two periods before
+    /// it, in which they may wait for what they have approved.
     fn is_undisturbed(&self, workflow: &Workflow, due: u64, patience: &Patience) -> bool {
-        let since = due.saturating_sub(2 * self.period());
+        let since = due.saturating_sub(2 * self.period);
         self.is_quiet(workflow, due, patience)
             && workflow.executions.iter().all(|execution| !(since..due).contains(&execution.slot))
     }
 
     /// As [`Self::is_undisturbed`], for faults and edits alone.
     fn is_quiet(&self, workflow: &Workflow, due: u64, patience: &Patience) -> bool {
-        let since = due.saturating_sub(2 * self.period());
-        self.fifth_in(since).is_some()
-            && patience.healthy.contains(&since)
-            && workflow.actions.iter().all(|(time, _)| !(since..due + 2 * self.period()).contains(&self.slot_at(*time)))
+        let since = due.saturating_sub(2 * self.period);
+        patience.healthy.contains(&since)
+            && workflow.actions.iter().all(|(time, _)| !(since..due + 2 * self.period).contains(&self.slot_at(*time)))
     }
 
     /// Checks that an execution is the owed run, or its next part.
@@ -165,9 +163,7 @@ impl History {
             return if run.open.is_some() && may_end { Ok(()) } else { Err(Violation::WrongEffect { slot, effect }) };
         }
         let leaves_events = self.check_events(execution, run, ledger)?;
-        // A module without cursors records every part of a backlog, also the last one.
-        let ends_backlog = ledger.backlog.is_some() && self.fifth.is_some_and(|fifth| !fifth.has_parts);
-        if run.rearms != (effect == Effect::Rearmed) || (effect == Effect::Idle && !leaves_events && !ends_backlog) {
+        if run.rearms != (effect == Effect::Rearmed) || (effect == Effect::Idle && !leaves_events) {
             return Err(Violation::WrongEffect { slot, effect });
         }
         run.check_payments(execution, ledger)?;
@@ -190,7 +186,7 @@ impl History {
         let does_other_work = run.has_items_after(execution) || execution.part.redemptions > 0;
         // So can the new count of reverts, if the item that reverted last has left the list.
         let has_left = |payee: &u64| run.events.iter().all(|event| event.id != *payee);
-        let counts_again = run.gives_up && run.waits_for_evidence && ledger.reverted_payees.iter().all(has_left);
+        let counts_again = run.gives_up && run.version.has_items && ledger.reverted_payees.iter().all(has_left);
         let is_passed = |event: &&&Waiting| {
             (taken.is_empty() && !does_other_work && !counts_again)
                 || taken.iter().any(|other| other.chain == event.chain && other.position > event.position)

@@ -16,8 +16,6 @@ pub(crate) struct Ledger {
     pub served: Option<u64>,
     /// The slot of the last success, if it left events.
     pub backlog: Option<u64>,
-    /// The version whose triggers have fired for those events.
-    pub fired_for: Option<u64>,
     /// The run that the last success did not finish.
     pub open: Option<Open>,
     /// The slot of the last success, if its run has several operations.
@@ -37,8 +35,6 @@ pub(crate) struct Ledger {
     pub reverted_in: u64,
     /// Its payments.
     pub reverted_payees: Vec<u64>,
-    /// The version of the last success, if one more revert would have suspended or paused it.
-    pub spared: Option<u64>,
     pub saves: u64,
     /// The payments since a grant was last redeemed, while the work for which it was redeemed is unfinished.
     pub paid_from_grant: Option<u64>,
@@ -69,9 +65,8 @@ impl History {
         let has_items_left = run.has_items_after(execution);
         ledger.list = if has_items_left { run.listed_after(execution) } else { Listed::default() };
 
-        let has_parts = self.has_parts(slot);
         let leaves = (has_items_left || !left.is_empty()) && execution.effect != Effect::Ended;
-        if run.open.is_none() && (has_parts || !leaves) {
+        if run.open.is_none() {
             ledger.served = Some(slot);
             ledger.disarmed_in = None;
         }
@@ -86,9 +81,8 @@ impl History {
         let is_unfinished = leaves || execution.effect == Effect::Ended;
         ledger.paid_from_grant =
             paid_before.filter(|_| is_unfinished).map(|paid| paid + run.paid_by(execution).len() as u64);
-        let follows_part = ledger.open.is_some() || ledger.fired_for.is_some();
-        ledger.busy_until = (has_parts && (leaves || follows_part)).then_some(slot);
-        ledger.open = (has_parts && leaves).then(|| Open {
+        ledger.busy_until = (leaves || ledger.open.is_some()).then_some(slot);
+        ledger.open = leaves.then(|| Open {
             id: execution.id,
             last: slot,
             due: run.open.as_ref().map_or(run.due, |open| open.due),
@@ -101,8 +95,6 @@ impl History {
         });
         ledger.finished.push((execution.time, ledger.payments - u64::from(ledger.open.is_some() && is_counted)));
         ledger.backlog = left.first().map(|_| slot);
-        ledger.fired_for = (leaves && !has_parts).then_some(execution.id);
-        ledger.spared = (ledger.reverts_of(execution.id) + 1 >= REVERTS).then_some(execution.id);
         ledger.saves += u64::from(execution.state.is_some());
         ledger.reverts.clear();
     }

@@ -1,4 +1,4 @@
-//! The reference model of workflows, from the fourth edition on. `docs/spec/protocol.md` states the same rules in prose.
+//! The reference model of workflows. `docs/spec/protocol.md` states the same rules in prose.
 //!
 //! [`History`] holds the final chains and the authors' actions. `owed` computes from scratch which run a workflow is
 //! owed in a slot, or why none is. `ledger` records what the executions have settled, `expiry` how long events wait, and
@@ -6,7 +6,7 @@
 //! release a follower runs, `pause` what follows reverts, and `overlap` judges the workflows that are not serial.
 //!
 //! Those rules say what executes, and not in which slot or in how many operations: retries, nonces and load are the
-//! network's business. [`History::judge_batch`] checks on which terms it executes, with the bounds in `price`.
+//! network's business. [`Batch::judge`] checks on which terms it executes, with the bounds in `price`.
 
 #![cfg_attr(not(test), warn(unused_crate_dependencies))]
 
@@ -26,8 +26,8 @@ mod violation;
 
 pub use batch::{Batch, Operation, Pin, Receipt, Shape};
 pub use history::{
-    Action, Block, Condition, Curator, Effect, Event, Execution, Fifth, Filter, History, Part, Payments, Release,
-    Schedule, Urgency, Version, Workflow,
+    Action, Block, Condition, Curator, Effect, Event, Execution, Filter, History, Part, Payments, Release, Schedule,
+    Urgency, Version, Workflow,
 };
 pub use judge::Patience;
 pub use violation::{BatchViolation, Reason, Violation};

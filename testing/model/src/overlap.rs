@@ -46,7 +46,7 @@ impl<'a> Overlapping<'a> {
             self.is_owed(due, slot, &served).map_err(|reason| Violation::NotOwed { slot, reason })?;
             served.insert(due);
         }
-        let wait = ATTEMPTS * self.history.period();
+        let wait = ATTEMPTS * self.history.period;
         let end = healthy.end.min(self.life.end).saturating_sub(wait);
         for due in healthy.start.max(self.life.start)..end {
             let attempts = due..due + wait;
@@ -77,10 +77,7 @@ impl<'a> Overlapping<'a> {
             last.is_none_or(|last| history.start(*last) + version.interval <= history.start(due)),
             Reason::Interval,
         )?;
-        // Before the fifth edition, the first period's due times count even if they precede the publication.
-        let counts_earlier = history.fifth_in(due).is_none() && version.filters.is_empty();
-        let start = self.life.start.saturating_sub(if counts_earlier { history.period() - 1 } else { 0 });
-        let first = last.map_or(start, |last| last + 1);
+        let first = last.map_or(self.life.start, |last| last + 1);
         require((first..=due).any(|slot| self.fires(slot).is_ok()), Reason::Served)
     }
 

@@ -1,7 +1,7 @@
 //! The rules: which run a workflow is owed in a slot.
 
 use crate::expiry::{DAY, HOUR};
-use crate::history::{Action, Execution, Filter, History, Payments, Schedule, Urgency, Version, Workflow};
+use crate::history::{Action, Execution, Filter, History, Payments, Schedule, Version, Workflow};
 use crate::ledger::{Ledger, REVERTS};
 use crate::run::{Listed, Open, Positions, Run, Token, Waiting};
 use crate::violation::Reason;
@@ -63,11 +63,9 @@ impl History {
         let standing = self.standing(workflow, ledger, slot);
         let running = standing.running.ok_or(Reason::Cancelled)?;
         require(running.version.is_valid_at(self.start(slot)), Reason::NotValid)?;
-        let urgency = running.version.urgency;
-        require(urgency == Urgency::default() || self.has_sixth(slot), Reason::UnknownOption)?;
-        let pause = self.pause(urgency, ledger.reverts_of(running.id)).ok_or(Reason::Suspended)?;
+        let pause = self.pause(running.version.urgency, ledger.reverts_of(running.id)).ok_or(Reason::Suspended)?;
         require(pause == 0 || ledger.reverted_in + pause <= slot, Reason::PausedByReverts)?;
-        let delayed = execution.filter(|_| running.version.waits_for_finality && self.fifth_in(slot).is_some());
+        let delayed = execution.filter(|_| running.version.waits_for_finality);
         let moment = Moment { history: self, standing: &standing, running, ledger, slot, delayed };
         let run = match moment.continuation() {
             Some(run) if moment.condition_is(true) => run,
@@ -145,7 +143,7 @@ impl History {
 impl Moment<'_> {
     fn new_run(&self) -> Result<Run, Reason> {
         let Self { history, ledger, slot, .. } = *self;
-        let Running { id, version, first_due, .. } = self.running;
+        let Running { version, first_due, .. } = self.running;
         require(!self.is_used_up(), Reason::CountUsed)?;
         let mut due = self.last_due().ok_or(Reason::NoDueTime)?;
         require(due >= first_due && self.is_in_time(due), Reason::NoDueTime)?;
@@ -166,8 +164,7 @@ impl Moment<'_> {
         } else {
             require(self.condition_is(true), Reason::ConditionFalse)?;
             require(keeps_interval, Reason::Interval)?;
-            let has_fired = self.has_backlog() && ledger.fired_for == Some(id);
-            require(version.events_fire(&events, has_fired), Reason::NoEvents)?;
+            require(version.events_fire(&events), Reason::NoEvents)?;
         }
         if version.schedule.is_none() && !self.has_backlog() {
             due = events
@@ -220,9 +217,7 @@ impl Moment<'_> {
         let fresh = || Listed { events: events.iter().map(|event| event.id).collect(), ..Listed::default() };
         let list = if is_same_list { ledger.list.clone() } else { fresh() };
         let items = standing.list.iter().filter(|_| version.payments == Payments::PerItem);
-        let has_parts = history.has_parts(slot);
-        let isolates_failures = history.has_sixth(slot) && version.skips_failures;
-        let suspects = open.and_then(|open| open.suspects).filter(|_| isolates_failures);
+        let suspects = open.and_then(|open| open.suspects).filter(|_| version.skips_failures);
         let reverts = ledger.reverts_of(id) + suspects.map_or(0, |suspects| suspects.reverts);
         let release = history.release(version, slot);
         let own = if version.payments == Payments::PerItem { list.events.clone() } else { fresh().events };
@@ -243,16 +238,10 @@ impl Moment<'_> {
             events,
             token: standing.token,
             rearms: false,
-            has_parts,
             open: open.cloned(),
             has_successor: false,
             reverts,
-            isolates_failures,
-            gives_up: has_parts
-                && version.skips_failures
-                && reverts + 1 == REVERTS
-                && (isolates_failures || ledger.spared != Some(id)),
-            waits_for_evidence: history.has_seventh(slot) && version.has_items,
+            gives_up: version.skips_failures && reverts + 1 == REVERTS,
             later_payees: if has_later_list { standing.list.to_vec() } else { later },
         }
     }
@@ -271,11 +260,11 @@ impl Moment<'_> {
         self.running.version.schedule.map_or(Some(self.slot), |schedule| self.history.last_due(schedule, self.slot))
     }
 
-    /// From the fifth edition on, neither a late block nor the previous run costs a due time, whatever `late_hours` says.
+    /// Neither a late block nor the previous run costs a due time, whatever `late_hours` says.
     fn is_in_time(&self, due: u64) -> bool {
         let Self { history, slot, .. } = *self;
-        let period = history.period();
-        let is_prompt = history.fifth_in(slot).is_some() && slot < due + period;
+        let period = history.period;
+        let is_prompt = slot < due + period;
         let was_held_up = self.ledger.busy_until.is_some_and(|last| due <= last + period && slot <= last + 2 * period);
         is_prompt || was_held_up || (slot - due) * history.slot_seconds <= self.running.version.late_hours * HOUR
     }
@@ -342,10 +331,10 @@ impl Moment<'_> {
 }
 
 impl Version {
-    /// Each event trigger needs a waiting event. With `any_event` and in its own backlog, one suffices.
-    fn events_fire(&self, waiting: &[Waiting], has_backlog: bool) -> bool {
+    /// Each event trigger needs a waiting event. With `any_event`, one suffices.
+    fn events_fire(&self, waiting: &[Waiting]) -> bool {
         let fires = |filter: &Filter| waiting.iter().any(|event| filter.matches(event.chain, event.topic));
-        self.filters.iter().all(fires) || ((self.any_event || has_backlog) && !waiting.is_empty())
+        self.filters.iter().all(fires) || (self.any_event && !waiting.is_empty())
     }
 
     fn has_crossing(&self) -> bool {

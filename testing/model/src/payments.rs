@@ -132,7 +132,7 @@ impl Run {
     /// The manual: "A reverting item is skipped only if another item works at the same contract, also among later events.
     /// If no other item calls that contract, or the item is forbidden or too large, any working item suffices."
     fn has_witness(&self, payee: u64) -> bool {
-        if !self.waits_for_evidence {
+        if !self.version.has_items {
             return self.has_working_payee();
         }
         let mut others = [self.payees(), self.later_payees.clone()].concat();
@@ -149,9 +149,7 @@ impl Run {
         let is_unproven = |first: u64| {
             self.version.is_oversized(first) || (self.is_lapsed(first) && !self.token.is_stopped && !self.is_spent())
         };
-        self.waits_for_evidence
-            && self.version.skips_failures
-            && self.payees().first().copied().is_some_and(is_unproven)
+        self.version.has_items && self.version.skips_failures && self.payees().first().copied().is_some_and(is_unproven)
     }
 
     /// Whether such a list may make way for the next run: it has no events, and all of its open items fail.
@@ -162,7 +160,7 @@ impl Run {
     /// A success does not end the search for the payment that has caused reverts, until all suspects are paid.
     pub(crate) fn suspects_after(&self, execution: &Execution) -> Option<Suspects> {
         let (reverts, all) =
-            SUSPECTS.into_iter().find(|(reverts, _)| *reverts == self.reverts && self.isolates_failures)?;
+            SUSPECTS.into_iter().find(|(reverts, _)| *reverts == self.reverts && self.version.skips_failures)?;
         let continued =
             self.open.as_ref().and_then(|open| open.suspects).filter(|suspects| suspects.reverts == reverts);
         let payments =
@@ -191,7 +189,7 @@ impl Run {
 
     /// Whether it may make way for the next run, because a slot's sample of its events may hold none that works.
     pub(crate) fn may_lack_proof(&self) -> bool {
-        if self.waits_for_evidence {
+        if self.version.has_items {
             return self.is_hopeless();
         }
         let payees = self.payees();
@@ -221,24 +219,21 @@ impl Run {
             self.check_items(execution)?;
         }
         let first = self.payees().first().copied();
-        // In the sixth edition, the rest of an earlier run's list needs no proof once it holds up later events.
-        let holds_up_events =
-            self.isolates_failures && !self.waits_for_evidence && self.open.is_none() && ledger.backlog.is_some();
         let is_own_failure = |payee: u64| {
             if self.needs_proof(payee) {
-                return self.has_witness(payee) || holds_up_events;
+                return self.has_witness(payee);
             }
             self.fails(payee) && !self.token.is_stopped
         };
         let has_reverted = |payee: u64| {
             let is_cause =
-                if self.waits_for_evidence { ledger.reverted_payees == [payee] } else { first == Some(payee) };
+                if self.version.has_items { ledger.reverted_payees == [payee] } else { first == Some(payee) };
             self.gives_up && is_cause
         };
         let may_skip = |payee: u64| self.version.skips_failures && (is_own_failure(payee) || has_reverted(payee));
         let is_stuck = first.is_some_and(|first| self.token.is_stopped || (self.fails(first) && !may_skip(first)));
         // After reverts, an operation has only one step.
-        if self.waits_for_evidence
+        if self.version.has_items
             && is_stuck
             && self.reverts == 0
             && execution.part.redemptions > 0
@@ -259,7 +254,7 @@ impl Run {
         }
         self.check_totals(execution, ledger)?;
         let is_too_large = AFTER_REVERTS.iter().any(|(after, most)| self.reverts >= *after && paid.len() > *most);
-        if self.has_parts && (is_too_large || (self.gives_up && execution.effect == Effect::Reverted)) {
+        if is_too_large || (self.gives_up && execution.effect == Effect::Reverted) {
             return Err(Violation::RevertIgnored { slot });
         }
         Ok(())

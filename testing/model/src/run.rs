@@ -42,20 +42,14 @@ pub(crate) struct Run {
     /// The payments that count towards `per_day` so far.
     pub charged_today: u64,
     pub rearms: bool,
-    /// Whether it can have several operations.
-    pub has_parts: bool,
     /// What its earlier operations have done, if it has any.
     pub open: Option<Open>,
     /// Whether another run is due behind it.
     pub has_successor: bool,
     /// The reverts that a payment which fails only on the chain has caused so far.
     pub reverts: usize,
-    /// Whether it skips by the sixth edition's rules.
-    pub isolates_failures: bool,
     /// Whether it skips its first payment, because that has reverted alone.
     pub gives_up: bool,
-    /// Whether it is a list under the seventh edition's rules.
-    pub waits_for_evidence: bool,
     /// The payments of later events, which are not part of it.
     pub later_payees: Vec<u64>,
 }

@@ -1,12 +1,13 @@
 //! Each violation is found in a small history, and its corrected form passes.
 
-mod seventh;
-mod sixth;
+mod reverts;
+mod waiting_lists;
 
 use crate::*;
 
 /// Slot `n` begins at `GENESIS + n`, and sees the block with that time.
 const GENESIS: u64 = 1_000_000_020;
+const PERIOD: u64 = 4;
 
 fn on(topics: &[u64]) -> Version {
     Version { filters: vec![Filter { chain: 1, topics: topics.to_vec() }], late_hours: 24, ..Version::default() }
@@ -30,7 +31,7 @@ fn judge(events: &[u64], actions: &[(u64, Action)], executions: &[Execution]) ->
     };
     let chains = [(1, (0..60).map(block).collect())].into();
     let workflow = Workflow { actions: actions.to_vec(), executions: executions.to_vec(), ..Workflow::default() };
-    let history = History { genesis: GENESIS, slot_seconds: 1, chains, ..History::default() };
+    let history = History { genesis: GENESIS, slot_seconds: 1, period: PERIOD, chains, ..History::default() };
     history.judge(&workflow, &Patience { healthy: 0..60, slots: 8, max_age: 100 })
 }
 
@@ -82,7 +83,9 @@ fn a_due_time_is_served_once_and_within_the_limits() {
     assert_eq!(with(&every, &[5, 45]), Err(Violation::Lost { slot: 33, due: 25, events: 0 }));
     assert_eq!(with(&Version { count: 1, ..every.clone() }, &[5, 25]), refused(25, Reason::CountUsed));
     assert_eq!(with(&Version { interval: 21, ..every.clone() }, &[5, 25]), refused(25, Reason::Interval));
-    assert_eq!(with(&Version { late_hours: 0, ..every }, &[6]), refused(6, Reason::NoDueTime));
+    let prompt = Version { late_hours: 0, ..every };
+    assert_eq!(with(&prompt, &[8, 25, 45]), Ok(()));
+    assert_eq!(with(&prompt, &[9]), refused(9, Reason::NoDueTime));
 }
 
 #[test]
@@ -115,7 +118,7 @@ fn events_wait_until_their_chain_is_added() {
         value: 0,
     };
     let (chains, added) = ([(1, (0..60).map(block).collect())].into(), [(1, 30)].into());
-    let history = History { genesis: GENESIS, slot_seconds: 1, chains, added, ..History::default() };
+    let history = History { genesis: GENESIS, slot_seconds: 1, period: PERIOD, chains, added, ..History::default() };
     let with = |executions| {
         let workflow = Workflow { actions: vec![publish(1, 1, on(&[]))], executions, ..Workflow::default() };
         history.judge(&workflow, &Patience { healthy: 0..60, slots: 8, max_age: 100 })
@@ -125,14 +128,9 @@ fn events_wait_until_their_chain_is_added() {
     assert_eq!(with(Vec::new()), Err(Violation::Lost { slot: 38, due: 3, events: 1 }));
 }
 
-/// As [`judge`], in the fifth edition from a slot on. The value is 1 from slot 500 on.
-fn judge_fifth(
-    from: u64,
-    events: &[u64],
-    actions: &[(u64, Action)],
-    executions: &[Execution],
-) -> Result<(), Violation> {
-    fifth(from, events).judge(&workflow(actions, executions), &PATIENCE)
+/// As [`judge`], for a longer history. The value is 1 from slot 500 on.
+fn judge_long(events: &[u64], actions: &[(u64, Action)], executions: &[Execution]) -> Result<(), Violation> {
+    long_history(events).judge(&workflow(actions, executions), &PATIENCE)
 }
 
 const PATIENCE: Patience = Patience { healthy: 0..520, slots: 8, max_age: 100 };
@@ -141,15 +139,14 @@ fn workflow(actions: &[(u64, Action)], executions: &[Execution]) -> Workflow {
     Workflow { actions: actions.to_vec(), executions: executions.to_vec(), ..Workflow::default() }
 }
 
-fn fifth(from: u64, events: &[u64]) -> History {
+fn long_history(events: &[u64]) -> History {
     let block = |slot| Block {
         time: GENESIS + slot,
         events: events.contains(&slot).then_some(Event { id: slot, topic: 0 }).into_iter().collect(),
         value: u64::from(slot >= 500),
     };
     let chains = [(1, (0..520).map(block).collect())].into();
-    let fifth = Some(Fifth { from, period: 4, has_parts: true });
-    History { genesis: GENESIS, slot_seconds: 1, chains, fifth, ..History::default() }
+    History { genesis: GENESIS, slot_seconds: 1, period: PERIOD, chains, ..History::default() }
 }
 
 /// A list of the items 1 to 3, which is due once, in slot 20.
@@ -168,20 +165,20 @@ fn a_run_counts_once_and_pays_each_item_once_across_an_edit() {
     let mut actions = payroll(&Version { count: 1, ..Version::default() });
     let Action::Publish { version, .. } = actions[1].1.clone() else { unreachable!() };
     actions.extend([publish(22, 2, version), (GENESIS + 22, Action::List(vec![4, 3, 1]))]);
-    let then = |rest: &[u64]| judge_fifth(0, &[], &actions, &[part(1, 20, &[1, 2], &[]), part(2, 24, rest, &[])]);
+    let then = |rest: &[u64]| judge_long(&[], &actions, &[part(1, 20, &[1, 2], &[]), part(2, 24, rest, &[])]);
     assert_eq!(then(&[4, 3]), Ok(()));
     assert_eq!(then(&[4, 3, 1]), Err(Violation::ItemTwice { slot: 24, item: 1 }));
     assert_eq!(then(&[4, 3, 5]), Err(Violation::ItemNotOwed { slot: 24, item: 5 }));
     assert_eq!(then(&[4]), Err(Violation::Lost { slot: 33, due: 25, events: 1 }));
-    assert_eq!(judge_fifth(0, &[], &actions[..2], &[]), Err(Violation::Missed { slot: 24, due: 20 }));
+    assert_eq!(judge_long(&[], &actions[..2], &[]), Err(Violation::Missed { slot: 24, due: 20 }));
 }
 
 #[test]
 fn a_budget_holds_for_all_parts_together() {
     let actions = payroll(&Version { per_run: 2, ..Version::default() });
     let first = part(1, 20, &[1, 2], &[]);
-    let then = |second| judge_fifth(0, &[], &actions, &[first.clone(), second]);
-    assert_eq!(judge_fifth(0, &[], &actions, std::slice::from_ref(&first)), Ok(()));
+    let then = |second| judge_long(&[], &actions, &[first.clone(), second]);
+    assert_eq!(judge_long(&[], &actions, std::slice::from_ref(&first)), Ok(()));
     assert_eq!(then(part(1, 21, &[3], &[])), Err(Violation::OverBudget { slot: 21, spent: 3 }));
     let ended = Execution { effect: Effect::Ended, ..paid(1, 21, &[]) };
     assert_eq!(then(ended), Err(Violation::WrongEffect { slot: 21, effect: Effect::Ended }), "no other run is due");
@@ -192,7 +189,7 @@ fn only_an_items_own_failure_is_skipped() {
     let with = |skips_failures, action: Action, execution| {
         let mut actions = payroll(&Version { skips_failures, ..Version::default() });
         actions.extend([(GENESIS + 2, Action::Refuses(2)), (GENESIS + 2, action)]);
-        judge_fifth(0, &[], &actions, &[execution])
+        judge_long(&[], &actions, &[execution])
     };
     let works = || Action::TokenStopped(false);
     let without_fault = |payee| Err(Violation::SkippedWithoutFault { slot: 20, payee });
@@ -211,7 +208,7 @@ fn only_an_items_own_failure_is_skipped() {
 fn an_item_above_the_whole_budget_is_skipped_if_another_works() {
     let with = |oversized, executions: &[Execution]| {
         let actions = payroll(&Version { per_run: 5, oversized, skips_failures: true, ..Version::default() });
-        judge_fifth(0, &[], &actions, executions)
+        judge_long(&[], &actions, executions)
     };
     assert_eq!(with(2, &[part(1, 20, &[1, 3], &[2])]), Ok(()));
     assert!(matches!(with(2, &[part(1, 20, &[1], &[])]), Err(Violation::Lost { .. })));
@@ -223,22 +220,18 @@ fn an_item_above_the_whole_budget_is_skipped_if_another_works() {
 #[test]
 fn later_events_belong_to_the_next_run() {
     let actions = [publish(1, 1, Version { count: 1, payments: Payments::PerEvent, ..on(&[]) })];
-    let then = |rest: &[u64]| judge_fifth(0, &[2, 3, 5], &actions, &[paid(1, 4, &[2]), paid(1, 6, rest)]);
+    let then = |rest: &[u64]| judge_long(&[2, 3, 5], &actions, &[paid(1, 4, &[2]), paid(1, 6, rest)]);
     assert_eq!(then(&[3]), Ok(()));
     assert_eq!(then(&[3, 5]), Err(Violation::EventNotOwed { slot: 6, event: 5 }));
 }
 
 #[test]
-fn an_event_waits_for_its_condition_unless_it_expired_before_the_edition() {
+fn an_event_waits_for_its_condition() {
     let condition = Some(Condition { chain: 1, at_least: 1, once_per_crossing: false });
     let actions = [publish(1, 1, Version { condition, late_hours: 0, ..on(&[]) })];
     let late = [paid(1, 500, &[2])];
-    assert_eq!(judge_fifth(0, &[2], &actions, &late), Ok(()));
-    assert_eq!(judge_fifth(0, &[2], &actions, &[]), Err(Violation::Lost { slot: 508, due: 2, events: 1 }));
-    assert_eq!(
-        judge_fifth(450, &[2], &actions, &late),
-        Err(Violation::NotOwed { slot: 500, reason: Reason::NoEvents })
-    );
+    assert_eq!(judge_long(&[2], &actions, &late), Ok(()));
+    assert_eq!(judge_long(&[2], &actions, &[]), Err(Violation::Lost { slot: 508, due: 2, events: 1 }));
 }
 
 /// A part whose payments send one wei each.
@@ -250,7 +243,7 @@ fn sending(slot: u64, items: &[u64], release: Option<u64>) -> Execution {
 #[test]
 fn max_value_holds_for_all_parts_together() {
     let parts = [sending(20, &[1, 2], None), sending(21, &[3], None)];
-    let with = |max_value, parts| judge_fifth(0, &[], &payroll(&Version { max_value, ..Version::default() }), parts);
+    let with = |max_value, parts| judge_long(&[], &payroll(&Version { max_value, ..Version::default() }), parts);
     assert_eq!(with(3, &parts), Ok(()));
     assert_eq!(with(2, &parts[..1]), Ok(()));
     assert_eq!(with(2, &parts), Err(Violation::OverMaxValue { slot: 21, sent: 3 }));
@@ -262,7 +255,7 @@ fn a_daily_budget_holds_across_runs_and_skips_nobody() {
     let version = Version { per_day: 2, skips_failures: true, payments: Payments::PerEvent, ..on(&[]) };
     let actions = [publish(1, 1, version)];
     let spent = [paid(1, 2, &[2]), paid(1, 4, &[4])];
-    let then = |rest: &[Execution]| judge_fifth(0, &[2, 4, 6], &actions, &[&spent, rest].concat());
+    let then = |rest: &[Execution]| judge_long(&[2, 4, 6], &actions, &[&spent, rest].concat());
     assert_eq!(then(&[]), Ok(()));
     assert_eq!(then(&[paid(1, 6, &[6])]), Err(Violation::OverBudget { slot: 6, spent: 3 }));
     assert_eq!(then(&[part(1, 6, &[], &[6])]), Err(Violation::SkippedWithoutFault { slot: 6, payee: 6 }));
@@ -275,7 +268,7 @@ fn a_run_takes_its_grants_amount_once() {
         let mut parts = [part(1, 20, &[1, 2], &[]), part(1, 21, &[3], &[])];
         parts[0].part.redemptions = first;
         parts[1].part.redemptions = second;
-        judge_fifth(0, &[], &actions, &parts)
+        judge_long(&[], &actions, &parts)
     };
     assert_eq!(with(1, 0), Ok(()));
     assert_eq!(with(1, 1), Err(Violation::OverGrant { slot: 21 }));
@@ -291,7 +284,7 @@ fn a_run_that_continues_a_spent_ones_work_redeems_the_grant_again() {
         ..paid(1, slot, &[event])
     };
     let ended = Execution { effect: Effect::Ended, ..paid(1, 5, &[]) };
-    let then = |second| judge_fifth(0, &[2, 3, 5], &actions, &[pays(4, 2, 1), ended.clone(), second]);
+    let then = |second| judge_long(&[2, 3, 5], &actions, &[pays(4, 2, 1), ended.clone(), second]);
     assert_eq!(then(pays(6, 3, 1)), Ok(()));
     assert_eq!(then(pays(6, 3, 0)), Err(Violation::GrantNotRedeemed { slot: 6 }));
 }
@@ -301,7 +294,7 @@ fn a_release_applies_after_its_notice_and_within_the_owners_limit() {
     let first = Release { announced: GENESIS, withdrawn: None, max_value: 9 };
     let second = Release { announced: GENESIS + 17, ..first };
     let with = |max_value, second, slot, release| {
-        let history = History { curator: Curator { chain: 1, releases: vec![first, second] }, ..fifth(0, &[]) };
+        let history = History { curator: Curator { chain: 1, releases: vec![first, second] }, ..long_history(&[]) };
         let actions = payroll(&Version { notice: Some(5), max_value, ..Version::default() });
         let parts = [sending(20, &[1, 2], Some(1)), sending(slot, &[3], Some(release))];
         history.judge(&workflow(&actions, &parts), &PATIENCE)
@@ -325,7 +318,7 @@ fn the_next_due_time_does_not_hide_a_lost_one() {
         let served = (1..520).filter(|slot| slot % slots == 0 && *slot != lost);
         let executions: Vec<_> = served.map(|slot| paid(1, slot, &[])).collect();
         let workflow = Workflow { needs_no_retry, ..workflow(&actions, &executions) };
-        fifth(0, &[]).judge(&workflow, &Patience { slots: 24, ..PATIENCE })
+        long_history(&[]).judge(&workflow, &Patience { slots: 24, ..PATIENCE })
     };
     assert_eq!(without(0, 3, true), Ok(()));
     assert_eq!(without(36, 12, false), Err(Violation::Missed { slot: 48, due: 36 }));
@@ -337,7 +330,7 @@ fn the_next_due_time_does_not_hide_a_lost_one() {
 fn with_overlap_each_slot_that_fires_is_paid_once() {
     let actions = [publish(1, 1, Version { overlap: true, ..on(&[]) })];
     let retry = |due| Execution { part: Part { retries: Some(due), ..Part::default() }, ..paid(1, 9, &[]) };
-    let then = |rest: &[Execution]| judge_fifth(0, &[5, 6], &actions, &[&[paid(1, 6, &[])], rest].concat());
+    let then = |rest: &[Execution]| judge_long(&[5, 6], &actions, &[&[paid(1, 6, &[])], rest].concat());
     assert_eq!(then(&[retry(5)]), Ok(()));
     assert_eq!(then(&[retry(6)]), Err(Violation::NotOwed { slot: 9, reason: Reason::Served }));
     assert_eq!(then(&[retry(7)]), Err(Violation::NotOwed { slot: 9, reason: Reason::NoEvents }));
@@ -349,7 +342,7 @@ fn with_overlap_count_and_interval_hold() {
     let with = |count, interval, slots: &[u64]| {
         let actions = [publish(1, 1, Version { overlap: true, count, interval, ..on(&[]) })];
         let executions: Vec<_> = slots.iter().map(|slot| paid(1, *slot, &[])).collect();
-        judge_fifth(0, &[5, 6, 10], &actions, &executions)
+        judge_long(&[5, 6, 10], &actions, &executions)
     };
     assert_eq!(with(2, 4, &[7, 11]), Ok(()));
     assert_eq!(with(1, 0, &[7, 11]), Err(Violation::NotOwed { slot: 11, reason: Reason::CountUsed }));
@@ -361,7 +354,7 @@ fn with_overlap_count_and_interval_hold() {
 #[test]
 fn an_event_that_arrives_during_a_long_run_expires_with_its_last_success() {
     let actions = [publish(1, 1, Version { late_hours: 0, payments: Payments::PerEvent, ..on(&[]) })];
-    let history = fifth(0, &[2, 3, 4, 6]);
+    let history = long_history(&[2, 3, 4, 6]);
     let patience = Patience { healthy: 0..0, ..PATIENCE };
     let parts = [paid(1, 5, &[2]), paid(1, 250, &[3]), paid(1, 500, &[4]), paid(1, 502, &[6])];
     assert_eq!(history.judge(&workflow(&actions, &parts), &patience), Ok(()));

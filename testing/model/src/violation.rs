@@ -165,8 +165,6 @@ pub enum Reason {
     CountUsed,
     Suspended,
     PausedByReverts,
-    /// It has an option of an edition that has not begun.
-    UnknownOption,
     /// It has no due time since its start and within `late_hours`.
     NoDueTime,
     /// A success has served its last due time, or its feed's value.

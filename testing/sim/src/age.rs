@@ -1,4 +1,6 @@
-//! The past of a network: its age, its earlier executions and its editions.
+//! The past of a network: its age and its earlier executions.
+
+use serde::Deserialize;
 
 use crate::chain::{AdminAction, Chain};
 use crate::random::Random;
@@ -11,42 +13,18 @@ const DAY: u64 = 86_400;
 pub const OLD_BLOCKS: u64 = 80;
 /// Every steady workflow has executed in one of this many of them.
 const EXECUTES_EVERY: u64 = 30;
-/// More slots than any run has.
-pub const NEVER: u64 = 1_000;
 
-/// What happened before a run begins.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+/// The seconds since the steady workflows were published; 0 for a new network.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(transparent)]
 pub struct Age {
-    /// Seconds since the steady workflows were published; 0 for a new network.
     pub seconds: u64,
-    /// Slots of the run after which the third edition begins; `None` if the network has always had it.
-    pub third_edition_after: Option<u64>,
-    /// The same for the fourth.
-    pub fourth_edition_after: Option<u64>,
-    /// The same for the fifth.
-    pub fifth_edition_after: Option<u64>,
-    /// The same for the sixth.
-    pub sixth_edition_after: Option<u64>,
-    /// The same for the seventh.
-    pub seventh_edition_after: Option<u64>,
-    /// Whether the module is from a release without cursors.
-    pub has_old_module: bool,
 }
 
 impl Age {
     /// Draws up to a year for a third of the networks.
     pub fn draw(random: &mut Random) -> Self {
-        let seconds = if random.happens(330) { random.within(2, 365) * DAY } else { 0 };
-        let soon = Some(random.within(1, 6));
-        let (third_edition_after, fourth_edition_after) = match random.within(0, 19) {
-            0 => (Some(NEVER), Some(NEVER)),
-            1 => (soon, Some(NEVER)),
-            2 => (soon, soon),
-            3..7 => (None, soon),
-            _ => (None, None),
-        };
-        let has_old_module = random.happens(120);
-        Self { seconds, third_edition_after, fourth_edition_after, has_old_module, ..Self::default() }
+        Self { seconds: if random.happens(330) { random.within(2, 365) * DAY } else { 0 } }
     }
 
     /// The times of the blocks of this past after `first`, each with whether the steady workflows execute in it.

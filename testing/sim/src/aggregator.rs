@@ -89,7 +89,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Aggregator> {
     let clock = SlotClock::new(network.schedule(), Arc::new(SystemClock));
     let (around, line) = (CancellationToken::new(), Arc::new(Connection { node }));
     let endpoint = Endpoint { node, chain: network.target_chain };
-    let rpc = Arc::new(Rpc::playing(network.target_chain, &chain, Arc::new(endpoint))?);
+    let rpc = Arc::new(Rpc::with_transport(network.target_chain, &chain, Arc::new(endpoint))?);
     let heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), around.clone());
     let readiness = Readiness::new();
     if has_announcements {

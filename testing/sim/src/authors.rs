@@ -11,7 +11,7 @@ use ditto_workflow::feeds::signed::FeedValue;
 use ditto_workflow::feeds::{Feed, Source};
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::options::Options;
-use ditto_workflow::registry::{Workflow, takeover_of_events, takeover_with_parts};
+use ditto_workflow::registry::{Workflow, takeover_of_events};
 
 use crate::chain::token::{Change, Refusal};
 use crate::chain::{AdminAction, Chain, FINALITY, SELECTIVE, SPONSOR, TARGET};
@@ -125,7 +125,7 @@ impl Authors {
         let slot = network.schedule().slot_at_ms(now * 1_000).unwrap_or_default();
         if let Some((_, old)) = self.versions.get(&name).and_then(|ids| self.get(ids[0])) {
             // Every third author keeps a cancelled version's state.
-            let is_fresh = !self.running.contains(&name) && network.edition(slot).rules().fresh_starts && id % 3 != 0;
+            let is_fresh = !self.running.contains(&name) && id % 3 != 0;
             spec.version.armed_from = if is_fresh { slot + 1 } else { old.version.armed_from };
         }
         let mut options =
@@ -139,14 +139,9 @@ impl Authors {
             let old = Workflow::new(old, workflow.clone(), published_at);
             let new = Workflow::new(id, spec.workflow(Options::default(), self.feed(name))?, now);
             let is_done = old.limit().is_some_and(|limit| (1..=finished_runs(target, &spec)).contains(&limit.count));
-            let rules = network.edition(slot).rules();
-            let takeover = if rules.parts {
-                takeover_with_parts(&new, &old, &pace, now)
-            } else {
-                new.takeover_from(&old, &pace, now)
-            };
+            let takeover = new.takeover_from(&old, &pace, now);
             // The tool states when the old version's events expired. The stories' edits do not move that time.
-            spec.unexpired_since = (rules.long_waits && waits_long(&old)).then_some(0);
+            spec.unexpired_since = waits_long(&old).then_some(0);
             let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
             options.takes_over = takeover.map(Box::new);
             target.actions.push(AdminAction::Cancel(old.id));
@@ -204,7 +199,7 @@ fn finished_runs(target: &Chain, spec: &Spec) -> u64 {
     let mut counted = 0;
     for success in executed.filter(|one| one.sender == spec.account && one.success) {
         counted += u64::from(success.share().makes_calls());
-        if !(success.share().leaves_events() && target.terms.has_parts(success.slot)) {
+        if !success.share().leaves_events() {
             finished = counted;
         }
     }

@@ -39,7 +39,7 @@ const LARGE: u64 = LIST - 1;
 const PAYEES: u64 = 120;
 /// A run gets this many slots for each thousand stop-losses, and four times as many at a provider's rate.
 const SLOTS_PER_THOUSAND: u64 = 6;
-/// In the sixth edition, a deferred event or due time waits for its retry, which takes up to two periods.
+/// The periods that a run gets for retrying operations that have expired.
 const RETRY_PERIODS: u64 = 2;
 
 impl Burst {
@@ -137,7 +137,7 @@ impl Burst {
         let slots = (end - crash).div_ceil(self.slot_seconds);
         let in_blocks = |slot| sales.iter().filter(|sale| slots_after(sale) == slot).count();
         let requests = world.nodes[1].machine.as_ref().map_or(0, |machine| machine.requests(crash..end));
-        let (paid, earned) = world.submitters_balance(0);
+        let (paid, earned) = world.submitters_balance();
         let receipts = world.chain.blocks.iter().flat_map(|block| &block.receipts);
         let cancellations = receipts.filter(|receipt| receipt.transaction.data.is_empty()).count();
         let figures = serde_json::json!({
@@ -154,7 +154,7 @@ impl Burst {
             "income_percent": earned * 100 / paid.max(1),
         });
         println!("burst {figures}");
-        let mut missed = world.submitters_losses(0);
+        let mut missed = world.submitters_losses();
         if self.steady_slots.is_none() && sales.len() as u64 != self.stop_losses {
             missed.push(format!("{} of {} stop-losses executed", sales.len(), self.stop_losses));
         }

@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use alloy::primitives::U256;
 use ditto_evaluator::{Key, Trailer};
 use ditto_model::{Effect, Execution, Part};
-use ditto_protocol::network::added_chains;
 use ditto_protocol::proposal::BatchId;
 use ditto_sandbox::Outcome;
 
@@ -47,7 +46,7 @@ impl World {
             id: executed.workflow(),
             slot: executed.slot,
             time: executed.time,
-            is_canonical: self.is_at_pin(executed, TARGET, &self.chain) && self.is_at_source_pin(executed),
+            is_canonical: self.is_at_pin(executed) && self.is_at_source_pin(executed),
             effect,
             events,
             state: ran.and_then(|ran| ran.state).filter(|_| executed.saves_state()),
@@ -66,11 +65,6 @@ impl World {
     /// Whether the second chain's pin of an operation's slot is certainly the one on which it was computed.
     pub fn is_at_source_pin(&self, executed: &Executed) -> bool {
         let Some(source) = &self.source else { return true };
-        let network = &self.chain.terms.network;
-        if !network.edition(executed.slot).rules().separate_chains {
-            let is_read = added_chains(network).get(&SOURCE).is_none_or(|from| *from <= executed.slot);
-            return !is_read || self.is_at_pin(executed, SOURCE, source);
-        }
         // Batches do not name that pin, so any replacement counts that operators could have missed.
         let pinned = source.pin_time(executed.slot);
         let is_replaced =
@@ -78,9 +72,10 @@ impl World {
         !is_replaced || self.authors.get(executed.workflow()).is_none_or(|(_, spec)| !spec.reads(SOURCE))
     }
 
-    fn is_at_pin(&self, executed: &Executed, id: u64, chain: &Chain) -> bool {
+    fn is_at_pin(&self, executed: &Executed) -> bool {
+        let chain = &self.chain;
         let batch = self.checker.batches.get(&BatchId { proposal: executed.batch.0, index: executed.batch.1 });
-        let Some(pin) = batch.and_then(|batch| batch.pins.iter().find(|pin| pin.chain_id == id)) else {
+        let Some(pin) = batch.and_then(|batch| batch.pins.iter().find(|pin| pin.chain_id == TARGET)) else {
             return batch.is_none();
         };
         // The model judges a slot that kept the previous pin at the right one.

@@ -14,6 +14,7 @@ use ditto_operator::config::OperatorConfig;
 use ditto_p2p::{Keypair, PeerId, Role};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::edition::{EDITION, EditionStarts};
 use ditto_protocol::network::{NetworkConfig, adopt_founding_chains};
 use ditto_settlement::config::{SubmissionConfig, Tuning};
 use parking_lot::Mutex;
@@ -156,16 +157,12 @@ impl Fixture {
             (0..=setting.operators).map(key).collect::<anyhow::Result<_>>()?;
         let (age, first_slot) = (setting.age, FIRST_SLOT + setting.age.seconds / setting.slot_seconds);
         let genesis = BEGINNING - first_slot * setting.slot_seconds;
-        let network: NetworkConfig = serde_json::from_value(json!({
+        let mut network: NetworkConfig = serde_json::from_value(json!({
             "name": "simulated", "target_chain": TARGET, "genesis_seconds": genesis, "slot_seconds": setting.slot_seconds,
-            "aggregator": keys[0].1.address(), "set_settles_blocks": 4, "edition_2_from": 0,
+            "aggregator": keys[0].1.address(), "set_settles_blocks": 4,
             "validity_slots": setting.validity_slots,
-            "edition_3_from": age.third_edition_after.map_or(0, |after| first_slot + after),
-            "edition_4_from": age.fourth_edition_after.map_or(0, |after| first_slot + after),
-            "edition_5_from": age.fifth_edition_after.map_or(0, |after| first_slot + after),
-            "edition_6_from": age.sixth_edition_after.map_or(0, |after| first_slot + after),
-            "edition_7_from": age.seventh_edition_after.map_or(0, |after| first_slot + after),
         }))?;
+        setting.edition.starts(first_slot).configure(&mut network);
         announce_source(
             &network,
             setting.triggers.source_after.map(|after| first_slot + after),
@@ -254,8 +251,8 @@ impl Fixture {
         }))?;
         config.chains = BTreeMap::from([(TARGET, self.target_config(at))]);
         if self.has_announcements {
-            config.network.edition_6_from = None;
-            config.network.edition_7_from = None;
+            // It learns of this release's edition from the announcement.
+            EditionStarts::from_fn(|edition| (edition < EDITION).then_some(0)).configure(&mut config.network);
         } else {
             let added = self.triggers.source_after.map(|after| self.first_slot + after);
             announce_source(&config.network, added, self.source_pin_lag)?;
@@ -322,7 +319,6 @@ impl Fixture {
             policy,
             seats,
             pin_lag,
-            logs_cursors: !self.age.has_old_module,
             finality,
             early_calls: self.early_calls,
         };

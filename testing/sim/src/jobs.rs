@@ -1,4 +1,4 @@
-//! Draws the stories of the fifth edition: jobs that pay many events or items, and what gets in their way.
+//! Draws the stories of jobs that pay many events or items, and what gets in their way.
 
 use ditto_model::{Condition, Filter, Schedule, Version};
 
@@ -21,8 +21,6 @@ pub struct Stage {
     /// The slot in which the run begins.
     pub first_slot: u64,
     pub slot_seconds: u64,
-    /// The slots of the run before the fifth edition; `None` if the network has always had it.
-    pub begins: Option<u64>,
     /// The slots in which authors act.
     pub slots: u64,
     /// The network's age, in seconds.
@@ -84,12 +82,9 @@ impl Teller<'_> {
         if self.random.happens(300) {
             version.finality = self.random.within(FINALITY - 1, FINALITY + 2);
         }
-        // The fourth edition pays such a job's small runs, and leaves its bursts to the fifth.
-        let is_plain = script == Script::EachEvent && !version.skips_failures && version.per_run == 0;
-        let published = if is_plain { EARLY } else { self.first_second() };
-        self.job(published, &Spec { version, script, ..Spec::new(self.name) });
+        self.job(&Spec { version, script, ..Spec::new(self.name) });
         for _ in 0..self.random.within(1, 2) {
-            let second = self.second_after(published, 3);
+            let second = self.second_after(EARLY, 3);
             let size = self.random.within(SMALLEST, LARGEST);
             self.at(second, Act::Emit(chain, 0, size));
         }
@@ -115,11 +110,10 @@ impl Teller<'_> {
         if version.schedule.is_some() && self.random.happens(200) {
             version.condition = Some(self.condition(false));
         }
-        let published = self.first_second();
         let mut list: Vec<u64> = (3..3 + self.random.within(SMALLEST, LARGEST)).collect();
-        self.change(published, Change::List(list.clone()));
-        self.job(published, &Spec { version, script: Script::List, ..Spec::new(self.name) });
-        let mut second = published;
+        self.change(EARLY, Change::List(list.clone()));
+        self.job(&Spec { version, script: Script::List, ..Spec::new(self.name) });
+        let mut second = EARLY;
         if self.random.happens(500) {
             // Every position changes.
             list.extend(100..100 + self.random.within(0, 6));
@@ -148,8 +142,8 @@ impl Teller<'_> {
         let age = self.stage.age;
         let spec = Spec { version, script: Script::EachEvent, ..Spec::new(self.name) };
         self.at(-age.cast_signed(), Act::Publish(self.name, spec.clone().into()));
-        if self.stage.begins.is_none() && self.random.happens(400) {
-            // A renewal keeps the events waiting.
+        if self.random.happens(400) {
+            // Publishing it again keeps the events waiting.
             self.at(EARLY, Act::Publish(self.name, spec.into()));
         }
         for seconds in AGES.map(|days| days * DAY + DAY / 2).into_iter().filter(|seconds| *seconds < age) {
@@ -159,33 +153,29 @@ impl Teller<'_> {
     }
 
     /// Publishes a job, and draws what its token and its author do afterwards.
-    fn job(&mut self, published: i64, spec: &Spec) {
-        self.at(published, Act::Publish(self.name, spec.clone().into()));
-        // Earlier editions do not notice a transfer that returns `false`, and count a revert as the workflow's.
-        let begins = published.max(self.first_second());
+    fn job(&mut self, spec: &Spec) {
+        self.at(EARLY, Act::Publish(self.name, spec.clone().into()));
         if self.random.happens(if spec.version.skips_failures { 800 } else { 300 }) {
-            self.refusals(published, begins);
+            self.refusals();
         }
         if self.random.happens(250) {
             let stop = self.random.pick(&[Stop::NoFunds, Stop::Paused]);
-            let stops = self.second_after(begins, 6);
+            let stops = self.second_after(EARLY, 6);
             let resumes = self.second_after(stops, 8);
             self.change(stops, Change::Stop(Some(stop)));
             self.change(resumes, Change::Stop(None));
         }
         if self.random.happens(500) {
-            self.edit(begins, spec.clone());
+            self.edit(spec.clone());
         }
     }
 
     /// Lets the token refuse some payees: from the start, or after a dry run may have passed.
-    fn refusals(&mut self, published: i64, begins: i64) {
+    fn refusals(&mut self) {
         let kinds = [Refusal::Reverts, Refusal::Reverts, Refusal::ReturnsFalse, Refusal::OnChain, Refusal::OnEvenForks];
         let how = self.random.pick(&kinds);
-        // Nothing on the chain notices a transfer that begins to return `false` after its dry run.
-        let how = if how == Refusal::ReturnsFalse && published < begins { Refusal::Reverts } else { how };
         let is_late = how == Refusal::Reverts && self.random.happens(600);
-        let second = if is_late { self.second_after(begins, 5) } else { begins };
+        let second = if is_late { self.second_after(EARLY, 5) } else { EARLY };
         let every = self.random.pick(&[3, 7, 11]);
         self.change(second, Change::Refuse(Some((every, how))));
         if self.random.happens(400) {
@@ -194,9 +184,9 @@ impl Teller<'_> {
         }
     }
 
-    /// Renews a job, turns skipping on, or cancels it and publishes it again: often in the middle of a run.
-    fn edit(&mut self, begins: i64, mut spec: Spec) {
-        let mut second = self.second_after(begins, 7);
+    /// Publishes a job again, unchanged, with an edit or after a cancellation: often in the middle of a run.
+    fn edit(&mut self, mut spec: Spec) {
+        let mut second = self.second_after(EARLY, 7);
         match self.random.within(0, 5) {
             0 => {
                 self.at(second, Act::Cancel(self.name));
@@ -220,10 +210,10 @@ impl Teller<'_> {
         version
     }
 
-    /// A schedule with one of these periods, which is due soon after the edition begins.
+    /// A schedule with one of these periods, which is due early in the run.
     fn schedule(&mut self, periods: &[u64]) -> Schedule {
         let slots = self.random.pick(periods);
-        let due = self.stage.first_slot + self.stage.begins.unwrap_or(0) + self.random.within(2, 4);
+        let due = self.stage.first_slot + self.random.within(2, 4);
         Schedule::Every { slots, phase: due % slots }
     }
 
@@ -244,11 +234,6 @@ impl Teller<'_> {
     /// A number in this range, or mostly 0.
     fn sometimes(&mut self, per_mille: u64, least: u64, most: u64) -> u64 {
         if self.random.happens(per_mille) { self.random.within(least, most) } else { 0 }
-    }
-
-    /// The first second at which the fifth edition's options can be published.
-    fn first_second(&self) -> i64 {
-        self.stage.begins.map_or(EARLY, |slots| (slots * self.stage.slot_seconds).cast_signed())
     }
 
     /// A second of the run, up to this many slots after another.

@@ -8,14 +8,17 @@ use ditto_p2p::Topic;
 use ditto_protocol::CertificateCost;
 use ditto_protocol::bls::{Purpose, SecretKey};
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::{BatchId, MAX_TASKS, ProposedBatch, hash_batch, hash_batches};
 use ditto_protocol::terms::Terms;
 use ditto_protocol::verdict::{Reason, Verdict};
 use ditto_protocol::wire::{Vote, decode_batch, encode_batch};
+use serde::Deserialize;
+
+/// The `preVerificationGas` of the simulated chain's terms.
+const USUAL_GAS: u64 = 80_000;
 
 /// How an operator lies.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub enum Lie {
     /// It votes the opposite of its own verdicts.
     Contrary,
@@ -100,11 +103,10 @@ impl Liar {
     /// Creates another proposal for the same slot, with other calls or fees.
     fn propose_otherwise(&self, bytes: &[u8]) -> Option<Vec<u8>> {
         let mut batch: ProposedBatch = decode_batch(bytes).ok()?;
-        let cost = self.cost();
         let tasks = batch.tasks.len();
         let more = self.lone_surcharge(tasks);
-        let discount = if batch.proposal.slot % 4 == 1 { 0 } else { cost.discount(MAX_TASKS) - cost.discount(tasks) };
-        let less = cost.surcharge(tasks) + discount;
+        let lower = if batch.proposal.slot % 4 == 1 { USUAL_GAS } else { self.price(MAX_TASKS) };
+        let less = self.price(tasks).saturating_sub(lower);
         let is_even = batch.proposal.slot.is_multiple_of(2);
         for task in &mut batch.tasks {
             if self.lie == Lie::Greedy {
@@ -143,12 +145,12 @@ impl Liar {
 
     /// The gas that a lone operation pays more than one in a batch of this size.
     fn lone_surcharge(&self, tasks: usize) -> u64 {
-        let cost = self.cost();
-        cost.surcharge(1) - cost.surcharge(tasks) + cost.discount(tasks)
+        self.price(1) - self.price(tasks)
     }
 
-    fn cost(&self) -> CertificateCost {
-        let terms = Terms { pre_verification_gas: 80_000, ..Terms::default() };
-        CertificateCost::new(self.domain.chain_id, Edition::Five, &terms, 1, self.members, 0)
+    /// An operation's price in a batch of this size.
+    fn price(&self, tasks: usize) -> u64 {
+        let terms = Terms { pre_verification_gas: USUAL_GAS, ..Terms::default() };
+        CertificateCost::new(self.domain.chain_id, &terms, 1, self.members, 0).price(USUAL_GAS, tasks)
     }
 }

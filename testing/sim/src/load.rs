@@ -50,17 +50,16 @@ impl Throughput {
     }
 }
 
-/// Runs all networks, each in its own process, and compares them. `edition` has the flag that limits their edition.
+/// Runs all networks, each in its own process, and compares them.
 ///
 /// # Errors
 /// When a process cannot be started.
-pub fn compare(seed: u64, edition: &[String]) -> anyhow::Result<ExitCode> {
+pub fn compare(seed: u64) -> anyhow::Result<ExitCode> {
     let program = std::env::current_exe()?;
     let run = |(workflows, slower, lag): &(u64, u64, u64)| {
         let [seed, workflows, slower, lag] = [seed, *workflows, *slower, *lag].map(|number| number.to_string());
         Command::new(&program)
             .args(["--seed", &seed, "--workflows", &workflows, "--slower", &slower, "--pin-lag", &lag])
-            .args(edition)
             .output()
     };
     let runs: Vec<Output> = RUNS.par_iter().map(run).collect::<Result<_, _>>()?;

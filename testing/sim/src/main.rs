@@ -10,14 +10,17 @@
 //! ditto-sim --seeds 200            runs the seeds 1 to 200, each in its own process
 //! ditto-sim --seed 17 --log        replays one seed and prints its events; RUST_LOG adds the nodes' logs
 //! ditto-sim --seed 17 --shrink     prints the shortest story in which that seed still fails
+//! ditto-sim --case 193             runs one of the fixed networks in cases/
 //! ```
 
 mod age;
 mod aggregator;
 mod authors;
 mod burst;
+mod cases;
 mod chain;
 mod courier;
+mod editions;
 mod endpoint;
 mod executions;
 mod fixture;
@@ -50,7 +53,8 @@ use std::fmt;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::Parser;
+use clap::builder::PossibleValuesParser;
+use clap::{ArgGroup, Parser};
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::FormatTime;
@@ -61,10 +65,15 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Runs simulated networks and checks the invariants.
 #[derive(Parser)]
+#[command(group(ArgGroup::new("network").args(["seed", "case"])))]
 struct Options {
     /// Run this one seed.
     #[arg(long, conflicts_with = "seeds")]
     seed: Option<u64>,
+    /// Run this fixed network.
+    #[arg(long, value_parser = PossibleValuesParser::new(cases::names()))]
+    #[arg(conflicts_with_all = ["seeds", "overload", "full_chain", "workflows", "scenario", "burst", "count_round_trips"])]
+    case: Option<String>,
     /// The number of seeds to run.
     #[arg(long, default_value_t = 1)]
     seeds: u64,
@@ -144,34 +153,32 @@ struct Options {
     #[arg(long, requires = "seed", conflicts_with_all = ["workflows", "scenario", "shrink"])]
     count_round_trips: Option<round_trips::Cause>,
     /// Print the events of the seed.
-    #[arg(long, requires = "seed")]
+    #[arg(long, requires = "network")]
     log: bool,
     /// Leave out as many of the seed's faults and steps as possible while it still fails, and print the rest.
-    #[arg(long, requires = "seed", conflicts_with_all = ["log", "omit", "workflows", "scenario"])]
+    #[arg(long, requires = "network", conflicts_with_all = ["log", "omit", "workflows", "scenario"])]
     shrink: bool,
     /// Leave out the seed's faults and steps with these numbers, as `--shrink` prints them.
-    #[arg(long, requires = "seed", value_delimiter = ',')]
+    #[arg(long, requires = "network", value_delimiter = ',')]
     omit: Vec<usize>,
-    /// Never begin the fourth edition. The model then finds the faults of the third.
-    #[arg(long)]
-    third_edition: bool,
-    /// Never begin the fifth edition, and draw none of its jobs and faults.
-    #[arg(long, conflicts_with = "third_edition")]
-    fourth_edition: bool,
-    /// Never begin the seventh edition. Seeds then draw neither speeds nor a longer validity.
-    #[arg(long, conflicts_with_all = ["third_edition", "fourth_edition"])]
-    sixth_edition: bool,
 }
 
 impl Options {
-    /// The network that a seed draws.
+    /// The network of this seed that the options ask for.
     fn setting(&self, seed: u64) -> plan::Setting {
-        if self.third_edition || self.fourth_edition {
-            plan::Setting::before_fifth(seed)
-        } else if self.sixth_edition {
-            plan::Setting::before_seventh(seed)
-        } else {
-            plan::Setting::of(seed)
+        if let Some(workflows) = self.workflows {
+            return plan::Setting {
+                one_node: self.one_node,
+                pin_lag: self.pin_lag,
+                distance: link::Distance { round_trip_ms: self.round_trip, late_blocks: 0 },
+                ..load::setting(seed, workflows, self.slower)
+            };
+        }
+        match (self.scenario, self.count_round_trips, self.burst) {
+            (Some(scenario), ..) => scenario.setting(seed),
+            (_, Some(cause), _) => cause.setting(seed),
+            (.., Some(stop_losses)) => self.burst(seed, stop_losses),
+            (None, None, None) => plan::Setting::of(seed),
         }
     }
 
@@ -207,30 +214,19 @@ impl FormatTime for SimTimer {
 
 fn main() -> anyhow::Result<ExitCode> {
     let options = Options::parse();
-    let editions = [
-        ("--third-edition", options.third_edition),
-        ("--fourth-edition", options.fourth_edition),
-        ("--sixth-edition", options.sixth_edition),
-    ];
-    let arguments: Vec<String> =
-        editions.iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| (*flag).to_owned()).collect();
     if options.overload {
-        return load::compare(options.from, &arguments);
+        return load::compare(options.from);
     }
     if options.full_chain {
         return full_chain::compare(options.from);
     }
-    let Some(seed) = options.seed else {
-        return many::run(
-            options.from..options.from + options.seeds,
-            options.jobs,
-            options.twice,
-            &arguments,
-            |seed| options.setting(seed),
-        );
+    let (setting, flag, name) = match (&options.case, options.seed) {
+        (Some(name), _) => (cases::load(name)?, "--case", name.clone()),
+        (None, Some(seed)) => (options.setting(seed), "--seed", seed.to_string()),
+        (None, None) => return many::run(options.from..options.from + options.seeds, options.jobs, options.twice),
     };
     if options.shrink {
-        let story = shrink::shrink(&options.setting(seed), &arguments)?;
+        let story = shrink::shrink(&setting, [flag, &name])?;
         println!("{story}");
         return Ok(ExitCode::from(u8::from(shrink::kind_of(&story).is_some())));
     }
@@ -242,46 +238,24 @@ fn main() -> anyhow::Result<ExitCode> {
             .with_env_filter(EnvFilter::from_default_env())
             .init();
     }
-    os::seed(seed);
+    let setting = setting.without(&options.omit);
+    os::seed(setting.seed);
     ditto_runtime::threads::do_without();
     // Hash tables are ordered by random numbers that each thread draws at its start, so the whole simulation runs
     // in a new thread.
-    let running = std::thread::Builder::new().stack_size(64 << 20).spawn(move || one(seed, &options))?;
+    let running = std::thread::Builder::new().stack_size(64 << 20).spawn(move || one(&setting, &options))?;
     running.join().map_err(|_| anyhow::anyhow!("the simulation panicked"))?
 }
 
-fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
+fn one(setting: &plan::Setting, options: &Options) -> anyhow::Result<ExitCode> {
     // The product's parallel work also runs in this thread.
     rayon::ThreadPoolBuilder::new().num_threads(1).use_current_thread().build_global()?;
-    let (workflows, log) = (options.workflows, options.log);
-    let mut setting = match workflows {
-        Some(workflows) => plan::Setting {
-            one_node: options.one_node,
-            pin_lag: options.pin_lag,
-            distance: link::Distance { round_trip_ms: options.round_trip, late_blocks: 0 },
-            ..load::setting(seed, workflows, options.slower)
-        },
-        None => match (options.scenario, options.count_round_trips, options.burst) {
-            (Some(scenario), ..) => scenario.setting(seed),
-            (_, Some(cause), _) => cause.setting(seed),
-            (.., Some(stop_losses)) => options.burst(seed, stop_losses),
-            (None, None, None) => options.setting(seed).without(&options.omit),
-        },
-    };
-    if options.third_edition {
-        setting.age.fourth_edition_after = Some(age::NEVER);
-    }
-    if options.fourth_edition {
-        setting.age.fifth_edition_after = Some(age::NEVER);
-    }
-    if options.sixth_edition {
-        setting.age.seventh_edition_after = Some(age::NEVER);
-    }
+    let (seed, log) = (setting.seed, options.log);
     if log {
         println!("{setting:?}");
     }
     let directory = scratch(seed);
-    let report = run::run(&setting, &directory, log);
+    let report = run::run(setting, &directory, log);
     // The directory is in memory, and only this process uses it.
     std::fs::remove_dir_all(&directory).ok();
     let report = report?;
@@ -294,7 +268,7 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     for what in &report.broken {
         println!("  BROKEN: {what}");
     }
-    if workflows.is_some() {
+    if options.workflows.is_some() {
         println!("carried {:.1} {} {:?}", report.throughput.rate(), report.throughput.served, report.throughput.slots);
     }
     if setting.counts_round_trips {

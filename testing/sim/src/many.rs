@@ -23,9 +23,9 @@ struct Running {
     since: Instant,
 }
 
-fn start(program: &Path, seed: u64, arguments: &[String]) -> io::Result<Child> {
+fn start(program: &Path, seed: u64) -> io::Result<Child> {
     let mut command = Command::new(program);
-    command.args(["--seed", &seed.to_string()]).args(arguments).stdout(Stdio::piped()).stderr(Stdio::inherit());
+    command.args(["--seed", &seed.to_string()]).stdout(Stdio::piped()).stderr(Stdio::inherit());
     // SAFETY: between `fork` and `exec`, the function only makes a system call.
     unsafe { command.pre_exec(limit_processor_time) };
     command.spawn()
@@ -37,17 +37,11 @@ fn limit_processor_time() -> io::Result<()> {
     if unsafe { libc::setrlimit(libc::RLIMIT_CPU, &limit) } == 0 { Ok(()) } else { Err(io::Error::last_os_error()) }
 }
 
-/// Runs the seeds with these further arguments, and prints the results. `setting` is what a seed draws with them.
+/// Runs the seeds, and prints the results.
 ///
 /// # Errors
 /// When a process cannot be started.
-pub fn run(
-    seeds: Range<u64>,
-    jobs: usize,
-    twice: u64,
-    arguments: &[String],
-    setting: impl Fn(u64) -> Setting,
-) -> anyhow::Result<ExitCode> {
+pub fn run(seeds: Range<u64>, jobs: usize, twice: u64) -> anyhow::Result<ExitCode> {
     let (began, program) = (Instant::now(), std::env::current_exe()?);
     let again = seeds.start..seeds.start.saturating_add(twice).min(seeds.end);
     let mut waiting = seeds.clone().chain(again.clone());
@@ -59,7 +53,7 @@ pub fn run(
                 more = false;
                 break;
             };
-            let child = start(&program, seed, arguments)?;
+            let child = start(&program, seed)?;
             running.push(Running { seed, child, since: Instant::now() });
         }
         let ended = running.extract_if(.., |one| {
@@ -88,18 +82,14 @@ pub fn run(
                 println!("seed {seed} gave two different runs");
             }
             if !well || differs {
-                println!(
-                    "{}\n  replay it: {} --seed {seed} --log {}",
-                    text.trim_end(),
-                    program.display(),
-                    arguments.join(" ")
-                );
+                println!("{}\n  replay it: {} --seed {seed} --log", text.trim_end(), program.display());
                 failed.push(seed);
             }
         }
     }
     if let Some(first) = failed.iter().min() {
-        println!("seed {first}, shrunk:\n{}", crate::shrink::shrink(&setting(*first), arguments)?);
+        let story = crate::shrink::shrink(&Setting::of(*first), ["--seed", &first.to_string()])?;
+        println!("seed {first}, shrunk:\n{story}");
     }
     let seconds = began.elapsed().as_secs_f64();
     println!(

@@ -43,7 +43,7 @@ impl Transport for Connection {
         Box::pin(send(self.node, Some(to), bytes))
     }
 
-    // The simulation forwards all messages but offers, whatever the nodes report, because that is harder for the network.
+    // The simulation forwards all messages, whatever the nodes report, because that is harder for the network.
     fn report(&self, _: MessageToken, _: Acceptance) {}
 
     fn ban(&self, peer: PeerId, length: Duration, reason: &'static str) {
@@ -126,10 +126,7 @@ impl World {
                 let (peer, role) = (world.nodes[from].peer, world.nodes[from].role);
                 let token = MessageToken::detached();
                 world.deliver(to, Event::Gossip { topic, bytes: bytes.to_vec(), from: peer, role, token });
-                // An offer counts only from its author.
-                if topic != Topic::Offers {
-                    world.spread(to, topic, id, &bytes);
-                }
+                world.spread(to, topic, id, &bytes);
             });
         }
     }

@@ -15,10 +15,9 @@ use ditto_operator::duties::standby::{self, Standby};
 use ditto_operator::observe::history::History;
 use ditto_operator::observe::performances::Performances;
 use ditto_operator::observe::slot_stats::SlotStats;
-use ditto_operator::pipeline::in_flight::InFlight;
 use ditto_operator::pipeline::plan::Checks;
 use ditto_operator::pipeline::values::Deliveries;
-use ditto_operator::pipeline::{self, Deps};
+use ditto_operator::pipeline::{self, Deps, InFlight};
 use ditto_operator::slashing_protection::{Journal, rollback_guard};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Event, Network, PeerId, PeerInfo};
@@ -27,6 +26,7 @@ use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::Pipeline;
+use ditto_settlement::contracts_check;
 use tokio::sync::{Notify, mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -105,7 +105,7 @@ fn connect(
     let mut chains = BTreeMap::new();
     let mut heads = BTreeMap::new();
     for (id, chain) in &config.chains {
-        let rpc = Arc::new(Rpc::playing(*id, chain, Arc::new(Endpoint { node, chain: *id }))?);
+        let rpc = Arc::new(Rpc::with_transport(*id, chain, Arc::new(Endpoint { node, chain: *id }))?);
         heads.insert(*id, Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop.clone()));
         chains.insert(*id, Batcher::start(rpc, chain.batch));
     }
@@ -143,6 +143,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
     let sets = SetReader::new(rpc.clone(), contracts.obls, config.network.settling());
     let admitted = AcceptedSets::new();
     first_head(&target_heads).await;
+    contracts_check::wait(&rpc, &target_heads, contracts, &readiness.check("contracts")).await?;
     if has_announcements {
         let network = network.clone();
         let contract = contracts.attestation_center;
@@ -212,7 +213,6 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
         transport: line,
         events,
         deliveries,
-        attention: Arc::default(),
         stats,
         evidence: None,
         checks,

@@ -13,6 +13,7 @@ use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU8, AtomicU64, AtomicUsize,
 use std::task::{Poll, Waker};
 
 use parking_lot::Mutex;
+use serde::Deserialize;
 use tokio::runtime::Runtime;
 
 use crate::random::{Random, mix};
@@ -122,7 +123,7 @@ struct Written {
 }
 
 /// A disk's response to writes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[repr(u8)]
 pub enum Disk {
     /// Writes succeed.

@@ -1,15 +1,13 @@
 //! Checks what accounts paid and submitters earned, by translating each executed batch for the [model](ditto_model).
 
-use alloy::primitives::Address;
 use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::submitCall;
-use ditto_model::{Batch, History, Operation, Pin, Shape};
+use ditto_model::{Batch, Operation, Pin, Shape};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 
 use crate::chain::{Block, Executed, Log, Receipt, TARGET, exchange, token};
-use crate::liar::Lie;
 use crate::sessions::MAX_CALL_GAS;
 use crate::workflows::max_fee;
 use crate::world::World;
@@ -23,7 +21,7 @@ const SMALLER_VALIDITIES: u64 = 12;
 
 impl World {
     /// What is wrong with the batches on the final chain.
-    pub fn wrong_batches(&self, history: &History) -> Vec<String> {
+    pub fn wrong_batches(&self) -> Vec<String> {
         let is_operation = |log: &&Log| log.data.topics().first() == Some(&UserOperationEvent::SIGNATURE_HASH);
         let mut operations = self.chain.latest().state.executed.iter();
         let mut wrong = Vec::new();
@@ -35,7 +33,7 @@ impl World {
                 if executed.is_empty() {
                     continue;
                 }
-                match self.batch(block, receipt, &executed).map(|batch| history.judge_batch(&batch)) {
+                match self.batch(block, receipt, &executed).map(|batch| batch.judge()) {
                     Some(Ok(())) => {}
                     Some(Err(violation)) => wrong.push(format!("{violation:?} in slot {}", executed[0].slot)),
                     None => wrong.push(format!("UnknownBatch in block {}", block.number)),
@@ -45,10 +43,9 @@ impl World {
         wrong
     }
 
-    /// The wei that the submitters paid for their transactions from this Unix time on, and those that operations paid them.
-    pub fn submitters_balance(&self, since: u64) -> (u128, u128) {
-        let receipts =
-            || self.chain.blocks.iter().filter(|block| block.time >= since).flat_map(|block| &block.receipts);
+    /// The wei that the submitters paid for their transactions, and those that operations paid them.
+    pub fn submitters_balance(&self) -> (u128, u128) {
+        let receipts = || self.chain.blocks.iter().flat_map(|block| &block.receipts);
         let paid = receipts().map(|receipt| u128::from(receipt.gas_used) * receipt.gas_price).sum();
         (paid, receipts().map(|receipt| receipt.earned).sum())
     }
@@ -62,9 +59,9 @@ impl World {
         approved.saturating_sub(self.chain.latest().state.executed.len())
     }
 
-    /// What went wrong for the submitters of a network without faults, from this Unix time on.
-    pub fn submitters_losses(&self, since: u64) -> Vec<String> {
-        let (paid, earned) = self.submitters_balance(since);
+    /// What went wrong for the submitters of a network without faults.
+    pub fn submitters_losses(&self) -> Vec<String> {
+        let (paid, earned) = self.submitters_balance();
         let refused = self.chain.market.refused;
         let loss =
             (paid > 0 && earned <= paid).then(|| format!("NoGain: submitters paid {paid} wei, and earned {earned}"));
@@ -77,13 +74,10 @@ impl World {
         let at = |index| self.checker.batches.get(&BatchId { proposal, index });
         let proposed = at(index)?;
         Some(Batch {
-            slot: proposed.proposal.slot,
             pin: self.pin_of(proposed, block)?,
             shape: shape(proposed),
-            is_only_batch: proposed.batch_hashes.len() == 1,
             neighbours: index.checked_sub(1).into_iter().chain([index + 1]).filter_map(at).map(shape).collect(),
             follows_cancellation: self.follows_cancellation(block),
-            may_waive: self.is_greedy(proposed.proposal.performer),
             executed: executed.iter().map(|executed| self.operation(proposed, executed)).collect::<Option<_>>()?,
             receipt: ditto_model::Receipt {
                 base_fee: block.base_fee,
@@ -91,11 +85,6 @@ impl World {
                 earned: receipt.earned,
             },
         })
-    }
-
-    fn is_greedy(&self, performer: Address) -> bool {
-        let mut liars = self.nodes.iter().filter_map(|node| node.liar.as_ref());
-        liars.any(|liar| liar.lie == Lie::Greedy && liar.signer.address() == performer)
     }
 
     fn follows_cancellation(&self, block: &Block) -> bool {
@@ -115,13 +104,10 @@ impl World {
         let pin = self.chain.blocks.iter().chain(replaced).find(|block| block.hash == hash)?;
         let mut recent = self.chain.blocks[..pin.number as usize].iter().rev().take(RECENT_BLOCKS).chain([pin]);
         let slot = batch.proposal.slot;
-        let network = &self.chain.terms.network;
-        let founding_tip = network.terms(network.edition(slot)).priority_fee_wei;
+        let founding_tip = self.chain.terms.network.terms().priority_fee_wei;
         Some(Pin {
             base_fee: pin.base_fee,
             usual_tip: block.state.announcement.as_ref().map_or(founding_tip.into(), |text| text.tip(slot)),
-            gas_used: pin.gas_used(),
-            gas_limit: pin.gas_limit,
             has_room: recent.all(|block| block.gas_used() + NetworkConfig::TRANSACTION_GAS <= block.gas_limit),
         })
     }
@@ -131,12 +117,8 @@ impl World {
         let mut own = batch.tasks.iter().filter(|task| task.occurrence.workflow == id);
         let op = &own.find(|task| self.chain.terms.domain.user_op_hash(task) == executed.hash)?.op;
         let (_, spec) = self.authors.get(id)?;
-        let (published, _) = self.chain.publication(id)?;
-        let network = &self.chain.terms.network;
-        let published_in = network.schedule().slot_at_ms(published * 1_000).unwrap_or_default();
         Some(Operation {
             id,
-            published,
             urgency: spec.version.urgency,
             allowed_fee: max_fee(spec.session),
             allowed_call_gas: MAX_CALL_GAS,
@@ -144,7 +126,6 @@ impl World {
             measured_gas: (!executed.calls.is_empty()).then(|| token::call_gas(&executed.calls)),
             depends_on_gas: executed.calls.contains(&exchange::settlement()),
             call_gas: op.call_gas,
-            knows_surcharges: network.edition(published_in).rules().surcharges,
             price: op.pre_verification_gas.saturating_sub(BYTE_GAS * op.call_data.len() as u64),
             gas: op.gas(),
             tip: op.max_priority_fee,

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use alloy::primitives::Address;
 use ditto_core::telemetry::Metrics;
+use ditto_protocol::edition::EDITION;
 use ditto_settlement::ledger::TaskRecord;
 
 use crate::chain::{AdminAction, SOURCE, TARGET};
@@ -262,9 +263,10 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
         world.after(step.second.cast_unsigned() * SECOND + MS, move |world| world.act(&step.act));
     }
     let restarts = setting.happenings.iter().any(|(_, fault)| matches!(fault, FaultEvent::Start(1..)));
+    let has_edition = setting.edition.ends_after.is_none();
     let goal = Goal {
-        operations: if setting.workflows > 0 { ENOUGH } else { 0 },
-        pays_debts: !setting.is_under_load(),
+        operations: if has_edition && setting.workflows > 0 { ENOUGH } else { 0 },
+        pays_debts: has_edition && !setting.is_under_load(),
         starting_slots: if restarts { setting.remote_start_slots() } else { 0 },
     };
     world.end_faults(trouble, wrong, goal);
@@ -436,15 +438,16 @@ fn opinion((at, process): (usize, &Option<Process>)) -> Option<Opinion> {
     Some((at, operator.performances.bad()))
 }
 
-/// Checks that all running operators have the model's edition in a slot.
+/// Checks that all running operators still have this release's edition in a slot.
 fn check_editions(processes: &[Option<Process>], slot: u64) {
-    let expected = with(|world| world.chain.terms.network.edition(slot));
     for (at, process) in processes.iter().enumerate() {
         let Some(process) = process else { continue };
         let Program::Operator(operator) = &*process.program.lock() else { continue };
         let edition = operator.network.edition(slot);
-        if edition != expected {
-            with(|world| world.checker.violation(format!("Postponed: operator {at} has {edition:?} in slot {slot}")));
+        if edition != EDITION {
+            with(|world| {
+                world.checker.violation(format!("Postponed: operator {at} has edition {edition} in slot {slot}"))
+            });
         }
     }
 }

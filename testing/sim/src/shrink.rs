@@ -61,13 +61,13 @@ impl Setting {
     }
 }
 
-/// Runs a seed with these further arguments, and returns its shortest failing story.
+/// Runs the network that these arguments select, and returns its shortest failing story.
 ///
 /// # Errors
 /// When a process cannot be started.
-pub fn shrink(setting: &Setting, arguments: &[String]) -> anyhow::Result<String> {
+pub fn shrink(setting: &Setting, arguments: [&str; 2]) -> anyhow::Result<String> {
     let run = |omitted: &[usize]| {
-        let mut all = [&["--seed".to_owned(), setting.seed.to_string()], arguments].concat();
+        let mut all = arguments.map(str::to_owned).to_vec();
         if !omitted.is_empty() {
             all.extend(["--omit".to_owned(), omitted.iter().map(usize::to_string).collect::<Vec<_>>().join(",")]);
         }

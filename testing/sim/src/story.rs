@@ -3,6 +3,7 @@
 use std::fmt;
 
 use ditto_model::{Condition, Filter, Schedule, Version};
+use serde::Deserialize;
 
 use crate::chain::token::Change;
 use crate::chain::{FINALITY, SELECTIVE, SOURCE, SPONSORS, TARGET};
@@ -21,16 +22,17 @@ const HOUR: i64 = 3_600;
 const EXPIRING: i64 = 330;
 
 /// An action, at a second since the run's beginning.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Step {
     pub second: i64,
     pub act: Act,
 }
 
 /// Each number is a workflow's name, unless stated otherwise.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub enum Act {
-    /// Publishes a version: the first one, an edit, a renewal, or one after a cancellation.
+    /// Publishes a version: the first one, an edit, or one after a cancellation.
     Publish(u64, Box<Spec>),
     Cancel(u64),
     Pause(u64, bool),
@@ -53,12 +55,9 @@ pub enum Act {
 /// The time and the means that a story has.
 #[derive(Clone, Copy, Debug)]
 pub struct Stage {
-    /// The first second at which the fourth edition's rules apply, or a negative one if they always have.
-    pub begins: i64,
     pub ends: i64,
     pub is_old: bool,
     pub has_source: bool,
-    pub has_cursors: bool,
 }
 
 fn unix(second: i64) -> u64 {
@@ -71,7 +70,7 @@ pub fn draw(random: &mut Random, stage: Stage) -> Vec<Step> {
     for name in FIRST_NAME..FIRST_NAME + teller.random.within(1, 3) {
         match teller.random.within(0, 9) {
             0..3 if name == FIRST_NAME => teller.backlog(name),
-            3 if stage.begins < 0 => teller.past(name),
+            3 => teller.past(name),
             _ => teller.life(name),
         }
     }
@@ -118,7 +117,7 @@ impl Teller<'_> {
     }
 
     fn first_second(&mut self) -> i64 {
-        if self.stage.begins < 0 && self.random.happens(600) { EARLY } else { self.stage.begins.max(1) }
+        if self.random.happens(600) { EARLY } else { 1 }
     }
 
     /// A workflow with any triggers and options, whose author keeps changing it.
@@ -166,21 +165,15 @@ impl Teller<'_> {
         let (before, after) = self.random.pick(&edits);
         spec.version.filters[0].topics = before.into();
         (spec.version.count, spec.version.interval) = self.random.pick(&[(0, 0), (0, 12), (0, 3_600), (1, 0)]);
-        // The backlog may begin before the edition.
         self.at(EARLY, Act::Publish(name, spec.clone().into()));
         let (chain, second) = (spec.version.filters[0].chain, self.seconds(0, 3));
         for (topic, least) in [(1, 1), (0, 501), (2, 1)] {
             let count = self.random.within(least, least + 20);
             self.at(second, Act::Emit(chain, topic, count));
         }
-        // Parts without a cursor are counted with the present filters.
-        if self.stage.has_cursors && self.stage.begins < 0 {
-            spec.version.filters[0].topics = after.into();
-        }
-        // They also need no new events of other triggers.
-        spec.version.any_event = !self.stage.has_cursors;
+        spec.version.filters[0].topics = after.into();
         (spec.version.count, spec.version.interval) = (0, 0);
-        let edited = (second + self.seconds(6, 14)).max(self.stage.begins);
+        let edited = second + self.seconds(6, 14);
         self.at(edited, Act::Publish(name, spec.into()));
     }
 
@@ -193,7 +186,7 @@ impl Teller<'_> {
         spec.version.schedule = self.random.happens(300).then(|| self.schedule());
         self.at(-ages[0] - 8, Act::Publish(name, spec.into()));
         // A backlog whose events expire a few slots after its first run.
-        let burst = (self.stage.is_old && self.stage.has_cursors && self.random.happens(600)).then_some(EXPIRING);
+        let burst = (self.stage.is_old && self.random.happens(600)).then_some(EXPIRING);
         for age in ages {
             self.at(-age, Act::Emit(TARGET, 0, 1));
         }
@@ -223,7 +216,7 @@ impl Teller<'_> {
         self.limits(&mut version, second);
         // Drawn from the other values, so that it changes no other part of a seed's story.
         let draw = crate::random::mix(second.cast_unsigned() ^ (kind << 32) ^ (version.late_hours << 40));
-        if self.stage.has_cursors && self.stage.begins < 0 && !version.follows_feed && draw.is_multiple_of(4) {
+        if !version.follows_feed && draw.is_multiple_of(4) {
             // An age below the chain's time to finality asks only for confirmations.
             version.finality = 1 + draw / 4 % (FINALITY + 5);
         }
@@ -241,7 +234,7 @@ impl Teller<'_> {
         });
     }
 
-    /// Changes one part, all of them, or none as in a renewal.
+    /// Changes one part, all of them, or none.
     fn edit(&mut self, version: &mut Version, second: i64) {
         match self.random.within(0, 5) {
             0 | 1 if !version.filters.is_empty() => version.filters = self.filters(),
@@ -253,10 +246,8 @@ impl Teller<'_> {
     }
 
     fn schedule(&mut self) -> Schedule {
-        if self.random.happens(250) {
-            let (_, offset) = self.random.pick(&ZONES);
-            let declares = offset != ZONES[1].1 && self.stage.has_cursors && self.stage.begins < 0;
-            let offset = if declares { DECLARED_ZONE.1 } else { offset };
+        if self.random.happens(330) {
+            let (_, offset) = if self.random.happens(450) { DECLARED_ZONE } else { self.random.pick(&ZONES) };
             return Schedule::Daily { minute: (BEGINNING / 60 + offset) % 1_440, offset };
         }
         let slots = self.random.pick(&[1, 2, 3, 7, 12]);

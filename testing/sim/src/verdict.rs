@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::U256;
-use ditto_model::{Action, Block, Curator, Event, Execution, Fifth, History, Patience, Violation, Workflow};
+use ditto_model::{Action, Block, Curator, Event, Execution, History, Patience, Violation, Workflow};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::added_chains;
 use ditto_sandbox::Outcome;
@@ -17,8 +17,8 @@ use crate::world::World;
 
 /// The slots in which the operators of a healthy network start.
 const STARTING_SLOTS: u64 = 4;
-/// The age in slots up to which a run is retried in every period, before the fifth edition.
-const RETRIED_SLOTS: u64 = 300;
+/// As [`Patience::max_age`]. An old network has too many slots to search them all.
+const SEARCHED_SLOTS: u64 = 300;
 /// The runs that an operator may spend on a workflow for which nobody pays, to learn whether its paymaster does.
 const FREE_RUNS: usize = 2;
 
@@ -53,7 +53,7 @@ impl World {
     #[must_use]
     pub fn has_debts(&self, since: Slot, now: Slot) -> bool {
         let history = self.history();
-        let patience = Patience { healthy: now..now + 1, slots: 0, max_age: RETRIED_SLOTS };
+        let patience = Patience { healthy: now..now + 1, slots: 0, max_age: SEARCHED_SLOTS };
         history.workflows.iter().any(|workflow| match history.judge(workflow, &patience) {
             Err(Violation::Lost { events, .. }) => {
                 events > 0 || workflow.executions.iter().all(|one| one.slot <= since)
@@ -67,6 +67,8 @@ impl World {
         let mut history = self.history();
         let has_any_outage = setting.happenings.iter().any(|(_, fault)| matches!(fault, FaultEvent::SourceOutage(1..)));
         let has_outage = setting.happenings.iter().any(|(_, fault)| *fault == FaultEvent::SourceOutage(u64::MAX));
+        let edition = setting.edition.slots(first_slot);
+        let until = if setting.edition.ends_after.is_some() { edition.end } else { self.healthy.end };
         let mut first = None;
         for workflow in &mut std::mem::take(&mut history.workflows) {
             for execution in &workflow.executions {
@@ -91,9 +93,9 @@ impl World {
                 self.healthy.start
             };
             let patience = Patience {
-                healthy: since..self.healthy.end,
+                healthy: since.max(edition.start)..until,
                 slots: urgent_slots.or(rush_slots).unwrap_or(self.scaled(PATIENCE_SLOTS)),
-                max_age: RETRIED_SLOTS,
+                max_age: SEARCHED_SLOTS,
             };
             match history.judge(workflow, &patience) {
                 Ok(()) => {}
@@ -106,11 +108,13 @@ impl World {
                 }
             }
         }
-        let mut wrong = self.wrong_batches(&history);
-        if setting.is_healthy
-            && let Some(since) = self.repaid_since(setting, &history)
-        {
-            wrong.extend(self.submitters_losses(since));
+        let mut wrong = self.wrong_batches();
+        if setting.is_healthy {
+            wrong.extend(self.submitters_losses());
+        }
+        let mut proposed = self.checker.batches.values().map(|batch| batch.proposal.slot);
+        if let Some(slot) = proposed.find(|slot| !edition.contains(slot)) {
+            wrong.push(format!("OutsideEdition: an operator proposed in slot {slot}"));
         }
         for what in wrong {
             self.checker.violation(what);
@@ -118,30 +122,13 @@ impl World {
         first.unwrap_or_default()
     }
 
-    /// The Unix time from which all operations repay their submitter: the sixth edition's publications always do, and those of
-    /// the fourth and the fifth do in the seventh.
-    fn repaid_since(&self, setting: &Setting, history: &History) -> Option<u64> {
-        if history.sixth == Some(0) {
-            return Some(0);
-        }
-        if setting.age.fourth_edition_after.is_some() {
-            return None;
-        }
-        let last_of_sixth = history.seventh?.saturating_sub(1);
-        Some(self.chain.terms.network.valid_until(last_of_sixth) + 1)
-    }
-
-    /// Whether a workflow's operation can rest on a replaced block that the contract does not check: in earlier contracts
-    /// and editions, or on another chain.
+    /// Whether a workflow's operation can rest on a replaced block of the second chain, which the contract does not check.
     fn is_unchecked(&self, workflow: &Workflow, slot: Slot) -> bool {
-        let terms = &self.chain.terms;
         let is_meant = |executed: &&Executed| {
             executed.slot == slot && workflow.executions.iter().any(|execution| execution.id == executed.workflow())
         };
         let mut operations = self.chain.latest().state.executed.iter().filter(is_meant);
-        !terms.logs_cursors
-            || !terms.network.edition(slot).rules().checked_pins
-            || operations.any(|executed| !self.is_at_source_pin(executed))
+        operations.any(|executed| !self.is_at_source_pin(executed))
     }
 
     fn history(&self) -> History {
@@ -180,14 +167,7 @@ impl World {
             pin_lags: self.chains().map(|(id, chain)| (id, chain.terms.pin_lag)).collect(),
             chains: self.chains().map(|(id, chain)| (id, chain.blocks.iter().map(block).collect())).collect(),
             added: added_chains(network),
-            fifth: Some(Fifth {
-                // An edition never begins before the one that it follows.
-                from: network.edition_5_from.max(network.edition_4_from).unwrap_or_default(),
-                period: network.attempt_every(),
-                has_parts: self.chain.terms.logs_cursors,
-            }),
-            sixth: network.edition_6_from.max(network.edition_5_from).max(network.edition_4_from),
-            seventh: network.edition_7_from.max(network.edition_6_from),
+            period: network.attempt_every(),
             finality: self.chain.terms.finality,
             curator: Curator {
                 chain: TARGET,

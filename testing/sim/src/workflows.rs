@@ -15,11 +15,12 @@ use ditto_sandbox::{Call, Outcome};
 use ditto_workflow::feeds::Source;
 use ditto_workflow::policy::{Policy, Rule};
 use ditto_workflow::registry::crossing::CrossingOption;
+use ditto_workflow::registry::declared;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{
     Comparison, Condition, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading,
 };
-use ditto_workflow::registry::{RunOptions, declared};
+use serde::Deserialize;
 
 use crate::chain::exchange::{EXCHANGE, sellCall, settleCall, swapCall};
 use crate::chain::token::{TOKEN, transferCall};
@@ -41,7 +42,8 @@ pub const ZONES: [(&str, u64); 3] = [("UTC", 0), ("Asia/Kolkata", 330), ("Asia/K
 pub const DECLARED_ZONE: (&str, u64) = ("Asia/Kathmandu=NPT-6:15", 375);
 
 /// The triggers of some of a network's steady workflows, besides intervals. No author touches these workflows.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Triggers {
     /// Some wait for events.
     pub events: bool,
@@ -54,10 +56,13 @@ pub struct Triggers {
 }
 
 /// One version of a workflow.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Spec {
     /// Its triggers and options, as the model knows them.
     pub version: Version,
+    /// It follows from the name.
+    #[serde(skip)]
     pub account: Address,
     pub session: Address,
     /// One of [`SPONSORS`]. The account has no funds then.
@@ -70,7 +75,7 @@ pub struct Spec {
 }
 
 /// What a script does besides [`outcome_of`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub enum Script {
     Usual,
     /// Always returns calls that succeed.
@@ -137,6 +142,12 @@ impl Triggers {
     }
 }
 
+impl Default for Spec {
+    fn default() -> Self {
+        Self::new(0)
+    }
+}
+
 impl Spec {
     /// A workflow without triggers, on an account of its own.
     #[must_use]
@@ -172,6 +183,7 @@ impl Spec {
         let crossing = condition.filter(|_| version.condition.is_some_and(|of| of.once_per_crossing));
         let paymaster = |address| Paymaster { address, verification_gas: 60_000, post_op_gas: 0, data: Bytes::new() };
         let age = u16::try_from(version.finality).ok().and_then(std::num::NonZero::new);
+        let Urgency { tip, spare_gas, pauses, drains } = version.urgency;
         let options = Options {
             overlap: version.overlap,
             any_event: version.any_event,
@@ -184,18 +196,15 @@ impl Spec {
             armed_from: std::num::NonZero::new(version.armed_from).filter(|_| crossing.is_some()),
             feed_triggers: version.follows_feed.then(|| feed.0.clone()).into_iter().collect(),
             feeds: version.follows_feed.then_some(feed).into_iter().collect(),
-            ..inherited
-        };
-        let Urgency { tip, spare_gas, pauses, drains } = version.urgency;
-        let run_options = RunOptions {
             skip_failures: version.skips_failures,
             unexpired_since: self.unexpired_since,
             tip_wei: (tip != 0).then_some(tip),
             spare_call_gas: (spare_gas != 0).then_some(spare_gas),
             pause_after_reverts: pauses,
             drain_events: drains,
+            ..inherited
         };
-        let args = options.write("{}").and_then(|args| run_options.write(&args));
+        let args = options.write("{}");
         Ok(Workflow {
             account: self.account,
             codeHash: keccak256(if version.notice.is_some() { policy(self.session) } else { code(self.script) }),

@@ -1,16 +1,12 @@
 //! Each violation is found in a batch that is otherwise correct.
 
 use super::*;
-use crate::history::Fifth;
 
 const GWEI: u128 = 1_000_000_000;
-/// The first slot of the sixth edition, and its time.
-const SIXTH: u64 = 100;
 
-/// Judges a lone operation of the sixth edition, after a change to its batch and to itself.
+/// Judges a lone operation, after a change to its batch and to itself.
 fn judge(change: impl FnOnce(&mut Batch, &mut Operation)) -> Result<(), BatchViolation> {
     let mut operation = Operation {
-        published: SIXTH,
         allowed_fee: 1_000 * GWEI,
         allowed_call_gas: 300_000,
         measured_gas: Some(50_000),
@@ -22,33 +18,28 @@ fn judge(change: impl FnOnce(&mut Batch, &mut Operation)) -> Result<(), BatchVio
         ..Operation::default()
     };
     let mut batch = Batch {
-        slot: SIXTH,
-        pin: Pin { base_fee: GWEI, usual_tip: 1, gas_used: 0, gas_limit: 100, has_room: true },
+        pin: Pin { base_fee: GWEI, usual_tip: 1, has_room: true },
         shape: Shape { operations: 1, gas: operation.gas, tip: 1 },
         receipt: Receipt { base_fee: GWEI, gas_used: 370_000, earned: 370_000 * GWEI },
-        is_only_batch: true,
         ..Batch::default()
     };
     change(&mut batch, &mut operation);
     batch.executed.insert(0, operation);
     batch.shape.tip = operation.tip;
-    let fifth = Some(Fifth { from: 0, period: 5, has_parts: true });
-    History { slot_seconds: 1, fifth, sixth: Some(SIXTH), ..History::default() }.judge_batch(&batch)
+    batch.judge()
 }
 
 #[test]
-fn a_tip_is_paid_on_a_crowded_pin_and_within_the_policy() {
-    let with = |gas_used, allowed_fee, tip| {
-        judge(|batch, operation| {
-            batch.pin.gas_used = gas_used;
+fn a_tip_is_paid_within_the_policy() {
+    let with = |allowed_fee, tip| {
+        judge(|_, operation| {
             operation.urgency.tip = 3_000;
             *operation = Operation { allowed_fee, max_fee: allowed_fee, tip, ..*operation };
         })
     };
     let wrong = |paid, owed| Err(BatchViolation::WrongTip { id: 0, paid, owed });
-    assert_eq!([1, 3_000].map(|tip| with(60, 2 * GWEI, tip)), [Ok(()), wrong(3_000, 1)]);
-    assert_eq!([1, 3_000].map(|tip| with(61, 2 * GWEI, tip)), [wrong(1, 3_000), Ok(())]);
-    assert_eq!([700, 3_000].map(|tip| with(61, GWEI + 700, tip)), [Ok(()), wrong(3_000, 700)]);
+    assert_eq!([1, 3_000].map(|tip| with(2 * GWEI, tip)), [wrong(1, 3_000), Ok(())]);
+    assert_eq!([700, 3_000].map(|tip| with(GWEI + 700, tip)), [Ok(()), wrong(3_000, 700)]);
     for max_fee in [GWEI, 1_001 * GWEI] {
         assert_eq!(judge(|_, operation| operation.max_fee = max_fee), Err(BatchViolation::WrongMaxFee { id: 0 }));
     }
@@ -57,7 +48,6 @@ fn a_tip_is_paid_on_a_crowded_pin_and_within_the_policy() {
 #[test]
 fn a_batch_has_one_tip() {
     let mixed = judge(|batch, operation| {
-        batch.pin.gas_used = 100;
         batch.shape.operations = 2;
         operation.price = 155_000;
         batch.executed.push(Operation { tip: 9, urgency: Urgency { tip: 9, ..Urgency::default() }, ..*operation });
@@ -78,32 +68,22 @@ fn spare_gas_is_added_up_to_the_policys_limit() {
 }
 
 #[test]
-fn only_a_publication_of_the_sixth_edition_pays_its_share_of_every_batch() {
-    let allowed = |published, is_only_batch| {
-        let with = |price| {
-            judge(|batch, operation| {
-                batch.is_only_batch = is_only_batch;
-                *operation = Operation { published, price, ..*operation };
-            })
-        };
-        [80_000, 295_000, 400_000].map(|price| with(price).is_ok())
-    };
-    assert_eq!([true, false].map(|is_only| allowed(SIXTH, is_only)), [[false, true, false]; 2]);
-    assert_eq!(allowed(SIXTH - 1, true), [true, true, false]);
-    assert_eq!(allowed(SIXTH - 1, false), [true, false, false]);
+fn an_operation_pays_its_share_of_its_batch() {
+    let with = |price| judge(|_, operation| operation.price = price);
+    let wrong = |paid| Err(BatchViolation::WrongPrice { id: 0, paid });
+    assert_eq!([80_000, 295_000, 400_000].map(with), [wrong(80_000), Ok(()), wrong(400_000)]);
 }
 
 #[test]
-fn several_payments_fit_the_cap_on_fees_from_the_sixth_edition_on() {
-    let with = |slot, payments, gwei: u128| {
+fn several_payments_fit_the_cap_on_fees() {
+    let with = |payments, gwei: u128| {
         judge(|batch, operation| {
-            batch.slot = slot;
             batch.pin.base_fee = gwei * GWEI;
-            *operation = Operation { published: 0, payments, gas: 1_500_000, ..*operation };
+            *operation = Operation { payments, gas: 1_500_000, ..*operation };
         })
     };
-    assert_eq!(with(SIXTH, 2, 500), Err(BatchViolation::OverFeeCap { id: 0 }));
-    assert_eq!([with(SIXTH, 2, 499), with(SIXTH, 1, 500), with(SIXTH - 1, 2, 500)], [Ok(()); 3]);
+    assert_eq!(with(2, 500), Err(BatchViolation::OverFeeCap { id: 0 }));
+    assert_eq!([with(2, 499), with(1, 500)], [Ok(()); 2]);
 }
 
 #[test]
@@ -122,14 +102,14 @@ fn a_split_needs_a_reason() {
 }
 
 #[test]
-fn a_whole_batch_of_the_sixth_edition_repays_its_submitter() {
-    let with = |published, operations, price| {
+fn a_whole_batch_repays_its_submitter() {
+    let with = |operations, price| {
         judge(|batch, operation| {
             batch.receipt.earned = 7;
             batch.shape.operations = operations;
-            *operation = Operation { published, price, ..*operation };
+            operation.price = price;
         })
     };
-    assert_eq!(with(SIXTH, 1, 295_000), Err(BatchViolation::NotRepaid { earned: 7, cost: 370_000 * GWEI }));
-    assert_eq!([with(SIXTH - 1, 1, 295_000), with(SIXTH, 2, 155_000)], [Ok(()); 2]);
+    assert_eq!(with(1, 295_000), Err(BatchViolation::NotRepaid { earned: 7, cost: 370_000 * GWEI }));
+    assert_eq!(with(2, 155_000), Ok(()));
 }

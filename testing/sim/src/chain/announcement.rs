@@ -6,29 +6,38 @@ use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_core::onchain_config::NOTICE_SLOTS;
+use ditto_protocol::edition::{EDITION, EditionStarts};
+use serde::Deserialize;
 
 use super::Terms;
 
 /// The contract's default. Unless it is zero, higher fees need seven days of notice.
 const SETTLE_SECONDS: u64 = 86_400;
+/// More slots than any run has.
+const POSTPONED_SLOTS: u64 = 1_000;
 
 /// Changes the operations' tip by one wei. Every operation shows it, and no decision depends on it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub enum TipChange {
     Lower,
     /// Its notice outlasts the run, so it must never apply.
     Higher,
 }
 
-/// What becomes of an announced sixth edition.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// What becomes of the announced edition after this release's.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub enum Postponement {
-    /// It moves to the slot that the model has, after the run.
+    /// It moves to a slot after the run.
     Later,
     Withdrawn,
 }
 
-const SIXTH_EDITION: &str = "#: network.edition_6_from";
+/// The start of the line that announces an edition's first slot.
+fn edition_key(edition: u32) -> String {
+    // Only the second edition's key has no prefix in a network's text.
+    let prefix = if edition == 2 { "" } else { "#: " };
+    format!("{prefix}network.{}", EditionStarts::key(edition))
+}
 
 #[derive(Clone, Debug)]
 pub struct Announcement {
@@ -41,7 +50,7 @@ pub struct Announcement {
 }
 
 impl Announcement {
-    /// The first text, which ends with `more` lines. `postponed` replaces the sixth edition's first slot.
+    /// The first text, which ends with `more` lines. `postponed` is the next edition's first slot.
     pub(super) fn founding(terms: &Terms, more: &str, postponed: Option<u64>, time: u64) -> Self {
         let network = &terms.network;
         let chain = format!("chains.{}", network.target_chain);
@@ -52,15 +61,13 @@ impl Announcement {
             format!("network.set_settles_blocks = {}", network.set_settles_blocks),
             format!("{chain}.contracts.registry = \"{}\"", terms.contracts.registry),
             format!("{chain}.pin_lag_seconds = {}", terms.pin_lag),
-            "network.edition_2_from = 0".to_owned(),
         ];
-        lines.extend((3..=5).map(|edition| format!("#: network.edition_{edition}_from = 0")));
-        lines.extend(postponed.or(network.edition_6_from).map(|from| format!("{SIXTH_EDITION} = {from}")));
-        if postponed.is_none() {
-            lines.extend(network.edition_7_from.map(|from| format!("#: network.edition_7_from = {from}")));
+        for (edition, from) in network.editions().iter() {
+            let from = if edition > EDITION { postponed.or(from) } else { from };
+            lines.extend(from.map(|from| format!("{} = {from}", edition_key(edition))));
         }
         lines.push(more.to_owned());
-        let founding_tip = network.terms(network.edition(0)).priority_fee_wei;
+        let founding_tip = network.terms().priority_fee_wei;
         Self { text: lines.join("\n"), time, founding_tip, lower_from: None }
     }
 
@@ -77,9 +84,13 @@ impl Announcement {
     }
 
     pub(super) fn postpone(&mut self, terms: &Terms, postponement: Postponement, time: u64) {
-        let later = terms.network.edition_6_from.filter(|_| postponement == Postponement::Later);
-        let others = self.text.lines().filter(|line| !line.starts_with(SIXTH_EDITION)).map(str::to_owned);
-        let lines: Vec<String> = others.chain(later.map(|from| format!("{SIXTH_EDITION} = {from}"))).collect();
+        let key = edition_key(EDITION + 1);
+        let mut lines: Vec<String> =
+            self.text.lines().filter(|line| !line.starts_with(&key)).map(str::to_owned).collect();
+        if postponement == Postponement::Later {
+            let from = terms.network.schedule().slot_at_ms(time * 1_000).unwrap_or_default() + POSTPONED_SLOTS;
+            lines.push(format!("{key} = {from}"));
+        }
         self.text = lines.join("\n");
         self.time = time;
     }

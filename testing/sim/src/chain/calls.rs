@@ -124,6 +124,7 @@ impl Chain {
                 Center::requiredGasCall::abi_encode_returns(&required_gas(&call.operations))
             }
             Center::gasTermsCall::SELECTOR => Center::gasTermsCall::abi_encode_returns(&GAS_TERMS),
+            Center::announcedAtCall::SELECTOR if state.announcement.is_none() => 0_u64.abi_encode(),
             other => return Ok(state.announcement.as_ref().and_then(|text| text.view(&self.terms, other))),
         }))
     }
@@ -184,7 +185,8 @@ impl Chain {
                 let next = state.next_sequence(call.sender, key);
                 getNonceCall::abi_encode_returns(&((key << 64) | U256::from(next)))
             }
-            Module::recordsCursorsCall::SELECTOR if self.terms.logs_cursors => true.abi_encode(),
+            // No session is ever revised or revoked.
+            Module::revisionOfCall::SELECTOR => U256::ZERO.abi_encode(),
             Module::limitsOfCall::SELECTOR => {
                 let payer = state.payer(decoded::<Module::limitsOfCall>(data)?.account);
                 Module::limitsOfCall::abi_encode_returns(&payer.limits())

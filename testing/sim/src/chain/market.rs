@@ -5,6 +5,7 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
 use ditto_protocol::network::compressed_bytes;
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::{Block, Key, Transaction};
@@ -17,7 +18,8 @@ const MEASURED_GAS: u64 = 105_000;
 const TRANSFER_GAS: u64 = 21_000;
 
 /// Gas that pays one tip.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Demand {
     /// In wei per gas.
     pub tip: u128,

@@ -71,20 +71,10 @@ pub struct Terms {
     pub seats: u16,
     /// Seconds between a slot's start and the latest time of the block at which operators read the chain.
     pub pin_lag: u64,
-    /// Whether the contracts are new enough to log cursors and to check pins.
-    pub logs_cursors: bool,
     /// The age in seconds from which an endpoint reports a block as finalized.
     pub finality: u64,
     /// The functions that endpoints answer from the block after the requested one, as a node may while it imports that.
     pub early_calls: &'static [[u8; 4]],
-}
-
-impl Terms {
-    /// Whether a slot's runs can have several operations.
-    #[must_use]
-    pub fn has_parts(&self, slot: u64) -> bool {
-        self.logs_cursors && self.network.edition(slot).rules().parts
-    }
 }
 
 /// A member of an operator set.
@@ -107,10 +97,10 @@ pub enum AdminAction {
     Publish(u64, Box<Workflow>),
     /// Cancels a workflow.
     Cancel(u64),
-    /// Announces the network's first text, which ends with these lines. It may name a first slot of the sixth edition that
+    /// Announces the network's first text, which ends with these lines. It may name a first slot of the next edition that
     /// is postponed later.
     Found(String, Option<u64>),
-    /// Postpones or withdraws the sixth edition.
+    /// Postpones or withdraws the next edition.
     Postpone(Postponement),
     /// Announces a change of the rules.
     ChangeTip(TipChange),

@@ -16,7 +16,8 @@ use super::storage::Storage;
 use super::{Block, Chain, Log, Receipt, State, Transaction, market};
 
 /// An endpoint's view of the chain.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct View {
     /// The number of latest blocks that it does not have yet.
     pub behind: usize,
@@ -27,7 +28,8 @@ pub struct View {
 }
 
 /// The blocks whose logs an endpoint leaves out, without an error.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct LogFaults {
     /// This many of its latest blocks.
     pub late: usize,

@@ -1,6 +1,7 @@
 //! The transactions that an endpoint accepts, by geth's rules.
 
 use alloy::primitives::{Address, Bytes, U256};
+use serde::Deserialize;
 
 use super::{Chain, Transaction};
 
@@ -12,7 +13,7 @@ const SMALL_BALANCE: u128 = FEE_CAP + FEE_CAP / 10;
 const DELEGATION: [u8; 3] = [0xef, 1, 0];
 
 /// The state of a submitter's key.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 pub enum Key {
     #[default]
     Usual,

@@ -121,7 +121,7 @@ impl Chain {
         };
         let domain = self.terms.domain;
         let digest = domain.proposal_digest(&proposal);
-        if self.terms.logs_cursors && header.pins.starts_with(b"pin1") {
+        if header.pins.starts_with(b"pin1") {
             let pin = U256::from_be_slice(&header.pins[4..9]);
             let block = self.blocks.get(pin.to::<usize>()).filter(|block| block.number < number);
             if block.is_none_or(|block| block.hash[..15] != header.pins[9..24]) {
@@ -297,7 +297,7 @@ impl Chain {
         for (position, op, hash, consent, occurrence) in operations {
             let Some(reason) = refused(state, op, time) else {
                 let (calls, trailer) = operation::read(&op.callData);
-                if self.terms.logs_cursors && !trailer.is_empty() {
+                if !trailer.is_empty() {
                     let event =
                         CursorRecorded { account: op.sender, sessionNonce: *occurrence, cursor: trailer.clone() };
                     written.push((self.terms.contracts.validator_module, event.encode_log_data()));

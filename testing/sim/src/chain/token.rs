@@ -10,6 +10,7 @@ use alloy::sol_types::SolCall;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, Budget, CallRule, Limits};
 use ditto_sandbox::Call;
+use serde::Deserialize;
 
 alloy::sol! {
     function transfer(address to, uint256 amount);
@@ -41,14 +42,14 @@ const FUNDS: u8 = 2;
 const PAUSED: u8 = 3;
 
 /// Why all of an account's transfers fail.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub enum Stop {
     NoFunds,
     Paused,
 }
 
 /// How the token refuses a payee.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub enum Refusal {
     Reverts,
     ReturnsFalse,
@@ -68,7 +69,7 @@ impl Refusal {
 }
 
 /// A change of what the token does for one account.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub enum Change {
     Stop(Option<Stop>),
     /// Refuses the multiples of a number.

@@ -2,19 +2,21 @@
 //! times.
 
 mod catching_up;
+mod competition;
 mod faults;
-mod fifth;
+mod jobs;
 mod options;
 mod owed;
-mod seventh;
-mod sixth;
+mod speeds;
 mod upgrade;
 mod urgent;
 
 use ditto_support::proxy::provider::Provider;
+use serde::Deserialize;
 
-use crate::age::{Age, FIRST_SLOT, NEVER};
+use crate::age::{Age, FIRST_SLOT};
 use crate::chain::{Demand, FINALITY, Key, LogFaults, Postponement, TipChange, View};
+use crate::editions::EditionSpan;
 use crate::liar::Lie;
 use crate::link::{Distance, LinkQuality};
 use crate::os::Disk;
@@ -23,7 +25,7 @@ use crate::story::{self, Stage, Step};
 use crate::workflows::Triggers;
 
 /// A fault, or its end.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub enum FaultEvent {
     /// Kills a node's process.
     Kill(usize),
@@ -61,7 +63,7 @@ pub enum FaultEvent {
     Set(u64),
     /// Lets governance announce a change.
     Announce(TipChange),
-    /// Lets governance call off the sixth edition, which the founding text has announced with the shortest notice from now.
+    /// Lets governance call off the next edition, which the founding text has announced with the shortest notice from now.
     Postpone(Postponement),
     /// Jails an operator, or releases it.
     Jail(usize, bool),
@@ -143,7 +145,8 @@ pub struct Burst {
 }
 
 /// The settings of a run.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Setting {
     /// Its seed.
     pub seed: u64,
@@ -169,6 +172,8 @@ pub struct Setting {
     pub triggers: Triggers,
     /// The time before the run.
     pub age: Age,
+    /// The slots with this release's edition.
+    pub edition: EditionSpan,
     /// The number of slots with faults.
     pub slots: u64,
     /// Length of a slot, in seconds.
@@ -192,8 +197,10 @@ pub struct Setting {
     /// Whether all operators ask the first one's chain node, as in the devnet.
     pub one_node: bool,
     /// Makes the chain the limit.
+    #[serde(skip)]
     pub full_chain: Option<Scenario>,
     /// Wakes many workflows at once.
+    #[serde(skip)]
     pub burst: Option<Burst>,
     /// Whether it [counts round trips](crate::round_trips).
     pub counts_round_trips: bool,
@@ -227,19 +234,32 @@ pub const VALIDITY_SLOTS: u64 = 3;
 
 /// A pin lag in seconds with which pins are only known at a slot's start. With a longer one, operators work ahead.
 const PIN_LAG: u64 = 1;
-/// Ethereum's slot length, block time and pin lag on older contracts, in seconds: operators do not see the last slot's effects.
+/// Ethereum's slot length and block time, and a longer pin lag, in seconds: operators do not see the last slot's effects.
 const ETHEREUM: (u64, u64, u64) = (12, 12, 16);
 /// Enough slots for a performer whose proposals are all wrong to be elected often enough to be detected.
 const DETECTION_SLOTS: u64 = 40;
 /// The consecutive requests that an operator makes while it starts.
 const STARTING_ROUND_TRIPS: u64 = 30;
 
+impl Default for Setting {
+    /// Four operators with unlimited capacity, without faults.
+    fn default() -> Self {
+        Self { slower: Vec::new(), ..Self::calm(0) }
+    }
+}
+
 impl Setting {
     /// The settings for a seed.
     #[must_use]
     pub fn of(seed: u64) -> Self {
-        let mut setting = Self::before_seventh(seed);
-        setting.add_seventh_edition(&mut Random::new(seed, 70));
+        let mut setting = Self::with_faults(seed);
+        setting.add_jobs_and_outages(&mut Random::new(seed, 27));
+        setting.add_upgrade(&mut Random::new(seed, 31));
+        setting.add_catching_up(&mut Random::new(seed, 37));
+        setting.add_competition(&mut Random::new(seed, 40));
+        setting.add_speeds(&mut Random::new(seed, 70));
+        setting.add_owed_work(&mut Random::new(seed, 71));
+        setting.add_postponement(&mut Random::new(seed, 61));
         setting
     }
 
@@ -249,22 +269,8 @@ impl Setting {
         (STARTING_ROUND_TRIPS * self.distance.round_trip_ms).div_ceil(self.slot_seconds * 1_000)
     }
 
-    /// The settings for a seed, in a network of equal operators that never begins the seventh edition.
-    #[must_use]
-    pub fn before_seventh(seed: u64) -> Self {
-        let mut setting = Self::before_fifth(seed);
-        setting.add_fifth_edition(&mut Random::new(seed, 27));
-        setting.add_upgrade(&mut Random::new(seed, 31));
-        setting.add_catching_up(&mut Random::new(seed, 37));
-        setting.add_sixth_edition(&mut Random::new(seed, 40));
-        setting.add_postponement(&mut Random::new(seed, 61));
-        setting.age.seventh_edition_after = Some(NEVER);
-        setting
-    }
-
-    /// The settings for a seed, in a network that never begins the fifth edition.
-    #[must_use]
-    pub fn before_fifth(seed: u64) -> Self {
+    /// A seed's operators, their common faults, and the authors' story.
+    fn with_faults(seed: u64) -> Self {
         let (mut random, mut rare) = (Random::new(seed, 0), Random::new(seed, 4));
         let members = usize::try_from(random.within(4, 6)).unwrap_or(4);
         let (slots, slot_seconds, block_seconds) = (random.within(3, 7), random.within(2, 3), random.within(1, 2));
@@ -275,48 +281,25 @@ impl Setting {
             seed,
             operators: members,
             members,
-            liars: Vec::new(),
-            abstainer: None,
-            has_traffic: false,
             standby: random.happens(250),
-            mute: false,
-            seats: 0,
             workflows: random.within(2, 6),
-            triggers: Triggers::default(),
             age: Age::draw(&mut Random::new(seed, 20)),
             slots,
             slot_seconds,
             block_seconds,
             pin_lag,
-            finality: FINALITY,
-            is_healthy: false,
-            slower: Vec::new(),
-            speeds: Vec::new(),
-            check_percent: 0,
-            remote_operator: None,
-            one_node: false,
-            full_chain: None,
-            burst: None,
-            counts_round_trips: false,
             link_quality: LinkQuality {
                 loss: random.within(0, 60),
                 delay_ms: random.within(5, 250),
                 silence: random.within(0, 20),
             },
-            distance: Distance::default(),
-            provider: None,
-            has_announcements: false,
-            validity_slots: VALIDITY_SLOTS,
-            base_fee: USUAL_FEE,
-            happenings: Vec::new(),
-            story: Vec::new(),
+            ..Self::default()
         };
-        let checks_pins = !setting.age.has_old_module && setting.age.fourth_edition_after.is_none();
-        if checks_pins && Random::new(seed, 25).happens(750) {
+        if Random::new(seed, 25).happens(750) {
             setting.pin_lag = 0;
         }
         let mut teller = Random::new(seed, 23);
-        let has_story = setting.age.fourth_edition_after != Some(NEVER) && teller.happens(800);
+        let has_story = teller.happens(800);
         if has_story {
             (setting.slots, setting.workflows) = (slots + teller.within(4, 6), setting.workflows.min(4));
         }
@@ -354,9 +337,6 @@ impl Setting {
         setting.returns_late(&mut Random::new(seed, 24));
         setting.mute = setting.standby && Random::new(seed, 6).happens(400);
         setting.happenings.sort_by_key(|(time, _)| *time);
-        setting.age.fifth_edition_after = Some(NEVER);
-        setting.age.sixth_edition_after = Some(NEVER);
-        setting.age.seventh_edition_after = Some(NEVER);
         setting
     }
 
@@ -376,6 +356,7 @@ impl Setting {
             workflows: 1,
             triggers: Triggers::default(),
             age: Age::default(),
+            edition: EditionSpan::default(),
             slots: 8,
             slot_seconds: 2,
             block_seconds: 1,
@@ -414,27 +395,17 @@ impl Setting {
         if self.pin_lag == 0 { 1 } else { 3_u64.saturating_sub(self.block_seconds).clamp(1, self.slot_seconds) }
     }
 
-    /// The second chain's pin lag. The fifth edition does not wait for the pin's successor, so the lag covers a block, as
-    /// in the presets.
+    /// The second chain's pin lag. Operators do not wait for that pin's successor, so the lag covers a block, as in
+    /// the presets.
     #[must_use]
     pub fn source_pin_lag(&self) -> u64 {
-        let has_fifth = self.age.fifth_edition_after != Some(NEVER);
-        if has_fifth { self.pin_lag.max(self.source_block_seconds() + 1) } else { self.pin_lag }
+        self.pin_lag.max(self.source_block_seconds() + 1)
     }
 
     fn add_story(&mut self, random: &mut Random, end: u64) {
-        let begins = self.age.fourth_edition_after.map_or(-1, |after| (after * self.slot_seconds).cast_signed());
-        let (is_old, has_source) = (self.age.seconds > 0, self.triggers.source);
-        self.story = story::draw(
-            random,
-            Stage {
-                begins,
-                ends: end.cast_signed() / 1_000,
-                is_old,
-                has_source,
-                has_cursors: !self.age.has_old_module,
-            },
-        );
+        let stage =
+            Stage { ends: end.cast_signed() / 1_000, is_old: self.age.seconds > 0, has_source: self.triggers.source };
+        self.story = story::draw(random, stage);
         // Just after a slot's start, a reorganisation can replace its pin.
         for _ in 0..random.within(0, 2) {
             let at = random.within(1, self.slots - 1) * self.slot_seconds * 1_000 + random.within(0, 900);
@@ -442,16 +413,16 @@ impl Setting {
         }
     }
 
-    /// Lets governance add the second chain during the run. Earlier editions read every configured chain.
+    /// Lets governance add the second chain during the run.
     fn adds_source(&mut self, random: &mut Random) {
-        if self.triggers.source && self.age.fourth_edition_after.is_none() && random.happens(600) {
+        if self.triggers.source && random.happens(600) {
             self.triggers.source_after = Some(random.within(1, self.slots - 1));
         }
     }
 
     /// In a few quiet networks, an operator misses a due time at which the others find nothing to do.
     fn returns_late(&mut self, random: &mut Random) {
-        if self.liars.is_empty() && self.age == Age::default() && self.slot_seconds < 12 && random.happens(150) {
+        if self.liars.is_empty() && self.age.seconds == 0 && self.slot_seconds < 12 && random.happens(150) {
             let (at, due) = (self.any(random), 2 * self.slot_seconds);
             (self.slots, self.workflows) = (DETECTION_SLOTS, 0);
             self.story = story::idle_at(FIRST_SLOT + 2, due.cast_signed());
@@ -530,18 +501,6 @@ mod tests {
         let publishes = |has: fn(&Spec) -> bool| in_story(&|act| matches!(act, Act::Publish(_, spec) if has(spec)));
         for (what, count) in [
             ("old workflows", some(|setting| setting.age.seconds > 0)),
-            ("the second edition", some(|setting| setting.age.third_edition_after.is_some())),
-            (
-                "a change to the fourth",
-                some(|setting| {
-                    setting.age.fourth_edition_after < Some(NEVER) && setting.age.fourth_edition_after.is_some()
-                }),
-            ),
-            ("the fifth edition from the start", some(|setting| setting.age.fifth_edition_after.is_none())),
-            (
-                "a change to the fifth",
-                some(|setting| setting.age.fifth_edition_after.is_some_and(|after| after < NEVER)),
-            ),
             ("remote endpoints", some(|setting| setting.distance.round_trip_ms > 0)),
             ("upgrades behind a provider", some(|setting| setting.provider.is_some())),
             ("healthy networks", some(|setting| setting.is_healthy)),

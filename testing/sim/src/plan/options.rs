@@ -17,16 +17,14 @@ const LIMITS: [u64; 5] = [7, 14, 17, 26, 60];
 
 impl Setting {
     pub(super) fn add_options(&mut self, random: &mut Random) {
-        // Earlier editions apply limits to each operation alone.
-        let begins = self.age.fifth_edition_after.map(|slots| (slots * self.slot_seconds).cast_signed());
         let mut has_followers = false;
         for name in [FIRST_NAME, FIRST_NAME + 1] {
             let draws = Random::new(random.draw(), name);
             let versions = self.story.iter_mut().filter_map(|step| match &mut step.act {
-                Act::Publish(own, spec) if *own == name => Some((step.second, spec)),
+                Act::Publish(own, spec) if *own == name => Some(spec),
                 _ => None,
             });
-            for (_, spec) in versions.take_while(|(second, _)| begins <= Some(*second)) {
+            for spec in versions {
                 // All versions of a job draw the same.
                 limit(&mut spec.version, &mut draws.clone(), self.slot_seconds);
                 if spec.version.has_grant || spec.version.max_value != 0 {
@@ -36,7 +34,7 @@ impl Setting {
             }
         }
         if has_followers {
-            self.add_releases(random, begins.unwrap_or(0));
+            self.add_releases(random);
         }
         if random.happens(if self.is_healthy { 500 } else { 250 }) {
             self.add_overlap(random);
@@ -48,7 +46,8 @@ impl Setting {
     }
 
     /// Lets the curator announce two releases while the jobs run. Some are withdrawn, before or after their notice.
-    fn add_releases(&mut self, random: &mut Random, mut second: i64) {
+    fn add_releases(&mut self, random: &mut Random) {
+        let mut second = 0;
         for _ in 0..2 {
             second += random.within(1, 2 * self.slot_seconds).cast_signed();
             self.story.push(Step { second, act: Act::Announce(random.pick(&LIMITS)) });

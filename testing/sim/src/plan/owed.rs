@@ -1,10 +1,10 @@
-//! Adds to a seed what could make a network of the seventh edition drop work that it owes, or pay for nothing: a paused
-//! contract, a lost index, a sequencer's limit on bytes, a call that depends on its gas, and older publications.
+//! Adds to a seed what could make a network drop work that it owes, or pay for nothing: a paused contract, a lost index,
+//! a sequencer's limit on bytes, and a call that depends on its gas.
 
 use ditto_model::{Filter, Schedule};
 
-use super::{Distance, FaultEvent, LinkQuality, Setting, USUAL_FEE, VALIDITY_SLOTS};
-use crate::age::{FIRST_SLOT, NEVER};
+use super::{DETECTION_SLOTS, Distance, FaultEvent, LinkQuality, Setting, USUAL_FEE, VALIDITY_SLOTS};
+use crate::age::FIRST_SLOT;
 use crate::chain::token::{Change, Refusal, Stop};
 use crate::chain::{LogFaults, TARGET};
 use crate::random::Random;
@@ -29,14 +29,13 @@ const DATA_LIMITS: [usize; 2] = [1_100, 1_500];
 
 impl Setting {
     pub(super) fn add_owed_work(&mut self, random: &mut Random) {
-        let is_new = self.age.seventh_edition_after.is_none();
-        if self.age.seventh_edition_after == Some(NEVER) {
+        if self.slots == DETECTION_SLOTS {
             return;
         }
-        if is_new && !self.age.has_old_module && random.happens(300) {
+        if random.happens(200) {
             self.add_paused_orders(random);
         }
-        if is_new && !self.age.has_old_module && self.can_begin_payroll() {
+        if self.can_begin_payroll() && random.happens(400) {
             self.add_lost_index();
         }
         // At the highest fees, a transaction with all the gas of a policy exceeds the cap on fees.
@@ -48,11 +47,6 @@ impl Setting {
             let end = self.slots * self.slot_seconds * 1_000 - 1;
             self.happenings.push((random.within(0, end / 4), FaultEvent::DataLimit(Some(random.pick(&DATA_LIMITS)))));
             self.happenings.push((end, FaultEvent::DataLimit(None)));
-        }
-        // Both editions then begin with the run, so its workflows are older publications.
-        if is_new && self.is_healthy && !self.has_announcements && random.happens(300) {
-            self.age.sixth_edition_after = Some(0);
-            self.age.seventh_edition_after = Some(0);
         }
         self.story.sort_by_key(|step| step.second);
         self.happenings.sort_by_key(|(time, _)| *time);
@@ -115,7 +109,7 @@ impl Setting {
         self.happenings.push((resumes * self.slot_seconds * 1_000, FaultEvent::Logs(LogFaults::default())));
     }
 
-    /// It may be published before the edition, and then again.
+    /// Some are published again.
     fn add_upkeep(&mut self, random: &mut Random) {
         let mut spec = Spec { script: Script::Loops, ..Spec::new(UPKEEP) };
         spec.version.schedule = Some(Schedule::Every { slots: 4, phase: 0 });
@@ -151,10 +145,6 @@ mod tests {
             ("a lost index", publishes(PAYROLL)),
             ("an upkeep", publishes(UPKEEP)),
             ("a limit on bytes", count(&has_limit)),
-            (
-                "older publications",
-                count(&|setting| setting.is_healthy && setting.age.seventh_edition_after == Some(0)),
-            ),
         ] {
             assert!(count >= 3, "{count} of 200 have {what}");
         }

@@ -1,12 +1,11 @@
 //! Adds what an upgrade needs to some seeds: an announcement and a restart of all nodes, behind a provider's limits.
 //!
-//! It is drawn last and from its own random numbers, so it leaves the rest of a seed as it is.
+//! It is drawn from its own random numbers, so it leaves the rest of a seed as it is.
 
 use ditto_core::onchain_config::NOTICE_SLOTS;
 use ditto_support::proxy::provider::{Preset, Provider, RateRefusal};
 
 use super::{DETECTION_SLOTS, FaultEvent, Setting};
-use crate::age::NEVER;
 use crate::chain::{Postponement, TipChange};
 use crate::random::Random;
 
@@ -24,8 +23,7 @@ const LONGEST_DOWNTIME_MS: u64 = 4_000;
 
 impl Setting {
     pub(super) fn add_upgrade(&mut self, random: &mut Random) {
-        let is_current = self.age.fifth_edition_after.is_none() && !self.age.has_old_module;
-        if !is_current || self.is_healthy || self.slots == DETECTION_SLOTS || !random.happens(500) {
+        if self.is_healthy || self.slots == DETECTION_SLOTS || !random.happens(300) {
             return;
         }
         self.provider = Some(draw_provider(random));
@@ -48,9 +46,9 @@ impl Setting {
         self.slots = self.slots.max(announced.div_ceil(slot_ms) + NOTICE_SLOTS);
     }
 
-    /// Where nodes follow announcements and the sixth edition does not begin, it was announced and then called off.
+    /// In some networks whose nodes follow announcements, the next edition is announced and then called off.
     pub(super) fn add_postponement(&mut self, random: &mut Random) {
-        if !self.has_announcements || self.age.sixth_edition_after != Some(NEVER) {
+        if !self.has_announcements || !random.happens(400) {
             return;
         }
         let time = random.within(0, self.slots * self.slot_seconds * 1_000 / 2);
@@ -61,7 +59,7 @@ impl Setting {
         self.slots = self.slots.max(self.postponed_after().unwrap_or_default());
     }
 
-    /// The slots of the run after which the founding text begins the sixth edition, if governance calls that off.
+    /// The slots of the run after which the founding text begins the next edition, if governance calls that off.
     #[must_use]
     pub fn postponed_after(&self) -> Option<u64> {
         let (time, _) = self.happenings.iter().find(|(_, event)| matches!(event, FaultEvent::Postpone(_)))?;

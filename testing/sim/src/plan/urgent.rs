@@ -1,4 +1,4 @@
-//! Adds the sixth edition's options to a seed's story, and workflows that need them: sales in a crash, and a swap that
+//! Adds the options of urgent workflows to a seed's story, and workflows that need them: sales in a crash, and a swap that
 //! keeps reverting.
 
 use ditto_model::{Condition, Filter, Schedule, Urgency};
@@ -25,8 +25,7 @@ const TIPS: [u64; 2] = [3_000_000_000, 6_000_000_000];
 
 impl Setting {
     pub(super) fn add_urgency(&mut self, random: &mut Random) {
-        let begins = self.age.sixth_edition_after.map(|slots| (slots * self.slot_seconds).cast_signed());
-        for step in self.story.iter_mut().filter(|step| begins <= Some(step.second)) {
+        for step in &mut self.story {
             if let Act::Publish(_, spec) = &mut step.act
                 && !spec.version.overlap
             {
@@ -34,7 +33,7 @@ impl Setting {
             }
         }
         if random.happens(if self.is_healthy { 600 } else { 150 }) {
-            self.add_crash(random, begins.unwrap_or(EARLY));
+            self.add_crash(random);
         }
         if random.happens(if self.is_healthy { 400 } else { 120 }) {
             self.add_swapper(random);
@@ -52,8 +51,8 @@ impl Setting {
     }
 
     /// Makes all sellers due once, at about the same time: by a schedule, an event or a condition.
-    fn add_crash(&mut self, random: &mut Random, published: i64) {
-        let slot = self.age.sixth_edition_after.unwrap_or(0) + random.within(4, 7);
+    fn add_crash(&mut self, random: &mut Random) {
+        let slot = random.within(4, 7);
         if slot >= self.slots {
             return;
         }
@@ -74,13 +73,13 @@ impl Setting {
             if version.urgency.tip == TIPS[1] && self.base_fee == USUAL_FEE {
                 spec.session = FRUGAL_SESSION;
             }
-            self.story.push(Step { second: published, act: Act::Publish(name, spec.into()) });
+            self.story.push(Step { second: EARLY, act: Act::Publish(name, spec.into()) });
         }
         let emitted = second.saturating_sub(self.pin_lag + self.block_seconds);
         self.story.push(Step { second: emitted.cast_signed(), act: Act::Emit(TARGET, CRASH, 1) });
     }
 
-    /// The swap may be published before the edition. Some owners give it spare gas in the end.
+    /// Some owners give the swap spare gas in the end.
     fn add_swapper(&mut self, random: &mut Random) {
         let mut spec = Spec { script: Script::Swaps, ..Spec::new(SWAPPER) };
         spec.version.count = 1;

@@ -1,4 +1,4 @@
-//! Runs a few short seeds; `make sim` runs more.
+//! Runs the fixed cases and a few short seeds; `make sim` runs more.
 #![allow(clippy::unwrap_used)]
 
 mod quorum;
@@ -10,20 +10,37 @@ fn sim(arguments: &[&str]) -> String {
     String::from_utf8(output.unwrap().stdout).unwrap()
 }
 
-/// Runs one seed, which must keep to the invariants. Returns its output.
-fn pass(seed: &str, flags: &[&str]) -> String {
-    let text = sim(&[&["--seed", seed], flags].concat());
+/// Runs one fixed case, which must keep to the invariants. Returns its output.
+fn pass(case: &str, flags: &[&str]) -> String {
+    let text = sim(&[&["--case", case], flags].concat());
     assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
     text
 }
 
-/// These seeds edit a filter during a backlog. After a change of the stories, `--seeds 200 --third-edition` finds others.
+/// The slot of each execution of a workflow, with its description, from a case's log.
+fn executions(log: &str, name: u64) -> Vec<(u64, &str)> {
+    let prefix = format!(" workflow {name}: ");
+    let described = log.lines().filter_map(|line| line.split_once(&prefix)).map(|(_, text)| text);
+    let slot = |text: &str| text.split_once(" for slot ")?.1.split([' ', ',']).next()?.parse().ok();
+    described.filter_map(|text| Some((slot(text)?, text))).collect()
+}
+
+/// The edition has the slots from 1012 to 1041. The model checks that nothing is paid twice.
 #[test]
-fn the_model_finds_the_faults_of_the_third_edition() {
-    for (seed, fault) in [("32", "BROKEN: EventTwice"), ("14", "BROKEN: EventSkipped")] {
-        let text = sim(&["--seed", seed, "--third-edition"]);
-        assert!(text.contains(fault), "{text}");
-    }
+fn nodes_wait_for_their_edition_then_pay_what_is_owed_and_stop_at_the_next() {
+    let log = pass("between-editions", &["--log"]);
+    let [list, events, once, every_slot] = [10_000, 10_001, 10_002, 10_003].map(|name| executions(&log, name));
+    assert!(matches!(list[..], [(1_012, _), (_, last)] if last.ends_with(" 15]")), "{list:?}");
+    // Two more events come after the edition's end.
+    assert!(matches!(events[..], [(1_012, text)] if text.matches("with events").count() == 1), "{events:?}");
+    assert!(matches!(once[..], [(1_012, _)]), "{once:?}");
+    assert!(matches!(every_slot[..], [(1_012, _), .., (1_040 | 1_041, _)]), "{every_slot:?}");
+}
+
+/// In this case, few of a job's events work, so its attempts take long to find a witness among them.
+#[test]
+fn a_job_finds_a_witness_in_a_sample_of_its_events() {
+    pass("193", &[]);
 }
 
 /// The five are: the slot's logs; the account's nonce, funds and session; the dry runs, which depend on both; the
@@ -39,28 +56,28 @@ fn a_workflow_that_has_run_before_takes_five_round_trips_if_the_node_runs_the_ca
     }
 }
 
-/// In this seed, operators accept a value for a new publication before they see the previous one's cancellation.
+/// In this case, operators accept a value for a new publication before they see the previous one's cancellation.
 #[test]
 fn a_value_survives_a_cancellation_that_operators_see_late() {
     let text = pass("6610274", &["--log"]);
     assert!(text.contains("cancel 10000") && text.contains("workflow 10000: "), "{text}");
 }
 
-/// In these seeds, the performers of several slots propose at almost the same time.
+/// In these cases, the performers of several slots propose at almost the same time.
 #[test]
 fn a_proposal_is_simulated_after_those_of_overlapping_slots() {
-    for seed in ["7700009", "7700045"] {
-        pass(seed, &["--sixth-edition"]);
+    for case in ["7700009", "7700045"] {
+        pass(case, &[]);
     }
 }
 
-/// In this seed, high fees make more batches than the aggregator can submit before the standbys' turn.
+/// In this case, high fees make more batches than the aggregator can submit before the standbys' turn.
 #[test]
 fn standbys_do_not_repeat_the_queue_of_a_busy_aggregator() {
     pass("9400392", &[]);
 }
 
-/// In this seed, the aggregator sends only the first batch of each proposal, for which the standbys then wait in vain.
+/// In this case, the aggregator sends only the first batch of each proposal, for which the standbys then wait in vain.
 #[test]
 fn standbys_do_not_repeat_a_batch_that_was_sent_while_they_waited() {
     let text = pass("9500255", &["--log"]);
@@ -69,49 +86,49 @@ fn standbys_do_not_repeat_a_batch_that_was_sent_while_they_waited() {
     assert!(text.contains("ditto_settlement") && resumed < 20, "{resumed}");
 }
 
-/// In this seed, a certificate expires while the submit stage prepares another one for the same operations.
+/// In this case, a certificate expires while the submit stage prepares another one for the same operations.
 #[test]
 fn a_certificate_that_is_being_prepared_is_not_sent_a_second_time() {
     pass("9500489", &[]);
 }
 
-/// In this seed, the last block within a batch's validity has been mined, but has not reached the aggregator.
+/// In this case, the last block within a batch's validity has been mined, but has not reached the aggregator.
 #[test]
 fn a_late_head_does_not_make_a_batch_look_valid_for_another_block() {
     pass("9600130", &[]);
 }
 
-/// In this seed, several slots ask a refusing paymaster before the first of them runs the script.
+/// In this case, several slots ask a refusing paymaster before the first of them runs the script.
 #[test]
 fn overlapping_slots_share_one_unpaid_run() {
     pass("9700070", &[]);
 }
 
-/// In this seed, a list redeems a grant, and 18 of its 19 items burn their gas.
+/// In this case, a list redeems a grant, and 18 of its 19 items burn their gas.
 #[test]
 fn an_opening_leaves_gas_for_the_search_behind_failing_items() {
     pass("9600299", &[]);
 }
 
-/// In this seed, a trigger searches 250 blocks by itself, at an endpoint with pages of five blocks and a rate limit.
+/// In this case, a trigger searches 250 blocks by itself, at an endpoint with pages of five blocks and a rate limit.
 #[test]
 fn a_search_for_events_keeps_its_progress_between_slots() {
     pass("9900539", &[]);
 }
 
-/// In this seed, a disk fails while only the standby's ledger is written, and then the aggregator is down.
+/// In this case, a disk fails while only the standby's ledger is written, and then the aggregator is down.
 #[test]
 fn an_operator_whose_standby_ledger_fails_is_started_again() {
     pass("10100129", &[]);
 }
 
-/// In this seed, governance sends the postponement while the chain stands still for eleven slots.
+/// In this case, governance sends the postponement while the chain stands still for eleven slots.
 #[test]
 fn an_edition_is_postponed_across_a_halt_of_the_chain() {
     pass("10100968", &[]);
 }
 
-/// In this seed, slow endpoints give a nonce from the next block while operators fill their index from the bitmap.
+/// In this case, slow endpoints give a nonce from the next block while operators fill their index from the bitmap.
 #[test]
 fn an_early_nonce_in_the_index_pays_no_event_twice() {
     pass("9600131", &[]);
@@ -158,12 +175,10 @@ fn a_burst_fills_the_chain_from_its_first_slot_and_a_list_continues() {
 #[test]
 fn a_call_that_a_sequencer_skips_fails_alone_and_batches_shrink_to_its_limit() {
     let flags = "20 --operators 4 --slot-seconds 1 --validity 14 --steady 70 --data-limit 2000";
-    for edition in ["", "--sixth-edition"] {
-        let figures = burst(&Vec::from_iter(flags.split(' ').chain(edition.split_whitespace())));
-        let included: Vec<u64> = serde_json::from_value(figures["by_inclusion"].clone()).unwrap();
-        assert!(included[55..70].iter().sum::<u64>() >= 100, "{figures}");
-        assert!(figures["cancellations"].as_u64().unwrap() <= 12, "{figures}");
-    }
+    let figures = burst(&Vec::from_iter(flags.split(' ')));
+    let included: Vec<u64> = serde_json::from_value(figures["by_inclusion"].clone()).unwrap();
+    assert!(included[55..70].iter().sum::<u64>() >= 100, "{figures}");
+    assert!(figures["cancellations"].as_u64().unwrap() <= 12, "{figures}");
 }
 
 #[test]

@@ -69,8 +69,8 @@ fn slow_attesters_work_on_the_same_batches() {
 }
 
 #[test]
-fn the_sixth_edition_gains_too() {
-    assert_eq!(too_slow(&["40,120,120,0"], &format!("{ETHEREUM} --sixth-edition"), burst_rate), [""; 0]);
+fn two_faster_operators_do_not_slow_a_burst_of_conditions() {
+    assert_eq!(too_slow(&["40,120,120,0"], ETHEREUM, burst_rate), [""; 0]);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Adds the sixth edition to a seed's network: its first slot, high fees, crowded blocks, and a performer that splits.
+//! Adds competition for blocks to a seed's network: high fees, crowded blocks, and a performer that splits.
 //!
 //! Each is drawn from its own random numbers, so it leaves the rest of a seed as it is. Only some seeds without a story
 //! get another network.
@@ -6,7 +6,6 @@
 use ditto_model::Payments;
 
 use super::{DETECTION_SLOTS, FaultEvent, Setting, USUAL_FEE};
-use crate::age::NEVER;
 use crate::chain::token::{Change, Refusal};
 use crate::chain::{Demand, Key, Market};
 use crate::liar::Lie;
@@ -26,20 +25,12 @@ const CROWD_TIP: u128 = 2 * GWEI;
 const CRASH_SLOTS: u64 = 12;
 
 impl Setting {
-    pub(super) fn add_sixth_edition(&mut self, random: &mut Random) {
-        self.age.sixth_edition_after = match (self.age.fifth_edition_after, random.within(0, 19)) {
-            (Some(NEVER), _) | (_, 0..3) => Some(NEVER),
-            (Some(fifth), _) => Some(fifth + random.within(0, 2)),
-            (None, 3..6) => Some(random.within(1, 5)),
-            (None, _) => None,
-        };
+    pub(super) fn add_competition(&mut self, random: &mut Random) {
         let is_plain = self.story.is_empty() && self.slots != DETECTION_SLOTS && !self.has_announcements;
-        // Few seeds have the change to the third edition.
-        let is_rare = self.age.third_edition_after.is_some_and(|after| after < NEVER);
-        if is_plain && !is_rare && random.happens(600) {
+        if is_plain && random.happens(600) {
             self.replace_by_healthy_network(random);
         }
-        if self.age.sixth_edition_after == Some(NEVER) || self.slots == DETECTION_SLOTS {
+        if self.slots == DETECTION_SLOTS {
             return;
         }
         self.add_high_fees(&mut Random::new(self.seed, 41));
@@ -59,7 +50,7 @@ impl Setting {
     /// Reverts and the submitters' gain are judged only in healthy networks, of which few other seeds have one.
     fn replace_by_healthy_network(&mut self, random: &mut Random) {
         let Self { seed, slot_seconds, block_seconds, pin_lag, standby, .. } = *self;
-        *self = Self { slot_seconds, block_seconds, pin_lag, standby, slower: Vec::new(), ..Self::calm(seed) };
+        *self = Self { seed, slot_seconds, block_seconds, pin_lag, standby, ..Self::default() };
         self.make_healthy(random, CRASH_SLOTS);
         self.add_jobs(random);
         self.add_distance(random);
@@ -73,8 +64,7 @@ impl Setting {
     fn add_high_fees(&mut self, random: &mut Random) {
         let is_job = |act: &Act| matches!(act, Act::Publish(_, spec) if spec.script.payments() != Payments::Once);
         let per_mille = if self.story.iter().any(|step| is_job(&step.act)) { 550 } else { 120 };
-        // Earlier editions do not shrink their operations, so such a network would not be healthy.
-        if !random.happens(per_mille) || (self.is_healthy && self.age.sixth_edition_after.is_some()) {
+        if !random.happens(per_mille) {
             return;
         }
         let end = self.last_ms();
@@ -109,14 +99,11 @@ impl Setting {
 
     /// Lets most of a job's payees fail, in dry runs or only on the chain, and lets its waiting events begin runs.
     fn add_bad_customers(&mut self, random: &mut Random) {
-        if self.age.sixth_edition_after.is_some() {
-            return;
-        }
         let drains = random.happens(600);
         for step in &mut self.story {
             match &mut step.act {
                 Act::Token(_, Change::Refuse(Some((every, Refusal::OnChain)))) if random.happens(500) => *every = 1,
-                Act::Token(_, Change::Refuse(Some((_, how @ Refusal::Reverts)))) if random.happens(600) => {
+                Act::Token(_, Change::Refuse(Some((_, how @ Refusal::Reverts)))) if random.happens(500) => {
                     *how = Refusal::Lapsed
                 }
                 Act::Publish(_, spec) if spec.script.payments() != Payments::Once => {
@@ -129,7 +116,7 @@ impl Setting {
 
     /// In a healthy network, the next rank has to make up for such a performer within the slot.
     fn add_splitter(&mut self, random: &mut Random) {
-        if self.age.sixth_edition_after.is_some() || !random.happens(350) {
+        if !random.happens(250) {
             return;
         }
         if let [(_, lie)] = &mut self.liars[..] {
@@ -155,18 +142,13 @@ mod tests {
     }
 
     #[test]
-    fn the_seeds_of_a_test_have_each_rule_of_the_sixth_edition() {
+    fn the_seeds_of_a_test_have_each_kind_of_competition() {
         let all: Vec<Setting> = (1..=200).map(Setting::of).collect();
         let some = |has: &dyn Fn(&Setting) -> bool| all.iter().filter(|setting| has(setting)).count();
         let has = |of: &Setting, event| of.happenings.iter().any(|(_, own)| *own == event);
         let is_crowded = |of: &Setting| has(of, FaultEvent::Crowd(None));
         let is_dear = |of: &Setting| HIGH_FEES.iter().any(|fee| of.base_fee == *fee || has(of, FaultEvent::Fee(*fee)));
         for (what, count) in [
-            ("a change to it", some(&|of| of.age.sixth_edition_after.is_some_and(|after| after < NEVER))),
-            (
-                "only the fifth",
-                some(&|of| of.age.fifth_edition_after.is_none() && of.age.sixth_edition_after == Some(NEVER)),
-            ),
             ("lists at high fees", some(&|of| is_dear(of) && publishes(of, |spec| spec.script == Script::List))),
             ("events at high fees", some(&|of| is_dear(of) && publishes(of, |spec| spec.script == Script::EachEvent))),
             ("high fees without faults", some(&|of| is_dear(of) && of.is_healthy)),

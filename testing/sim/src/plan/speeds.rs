@@ -1,14 +1,11 @@
-//! Adds the seventh edition to a seed's network: its first slot, unequal operators, a rollup's validity, and more work in
-//! one slot than a quorum can do.
-//!
-//! All of it is drawn last and from its own random numbers, so `--sixth-edition` replays a seed as it was without.
+//! Adds unequal operators to a seed's network, a rollup's validity, and more work in one slot than a quorum can do.
 
 use ditto_model::{Filter, Schedule};
 use ditto_settlement::config::SubmissionConfig;
 
-use super::sixth::LONE_OPERATION_FEE;
+use super::competition::LONE_OPERATION_FEE;
 use super::{DETECTION_SLOTS, Setting, VALIDITY_SLOTS};
-use crate::age::{FIRST_SLOT, NEVER};
+use crate::age::FIRST_SLOT;
 use crate::chain::TARGET;
 use crate::link::Distance;
 use crate::random::Random;
@@ -30,22 +27,15 @@ const RUSH_TOPIC: u64 = TOPICS + 1;
 /// The slot in which they are due, after a crash's sales have ended.
 const RUSH_SLOT: u64 = 18;
 /// The slots for which one of them may stay owed: two of work, one beside other work, and two after a missed quorum or
-/// block. In the sixth edition, a deferred run waits for up to ten.
+/// block.
 const RUSH_PATIENCE: u64 = 5;
 
 impl Setting {
-    pub(super) fn add_seventh_edition(&mut self, random: &mut Random) {
-        self.age.seventh_edition_after = match (self.age.sixth_edition_after, random.within(0, 19)) {
-            (Some(NEVER), _) | (_, 0..4) => Some(NEVER),
-            (Some(sixth), _) => Some(sixth + random.within(0, 2)),
-            // The announcement has the editions of a new network.
-            (None, 4..8) if !self.has_announcements => Some(random.within(1, 5)),
-            (None, _) => None,
-        };
+    pub(super) fn add_speeds(&mut self, random: &mut Random) {
         if self.slots == DETECTION_SLOTS {
             return;
         }
-        let is_prompt = self.distance == Distance::default() && self.age.seventh_edition_after.is_none();
+        let is_prompt = self.distance == Distance::default();
         let has_rush = self.is_healthy && is_prompt && !self.has_limited_aggregator();
         if has_rush || random.happens(500) {
             self.speeds = (0..self.operators).map(|_| random.pick(&SPEEDS)).collect();
@@ -57,7 +47,6 @@ impl Setting {
         if has_rush {
             self.add_rush(random);
         }
-        self.add_owed_work(&mut Random::new(self.seed, 71));
     }
 
     /// The slots for which a workflow of the rush may stay owed.
@@ -100,15 +89,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_seeds_of_a_test_have_the_seventh_edition_and_unequal_operators() {
+    fn the_seeds_of_a_test_have_unequal_operators() {
         let all: Vec<Setting> = (1..=200).map(Setting::of).collect();
         let count = |has: fn(&Setting) -> bool| all.iter().filter(|setting| has(setting)).count();
         let is_unequal = |setting: &Setting| setting.speeds.iter().min() != setting.speeds.iter().max();
         let has_rush =
             |setting: &Setting| setting.story.iter().any(|step| matches!(step.act, Act::Emit(_, RUSH_TOPIC, _)));
         for (what, count) in [
-            ("it from the start", count(|setting| setting.age.seventh_edition_after.is_none())),
-            ("a change to it", count(|setting| setting.age.seventh_edition_after.is_some_and(|after| after < NEVER))),
             ("unequal operators", count(is_unequal)),
             ("checks that take time", count(|setting| setting.check_percent > 0)),
             ("a long validity", count(|setting| setting.validity_slots == LONG_VALIDITY)),

@@ -1,12 +1,10 @@
-//! Adds the fifth edition to a seed's network: its first slot, jobs, and the faults that it is meant to survive.
-//!
-//! All of it is drawn last and from its own random numbers, so `--fourth-edition` replays a seed as it was without.
+//! Adds jobs to a seed's network, and what can delay them: slow finality, outages and remote endpoints.
 
 use ditto_model::{Schedule, Version};
 
 use super::PATIENCE_SLOTS;
 use super::{DEEPEST, DETECTION_SLOTS, FaultEvent, Setting};
-use crate::age::{FIRST_SLOT, NEVER, OLD_BLOCKS};
+use crate::age::{FIRST_SLOT, OLD_BLOCKS};
 use crate::chain::{FINALITY, LogFaults};
 use crate::jobs::{self, Stage};
 use crate::link::{Distance, LinkQuality};
@@ -25,34 +23,24 @@ const PRESETS: [(u64, u64, u64); 2] = [(12, 12, 1), (1, 1, 1)];
 const FOUNDING_VALIDITY: u64 = 14;
 
 impl Setting {
-    pub(super) fn add_fifth_edition(&mut self, random: &mut Random) {
-        let fourth = self.age.fourth_edition_after;
-        self.age.fifth_edition_after = match (fourth, random.within(0, 19)) {
-            (Some(NEVER), _) | (_, 0..2) => Some(NEVER),
-            (Some(fourth), _) => Some(fourth + random.within(0, 2)),
-            (None, 2..6) => Some(random.within(1, 4)),
-            (None, _) => None,
-        };
-        let has_parts = fourth.is_none() && self.age.fifth_edition_after != Some(NEVER) && !self.age.has_old_module;
-        let has_jobs = has_parts && self.slots != DETECTION_SLOTS && random.happens(600) && !self.has_rare_story();
-        if self.age.fifth_edition_after.is_none() {
-            if random.happens(300) {
-                self.finality = SLOW_FINALITY;
-            }
-            if has_jobs && random.happens(400) {
-                self.make_healthy(random, HEALTHY_SLOTS);
-            }
-            if self.triggers.source && random.happens(if self.is_healthy { 800 } else { 400 }) {
-                self.add_source_outage(random);
-            }
+    pub(super) fn add_jobs_and_outages(&mut self, random: &mut Random) {
+        let has_jobs = self.slots != DETECTION_SLOTS && random.happens(450) && !self.has_rare_story();
+        if random.happens(300) {
+            self.finality = SLOW_FINALITY;
+        }
+        if has_jobs && random.happens(300) {
+            self.make_healthy(random, HEALTHY_SLOTS);
+        }
+        if self.triggers.source && random.happens(if self.is_healthy { 800 } else { 400 }) {
+            self.add_source_outage(random);
         }
         if has_jobs {
             self.add_jobs(random);
         }
-        if self.age.fifth_edition_after != Some(NEVER) && !self.is_healthy && random.happens(80) {
+        if !self.is_healthy && random.happens(80) {
             self.add_long_halt(random);
         }
-        if self.age.fifth_edition_after.is_none() && self.slots != DETECTION_SLOTS {
+        if self.slots != DETECTION_SLOTS {
             self.add_distance(&mut Random::new(self.seed, 30));
         }
         self.happenings.sort_by_key(|(time, _)| *time);
@@ -60,7 +48,7 @@ impl Setting {
 
     /// Puts the endpoints of some networks 100 ms away, and of others 500 ms with blocks 2 s late.
     pub(super) fn add_distance(&mut self, random: &mut Random) {
-        if !random.happens(if self.is_healthy { 400 } else { 150 }) {
+        if !random.happens(if self.is_healthy { 400 } else { 100 }) {
             return;
         }
         self.distance.round_trip_ms = 100;
@@ -85,7 +73,6 @@ impl Setting {
         let stage = Stage {
             first_slot: FIRST_SLOT + self.age.seconds / self.slot_seconds,
             slot_seconds: self.slot_seconds,
-            begins: self.age.fifth_edition_after,
             slots: self.slots,
             age: self.age.seconds,
             has_source: self.triggers.source,
