@@ -9,10 +9,10 @@ defineWorkflow({ run: () => ({ items: ["text", 1, 2n].map((key) => ({ key, calls
 defineWorkflow<unknown, number>({ run: async () => ({ items, calls, state: 1 }) });
 defineWorkflow({ run: ({ moreEvents }) => (moreEvents ? { items } : { calls }) });
 
-// Code that names the types of earlier releases, as a result and as a caller.
-declare const released: RunResult | StateResult<number>;
-const workflow = defineWorkflow<unknown, number>({ run: () => released });
-workflow.run(ctx) satisfies typeof released | Promise<typeof released>;
+// Code that names the types of results, as a script and as a caller.
+declare const named: RunResult | StateResult<number>;
+const workflow = defineWorkflow<unknown, number>({ run: () => named });
+workflow.run(ctx) satisfies typeof named | Promise<typeof named>;
 
 // @ts-expect-error An item needs a key, also beside valid calls.
 defineWorkflow({ run: () => ({ calls, items: [{ calls }] }) });

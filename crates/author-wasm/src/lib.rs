@@ -3,7 +3,7 @@
 //! An instance serves one session, through one of the two exported functions. Each call reads the package's next line, and
 //! works until the session needs another one.
 //!
-//! The package's command, `ditto-workflow`, compiles with esbuild and runs scripts on the newest SDK. It enforces the
+//! The package's command, `ditto-workflow`, compiles and runs scripts outside the sandbox. It enforces the
 //! limits on reads, calls, logs and code size. It cannot trace calls, so it does not show the calls that an account has
 //! scheduled at a `DittoEntryPoint`. It also does not show what operators watch while a workflow sleeps.
 

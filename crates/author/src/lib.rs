@@ -10,7 +10,7 @@
 #![warn(unreachable_pub)]
 // Callers name concrete types, whose futures show whether they are `Send`.
 #![allow(async_fn_in_trait)]
-// WebAssembly leaves out the page and the released paths. The native build reports the items that nothing uses.
+// WebAssembly leaves out the page. The native build reports the items that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused, unreachable_pub))]
 
 mod anvil;
@@ -22,18 +22,20 @@ mod commands;
 mod fixtures;
 mod model;
 mod package;
-#[cfg(not(target_family = "wasm"))]
-mod released;
 mod send;
 mod system;
 mod trial;
 
-pub use commands::command_line::AuthorCommand;
+pub use chain::account::NewAccount;
+pub use commands::AuthorCommand;
 pub use commands::export::simulate;
 #[cfg(target_family = "wasm")]
 pub use commands::npm::main as npm_command;
+pub use model::manifest::Manifest;
 pub use package::answer;
 pub use package::channel::Channel;
 
-#[cfg(not(target_family = "wasm"))]
-pub use released::{document, workflow};
+/// Converts Ditto workflow documents.
+pub mod document {
+    pub use crate::model::document::{Import, ImportError, ImportedJob, Options, import};
+}

@@ -23,7 +23,7 @@ function project(files: Record<string, string>, fields = {}) {
   return directory({ "workflow.toml": stringify(manifest), ...files });
 }
 
-test("the released flags, exit codes and JSON keep their meaning", async () => {
+test("an account and its workflow are created, changed and closed, with the JSON of ditto-operator", async () => {
   const client = await devnet.wallet("command");
   const home = directory({ key: `\uFEFF"${keyOf("command")}"\r\n`, other: keyOf("other") });
   const key = ["--key", `${home}/key`];
@@ -53,36 +53,38 @@ test("the released flags, exit codes and JSON keep their meaning", async () => {
   expect(await command(dir, "run")).toMatch(/makes 1 call.*allows it.*memory/s);
 
   await expect(command(dir, "publish", ...key)).rejects.toThrow("`--yes`");
-  await expect(json(dir, "publish", "--key", `${home}/other`)).rejects.toThrow(
-    `only ${client.account.address} can send`,
+  await expect(json(dir, "publish", "--key", `${home}/other`)).rejects.toThrow(client.account.address);
+  const fields = (report: object) => Object.keys(report).sort();
+  expect(fields(await json(dir, "publish", "--dry-run"))).toEqual(
+    fields(await workflowJson(dir, "publish", "--dry-run")),
   );
-  expect(await json(dir, "publish", "--dry-run")).toMatchObject({ hashes: [], firstRun: expect.any(Number) });
-  await expect(json(dir, "publish", "--unsigned", "file")).rejects.toThrow("--format json");
-  const { id } = await json(dir, "publish", "--deposit", "0.1 ether", ...key);
+  const deposit = ["publish", "--deposit", "0.1 ether", ...key];
+  const { workflow: id } = await json(dir, ...deposit);
   await expect
     .poll(() => client.getBalance({ address: payee }), { timeout: 100_000, interval: 500 })
     .toBeGreaterThan(0n);
   await workflowJson(dir, "publish", "--unsigned", "again.json");
   expect(JSON.parse(readFileSync(`${dir}/again.json`, "utf8")).transactions).toEqual([]);
-  expect(await command(dir, "publish", "--deposit", "0.01 ether", "--yes", ...key)).toContain("nothing to do");
-  expect(await command(dir, "status", "--account", account, "--all")).toContain("top up");
-  expect(await command(dir, "cancel", `${id}`, "--end-grants", "--dry-run")).toContain("nothing was sent");
+  expect(await command(dir, ...deposit, "--yes")).toContain("nothing to do");
+  expect(await command(dir, "list", "--account", account, "--all")).toContain("top up");
+  expect(fields(await json(dir, "list"))).toEqual(fields(await workflowJson(dir, "list")));
+  expect(await command(dir, "cancel", `${id}`, "--dry-run")).toContain("nothing was sent");
   for (const [change, state] of [
     ["pause", "paused"],
     ["resume", "active"],
     ["cancel", "cancelled"],
   ]) {
     await command(dir, change, `${id}`, "--yes", ...key);
-    expect(await command(dir, "list", `${id}`)).toContain(state);
-    expect(await json(dir, "status", `${id}`)).toMatchObject({ workflows: [{ id: `${id}`, state, failing: false }] });
+    expect(await command(dir, "status", `${id}`)).toContain(state);
+    expect(await json(dir, "status", `${id}`)).toMatchObject({ workflow: id, state });
   }
-  for (const args of [
-    ["revoke"],
-    ["account", "top-up", "1 gwei"],
-    ["account", "top-up", "1 gwei"],
-    ["account", "close"],
-  ])
-    expect((await json(dir, ...args, ...key)).hashes).not.toEqual([]);
+  expect((await json(dir, "revoke", ...key)).transaction).toMatch(/^0x/);
+  const topUp = ["account", "top-up", "--amount", "1 gwei", ...key];
+  expect((await json(dir, ...topUp)).transactions).toHaveLength(1);
+  expect((await json(dir, ...topUp)).transactions).toEqual([]);
+  expect((await json(dir, ...topUp, "--again")).transactions).toHaveLength(1);
+  await expect(json(dir, "account", "top-up", "1 gwei", ...key)).rejects.toThrow("--amount");
+  expect((await json(dir, "account", "close", ...key)).transactions).not.toEqual([]);
   expect(await client.getBalance({ address: account })).toBe(0n);
 });
 

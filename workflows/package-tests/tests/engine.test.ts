@@ -99,10 +99,12 @@ test.each([
     { policy: { max_fee_per_gas: 1, allow: [{ target: token, call: TRANSFER, where: { to } }] } },
   ]),
   ["policy.allow[0].budget", { policy: { max_fee_per_gas: 1, allow: [{ target: payee, budget: null }] } }],
+  ["policy.allow[0].budget.per_run", { policy: { max_fee_per_gas: 1, allow: [{ target: payee, budget: {} }] } }],
+  ["triggers[0].cron", { triggers: [{ cron: "0 9 30 2 *" }] }],
   ["triggers[0].every", { triggers: [{ every: 0 }] }],
   ["triggers[0].phase", { triggers: [{ every: 5, phase: 5 }] }],
-  ["steps[0].args", { steps: [{ target: token, abi: "f(uint8 x)", args: [256] }] }],
-  ["args", { args: { $ditto: 1 } }],
+  ["steps[0].args[0]", { steps: [{ target: token, abi: "f(uint8 x)", args: [256] }] }],
+  ["args.$ditto", { args: { $ditto: 1 } }],
   ["paymaster.address", { paymaster: { address: `0x${"0".repeat(40)}`, verification_gas: 50_000 } }],
   ["target_chain", { target_chain: 1 }],
   ["code", { steps: undefined }],
@@ -190,26 +192,28 @@ test("a contract's wallet without batches gets single transactions, unless it is
   }
 });
 
-test("the network file of an earlier release gives the same transactions", async () => {
-  const {
-    protocolEdition,
-    newestEdition,
-    sixthEditionSince,
-    seventhEditionSince,
-    accountFactory,
-    preVerificationGas,
-    priorityFeeWei,
-    chains,
-    ...released
-  } = network;
-  // The package of 1.0.0-rc.1 refuses a higher edition.
-  expect([newestEdition, sixthEditionSince, seventhEditionSince]).toEqual([5, 0, 0]);
-  expect([protocolEdition, newestEdition, accountFactory, preVerificationGas, priorityFeeWei, chains]).not.toContain(
-    undefined,
-  );
-  expect(
-    (await actions.preparePublish(user.client, { network: released, manifest: manifestOf() })).transactions,
-  ).toEqual((await prepare({})).transactions);
+test("the network file of an earlier release gives the same transactions, whatever its editions", async () => {
+  const { accountFactory, preVerificationGas, priorityFeeWei, chains, ...required } = network;
+  expect([accountFactory, preVerificationGas, priorityFeeWei, chains]).not.toContain(undefined);
+  const manifest = manifestOf({ state: true, steps: undefined });
+  const plan = (network: actions.Network) =>
+    actions.preparePublish(user.client, { network, manifest, code: "export default { run() {} };" });
+  const { transactions } = await plan(network);
+  for (const editions of [{ edition: 2 }, { edition: 3, protocolEdition: 4, newestEdition: 5, sixthEditionSince: 9 }])
+    expect((await plan({ ...required, ...editions })).transactions).toEqual(transactions);
+});
+
+test("the chain's announcement decides the edition: outside it, owners can only stop", async () => {
+  const abi = parseAbi(["function announcement() view returns (string)"]);
+  const ofEarlierEdition = through(async (request) => {
+    const { data } = Object(request.params?.[0]);
+    if (request.method !== "eth_call" || data !== toFunctionSelector(abi[0]))
+      return user.client.request(request as never);
+    return encodeFunctionResult({ abi, result: "#: network.edition_2_from = 0\n" });
+  });
+  await expect(prepare({}, ofEarlierEdition)).rejects.toThrow("edition");
+  const { calls } = await actions.prepareRevoke(ofEarlierEdition, { network, account: user.account });
+  expect(calls).not.toEqual([]);
 });
 
 test("a wallet that knows only the usual methods, and wraps errors, gets the plan and the warnings", async () => {

@@ -214,7 +214,7 @@ test("the viem subset answers the sandbox's table", async () => {
   const { rows } = JSON.parse(read("tests/viem/table.json")) as {
     rows: { code: string; result?: string; stricter?: string }[];
   };
-  const names = read("src/sdk/2/viem.js")
+  const names = read("src/sdk/viem.js")
     .match(/^ {2}\w+,$/gm)
     ?.join("");
   const wrong = [];

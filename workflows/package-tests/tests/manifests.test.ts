@@ -1,11 +1,11 @@
-// Manifests that the package of 0.3 accepts. That package publishes each one, and today's must find nothing to change.
+// Unusual manifests that the package of 0.3 accepts. That package publishes each one, and today's must find nothing to change.
 import * as actions from "@ditto/workflow/actions";
 import { stringify } from "smol-toml";
 import { parseAbiItem } from "viem";
 import { afterAll, expect, test } from "vitest";
 import * as released from "../released/9e081520/actions/index.js";
 import { directory, workflowJson } from "./support/commands";
-import { connect, copyChain } from "./support/devnet";
+import { connect, copyChain, forThirdRelease } from "./support/devnet";
 
 const chain = await copyChain();
 afterAll(chain.stop);
@@ -61,12 +61,10 @@ const SAME = [
     "5-5/01 0 * * 0-7",
     "@Weekly",
     "0 0 30 2 1",
-    ["0 9 * * *"],
   ].map((text) => cron(text)),
   ...["utc", " america/new york ", "Asia/Calcutta", "Etc/UTC", "Etc/GMT+3", "US/Eastern"].map((zone) =>
     cron("0 9 * * *", zone),
   ),
-  ...[[], "", false, 0].map((feeds) => ({ feeds })),
   { feeds: { price: { signer: payee } }, triggers: [{ feed: "price" }, { feed: "price" }] },
   { steps: [], count: 0, interval: 0, valid_after: 0, valid_until: 0, session_key: null },
   { count: "0x10", interval: 60n, late_hours: "0", overlap: false, any_event: true },
@@ -77,13 +75,7 @@ const SAME = [
     count: 9,
   },
   { triggers: [{ every: "5", phase: null }, { every: 5n }] },
-  {
-    code: () => {},
-    publish: null,
-    network: new Date(0),
-    chains: { 1: { rpc: [null], fee: 1e30 } },
-    registry_first_block: Number.NaN,
-  },
+  { code: "other.ts", publish: "source", chains: { 1: { rpc: [] } }, registry_first_block: 5 },
   ...[" ", "a\nb", "é".repeat(200)].map((name) => ({ name })),
   ...[
     { "😀": 1, "\uffff": 2, 10: 1, 9: 2 },
@@ -125,11 +117,11 @@ const SAME = [
   {
     steps: [
       { target: payee, abi: "", args: null, value: null },
-      { target: payee, abi: "", args: "", value: "1_0" },
+      { target: payee, abi: "", args: [], value: "1_0" },
     ],
   },
-  ...[null, { from: null, memo: ["a", "a"] }, { from: [payee], value: undefined }, { memo: "" }, { memo: "0x12" }].map(
-    (filter) => event({ filter }),
+  ...[null, { from: null, memo: ["a", "a"] }, { from: [payee] }, { memo: "" }, { memo: "0x12" }].map((filter) =>
+    event({ filter }),
   ),
   event({ signature: "event Sent(address indexed, uint);", chainId: "1" }),
   event({ signature: { type: "event", name: "Sent", inputs: [{ type: "uint256" }] } }),
@@ -147,13 +139,13 @@ const SAME = [
   { paymaster: { address: token, verification_gas: "0", post_op_gas: null, data: "0xAB" } },
 ];
 /** Operators cannot read what 0.3 published for these, so today's package publishes a corrected form. */
-const CORRECTED = [
+const CORRECTED = [cron("0 9 * * *", "Us/Eastern"), { name: "\ud83d" }, { args: { "\udc00": "\ud83d" } }];
+const REFUSED = [
   cron("*,1 * * * *"),
-  cron("0 1,* 1,* * 1"),
-  cron("0 0 *,1 * 1"),
-  cron("0 9 * * *", "Us/Eastern"),
-  { name: "\ud83d" },
-  { args: { "\udc00": "\ud83d" } },
+  cron(["0 9 * * *"]),
+  { feeds: false },
+  { steps: [{ target: payee, abi: "", args: "" }] },
+  event({ filter: { value: undefined } }),
 ];
 
 const titled = (all: object[]) =>
@@ -170,10 +162,15 @@ function parametersOf(fields: object) {
   return { network, manifest, code: manifest.steps?.length ? undefined : "export default { run() {} };" };
 }
 
+const onReleased = (parameters: ReturnType<typeof parametersOf>) => ({
+  ...parameters,
+  network: forThirdRelease(network),
+});
+
 test.for(titled(SAME))("the same workflow: %s", async ([, fields], { onTestFinished }) => {
   const snapshot = await client.snapshot();
   onTestFinished(() => client.revert({ id: snapshot }));
-  const { id } = await released.publishWorkflow(client, parametersOf(fields));
+  const { id } = await released.publishWorkflow(client, onReleased(parametersOf(fields)));
   const plan = await actions.preparePublish(client, parametersOf(fields));
   expect([plan.id, plan.uploads.length]).toEqual([id, 0]);
 });
@@ -188,7 +185,7 @@ test("shorthands publish the same workflow as the manifest that is written out",
     triggers: [{ every: 30 }, { event: { signature, contractAddress: token, chainId: 31337 } }],
     ...allow({}),
   });
-  const { id } = await released.publishWorkflow(client, long);
+  const { id } = await released.publishWorkflow(client, onReleased(long));
   const manifest: actions.ShortManifest = {
     ...long.manifest,
     triggers: [{ every: `${30 * network.slotSeconds}s` }, { event: { signature, contractAddress: "$args.token" } }],
@@ -220,6 +217,10 @@ test("`run` and `publish` take the network and the account from flags, and a dur
 });
 
 test.for(titled(CORRECTED))("a corrected workflow: %s", async ([, fields]) => {
-  for (const { preparePublish } of [released, actions])
-    expect((await preparePublish(client, parametersOf(fields))).calls).not.toEqual([]);
+  expect((await released.preparePublish(client, onReleased(parametersOf(fields)))).calls).not.toEqual([]);
+  expect((await actions.preparePublish(client, parametersOf(fields))).calls).not.toEqual([]);
+});
+
+test.for(titled(REFUSED))("a form that `workflow.toml` does not have is refused: %s", async ([, fields]) => {
+  await expect(actions.preparePublish(client, parametersOf(fields))).rejects.toBeInstanceOf(actions.FieldError);
 });

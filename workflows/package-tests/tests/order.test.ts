@@ -15,8 +15,9 @@ import {
   toHex,
 } from "viem";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import * as released from "../released/9e081520/actions/index.js";
 import { directory, root, workflowJson } from "./support/commands";
-import { type Devnet, type User, connect, copyChain } from "./support/devnet";
+import { type Devnet, type User, connect, copyChain, forThirdRelease } from "./support/devnet";
 
 const [SEEDS, DECISIONS, NEVER] = [3, 12, 2 ** 48 - 1];
 const script = "export default { run() {} };\n";
@@ -29,6 +30,8 @@ const abi = parseAbi([
 type Decision = { what: string; transactions: { to: Address; data: Hex }[]; hasExecuted: boolean };
 
 describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) => {
+  // This release publishes nothing on an earlier module, but owners can still stop what is there.
+  const canPublish = release === "this release";
   const chain = await copyChain();
   let devnet: Devnet;
   afterAll(chain.stop);
@@ -37,7 +40,7 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
     devnet = await connect(chain.file);
     const client = await devnet.wallet("deployer");
     await client.setCode({ address: token, bytecode: "0x6101006000f3" });
-    if (release === "this release") return;
+    if (canPublish) return;
     const { DittoValidatorModule } = JSON.parse(
       readFileSync(`${root}/tests/released/${release}/bytecode.json`, "utf8"),
     );
@@ -93,6 +96,10 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
       ...devnet.tables,
     } as actions.Manifest;
     const until = what === "pause" && number % 2 ? 4_000_000_000 + number : undefined;
+    if (what === "publish" && !canPublish) {
+      await released.publishWorkflow(client, { network: forThirdRelease(network), manifest, code: script });
+      return [];
+    }
     const planned: Record<string, () => Promise<actions.Plan>> = {
       publish: () => actions.preparePublish(client, { network, manifest, code: script }),
       pause: () => actions.preparePause(client, { network, id, until }),
@@ -126,6 +133,15 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
     const draw = (below: number) => Number(BigInt(keccak256(toHex(`${seed} ${draws++}`))) % BigInt(below));
     const [user, payee] = [await devnet.user(`order ${seed}`), toHex(0xfee00 + seed, { size: 20 })];
     const decisions: Decision[] = [];
+    const choices = [
+      ...(canPublish ? ["publish", "publish"] : []),
+      "pause",
+      "pause",
+      "resume",
+      "cancel",
+      "revoke",
+      "send",
+    ];
     let stale = 0;
 
     async function execute(index: number) {
@@ -158,10 +174,7 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
     }
 
     for (let number = 0; number < DECISIONS; number++) {
-      const what =
-        number === 0
-          ? "publish"
-          : ["publish", "publish", "pause", "pause", "resume", "cancel", "revoke", "send"][draw(8)];
+      const what = number === 0 ? "publish" : choices[draw(choices.length)];
       const transactions = await prepare(user, what, draw(2) === 0, draw(6), payee);
       if (transactions.length === 0) continue;
       const index = decisions.push({ what, transactions, hasExecuted: false }) - 1;

@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { EdgeVM } from "@edge-runtime/vm";
 import { afterAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { directory, exec, removeBuiltEngine, root, workflow } from "./support/commands";
-import { connect, copyChain } from "./support/devnet";
+import { connect, copyChain, forThirdRelease } from "./support/devnet";
 import { buildSite } from "./support/site";
 
 const chain = await copyChain();
@@ -50,7 +50,7 @@ const onReleased = readFileSync("tests/programs/0.3.js", "utf8").replace(
 const third = await import(`${directory({ "main.js": onReleased })}/main.js`);
 const payee = `0x${"5".repeat(40)}`;
 const expected = [
-  await third.run(client, network, account),
+  await third.run(client, forThirdRelease(network), account),
   { sent: [5, 1, 1, 1], name: "tip", state: "revoked", failing: false },
   {
     next: Date.parse("2090-01-31T08:00:00Z") / 1000,
@@ -160,8 +160,7 @@ test("Jest with Babel and jsdom", async () => {
   expect(JSON.parse(await exec(dir, tool("jest"), "--json")).numPassedTests).toBe(1);
 });
 
-test("ditto-workflow keeps the commands and flags of 1.0.0-rc.1", async () => {
+test("ditto-workflow keeps the commands and flags of 1.0.0-rc.1, unless the changelog names their removal", async () => {
   const record = `${root}/tests/released/5a7c8152/package-command-lines.txt`;
-  const output = await exec(".", `${root}/tests/released/surface.py`, resolve("node_modules/.bin"), record);
-  expect(output).toContain("commands and flags of the release are there");
+  expect(await exec(".", `${root}/tests/released/surface.py`, resolve("node_modules/.bin"), record)).toBe("");
 });

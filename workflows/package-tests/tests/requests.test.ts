@@ -4,7 +4,7 @@ import * as actions from "@ditto/workflow/actions";
 import { createWalletClient, custom, toHex } from "viem";
 import { expect, test } from "vitest";
 import { directory, root } from "./support/commands";
-import { connect, copyChain } from "./support/devnet";
+import { connect, copyChain, forThirdRelease } from "./support/devnet";
 
 const DAY = 86_400;
 const live = await connect();
@@ -69,18 +69,22 @@ async function roundTrips(act: (client) => Promise<unknown>) {
 
 test.each(
   Object.entries({
-    "another payment": (of, client) => of.preparePublish(client, paying(0xe2)),
-    "a script": (of, client) =>
-      of.preparePublish(client, { ...paying(0xe3, { steps: undefined }), code: "export default { run() {} };" }),
-    "an edit": (of, client) => of.preparePublish(client, paying(0xe1, { count: 9 })),
-    "no change": (of, client) => of.preparePublish(client, paying(0xe1)),
-    "a pause": (of, client) => of.preparePause(client, { network, id }),
-    "a cancellation": (of, client) => of.prepareCancel(client, { network, id }),
+    "another payment": (of, client, network) => of.preparePublish(client, { ...paying(0xe2), network }),
+    "a script": (of, client, network) =>
+      of.preparePublish(client, {
+        ...paying(0xe3, { steps: undefined }),
+        network,
+        code: "export default { run() {} };",
+      }),
+    "an edit": (of, client, network) => of.preparePublish(client, { ...paying(0xe1, { count: 9 }), network }),
+    "no change": (of, client, network) => of.preparePublish(client, { ...paying(0xe1), network }),
+    "a pause": (of, client, network) => of.preparePause(client, { network, id }),
+    "a cancellation": (of, client, network) => of.prepareCancel(client, { network, id }),
   }),
 )("the plan for %s takes no more round trips than with 0.3", async (_, plan) => {
   await hasRun();
-  expect(await roundTrips((client) => plan(actions, client))).toBeLessThanOrEqual(
-    await roundTrips((client) => plan(released, client)),
+  expect(await roundTrips((client) => plan(actions, client, network))).toBeLessThanOrEqual(
+    await roundTrips((client) => plan(released, client, forThirdRelease(network))),
   );
 });
 

@@ -3,7 +3,7 @@
 use std::fmt;
 
 /// Formats a value, and replaces characters that have a meaning in HTML.
-pub struct Text<T>(pub T);
+pub(crate) struct Text<T>(pub T);
 
 impl<T: fmt::Display> fmt::Display for Text<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -11,7 +11,7 @@ mod balances;
 mod detail;
 mod directory;
 mod findings;
-pub mod html;
+mod html;
 mod layout;
 mod overview;
 pub mod page;

@@ -25,7 +25,6 @@ use ditto_core::terminal::with_causes;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
-use ditto_workflow::history::recent::Recent;
 use maud::html;
 use parking_lot::Mutex;
 use serde_json::json;
@@ -34,7 +33,7 @@ use tokio::sync::Semaphore;
 use crate::author_api::directory::Directory;
 use crate::author_api::html::Text;
 use crate::author_api::layout::document;
-use crate::author_api::page::served::Shown;
+use crate::author_api::server::Shown;
 use crate::author_api::{actions, detail, overview};
 use crate::chain::block::Rules;
 use crate::chain::network::Network;
@@ -206,7 +205,7 @@ fn search_term(query: Option<&str>) -> String {
 }
 
 /// The start page with the form.
-pub async fn home(RawQuery(query): RawQuery) -> Response {
+pub(super) async fn home(RawQuery(query): RawQuery) -> Response {
     let typed = search_term(query.as_deref());
     if let Ok(id) = WorkflowId::from_str(&typed) {
         return Redirect::to(&format!("/workflow/{id}")).into_response();
@@ -226,14 +225,14 @@ pub async fn home(RawQuery(query): RawQuery) -> Response {
 }
 
 /// The page about one workflow.
-pub async fn workflow(State(shown): State<Shown>, Path(id): Path<WorkflowId>) -> Response {
+pub(super) async fn workflow(State(shown): State<Shown>, Path(id): Path<WorkflowId>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
     let render = || async { detail::page(&pages.latest().await?, id, &shown.recent).await };
     pages.cached_or_render(format!("workflow {id}"), render).await
 }
 
 /// The page about the workflows of an address, and of the accounts that it owns.
-pub async fn account(State(shown): State<Shown>, Path(account): Path<Address>) -> Response {
+pub(super) async fn account(State(shown): State<Shown>, Path(account): Path<Address>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
     let render = || async {
         overview::page(&pages.latest().await?, account, &pages.directory, pages.vaults.as_ref(), &shown.recent).await
@@ -273,7 +272,7 @@ pub(crate) async fn script() -> impl IntoResponse {
 }
 
 /// The style sheet.
-pub async fn style() -> impl IntoResponse {
+pub(super) async fn style() -> impl IntoResponse {
     (
         [(header::CONTENT_TYPE, "text/css; charset=utf-8"), (header::CACHE_CONTROL, "no-cache")],
         include_str!("style.css"),
@@ -288,20 +287,6 @@ fn answer(status: StatusCode, page: String) -> Response {
         (header::REFERRER_POLICY, "no-referrer"),
     ];
     (status, headers, page).into_response()
-}
-
-/// A module of its own, so that the only public path is `server::Shown`.
-pub(super) mod served {
-    use super::{Arc, Pages, Recent};
-
-    /// The served data.
-    #[derive(Clone)]
-    pub struct Shown {
-        /// The last runs.
-        pub recent: Arc<Recent>,
-        /// The web page, if it is on.
-        pub pages: Option<Arc<Pages>>,
-    }
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The routes: `/workflows/ID/runs` for programs, and the optional web page.
 
 use std::net::SocketAddr;
+use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, Extension, Path, State};
@@ -10,29 +11,31 @@ use axum::routing::{get, post};
 use ditto_core::serve_http;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::health::Readiness;
+use ditto_workflow::history::recent::Recent;
 use serde_json::json;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
-use crate::author_api::page;
-pub use crate::author_api::page::served::Shown;
+use crate::author_api::page::{self, Pages};
 
 /// Enough for two addresses and the signature of a contract wallet.
 const MAX_ACTION_BYTES: usize = 8 * 1024;
 
-/// Serves until `stop`. Returns the address on which it listens.
-///
-/// # Errors
-/// When it cannot listen on the address.
-pub async fn serve(listen: SocketAddr, shown: Shown, stop: CancellationToken) -> std::io::Result<SocketAddr> {
-    serve_with_readiness(listen, shown, Readiness::new(), Router::new(), stop).await
+/// The served data.
+#[derive(Clone)]
+pub struct Shown {
+    /// The last runs.
+    pub recent: Arc<Recent>,
+    /// The web page, if it is on.
+    pub pages: Option<Arc<Pages>>,
 }
 
-/// As [`serve`], and reports the names of the operator's failing readiness checks.
+/// Serves until `stop`, and reports the names of the operator's failing readiness checks. Returns the address on which
+/// it listens.
 ///
 /// # Errors
 /// When it cannot listen on the address.
-pub async fn serve_with_readiness(
+pub async fn serve(
     listen: SocketAddr,
     shown: Shown,
     readiness: Readiness,

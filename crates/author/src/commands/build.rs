@@ -14,7 +14,7 @@ use crate::system::{self, println};
 use crate::trial::compile::build;
 
 #[derive(Args)]
-pub struct BuildOptions {
+pub(crate) struct BuildOptions {
     /// The workflow's directory, or its manifest
     #[arg(default_value = ".")]
     pub path: PathBuf,
@@ -33,7 +33,7 @@ pub struct BuildOptions {
 ///
 /// # Errors
 /// As [`build`], or when the file cannot be written.
-pub fn run(options: &BuildOptions) -> anyhow::Result<()> {
+pub(crate) fn run(options: &BuildOptions) -> anyhow::Result<()> {
     let project = Project::open(&options.path, &options.overrides)?;
     project.has_own_code()?;
     let built = build(&project)?;

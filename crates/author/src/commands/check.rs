@@ -12,10 +12,10 @@ use ditto_sandbox_api::outcome::Outcome;
 use serde::Serialize;
 
 use crate::model::decoder::Decoder;
-use crate::model::project::{Declared, EDITION, MAX_UPLOAD, Project};
+use crate::model::project::{Declared, MAX_UPLOAD, Project};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, due, limits, publication, schedule};
-use crate::system::{compile_module_of, now_ms, println};
+use crate::system::{compile_module, now_ms, println};
 use crate::trial::compile::build;
 use crate::trial::explain::{Facts, explain};
 use crate::trial::hazards::{self, Hazard, Severity};
@@ -24,7 +24,7 @@ use crate::trial::typecheck::{self, Types};
 use crate::trial::{ScriptRunner, policy_check, report, sample};
 
 #[derive(Args)]
-pub struct CheckOptions {
+pub(crate) struct CheckOptions {
     /// The workflow's directory, or its manifest
     #[arg(default_value = ".")]
     pub path: PathBuf,
@@ -39,7 +39,7 @@ pub struct CheckOptions {
 /// Severity of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Status {
+pub(crate) enum Status {
     /// No problem.
     Ok,
     /// Should be looked at, but does not prevent publishing.
@@ -51,7 +51,7 @@ pub enum Status {
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub struct Finding {
+pub(crate) struct Finding {
     /// Name of the check.
     pub what: &'static str,
     pub status: Status,
@@ -88,7 +88,7 @@ impl Finding {
 ///
 /// # Errors
 /// When there is no workflow to check, or its manifest cannot be read.
-pub fn run(options: &CheckOptions) -> anyhow::Result<bool> {
+pub(crate) fn run(options: &CheckOptions) -> anyhow::Result<bool> {
     let project = Project::open(&options.path, &options.overrides)?;
     project.has_own_code()?;
     let findings = check(&project);
@@ -135,7 +135,7 @@ fn check(project: &Project) -> Vec<CodedFinding> {
         triggers.coded(triggers_code),
         policy(project).coded(Code::Policy),
     ];
-    let interval = hazards::interval::warning(&project.manifest, None, due::now());
+    let interval = hazards::interval::warning(&project.manifest, due::now());
     for message in schedule::warnings(&project.manifest).into_iter().chain(interval) {
         findings.push(Finding::new("triggers", Status::Warning, message).coded(Code::Schedule));
     }
@@ -277,7 +277,7 @@ fn steps(project: &Project, declared: &Declared) -> Finding {
 
 fn code(project: &Project) -> Finding {
     let limits = Limits::default();
-    if let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting) {
+    if let Err(outcome) = compile_module(&project.code, limits.code_nesting) {
         let mut finding = outcome_finding("code", project, &outcome, &limits, std::time::Duration::ZERO);
         if let Some(problem) = &project.unjoined {
             finding.detail = format!("{problem}\n{}", finding.detail);
@@ -337,7 +337,6 @@ fn start(project: &Project) -> Finding {
             seed: [0; 32],
             args_json: manifest.args_json(),
             chains: manifest.chain_ids().into_iter().collect(),
-            edition: EDITION,
             additions: crate::chain::saved_state::additions(manifest, Some(Default::default())),
             events,
             ..Input::default()

@@ -19,7 +19,7 @@ use crate::system::println;
 use crate::trial::report;
 
 #[derive(Args)]
-pub struct CuratedOptions {
+pub(crate) struct CuratedOptions {
     /// The curator's address and the name, as in 0x…/vault
     #[arg(value_name = "CURATOR/NAME")]
     pub publication: Publication,
@@ -35,7 +35,7 @@ pub struct CuratedOptions {
 
 /// `CURATOR/NAME`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Publication {
+pub(crate) struct Publication {
     curator: Address,
     name: B256,
     text: String,
@@ -55,7 +55,7 @@ impl FromStr for Publication {
 ///
 /// # Errors
 /// When there is none, or the endpoint does not respond.
-pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
+pub(crate) async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
     let Publication { curator, name, text } = &options.publication;
     let network = options.network.open().await?;
     let rpc = &network.rpc;

@@ -13,11 +13,10 @@
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use alloy::primitives::{Address, B256, U256};
 use anyhow::{Context, bail, ensure};
-use clap::Args;
 
 use crate::chain::block;
 use crate::chain::items::{Item, Ledger, Operation, Outcome, Run, Stage, receipts};
@@ -38,14 +37,6 @@ const BYTE_ORDER_MARK: &str = "\u{feff}";
 const COLUMNS: [&str; 11] =
     ["due", "key", "outcome", "reason", "transaction", "amount", "token", "time", "fee", "from", "to"];
 const ETHER_DECIMALS: u8 = 18;
-
-// Later flags of `status`.
-#[derive(Args, Default)]
-pub(crate) struct CsvFlag {
-    /// Write every item's outcome, amount, transaction and fee to this CSV file
-    #[arg(long, value_name = "FILE")]
-    pub csv: Option<PathBuf>,
-}
 
 #[derive(Default)]
 struct Row {

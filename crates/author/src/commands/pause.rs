@@ -21,7 +21,7 @@ use crate::trial::open_items::Notice;
 
 /// Options of `workflow pause`.
 #[derive(Args)]
-pub struct PauseOptions {
+pub(crate) struct PauseOptions {
     /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
     pub id: Chosen,
     /// Resume it by itself at this time: Unix seconds, or 2027-01-31T12:00:00Z. Default: when `workflow resume` is
@@ -34,7 +34,7 @@ pub struct PauseOptions {
 
 /// Options of `workflow resume`.
 #[derive(Args)]
-pub struct ResumeOptions {
+pub(crate) struct ResumeOptions {
     /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
     pub id: Chosen,
     #[command(flatten)]
@@ -57,7 +57,7 @@ fn time(text: &str) -> Result<u64, String> {
 ///
 /// # Errors
 /// When there is nothing to pause, or the transaction fails.
-pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
+pub(crate) async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
     let id = options.id.id(&network).await?;
@@ -87,7 +87,7 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// When there is nothing to resume, or the transaction fails.
-pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
+pub(crate) async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
     let id = options.id.id(&network).await?;

@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::model::project::{EDITION, source_of};
+use crate::model::project::source_of;
 use crate::model::units::counted;
 use crate::system::println;
 
@@ -27,7 +27,7 @@ const MAX_RECORD: u64 = 80 << 20;
 const PATIENCE: u32 = 20;
 
 #[derive(Args)]
-pub struct ReplayOptions {
+pub(crate) struct ReplayOptions {
     /// The file that `RECORD_RUNS=FILE npm test` wrote
     pub file: PathBuf,
 }
@@ -69,15 +69,14 @@ impl Reads for Recorded {
 ///
 /// # Errors
 /// When the file is not a recording, or the sandbox does not start.
-pub fn run(options: &ReplayOptions) -> anyhow::Result<bool> {
+pub(crate) fn run(options: &ReplayOptions) -> anyhow::Result<bool> {
     let path = options.file.display();
     let remedy = "record a new file with `RECORD_RUNS=FILE npm test`, using this release's @ditto/workflow";
     let mut file = BufReader::new(File::open(&options.file).with_context(|| format!("cannot read {path}; {remedy}"))?);
     let mut config = SandboxConfig { workers: 1, ..SandboxConfig::default() };
     config.limits = config.limits.times(PATIENCE);
     let limits = config.limits.clone();
-    let sandbox =
-        Sandbox::start_with(EDITION, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
+    let sandbox = Sandbox::start(config).context("the sandbox does not start; see `ditto-operator doctor`")?;
     let mut runs = 0;
     let mut different = 0;
     let mut built: Option<(PathBuf, String)> = None;

@@ -36,7 +36,7 @@ const LOCAL: &str = "[chains.31337]\nrpc = [\"http://127.0.0.1:8545\"]\n\n\
 const STAND_IN_NOTE: &str = "   # put your own address here: nobody has the key of this one";
 
 #[derive(Args)]
-pub struct NewOptions {
+pub(crate) struct NewOptions {
     /// Directory to create; its last part becomes the workflow's name
     pub path: PathBuf,
     /// Copy the network's slots and chains from this file: an operator's or aggregator's configuration, or a devnet's
@@ -55,7 +55,7 @@ pub struct NewOptions {
 ///
 /// # Errors
 /// When the directory is not empty or cannot be written.
-pub fn new(options: &NewOptions) -> anyhow::Result<()> {
+pub(crate) fn new(options: &NewOptions) -> anyhow::Result<()> {
     let path = &options.path;
     let network = options.network.as_deref().map(network).transpose()?.unwrap_or_else(Network::local);
     let table = options.recipient.map_or(TABLE.into(), |recipient| {

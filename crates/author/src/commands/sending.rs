@@ -26,7 +26,7 @@ use crate::send::{modules, operation, owner};
 use crate::system::{self, println};
 
 #[derive(Args)]
-pub struct OwnerFlags {
+pub(crate) struct OwnerFlags {
     /// File with the key of the account's owner: a keystore or 64 hexadecimal digits, mode 600. Default: the variable
     /// OWNER_PRIVATE_KEY
     #[arg(long, value_name = "FILE")]

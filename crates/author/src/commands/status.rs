@@ -1,6 +1,8 @@
 //! `workflow status`: shows when a workflow is due, how its last executions ended, and what prevents it from
 //! running.
 
+use std::path::PathBuf;
+
 use alloy::primitives::U256;
 use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
@@ -22,7 +24,7 @@ use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{governance, operator, pruning};
-use crate::commands::items_csv::{self, CsvFlag};
+use crate::commands::items_csv;
 use crate::model::amount::Amount;
 use crate::model::outcome::Attempt;
 use crate::model::state::State;
@@ -30,7 +32,6 @@ use crate::model::units::date;
 use crate::model::{describe, session};
 use crate::system::{PROGRAM, println};
 use crate::trial::assessment::Verdict;
-use crate::trial::hazards::editions::is_about_call_gas;
 use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses, retry_advice};
 use crate::trial::status::{FullStatus, Status};
@@ -41,7 +42,7 @@ const INDENT: usize = 12;
 const NAMED: usize = 10;
 
 #[derive(Args)]
-pub struct StatusOptions {
+pub(crate) struct StatusOptions {
     /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
     pub id: Chosen,
     #[command(flatten)]
@@ -61,6 +62,12 @@ pub struct StatusOptions {
     /// Print everything as JSON
     #[arg(long)]
     pub json: bool,
+    /// Write every item's outcome, amount, transaction and fee to this CSV file
+    #[arg(long, value_name = "FILE")]
+    pub csv: Option<PathBuf>,
+    /// Exit with 1 exactly if an active published workflow does not work, or cannot be assessed. `ditto-workflow` always does
+    #[arg(long)]
+    pub check: bool,
 }
 
 #[derive(serde::Serialize)]
@@ -81,16 +88,12 @@ struct Report<'a> {
     tip: Option<&'a str>,
 }
 
-/// Reads and prints the state, and returns whether nothing prevents the workflow from running.
+/// Reads and prints the state, and returns whether nothing prevents the workflow from running. With `--check`, a workflow
+/// that is not active always passes.
 ///
 /// # Errors
 /// When there is no such workflow, or the endpoint does not respond.
-pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
-    run_with(options, &CsvFlag::default(), false).await
-}
-
-/// Like [`run`], with the flags that were added later. With `only_active`, a workflow that is not active always passes.
-pub(crate) async fn run_with(options: &StatusOptions, csv_flag: &CsvFlag, only_active: bool) -> anyhow::Result<bool> {
+pub(crate) async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     // The run's own report contains its details.
     log_notes::collect();
     let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
@@ -104,11 +107,11 @@ pub(crate) async fn run_with(options: &StatusOptions, csv_flag: &CsvFlag, only_a
             None => Ok(None),
         }
     };
-    let searched_runs = if csv_flag.csv.is_some() { items_csv::RUNS } else { losses::RUNS };
+    let searched_runs = if options.csv.is_some() { items_csv::RUNS } else { losses::RUNS };
     let reading = FullStatus::read(&network, id, options.last.into(), &nearby, nodes, Some(searched_runs));
     let (full, runs) = futures::join!(reading, runs);
     let mut full = full?;
-    if let Some(path) = &csv_flag.csv {
+    if let Some(path) = &options.csv {
         let incomplete = items_csv::write(path, &network, &full.losses, &full.decoder).await?;
         full.add_warnings(Code::EndpointIncomplete.warnings(incomplete));
     }
@@ -141,7 +144,7 @@ pub(crate) async fn run_with(options: &StatusOptions, csv_flag: &CsvFlag, only_a
     } else {
         show(&network, &full);
     }
-    Ok(full.verdict.passes() || (only_active && full.status.state != State::Active))
+    Ok(full.verdict.passes() || (options.check && full.status.state != State::Active))
 }
 
 /// The warnings about the endpoint, the network, the session and rising fees.
@@ -439,9 +442,6 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
         }
         _ if full.diagnostics.iter().any(is_above_transaction_cap) => {
             (WARNING, "default nodes refuse its transaction at the present fee: see `warning` above")
-        }
-        _ if full.diagnostics.iter().any(is_about_call_gas) => {
-            (WARNING, "its calls get too little gas for their work: see `warning` above")
         }
         _ if status.feeds.iter().any(|feed| feed.state != "current") => {
             (WARNING, "it runs only with signed values: see `feed` above")

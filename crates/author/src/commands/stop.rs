@@ -27,7 +27,7 @@ use crate::system::{PROGRAM, println};
 use crate::trial::scheduled;
 
 #[derive(Args)]
-pub struct CancelOptions {
+pub(crate) struct CancelOptions {
     /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
     pub id: Chosen,
     #[command(flatten)]
@@ -35,7 +35,7 @@ pub struct CancelOptions {
 }
 
 #[derive(Args)]
-pub struct RevokeOptions {
+pub(crate) struct RevokeOptions {
     /// The smart account. Default: the one of the workflow in the current directory
     #[arg(long)]
     pub account: Option<Address>,
@@ -47,7 +47,7 @@ pub struct RevokeOptions {
 ///
 /// # Errors
 /// When there is no such workflow, or the transaction cannot be sent.
-pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
+pub(crate) async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
     let _cache = Cache::open(&network);
@@ -105,7 +105,7 @@ async fn grants_after(
 ///
 /// # Errors
 /// When the account is unknown, or the transaction cannot be sent.
-pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
+pub(crate) async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
     let account = options

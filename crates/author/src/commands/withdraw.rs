@@ -22,7 +22,7 @@ use crate::trial::sources;
 
 /// Options of `workflow withdraw`.
 #[derive(Args)]
-pub struct WithdrawOptions {
+pub(crate) struct WithdrawOptions {
     /// The smart account. Default: the one of the workflow in the current directory
     #[arg(long)]
     pub account: Option<Address>,
@@ -43,7 +43,7 @@ pub struct WithdrawOptions {
 ///
 /// # Errors
 /// When the account is unknown, has less, or the transaction fails.
-pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
+pub(crate) async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let no_account = "no account given. Name the smart account with `--account ADDRESS`";
     // A vault's owner knows this address, but not the network's.

@@ -3,38 +3,28 @@
 use std::sync::Arc;
 
 use alloy::primitives::Address;
-use anyhow::{Context, ensure};
+use anyhow::Context;
 use ditto_chain::{ContractsConfig, Host, hosted};
 use ditto_protocol::Chain;
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::edition::{EDITIONS, edition_number};
-use ditto_protocol::network::{Edition, EditionStarts};
+use ditto_protocol::edition::EDITION;
 use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
 
 use crate::chain::block::{Block, Rules};
 use crate::chain::factory::announced_factory;
-use crate::chain::locate::announced_for;
+use crate::chain::locate::announced_chains;
 use crate::chain::network::Network;
-use crate::model::manifest::ManifestError;
 
-/// Earlier releases wrote none of the optional keys.
+/// Stored files may lack the optional keys.
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Description {
     chain_id: u64,
-    /// The released package refuses a number above 3.
-    edition: usize,
-    /// The package of 0.4 refuses a number above 4.
-    protocol_edition: Option<usize>,
-    /// The package of 1.0.0-rc.1 refuses a number above 5.
-    newest_edition: Option<usize>,
-    /// Since when the network follows the sixth edition, in Unix seconds.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    sixth_edition_since: Option<u64>,
-    /// The same for the seventh edition. The package of 1.0.0-rc.2 ignores it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    seventh_edition_since: Option<u64>,
+    /// The edition of the release that wrote the file. The packages of earlier editions refuse it. This package reads
+    /// the editions from the chain, because a file can be older than a fork.
+    #[serde(skip_deserializing)]
+    edition: u32,
     pub account_factory: Option<Address>,
     registry: Address,
     validator_module: Address,
@@ -55,23 +45,15 @@ pub(crate) struct Description {
 impl Description {
     pub(crate) async fn read(network: &Network) -> anyhow::Result<Self> {
         // Both are optional in a description, so a failed read only leaves them out.
-        let chains = announced_for(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default().chains;
+        let chains = announced_chains(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default();
         let account_factory = announced_factory(network).await.ok();
-        ensure!(
-            network.block.rules.edition.rules().second_sdk,
-            "the npm package does not support networks of the first edition"
-        );
         let (schedule, in_flight_seconds) = (network.schedule.zip(network.under_way_seconds()))
             .context("the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
         let contracts = network.contracts;
-        let Rules { edition, terms, pin_lag, .. } = network.block.rules;
+        let Rules { terms, pin_lag, .. } = network.block.rules;
         Ok(Self {
             chain_id: network.rpc.chain(),
-            edition: edition_number(edition.min(Edition::Three)),
-            protocol_edition: Some(edition_number(edition.min(Edition::Four))),
-            newest_edition: Some(edition_number(edition.min(Edition::Five))),
-            sixth_edition_since: network.block.rules.edition_since(Edition::Six),
-            seventh_edition_since: network.block.rules.edition_since(Edition::Seven),
+            edition: EDITION,
             account_factory,
             registry: contracts.registry,
             validator_module: contracts.validator_module,
@@ -89,29 +71,13 @@ impl Description {
         })
     }
 
-    /// The starts of the editions that have begun, in Unix seconds. They are zero up to the edition that has a number.
-    fn starts(&self) -> Result<EditionStarts, ManifestError> {
-        let number = self.newest_edition.or(self.protocol_edition).unwrap_or(self.edition);
-        if !(2..=EDITIONS.len()).contains(&number) {
-            return Err(ManifestError::new("network.edition", "this package does not support it"));
-        }
-        Ok(EditionStarts::from_fn(|edition| match edition {
-            _ if edition_number(edition) <= number => Some(0),
-            Edition::Six => self.sixth_edition_since,
-            Edition::Seven => self.seventh_edition_since,
-            _ => None,
-        }))
-    }
-
     /// The network at this block. Only a caller that computes costs needs `prices`.
+    ///
+    /// Its editions count from the first slot. A caller that reads its past needs [`Network::with_announced_editions`].
     pub(super) async fn open(&self, block: Block, prices: bool, host: Arc<dyn Host>) -> anyhow::Result<Network> {
-        let starts = self.starts()?;
-        let edition = starts.edition(u64::MAX);
         let rpc = Arc::new(hosted(self.chain_id, host)?);
-        let usual = Chain::for_terms(self.chain_id, edition);
+        let usual = Chain::for_terms(self.chain_id);
         let rules = Rules {
-            edition,
-            starts,
             terms: Terms {
                 verification_gas: self.verification_gas,
                 pre_verification_gas: self.pre_verification_gas.unwrap_or(usual.pre_verification_gas),
@@ -123,7 +89,7 @@ impl Description {
             ..Rules::without_terms(self.chain_id)
         };
         let Self { registry, validator_module, entry_point, hook, .. } = *self;
-        // Nothing that the package does reads these two.
+        // The package asks the hook for the first, and does not read the second.
         let attestation_center = Address::ZERO;
         let obls = Address::ZERO;
         Ok(Network {

@@ -16,43 +16,6 @@ use crate::trial::hazards::written;
 /// Only the command line uses these, so a parsed `workflow.toml` may have them.
 const LOCAL_KEYS: [&str; 5] = ["code", "publish", "network", "chains", "registry_first_block"];
 
-/// A mistake for which the released package names another key than the command line.
-struct ReleasedKey {
-    /// Text by which the mistake's message is recognized.
-    problem: &'static str,
-    /// The key is cut after the last occurrence of this text.
-    cut_after: &'static str,
-    /// What is then appended.
-    suffix: &'static str,
-}
-
-const RELEASED_KEYS: [ReleasedKey; 11] = [
-    ReleasedKey { problem: "no year has", cut_after: "triggers", suffix: "" },
-    ReleasedKey { problem: "`every` is 0", cut_after: "]", suffix: ".every" },
-    ReleasedKey { problem: "everySlots > phase", cut_after: "]", suffix: ".phase" },
-    ReleasedKey { problem: "is more than `per_day`", cut_after: "budget", suffix: ".per_day" },
-    ReleasedKey { problem: "write `per_run`, `per_day` or both", cut_after: "budget", suffix: ".per_run" },
-    ReleasedKey { problem: "`amount` is missing", cut_after: "budget", suffix: ".amount" },
-    ReleasedKey { problem: "this key is the operators'", cut_after: "args", suffix: "" },
-    ReleasedKey { problem: "`signer` is the zero address", cut_after: "", suffix: ".signer" },
-    ReleasedKey { problem: "`threshold` must be", cut_after: "", suffix: ".threshold" },
-    ReleasedKey { problem: "elements, the type has", cut_after: ".args", suffix: "" },
-    ReleasedKey { problem: "is not a uint", cut_after: ".args", suffix: "" },
-];
-
-/// The key of an error as the released package names it. Dapps mark the fields of their forms by it.
-pub(super) fn released_key(error: &ManifestError) -> String {
-    let ManifestError { key, problem } = error;
-    for released in &RELEASED_KEYS {
-        if problem.contains(released.problem)
-            && let Some(start) = key.rfind(released.cut_after)
-        {
-            return [&key[..start + released.cut_after.len()], released.suffix].concat();
-        }
-    }
-    key.clone()
-}
-
 pub(super) fn project(network: &Network, written: &Value, code: Option<String>) -> Result<Project, ManifestError> {
     let mut manifest = manifest(network, written.clone())?;
     if let Some(error) =

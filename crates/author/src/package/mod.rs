@@ -56,7 +56,7 @@ pub async fn answer(request: &str, channel: Arc<Channel>) -> String {
 fn describe_error(error: &anyhow::Error) -> Value {
     let message = |problem: &Diagnostic| problem.clone().for_dapp().to_string();
     if let Some(error) = error.downcast_ref::<ManifestError>() {
-        return json!({ "field": manifest::released_key(error), "message": error.problem });
+        return json!({ "field": error.key, "message": error.problem });
     }
     if let Some(KeyError { key, problem }) = error.downcast_ref() {
         return json!({ "field": key, "message": message(problem) });
@@ -92,38 +92,9 @@ async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
         "pause" => json!(owner::pause(&network, read("", &parameters)?).await?),
         "resume" => json!(owner::resume(&network, read("", &parameters)?).await?),
         "cancel" => json!(owner::cancel(&network, read("", &parameters)?).await?),
-        "list" => json!(list::workflows(&network, read("", &parameters)?).await?),
+        "list" => json!(list::workflows(&network.with_announced_editions().await?, read("", &parameters)?).await?),
         other => anyhow::bail!("this release has no action {other:?}"),
     })
-}
-
-/// The plan for a workflow's directory, as `ditto-workflow publish --json` prints it, with the findings of its script's run.
-/// `parameters` are those of the action "publish".
-#[cfg(target_family = "wasm")]
-pub(crate) async fn publication(
-    network: &crate::chain::network::Network,
-    project: crate::model::project::Project,
-    parameters: &Value,
-    tried: Vec<Diagnostic>,
-) -> anyhow::Result<Value> {
-    let mut asked: publish::Publication = read("", parameters)?;
-    let _cache = Cache::open(network);
-    asked.opened = Some(project);
-    let mut plan = publish::plan(network, &Description::read(network).await?, asked).await?;
-    for found in tried {
-        if plan.diagnostics.iter().all(|listed| listed.message != found.message) {
-            plan.warnings.push(found.to_string());
-            plan.diagnostics.push(found);
-        }
-    }
-    let mut fields: serde_json::Map<String, Value> = serde_json::from_value(json!(plan))?;
-    if let Some(Value::Object(details)) = fields.shift_remove("details") {
-        fields.extend(details);
-    }
-    for gas in fields["transactions"].as_array_mut().into_iter().flatten().filter_map(|one| one.get_mut("gas")) {
-        *gas = gas.to_string().into();
-    }
-    Ok(fields.into())
 }
 
 /// Reads a value. An error names its key, below `prefix`.

@@ -13,7 +13,6 @@ use super::description::Description;
 use super::planned::{Planned, Transaction};
 use super::prefetch;
 use crate::chain::block::Block;
-use crate::chain::cost;
 use crate::chain::headroom::GasFunds;
 use crate::chain::holding::{self, Holding};
 use crate::chain::nearby::Nearby;
@@ -21,13 +20,14 @@ use crate::chain::network::Network;
 use crate::chain::open_grants::OpenGrant;
 use crate::chain::run_gas::RunGas;
 use crate::chain::wallet::Wallet;
+use crate::chain::{cost, support};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::limits::permitted;
 use crate::model::manifest::ManifestError;
 use crate::model::project::Project;
 use crate::model::tokens::Units;
-use crate::model::{bundle, publication, sentence, urgency};
+use crate::model::{bundle, publication, sentence};
 use crate::send::checks::{self, Existing};
 use crate::send::gas_limit;
 use crate::send::onchain::Lookup;
@@ -41,9 +41,6 @@ use crate::trial::hazards;
 #[serde(rename_all = "camelCase")]
 pub(super) struct Publication {
     manifest: Value,
-    /// The project of that manifest, if it is from a directory.
-    #[serde(skip)]
-    pub opened: Option<Project>,
     code: Option<String>,
     #[serde(default)]
     reset_state: bool,
@@ -77,20 +74,10 @@ struct Findings {
 }
 
 pub(super) async fn plan(network: &Network, description: &Description, asked: Publication) -> anyhow::Result<Planned> {
-    let Publication {
-        manifest: written,
-        opened,
-        code,
-        reset_state,
-        keep_state,
-        end_grants,
-        pending_grant,
-        after,
-        deposit,
-    } = asked;
+    let Publication { manifest: written, code, reset_state, keep_state, end_grants, pending_grant, after, deposit } =
+        asked;
     let Network { rpc, contracts, block, .. } = network;
-    let mut project = opened.map_or_else(|| super::manifest::project(network, &written, code), Ok)?;
-    let unsupported = urgency::remove_unsupported(&mut project.manifest, block.rules.edition);
+    let project = super::manifest::project(network, &written, code)?;
     let manifest = &project.manifest;
     let account = project.manifest.account.unwrap_or_default();
     ensure!(!(reset_state && keep_state), ManifestError::new("keepState", "it excludes `resetState`"));
@@ -102,13 +89,12 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         hazards::written::expired(manifest, block.timestamp + 1).is_none(),
         ManifestError::new("valid_until", "it is in the past")
     );
-    publication::check_edition(manifest, block.rules.edition)?;
     let is_new = after.as_ref().is_some_and(|after| !after.transactions.is_empty());
     let draft = Draft { project: &project, written: &written, pending_grant };
     let (network, decoder, mistakes) = read_ahead(network, description, draft, is_new).await;
-    let network = &network;
+    let network = &supported(network).await?;
     let wallet = Wallet::read(rpc, account, block.hash).await?;
-    wallet.check(contracts.entry_point, block.rules.edition)?;
+    wallet.check(contracts.entry_point)?;
     // A plan may be passed again after it was sent.
     let creation = if wallet.has_code { None } else { after };
     let wanted = plan::wanted(manifest, project.code_bytes().to_vec(), None, wallet)?;
@@ -116,7 +102,6 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     // A dapp's users could do nothing about an earlier deployment that their wallet's endpoint does not search.
     let Existing { found, mut warnings, .. } =
         checks::existing(network, manifest, &wanted, creation.is_some(), &decoder).await?;
-    warnings.extend(unsupported);
     let choices = Choices { reset_state, keep_state, ..Choices::default() };
     let inputs = Inputs { network, manifest, choices, found: &found, decoder: &decoder, script: None };
     let plan = Plan::make(inputs, wanted).await?;
@@ -144,9 +129,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let workflow = Workflow::new(0, plan.wanted.workflow.clone(), 0);
         let steps = project.declared.as_ref();
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
-        let edition = plan.edition(network).await;
         planned.permits.push(sentence::exact(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &decoder));
-        planned.permits.extend(permitted::sentences(manifest, &decoder.units, plan.enforced.limits(), edition)?);
+        planned.permits.extend(permitted::sentences(manifest, &decoder.units, plan.enforced.limits())?);
         planned.permits.push(format!("The first run {}.", review.first_run.text));
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
         warnings.extend(checks::lacks_gas(inputs, missing));
@@ -172,6 +156,14 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     Ok(Planned { id: plan.published, details, ..planned }.with_warnings(warnings))
 }
 
+/// The network with its announced editions, from which an edit learns what is still owed. Fails unless this release can
+/// publish there.
+async fn supported(network: Network) -> anyhow::Result<Network> {
+    let network = network.with_announced_editions().await?;
+    support::require(&network).await?;
+    Ok(network)
+}
+
 /// `Fees` in `workflows/sdk/actions/index.d.ts`. The first run costs most.
 fn fees(block: &Block, funds: U256) -> Value {
     let gas = cost::granted_transfer_gas(block, true);
@@ -194,6 +186,7 @@ async fn read_ahead(
     let wanted = plan::wanted(manifest, project.code_bytes().to_vec(), None, Wallet::default());
     let reads = wanted.map(|wanted| prefetch::publication(network, manifest, Lookup { is_new, ..wanted.lookup() }));
     let mut reads = reads.unwrap_or_default();
+    reads.push(prefetch::read(supported(network.clone())));
     reads.extend(manifest.granted().map(|grant| prefetch::read(OpenGrant::read(network, grant, Vec::new()))));
     let checks = async {
         let mut decoder = Decoder::gather(manifest, &project.code);
@@ -222,7 +215,7 @@ fn after_creation(creation: Planned, plan: &Plan) -> Planned {
     Planned { from, uploads, transactions, permits, ..Planned::unsent(account, &plan.calls) }
 }
 
-/// Looks for mistakes in the project. All of them are warnings, because the released package refused none.
+/// Looks for mistakes in the project. All of them are warnings, and the dapp decides.
 async fn mistakes(
     network: &Network,
     description: &Description,
@@ -236,7 +229,6 @@ async fn mistakes(
     let mut warnings =
         Code::ScriptFails.warnings(broken.map(|error| format!("operators cannot run the code: {error}")));
     warnings.extend(hazards::find_with_written(project, written).iter().map(|hazard| hazard.diagnostic(project)));
-    warnings.extend(hazards::editions::skipping_manifest(manifest, &project.code, block.rules.edition));
     let mut for_triggers = decoder.clone();
     let (doubts, of_network, of_triggers, tried) = futures::join!(
         checks::doubts(network, manifest),

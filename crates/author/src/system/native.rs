@@ -6,7 +6,7 @@ use std::process::Command;
 
 use ditto_chain::{Request, Rpc};
 pub(crate) use ditto_core::keystore::replace;
-pub(crate) use ditto_sandbox::compile_module_of;
+pub(crate) use ditto_sandbox::compile_module;
 
 use super::{End, Output, TracedCall};
 

@@ -4,7 +4,6 @@ use std::io::Result;
 use std::path::Path;
 
 use ditto_chain::{Request, Rpc};
-use ditto_sandbox_api::Edition;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_system::{host, rename, write};
 use serde_json::json;
@@ -29,8 +28,8 @@ pub(crate) fn program_dirs() -> Vec<std::path::PathBuf> {
     host(&json!(["programDirs"])).unwrap_or_default()
 }
 
-/// The host compiles with esbuild, for the newest edition.
-pub(crate) fn compile_module_of(_: Edition, code: &str, brackets: u32) -> std::result::Result<String, Outcome> {
+/// The host compiles with esbuild.
+pub(crate) fn compile_module(code: &str, brackets: u32) -> std::result::Result<String, Outcome> {
     let refused = |message| Err(Outcome::Threw { message, line: None });
     if ditto_sandbox_api::nests_deeper(code, brackets) {
         return refused(format!("SyntaxError: the code nests deeper than {brackets} brackets"));

@@ -23,6 +23,9 @@ export type User = Awaited<ReturnType<Devnet["user"]>>;
 
 export const keyOf = (name: string) => keccak256(stringToHex(name));
 
+/** The package of 0.3 refuses a later edition. */
+export const forThirdRelease = (network: Network): Network => ({ ...network, edition: 3 });
+
 /** A copy of the network's chain without operators, which mines a block for each transaction. */
 export async function copyChain(file: string = inject("devnet").file) {
   const [{ tables, network }, settings] = [await connect(file), readFileSync(file, "utf8")];

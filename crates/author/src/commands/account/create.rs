@@ -19,7 +19,7 @@ use crate::send::owner;
 use crate::system::println;
 
 #[derive(Args)]
-pub struct NewOptions {
+pub(crate) struct NewOptions {
     /// The account's owner, such as a hardware wallet or a Safe; the key then only pays. Default: the key's address
     #[arg(long, value_name = "ADDRESS", value_parser = recipient)]
     pub owner: Option<Address>,

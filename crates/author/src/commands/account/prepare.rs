@@ -22,7 +22,7 @@ use crate::send::{owner, safe};
 use crate::system::println;
 
 #[derive(Args)]
-pub struct PrepareOptions {
+pub(crate) struct PrepareOptions {
     /// The wallet's address. Default: the account of the workflow in the current directory
     #[arg(long, value_name = "ADDRESS", value_parser = recipient)]
     pub account: Option<Address>,
@@ -42,7 +42,7 @@ pub(crate) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
     let Network { rpc, contracts, block, .. } = &network;
     let account = options.account.or(network.account).context("name the wallet with `--account ADDRESS`")?;
     let wallet = Wallet::read(rpc, account, block.hash).await?;
-    let supported = wallet.check(contracts.entry_point, block.rules.edition);
+    let supported = wallet.check(contracts.entry_point);
     if let Some(sessions) = Move::plan(&network, account).await? {
         supported?;
         return move_sessions(&network, options, account, &wallet, sessions).await;

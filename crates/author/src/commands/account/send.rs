@@ -15,7 +15,7 @@ use crate::model::erc20::balanceOfCall;
 use crate::send::transfer;
 
 #[derive(Args)]
-pub struct SendOptions {
+pub(crate) struct SendOptions {
     /// The smart account. Default: the one of the workflow in the current directory
     #[arg(long)]
     pub account: Option<Address>,

@@ -13,11 +13,8 @@ use crate::send::{direct, onchain};
 #[derive(Args)]
 pub(crate) struct TopUpOptions {
     /// How much, such as "0.05 ether"
-    #[arg(long, value_parser = with_unit, required_unless_present = "repeated")]
-    amount: Option<Amount>,
-    /// Short for `--amount AMOUNT --again`
-    #[arg(value_name = "AMOUNT", value_parser = with_unit, conflicts_with = "amount")]
-    repeated: Option<Amount>,
+    #[arg(long, value_parser = with_unit)]
+    amount: Amount,
     /// Deposit although the same amount was deposited in the last 20 hours
     #[arg(long)]
     again: bool,
@@ -25,17 +22,15 @@ pub(crate) struct TopUpOptions {
     flags: AccountFlags,
 }
 
-pub(super) async fn run(TopUpOptions { amount, repeated, again, flags }: &TopUpOptions) -> anyhow::Result<()> {
-    let amount = amount.or(*repeated).unwrap_or_default();
+pub(super) async fn run(TopUpOptions { amount, again, flags }: &TopUpOptions) -> anyhow::Result<()> {
     ensure!(!amount.0.is_zero(), "--amount: name more than 0");
     let (network, account) = flags.open().await?;
     // Otherwise nobody may be able to withdraw it.
     onchain::check_account(&network, account).await?;
     let mut transactions = Transactions::new(&network, &flags.owner).await?;
     let (owner, _) = direct::account_calls(&network, account, "", &[]).await?;
-    let intent = repeated::deposit(network.contracts.entry_point, account, amount, account);
-    let earlier =
-        if *again || repeated.is_some() { None } else { repeated::earlier_deposit(&network, account, &intent).await? };
+    let intent = repeated::deposit(network.contracts.entry_point, account, *amount, account);
+    let earlier = if *again { None } else { repeated::earlier_deposit(&network, account, &intent).await? };
     let intents = if earlier.is_none() { vec![intent] } else { Vec::new() };
     transactions.send(transactions.signer().unwrap_or(owner), &intents).await?;
     let repetition = earlier.map(|hash| {

@@ -32,7 +32,7 @@ impl AccountFlags {
     }
 }
 
-pub(crate) struct Transactions<'a> {
+pub(super) struct Transactions<'a> {
     network: &'a Network,
     flags: &'a OwnerFlags,
     sender: Option<Sender>,
@@ -42,7 +42,7 @@ pub(crate) struct Transactions<'a> {
 }
 
 impl<'a> Transactions<'a> {
-    pub(crate) async fn new(network: &'a Network, flags: &'a OwnerFlags) -> anyhow::Result<Self> {
+    pub(super) async fn new(network: &'a Network, flags: &'a OwnerFlags) -> anyhow::Result<Self> {
         let base_fee = network.block.base_fee_per_gas.unwrap_or_default();
         let sender = match owner::load_if_needed(flags.dry_run, flags.key.as_ref(), &flags.signing)? {
             Some(key) => Some(Sender::new(network.rpc.clone(), key, base_fee).await?.for_command()),
@@ -59,12 +59,12 @@ impl<'a> Transactions<'a> {
     }
 
     /// The key's address, if there is a key.
-    pub(crate) fn signer(&self) -> Option<Address> {
+    pub(super) fn signer(&self) -> Option<Address> {
         self.sender.as_ref().map(Sender::address)
     }
 
     /// Sends the transactions, or writes them to the requested file. Asks for confirmation only once in a command.
-    pub(crate) async fn send(&mut self, from: Address, intents: &[Intent]) -> anyhow::Result<()> {
+    pub(super) async fn send(&mut self, from: Address, intents: &[Intent]) -> anyhow::Result<()> {
         let flags = self.flags;
         if intents.is_empty() {
             return flags.signing.discard();

@@ -1,30 +1,10 @@
 //! The part of `curate` that shows what an update means for each follower.
 
-use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
 use crate::model::units::counted;
 use crate::system::println;
 use crate::trial::followers::{Follower, Outcome, Survey};
-
-/// A trial takes about a second, and anybody can become a follower.
-const MAX_TRIALS: usize = 1_000;
-
-#[derive(Args)]
-pub(crate) struct TrialFlags {
-    /// Try the update for at most this many followers. With 0, they are not even searched
-    #[arg(long, value_name = "NUMBER", default_value_t = MAX_TRIALS)]
-    pub max_trials: usize,
-    /// Announce nothing if the update would stop a follower, or if that is unknown
-    #[arg(long)]
-    pub strict: bool,
-}
-
-impl Default for TrialFlags {
-    fn default() -> Self {
-        Self { max_trials: MAX_TRIALS, strict: false }
-    }
-}
 
 /// Prints one entry for each follower. The worst come last, next to the question whether to send.
 pub(super) fn show(survey: &Survey) {

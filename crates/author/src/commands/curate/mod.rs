@@ -18,7 +18,6 @@ use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::{Value, json};
 
-pub(crate) use self::followers::TrialFlags;
 use self::plan::{Curated, NOTICE, Plan};
 use crate::chain::curators::{name, versions};
 use crate::chain::nodes::{self, At, RpcFlag};
@@ -31,8 +30,11 @@ use crate::send::steps::transaction_gas;
 use crate::send::{owner, preparation};
 use crate::system::println;
 
+/// A trial takes about a second, and anybody can become a follower.
+const MAX_TRIALS: usize = 1_000;
+
 #[derive(Args)]
-pub struct CurateOptions {
+pub(crate) struct CurateOptions {
     /// The workflow's directory, or its manifest
     #[arg(default_value = ".")]
     pub path: PathBuf,
@@ -65,18 +67,19 @@ pub struct CurateOptions {
     /// Set one key of the manifest. Repeatable
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
+    /// Try the update for at most this many followers. With 0, they are not even searched
+    #[arg(long, value_name = "NUMBER", default_value_t = MAX_TRIALS)]
+    pub max_trials: usize,
+    /// Announce nothing if the update would stop a follower, or if that is unknown
+    #[arg(long)]
+    pub strict: bool,
 }
 
 /// Announces a version, or withdraws one.
 ///
 /// # Errors
 /// When a setting is missing or a step fails. The error gives the fix.
-pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
-    run_with(options, &TrialFlags::default()).await
-}
-
-/// As [`run`], with the flags that were added later.
-pub(crate) async fn run_with(options: CurateOptions, trials: &TrialFlags) -> anyhow::Result<()> {
+pub(crate) async fn run(options: CurateOptions) -> anyhow::Result<()> {
     let mut project = Project::open(&options.path, &options.overrides)?;
     project.has_own_code()?;
     nodes::apply(&mut project.manifest, &options.rpc)?;
@@ -115,7 +118,7 @@ pub(crate) async fn run_with(options: CurateOptions, trials: &TrialFlags) -> any
     let curated = Curated { network: &network, curator, name, versions: &versions };
     let Plan { steps, warnings, survey } = match options.withdraw {
         Some(number) => curated.withdrawal(number)?,
-        None => Box::pin(curated.announcement(&project, trials, options.dry_run)).await?,
+        None => Box::pin(curated.announcement(&project, options.max_trials, options.dry_run)).await?,
     };
     let notes = if options.withdraw.is_none() { vec![warnings::NOT_PUBLISHED] } else { Vec::new() };
     if !options.json {
@@ -132,7 +135,7 @@ pub(crate) async fn run_with(options: CurateOptions, trials: &TrialFlags) -> any
             println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11));
         }
     }
-    if trials.strict
+    if options.strict
         && let Some(survey) = &survey
         && !survey.is_clear()
     {

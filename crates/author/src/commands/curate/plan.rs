@@ -11,7 +11,7 @@ use ditto_tx::sender::Intent;
 use ditto_workflow::policy::Policy;
 use serde_json::json;
 
-use super::followers::{self, TrialFlags};
+use super::followers;
 use super::warnings::{NOT_FOR_VAULTS, own_addresses};
 use crate::chain::block::{Block, Rules};
 use crate::chain::network::Network;
@@ -65,7 +65,7 @@ impl Curated<'_> {
     pub(super) async fn announcement(
         &self,
         project: &Project,
-        trials: &TrialFlags,
+        max_trials: usize,
         is_dry_run: bool,
     ) -> anyhow::Result<Plan> {
         let mistake = hazards::find(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
@@ -95,7 +95,7 @@ impl Curated<'_> {
         {
             let update =
                 Update { curator, name: self.name, since: first.announcedAt, code: &built.code, policy: &policy };
-            let surveyed = self.survey(project, &update, trials.max_trials).await;
+            let surveyed = self.survey(project, &update, max_trials).await;
             warnings.extend(followers::warnings(&surveyed));
             survey = Some(surveyed);
         }

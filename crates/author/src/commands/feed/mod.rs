@@ -18,8 +18,7 @@ use alloy::signers::local::PrivateKeySigner;
 use alloy::transports::http::reqwest::header::HeaderMap;
 use anyhow::{Context, bail, ensure};
 use clap::{ArgGroup, Args};
-use ditto_core::keystore::KeyKind;
-use ditto_core::secret::SecretSource;
+use ditto_core::keystore::{KeyKind, SecretSource};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_workflow::feeds::Source;
 use ditto_workflow::feeds::pyth::Pyth;
@@ -44,7 +43,7 @@ const LONGEST_RETRY_SECONDS: u64 = 16;
 
 #[derive(Args)]
 #[command(group(ArgGroup::new("from").required(true).args(["value", "url", "listen"])))]
-pub struct FeedOptions {
+pub(crate) struct FeedOptions {
     /// The feed's name in workflow.toml
     pub name: String,
     /// The workflow's directory, or its manifest
@@ -84,7 +83,7 @@ pub struct FeedOptions {
 ///
 /// # Errors
 /// When the options are wrong, or the one value is not delivered.
-pub async fn run(options: &FeedOptions) -> anyhow::Result<()> {
+pub(crate) async fn run(options: &FeedOptions) -> anyhow::Result<()> {
     let project = Project::open(&options.path, &[])?;
     let feed = named(&project.manifest, &options.name)?;
     let courier = Arc::new(Courier {

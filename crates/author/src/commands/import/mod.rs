@@ -5,7 +5,6 @@
 
 mod destination;
 mod endpoint;
-pub(crate) mod importers;
 mod payroll;
 mod resolver;
 mod table;
@@ -16,11 +15,12 @@ use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
-use clap::Args;
+use clap::{Args, Subcommand};
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde::Serialize;
 use serde_json::Value;
 
+use self::destination::Destination;
 use crate::commands::scaffold::{self, Network};
 use crate::model::decoder::Decoder;
 use crate::model::document::{self, Import, ImportError, ImportedJob, MAX_DOCUMENT, Options};
@@ -38,9 +38,13 @@ const MAX_NAME: usize = 64;
 const INDENT: usize = 12;
 
 #[derive(Args)]
-pub struct ImportOptions {
+#[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true, disable_help_subcommand = true)]
+pub(crate) struct ImportOptions {
+    #[command(subcommand)]
+    importer: Option<Importer>,
     /// Ditto workflow document (JSON), or a directory with such files; or the word `upkeep`, and a contract's address
-    pub from: PathBuf,
+    #[arg(required = true)]
+    pub from: Option<PathBuf>,
     /// With `upkeep`: the contract that has `checkUpkeep` and `performUpkeep`
     #[arg(value_name = "ADDRESS")]
     pub contract: Option<Address>,
@@ -59,6 +63,24 @@ pub struct ImportOptions {
     /// Print the imported content as JSON
     #[arg(long)]
     pub json: bool,
+}
+
+#[derive(Subcommand)]
+enum Importer {
+    /// Create a workflow that pays the addresses and amounts in a CSV file on a schedule
+    Payroll {
+        #[command(flatten)]
+        flags: payroll::PayrollFlags,
+        #[command(flatten)]
+        destination: Destination,
+    },
+    /// Create a workflow that replaces a Gelato task, for its unchanged resolver
+    Resolver {
+        #[command(flatten)]
+        flags: resolver::ResolverFlags,
+        #[command(flatten)]
+        destination: Destination,
+    },
 }
 
 /// A document and its result.
@@ -114,12 +136,20 @@ impl From<ImportError> for Refusal {
     }
 }
 
-/// Imports the documents, prints the results, and returns whether all were accepted.
+/// Imports, prints the results, and returns whether everything was accepted.
 ///
 /// # Errors
 /// When there is nothing to import, or a file cannot be written.
-pub async fn run(options: &ImportOptions) -> anyhow::Result<bool> {
-    if options.from.as_os_str() == "upkeep" {
+pub(crate) async fn run(options: &ImportOptions) -> anyhow::Result<bool> {
+    match &options.importer {
+        Some(Importer::Payroll { flags, destination }) => return payroll::run(flags, destination).await.map(|()| true),
+        Some(Importer::Resolver { flags, destination }) => {
+            return resolver::run(flags, destination).await.map(|()| true);
+        }
+        None => {}
+    }
+    let from = options.from.as_deref().context("name a document, or a directory with documents")?;
+    if from.as_os_str() == "upkeep" {
         let contract = options
             .contract
             .context("which contract? `workflow import upkeep ADDRESS`. (A document of that name is `./upkeep`)")?;
@@ -134,7 +164,7 @@ pub async fn run(options: &ImportOptions) -> anyhow::Result<bool> {
     let network = options.network.as_deref().map(scaffold::network).transpose()?;
     let mut taken = BTreeSet::new();
     let mut report = Vec::new();
-    for file in documents(&options.from)? {
+    for file in documents(from)? {
         report.push(import_document(&file, options, network.as_ref(), &mut taken)?);
     }
     let good = report.iter().all(|report| report.refused.is_none());

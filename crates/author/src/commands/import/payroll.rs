@@ -30,33 +30,31 @@ const INDENT: usize = 11;
 /// As many as operators make before they suspend a workflow.
 const ATTEMPTS: u8 = ditto_workflow::registry::REVERTS as u8;
 
-// No argument is required by itself, because `import payroll` alone imports a directory of that name.
 #[derive(Args)]
 pub(crate) struct PayrollFlags {
     /// CSV file with a column of addresses, and one of amounts in whole tokens
-    #[arg(required = false, requires_all = ["token", "cron"])]
     file: PathBuf,
     /// The ERC-20 token that is paid
-    #[arg(long, value_name = "ADDRESS", required = false, requires = "file", value_parser = checked_address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = checked_address)]
     token: Address,
     /// When to pay, such as "0 9 L * *" for nine o'clock on a month's last day
-    #[arg(long, value_name = "SCHEDULE", required = false, requires = "file")]
+    #[arg(long, value_name = "SCHEDULE")]
     cron: String,
     /// The schedule's time zone, such as Europe/Berlin. Default: UTC
-    #[arg(long, value_name = "ZONE", requires = "file")]
+    #[arg(long, value_name = "ZONE")]
     time_zone: Option<String>,
     /// The token's decimals. Default: read from the token
-    #[arg(long, value_name = "N", requires = "file")]
+    #[arg(long, value_name = "N")]
     decimals: Option<u8>,
     /// The name of the workflow and its directory. Publishing replaces the workflow of the same name, so a second list
     /// needs its own. Default: payroll
-    #[arg(long, value_name = "NAME", requires = "file", value_parser = plain_name)]
+    #[arg(long, value_name = "NAME", value_parser = plain_name)]
     name: Option<String>,
     /// The column that identifies people, so that a change of address does not pay them again. These ids become public
-    #[arg(long, value_name = "COLUMN", requires = "file")]
+    #[arg(long, value_name = "COLUMN")]
     id_column: Option<String>,
     /// The sum that you expect, in whole tokens. A file with another sum is refused, also after an edit
-    #[arg(long, value_name = "AMOUNT", requires = "file")]
+    #[arg(long, value_name = "AMOUNT")]
     total: Option<String>,
 }
 

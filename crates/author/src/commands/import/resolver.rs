@@ -30,26 +30,25 @@ alloy::sol! {
     function owner() external view returns (address);
 }
 
-// No argument is required by itself, because `import resolver` alone imports a directory of that name.
 #[derive(Args)]
 pub(crate) struct ResolverFlags {
     /// The contract whose checker returns `(bool canExec, bytes execPayload)`
-    #[arg(required = false, requires_all = ["target", "function"], value_parser = checked_address)]
+    #[arg(value_parser = checked_address)]
     resolver: Address,
     /// The resolver's function. Default: "checker()"
-    #[arg(long, value_name = "SIGNATURE", requires = "resolver", value_parser = signature)]
+    #[arg(long, value_name = "SIGNATURE", value_parser = signature)]
     checker: Option<Function>,
     /// For a checker with arguments: the whole encoded call, with its selector
-    #[arg(long, value_name = "HEX", requires = "resolver")]
+    #[arg(long, value_name = "HEX")]
     checker_data: Option<Bytes>,
     /// The contract that the task calls
-    #[arg(long, value_name = "ADDRESS", required = false, requires = "resolver", value_parser = checked_address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = checked_address)]
     target: Address,
     /// The target's function that the payload calls, such as "increase(uint256)"
-    #[arg(long, value_name = "SIGNATURE", required = false, requires = "resolver", value_parser = signature)]
+    #[arg(long, value_name = "SIGNATURE", value_parser = signature)]
     function: Function,
     /// Call through this proxy of Gelato's (`dedicatedMsgSender`), which the account must own
-    #[arg(long, value_name = "ADDRESS", requires = "resolver", value_parser = checked_address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = checked_address)]
     proxy: Option<Address>,
 }
 

@@ -29,8 +29,8 @@ const CHECK: [u8; 4] = hex!("6e04ff0d");
 const CHECK_LOG: [u8; 4] = hex!("40691db4");
 
 /// The upkeep's registration.
-#[derive(Args, Debug, Default)]
-pub struct UpkeepFlags {
+#[derive(Args, Debug)]
+pub(crate) struct UpkeepFlags {
     /// With `upkeep`: the `checkData` that it was registered with
     #[arg(long, value_name = "HEX")]
     pub check_data: Option<Bytes>,
@@ -49,7 +49,7 @@ pub struct UpkeepFlags {
 impl UpkeepFlags {
     /// Whether any option is set.
     #[must_use]
-    pub fn are_given(&self) -> bool {
+    pub(crate) fn are_given(&self) -> bool {
         self.check_data.is_some() || self.log_of.is_some() || self.event.is_some() || !self.rpc.is_empty()
     }
 }

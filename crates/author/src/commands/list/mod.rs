@@ -1,6 +1,6 @@
 //! `workflow list`: lists an account's published workflows, and with `--owner`, everything that an owner pays for.
 
-pub(crate) mod vaults;
+mod vaults;
 
 use std::collections::BTreeSet;
 
@@ -26,7 +26,7 @@ use crate::trial::listing::{Entry, Line, View, entries, executed};
 use crate::trial::sources::Sources;
 
 #[derive(Args)]
-pub struct ListOptions {
+pub(crate) struct ListOptions {
     /// The smart account. Default: the one of the workflow in the current directory
     #[arg(long)]
     pub account: Option<Address>,
@@ -49,18 +49,16 @@ pub struct ListOptions {
     /// Print the list as JSON
     #[arg(long)]
     pub json: bool,
+    /// Exit with 1 exactly if an active published workflow does not work, or cannot be assessed. `ditto-workflow` always does
+    #[arg(long)]
+    pub check: bool,
 }
 
-/// Prints the list.
+/// Prints the list. Returns `false` if it fails `--check`.
 ///
 /// # Errors
 /// When the account is unknown, or the endpoint does not respond.
-pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
-    run_and_check(options).await.map(drop)
-}
-
-/// Also returns whether the account passes `--check`.
-pub(super) async fn run_and_check(options: &ListOptions) -> anyhow::Result<bool> {
+pub(crate) async fn run(options: &ListOptions) -> anyhow::Result<bool> {
     let mut sources = Sources::find(&options.network, options.entry_point).await?;
     let _cache = sources.network.as_ref().map(Cache::open);
     if let Some(network) = &sources.network
@@ -76,10 +74,10 @@ pub(super) async fn run_and_check(options: &ListOptions) -> anyhow::Result<bool>
         "no account given. Name the smart account with `--account ADDRESS`, or with `--owner ADDRESS` the owner of accounts and vaults",
     )?;
     let listed = match &sources.network {
-        Some(network) => Some(Listed::with_options(network, account, &Nearby::of(&options.network), options).await?),
+        Some(network) => Some(Listed::read(network, account, &Nearby::of(&options.network), options).await?),
         None => None,
     };
-    let passes = listed.iter().all(Listed::passes_check);
+    let passes = !options.check || listed.iter().all(Listed::passes_check);
     let is_vault = sources.has_vault(account).await?;
     let vaults = sources.vaults(&[account], options.json).await?;
     // An account is a vault only if it has workflows there.
@@ -111,7 +109,7 @@ pub(super) async fn run_and_check(options: &ListOptions) -> anyhow::Result<bool>
 }
 
 /// An account's workflows, as the list shows them.
-pub struct Listed {
+struct Listed {
     account: Address,
     entries: Vec<Entry>,
     /// How many have ended, and are not shown.
@@ -122,35 +120,19 @@ pub struct Listed {
 }
 
 impl Listed {
-    /// Reads the account's workflows. With `all`, those that have ended are included.
-    ///
-    /// # Errors
-    /// When the node does not respond.
-    pub async fn read(network: &Network, account: Address, nearby: &Nearby, all: bool) -> anyhow::Result<Self> {
-        Ok(Self::new(network, account, entries(network, account, nearby, View::Plain).await?, all))
-    }
-
-    pub(crate) async fn with_options(
-        network: &Network,
-        account: Address,
-        nearby: &Nearby,
-        options: &ListOptions,
-    ) -> anyhow::Result<Self> {
+    async fn read(network: &Network, account: Address, nearby: &Nearby, options: &ListOptions) -> anyhow::Result<Self> {
         let view = if options.no_run { View::Plain } else { View::DryRun };
-        Ok(Self::new(network, account, entries(network, account, nearby, view).await?, options.all))
+        let found = entries(network, account, nearby, view).await?;
+        let now = network.block.timestamp;
+        let lines = found.iter().map(|entry| &entry.line);
+        let left_open = lines.filter(|line| line.session_left_open).map(|line| line.workflow).collect();
+        let is_shown = |entry: &Entry| options.all || entry.line.is_of_interest(now) || entry.has_recent_losses(now);
+        let (entries, hidden): (Vec<Entry>, Vec<Entry>) = found.into_iter().partition(is_shown);
+        Ok(Self { account, entries, hidden: hidden.len(), left_open, flags: network.flags.clone() })
     }
 
     fn passes_check(&self) -> bool {
         !self.entries.iter().any(Entry::fails_check)
-    }
-
-    fn new(network: &Network, account: Address, found: Vec<Entry>, all: bool) -> Self {
-        let now = network.block.timestamp;
-        let lines = found.iter().map(|entry| &entry.line);
-        let left_open = lines.filter(|line| line.session_left_open).map(|line| line.workflow).collect();
-        let (entries, hidden): (Vec<Entry>, Vec<Entry>) =
-            found.into_iter().partition(|entry| all || entry.line.is_of_interest(now) || entry.has_recent_losses(now));
-        Self { account, entries, hidden: hidden.len(), left_open, flags: network.flags.clone() }
     }
 
     fn lines(&self) -> Vec<&Line> {
@@ -158,13 +140,11 @@ impl Listed {
     }
 
     /// Whether the account has published nothing.
-    #[must_use]
-    pub fn is_empty(&self) -> bool {
+    fn is_empty(&self) -> bool {
         self.entries.is_empty() && self.hidden == 0
     }
 
-    #[must_use]
-    pub fn as_json(&self) -> Value {
+    fn as_json(&self) -> Value {
         let with_diagnostics = |Entry { line, diagnostics, verdict, .. }: &Entry| {
             let mut entry = json!(WithDiagnostics { report: line, diagnostics });
             entry["assessment"] = json!(verdict);
@@ -176,7 +156,7 @@ impl Listed {
         })
     }
 
-    pub fn show(&self) {
+    fn show(&self) {
         let Self { account, entries, hidden, left_open, flags } = self;
         let lines = self.lines();
         println!("{BOLD}{account}{BOLD:#} has {}", counted(lines.len(), "workflow"));
@@ -263,16 +243,16 @@ fn show(entry: &Entry) {
 ///
 /// # Errors
 /// When an endpoint does not respond.
-pub(crate) async fn list_owner(sources: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<bool> {
+async fn list_owner(sources: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<bool> {
     let (owned_accounts, owned_vaults) = sources.owned_by(owner).await?;
     let mut accounts = Vec::new();
     if let Some(network) = &sources.network {
         let nearby = Nearby::of(&options.network);
         for account in owned_accounts {
-            accounts.push(Listed::with_options(network, account, &nearby, options).await?);
+            accounts.push(Listed::read(network, account, &nearby, options).await?);
         }
     }
-    let passes = accounts.iter().all(Listed::passes_check);
+    let passes = !options.check || accounts.iter().all(Listed::passes_check);
     let vaults = sources.vaults(&owned_vaults, options.json).await?;
     if options.json {
         // `null` means unknown; an empty list means none.

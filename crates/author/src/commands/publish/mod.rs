@@ -27,10 +27,8 @@ use crate::model::decoder::Decoder;
 use crate::model::project::Project;
 use crate::model::units::grouped;
 use crate::model::{describe, due, publication};
-use crate::send::onchain::OnChain;
 use crate::send::operation;
 use crate::send::options::{PublishOptions, SigningFlags};
-use crate::send::plan::Plan;
 use crate::send::preparation::{Keys, Prepared};
 use crate::send::steps::{Step, operation_gas, transaction_gas};
 use crate::system::{PROGRAM, println};
@@ -39,7 +37,7 @@ use crate::system::{PROGRAM, println};
 ///
 /// # Errors
 /// When a setting is missing or a step fails. The error gives the fix.
-pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
+pub(crate) async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let prepared = Prepared::read(&options).await?;
     let Prepared { project, network, keys, found, plan, steps, warnings, twins, .. } = &prepared;
     let Keys { owner, sender, payer } = keys;
@@ -89,7 +87,8 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         return Ok(());
     }
     let asks = !options.yes && !options.json;
-    if !asks && !options.beside && adds_workflow(network, plan, found) && !twins.is_empty() {
+    let adds_workflow = plan.publishes.is_some() && found.earlier.is_empty();
+    if !asks && !options.beside && adds_workflow && !twins.is_empty() {
         bail!(
             "{}\nNothing was sent: `--yes` does not stand for a second workflow that does the same. To have both, add `--beside`",
             rendered(twins).join("\n")
@@ -114,12 +113,6 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         print_next_steps(&prepared.project, &options, prepared.network, id).await;
     }
     Ok(())
-}
-
-/// Whether the plan adds a workflow instead of only editing one. Always false in the first edition, for compatibility
-/// with existing scripts.
-fn adds_workflow(network: &Network, plan: &Plan, found: &OnChain) -> bool {
-    network.block.rules.edition.rules().second_sdk && plan.publishes.is_some() && found.earlier.is_empty()
 }
 
 /// Prints when the workflow is due next, or why it is not, and how to watch and stop it.

@@ -15,6 +15,7 @@ use ditto_evaluator::Key;
 use serde_json::json;
 
 use self::choice::Choice;
+use crate::chain::block::Rules;
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::items::{Item, Ledger, Outcome, Run, Stage};
@@ -53,12 +54,12 @@ impl RetryOptions {
     fn is_explicit(&self) -> bool {
         self.settled || self.due.is_some() || !self.items.is_empty()
     }
-}
 
-/// Whether an owner may have paid this item by hand, without a record. Releases without the sixth edition advised that
-/// for all but skipped items, so only an explicit selection pays it.
-fn may_be_paid_by_hand(run: &Run, outcome: Outcome, sixth_edition_since: Option<u64>) -> bool {
-    outcome != Outcome::Skipped && sixth_edition_since.is_none_or(|since| run.due < since)
+    /// Whether to leave out an item that its owner may have paid by hand, without a record. Until such payments could be
+    /// recorded, owners were advised to make them for all but skipped items. So only an explicit selection pays it.
+    fn withholds(&self, run: &Run, outcome: Outcome, rules: &Rules) -> bool {
+        !self.is_explicit() && outcome != Outcome::Skipped && run.due < rules.starts.hand_payments_since()
+    }
 }
 
 pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
@@ -86,8 +87,7 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let (runs, others): (Vec<&Run>, Vec<&Run>) = ledger.runs.iter().partition(|run| is_chosen(run));
     let unknown = "nothing was sent: the endpoint does not show all of the workflow's history";
     ensure!(!runs.is_empty() || !ledger.is_incomplete, unknown);
-    let since = network.block.rules.sixth_edition_since();
-    let is_withheld = |run: &Run, outcome| !options.is_explicit() && may_be_paid_by_hand(run, outcome, since);
+    let is_withheld = |run: &Run, outcome| options.withholds(run, outcome, &network.block.rules);
     let mut items = selected(options, &runs)?;
     if let Some((run, _)) = items.iter().find(|(run, item)| is_withheld(run, item.outcome)) {
         let due = timestamp(run.due);
@@ -255,14 +255,53 @@ fn left_out(item: &Item, reason: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use clap::{Command, FromArgMatches};
+    use ditto_protocol::clock::{Slot, SlotSchedule};
+    use ditto_protocol::edition::EditionStarts;
+
     use super::*;
 
+    const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 1_000, slot_seconds: 10 };
+
+    /// A network that was founded with release 1.0.0-rc.1, which followed the fifth edition.
+    fn old_network(fork: Option<Slot>, now: Slot) -> Rules {
+        let editions = EditionStarts::from_fn(|edition| if edition <= 5 { Some(0) } else { fork });
+        Rules::without_terms(1).with_editions(editions, SCHEDULE, now)
+    }
+
+    /// Whether `retry` with these flags leaves out an item of the run that was due in this slot.
+    fn withholds(flags: &[&str], due: Slot, outcome: Outcome, rules: &Rules) -> bool {
+        let command = RetryOptions::augment_args(Command::new("retry"));
+        let matches = command.try_get_matches_from([&["retry", "1"], flags].concat()).unwrap();
+        let run = Run { due: SCHEDULE.start_seconds(due), ..Run::default() };
+        RetryOptions::from_arg_matches(&matches).unwrap().withholds(&run, outcome, rules)
+    }
+
     #[test]
-    fn before_the_sixth_edition_only_skipped_items_are_paid_by_default() {
-        let run = Run { due: 100, ..Run::default() };
-        let withheld = |outcome| [None, Some(101), Some(100)].map(|since| may_be_paid_by_hand(&run, outcome, since));
-        assert_eq!(withheld(Outcome::GivenUp), [true, true, false]);
-        assert_eq!(withheld(Outcome::Missed), [true, true, false]);
-        assert_eq!(withheld(Outcome::Skipped), [false; 3]);
+    fn a_plain_retry_does_not_pay_what_was_given_up_before_payments_by_hand_were_recorded() {
+        let rules = old_network(Some(100), 200);
+        for outcome in [Outcome::GivenUp, Outcome::Missed] {
+            assert!(withholds(&[], 99, outcome, &rules));
+            assert!(!withholds(&[], 100, outcome, &rules));
+            assert!(!withholds(&[], 99, outcome, &Rules::without_terms(1)), "a new network");
+        }
+        assert!(!withholds(&[], 99, Outcome::Skipped, &rules));
+    }
+
+    #[test]
+    fn before_the_fork_every_run_may_have_been_paid_by_hand() {
+        for fork in [None, Some(100)] {
+            assert!(withholds(&[], 50, Outcome::GivenUp, &old_network(fork, 50)));
+        }
+    }
+
+    #[test]
+    fn an_explicit_selection_includes_old_runs() {
+        let rules = old_network(Some(100), 200);
+        for flags in [&["--item", "a"][..], &["--due", "1970-01-01T00:33:10Z"], &["--settled"]] {
+            assert!(!withholds(flags, 99, Outcome::GivenUp, &rules), "{flags:?}");
+        }
     }
 }

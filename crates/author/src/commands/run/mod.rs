@@ -2,10 +2,7 @@
 
 mod show;
 
-use std::path::PathBuf;
-
 use anyhow::{Context, bail};
-use clap::Args;
 
 use crate::chain::{following, nodes};
 use crate::model::outcome::WithDiagnostics;
@@ -15,26 +12,14 @@ use crate::system::println;
 use crate::trial::simulation::{RunOptions, simulate};
 use crate::trial::{ScriptRunner, log_notes};
 
-#[derive(Args, Default)]
-pub(super) struct NetworkFlag {
-    /// Run on the network of this file instead of the manifest's: a workflow's directory, or a node's configuration
-    #[arg(long, value_name = "FILE")]
-    network: Option<PathBuf>,
-}
-
 /// Runs the workflow, prints the report, and returns whether operators would continue with the result.
 ///
 /// # Errors
 /// When nothing ran: the manifest is wrong, or no endpoint answers.
-pub async fn run(options: RunOptions) -> anyhow::Result<bool> {
-    run_with(options, &NetworkFlag::default()).await
-}
-
-/// Like [`run`], with the flag that was added later.
-pub(super) async fn run_with(options: RunOptions, flag: &NetworkFlag) -> anyhow::Result<bool> {
+pub(crate) async fn run(options: RunOptions) -> anyhow::Result<bool> {
     let notes = log_notes::collect();
     let mut project = Project::open(&options.path, &options.overrides)?;
-    if let Some(file) = &flag.network {
+    if let Some(file) = &options.network {
         network_override::apply(&mut project.manifest, file, &options.rpc).await?;
     }
     nodes::apply(&mut project.manifest, &options.rpc)?;

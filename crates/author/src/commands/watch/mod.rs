@@ -59,7 +59,7 @@ const WATCHER: (&str, &str) = ("the watcher", "can read the chain again");
 
 /// Options of `workflow watch`.
 #[derive(Args)]
-pub struct WatchOptions {
+pub(crate) struct WatchOptions {
     /// The workflows' numbers or names, each with its later versions. Default: all of the account, including later ones
     pub ids: Vec<Chosen>,
     /// Smart account. Default: that of the workflow in the current directory
@@ -106,7 +106,7 @@ pub struct WatchOptions {
 ///
 /// # Errors
 /// When the first check fails, which means that the command's options are wrong.
-pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
+pub(crate) async fn run(options: WatchOptions) -> anyhow::Result<bool> {
     log_notes::collect();
     let webhook = options.webhook.as_deref().map(Webhook::new).transpose()?;
     let mut saved = options.state.as_deref().map(read).transpose()?.unwrap_or_default();

@@ -1,4 +1,4 @@
-//! `workflow network --save`: the file from which `new` copies a network's settings.
+//! `workflow network`: prints a network's description for dapps, or saves the file from which `new` copies its settings.
 
 use std::path::{Path, PathBuf};
 
@@ -10,26 +10,34 @@ use serde_json::json;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
 use crate::commands::scaffold;
-use crate::system;
+use crate::package::description::Description;
+use crate::system::{self, println};
 
 #[derive(Args)]
-pub(super) struct SaveFlag {
+pub(super) struct NetworkOptions {
+    #[command(flatten)]
+    network: NetworkFlags,
     /// Instead, write its settings and the endpoint's URL to this new file, for `--network`
     #[arg(long, value_name = "FILE")]
-    pub save: Option<PathBuf>,
+    save: Option<PathBuf>,
 }
 
-/// The whole URLs of the target chain's endpoints.
-pub(super) fn urls(network: &Network) -> Vec<&str> {
-    network.chains[&network.rpc.chain()].rpc.iter().map(RpcUrl::expose).collect()
+pub(super) async fn run(options: &NetworkOptions) -> anyhow::Result<()> {
+    let network = options.network.open().await?;
+    if let Some(file) = &options.save {
+        return save(&network, file);
+    }
+    let description = Description::read(&network).await?;
+    println!("{}", serde_json::to_string_pretty(&description)?);
+    Ok(())
 }
 
-pub(super) async fn save(flags: &NetworkFlags, file: &Path) -> anyhow::Result<()> {
-    let network = &flags.open().await?;
+fn save(network: &Network, file: &Path) -> anyhow::Result<()> {
     ensure!(!system::exists(file), "{} exists already; choose another name", file.display());
     let schedule = network.schedule.context("the network has not announced its slots; ask its founder for a file")?;
     let id = network.rpc.chain();
     let chain = &network.chains[&id];
+    let urls = Vec::from_iter(chain.rpc.iter().map(RpcUrl::expose));
     let settings = json!({
         "registry_first_block": network.first_block,
         "network": {
@@ -38,7 +46,7 @@ pub(super) async fn save(flags: &NetworkFlags, file: &Path) -> anyhow::Result<()
             "slot_seconds": schedule.slot_seconds,
         },
         "chains": {
-            id.to_string(): { "rpc": urls(network), "pin_lag_seconds": chain.pin_lag_seconds, "contracts": network.contracts },
+            id.to_string(): { "rpc": urls, "pin_lag_seconds": chain.pin_lag_seconds, "contracts": network.contracts },
         },
     });
     let table: toml::Table = serde_json::from_value(settings)?;
