@@ -23,7 +23,6 @@ pub(crate) async fn batched<T: DeserializeOwned>(chain: &Batcher, request: Reque
 #[derive(Deserialize)]
 pub(crate) struct Transaction {
     pub from: Address,
-    pub to: Option<Address>,
     pub input: Bytes,
 }
 

@@ -1,11 +1,11 @@
 //! Computes the earnings from one epoch's certificates.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, U256};
 use ditto_protocol::operators::OperatorSet;
 
-use super::{Certified, Earned, Exposure, Sums, attention};
+use super::{Certified, Earned, Sums};
 use crate::bindings::treasury::Rewards::{self, ratesOfReturn};
 
 /// A task definition's rates for each executed operation, in wei.
@@ -15,8 +15,6 @@ pub struct Rates {
     /// For all attesters together, if all of them signed.
     pub attesters: u64,
     pub aggregator: u64,
-    /// An attester has to stay silent in one of so many batches; 0: never.
-    pub attention: u16,
     /// The cap on attesters; 0: none.
     pub seats: u16,
 }
@@ -41,9 +39,9 @@ impl Rates {
 
 impl From<ratesOfReturn> for Rates {
     fn from(read: ratesOfReturn) -> Self {
-        let ratesOfReturn { rates, attention, seats } = read;
+        let ratesOfReturn { rates, seats, .. } = read;
         let Rewards::Rates { performer, attesters, aggregator } = rates;
-        Self { performer, attesters, aggregator, attention, seats }
+        Self { performer, attesters, aggregator, seats }
     }
 }
 
@@ -51,8 +49,6 @@ impl From<ratesOfReturn> for Rates {
 #[derive(Clone, Debug, Default)]
 pub struct Epoch {
     sums: Sums,
-    /// Kept apart until the end, because an exposure takes them away.
-    attested: BTreeMap<Address, u128>,
     /// These accounts earn nothing. Their shares go to nobody, so a verdict gains its signers nothing.
     forfeited: BTreeSet<Address>,
 }
@@ -76,21 +72,7 @@ impl Epoch {
         self.sums.add(Earned { account, as_aggregator: pay(rates.aggregator), ..Earned::default() });
         let shares = Shares::new(pay(rates.attesters), set, rates.seats);
         for (index, member) in certified.signers().filter_map(|index| Some((index, set.members.get(index)?))) {
-            let sum = self.attested.entry(member.controller).or_default();
-            *sum = sum.saturating_add(shares.share(index));
-        }
-    }
-
-    /// Confiscates the epoch's attester earnings of members that signed this certificate but had to stay silent. The
-    /// reporter gets half: with the whole amount, an attester could expose itself at no loss.
-    pub fn expose(&mut self, exposure: &Exposure, set: &OperatorSet) {
-        let Exposure { certified, proofs, witness, runs, attention } = exposure;
-        let Some(secret) = attention::shown(runs, proofs) else { return };
-        let signers = certified.signers().filter_map(|index| set.members.get(index));
-        for member in signers.filter(|member| attention::is_silent(secret, member.controller, *attention)) {
-            let lost = self.attested.insert(member.controller, 0).unwrap_or_default();
-            let account = operator(set, *witness).unwrap_or(*witness);
-            self.sums.add(Earned { account, as_aggregator: lost / 2, ..Earned::default() });
+            self.sums.add(Earned { account: member.controller, as_attester: shares.share(index), ..Earned::default() });
         }
     }
 
@@ -106,14 +88,9 @@ impl Epoch {
         self.earned().map(|earned| earned.total()).sum()
     }
 
-    /// The earnings that are not forfeited. An account's pay as attester is an entry of its own.
+    /// The earnings that are not forfeited.
     fn earned(&self) -> impl Iterator<Item = Earned> {
-        let attested = self.attested.iter().map(|(account, wei)| Earned {
-            account: *account,
-            as_attester: *wei,
-            ..Earned::default()
-        });
-        self.sums.list().into_iter().chain(attested).filter(|earned| !self.forfeited.contains(&earned.account))
+        self.sums.list().into_iter().filter(|earned| !self.forfeited.contains(&earned.account))
     }
 }
 

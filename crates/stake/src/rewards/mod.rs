@@ -7,13 +7,11 @@
 //! - [`Epoch`] is the computation: equal certificates give equal sums, in any order of reading.
 //! - [`RewardsReader`] reads the chain, in ranges of blocks, and returns the next [`Certifiable`] root.
 //! - `roots` chooses how much of them the available funds can pay, and `forfeits` leaves out idle executors.
-//! - [`attention`] makes sure that signing without running does not pay.
 //!
 //! All inputs to an epoch's earnings are fixed when the epoch is over, so it does not matter when an operator
 //! computes them. Sums never fall, and each root contains all earlier earnings: an uncertified epoch is part of
 //! the next root. Reasons: `docs/spec/decisions/0019-operators-are-paid.md`.
 
-pub mod attention;
 mod books;
 mod certified;
 mod earned;
@@ -24,7 +22,7 @@ mod roots;
 mod tree;
 
 pub use books::{Certifiable, Epochs, RewardsReader, RewardsState};
-pub use certified::{CertificateLocation, Certified, Exposure, Submission};
+pub use certified::Certified;
 pub use earned::{Earned, Sums};
 pub use epoch::{Epoch, Rates};
 pub use forfeits::{FORFEITS_DEFINITION, FORFEITS_RATE};

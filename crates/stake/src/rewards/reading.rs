@@ -14,12 +14,12 @@ use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::operators::OperatorSet;
 use futures::{StreamExt, TryStreamExt};
 
-use crate::bindings::treasury::Rewards::{Exposed, maxGasRewardedCall, ratesOfCall};
-use crate::reads::{Transaction, batched, none_if_reverted};
-use crate::rewards::books::{Epochs, MAX_EPOCHS, RewardsReader, last_due};
+use crate::bindings::treasury::Rewards::{maxGasRewardedCall, ratesOfCall};
+use crate::reads::{Transaction, batched};
+use crate::rewards::books::{MAX_EPOCHS, RewardsReader, last_due};
 use crate::rewards::certified::event;
 use crate::rewards::roots::Roots;
-use crate::rewards::{CertificateLocation, Epoch, Exposure, Rates, Submission};
+use crate::rewards::{Certified, Epoch, Rates};
 use crate::{ReadError, finalized_at};
 
 /// Blocks whose logs are held at once.
@@ -37,7 +37,7 @@ struct Header {
 
 /// A certificate's event, with what its earnings depend on.
 struct FetchedCertificate {
-    location: CertificateLocation,
+    event: BatchCertified,
     block: u64,
     transaction: Transaction,
     /// The most wei that an operation in this block can earn.
@@ -47,7 +47,6 @@ struct FetchedCertificate {
 /// Reads one epoch, up to its last block.
 pub(super) struct EpochReader<'a> {
     pub reader: &'a RewardsReader,
-    pub epochs: Epochs,
     pub epoch: u64,
     pub end: BlockNumHash,
     /// A later block, for reading values that are fixed since the epoch's end.
@@ -62,86 +61,43 @@ impl EpochReader<'_> {
         let mut previous_block = None;
         let mut rates = BTreeMap::new();
         let mut sets = BTreeMap::new();
-        // By batch, for exposures: they come after the certificate.
-        let mut locations: BTreeMap<(B256, u16), Vec<CertificateLocation>> = BTreeMap::new();
-        let mut exposed: BTreeMap<(B256, u16), Vec<Exposed>> = BTreeMap::new();
-        // Governance can name a contract that has no such limit.
-        let max_gas = none_if_reverted(
-            self.reader.chain.rpc().call(self.reader.rewards, &maxGasRewardedCall {}, self.now).await,
-        )?;
+        let max_gas = self.reader.chain.rpc().call(self.reader.rewards, &maxGasRewardedCall {}, self.now).await?;
         let step = STEP_BLOCKS.min(self.reader.chain.rpc().limits().log_blocks.saturating_mul(STEP_PAGES));
         let mut from = first;
         while from <= self.end.number {
             let to = self.end.number.min(from.saturating_add(step - 1));
-            let events = [BatchCertified::SIGNATURE_HASH, ProposalRelayed::SIGNATURE_HASH, Exposed::SIGNATURE_HASH];
+            let events = [BatchCertified::SIGNATURE_HASH, ProposalRelayed::SIGNATURE_HASH];
             let logs = self.reader.logs(&events, from, to, self.end).await?;
-            for event in logs.iter().filter_map(event::<Exposed>) {
-                exposed.entry((event.proposal, event.index)).or_default().push(event);
-            }
             let relayed: BTreeMap<B256, Proposal> = logs.iter().filter_map(|log| self.relayed(log)).collect();
             let center = self.reader.domain.attestation_center;
             let found: Vec<_> = logs
                 .iter()
                 .filter(|log| log.address == center)
-                .filter_map(|log| Some(self.certificate(CertificateLocation::of(log)?, log.block_number, max_gas)))
+                .filter_map(|log| Some(self.certificate(event(log)?, log, max_gas)))
                 .collect();
             let mut found = futures::stream::iter(found).buffered(CONCURRENT_TRANSACTIONS);
-            while let Some(FetchedCertificate { location, block, transaction, max_pay }) = found.try_next().await? {
-                let completed = previous_block.replace(block).filter(|previous| *previous < block);
-                // Under the contract without `max_gas`, an exposure can lower earnings until the epoch's end.
-                if max_gas.is_some()
-                    && let Some(completed) = completed
-                {
+            while let Some(FetchedCertificate { event, block, transaction, max_pay }) = found.try_next().await? {
+                if let Some(completed) = previous_block.replace(block).filter(|previous| *previous < block) {
                     roots.offer(self.epoch, completed, &earnings);
                 }
-                let proposal = relayed.get(&location.event.proposal).cloned();
-                let submission = Submission::find(location.event.clone(), transaction, &self.reader.domain, proposal);
-                let Some(Submission { event, certified, .. }) = submission else { continue };
+                let proposal = relayed.get(&event.proposal).cloned();
+                let Some(certified) = Certified::find(&event, transaction, &self.reader.domain, proposal) else {
+                    continue;
+                };
                 let Proposal { taskDefinitionId: definition, setId: set, .. } = certified.proposal;
                 let rates = match rates.entry(definition) {
                     Entry::Occupied(cached) => cached.into_mut(),
-                    Entry::Vacant(new) => new.insert(self.rates(definition, self.epoch).await?),
+                    Entry::Vacant(new) => new.insert(self.rates(definition).await?),
                 };
                 let set = match sets.entry(set) {
                     Entry::Occupied(cached) => cached.into_mut(),
                     Entry::Vacant(new) => new.insert(self.set(set).await?),
                 };
                 earnings.add(&certified, set, &rates.capped(max_pay));
-                locations.entry((event.proposal, event.index)).or_default().push(location);
             }
             from = to + 1;
         }
-        // Only exposures of this epoch's certificates count, so an attacker cannot trigger other lookups.
-        for (batch, exposed) in exposed {
-            for location in locations.remove(&batch).unwrap_or_default() {
-                self.expose(&mut earnings, location, &exposed).await?;
-            }
-        }
         Ok(earnings)
-    }
-
-    async fn expose(
-        &self,
-        earnings: &mut Epoch,
-        location: CertificateLocation,
-        exposed: &[Exposed],
-    ) -> Result<(), ReadError> {
-        let Some(submission) = Submission::read(&self.reader.chain, &self.reader.domain, location).await? else {
-            return Ok(());
-        };
-        let Some(proofs) = submission.approved() else { return Ok(()) };
-        let certified = submission.certified;
-        let set = self.set(certified.proposal.setId).await?;
-        // Signers looked it up when the slot began.
-        let epoch = self.epochs.at(self.reader.schedule.start_seconds(certified.proposal.slot));
-        let attention = self.rates(certified.proposal.taskDefinitionId, epoch).await?.attention;
-        for Exposed { witness, runs, .. } in exposed {
-            let certified = certified.clone();
-            let proofs = proofs.clone();
-            let exposure = Exposure { certified, proofs, witness: *witness, runs: runs.clone(), attention };
-            earnings.expose(&exposure, &set);
-        }
-        Ok(())
     }
 
     /// The proposal of a `ProposalRelayed` log, with its digest.
@@ -152,25 +108,23 @@ impl EpochReader<'_> {
 
     async fn certificate(
         &self,
-        location: CertificateLocation,
-        block: u64,
-        max_gas: Option<u32>,
+        event: BatchCertified,
+        log: &LogEntry,
+        max_gas: u32,
     ) -> Result<FetchedCertificate, RpcError> {
-        let transaction = Transaction::read(&self.reader.chain, location.transaction).await?;
-        let Some(gas) = max_gas else {
-            return Ok(FetchedCertificate { location, block, transaction, max_pay: u128::MAX });
-        };
+        let block = log.block_number;
+        let transaction = Transaction::read(&self.reader.chain, log.transaction_hash).await?;
         let header: Header = batched(&self.reader.chain, Request::block(block)).await?;
-        let max_pay = header.base_fee_per_gas.saturating_mul(U256::from(gas)).saturating_to();
-        Ok(FetchedCertificate { location, block, transaction, max_pay })
+        let max_pay = header.base_fee_per_gas.saturating_mul(U256::from(max_gas)).saturating_to();
+        Ok(FetchedCertificate { event, block, transaction, max_pay })
     }
 
     async fn set(&self, id: u32) -> Result<Arc<OperatorSet>, ReadError> {
         Ok(self.reader.sets.set(id, self.now).await?)
     }
 
-    async fn rates(&self, id: u16, epoch: u64) -> Result<Rates, RpcError> {
-        let call = ratesOfCall { taskDefinitionId: id, epoch };
+    async fn rates(&self, id: u16) -> Result<Rates, RpcError> {
+        let call = ratesOfCall { taskDefinitionId: id, epoch: self.epoch };
         Ok(self.reader.chain.rpc().call(self.reader.rewards, &call, self.now).await?.into())
     }
 }
@@ -205,7 +159,7 @@ impl RewardsReader {
                 } else {
                     BTreeSet::new()
                 };
-                let epoch_reader = EpochReader { reader: self, epochs, epoch, end, now };
+                let epoch_reader = EpochReader { reader: self, epoch, end, now };
                 earnings = epoch_reader.earnings(last_block + 1, forfeited, &mut roots).await?;
                 last_block = end.number;
             }

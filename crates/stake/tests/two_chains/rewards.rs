@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, Bytes, U256, bytes, keccak256};
+use alloy::primitives::{Address, B256, Bytes, U256, bytes};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter::{
     Batch, BatchCertified, Certificate, Proposal, submitCall,
@@ -16,7 +16,6 @@ use ditto_protocol::consent::{Proposal as Signed, SigningDomain};
 use ditto_protocol::edition::EditionStarts;
 use ditto_stake::bindings::handler::InternalTaskHandler::{IdleExecutor, setRewardsCall};
 use ditto_stake::bindings::treasury::Rewards;
-use ditto_stake::rewards::attention::{RUN_BYTES, is_silent, secret};
 use ditto_stake::rewards::{Certifiable, Earned, FORFEITS_DEFINITION, FORFEITS_RATE, RewardsReader, Tree};
 use ditto_stake::{Message, Round, Vote};
 use serde_json::json;
@@ -48,11 +47,6 @@ pub struct Paid {
 
 impl Paid {
     pub async fn start() -> Self {
-        Self::with_contract(&Rewards::BYTECODE, 0).await
-    }
-
-    /// Governance names a `Rewards` with this code, and sets its attention test.
-    async fn with_contract(code: &Bytes, attention: u16) -> Self {
         let network = Network::start().await;
         let target = &network.target;
         target.ask("anvil_setCode", json!([CENTER, EMITTER])).await;
@@ -61,10 +55,10 @@ impl Paid {
         }
         let most = Rewards::Rates { performer: GWEI, attesters: GWEI, aggregator: GWEI };
         let arguments = (OWNER, network.handler, CENTER, EPOCH, most).abi_encode_params();
-        let rewards = target.create(OWNER, code, arguments).await;
+        let rewards = target.create(OWNER, &Rewards::BYTECODE, arguments).await;
         target.send(OWNER, network.handler, setRewardsCall { rewards_: rewards }).await;
         let rates = Rewards::Rates { performer: 100, attesters: 4_000, aggregator: 10 };
-        target.send(OWNER, rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention }).await;
+        target.send(OWNER, rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention: 0 }).await;
         target.ask("anvil_setBalance", json!([rewards, U256::from(GWEI)])).await;
         let begin = target.read(rewards, Rewards::epochEndCall { epoch: 0 }).await;
         // Rates count from the epoch after the next one on.
@@ -73,17 +67,9 @@ impl Paid {
         Self { network, rewards, domain, begin }
     }
 
-    /// A certificate that executed some operations, with these tasks' proofs; in a Safe's transaction, its call data is
+    /// A certificate that executed some operations; in a Safe's transaction, its call data is
     /// somewhere in the middle.
-    pub async fn certify(
-        &self,
-        slot: u64,
-        signers: u8,
-        executed: u8,
-        proofs: Vec<B256>,
-        sender: Address,
-        wrapped: bool,
-    ) -> B256 {
+    pub async fn certify(&self, slot: u64, signers: u8, executed: u8, sender: Address, wrapped: bool) {
         let proposal = Proposal {
             slot,
             setId: 1,
@@ -95,8 +81,14 @@ impl Paid {
             targetChainId: U256::from(self.network.target.chain),
         };
         let digest = self.domain.proposal_digest(&Signed::abi_decode(&proposal.abi_encode()).unwrap());
-        let verdicts = vec![0; proofs.len()].into();
-        let batch = Batch { batchHashes: vec![], index: 0, approved: vec![], refused: vec![], proofs, verdicts };
+        let batch = Batch {
+            batchHashes: vec![],
+            index: 0,
+            approved: vec![],
+            refused: vec![],
+            proofs: vec![],
+            verdicts: Bytes::new(),
+        };
         let certificate = Certificate { signers: Bytes::new(), signature: [B256::ZERO; 4] };
         let call = submitCall { proposal, performerSignature: Bytes::new(), batch, certificate }.abi_encode();
         let handed_over = (U256::from(1) << usize::from(executed)) - U256::from(1);
@@ -114,7 +106,6 @@ impl Paid {
         let around = if wrapped { vec![0x5a; 101] } else { vec![] };
         let data = [&around, &call, &event.data[..], &topics, &length].concat();
         assert!(self.network.target.try_send(sender, CENTER, data.into()).await);
-        digest
     }
 
     /// Every operator reads the chain over its own connection; all compute the same root, and certify it.
@@ -213,10 +204,10 @@ async fn certificates_are_paid() {
     let paid = Paid::start().await;
     let target = &paid.network.target;
     let everybody = 0b1111;
-    paid.certify(1_000, everybody, 3, vec![], AGGREGATOR, false).await;
+    paid.certify(1_000, everybody, 3, AGGREGATOR, false).await;
     // By an operator that stands by, without the fourth, and through another contract.
-    paid.certify(1_001, 0b0111, 1, vec![], Address::repeat_byte(0x82), true).await;
-    paid.certify(1_002, everybody, 0, vec![], AGGREGATOR, false).await;
+    paid.certify(1_001, 0b0111, 1, Address::repeat_byte(0x82), true).await;
+    paid.certify(1_002, everybody, 0, AGGREGATOR, false).await;
     assert_eq!(paid.round().await.unwrap().root.epoch, 2, "the running epoch is not in it, and those before are empty");
 
     target.pass(EPOCH.into()).await;
@@ -229,9 +220,9 @@ async fn certificates_are_paid() {
     assert!(paid.round().await.is_none(), "once");
 
     // Two epochs at once; sums continue from the last certified ones on the chain.
-    paid.certify(1_500, everybody, 1, vec![], AGGREGATOR, false).await;
+    paid.certify(1_500, everybody, 1, AGGREGATOR, false).await;
     target.pass(EPOCH.into()).await;
-    paid.certify(2_000, everybody, 1, vec![], AGGREGATOR, false).await;
+    paid.certify(2_000, everybody, 1, AGGREGATOR, false).await;
     target.pass(EPOCH.into()).await;
     let next = paid.round().await.unwrap();
     assert_eq!(next.root.epoch, 5);
@@ -261,7 +252,7 @@ async fn an_operation_earns_less_than_it_burns() {
     target.send(OWNER, paid.rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention: 0 }).await;
     target.pass(2 * u64::from(EPOCH)).await;
     target.ask("anvil_setNextBlockBaseFeePerGas", json!([U256::from(100)])).await;
-    paid.certify(1_000, 0b1111, 3, vec![], AGGREGATOR, false).await;
+    paid.certify(1_000, 0b1111, 3, AGGREGATOR, false).await;
     target.pass(EPOCH.into()).await;
     let next = paid.round().await.unwrap();
     assert_eq!(next.earned.iter().map(Earned::total).sum::<u128>(), 3 * 20_000 * 100);
@@ -280,7 +271,7 @@ async fn an_underfunded_contract_pays_the_oldest_earnings_and_owes_the_rest() {
     let rates = Rewards::Rates { performer: 0, attesters: 0, aggregator: 0 };
     target.send(OWNER, paid.rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention: 0 }).await;
     for slot in 1_000..1_005 {
-        paid.certify(slot, 0b1111, 1, vec![], AGGREGATOR, false).await;
+        paid.certify(slot, 0b1111, 1, AGGREGATOR, false).await;
     }
     target.pass(EPOCH.into()).await;
     paid.set_balance(OPERATION_WEI - 1).await;
@@ -294,7 +285,7 @@ async fn an_underfunded_contract_pays_the_oldest_earnings_and_owes_the_rest() {
     let complete = books.complete_epoch(&books.standing().await.unwrap(), books.epochs().await.unwrap()).await.unwrap();
     assert_eq!((part.root.epoch, complete), (3, 2));
 
-    paid.certify(1_500, 0b1111, 1, vec![], AGGREGATOR, false).await;
+    paid.certify(1_500, 0b1111, 1, AGGREGATOR, false).await;
     target.pass(2 * u64::from(EPOCH)).await;
     paid.set_balance(4 * OPERATION_WEI).await;
     let rest = paid.funded_round().await.unwrap();
@@ -313,7 +304,7 @@ async fn with_an_idle_executor() -> Paid {
     // The choice applies from epoch 5. In epoch 6, the operator is not idle.
     for epoch in 3..=6 {
         for slot in [1_000, 1_001] {
-            paid.certify(slot, 0b1111, 1, vec![], AGGREGATOR, false).await;
+            paid.certify(slot, 0b1111, 1, AGGREGATOR, false).await;
             if slot == 1_000 && (4..=5).contains(&epoch) {
                 paid.certify_idle(0, epoch).await;
             }
@@ -349,36 +340,4 @@ async fn an_idle_executor_forfeits_one_epoch_if_governance_has_chosen_that() {
     paid.set_balance(GWEI).await;
     let all = paid.funded_round().await.unwrap();
     assert_eq!((of(&all, paid.controller(0)), of(&all, paid.controller(1))), ([600, 6_000, 0], [0, 8_000, 0]));
-}
-
-/// The earnings of two operators and the witness, after an exposure of the first operator.
-async fn after_an_exposure(wrapped: bool) -> [[u128; 3]; 3] {
-    let paid = Paid::with_contract(&ditto_testing::released::bytecode("Rewards"), 2).await;
-    // Reads under which the first operator has to stay silent, and the second may sign.
-    let silent = |reads: B256, operator| is_silent(secret([reads]), paid.controller(operator), 2);
-    let mut reads = (0u64..).map(|seed| keccak256(seed.to_be_bytes()));
-    let reads = reads.find(|reads| silent(*reads, 0) && !silent(*reads, 1)).unwrap();
-    let mut run = [7u8; RUN_BYTES];
-    run[160..192].copy_from_slice(reads.as_slice());
-    let proof = keccak256([keccak256(&run[..256]).as_slice(), &run[256..]].concat());
-    let proposal = paid.certify(1_000, 0b0011, 1, vec![proof], AGGREGATOR, wrapped).await;
-
-    let witness = AGGREGATOR;
-    for runs in [vec![0; RUN_BYTES], run.to_vec()] {
-        let call = Rewards::exposeCall { proposal, index: 0, runs: runs.into() };
-        paid.network.target.send(witness, paid.rewards, call).await;
-    }
-    paid.network.target.pass(EPOCH.into()).await;
-    let next = paid.round().await.unwrap();
-    [paid.controller(0), paid.controller(1), witness].map(|account| of(&next, account))
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_contract_that_demands_the_attention_test_gets_it() {
-    assert_eq!(after_an_exposure(false).await, [[100, 0, 0], [0, 1_000, 0], [0, 0, 510]]);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_call_inside_other_data_may_be_a_decoy_and_exposes_nobody() {
-    assert_eq!(after_an_exposure(true).await, [[100, 1_000, 0], [0, 1_000, 0], [0, 0, 10]]);
 }

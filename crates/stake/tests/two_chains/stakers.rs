@@ -74,7 +74,7 @@ impl Stakers {
 
     /// An epoch's work, certified on the target chain; L1's time goes on, too.
     async fn epoch(&self, slot: u64) {
-        self.paid.certify(slot, 0b1111, 1, vec![], AGGREGATOR, false).await;
+        self.paid.certify(slot, 0b1111, 1, AGGREGATOR, false).await;
         self.paid.network.target.pass(EPOCH.into()).await;
         self.paid.round().await.unwrap();
         self.paid.network.l1.pass(EPOCH.into()).await;

@@ -1,5 +1,5 @@
 #![allow(clippy::unwrap_used)]
-use alloy::primitives::{B256, Bytes, keccak256};
+use alloy::primitives::{B256, keccak256};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::consent::Proposal;
 use ditto_protocol::operators::{Member, signer_bitmap};
@@ -8,7 +8,6 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::rewards::Tree;
-use crate::rewards::attention::{RUN_BYTES, is_silent, secret, shown};
 
 const AGGREGATOR: Address = Address::repeat_byte(0xa9);
 const MEMBERS: usize = 6;
@@ -33,7 +32,7 @@ fn set(powers: &[u128]) -> OperatorSet {
 }
 
 fn rates(performer: u64, attesters: u64, aggregator: u64) -> Rates {
-    Rates { performer, attesters, aggregator, attention: 2, seats: 0 }
+    Rates { performer, attesters, aggregator, seats: 0 }
 }
 
 /// A certificate by these members, of whom one performed; sent by the aggregator, or by a member.
@@ -147,60 +146,6 @@ proptest! {
             let forged = Earned { as_attester: 1, ..*earned };
             prop_assert_ne!(climb(forged.leaf(), &proof), tree.root());
         }
-    }
-}
-
-/// Runs with these reads, as `Rewards.expose` takes them, and the proofs of their tasks.
-fn runs(reads: &[u8]) -> (Vec<u8>, Vec<B256>) {
-    let run = |reads: &u8| {
-        let mut run = [7u8; RUN_BYTES];
-        run[5 * 32..6 * 32].fill(*reads);
-        run
-    };
-    let all: Vec<_> = reads.iter().map(run).collect();
-    let proof = |run: &[u8; RUN_BYTES]| keccak256([keccak256(&run[..256]).as_slice(), &run[256..]].concat());
-    (all.concat(), all.iter().map(proof).collect())
-}
-
-#[test]
-fn an_attester_that_signs_without_running_earns_nothing() {
-    let (set, rates) = (set(&[1; MEMBERS]), rates(0, 6_000, 0));
-    let everybody = Case { performer: 0, signers: vec![true; MEMBERS], sender: None, executed: 1 };
-    let (shown_runs, proofs) = runs(&[1, 2, 3]);
-    let secret = secret([1, 2, 3].map(B256::repeat_byte));
-    let lazy: Vec<usize> = (0..MEMBERS).filter(|index| is_silent(secret, controller(*index), 2)).collect();
-    assert!(!lazy.is_empty() && lazy.len() < MEMBERS, "half of them, more or less: {lazy:?}");
-
-    let witness = Address::repeat_byte(0x77);
-    let expose = |runs: &[u8], certified: Certified| {
-        let mut epoch = Epoch::default();
-        epoch.add(&everybody.certified(), &set, &rates);
-        let exposure = Exposure {
-            certified,
-            proofs: proofs.clone(),
-            witness,
-            runs: Bytes::copy_from_slice(runs),
-            attention: rates.attention,
-        };
-        epoch.expose(&exposure, &set);
-        epoch.expose(&exposure, &set);
-        let mut sums = Sums::default();
-        epoch.close(&mut sums);
-        sums
-    };
-    let sums = expose(&shown_runs, everybody.certified());
-    for index in 0..MEMBERS {
-        let expected = if lazy.contains(&index) { 0 } else { 1_000 };
-        assert_eq!(sums.of(controller(index)).as_attester, expected, "operator {index}");
-    }
-    assert_eq!(sums.of(witness).as_aggregator, 500 * lazy.len() as u128, "half, and once");
-
-    // An attester that correctly stayed silent is not affected, and unrelated runs prove nothing.
-    let silent = Case { signers: (0..MEMBERS).map(|index| !lazy.contains(&index)).collect(), ..everybody.clone() };
-    assert_eq!(expose(&shown_runs, silent.certified()).of(witness).total(), 0);
-    for other in [runs(&[1, 2, 4]).0, runs(&[1, 2]).0, runs(&[2, 1, 3]).0, [&shown_runs[..], &[0]].concat(), vec![]] {
-        assert_eq!(shown(&other, &proofs), None);
-        assert_eq!(expose(&other, everybody.certified()).of(witness).total(), 0);
     }
 }
 
