@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolCall, SolInterface};
-use ditto_chain::{Head, Heads, RpcError, Still};
+use ditto_chain::{Head, Heads, RpcError, Stall};
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use metrics::gauge;
 
@@ -171,7 +171,7 @@ impl Duty {
         let old = before.head;
         let new = now.head;
         let silence = Duration::from_secs(new.timestamp.saturating_sub(old.timestamp));
-        let still = Still { newest: old.number, since: old.timestamp, silence, expected: new.number };
+        let still = Stall { newest: old.number, since: old.timestamp, silence, expected: new.number };
         let why = SkipReason::Silent(format!("there was {still}, until number {}", new.number));
         self.record_ended_turn(self.turn.at(None));
         for turn in unseen {

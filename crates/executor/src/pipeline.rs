@@ -170,7 +170,7 @@ async fn forward_heads(mut heads: Heads, duty: Outbox<Head>, turn: Turn, stoppin
             () = tokio::time::sleep(STALL_CHECK_INTERVAL) => {
                 let now = SystemClock.now_ms();
                 if let Some(why) = heads.stalled(now) {
-                    turn.still(why, heads.still(now));
+                    turn.still(why, heads.stall(now));
                 }
             }
         }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
-use ditto_chain::{Batcher, ChainConfig, Heads, Rpc, RpcConfigError, RpcError, RpcUrl};
+use ditto_chain::{Batcher, ChainConfig, Heads, Rpc, RpcConfigError, RpcError};
 use ditto_core::telemetry::Check;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_runtime::stage::{Depths, Pipeline};
@@ -45,14 +45,6 @@ pub enum StartError {
     Relay(#[from] RelayError),
     #[error("the node does not answer: {0}")]
     Node(#[from] RpcError),
-}
-
-/// Whether there is a `DittoEntryPoint` at this address, and on which chain.
-///
-/// # Errors
-/// When the URL is invalid, or the node does not answer.
-pub async fn entry_point_at(node: &RpcUrl, address: Address) -> Result<Option<u64>, StartError> {
-    crate::discovery::entry_point_at(node, address).await
 }
 
 /// Resources that an executor shares with the rest of its process.

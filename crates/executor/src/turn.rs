@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::Address;
-use ditto_chain::Still;
+use ditto_chain::Stall;
 use ditto_core::telemetry::Check;
 use metrics::{counter, gauge};
 use parking_lot::Mutex;
@@ -300,8 +300,8 @@ impl Turn {
     }
 
     /// Records why blocks stopped arriving. `still` has the estimated current block, assuming that the chain advances.
-    pub fn still(&self, why: String, still: Option<Still>) {
-        let Some(Still { newest, expected, .. }) = still else { return self.blind(SkipReason::Silent(why)) };
+    pub fn still(&self, why: String, still: Option<Stall>) {
+        let Some(Stall { newest, expected, .. }) = still else { return self.blind(SkipReason::Silent(why)) };
         let state = self.0.state.lock();
         let used = state.current.as_ref().filter(|current| current.sent).map(|current| current.slot);
         let has_passed = |own: &&OwnTurn| own.last > newest && own.last <= expected && Some(own.slot) != used;
@@ -416,7 +416,7 @@ mod tests {
         turn.expect([2, 3, 5, 9].map(own).into());
         turn.at(Some((1, 2)));
         let silent = |expected| {
-            let still = Still { newest: 24, since: 0, silence: std::time::Duration::ZERO, expected };
+            let still = Stall { newest: 24, since: 0, silence: std::time::Duration::ZERO, expected };
             turn.still("no block".into(), Some(still));
             turn.by_clock().map(|(estimate, _)| (estimate.missed, estimate.on_duty))
         };

@@ -134,11 +134,6 @@ pub struct Following {
     pub set_check: Check,
 }
 
-/// Updates `governance` with every head until `stop`.
-pub async fn follow(following: Following, governance: Governance, stop: CancellationToken) {
-    follow_as(following, None, governance, stop).await;
-}
-
 /// An operator's standby. Without a batch, it reads at the pins of the operator's slots, which needs no request of its own.
 /// Proposals name the set at such a pin. With a batch, it follows the head, where the contract checks certificates.
 pub(crate) struct OperatorsStandby {
@@ -183,8 +178,8 @@ async fn next_head(heads: &mut Heads) -> Option<Head> {
     heads.latest()
 }
 
-/// As [`follow`], in an aggregator or in an operator's standby.
-pub(crate) async fn follow_as(
+/// Updates `governance` with every head until `stop`.
+pub(crate) async fn follow(
     mut following: Following,
     standby: Option<OperatorsStandby>,
     governance: Governance,

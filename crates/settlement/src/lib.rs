@@ -25,6 +25,8 @@ pub mod claims;
 pub mod collect;
 pub mod config;
 pub mod confirm;
+pub mod contracts_check;
+pub mod edition_check;
 pub mod evidence;
 pub mod fee_check;
 pub mod governance;

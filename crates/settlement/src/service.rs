@@ -129,7 +129,7 @@ impl Service {
             .bundling(account.clone(), move || submission_config.route(announced_route(&announced)));
         let standby = matches!(right_of_way, RightOfWay::Member { .. })
             .then(|| OperatorsStandby { ledger: ledger.clone(), slot_seconds: network.slot_seconds });
-        let following = tokio::spawn(governance::follow_as(
+        let following = tokio::spawn(governance::follow(
             Following {
                 rpc: rpc.clone(),
                 heads: heads.clone(),

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ditto_core::doctor::Findings;
-use ditto_core::secret::SecretSource;
+use ditto_core::keystore::SecretSource;
 use ditto_tx::Signer;
 
 const WHAT: &str = "keys.web3signer";

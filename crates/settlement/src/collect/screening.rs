@@ -207,7 +207,7 @@ impl Screening {
         let (set, electorate) = governance.electorate(vote.set_id, open.batch.slot()).ok_or(VoteRejection::WrongSet)?;
         let attester = usize::try_from(vote.attester).map_err(|_| VoteRejection::Stranger)?;
         let member = set.members.get(attester).ok_or(VoteRejection::Stranger)?;
-        match electorate.standing(attester) {
+        match electorate.eligibility(attester) {
             Eligibility::Attests => {}
             Eligibility::Powerless => return Err(VoteRejection::Stranger),
             Eligibility::BelowMinimum => return Err(VoteRejection::BelowMinimum),

@@ -90,7 +90,7 @@ impl Backlog {
             self.advance(&view);
             Ok(Arc::new(view))
         };
-        self.view.cloned(Some(head.hash), read).await
+        self.view.get(Some(head.hash), read).await
     }
 
     /// Notes which transactions are mined, and drops entries that are out of date.

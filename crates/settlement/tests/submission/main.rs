@@ -335,18 +335,7 @@ async fn seconds_of(chain: &Chain, block: &str) -> u64 {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[test_fork::fork]
 async fn a_submission_that_settles_nothing_is_not_sent() {
-    useless_submissions_are_not_sent(false).await;
-}
-
-/// Its `submit` also succeeds when every operation failed.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[test_fork::fork]
-async fn a_submission_that_settles_nothing_is_not_sent_to_the_first_deployment() {
-    useless_submissions_are_not_sent(true).await;
-}
-
-async fn useless_submissions_are_not_sent(first_deployment: bool) {
-    let mut fixture = Fixture::new(Rules { validity_slots: 60, first_deployment, ..Rules::default() }).await;
+    let mut fixture = Fixture::new(Rules { validity_slots: 60, ..Rules::default() }).await;
     useless::a_used_nonce_costs_nobody_anything(&mut fixture).await;
     useless::an_empty_deposit_is_waited_for(&mut fixture).await;
     useless::a_small_batch_waits_and_goes(&mut fixture).await;
