@@ -125,7 +125,7 @@ impl<F: Fn(&str, &Value) -> Result<Value, Value> + Send + Sync + 'static> MockTr
 pub(crate) fn endpoint(answer: impl Fn(&str, &Value) -> Result<Value, Value> + Send + Sync + 'static) -> Rpc {
     let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".into()]);
     config.evm.calls = CallsAt::Node;
-    Rpc::playing(1, &config, Arc::new(Endpoint(answer))).unwrap()
+    Rpc::with_transport(1, &config, Arc::new(Endpoint(answer))).unwrap()
 }
 
 /// A network with [`MODULE`] and [`ENTRY_POINT`], at the time [`NOW`].

@@ -19,7 +19,7 @@ use crate::chain::owners::optional;
 impl Rules {
     /// The rules for a chain whose network is not known: those of a new network.
     #[must_use]
-    pub fn usual(chain: u64) -> Self {
+    pub(crate) fn usual(chain: u64) -> Self {
         let Some(mut network) = config::rules(chain, "") else { return Self::without_terms(chain) };
         EditionStarts::since(0).configure(&mut network);
         Self::at(&network, None, 1)
@@ -29,7 +29,7 @@ impl Rules {
     ///
     /// # Errors
     /// When the endpoint fails. The network would otherwise seem to have announced nothing.
-    pub async fn read(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> anyhow::Result<Self> {
+    pub(crate) async fn read(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> anyhow::Result<Self> {
         let Some(contracts) = chain.contracts else {
             return Ok(Self::usual(rpc.chain()).with_prices(rpc, block.hash).await);
         };

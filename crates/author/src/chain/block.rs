@@ -18,7 +18,7 @@ const USUAL_BATCH_GAS: u64 = 16_000_000;
 /// The parts of a block that a run needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all(deserialize = "camelCase"))]
-pub struct Block {
+pub(crate) struct Block {
     #[serde(deserialize_with = "alloy::serde::quantity::deserialize")]
     pub number: u64,
     pub hash: B256,
@@ -35,7 +35,7 @@ pub struct Block {
 
 /// The rules of a network that determine what an operation costs, and how long it takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Rules {
+pub(crate) struct Rules {
     /// The terms of operations.
     pub terms: Terms,
     /// Slots between two attempts: after that, an operation cannot execute any more.
@@ -81,7 +81,7 @@ impl Rules {
 
     /// The rules of a network in a slot. If slot times are unknown, an announced edition is assumed to be in force.
     #[must_use]
-    pub fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
+    pub(crate) fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
         let slot_or_last = slot.unwrap_or(Slot::MAX);
         let rules = Self {
             batch_gas: network.at(slot_or_last).batch_gas,
@@ -127,7 +127,7 @@ impl Rules {
     }
 
     /// Adds the gas of storage and the data fee at this block. Costs are shown without a price that cannot be read.
-    pub async fn with_prices(self, rpc: &Rpc, block: B256) -> Self {
+    pub(crate) async fn with_prices(self, rpc: &Rpc, block: B256) -> Self {
         let (storage, rules) = futures::join!(rpc.storage_price(block), self.with_data_fee(rpc, block));
         match storage {
             Ok(storage) => Self { storage, ..rules },
@@ -136,7 +136,7 @@ impl Rules {
     }
 
     /// Adds a rollup's data fee at this block, if it can be read.
-    pub async fn with_data_fee(mut self, rpc: &Rpc, block: B256) -> Self {
+    pub(crate) async fn with_data_fee(mut self, rpc: &Rpc, block: B256) -> Self {
         if let Some(price) = Chain::for_terms(rpc.chain()).data_price {
             let (to, data) = price.question();
             let answer: Result<Bytes, RpcError> = rpc.ask_for(Request::call(to, &data, block)).await;

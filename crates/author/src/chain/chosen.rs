@@ -13,7 +13,7 @@ use crate::model::manifest::session_of;
 use crate::system::PROGRAM;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Chosen {
+pub(crate) enum Chosen {
     Number(WorkflowId),
     Name(String),
 }
@@ -46,7 +46,7 @@ impl Chosen {
     ///
     /// # Errors
     /// When no workflow, or more than one, has the name.
-    pub async fn id(&self, network: &Network) -> anyhow::Result<WorkflowId> {
+    pub(crate) async fn id(&self, network: &Network) -> anyhow::Result<WorkflowId> {
         let name = match self {
             Self::Number(id) => return Ok(*id),
             Self::Name(name) => name,
@@ -79,7 +79,7 @@ impl Chosen {
     /// Whether this is the workflow. Not every publication has a name, but the session key is derived
     /// from the name.
     #[must_use]
-    pub fn is(&self, id: WorkflowId, workflow: &WorkflowRegistry::Workflow) -> bool {
+    pub(crate) fn is(&self, id: WorkflowId, workflow: &WorkflowRegistry::Workflow) -> bool {
         match self {
             Self::Number(number) => *number == id,
             Self::Name(name) => {

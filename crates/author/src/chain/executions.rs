@@ -9,11 +9,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolError, SolEvent};
-use anyhow::Context;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::{OperationFailure, OperationOutcome, OutcomeDecoder, Request, RpcError};
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::task::{ConsentTerms, Occurrence, Region, Share, WorkflowId};
+use ditto_protocol::task::{ConsentTerms, Occurrence, Share, WorkflowId};
 use ditto_protocol::userop::lane_of;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -22,13 +21,10 @@ use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
 use crate::chain::read_error::ReadError;
 use crate::chain::session_id::SessionId;
-use crate::chain::spent::executed;
 use crate::chain::{block_search, logs, operation_logs};
 use crate::model::decoder::Decoder;
 use crate::model::units::{grouped, maybe_digits};
 
-/// Maximum number of requests for events, if an endpoint does not return them at once.
-const MAX_REQUESTS: usize = 64;
 /// Maximum number of transactions that are examined.
 const TRANSACTIONS: usize = 200;
 /// An execution can precede the last block at its slot's start, because timestamps repeat or lag behind the clock.
@@ -44,7 +40,7 @@ alloy::sol! {
 /// Result of an execution.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Ended {
+pub(crate) enum Ended {
     /// Its calls succeeded.
     Succeeded,
     /// Its calls reverted, and the account paid for the gas.
@@ -54,7 +50,7 @@ pub enum Ended {
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub struct Execution {
+pub(crate) struct Execution {
     /// The version of the workflow: an edit continues the previous one.
     pub workflow: WorkflowId,
     /// The slot in which it was due.
@@ -73,22 +69,8 @@ pub struct Execution {
     pub cost_wei: Option<U256>,
 }
 
-/// The executed occurrences, oldest first.
-///
-/// # Errors
-/// When the endpoint does not respond.
-pub async fn occurrences(
-    network: &Network,
-    account: Address,
-    workflow: WorkflowId,
-    slots: (Slot, Slot),
-) -> Result<Vec<Occurrence>, RpcError> {
-    let all = executed(&[Region::Whole, Region::Parts], network, account, workflow, slots.0..=slots.1).await?;
-    Ok(all.into_iter().filter(|(_, share)| share.makes_calls()).map(|(occurrence, _)| occurrence).collect())
-}
-
 /// Reads the EntryPoint's events of an account's operations.
-pub struct Operations {
+pub(crate) struct Operations {
     account: Address,
     /// The outcomes, each with the log that ended its operation.
     outcomes: Vec<(Log, OperationOutcome)>,
@@ -100,18 +82,6 @@ pub struct Operations {
 }
 
 impl Operations {
-    /// Reads the events since a time in Unix seconds.
-    ///
-    /// # Errors
-    /// When the node does not respond.
-    pub async fn since(network: &Network, account: Address, second: u64) -> anyhow::Result<Self> {
-        let events = match events(network, account, second, MAX_REQUESTS).await {
-            Err(error) if error.is_pruned() => Vec::new(),
-            events => events.context("cannot fetch the EntryPoint's events")?,
-        };
-        Ok(Self::identified(network, account, outcomes(events), |_| true).await)
-    }
-
     /// Reads the events of some operations of each workflow, given oldest first. Only the selected ones get a result, as
     /// far as the endpoint serves them.
     pub(crate) async fn read(
@@ -191,7 +161,7 @@ impl Operations {
 
     /// The result of an occurrence's execution under this session.
     #[must_use]
-    pub fn ending(
+    pub(crate) fn ending(
         &self,
         schedule: SlotSchedule,
         occurrence: Occurrence,

@@ -12,7 +12,7 @@ use crate::model::units::date;
 
 /// A feed in the report of `workflow status`.
 #[derive(Debug, Serialize)]
-pub struct FeedStatus {
+pub(crate) struct FeedStatus {
     pub name: String,
     pub source: Source,
     /// `current`, `missing`, `conflict`, or `unknown` without an operator's answer.

@@ -6,7 +6,7 @@ use ditto_chain::bindings::curators::Curators::Version;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{ContractsConfig, Rpc, RpcError};
 use ditto_workflow::curated::{Follow, InForce};
-use ditto_workflow::policy::{self, Policy};
+use ditto_workflow::policy;
 use serde::Serialize;
 
 use crate::chain::block::Block;
@@ -25,7 +25,7 @@ pub(crate) const NEVER: u64 = 36_525 * DAY;
 
 /// A curator's name as an account follows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Following {
+pub(crate) struct Following {
     /// The address that announces versions.
     pub curator: Address,
     /// The name under which the versions are announced.
@@ -46,7 +46,7 @@ pub struct Following {
 
 /// A version that is not in force yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Announced {
+pub(crate) struct Announced {
     pub version: u64,
     /// From when the account runs it, in Unix seconds. Until then its owner can leave.
     pub from: u64,
@@ -65,7 +65,7 @@ impl Following {
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub async fn read(
+    pub(crate) async fn read(
         rpc: &Rpc,
         registry: Address,
         follow: &Follow,
@@ -104,7 +104,7 @@ impl Following {
 
     /// Describes the curator that the account follows.
     #[must_use]
-    pub fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         let Self { curator, name, version, .. } = self;
         let updates = match self.notice_seconds {
             NEVER.. => "updates never apply".to_owned(),
@@ -119,7 +119,7 @@ impl Following {
 
     /// A warning that the curator has withdrawn the running version, with the owner's options.
     #[must_use]
-    pub fn withdrawal(&self) -> Option<String> {
+    pub(crate) fn withdrawal(&self) -> Option<String> {
         let at = date(self.withdrawn_at?);
         Some(format!(
             "the curator withdrew version {} at {at}, maybe because of a mistake. The account goes on with it until a later one \
@@ -130,7 +130,7 @@ impl Following {
 
     /// The upcoming changes, and the owner's deadline for preventing them. `leave` is the command for that.
     #[must_use]
-    pub fn changes(&self, leave: &str) -> Vec<String> {
+    pub(crate) fn changes(&self, leave: &str) -> Vec<String> {
         let Self { curator, name, .. } = self;
         let change = |next: &Announced| {
             let Announced { version, from, .. } = next;
@@ -145,7 +145,7 @@ impl Following {
 
     /// Warnings for an owner who is about to follow the curator.
     #[must_use]
-    pub fn doubts(&self) -> Vec<String> {
+    pub(crate) fn doubts(&self) -> Vec<String> {
         let mut warnings = Vec::from_iter(self.withdrawal());
         if self.notice_seconds < DAY {
             warnings.push(format!(
@@ -167,7 +167,7 @@ impl Following {
 ///
 /// # Errors
 /// When the curator has announced nothing, or the endpoint does not respond.
-pub async fn fill(
+pub(crate) async fn fill(
     project: &mut Project,
     rpc: &Rpc,
     contracts: &ContractsConfig,
@@ -204,7 +204,7 @@ pub async fn fill(
 ///
 /// # Errors
 /// As [`fill`], or when the manifest names no registry.
-pub async fn fetch(project: &mut Project) -> anyhow::Result<()> {
+pub(crate) async fn fetch(project: &mut Project) -> anyhow::Result<()> {
     if project.manifest.follow.is_none() {
         return Ok(());
     }
@@ -217,20 +217,6 @@ pub async fn fetch(project: &mut Project) -> anyhow::Result<()> {
     let nodes = nodes::connect(&target_only).await?;
     let block = nodes::blocks(&nodes, target, At::Latest, &[]).await?[&target];
     fill(project, &nodes[&target], &contracts, &block).await.map(drop)
-}
-
-/// The policy of a curator's version, within what the owner signed.
-///
-/// # Errors
-/// When the endpoint does not return it.
-pub async fn policy_in_force(
-    rpc: &Rpc,
-    registry: Address,
-    follow: &Follow,
-    version: InForce,
-    block: &Block,
-) -> anyhow::Result<Policy> {
-    Ok(policies(rpc, registry, follow, version, block).await?.in_force())
 }
 
 /// The policy of a curator's version, and what the owner signed.
@@ -252,7 +238,7 @@ pub(crate) async fn policies(
 ///
 /// # Errors
 /// When the endpoint does not return it.
-pub async fn content(rpc: &Rpc, registry: Address, block: &Block, hash: B256) -> anyhow::Result<Bytes> {
+pub(crate) async fn content(rpc: &Rpc, registry: Address, block: &Block, hash: B256) -> anyhow::Result<Bytes> {
     let found = rpc.call(registry, &WorkflowRegistry::codeOfCall { codeHash: hash }, block.hash).await;
     let found = found.with_context(|| format!("the registry does not return the content {hash}"))?;
     if keccak256(&found) != hash {
@@ -267,6 +253,8 @@ mod tests {
 
     use alloy::primitives::U256;
     use ditto_workflow::policy::Rule;
+
+    use ditto_workflow::policy::Policy;
 
     use super::*;
 

@@ -30,7 +30,7 @@ alloy::sol! {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum GrantState {
+pub(crate) enum GrantState {
     Active,
     Waiting,
     /// Less is left of this period's allowance than a run takes.
@@ -47,7 +47,7 @@ pub enum GrantState {
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub struct GrantStatus {
+pub(crate) struct GrantStatus {
     pub state: GrantState,
     pub wallet: Address,
     /// `None` is ether.

@@ -24,14 +24,14 @@ const URGENT_CALL_GAS: u64 = 250_000;
 
 /// What pays for gas, in wei. A paymaster has only a deposit.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct GasFunds {
+pub(crate) struct GasFunds {
     pub deposit: U256,
     pub balance: U256,
 }
 
 /// A workflow's funds and gas, from which the highest affordable base fee follows. Fees are in wei per gas.
 #[derive(Clone, Copy, Debug)]
-pub struct Headroom {
+pub(crate) struct Headroom {
     funds: U256,
     gas: RunGas,
     /// Without a measured run, the call gas that is assumed.
@@ -46,7 +46,13 @@ pub struct Headroom {
 
 impl Headroom {
     #[must_use]
-    pub fn new(workflow: &Workflow, policy: &Policy, measured: Option<RunGas>, funds: GasFunds, block: &Block) -> Self {
+    pub(crate) fn new(
+        workflow: &Workflow,
+        policy: &Policy,
+        measured: Option<RunGas>,
+        funds: GasFunds,
+        block: &Block,
+    ) -> Self {
         let is_urgent = workflow.tip_wei().is_some() || workflow.conditions().next().is_some();
         let call_gas = with_margin(if is_urgent { URGENT_CALL_GAS } else { cost::LEAST_CALL_GAS })
             .saturating_add(workflow.spare_call_gas().unwrap_or_default())
@@ -92,7 +98,7 @@ impl Headroom {
 
     /// The highest base fee at which the funds suffice and the policy allows a run.
     #[must_use]
-    pub fn funded_base_fee(&self) -> u128 {
+    pub(crate) fn funded_base_fee(&self) -> u128 {
         self.max_base_fee(self.funds).unwrap_or(self.cap)
     }
 
@@ -102,7 +108,7 @@ impl Headroom {
     }
 
     #[must_use]
-    pub fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         let cap = Amount(U256::from(self.cap));
         let assumed = self.assumed_call_gas.map(|gas| format!(", if its calls get {} gas", grouped(gas)));
         let assumed = assumed.unwrap_or_default();
@@ -118,7 +124,7 @@ impl Headroom {
 
     /// Warns if the base fee is close to the one that the funds cover.
     #[must_use]
-    pub fn nearly_reached(&self) -> Option<Diagnostic> {
+    pub(crate) fn nearly_reached(&self) -> Option<Diagnostic> {
         let multiple = if self.is_urgent { NEAR_IF_URGENT } else { NEAR };
         let max_base_fee = self
             .max_base_fee(self.funds)
@@ -128,7 +134,7 @@ impl Headroom {
 
     /// The warnings for an owner who looks at the workflow.
     #[must_use]
-    pub fn warnings(&self) -> Vec<Diagnostic> {
+    pub(crate) fn warnings(&self) -> Vec<Diagnostic> {
         self.funds_warning().into_iter().chain(self.transaction_cap()).collect()
     }
 
@@ -172,7 +178,7 @@ impl Headroom {
 
     /// Warns if nodes refuse a run's transaction at a fee that the policy allows.
     #[must_use]
-    pub fn transaction_cap(&self) -> Option<Diagnostic> {
+    pub(crate) fn transaction_cap(&self) -> Option<Diagnostic> {
         let fee = u128::from(FeeCap::DEFAULT.most_fee(self.gas.transaction));
         (self.gas.transaction > 0 && fee < self.cap)
             .then(|| transaction_cap(self.gas.transaction, fee.saturating_sub(self.tip), self.base_fee))

@@ -25,7 +25,7 @@ const REVERTS: &str = "the call reverts";
 
 /// A trigger and its current state.
 #[derive(Clone, Debug, Serialize)]
-pub struct Holding {
+pub(crate) struct Holding {
     pub trigger: String,
     /// Whether it fires at the run's block and slot; `None` if that is unknown.
     pub holds: Option<bool>,
@@ -46,7 +46,7 @@ pub(crate) struct Compared {
 }
 
 impl Holding {
-    pub fn as_warning(&self) -> Diagnostic {
+    pub(crate) fn as_warning(&self) -> Diagnostic {
         Code::InvalidTrigger.warning(format!("its trigger cannot be evaluated: {}: {}", self.trigger, self.detail))
     }
 }

@@ -209,7 +209,7 @@ async fn are_cancelled(rpc: &Rpc, registry: Address, block: &Block, ids: &[Workf
 
 /// A publication of an account.
 #[derive(Clone, Debug)]
-pub struct Publication {
+pub(crate) struct Publication {
     pub id: WorkflowId,
     pub workflow: WorkflowRegistry::Workflow,
     /// The block that contains it.
@@ -222,7 +222,7 @@ pub struct Publication {
 ///
 /// # Errors
 /// When the endpoint does not return the registry's events.
-pub async fn published(
+pub(crate) async fn published(
     rpc: &Rpc,
     registry: Address,
     block: &Block,

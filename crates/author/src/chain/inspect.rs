@@ -41,7 +41,7 @@ const HOUR: u64 = 3_600;
 
 /// A time at which a workflow is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Next {
+pub(crate) struct Next {
     /// `None` if the network's slots are unknown.
     pub slot: Option<Slot>,
     /// Unix seconds.
@@ -49,14 +49,8 @@ pub struct Next {
 }
 
 impl Next {
-    /// The time, and the slot if it is known.
-    #[must_use]
-    pub fn in_words(&self) -> String {
-        self.with_slot(date(self.at.unsigned_abs()))
-    }
-
     /// A text for the time, with the slot if that is known.
-    pub fn with_slot(&self, time: String) -> String {
+    pub(crate) fn with_slot(&self, time: String) -> String {
         match self.slot {
             Some(slot) => format!("{time} (slot {slot})"),
             None => time,
@@ -65,7 +59,7 @@ impl Next {
 }
 
 /// The state of a workflow.
-pub struct WorkflowStatus {
+pub(crate) struct WorkflowStatus {
     /// The workflow with its session, policy and funds.
     pub found: Found,
     /// Its state.
@@ -108,14 +102,14 @@ pub struct WorkflowStatus {
 
 /// Operations that only saved state, re-armed a crossing or discarded events.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Uncounted {
+pub(crate) struct Uncounted {
     pub count: u64,
     pub last: Option<Slot>,
 }
 
 impl WorkflowStatus {
     /// Adds problems that prevent it from running.
-    pub fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
+    pub(crate) fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
         for problem in problems {
             self.hindrances.push(problem.to_string());
             self.diagnostics.push(problem);
@@ -123,12 +117,12 @@ impl WorkflowStatus {
     }
 
     /// Whether it should run, but does not work.
-    pub fn is_failing(&self) -> bool {
+    pub(crate) fn is_failing(&self) -> bool {
         published::is_failing(self.state, &self.diagnostics)
     }
 
     /// How far the base fee can rise; `None` if it has ended, or has no policy.
-    pub fn headroom(&self, network: &Network) -> Option<Headroom> {
+    pub(crate) fn headroom(&self, network: &Network) -> Option<Headroom> {
         let found = &self.found;
         if self.state.is_over() {
             return None;
@@ -142,7 +136,7 @@ impl WorkflowStatus {
     }
 
     /// Whether its crossing can fire; `None` without one, or if its last result is unknown.
-    pub fn is_armed(&self) -> Option<bool> {
+    pub(crate) fn is_armed(&self) -> Option<bool> {
         let workflow = self.found.for_operators();
         let is_known = self.latest().is_none_or(|last| last.ended != Ended::Unknown);
         (is_known && workflow.has_crossing()).then(|| workflow.is_armed(self.done.last, self.uncounted.last))
@@ -151,7 +145,7 @@ impl WorkflowStatus {
     /// The next scheduled due times, at most `count`. Call this just before displaying them, because some may pass in
     /// the meantime.
     #[must_use]
-    pub fn next(&self, network: &Network, count: usize) -> Vec<Next> {
+    pub(crate) fn next(&self, network: &Network, count: usize) -> Vec<Next> {
         if !self.state.goes_on() {
             return Vec::new();
         }
@@ -163,7 +157,7 @@ impl WorkflowStatus {
 
     /// Whether its next scheduled run executes after midnight (UTC), when the session's budgets renew. A reverted run
     /// is owed at once.
-    pub fn waits_for_another_day(&self, network: &Network) -> bool {
+    pub(crate) fn waits_for_another_day(&self, network: &Network) -> bool {
         // A slot may begin before its scheduled time.
         let slot_seconds = network.schedule.map_or(0, |schedule| schedule.slot_seconds);
         let next = self.next(network, 1).first().map(|next| next.at.unsigned_abs().saturating_add(slot_seconds));
@@ -177,7 +171,7 @@ impl WorkflowStatus {
     }
 
     /// Whether `count` or `valid_until` leaves it no more than this many due times.
-    pub fn ends_within(&self, network: &Network, runs: u16) -> bool {
+    pub(crate) fn ends_within(&self, network: &Network, runs: u16) -> bool {
         let count = self.found.limit().count;
         let has_end = self.follows_clock() && network.schedule.is_some() && self.found.window().1 != 0;
         (count > 0 && count.saturating_sub(self.counted()) <= u64::from(runs))
@@ -186,30 +180,30 @@ impl WorkflowStatus {
 
     /// The successes that count for `count`, also those of earlier versions.
     #[must_use]
-    pub fn counted(&self) -> u64 {
+    pub(crate) fn counted(&self) -> u64 {
         self.done.successes
     }
 
     /// The slot of the last of these successes.
-    pub fn last_success(&self) -> Option<Slot> {
+    pub(crate) fn last_success(&self) -> Option<Slot> {
         self.done.last
     }
 
     /// The latest execution of any version.
     #[must_use]
-    pub fn latest(&self) -> Option<&Execution> {
+    pub(crate) fn latest(&self) -> Option<&Execution> {
         self.executions.first().into_iter().chain(self.earlier.first()).max_by_key(|execution| execution.slot)
     }
 
     /// The slot of its latest operation of any kind.
-    pub fn last_operation(&self) -> Option<Slot> {
+    pub(crate) fn last_operation(&self) -> Option<Slot> {
         let last = self.latest().map(|last| last.slot).max(self.uncounted.last);
         last.max(self.unfinished.map(|unfinished| unfinished.last))
     }
 
     /// The number of runs that the account, or its paymaster, can still pay for.
     #[must_use]
-    pub fn runs_left(&self) -> Option<U256> {
+    pub(crate) fn runs_left(&self) -> Option<U256> {
         let prefund = self.run_gas.and_then(|gas| gas.full_prefund).unwrap_or(self.prefund);
         (!self.run_wei.is_zero()).then(|| cost::runs(self.found.funds(), self.run_wei, prefund))
     }
@@ -219,7 +213,12 @@ impl WorkflowStatus {
 ///
 /// # Errors
 /// When no workflow has this id, or the endpoint does not respond.
-pub async fn one(network: &Network, id: WorkflowId, last: usize, decoder: &Decoder) -> anyhow::Result<WorkflowStatus> {
+pub(crate) async fn one(
+    network: &Network,
+    id: WorkflowId,
+    last: usize,
+    decoder: &Decoder,
+) -> anyhow::Result<WorkflowStatus> {
     let found = published::find(network, id).await?;
     at(network, found, last, decoder).await
 }
@@ -228,7 +227,12 @@ pub async fn one(network: &Network, id: WorkflowId, last: usize, decoder: &Decod
 ///
 /// # Errors
 /// When the node does not respond.
-pub async fn at(network: &Network, found: Found, last: usize, decoder: &Decoder) -> anyhow::Result<WorkflowStatus> {
+pub(crate) async fn at(
+    network: &Network,
+    found: Found,
+    last: usize,
+    decoder: &Decoder,
+) -> anyhow::Result<WorkflowStatus> {
     let _cache = Cache::open(network);
     let account = found.workflow.account;
     let history = ExecutionHistory::read(network, &found).await?;
@@ -252,7 +256,7 @@ pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
 ///
 /// # Errors
 /// When the node does not respond.
-pub async fn all(
+pub(crate) async fn all(
     network: &Network,
     account: Address,
     published: Vec<Publication>,

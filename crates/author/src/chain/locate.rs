@@ -23,7 +23,7 @@ use crate::model::project::MANIFEST;
 use crate::system;
 
 #[derive(Args, Clone, Debug, Default)]
-pub struct NetworkFlags {
+pub(crate) struct NetworkFlags {
     /// JSON-RPC endpoint of the chain on which the workflows execute. Put a URL with a password into the variable
     /// instead
     #[arg(long, env = "DITTO_NODE_URL", hide_env_values = true, value_name = "URL")]
@@ -68,7 +68,7 @@ impl NetworkFlags {
     ///
     /// # Errors
     /// When a setting is missing. The error explains how to provide it.
-    pub async fn open(&self) -> anyhow::Result<Network> {
+    pub(crate) async fn open(&self) -> anyhow::Result<Network> {
         let (layers, flags) = match (&self.node_url, self.contract()) {
             (Some(node), Some(contract)) => announced(node, contract).await?,
             _ => self.file()?,
@@ -77,7 +77,7 @@ impl NetworkFlags {
     }
 
     /// Connects to the network that these settings name.
-    pub async fn connect(&self, layers: Layers, flags: String) -> anyhow::Result<Network> {
+    pub(crate) async fn connect(&self, layers: Layers, flags: String) -> anyhow::Result<Network> {
         let settings: NetworkSettings = layers.load()?.value;
         let chain = settings.target_chain.or(settings.network.as_ref().and_then(|network| network.target_chain));
         let chain =
@@ -124,7 +124,7 @@ impl NetworkFlags {
 
     /// The `DittoEntryPoint` that the network's file names, if there is such a file.
     #[must_use]
-    pub fn entry_point(&self) -> Option<Address> {
+    pub(crate) fn entry_point(&self) -> Option<Address> {
         #[derive(Deserialize, Serialize)]
         struct File {
             executor: Executor,
@@ -141,7 +141,7 @@ impl NetworkFlags {
     }
 
     /// The contract that locates the network. A named file comes first, because the address may be from a variable.
-    pub fn contract(&self) -> Option<Address> {
+    pub(crate) fn contract(&self) -> Option<Address> {
         if self.network.is_some() { None } else { self.contract_addr }
     }
 

@@ -13,7 +13,7 @@ use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
 
 /// Logs, and how far back the search reached.
-pub struct Found {
+pub(crate) struct Found {
     /// The logs, the oldest first.
     pub logs: Vec<Log>,
     /// The first block that was searched.
@@ -25,7 +25,7 @@ pub struct Found {
 ///
 /// # Errors
 /// When the endpoint does not return them.
-pub async fn logs(rpc: &Rpc, filter: &Value, (from, to): (u64, u64), pages: usize) -> Result<Found, RpcError> {
+pub(crate) async fn logs(rpc: &Rpc, filter: &Value, (from, to): (u64, u64), pages: usize) -> Result<Found, RpcError> {
     let filter = parse(rpc, filter, from..=to)?;
     let (from, logs) = rpc.newest_logs(rpc.log_anchor(to).await?, &filter, pages).await?;
     Ok(Found { logs, from })

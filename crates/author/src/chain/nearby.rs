@@ -22,7 +22,7 @@ const SHOWN: usize = 60;
 
 /// The names of workflows, events and functions in nearby manifests.
 #[derive(Clone, Debug, Default)]
-pub struct Nearby {
+pub(crate) struct Nearby {
     /// The signatures, including common ones.
     pub known: Decoder,
     names: HashMap<Address, String>,
@@ -31,13 +31,13 @@ pub struct Nearby {
 impl Nearby {
     /// Only the common signatures.
     #[must_use]
-    pub fn nothing() -> Self {
+    pub(crate) fn nothing() -> Self {
         Self { known: Decoder::standard(), names: HashMap::new() }
     }
 
     /// Reads the manifests in the given or current directory, in its subdirectories, and in those next to it.
     #[must_use]
-    pub fn of(flags: &NetworkFlags) -> Self {
+    pub(crate) fn of(flags: &NetworkFlags) -> Self {
         let named = flags.network.as_deref().filter(|path| path.is_dir() || path.ends_with(MANIFEST));
         let here = match named {
             Some(path) if path.is_dir() => path,
@@ -49,7 +49,7 @@ impl Nearby {
 
     /// Reads the manifests near a workflow's directory.
     #[must_use]
-    pub fn around(here: &Path) -> Self {
+    pub(crate) fn around(here: &Path) -> Self {
         let mut nearby = Self::nothing();
         let mut candidates = vec![here.to_owned()];
         candidates.extend(directories(here));
@@ -77,7 +77,7 @@ impl Nearby {
 
     /// The author's name for a workflow.
     #[must_use]
-    pub fn name(&self, found: &Found) -> Option<String> {
+    pub(crate) fn name(&self, found: &Found) -> Option<String> {
         let published = found.options().name;
         let name = if published.is_empty() { self.names.get(&found.workflow.sessionKey)?.clone() } else { published };
         Some(name.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).take(SHOWN).collect())

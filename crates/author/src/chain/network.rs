@@ -14,7 +14,7 @@ use crate::chain::block::{Block, Rules};
 
 /// A network and its current state.
 #[derive(Clone)]
-pub struct Network {
+pub(crate) struct Network {
     /// The chain on which its workflows execute.
     pub rpc: Arc<Rpc>,
     /// Ditto's contracts there.
@@ -38,14 +38,14 @@ pub struct Network {
 impl Network {
     /// How fast its operators act, if its slots are known.
     #[must_use]
-    pub fn pace(&self) -> Option<Pace> {
+    pub(crate) fn pace(&self) -> Option<Pace> {
         let Rules { attempt_every, pin_lag, .. } = self.block.rules;
         self.schedule.map(|schedule| Pace { schedule, attempt_every, pin_lag })
     }
 
     /// Seconds after which an operation that is in flight cannot execute any more, if the slots are known.
     #[must_use]
-    pub fn under_way_seconds(&self) -> Option<u64> {
+    pub(crate) fn under_way_seconds(&self) -> Option<u64> {
         let pace = self.pace()?;
         Some(pace.attempt_every.saturating_mul(pace.schedule.slot_seconds).saturating_add(pace.pin_lag))
     }

@@ -14,11 +14,11 @@ use crate::model::manifest::Manifest;
 use crate::system::PROGRAM;
 
 /// The chain id of anvil and the devnet: a network on the author's own machine.
-pub const DEVNET: u64 = 31_337;
+pub(crate) const DEVNET: u64 = 31_337;
 
 /// `--rpc`: `URL` for the target chain, `CHAIN=URL` for another one.
 #[derive(Clone, Debug)]
-pub struct RpcFlag {
+pub(crate) struct RpcFlag {
     chain: Option<u64>,
     url: String,
 }
@@ -60,7 +60,7 @@ pub(crate) async fn finalized(rpc: &Rpc) -> anyhow::Result<u64> {
 impl RpcFlag {
     /// The URL, if it is for this chain. `target`: the chain that is meant where none is named.
     #[must_use]
-    pub fn url_of(&self, chain: u64, target: u64) -> Option<&str> {
+    pub(crate) fn url_of(&self, chain: u64, target: u64) -> Option<&str> {
         (self.chain.unwrap_or(target) == chain).then_some(self.url.as_str())
     }
 }
@@ -84,14 +84,14 @@ impl FromStr for RpcFlag {
 
 /// `--block`: `latest`, a number or a hash; `CHAIN=…` for another chain than the target.
 #[derive(Clone, Debug)]
-pub struct BlockFlag {
+pub(crate) struct BlockFlag {
     chain: Option<u64>,
     at: At,
 }
 
 /// How a block is chosen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum At {
+pub(crate) enum At {
     /// The newest one.
     Latest,
     /// By its number.
@@ -121,7 +121,7 @@ impl FromStr for BlockFlag {
 
 /// The command line's URL for the target chain.
 #[must_use]
-pub fn url_for(flags: &[RpcFlag], target: u64) -> Option<&str> {
+pub(crate) fn url_for(flags: &[RpcFlag], target: u64) -> Option<&str> {
     let named = flags.iter().rev().find(|flag| flag.chain.is_none_or(|chain| chain == target));
     named.map(|flag| flag.url.as_str())
 }
@@ -130,7 +130,7 @@ pub fn url_for(flags: &[RpcFlag], target: u64) -> Option<&str> {
 ///
 /// # Errors
 /// When one is invalid.
-pub fn apply(manifest: &mut Manifest, flags: &[RpcFlag]) -> anyhow::Result<()> {
+pub(crate) fn apply(manifest: &mut Manifest, flags: &[RpcFlag]) -> anyhow::Result<()> {
     for RpcFlag { chain, url } in flags {
         let id = chain.unwrap_or(manifest.target_chain);
         let given: ChainConfig = serde_json::from_value(json!({ "rpc": [url] }))?;
@@ -148,7 +148,7 @@ pub fn apply(manifest: &mut Manifest, flags: &[RpcFlag]) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// When they are not set. The error explains where to find them.
-pub fn contracts(manifest: &Manifest) -> anyhow::Result<ContractsConfig> {
+pub(crate) fn contracts(manifest: &Manifest) -> anyhow::Result<ContractsConfig> {
     let target = manifest.target_chain;
     manifest.contracts().with_context(|| {
         let devnet = if target == DEVNET {
@@ -165,7 +165,7 @@ pub fn contracts(manifest: &Manifest) -> anyhow::Result<ContractsConfig> {
 ///
 /// # Errors
 /// Names the chain, and what to do.
-pub async fn connect(manifest: &Manifest) -> anyhow::Result<BTreeMap<u64, Arc<Rpc>>> {
+pub(crate) async fn connect(manifest: &Manifest) -> anyhow::Result<BTreeMap<u64, Arc<Rpc>>> {
     let target = manifest.target_chain;
     if !manifest.chains.contains_key(&target) {
         bail!("there is no endpoint for chain {target}: give `--rpc URL`, or a table [chains.{target}] with `rpc`");
@@ -197,7 +197,7 @@ pub async fn connect(manifest: &Manifest) -> anyhow::Result<BTreeMap<u64, Arc<Rp
 ///
 /// # Errors
 /// When an endpoint does not have the block.
-pub async fn blocks(
+pub(crate) async fn blocks(
     nodes: &BTreeMap<u64, Arc<Rpc>>,
     target_chain: u64,
     target: At,

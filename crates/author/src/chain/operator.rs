@@ -112,14 +112,10 @@ fn meaning(check: &str) -> &'static str {
     }
 }
 
-/// Requests the latest runs, newest first.
+/// Requests an operator's report on a workflow.
 ///
 /// # Errors
 /// When the operator does not answer, or has no reports for authors.
-pub async fn runs(url: &str, workflow: WorkflowId) -> anyhow::Result<Vec<Run>> {
-    Ok(report(url, workflow).await?.runs)
-}
-
 pub(crate) async fn report(url: &str, workflow: WorkflowId) -> anyhow::Result<Report> {
     let endpoint = Endpoint::new("--operator", url, TIMEOUT)?.below(&format!("workflows/{workflow}/runs"));
     let base = endpoint.origin();

@@ -16,7 +16,7 @@ use crate::chain::read_error::ReadError;
 
 /// A run that its last operation did not finish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Unfinished {
+pub(crate) struct Unfinished {
     /// Its due time.
     pub due: Slot,
     /// The slot of its first operation.

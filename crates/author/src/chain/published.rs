@@ -5,7 +5,7 @@ use anyhow::{Context, bail};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_evaluator::{Code, Diagnostic, Join, rendered};
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::curated::Follow;
@@ -25,14 +25,13 @@ use crate::model::amount::Amount;
 use crate::model::due_dates::DueDates;
 use crate::model::manifest::{Demand, FollowedPolicy};
 use crate::model::schedule;
-pub use crate::model::session::NEVER;
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 
 /// A workflow in the registry, with its session and funds.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub(crate) struct Found {
     pub id: WorkflowId,
     pub workflow: WorkflowRegistry::Workflow,
     /// Whether it is cancelled.
@@ -53,7 +52,7 @@ pub struct Found {
 
 /// The executions that decide whether a workflow continues.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Past {
+pub(crate) struct Past {
     /// Executions that count for `count` and `interval`.
     pub counted: u64,
     /// How many of them were by earlier versions.
@@ -68,7 +67,7 @@ pub struct Past {
 ///
 /// # Errors
 /// When there is no workflow with this number, or the endpoint does not respond.
-pub async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
+pub(crate) async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
     let found = read(network, id).await?;
     // Zero stands for an unknown time.
     let published_at = exact(network, id).await.unwrap_or_default();
@@ -120,7 +119,7 @@ pub(crate) async fn as_publication(network: &Network, id: WorkflowId) -> Result<
 ///
 /// # Errors
 /// When the node does not respond.
-pub async fn surrounded(
+pub(crate) async fn surrounded(
     network: &Network,
     id: WorkflowId,
     workflow: WorkflowRegistry::Workflow,
@@ -153,7 +152,7 @@ pub async fn surrounded(
 ///
 /// # Errors
 /// When the node does not return it.
-pub async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
+pub(crate) async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
     let Network { rpc, contracts, block, .. } = network;
     let published = content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
     let Some(follow) = Follow::read(&published) else { return Ok(published) };
@@ -224,7 +223,7 @@ pub(crate) async fn attributed(
 impl Found {
     /// First and last second of its validity, zero if there is none.
     #[must_use]
-    pub fn window(&self) -> (u64, u64) {
+    pub(crate) fn window(&self) -> (u64, u64) {
         (self.workflow.validAfter.to(), self.workflow.validUntil.to())
     }
 
@@ -232,19 +231,19 @@ impl Found {
     ///
     /// # Errors
     /// Names the trigger that operators cannot parse.
-    pub fn triggers(&self) -> Result<Vec<Trigger>, String> {
+    pub(crate) fn triggers(&self) -> Result<Vec<Trigger>, String> {
         let published = self.workflow.triggers.iter().map(|trigger| (trigger.kind, &trigger.data[..]));
         Trigger::parse_all(published).map_err(|error| error.to_string())
     }
 
     /// Shows its due times as its schedule names them.
-    pub fn due_dates(&self) -> DueDates {
+    pub(crate) fn due_dates(&self) -> DueDates {
         DueDates::new(self.triggers().unwrap_or_default())
     }
 
     /// The workflow as operators read it.
     #[must_use]
-    pub fn for_operators(&self) -> Workflow {
+    pub(crate) fn for_operators(&self) -> Workflow {
         Workflow::new(self.id, self.workflow.clone(), self.published_at)
     }
 
@@ -257,7 +256,7 @@ impl Found {
     }
 
     /// The funds that an operation with such calls needs, which also count against its daily fee limit.
-    pub fn prefund(&self, block: &Block, call_gas: u64, call_data: &[u8]) -> U256 {
+    pub(crate) fn prefund(&self, block: &Block, call_gas: u64, call_data: &[u8]) -> U256 {
         let paymaster = self.options().paymaster;
         let cap = self.policy.as_ref().map_or(U256::MAX, |policy| U256::from(policy.maxFeePerGas));
         cost::offered(&self.tipped(block), call_gas, call_data, paymaster.as_ref(), cap)
@@ -265,20 +264,20 @@ impl Found {
 
     /// The options for operators in its arguments. Invalid options count as none, as they do for operators.
     #[must_use]
-    pub fn options(&self) -> Options {
+    pub(crate) fn options(&self) -> Options {
         let args = std::str::from_utf8(&self.workflow.args).ok();
         args.and_then(|args| Options::read(args).ok()).unwrap_or_default()
     }
 
     /// The funds available for its operations, in wei.
     #[must_use]
-    pub fn funds(&self) -> U256 {
+    pub(crate) fn funds(&self) -> U256 {
         self.paymaster.map_or(self.deposit.saturating_add(self.balance), |paymaster| paymaster.deposit_wei)
     }
 
     /// Limits on its executions.
     #[must_use]
-    pub fn limit(&self) -> Limit {
+    pub(crate) fn limit(&self) -> Limit {
         let triggers = self.triggers().unwrap_or_default();
         let limits = triggers.into_iter().filter_map(|trigger| match trigger {
             Trigger::Limit(limit) => Some(limit),
@@ -289,13 +288,13 @@ impl Found {
 
     /// Its session at this time; `None` if the account has none.
     #[must_use]
-    pub fn opening(&self, now: u64) -> Option<Opening> {
+    pub(crate) fn opening(&self, now: u64) -> Option<Opening> {
         self.session.as_ref().map(|session| Opening::of(session, now))
     }
 
     /// Its state at this time, after these executions.
     #[must_use]
-    pub fn state(&self, past: Past, now: u64) -> State {
+    pub(crate) fn state(&self, past: Past, now: u64) -> State {
         let (after, until) = self.window();
         let count = self.limit().count;
         match self.opening(now) {
@@ -309,12 +308,6 @@ impl Found {
             _ if past.rests => State::Resting,
             _ => State::Active,
         }
-    }
-
-    /// The problems that prevent it from running, each with its fix.
-    #[must_use]
-    pub fn hindrances(&self, network: &Network, past: Past) -> Vec<String> {
-        rendered(&self.diagnostics(network, past))
     }
 
     /// The findings about its state, triggers, policy and funds.
@@ -424,7 +417,7 @@ impl Found {
     }
 
     /// Reports that its payer has less than this prefund.
-    pub fn lacks_prefund(&self, network: &Network, needed: U256) -> Option<Diagnostic> {
+    pub(crate) fn lacks_prefund(&self, network: &Network, needed: U256) -> Option<Diagnostic> {
         let paymaster = self.paymaster.map(|paymaster| paymaster.address);
         cost::lacks_prefund(self.funds(), needed, paymaster, network.contracts.entry_point)
     }
@@ -432,7 +425,7 @@ impl Found {
 
 /// `once`, `7 times`.
 #[must_use]
-pub fn times(number: u64) -> String {
+pub(crate) fn times(number: u64) -> String {
     if number == 1 { "once".into() } else { format!("{number} times") }
 }
 
@@ -444,7 +437,7 @@ pub(crate) fn is_failing(state: State, diagnostics: &[Diagnostic]) -> bool {
 impl Following {
     /// The curator that a published workflow follows, from its session or code; `None` if there is none or the RPC
     /// request fails.
-    pub async fn of_workflow(network: &Network, found: &Found) -> Option<Self> {
+    pub(crate) async fn of_workflow(network: &Network, found: &Found) -> Option<Self> {
         let registry = network.contracts.registry;
         let signed = found.session.iter().map(|session| session.policyHash).chain([found.workflow.codeHash]);
         for hash in signed {
@@ -466,6 +459,7 @@ mod tests {
 
     use super::*;
     use crate::fixtures::twice;
+    use crate::model::session::NEVER;
 
     const NOW: u64 = 1_000;
 

@@ -20,7 +20,7 @@ const MAX_REQUESTS: usize = 16;
 
 /// The time of a workflow's last event of this kind in the registry, in Unix seconds. `None` if it is not
 /// recent, or cannot be read.
-pub async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option<u64> {
+pub(crate) async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option<u64> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let from = block.number.saturating_sub(BLOCKS).max(*first_block).min(block.number);
     let filter = json!({ "address": contracts.registry, "topics": [signature, B256::from(U256::from(id))] });
@@ -42,7 +42,7 @@ pub(crate) async fn was_cancelled_earlier(network: &Network, id: WorkflowId) -> 
 }
 
 /// The time of a block, in Unix seconds. `None` if it is not recent, or cannot be read.
-pub async fn block(network: &Network, number: u64) -> Option<u64> {
+pub(crate) async fn block(network: &Network, number: u64) -> Option<u64> {
     if number.saturating_add(BLOCKS) < network.block.number {
         return None;
     }

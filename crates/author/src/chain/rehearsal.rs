@@ -46,7 +46,7 @@ pub(crate) struct Simulated {
 }
 
 #[derive(Clone, Debug, Deserialize)]
-pub struct Log {
+pub(crate) struct Log {
     /// The contract that emitted it.
     pub address: Address,
     pub topics: Vec<B256>,
@@ -56,7 +56,7 @@ pub struct Log {
 
 /// A change of the account's balance in one token.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Change {
+pub(crate) struct Change {
     /// The token; `None` for ether.
     pub token: Option<Address>,
     /// The token's own symbol.
@@ -106,7 +106,7 @@ impl Simulated {
 impl Change {
     /// `+1.5 WETH`.
     #[must_use]
-    pub fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         let (sign, size) = self.change.into_sign_and_abs();
         let sign = if sign.is_negative() { "-" } else { "+" };
         let Some(token) = self.token else { return format!("{sign}{}", Amount(size)) };
@@ -228,7 +228,7 @@ fn moved(log: &Log, account: Address) -> I256 {
 
 impl Units {
     /// Fetches the units of the contracts that are not cached yet.
-    pub async fn learn(&mut self, rpc: &Rpc, block: B256, contracts: impl IntoIterator<Item = Address>) {
+    pub(crate) async fn learn(&mut self, rpc: &Rpc, block: B256, contracts: impl IntoIterator<Item = Address>) {
         if self.target.is_none() {
             return;
         }

@@ -8,7 +8,7 @@ use crate::model::due::DAY;
 use crate::model::units::{counted, date};
 
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Reverts {
+pub(crate) struct Reverts {
     /// The reverts of this version since the last success.
     pub(crate) in_a_row: usize,
     /// The reverts since midnight (UTC), among the operations whose results were read.
@@ -26,7 +26,7 @@ pub(super) fn pause_end(network: &Network, in_a_row: usize, last: Slot) -> Optio
 impl Reverts {
     /// Reports a pause that has not ended.
     #[must_use]
-    pub fn pause(&self, now: u64) -> Option<Diagnostic> {
+    pub(crate) fn pause(&self, now: u64) -> Option<Diagnostic> {
         let end = self.pause_end.filter(|end| *end > now)?;
         let message = format!(
             "its last {} operations reverted, so it pauses until {}, and then tries again once its budgets allow",
@@ -38,7 +38,7 @@ impl Reverts {
 
     /// Adds today's reverts to the report of a spent budget. Other diagnostics stay as they are.
     #[must_use]
-    pub fn explain(&self, mut found: Diagnostic, now: u64) -> Diagnostic {
+    pub(crate) fn explain(&self, mut found: Diagnostic, now: u64) -> Diagnostic {
         if found.code != Code::BudgetSpent || self.today == 0 {
             return found;
         }

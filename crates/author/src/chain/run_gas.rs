@@ -13,7 +13,7 @@ const RESERVE_GAS: u64 = 90_000;
 
 /// Measured in a dry run, for a run that is alone in its batch.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct RunGas {
+pub(crate) struct RunGas {
     /// The gas limits of its smallest operation, for which the EntryPoint takes a prefund.
     pub(crate) prefunded: u64,
     /// The gas that all of its operations pay for; zero if only the prefund is known.

@@ -16,7 +16,7 @@ const NO_STORE: Store = Store { registry: Address::ZERO, session_key: Address::Z
 
 /// The state around a run, as the stored JSON text; `None` if there is none.
 #[derive(Clone, Debug, Serialize)]
-pub struct StateChange {
+pub(crate) struct StateChange {
     pub before: Option<String>,
     pub after: Option<String>,
     /// Whether saving it is all that the run does.

@@ -18,7 +18,7 @@ use crate::model::units::{date, digits};
 
 /// A paymaster and its deposit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Sponsor {
+pub(crate) struct Sponsor {
     /// The contract.
     pub address: Address,
     /// Its deposit at the EntryPoint, in wei.
@@ -31,7 +31,7 @@ impl Sponsor {
     ///
     /// # Errors
     /// When the endpoint does not respond, or there is no EntryPoint.
-    pub async fn read(rpc: &Rpc, entry_point: Address, block: B256, address: Address) -> Result<Self, RpcError> {
+    pub(crate) async fn read(rpc: &Rpc, entry_point: Address, block: B256, address: Address) -> Result<Self, RpcError> {
         let deposit_wei = rpc.call(entry_point, &EntryPoint::balanceOfCall { account: address }, block).await?;
         Ok(Self { address, deposit_wei })
     }

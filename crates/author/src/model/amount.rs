@@ -86,7 +86,7 @@ impl Amount {
 ///
 /// # Errors
 /// Describes the expected format.
-pub fn with_unit(text: &str) -> Result<Amount, String> {
+pub(crate) fn with_unit(text: &str) -> Result<Amount, String> {
     let amount: Amount = text.parse().map_err(|error: AmountError| error.to_string())?;
     if !text.contains(char::is_alphabetic) {
         return Err(format!("write the unit, too: \"{0} ether\" or \"{0} wei\"", text.trim()));

@@ -10,7 +10,7 @@ use crate::model::manifest::{ACCOUNT, Manifest, ManifestError, function};
 
 /// Calls without a script: operators execute them unchanged.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Declared {
+pub(crate) struct Declared {
     /// The calls, in order.
     pub calls: Vec<Call>,
     /// The code to publish.
@@ -21,7 +21,7 @@ pub struct Declared {
 ///
 /// # Errors
 /// Names the step's field, or a key that contradicts steps.
-pub fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> {
+pub(crate) fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> {
     declared_for(manifest, manifest.account.unwrap_or_default())
 }
 

@@ -66,7 +66,7 @@ const STANDARD: [&str; 36] = [
 
 /// Known signatures, by selector.
 #[derive(Clone, Debug, Default)]
-pub struct Decoder {
+pub(crate) struct Decoder {
     functions: HashMap<[u8; 4], Function>,
     errors: HashMap<[u8; 4], Error>,
     events: HashMap<B256, Event>,
@@ -77,7 +77,7 @@ pub struct Decoder {
 impl Decoder {
     /// The common signatures.
     #[must_use]
-    pub fn standard() -> Self {
+    pub(crate) fn standard() -> Self {
         let mut decoder = Self::default();
         for text in STANDARD {
             decoder.learn(text, &Structs::default());
@@ -87,7 +87,7 @@ impl Decoder {
 
     /// The common signatures, and those in the manifest's policy and steps and in the code.
     #[must_use]
-    pub fn gather(manifest: &Manifest, code: &str) -> Self {
+    pub(crate) fn gather(manifest: &Manifest, code: &str) -> Self {
         let mut decoder = Self::standard();
         let in_policy = manifest.policy.allow.iter().filter_map(|allow| function(allow.call.as_deref()?));
         let in_steps = manifest.steps.iter().filter_map(function_of);
@@ -101,7 +101,7 @@ impl Decoder {
     }
 
     /// Adds the signatures that appear in a script.
-    pub fn learn_code(&mut self, code: &str) {
+    pub(crate) fn learn_code(&mut self, code: &str) {
         let mut structs = Structs::default();
         let texts = signature_literals(code);
         for text in texts.iter().filter(|text| text.starts_with("struct ")) {
@@ -115,7 +115,7 @@ impl Decoder {
     }
 
     /// Adds the events and functions in a manifest's triggers.
-    pub fn learn_triggers(&mut self, manifest: &Manifest) {
+    pub(crate) fn learn_triggers(&mut self, manifest: &Manifest) {
         let structs = Structs::default();
         for table in &manifest.triggers {
             let event = table.event.as_ref();
@@ -170,7 +170,7 @@ impl Decoder {
     }
 
     /// Adds the items of a JSON ABI.
-    pub fn learn_abi<'a>(&mut self, items: impl Iterator<Item = &'a Value>) {
+    pub(crate) fn learn_abi<'a>(&mut self, items: impl Iterator<Item = &'a Value>) {
         for item in items {
             self.learn_one(item["type"].as_str().unwrap_or_default(), &item.to_string(), &Structs::default());
         }
@@ -178,12 +178,12 @@ impl Decoder {
 
     /// The signature for a selector, as a policy would write it.
     #[must_use]
-    pub fn signature(&self, selector: [u8; 4]) -> Option<String> {
+    pub(crate) fn signature(&self, selector: [u8; 4]) -> Option<String> {
         self.functions.get(&selector).map(Function::signature)
     }
 
     /// Names the calls that a policy's rules allow, such as `harvest() on 0x…`.
-    pub fn rules(&self, rules: &[&Rule]) -> String {
+    pub(crate) fn rules(&self, rules: &[&Rule]) -> String {
         let named = |rule: &&Rule| match self.signature(rule.selector.0) {
             _ if rule.selector.is_zero() => format!("transfers of ether to {}", rule.target),
             Some(signature) => format!("{signature} on {}", rule.target),
@@ -198,7 +198,7 @@ impl Decoder {
 
     /// Replaces selectors in an operator's text by the names of the functions, and describes one that is revert data.
     #[must_use]
-    pub fn with_names(&self, text: &str) -> String {
+    pub(crate) fn with_names(&self, text: &str) -> String {
         if let Some(data) = text.strip_prefix("0x").and_then(|digits| hex::decode(digits).ok()) {
             return self.revert(&data);
         }
@@ -210,7 +210,7 @@ impl Decoder {
     }
 
     /// The name and type of each word after a selector, as far as positions are fixed.
-    pub fn words(&self, selector: [u8; 4]) -> Vec<(String, String)> {
+    pub(crate) fn words(&self, selector: [u8; 4]) -> Vec<(String, String)> {
         fn add(inputs: &[Param], words: &mut Vec<(String, String)>) -> Option<()> {
             for input in inputs {
                 match DynSolType::parse(&input.selector_type()).ok()? {
@@ -230,19 +230,19 @@ impl Decoder {
 
     /// The name of a function.
     #[must_use]
-    pub fn name(&self, selector: [u8; 4]) -> Option<&str> {
+    pub(crate) fn name(&self, selector: [u8; 4]) -> Option<&str> {
         self.functions.get(&selector).map(|function| function.name.as_str())
     }
 
     /// The name of an event.
     #[must_use]
-    pub fn event(&self, signature: B256) -> Option<String> {
+    pub(crate) fn event(&self, signature: B256) -> Option<String> {
         self.events.get(&signature).map(|event| event.name.clone())
     }
 
     /// The names and types of an event's indexed parameters; empty if the event is unknown.
     #[must_use]
-    pub fn indexed(&self, signature: B256) -> Vec<(String, DynSolType)> {
+    pub(crate) fn indexed(&self, signature: B256) -> Vec<(String, DynSolType)> {
         let inputs = self.events.get(&signature).into_iter().flat_map(|event| &event.inputs);
         let indexed = inputs.filter(|input| input.indexed);
         let parsed = indexed.map(|input| Some((input.name.clone(), DynSolType::parse(&input.selector_type()).ok()?)));
@@ -251,13 +251,13 @@ impl Decoder {
 
     /// Describes a call, such as `transfer(to: 0x…, amount: 5)`.
     #[must_use]
-    pub fn call(&self, data: &[u8]) -> Option<String> {
+    pub(crate) fn call(&self, data: &[u8]) -> Option<String> {
         self.call_in(data, None)
     }
 
     /// Describes a call of a contract with this unit, such as `transfer(to: 0x…, amount: 5 USDC)`.
     #[must_use]
-    pub fn call_in(&self, data: &[u8], unit: Option<&Unit>) -> Option<String> {
+    pub(crate) fn call_in(&self, data: &[u8], unit: Option<&Unit>) -> Option<String> {
         let (function, values) = self.arguments(data)?;
         let unit = unit_for(&function.name, unit);
         Some(format!("{}({})", function.name, show_fields(&function.inputs, &values, unit)))
@@ -265,35 +265,23 @@ impl Decoder {
 
     /// The called function and its arguments.
     #[must_use]
-    pub fn arguments(&self, data: &[u8]) -> Option<(&Function, Vec<DynSolValue>)> {
+    pub(crate) fn arguments(&self, data: &[u8]) -> Option<(&Function, Vec<DynSolValue>)> {
         let (selector, rest) = data.split_first_chunk::<4>()?;
         let function = self.functions.get(selector)?;
         Some((function, function.abi_decode_input(rest).ok()?))
     }
 
-    /// Describes the result of the call with this data.
-    #[must_use]
-    pub fn answer(&self, call: &[u8], returned: &[u8]) -> Option<String> {
-        self.answer_in(call, returned, None)
-    }
-
     /// Describes the result of the call with this data, of a contract with this unit.
     #[must_use]
-    pub fn answer_in(&self, call: &[u8], returned: &[u8], unit: Option<&Unit>) -> Option<String> {
+    pub(crate) fn answer(&self, call: &[u8], returned: &[u8], unit: Option<&Unit>) -> Option<String> {
         let function = self.functions.get(call.first_chunk::<4>()?)?;
         let values = function.abi_decode_output(returned).ok().filter(|values| !values.is_empty())?;
         Some(show_fields(&function.outputs, &values, unit_for(&function.name, unit)))
     }
 
-    /// Describes a log, such as `Transfer(from: 0x…, to: 0x…, value: 5)`.
+    /// Describes a log of a contract with this unit, such as `Transfer(from: 0x…, to: 0x…, value: 5)`.
     #[must_use]
-    pub fn log(&self, topics: &[B256], data: &[u8]) -> Option<String> {
-        self.log_in(topics, data, None)
-    }
-
-    /// Describes a log of a contract with this unit.
-    #[must_use]
-    pub fn log_in(&self, topics: &[B256], data: &[u8], unit: Option<&Unit>) -> Option<String> {
+    pub(crate) fn log(&self, topics: &[B256], data: &[u8], unit: Option<&Unit>) -> Option<String> {
         let event = self.events.get(topics.first()?)?;
         let unit = unit_for(&event.name, unit);
         // Tokens have the same event names but index different parameters: ERC-721 also indexes the third parameter
@@ -317,7 +305,7 @@ impl Decoder {
 
     /// Describes revert data.
     #[must_use]
-    pub fn revert(&self, data: &[u8]) -> String {
+    pub(crate) fn revert(&self, data: &[u8]) -> String {
         if data.is_empty() {
             return "without saying why".into();
         }
@@ -464,11 +452,11 @@ mod tests {
         let decoder = decoder();
         let call = data("balanceOf(address)", &OWNER.abi_encode());
         assert_eq!(decoder.call(&call).unwrap(), format!("balanceOf(owner: {OWNER})"));
-        assert_eq!(decoder.answer(&call, &U256::from(7).abi_encode()).unwrap(), "7");
-        assert_eq!(decoder.answer(&call, &[1]), None);
+        assert_eq!(decoder.answer(&call, &U256::from(7).abi_encode(), None).unwrap(), "7");
+        assert_eq!(decoder.answer(&call, &[1], None), None);
         let latest = data("latest()", &[]);
         let returned = (I256::MINUS_ONE, vec![7_u8; 64]).abi_encode_params();
-        let shown = decoder.answer(&latest, &returned).unwrap();
+        let shown = decoder.answer(&latest, &returned, None).unwrap();
         assert!(shown.starts_with("price: -1, data: 0x0707") && shown.ends_with("(64 bytes)"), "{shown}");
         // From the policy; no ABI in the code contains it.
         let transfer = data("transfer(address,uint256)", &(OWNER, U256::from(5)).abi_encode_params());
@@ -489,11 +477,11 @@ mod tests {
         let call = data("transfer(address,uint256)", &(OWNER, U256::from(1_500_000)).abi_encode_params());
         assert_eq!(decoder.call_in(&call, Some(&unit)).unwrap(), format!("transfer(to: {OWNER}, amount: 1.5 USDC)"));
         let request = data("balanceOf(address)", &OWNER.abi_encode());
-        assert_eq!(decoder.answer_in(&request, &U256::from(5).abi_encode(), Some(&unit)).unwrap(), "0.000005 USDC");
+        assert_eq!(decoder.answer(&request, &U256::from(5).abi_encode(), Some(&unit)).unwrap(), "0.000005 USDC");
         let topics = [alloy::primitives::keccak256("Transfer(address,address,uint256)"), OWNER.into_word(), B256::ZERO];
-        assert!(decoder.log_in(&topics, &U256::MAX.abi_encode(), Some(&unit)).unwrap().ends_with("value: unlimited)"));
+        assert!(decoder.log(&topics, &U256::MAX.abi_encode(), Some(&unit)).unwrap().ends_with("value: unlimited)"));
         let decimals = data("decimals()", &[]);
-        assert_eq!(decoder.answer_in(&decimals, &U256::from(6).abi_encode(), Some(&unit)).unwrap(), "6");
+        assert_eq!(decoder.answer(&decimals, &U256::from(6).abi_encode(), Some(&unit)).unwrap(), "6");
     }
 
     #[test]
@@ -516,11 +504,11 @@ mod tests {
         let decoder = Decoder::gather(&load(GOOD).unwrap(), "import { erc20Abi } from \"viem\";");
         let transfer = alloy::primitives::keccak256("Transfer(address,address,uint256)");
         let topics = [transfer, OWNER.into_word(), Address::ZERO.into_word()];
-        let text = decoder.log(&topics, &U256::from(5).abi_encode()).unwrap();
+        let text = decoder.log(&topics, &U256::from(5).abi_encode(), None).unwrap();
         assert_eq!(text, format!("Transfer(from: {OWNER}, to: {}, value: 5)", Address::ZERO));
         let unique = [topics.as_slice(), &[B256::with_last_byte(9)]].concat();
-        assert!(decoder.log(&unique, &[]).unwrap().ends_with("value: 9)"), "a transfer of an ERC-721 token");
-        assert_eq!(decoder.log(&[B256::ZERO], &[]), None);
+        assert!(decoder.log(&unique, &[], None).unwrap().ends_with("value: 9)"), "a transfer of an ERC-721 token");
+        assert_eq!(decoder.log(&[B256::ZERO], &[], None), None);
     }
 
     #[test]
@@ -528,7 +516,7 @@ mod tests {
         let item = r#"{"type":"function","name":"harvest","stateMutability":"view","inputs":[],"outputs":[{"name":"won","type":"uint256"}]}"#;
         let decoder = Decoder::gather(&load(GOOD).unwrap(), &format!("const abi_json = [{item}];\n"));
         assert_eq!(decoder.call(&data("harvest()", &[])).unwrap(), "harvest()");
-        assert_eq!(decoder.answer(&data("harvest()", &[]), &U256::from(7).abi_encode()).unwrap(), "won: 7");
+        assert_eq!(decoder.answer(&data("harvest()", &[]), &U256::from(7).abi_encode(), None).unwrap(), "won: 7");
     }
 
     #[test]
@@ -548,7 +536,7 @@ mod tests {
         fn arbitrary_code_and_data_never_panic(code: String, data: Vec<u8>) {
             let decoder = Decoder::gather(&load(GOOD).unwrap(), &code);
             let topic = [B256::ZERO];
-            let _shown = (decoder.call(&data), decoder.answer(&data, &data), decoder.revert(&data), decoder.log(&topic, &data));
+            let _shown = (decoder.call(&data), decoder.answer(&data, &data, None), decoder.revert(&data), decoder.log(&topic, &data, None));
         }
     }
 }

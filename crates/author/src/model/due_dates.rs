@@ -7,7 +7,7 @@ use crate::model::units::date;
 
 /// The schedules among a workflow's triggers.
 #[derive(Clone, Debug, Default)]
-pub struct DueDates(Vec<Trigger>);
+pub(crate) struct DueDates(Vec<Trigger>);
 
 impl DueDates {
     pub(crate) fn new(mut triggers: Vec<Trigger>) -> Self {
@@ -22,7 +22,7 @@ impl DueDates {
     }
 
     /// Formats that due time in UTC and in the schedule's zone.
-    pub fn in_words(&self, start: i64) -> String {
+    pub(crate) fn in_words(&self, start: i64) -> String {
         let due = self.seconds(start);
         let local = due::zoned(&self.0).and_then(|calendar| {
             let local = due::wall_clock(calendar, i64::try_from(due).ok()?)?;

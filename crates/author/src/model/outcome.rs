@@ -17,7 +17,7 @@ pub(crate) struct WithDiagnostics<'a, R> {
 
 /// The result of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Attempt {
+pub(crate) struct Attempt {
     /// The block of the target chain at which it read.
     pub block: u64,
     /// How the run ended, such as `calls` or `nothing_to_do`.
@@ -47,7 +47,7 @@ impl Attempt {
 
     /// A one-line summary without the problems.
     #[must_use]
-    pub fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         if self.has_failed_read() {
             return format!("at block {}, its result is unknown, because one of its reads failed", self.block);
         }

@@ -9,7 +9,7 @@ use ditto_core::config::ConfigError;
 use ditto_core::text;
 
 use crate::model::bundle::{Bundle, Piece, bundle, check_nesting, libraries};
-pub use crate::model::declared::{Declared, declared};
+pub(crate) use crate::model::declared::{Declared, declared};
 use crate::model::excerpt::excerpt;
 use crate::model::manifest::{Manifest, ManifestError};
 use crate::model::payments::expansion;
@@ -17,14 +17,14 @@ use crate::model::{funding, schedule, urgency};
 use crate::system::{self, PROGRAM};
 
 /// File name of the manifest in a workflow's directory.
-pub const MANIFEST: &str = "workflow.toml";
+pub(crate) const MANIFEST: &str = "workflow.toml";
 /// Maximum number of bytes that are read: more than any code that can be published, but little enough in case the path
 /// is wrong.
 const MAX_READ: u64 = 4 << 20;
 
 /// A workflow on its author's disk.
 #[derive(Clone, Debug)]
-pub struct Project {
+pub(crate) struct Project {
     pub dir: PathBuf,
     /// Path of the manifest.
     pub manifest_path: PathBuf,
@@ -49,7 +49,7 @@ impl Project {
     ///
     /// # Errors
     /// Describes the problem and its fix.
-    pub fn open(path: &Path, overrides: &[(String, String)]) -> anyhow::Result<Self> {
+    pub(crate) fn open(path: &Path, overrides: &[(String, String)]) -> anyhow::Result<Self> {
         let is_script = path.extension().is_some_and(|ending| ending == "ts" || ending == "js");
         let script = if is_script { path.file_name() } else { None };
         let manifest_path = match script {
@@ -104,7 +104,7 @@ impl Project {
     }
 
     /// Makes it act for another account, which its steps may name.
-    pub fn set_account(&mut self, account: Address) -> Result<(), ManifestError> {
+    pub(crate) fn set_account(&mut self, account: Address) -> Result<(), ManifestError> {
         self.manifest.account = Some(account);
         if !self.manifest.steps.is_empty() {
             self.declared = declared(&self.manifest)?;
@@ -116,7 +116,7 @@ impl Project {
     ///
     /// # Errors
     /// Explains where its code is.
-    pub fn has_own_code(&self) -> anyhow::Result<()> {
+    pub(crate) fn has_own_code(&self) -> anyhow::Result<()> {
         let Some(follow) = &self.manifest.follow else { return Ok(()) };
         bail!(
             "its code is the curator's, on the chain: `{PROGRAM} curated {}/{}` shows it, and `workflow run` tries it",
@@ -133,7 +133,7 @@ impl Project {
 
     /// File and line of a line of the code, such as `workflow.ts:12`.
     #[must_use]
-    pub fn place(&self, line: u32) -> String {
+    pub(crate) fn place(&self, line: u32) -> String {
         match self.pieces.iter().rfind(|piece| piece.first_line <= line) {
             Some(piece) => {
                 let name = piece.path.file_name().unwrap_or_default().to_string_lossy();
@@ -145,7 +145,7 @@ impl Project {
 
     /// A line of the code as its author wrote it, in whichever file.
     #[must_use]
-    pub fn excerpt(&self, line: u32, columns: Option<Range<usize>>) -> String {
+    pub(crate) fn excerpt(&self, line: u32, columns: Option<Range<usize>>) -> String {
         let Some(at) = self.pieces.iter().rposition(|piece| piece.first_line <= line) else {
             return excerpt(&self.code_name(), &self.code, line, columns);
         };
@@ -160,19 +160,19 @@ impl Project {
 
     /// The TypeScript as written, or the declared calls in their published form.
     #[must_use]
-    pub fn code_bytes(&self) -> &[u8] {
+    pub(crate) fn code_bytes(&self) -> &[u8] {
         self.declared.as_ref().map_or(self.code.as_bytes(), |declared| &declared.code)
     }
 
     /// keccak256 of [`Self::code_bytes`].
     #[must_use]
-    pub fn code_hash(&self) -> B256 {
+    pub(crate) fn code_hash(&self) -> B256 {
         keccak256(self.code_bytes())
     }
 
     /// The code's path as its author would write it.
     #[must_use]
-    pub fn code_name(&self) -> String {
+    pub(crate) fn code_name(&self) -> String {
         let path = self.code_path.strip_prefix("./").unwrap_or(&self.code_path);
         path.display().to_string()
     }
@@ -264,7 +264,7 @@ fn read(path: &Path) -> anyhow::Result<String> {
 }
 
 /// The registry's limit on code, in bytes.
-pub const MAX_CODE: usize = 128 * 1024;
+pub(crate) const MAX_CODE: usize = 128 * 1024;
 /// The code that one transaction can store within its gas cap (EIP-7825).
 pub(crate) const MAX_UPLOAD: usize = 70 * 1024;
 

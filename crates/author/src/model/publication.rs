@@ -18,9 +18,9 @@ use crate::model::manifest::{AllowTable, Manifest, ManifestError, OnFailure, Tri
 use crate::model::{calendar, crossing, limits, schedule, urgency};
 
 /// The registry's limit on a policy, in bytes.
-pub const MAX_POLICY: usize = 24 * 1024;
+pub(crate) const MAX_POLICY: usize = 24 * 1024;
 /// The registry's limit on the arguments, in bytes.
-pub const MAX_ARGS: usize = 8 * 1024;
+pub(crate) const MAX_ARGS: usize = 8 * 1024;
 /// Upper bound for timestamps: in seconds, it is the year 5138.
 const LATEST: u64 = 100_000_000_000;
 
@@ -28,7 +28,7 @@ const LATEST: u64 = 100_000_000_000;
 ///
 /// # Errors
 /// Names the trigger.
-pub fn triggers(manifest: &Manifest) -> Result<Vec<PublishedTrigger>, ManifestError> {
+pub(crate) fn triggers(manifest: &Manifest) -> Result<Vec<PublishedTrigger>, ManifestError> {
     if manifest.triggers.is_empty() {
         let problem = "there is none, so it would never run: add a `triggers` entry with `cron` or `every`";
         return Err(ManifestError::new("triggers", problem));
@@ -124,7 +124,7 @@ fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<Publ
 ///
 /// # Errors
 /// Names the rule.
-pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
+pub(crate) fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
     let table = &manifest.policy;
     let allowed = manifest.allowed();
     if allowed.is_empty() && manifest.follow.is_none() {
@@ -194,7 +194,7 @@ pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
 ///
 /// # Errors
 /// As [`policy`], for the parts that are written and wrong.
-pub fn policy_so_far(manifest: &Manifest) -> Result<Policy, ManifestError> {
+pub(crate) fn policy_so_far(manifest: &Manifest) -> Result<Policy, ManifestError> {
     let table = &manifest.policy;
     if table.allow.is_empty() {
         let rule = |allow: &AllowTable| {
@@ -221,7 +221,7 @@ pub(crate) fn policy_in_force(manifest: &Manifest) -> Result<Policy, ManifestErr
 /// Addresses that decide who may act for the account. Zero is one of them, because accounts interpret it as
 /// themselves.
 #[must_use]
-pub fn privileged(manifest: &Manifest) -> Vec<Address> {
+pub(crate) fn privileged(manifest: &Manifest) -> Vec<Address> {
     let contracts = manifest.contracts();
     let ditto_contracts =
         contracts.map(|contracts| [contracts.entry_point, contracts.validator_module, contracts.hook]);
@@ -232,7 +232,7 @@ pub fn privileged(manifest: &Manifest) -> Vec<Address> {
 ///
 /// # Errors
 /// When the registry would refuse them.
-pub fn args(manifest: &Manifest) -> Result<String, ManifestError> {
+pub(crate) fn args(manifest: &Manifest) -> Result<String, ManifestError> {
     if manifest.args.contains_key(options::KEY) {
         let problem = "this key is the operators': `overlap` and `late_hours` belong at the top of the file";
         return Err(ManifestError::new(format!("args.{}", options::KEY), problem));
@@ -262,7 +262,7 @@ pub(crate) fn crossing_option(manifest: &Manifest) -> Result<Option<CrossingOpti
 
 /// Values of a publication that the manifest does not contain.
 #[derive(Clone, Debug, Default)]
-pub struct Beside {
+pub(crate) struct Beside {
     /// The earlier publications that it continues, newest first.
     pub replaces: Vec<WorkflowId>,
     /// Their successes in an earlier deployment. The manifest's `earlier` takes precedence.
@@ -275,7 +275,7 @@ pub struct Beside {
 ///
 /// # Errors
 /// When the registry or the operators would refuse them.
-pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, ManifestError> {
+pub(crate) fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, ManifestError> {
     let Beside { mut replaces, counted, named } = beside;
     let args = args(manifest)?;
     replaces.truncate(options::MAX_REPLACES);
@@ -363,7 +363,7 @@ fn milliseconds_error(key: &str, number: u64) -> ManifestError {
 ///
 /// # Errors
 /// When it is empty, or so far in the future that it must be in milliseconds.
-pub fn window(manifest: &Manifest) -> Result<(u64, u64), ManifestError> {
+pub(crate) fn window(manifest: &Manifest) -> Result<(u64, u64), ManifestError> {
     let after = manifest.valid_after.map_or(0, |instant| instant.0);
     let until = manifest.valid_until.map_or(0, |instant| instant.0);
     for (key, seconds) in [("valid_after", after), ("valid_until", until)] {

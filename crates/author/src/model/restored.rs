@@ -13,7 +13,7 @@ use crate::model::project::Declared;
 ///
 /// # Errors
 /// When these cannot be read.
-pub fn text_or_calls(code: &[u8]) -> anyhow::Result<(String, Option<Declared>)> {
+pub(crate) fn text_or_calls(code: &[u8]) -> anyhow::Result<(String, Option<Declared>)> {
     match declared_calls(code) {
         Some(Ok(calls)) => Ok((String::new(), Some(Declared { calls, code: code.to_vec() }))),
         Some(Err(error)) => bail!("the published calls cannot be read: {error}"),
@@ -23,7 +23,7 @@ pub fn text_or_calls(code: &[u8]) -> anyhow::Result<(String, Option<Declared>)> 
 
 /// A published policy as a manifest's table.
 #[must_use]
-pub fn policy(policy: &Policy) -> PolicyTable {
+pub(crate) fn policy(policy: &Policy) -> PolicyTable {
     let allow = policy.rules.iter().map(|rule| AllowTable {
         target: rule.target,
         call: (!rule.selector.is_zero()).then(|| rule.selector.to_string()),

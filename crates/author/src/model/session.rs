@@ -9,13 +9,13 @@ use crate::model::units::date;
 use crate::system::PROGRAM;
 
 /// The latest time that a session can contain. A session that begins then is paused without an end.
-pub const NEVER: u64 = (1 << 48) - 1;
+pub(crate) const NEVER: u64 = (1 << 48) - 1;
 /// A session that expires within this many seconds does not need to be closed.
-pub const ENDS_SOON: u64 = 7_200;
+pub(crate) const ENDS_SOON: u64 = 7_200;
 
 /// A session at some time. All times are in Unix seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Opening {
+pub(crate) enum Opening {
     /// Open until this time; `None` if it does not end by itself.
     Open(Option<u64>),
     /// Paused until this time; `None` if only `workflow resume` ends the pause.
@@ -27,7 +27,7 @@ pub enum Opening {
 impl Opening {
     /// The session's state at this time.
     #[must_use]
-    pub fn of(session: &Session, now: u64) -> Self {
+    pub(crate) fn of(session: &Session, now: u64) -> Self {
         let begin = session.validAfter.to::<u64>();
         let end = session.validUntil.to::<u64>();
         if end != 0 && now >= end {
@@ -42,7 +42,7 @@ impl Opening {
 
     /// Whether it still exists at a later time, unless it is closed.
     #[must_use]
-    pub fn outlasts(self, time: u64) -> bool {
+    pub(crate) fn outlasts(self, time: u64) -> bool {
         match self {
             Self::Open(end) => end.is_none_or(|end| end > time),
             Self::Paused(_) => true,
@@ -52,14 +52,14 @@ impl Opening {
 
     /// Whether something may execute under it, now or after a pause.
     #[must_use]
-    pub fn goes_on(self) -> bool {
+    pub(crate) fn goes_on(self) -> bool {
         !matches!(self, Self::Ended(_))
     }
 }
 
 /// Until when operators may act under a workflow's session, and which command ends that earlier.
 #[must_use]
-pub fn in_words(state: State, end: Option<u64>, now: u64, (id, flags): (WorkflowId, &str)) -> String {
+pub(crate) fn in_words(state: State, end: Option<u64>, now: u64, (id, flags): (WorkflowId, &str)) -> String {
     let close = format!("`{PROGRAM} cancel {id}{flags}` closes it");
     match (state.is_over(), end) {
         (true, None) => format!(

@@ -5,7 +5,7 @@ use serde::Serialize;
 /// The state of a workflow, as `list` and `status` show it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum State {
+pub(crate) enum State {
     /// Its validity has not begun.
     Waiting,
     /// It runs when it is due.
@@ -27,7 +27,7 @@ pub enum State {
 impl State {
     /// The name of the state.
     #[must_use]
-    pub fn word(self) -> &'static str {
+    pub(crate) fn word(self) -> &'static str {
         match self {
             Self::Waiting => "waiting",
             Self::Active => "active",
@@ -41,19 +41,19 @@ impl State {
     }
 
     /// The state in a heading.
-    pub fn label(self, failing: bool) -> &'static str {
+    pub(crate) fn label(self, failing: bool) -> &'static str {
         if failing { "active, but failing" } else { self.word() }
     }
 
     /// Whether it continues without an action by the author.
     #[must_use]
-    pub fn goes_on(self) -> bool {
+    pub(crate) fn goes_on(self) -> bool {
         matches!(self, Self::Active | Self::Waiting)
     }
 
     /// Whether it has ended permanently: only a new publication or session could change that.
     #[must_use]
-    pub fn is_over(self) -> bool {
+    pub(crate) fn is_over(self) -> bool {
         matches!(self, Self::Expired | Self::Cancelled | Self::Revoked | Self::Done)
     }
 }

@@ -30,7 +30,7 @@ pub(crate) fn counts_token(name: &str) -> bool {
 /// The units of the tokens involved in a run. Without a target chain, none are fetched and amounts stay in the smallest
 /// unit, for machine-readable output.
 #[derive(Clone, Debug, Default)]
-pub struct Units {
+pub(crate) struct Units {
     pub(crate) target: Option<u64>,
     /// By chain and contract; `None` for a contract that is not a token.
     pub asked: BTreeMap<(u64, Address), Option<Unit>>,
@@ -39,25 +39,25 @@ pub struct Units {
 impl Units {
     /// Units for human-readable output about calls on this chain.
     #[must_use]
-    pub fn on(target: u64) -> Self {
+    pub(crate) fn on(target: u64) -> Self {
         Self { target: Some(target), asked: BTreeMap::new() }
     }
 
     /// The unit of a token.
     #[must_use]
-    pub fn of(&self, chain: u64, token: Address) -> Option<&Unit> {
+    pub(crate) fn of(&self, chain: u64, token: Address) -> Option<&Unit> {
         self.asked.get(&(chain, token))?.as_ref()
     }
 
     /// The unit of a token on the target chain.
     #[must_use]
-    pub fn here(&self, token: Address) -> Option<&Unit> {
+    pub(crate) fn here(&self, token: Address) -> Option<&Unit> {
         self.of(self.target?, token)
     }
 
     /// All units of the target chain's tokens.
     #[must_use]
-    pub fn all_here(&self) -> BTreeMap<Address, Unit> {
+    pub(crate) fn all_here(&self) -> BTreeMap<Address, Unit> {
         let here = self.asked.iter().filter(|((chain, _), _)| Some(*chain) == self.target);
         here.filter_map(|((_, token), unit)| Some((*token, unit.clone()?))).collect()
     }
@@ -77,20 +77,21 @@ pub(crate) fn is_ether(emitter: Address) -> bool {
 
 /// A token's display unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Unit {
+pub(crate) struct Unit {
     pub decimals: u8,
     /// The token's own symbol.
     pub symbol: Option<String>,
 }
 
 impl Unit {
-    pub fn new(decimals: u8, symbol: &str) -> Self {
+    #[cfg(test)]
+    pub(crate) fn new(decimals: u8, symbol: &str) -> Self {
         Self { decimals, symbol: Some(symbol.into()) }
     }
 
     /// Formats an amount, such as `1.5 WETH`. The maximum value means an unlimited allowance.
     #[must_use]
-    pub fn in_words(&self, amount: U256) -> String {
+    pub(crate) fn in_words(&self, amount: U256) -> String {
         if amount == U256::MAX {
             return "unlimited".to_owned();
         }

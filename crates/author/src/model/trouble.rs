@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 /// The kind of a problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Kind {
+pub(crate) enum Kind {
     /// Its last execution reverted.
     Failed,
     /// It was due and would have acted, and did not.
@@ -28,7 +28,7 @@ pub enum Kind {
 
 /// A notification.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Message {
+pub(crate) struct Message {
     /// The workflow; `None` if the message concerns all workflows, or a vault's.
     pub workflow: Option<WorkflowId>,
     /// The vault, if it is about a vault's workflow.
@@ -49,12 +49,12 @@ pub(crate) fn vault_key(vault: Address, id: U256) -> String {
 
 /// Open problems that were already reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Open(BTreeMap<String, Vec<Kind>>);
+pub(crate) struct Open(BTreeMap<String, Vec<Kind>>);
 
 impl Open {
     /// Records a workflow's current problems, and returns the new notifications. `name` is its display name, and
     /// `recovery` the text for a recovery.
-    pub fn update(
+    pub(crate) fn update(
         &mut self,
         workflow: Option<WorkflowId>,
         (name, recovery): (&str, &str),
@@ -101,7 +101,7 @@ impl Open {
     }
 
     /// As [`Self::update`], for a workflow of a vault.
-    pub fn update_vault(&mut self, vault: Address, id: U256, current: Vec<(Kind, String)>) -> Vec<Message> {
+    pub(crate) fn update_vault(&mut self, vault: Address, id: U256, current: Vec<(Kind, String)>) -> Vec<Message> {
         let name = format!("workflow {id} of vault {vault}");
         let messages = self.changes(vault_key(vault, id), &name, "is well again", current).into_iter();
         messages.map(|(trouble, text)| Message { workflow: None, vault: Some(vault), trouble, text }).collect()
@@ -128,7 +128,7 @@ impl Open {
 
     /// Reports a curator's action, such as `version 3`, once. Each has its own message, because a harmless update may
     /// precede another.
-    pub fn curated(&mut self, workflow: WorkflowId, what: &str, text: String) -> Option<Message> {
+    pub(crate) fn curated(&mut self, workflow: WorkflowId, what: &str, text: String) -> Option<Message> {
         self.once(workflow, what, Kind::Update, text)
     }
 
@@ -152,7 +152,7 @@ impl Open {
     }
 
     /// Forgets workflows that are no longer watched. The entries of vaults and of the watcher itself are kept.
-    pub fn keep(&mut self, watched: &[WorkflowId]) {
+    pub(crate) fn keep(&mut self, watched: &[WorkflowId]) {
         self.0.retain(|key, _| {
             let subject = key.split(' ').next().unwrap_or_default();
             subject == WATCHER_KEY || key.starts_with("0x") || watched.iter().any(|id| subject == id.to_string())

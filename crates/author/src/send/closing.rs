@@ -23,7 +23,7 @@ const IN_FLIGHT_SECONDS: u64 = 120;
 
 /// The effect on the session.
 #[derive(Debug)]
-pub enum Closing {
+pub(crate) enum Closing {
     /// There is none, or it ends by itself soon enough.
     Closed,
     /// These workflows use it, too.
@@ -36,7 +36,7 @@ pub enum Closing {
 
 impl Closing {
     /// Decides what to do with the session of a workflow that is or will be cancelled.
-    pub async fn of(network: &Network, found: &Found) -> Self {
+    pub(crate) async fn of(network: &Network, found: &Found) -> Self {
         let now = network.block.timestamp;
         let Some(session) = found.session.as_ref().filter(|session| Opening::of(session, now).goes_on()) else {
             return Self::Closed;
@@ -67,7 +67,7 @@ impl Closing {
 
     /// The message to print afterwards.
     #[must_use]
-    pub fn in_words(&self, flags: &str) -> String {
+    pub(crate) fn in_words(&self, flags: &str) -> String {
         match self {
             Self::Closed => "Its session is closed, or ends by itself in some minutes.".into(),
             Self::Ends(_, None) => "Its session is closed, too.".into(),
@@ -109,7 +109,7 @@ fn using(workflows: &[WorkflowId]) -> String {
 
 /// The account's other publications under the same session that are not cancelled. Authors may give several workflows
 /// the same `session_key`.
-pub async fn sharing(network: &Network, found: &Found) -> anyhow::Result<Vec<Publication>> {
+pub(crate) async fn sharing(network: &Network, found: &Found) -> anyhow::Result<Vec<Publication>> {
     let mut all = index::from_state(network, found.workflow.account).await?;
     all.retain(|other| {
         !other.cancelled && other.id != found.id && other.workflow.sessionKey == found.workflow.sessionKey

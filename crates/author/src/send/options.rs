@@ -12,7 +12,7 @@ use crate::model::checksum::checked_address;
 
 /// The alternatives to a raw key.
 #[derive(Args, Clone, Debug, Default)]
-pub struct SigningFlags {
+pub(crate) struct SigningFlags {
     /// File with the password, if a key's file is a keystore. Default: ask on the terminal
     #[arg(long, value_name = "FILE")]
     pub password_file: Option<PathBuf>,
@@ -32,7 +32,7 @@ impl SigningFlags {
 }
 
 #[derive(Args)]
-pub struct PublishOptions {
+pub(crate) struct PublishOptions {
     /// The workflow's directory, or its manifest
     #[arg(default_value = ".")]
     pub path: PathBuf,

@@ -48,7 +48,7 @@ const STOPS_RUN: [Code; 5] = [Code::NoGasFunds, Code::LacksFunds, Code::RunLimit
 ///
 /// # Errors
 /// When no run was possible: no endpoint of a chain answers, or the published policy is invalid.
-pub async fn attempt(
+pub(crate) async fn attempt(
     network: &Network,
     found: &Found,
     code: &[u8],

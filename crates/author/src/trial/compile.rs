@@ -11,7 +11,7 @@ use crate::trial::explain::{Facts, explain};
 
 /// The code in its published form.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Built {
+pub(crate) struct Built {
     /// The code's bytes: UTF-8 for a script.
     pub code: Vec<u8>,
     /// keccak256 of the bytes. Operators find and check the code by it.
@@ -24,7 +24,7 @@ pub struct Built {
 ///
 /// # Errors
 /// When the code does not compile or is too large. The error gives the problem, its location and the fix.
-pub fn build(project: &Project) -> anyhow::Result<Built> {
+pub(crate) fn build(project: &Project) -> anyhow::Result<Built> {
     if let Some(declared) = &project.declared {
         return Ok(Built { code: declared.code.clone(), hash: project.code_hash(), compiled_bytes: 0 });
     }

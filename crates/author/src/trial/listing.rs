@@ -34,7 +34,7 @@ const CONCURRENCY: usize = 8;
 
 /// A publication in the report.
 #[derive(Debug, Serialize)]
-pub struct Line {
+pub(crate) struct Line {
     /// Its number.
     pub workflow: WorkflowId,
     /// Its author's name for it, if known.
@@ -113,7 +113,7 @@ impl Line {
 
 /// `2 times, and once as earlier versions`.
 #[must_use]
-pub fn executed(own: u64, earlier: u64) -> String {
+pub(crate) fn executed(own: u64, earlier: u64) -> String {
     match (own, earlier) {
         (0, 0) => "never yet".to_owned(),
         (_, 0) => times(own),

@@ -11,7 +11,7 @@ const GRACE_SECONDS: u64 = 60;
 
 /// Seconds after which a due run counts as missed, unless the author sets others.
 #[must_use]
-pub fn patience(network: &Network) -> u64 {
+pub(crate) fn patience(network: &Network) -> u64 {
     let slot_seconds = network.schedule.map_or(12, |schedule| schedule.slot_seconds);
     GRACE_SLOTS * slot_seconds + GRACE_SECONDS
 }

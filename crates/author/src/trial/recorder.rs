@@ -7,7 +7,7 @@ use ditto_sandbox_api::{ReadAnswer, ReadRequest};
 
 /// A read that a run requested.
 #[derive(Clone, Debug)]
-pub struct RecordedRead {
+pub(crate) struct RecordedRead {
     pub request: ReadRequest,
     /// The answer; `None` when the run ended before it.
     pub answer: Option<ReadAnswer>,

@@ -12,7 +12,7 @@ use serde_json::Value;
 use crate::chain::block::Block;
 use crate::chain::holding::Holding;
 use crate::chain::rehearsal::{Change, Log};
-pub use crate::chain::saved_state::StateChange;
+pub(crate) use crate::chain::saved_state::StateChange;
 use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
 use crate::model::decoder::{Decoder, bytes as hex};
@@ -21,7 +21,7 @@ use crate::trial::recorder::RecordedRead;
 
 /// The result of a run.
 #[derive(Debug, Serialize)]
-pub struct RunReport {
+pub(crate) struct RunReport {
     pub workflow: String,
     /// keccak256 of the code that ran, or of the declared calls in their published form.
     pub code_hash: B256,
@@ -80,7 +80,7 @@ pub struct RunReport {
 
 /// A chain and the block at which it was read.
 #[derive(Debug, Serialize)]
-pub struct ChainBlock {
+pub(crate) struct ChainBlock {
     /// EIP-155 id.
     pub chain: u64,
     #[serde(flatten)]
@@ -89,7 +89,7 @@ pub struct ChainBlock {
 
 /// Why the run failed.
 #[derive(Debug, Serialize)]
-pub struct Problem {
+pub(crate) struct Problem {
     pub message: String,
     /// Line in the author's file, from 1.
     pub line: Option<u32>,
@@ -99,7 +99,7 @@ pub struct Problem {
 }
 
 #[derive(Debug, Serialize)]
-pub struct CallReport {
+pub(crate) struct CallReport {
     /// The called contract.
     pub to: Address,
     pub value: U256,
@@ -110,7 +110,7 @@ pub struct CallReport {
 
 /// A read of a chain.
 #[derive(Debug, Serialize)]
-pub struct ReadReport {
+pub(crate) struct ReadReport {
     /// EIP-155 id.
     pub chain: u64,
     /// JSON-RPC method.
@@ -129,7 +129,7 @@ pub struct ReadReport {
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub struct EventReport {
+pub(crate) struct EventReport {
     /// The contract that emitted it.
     pub address: Address,
     pub topics: Vec<B256>,
@@ -142,7 +142,7 @@ pub struct EventReport {
 impl EventReport {
     /// The event as the next run would receive it, with this index in the block after `block`.
     #[must_use]
-    pub fn as_event(&self, chain_id: u64, block: &Block, log_index: u64) -> Event {
+    pub(crate) fn as_event(&self, chain_id: u64, block: &Block, log_index: u64) -> Event {
         Event {
             chain_id,
             address: self.address,
@@ -158,7 +158,7 @@ impl EventReport {
 
 /// Run costs at the current fee.
 #[derive(Debug, Serialize)]
-pub struct Cost {
+pub(crate) struct Cost {
     /// Typical gas cost of one run, in wei.
     #[serde(serialize_with = "digits")]
     pub run_wei: U256,
@@ -181,7 +181,7 @@ pub struct Cost {
 
 /// Resources that a run used.
 #[derive(Debug, Default, Serialize)]
-pub struct Used {
+pub(crate) struct Used {
     /// Time from start to end, including reads.
     pub wall_ms: f64,
     /// Processor time.
@@ -200,7 +200,7 @@ pub struct Used {
 
 /// Whether the policy allows the calls.
 #[derive(Debug, Serialize)]
-pub struct Verdict {
+pub(crate) struct Verdict {
     /// Whether operators would accept the calls.
     pub allowed: bool,
     /// Why not.
@@ -211,7 +211,7 @@ pub struct Verdict {
 
 /// Result of trying the calls on the chain.
 #[derive(Debug, Serialize)]
-pub struct Trial {
+pub(crate) struct Trial {
     /// Whether the calls succeed; `None` when they could not be tried.
     pub works: Option<bool>,
     /// Gas that they use.
@@ -225,7 +225,7 @@ pub struct Trial {
 
 /// A call on the path to the failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Failed {
+pub(crate) struct Failed {
     /// The called contract.
     pub to: Address,
     pub value: U256,
@@ -241,7 +241,7 @@ pub struct Failed {
 impl RunReport {
     /// Whether operators would continue with this result.
     #[must_use]
-    pub fn good(&self) -> bool {
+    pub(crate) fn good(&self) -> bool {
         self.problem.is_none()
             && self.policy.as_ref().is_none_or(|verdict| verdict.allowed)
             && self.trial.as_ref().is_none_or(|trial| trial.works != Some(false))
@@ -250,14 +250,14 @@ impl RunReport {
 
 /// The calls of an outcome.
 #[must_use]
-pub fn calls(outcome: &Outcome, decoder: &Decoder) -> Vec<CallReport> {
+pub(crate) fn calls(outcome: &Outcome, decoder: &Decoder) -> Vec<CallReport> {
     let Outcome::Calls(calls) = outcome else { return Vec::new() };
     of_calls(calls, decoder)
 }
 
 /// Describes calls, as text if the functions are known.
 #[must_use]
-pub fn of_calls(calls: &[ditto_sandbox_api::Call], decoder: &Decoder) -> Vec<CallReport> {
+pub(crate) fn of_calls(calls: &[ditto_sandbox_api::Call], decoder: &Decoder) -> Vec<CallReport> {
     let report = |call: &ditto_sandbox_api::Call| CallReport {
         to: call.to.into(),
         value: U256::from_be_bytes(call.value),
@@ -269,26 +269,26 @@ pub fn of_calls(calls: &[ditto_sandbox_api::Call], decoder: &Decoder) -> Vec<Cal
 
 /// Describes logs, as text if the events are known.
 #[must_use]
-pub fn events(logs: &[Log], decoder: &Decoder) -> Vec<EventReport> {
+pub(crate) fn events(logs: &[Log], decoder: &Decoder) -> Vec<EventReport> {
     let report = |log: &Log| EventReport {
         address: log.address,
         topics: log.topics.clone(),
         data: log.data.clone(),
-        decoded: decoder.log_in(&log.topics, &log.data, decoder.units.here(log.address)),
+        decoded: decoder.log(&log.topics, &log.data, decoder.units.here(log.address)),
     };
     logs.iter().map(report).collect()
 }
 
 /// The contract that a read calls.
 #[must_use]
-pub fn target(recorded: &RecordedRead) -> Option<Address> {
+pub(crate) fn target(recorded: &RecordedRead) -> Option<Address> {
     let params: Value = serde_json::from_str(&recorded.request.params).ok()?;
     params.get(0)?.get("to")?.as_str()?.parse().ok()
 }
 
 /// Describes a read, as text if the function is known.
 #[must_use]
-pub fn read(recorded: &RecordedRead, decoder: &Decoder) -> ReadReport {
+pub(crate) fn read(recorded: &RecordedRead, decoder: &Decoder) -> ReadReport {
     let params: Value = serde_json::from_str(&recorded.request.params).unwrap_or(Value::Null);
     let called = params.get(0).and_then(|call| call.get("data")).and_then(Value::as_str);
     let called: Option<Bytes> = called.and_then(|data| data.parse().ok());
@@ -299,7 +299,7 @@ pub fn read(recorded: &RecordedRead, decoder: &Decoder) -> ReadReport {
             let answer: Value = serde_json::from_str(json).unwrap_or(Value::Null);
             let returned: Option<Bytes> = answer.as_str().and_then(|text| text.parse().ok());
             let words =
-                called.as_ref().zip(returned).and_then(|(call, returned)| decoder.answer_in(call, &returned, unit));
+                called.as_ref().zip(returned).and_then(|(call, returned)| decoder.answer(call, &returned, unit));
             let words = words.or_else(|| logs_in_words(recorded.request.chain_id, &answer, decoder));
             ("ok", answer, words)
         }
@@ -322,7 +322,7 @@ fn logs_in_words(chain: u64, answer: &Value, decoder: &Decoder) -> Option<String
     let logs = answer.as_array().filter(|logs| !logs.is_empty())?;
     let words = |log: &Value| {
         let log: Log = serde_json::from_value(log.clone()).ok()?;
-        decoder.log_in(&log.topics, &log.data, decoder.units.of(chain, log.address))
+        decoder.log(&log.topics, &log.data, decoder.units.of(chain, log.address))
     };
     let mut messages: Vec<String> = logs.iter().rev().take(SHOWN).map(words).collect::<Option<_>>()?;
     messages.reverse();

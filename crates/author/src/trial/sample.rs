@@ -99,7 +99,7 @@ mod tests {
         let published = publication::triggers(&manifest).unwrap();
         let Ok(Trigger::Event(filter)) = Trigger::parse(published[0].kind, &published[0].data) else { panic!() };
         assert!(filter.matches(events[0].address, &events[0].topics));
-        let text = Decoder::gather(&manifest, "").log(&events[0].topics, &events[0].data).unwrap();
+        let text = Decoder::gather(&manifest, "").log(&events[0].topics, &events[0].data, None).unwrap();
         assert!(text.contains("why: \"text\"") && text.ends_with("price: 1000000000000000000)"), "{text}");
         assert!(crate::trial::sample::events(&Manifest { overlap: true, ..manifest }).is_empty());
         assert!(crate::trial::sample::events(&load(GOOD).unwrap()).is_empty());

@@ -43,7 +43,7 @@ use crate::trial::runner::Runner;
 use crate::trial::{hazards, in_progress};
 
 #[derive(Args, Default)]
-pub struct RunOptions {
+pub(crate) struct RunOptions {
     /// The workflow's directory, or its manifest
     #[arg(default_value = ".")]
     pub path: PathBuf,

@@ -46,7 +46,7 @@ const MAX_PREVIEWS: usize = 3;
 
 /// A workflow's state in the report.
 #[derive(Debug, Serialize)]
-pub struct Status {
+pub(crate) struct Status {
     /// Its number.
     pub workflow: WorkflowId,
     /// Its author's name for it, if known.

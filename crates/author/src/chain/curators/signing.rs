@@ -18,7 +18,7 @@ use crate::system::PROGRAM;
 ///
 /// # Errors
 /// Names the key that is wrong.
-pub fn terms(manifest: &Manifest) -> anyhow::Result<Option<Follow>> {
+pub(crate) fn terms(manifest: &Manifest) -> anyhow::Result<Option<Follow>> {
     let Some(table) = &manifest.follow else { return Ok(None) };
     let name = name(&table.name).context("`follow.name`: a name has 1 to 32 bytes")?;
     let within = publication::policy(manifest)?;
@@ -32,7 +32,7 @@ pub fn terms(manifest: &Manifest) -> anyhow::Result<Option<Follow>> {
 ///
 /// # Errors
 /// When there is no such version.
-pub fn begin(
+pub(crate) fn begin(
     terms: Follow,
     wanted: Option<u64>,
     before: Option<Follow>,
@@ -76,7 +76,7 @@ pub fn begin(
 ///
 /// # Errors
 /// When the endpoint does not respond.
-pub async fn before(
+pub(crate) async fn before(
     manifest: &Manifest,
     rpc: &Rpc,
     contracts: &ContractsConfig,

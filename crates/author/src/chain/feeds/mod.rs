@@ -20,7 +20,7 @@ pub(crate) const PERIOD: u64 = 60;
 
 /// Where a dry run gets its signed values.
 #[derive(Args, Clone, Default)]
-pub struct FeedFlags {
+pub(crate) struct FeedFlags {
     /// A feed's value for the dry run: a text, a Pyth price such as 3000.5, or @FILE with a text or an answer of Pyth's
     /// Hermes. Repeatable
     #[arg(long = "feed", value_name = "NAME=VALUE", value_parser = ditto_core::config::parse_key_value)]

@@ -32,7 +32,7 @@ pub(crate) struct Bundle {
 
 /// One file in the bundle.
 #[derive(Clone, Debug)]
-pub struct Piece {
+pub(crate) struct Piece {
     pub path: PathBuf,
     /// The file's first line in the bundle, from 1.
     pub first_line: u32,

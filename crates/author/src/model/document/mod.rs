@@ -48,22 +48,22 @@ pub(crate) use self::schedule::mistake as schedule_mistake;
 ///
 /// # Errors
 /// Describes the expected value.
-pub fn word(ty: &DynSolType, value: &Value) -> Result<Option<B256>, String> {
+pub(crate) fn word(ty: &DynSolType, value: &Value) -> Result<Option<B256>, String> {
     values::word(ty, value)
 }
 
 /// A schedule that is due when any of these is, if there is one.
 #[must_use]
-pub fn any_of(schedules: &[&str]) -> Option<String> {
+pub(crate) fn any_of(schedules: &[&str]) -> Option<String> {
     forms::any_of(schedules)
 }
 
 /// Longest document, in bytes.
-pub const MAX_DOCUMENT: usize = 256 * 1024;
+pub(crate) const MAX_DOCUMENT: usize = 256 * 1024;
 
 /// Kinds of triggers in documents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TriggerKind {
+pub(crate) enum TriggerKind {
     /// A schedule.
     Cron,
     /// A log of a contract.
@@ -173,7 +173,7 @@ pub fn import(document: &[u8], options: &Options) -> Result<Import, ImportError>
 ///
 /// # Errors
 /// As [`import`], for the part of the document that is read.
-pub fn chains(document: &[u8]) -> Result<Vec<u64>, ImportError> {
+pub(crate) fn chains(document: &[u8]) -> Result<Vec<u64>, ImportError> {
     let parsed = parse(document)?;
     let mut chains = Vec::new();
     for job in Field::root(&parsed).required("workflow")?.required("jobs")?.items()? {
@@ -189,7 +189,7 @@ pub fn chains(document: &[u8]) -> Result<Vec<u64>, ImportError> {
 ///
 /// # Errors
 /// Names the field by its path, and the fix.
-pub fn single_trigger(
+pub(crate) fn single_trigger(
     kind: TriggerKind,
     params: &Value,
     path: &str,
@@ -203,7 +203,7 @@ pub fn single_trigger(
 ///
 /// # Errors
 /// Names the field by its path, and the fix.
-pub fn declared_steps(steps: &Value, path: &str) -> Result<(Vec<Call>, Vec<u8>), ImportError> {
+pub(crate) fn declared_steps(steps: &Value, path: &str) -> Result<(Vec<Call>, Vec<u8>), ImportError> {
     let calls = jobs::steps(&Field::named(steps, path))?;
     let code = declared::encode(&calls);
     Ok((calls, code))
@@ -213,7 +213,7 @@ pub fn declared_steps(steps: &Value, path: &str) -> Result<(Vec<Call>, Vec<u8>),
 ///
 /// # Errors
 /// When it is too long or not JSON.
-pub fn parse(document: &[u8]) -> Result<Value, ImportError> {
+pub(crate) fn parse(document: &[u8]) -> Result<Value, ImportError> {
     if document.len() > MAX_DOCUMENT {
         let problem = format!("the document has {} bytes; at most {MAX_DOCUMENT} are allowed", document.len());
         return Err(ImportError::new("", problem));

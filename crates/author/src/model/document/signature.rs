@@ -21,14 +21,14 @@ const MODIFIERS: [&str; 10] =
 
 /// Structs by name, as `struct Order { address maker; uint256 amount; }` declares them.
 #[derive(Clone, Debug, Default)]
-pub struct Structs(BTreeMap<String, Vec<Param>>);
+pub(crate) struct Structs(BTreeMap<String, Vec<Param>>);
 
 impl Structs {
     /// Adds a declaration. A struct must be declared before the structs that use it.
     ///
     /// # Errors
     /// When the text is not a valid declaration.
-    pub fn declare(&mut self, text: &str) -> Result<(), String> {
+    pub(crate) fn declare(&mut self, text: &str) -> Result<(), String> {
         let mut reader = Reader::new(text, self)?;
         if reader.word() != Some("struct") {
             return Err("it does not begin with `struct`".into());
@@ -50,7 +50,7 @@ impl Structs {
 ///
 /// # Errors
 /// When the text is not a valid signature.
-pub fn function(text: &str, structs: &Structs) -> Result<Function, String> {
+pub(crate) fn function(text: &str, structs: &Structs) -> Result<Function, String> {
     if let Some(mut function) = json::<Function>(text, "function")? {
         function.inputs.iter_mut().chain(&mut function.outputs).try_for_each(normalize_param)?;
         return Ok(function);
@@ -81,7 +81,7 @@ pub fn function(text: &str, structs: &Structs) -> Result<Function, String> {
 ///
 /// # Errors
 /// When the text is not a valid signature.
-pub fn event(text: &str, structs: &Structs) -> Result<Event, String> {
+pub(crate) fn event(text: &str, structs: &Structs) -> Result<Event, String> {
     if let Some(mut event) = json::<Event>(text, "event")? {
         for input in &mut event.inputs {
             let mut param = Param::new(&input.name, &input.ty, input.components.clone(), None)
@@ -115,7 +115,7 @@ pub fn event(text: &str, structs: &Structs) -> Result<Event, String> {
 ///
 /// # Errors
 /// When the text is not a valid signature.
-pub fn error(text: &str, structs: &Structs) -> Result<Error, String> {
+pub(crate) fn error(text: &str, structs: &Structs) -> Result<Error, String> {
     if let Some(mut error) = json::<Error>(text, "error")? {
         error.inputs.iter_mut().try_for_each(normalize_param)?;
         return Ok(error);

@@ -5,7 +5,7 @@ use ditto_evaluator::Diagnostic;
 /// An error in a manifest with the right structure.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("`{key}`: {problem}")]
-pub struct ManifestError {
+pub(crate) struct ManifestError {
     pub key: String,
     /// The problem and its fix.
     pub problem: String,

@@ -24,11 +24,9 @@ use ditto_workflow::registry::triggers::PublishedTrigger;
 use ditto_workflow::state::Store;
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::error::KeyError;
-pub use self::error::ManifestError;
+pub(crate) use self::error::{KeyError, ManifestError};
 pub(crate) use self::followed::{Demand, FollowedPolicy, Refuser};
-pub use self::policy::{AllowTable, BudgetTable, PolicyTable, function};
-pub(crate) use self::policy::{selector, selector_of};
+pub(crate) use self::policy::{AllowTable, BudgetTable, PolicyTable, function, selector, selector_of};
 use crate::model::amount::Amount;
 use crate::model::document::schema;
 use crate::model::grant::{Grant, GrantTable};
@@ -416,7 +414,7 @@ impl Manifest {
 
 /// The identifier of an account's session for the workflow with this name, unless its manifest sets another one.
 #[must_use]
-pub fn session_of(account: Address, name: &str) -> Address {
+pub(crate) fn session_of(account: Address, name: &str) -> Address {
     let named = [b"ditto workflow session".as_slice(), account.as_slice(), name.as_bytes()].concat();
     Address::from_slice(&keccak256(named)[12..])
 }

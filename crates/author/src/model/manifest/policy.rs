@@ -141,6 +141,6 @@ pub(crate) fn selector_of(call: &str) -> Result<FixedBytes<4>, String> {
 
 /// Parses a function signature; `None` if it is not one.
 #[must_use]
-pub fn function(signature: &str) -> Option<Function> {
+pub(crate) fn function(signature: &str) -> Option<Function> {
     signature::function(signature, &Structs::default()).ok()
 }

@@ -364,7 +364,7 @@ fn the_chain_limits_the_recipients_and_the_total() {
     assert!(!project.code.contains("Secret"));
     publication::policy(&project.manifest).unwrap();
     let none = Limits { rules: Vec::new(), budgets: Vec::new() };
-    let enforced = Enforced::decide(&project.manifest, Some(&none), 0).unwrap();
+    let enforced = Enforced::decide(&project.manifest, &none).unwrap();
     let limits = enforced.limits().unwrap();
     let total = U256::from(MAX_LISTED) * U256::from(2_500_000_000_000_000_000_u64);
     assert_eq!(limits.rules[0].recipients.len(), MAX_LISTED);
