@@ -1,22 +1,16 @@
 //! Selects the slots in which this operator attempts a serial workflow.
 //!
-//! The evaluator has the regular attempts. From the seventh edition on, every slot is an attempt unless a result has
-//! started a back-off. A revert does so for all operators. A result that only this operator knows, and an operation that it
-//! waits for, keep a workflow out of its own list, and never keep it from running a proposed task.
-//!
-//! Earlier editions have a few further attempts that depend on this operator's records. Their operators reject any other,
-//! so those rules apply to proposed tasks too.
+//! Every slot is an attempt, unless a result has started a back-off until the next of the evaluator's regular attempts. A
+//! revert does so for all operators. A result that only this operator knows, and an operation that it waits for, keep a
+//! workflow out of its own list, and never keep it from running a proposed task.
 
-use std::sync::atomic::Ordering;
-
-use ditto_evaluator::{is_attempt, is_attempt_after, is_continued, is_prompt_retry};
+use ditto_evaluator::{is_attempt_after, is_continued};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
 
 use super::Occurrences;
 use crate::slot_state::context::SlotContext;
-use crate::slot_state::delay::OPEN_SLOTS;
 
 /// Why this operator works on an occurrence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,12 +57,8 @@ impl Occurrences {
     ) -> bool {
         let every = self.network.attempt_every_in(due_slot);
         let first = workflow.first_attempt(could_act, &self.pace(workflow));
-        let is_attempt = if self.network.edition(slot).rules().attempts_every_slot {
-            is_attempt_after(self.last_result(workflow.id, inputs), workflow.id, first, slot, every)
-                && !self.needs_no_check(workflow.id, first, slot, inputs)
-        } else {
-            self.is_earlier_attempt(workflow.id, first, slot, every, inputs.executed)
-        };
+        let is_attempt = is_attempt_after(self.last_result(workflow.id, inputs), workflow.id, first, slot, every)
+            && !self.needs_no_check(workflow.id, first, slot, inputs);
         // A predecessor that had nothing to do at a scheduled time owes nothing. Events keep waiting after such a run.
         let inherits = workflow.takeover().is_some() && workflow.is_scheduled();
         let predecessors = if inherits { &workflow.predecessors[..] } else { &[] };
@@ -116,58 +106,5 @@ impl Occurrences {
     /// The oldest slot whose operations may still execute. Older ones have expired, even if the chain has made no block since.
     fn oldest_awaited(&self, slot: Slot) -> Slot {
         (slot + 1).saturating_sub(self.network.attempt_every_in(slot))
-    }
-
-    /// The attempts before the seventh edition.
-    fn is_earlier_attempt(
-        &self,
-        workflow: WorkflowId,
-        first: Slot,
-        slot: Slot,
-        every: u64,
-        executed: LastExecution,
-    ) -> bool {
-        let edition = self.network.edition(slot);
-        // An operator that has tried it waits for the result, and a revert waits for its retry.
-        let was_missed = || {
-            let attempted = self.lineage.derived(None).attempted.get(&workflow);
-            let has_tried = attempted.is_some_and(|(tried, seen)| {
-                (first..slot).contains(&tried) && (executed == LastExecution::Unread || executed.slot() == seen)
-            });
-            !has_tried && executed.slot() < Some(first)
-        };
-        // Further attempts would only add to an overload.
-        let has_time = || !self.in_flight.was_overloaded(first);
-        // An operation that lost its place to others keeps trying. The scheduler asks up to a period ahead.
-        let recently = slot.saturating_sub(every + 1);
-        let was_left_out = || {
-            self.in_flight.is_unproposed(workflow, recently.max(first))
-                && !self.in_flight.was_overloaded(recently)
-                && executed.slot() < Some(recently.max(first))
-        };
-        is_attempt(edition, workflow, first, slot, every)
-            || (is_prompt_retry(edition, first, slot, every) && has_time() && was_missed())
-            || (edition.rules().retries_unproposed && was_left_out())
-    }
-
-    /// Records that this operator has attempted a workflow in a slot, so that it needs no prompt retry.
-    pub(super) fn note_attempt(&self, workflow: &Workflow, executed: Option<Slot>, context: &SlotContext) {
-        let rules = context.edition.rules();
-        // The first slots after a start lead to no vote.
-        let signs = context.slot >= self.signs_from.load(Ordering::Relaxed);
-        if rules.prompt_retries && !rules.attempts_every_slot && signs {
-            let attempt = (context.slot, executed);
-            // The check of a later slot may have ended first.
-            let later_slots = context.slot + 1..context.slot + OPEN_SLOTS as Slot;
-            let attempted = &self.derived(context).attempted;
-            attempted.update(workflow.id, |last| {
-                last.copied().filter(|(slot, _)| later_slots.contains(slot)).unwrap_or(attempt)
-            });
-        }
-    }
-
-    /// Records that a workflow had an operation in a slot. Returns `true` if that operation was not proposed.
-    pub(crate) fn note_unproposed(&self, workflow: WorkflowId, slot: Slot) -> bool {
-        self.in_flight.built(workflow, slot)
     }
 }

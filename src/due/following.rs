@@ -7,7 +7,6 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use ditto_chain::RpcError;
 use ditto_evaluator::Past;
-use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::{Workflow, events_start};
@@ -22,9 +21,9 @@ const DAY_SECONDS: u64 = 86_400;
 impl Occurrences {
     /// Lets the indexes read a slot's blocks in the background, before it is open. [`Self::new_events`] waits for them, and
     /// reports any error.
-    pub(crate) fn read_early(&self, slot: Slot, pins: &[Pin], limit: Duration) {
+    pub(crate) fn read_early(&self, pins: &[Pin], limit: Duration) {
         for &pin in pins {
-            if pin.chain_id == self.network.target_chain && self.network.edition(slot).rules().one_in_flight {
+            if pin.chain_id == self.network.target_chain {
                 self.executions.follow(BlockNumHash::new(pin.number, pin.hash));
             }
             let Some(index) = self.events.get(&pin.chain_id) else { continue };
@@ -41,8 +40,8 @@ impl Occurrences {
     }
 
     /// Reads the nonces that these sleepers' checks will need, before their slot is open.
-    pub(crate) async fn read_nonces(&self, sleepers: &[Arc<Workflow>], slot: Slot, pin: B256) {
-        let serial = sleepers.iter().map(Arc::as_ref).filter(|workflow| workflow.is_serial(self.network.edition(slot)));
+    pub(crate) async fn read_nonces(&self, sleepers: &[Arc<Workflow>], pin: B256) {
+        let serial = sleepers.iter().map(Arc::as_ref).filter(|workflow| workflow.is_serial());
         let reading = self.executions.read_nonces(serial.collect(), pin);
         // After a timeout, the checks read the nonces themselves.
         tokio::time::timeout(Duration::from_secs(self.network.slot_seconds), reading).await.ok();

@@ -1,13 +1,12 @@
 //! Answers the evaluator's questions about a slot, from this operator's indexes and records.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
-use alloy::sol_types::{SolCall, SolEvent};
+use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall};
 use ditto_chain::{LogEntry, LogFilter, Request};
 use ditto_evaluator::{AtSlot, Executed, History, Position, Trailer, Window, Windows, outcome_in};
 use ditto_protocol::clock::Slot;
@@ -50,7 +49,7 @@ impl Occurrences {
     /// The evaluator's rules in a slot.
     pub(super) fn at<'a>(&'a self, context: &'a SlotContext) -> AtSlot<'a, Indexed<'a>> {
         let history = Indexed { occurrences: self, context, needs_count: true, origin: Origin::Own, old_reads: None };
-        AtSlot { history, network: &self.network, slot: context.slot, edition: context.edition, pins: &context.pins }
+        AtSlot { history, network: &self.network, slot: context.slot, pins: &context.pins }
     }
 
     /// Like [`Self::at`], with a check's origin and its record of reads at old blocks.
@@ -86,16 +85,6 @@ impl Windows for Indexed<'_> {
 impl History for Indexed<'_> {
     fn pin_times(&self, chain: u64) -> PinTimes<'_> {
         self.occurrences.pin_times(chain)
-    }
-
-    async fn logs_trailers(&self) -> Result<bool, Unknown> {
-        let Self { occurrences, context, .. } = *self;
-        if !occurrences.logs_cursors.load(Ordering::Relaxed) {
-            let read = Read::Call { to: occurrences.module, data: recordsCursorsCall::SELECTOR.into() };
-            let answer = returned(context.reads.read(occurrences.network.target_chain, read).await)?;
-            occurrences.logs_cursors.fetch_or(!answer.is_empty(), Ordering::Relaxed);
-        }
-        Ok(occurrences.logs_cursors.load(Ordering::Relaxed))
     }
 
     async fn executions(&self, publication: Publication) -> Result<Executed, Unknown> {
@@ -134,8 +123,8 @@ impl History for Indexed<'_> {
             let noted = logs.iter().filter_map(|log| trailers.note(&log.topics, &log.data));
             noted.filter(|(logged, _)| *logged == execution).last().map(|(_, trailer)| trailer)
         };
-        let earlier = if self.context.edition.rules().parts { EARLIER_TRAILERS } else { 0 };
-        self.find(execution.slot.saturating_sub(earlier)..=execution.slot, self.modules().await?, topics, read).await
+        let slots = execution.slot.saturating_sub(EARLIER_TRAILERS)..=execution.slot;
+        self.find(slots, self.modules().await?, topics, read).await
     }
 
     async fn has_trailer(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {

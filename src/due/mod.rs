@@ -24,7 +24,6 @@ mod timers;
 use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64};
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, Bytes};
@@ -48,15 +47,13 @@ use crate::index::{IndexOptions, SETTLED_SECONDS};
 use crate::observe::failures::{Failures, Work};
 use crate::slot_state::context::SlotContext;
 use crate::slot_state::derived::{Derived, Lineage};
-pub use crate::slot_state::in_flight::InFlight;
+use crate::slot_state::in_flight::InFlight;
 pub(crate) use attempts::Origin;
 use ditto_workflow::reads::ReadCache;
-pub use ditto_workflow::registry::REVERTS;
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::Span;
+use ditto_workflow::registry::{REVERTS, Workflow};
 use due_slots::DueSlots;
 use old_reads::OldReads;
-pub use order::Position;
 pub(crate) use order::sort;
 
 /// An occurrence that is due, or may be.
@@ -68,7 +65,7 @@ pub struct Candidate {
     pub due_slot: Slot,
     /// The observations that triggered it.
     pub evidence: Result<Arc<[Observation]>, Unknown>,
-    /// The logs that triggered it, in the second edition.
+    /// The logs that triggered it.
     pub events: Events,
     /// An earlier operation of its workflow may still execute, so this operator runs it only if it is proposed.
     pub in_flight: bool,
@@ -113,15 +110,11 @@ pub struct Occurrences {
     assumes_values: bool,
     feeds: Arc<Feeds>,
     pub(crate) in_flight: Arc<InFlight>,
-    /// Whether the module is known to log cursors.
-    logs_cursors: AtomicBool,
-    /// The first slot in which the journal lets this operator sign.
-    pub(crate) signs_from: AtomicU64,
 }
 
 impl Occurrences {
     /// `node` is the target chain's endpoint. Needs a tokio runtime.
-    pub(crate) fn with_index(
+    pub(crate) fn new(
         network: Arc<NetworkConfig>,
         configs: Arc<BTreeMap<u64, ChainConfig>>,
         reads: Arc<ReadCache>,
@@ -152,8 +145,6 @@ impl Occurrences {
             assumes_values: false,
             feeds: Arc::default(),
             in_flight,
-            logs_cursors: AtomicBool::new(false),
-            signs_from: AtomicU64::new(0),
         }
     }
 
@@ -188,9 +179,7 @@ impl Occurrences {
 
     /// Lets the indexes follow a slot's pins.
     pub(crate) fn follow(&self, context: &SlotContext) {
-        if context.edition.rules().one_in_flight {
-            self.executions.follow(BlockNumHash::new(context.head.number, context.head.hash));
-        }
+        self.executions.follow(BlockNumHash::new(context.head.number, context.head.hash));
         for pin in &context.pins {
             self.blocks.note(pin, self.pin_times(pin.chain_id).at(context.slot));
         }
@@ -204,7 +193,7 @@ impl Occurrences {
     pub(crate) async fn decide(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, NotDue> {
         let deciding = async {
             self.require_chains(&check.workflow, context)?;
-            if check.workflow.is_serial(context.edition) {
+            if check.workflow.is_serial() {
                 self.serial(check, context).await
             } else {
                 self.overlapping(check, context).await
@@ -252,10 +241,6 @@ impl Occurrences {
 
     /// Fails unless the slot has the pins that a workflow's triggers need.
     fn require_chains(&self, workflow: &Workflow, context: &SlotContext) -> Result<(), Stop> {
-        // Before the fifth edition, a chain without a pin has no events for a workflow with `overlap`.
-        if !workflow.is_serial(context.edition) && !context.edition.rules().separate_chains {
-            return Ok(());
-        }
         // A chain that no operator reads never triggers anything, for all operators alike.
         let is_read = |chain| self.configs.contains_key(&chain) && reads_chain(&self.network, chain, context.slot);
         if !workflow.chains().all(is_read) {
@@ -268,10 +253,7 @@ impl Occurrences {
 
     /// The occurrences to check for a workflow in a slot.
     pub(crate) fn checks_of(&self, workflow: &Arc<Workflow>, slot: Slot, origin: Origin) -> Vec<TriggerCheck> {
-        if !workflow.is_known_in(self.network.edition(slot)) {
-            return Vec::new();
-        }
-        if workflow.is_serial(self.network.edition(slot)) {
+        if workflow.is_serial() {
             return self.serial_check(workflow, slot, origin).into_iter().collect();
         }
         self.overlapping_checks(workflow, slot)

@@ -6,7 +6,7 @@
 //! Occurrences that are carried over come after all others. Otherwise they would displace new ones, which are then carried over in turn,
 //! and a network near its limit would never recover from a burst.
 //!
-//! From the third edition on, payers take turns: every payer's first occurrence comes before any payer's second one.
+//! Payers take turns: every payer's first occurrence comes before any payer's second one.
 
 use std::collections::HashMap;
 
@@ -26,24 +26,19 @@ const SKIP: u64 = 64;
 
 /// An occurrence's position in a slot's order. The smallest comes first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Position {
+struct Position {
     is_carried: bool,
     part: u64,
     seed: B256,
 }
 
 impl Position {
-    /// All positions are equal in the first edition.
-    #[must_use]
-    pub fn of(workflow: &Workflow, occurrence: Occurrence, context: &SlotContext, schedule: &SlotSchedule) -> Self {
-        if !context.edition.rules().quotas {
-            return Self::default();
-        }
+    fn of(workflow: &Workflow, occurrence: Occurrence, context: &SlotContext, schedule: &SlotSchedule) -> Self {
         let slot = context.slot;
         let seed = context.seed(workflow.id);
         // Work on a workflow whose last operation is in flight is wasted. So a workflow that may have been due
         // recently is first in every third slot, and last in the slot after that.
-        let part = if workflow.is_serial(context.edition) && is_frequent(workflow, slot, schedule) {
+        let part = if workflow.is_serial() && is_frequent(workflow, slot, schedule) {
             (part_of(keccak256(workflow.id.to_be_bytes())) + PARTS - (slot + slot / SKIP) % PARTS) % PARTS
         } else {
             part_of(seed)
@@ -59,7 +54,7 @@ impl Position {
 
 /// An item with its sort keys.
 struct Ranked<T> {
-    /// Its turn among the payers, from the third edition on.
+    /// Its turn among the payers.
     turn: f64,
     position: Position,
     occurrence: Occurrence,
@@ -92,33 +87,31 @@ pub fn sort<T>(
     };
     let mut sorted: Vec<Ranked<T>> = items.drain(..).map(rank).collect();
     sorted.sort_unstable_by_key(|ranked| (ranked.position, ranked.occurrence));
-    if context.edition.rules().fair_order {
-        let mut payers: HashMap<Payer, PayerTurns> = HashMap::new();
-        for ranked in &sorted {
-            let (workflow, ..) = describe(&ranked.item);
-            let first = PayerTurns { only_workflow: Some(workflow.id), ..PayerTurns::default() };
-            let turns = payers.entry(context.payer(workflow)).or_insert(first);
-            if turns.only_workflow != Some(workflow.id) {
-                turns.only_workflow = None;
-            }
+    let mut payers: HashMap<Payer, PayerTurns> = HashMap::new();
+    for ranked in &sorted {
+        let (workflow, ..) = describe(&ranked.item);
+        let first = PayerTurns { only_workflow: Some(workflow.id), ..PayerTurns::default() };
+        let turns = payers.entry(context.payer(workflow)).or_insert(first);
+        if turns.only_workflow != Some(workflow.id) {
+            turns.only_workflow = None;
         }
-        // On a full chain, processor time is not what payers compete for.
-        let is_weighted = !context.room.is_scarce();
-        for Ranked { turn, position, item, .. } in &mut sorted {
-            let (workflow, _, takes_work) = describe(item);
-            let payer = context.payer(workflow);
-            let turns = payers.entry(payer).or_default();
-            // One draw for each payer: the best of many workflows' positions would always come first.
-            let draw = if turns.only_workflow.is_some() { position.fraction() } else { draw(payer, context) };
-            let weight = if is_weighted { costs.weight(workflow.account, workflow.id) as f64 } else { 1.0 };
-            let used = if weight > 1.0 { &mut turns.slow } else { &mut turns.cheap };
-            *turn = used.max(f64::from(position.is_carried)) + weight * draw;
-            if takes_work {
-                *used += weight;
-            }
-        }
-        sorted.sort_by(|one, other| one.turn.total_cmp(&other.turn));
     }
+    // On a full chain, processor time is not what payers compete for.
+    let is_weighted = !context.room.is_scarce();
+    for Ranked { turn, position, item, .. } in &mut sorted {
+        let (workflow, _, takes_work) = describe(item);
+        let payer = context.payer(workflow);
+        let turns = payers.entry(payer).or_default();
+        // One draw for each payer: the best of many workflows' positions would always come first.
+        let draw = if turns.only_workflow.is_some() { position.fraction() } else { draw(payer, context) };
+        let weight = if is_weighted { costs.weight(workflow.account, workflow.id) as f64 } else { 1.0 };
+        let used = if weight > 1.0 { &mut turns.slow } else { &mut turns.cheap };
+        *turn = used.max(f64::from(position.is_carried)) + weight * draw;
+        if takes_work {
+            *used += weight;
+        }
+    }
+    sorted.sort_by(|one, other| one.turn.total_cmp(&other.turn));
     items.extend(sorted.into_iter().map(|ranked| ranked.item));
 }
 
@@ -150,7 +143,6 @@ mod tests {
     use alloy::primitives::Address;
     use proptest::prelude::*;
 
-    use ditto_protocol::network::Edition;
     use ditto_protocol::paymaster::Paymaster;
     use ditto_workflow::registry::options::Options;
 
@@ -163,13 +155,9 @@ mod tests {
         Workflow { triggers: Ok(vec![Trigger::Interval { every, phase: 0 }]), ..Workflow::bare(id) }
     }
 
-    fn context(slot: Slot) -> SlotContext {
-        SlotContext { edition: Edition::Two, ..SlotContext::bare(slot) }
-    }
-
     /// The position, in `slot`, of an occurrence of slot `of`.
     fn position(id: u64, every: u64, slot: Slot, of: Slot) -> Position {
-        Position::of(&scheduled(id, every), Occurrence { workflow: id, slot: of }, &context(slot), &SCHEDULE)
+        Position::of(&scheduled(id, every), Occurrence { workflow: id, slot: of }, &SlotContext::bare(slot), &SCHEDULE)
     }
 
     fn part(id: u64, every: u64, slot: Slot) -> u64 {
@@ -182,7 +170,7 @@ mod tests {
 
     /// The workflows' ids in a slot's order.
     fn order(workflows: &[Workflow], costs: &Costs, slot: Slot) -> Vec<u64> {
-        let context = SlotContext { edition: Edition::Three, ..SlotContext::bare(slot) };
+        let context = SlotContext::bare(slot);
         let mut items: Vec<&Workflow> = workflows.iter().collect();
         sort(
             &mut items,
@@ -247,7 +235,7 @@ mod tests {
         fn every_schedule_is_first_in_about_a_third_of_its_slots(id in 1u64..10_000, every in 1u64..13) {
             let workflow = scheduled(id, every);
             // Creating a context takes far longer than finding a position.
-            let mut context = context(0);
+            let mut context = SlotContext::bare(0);
             let is_first = |slot: &Slot| {
                 context.slot = *slot;
                 Position::of(&workflow, Occurrence { workflow: id, slot: *slot }, &context, &SCHEDULE).part == 0

@@ -1,4 +1,4 @@
-//! Selects the checks of workflows with `overlap`, and of all workflows in the first edition, and has the evaluator decide.
+//! Selects the checks of workflows with `overlap`, and has the evaluator decide.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -70,7 +70,7 @@ impl Occurrences {
 
     pub(super) async fn overlapping(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, Stop> {
         let TriggerCheck { workflow, occurrence, .. } = check;
-        if context.edition.rules().suspends_after_reverts && self.is_suspended(workflow, context).await {
+        if self.is_suspended(workflow, context).await {
             return Err(NotDue::Limited(None).into());
         }
         match self.checking(check, context).overlapping(workflow, &check.spans).await {
@@ -90,7 +90,7 @@ impl Occurrences {
     /// Finds out whether a workflow has executed since an approval that has expired. Otherwise its batch gets no discount.
     async fn look_up_approved(&self, workflow: &Workflow, context: &SlotContext) {
         let every = self.network.attempt_every_in(context.slot);
-        if !context.edition.rules().discounts || !self.in_flight.has_unexecuted(workflow.id, context.slot, every) {
+        if !self.in_flight.has_unexecuted(workflow.id, context.slot, every) {
             return;
         }
         let schedule = self.network.schedule();

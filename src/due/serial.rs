@@ -26,8 +26,7 @@ impl Occurrences {
         {
             return None;
         }
-        let is_too_new = workflow.takeover().is_some() && !self.network.edition(slot).rules().takeovers;
-        if slot < workflow.first_turn(&pace) || is_too_new || self.has_ended(workflow) {
+        if slot < workflow.first_turn(&pace) || self.has_ended(workflow) {
             return None;
         }
         let due_slot = self.open_due_time(workflow, slot);
@@ -48,8 +47,7 @@ impl Occurrences {
     /// A workflow's latest due time, unless that is too old in a slot.
     pub(super) fn open_due_time(&self, workflow: &Workflow, slot: Slot) -> Option<Slot> {
         let pace = self.pace(workflow);
-        let open =
-            open_slots(self.network.edition(slot), workflow, &pace.schedule, self.network.attempt_every_in(slot));
+        let open = open_slots(workflow, &pace.schedule, self.network.attempt_every_in(slot));
         self.due_slots.last(
             workflow,
             workflow.first_due_time(&pace).max(slot.saturating_sub(open)),
@@ -64,7 +62,7 @@ impl Occurrences {
 
     /// The last operation of a scheduled workflow, if its run has several. Any other workflow is checked in every slot.
     pub(crate) fn last_part(&self, workflow: &Workflow, slot: Slot) -> Option<LastPart> {
-        if !self.network.edition(slot).rules().parts || !workflow.is_scheduled() {
+        if !workflow.is_scheduled() {
             return None;
         }
         self.known_part(workflow, slot)
@@ -137,7 +135,6 @@ impl Occurrences {
             Err(Stop::NotDue(NotDue::Ended)) => return Err(self.end(workflow, &past, context).into()),
             decided => decided?,
         };
-        self.note_attempt(workflow, past.last, context);
         let events = Events { inputs: self.inputs(workflow, slot), owed: decided.owed };
         Ok(Candidate { due_slot: decided.due_slot, events, ..check.candidate(Ok(decided.evidence)) })
     }
@@ -148,7 +145,7 @@ impl Occurrences {
         rules.history.needs_count = workflow.limit().is_some_and(|limit| limit.count != 0);
         let past = rules.past(workflow).await?;
         let has_succeeded = past.handled.is_some_and(|(last, _)| last.workflow == workflow.id);
-        if has_succeeded && workflow.paymaster(context.edition).is_some() {
+        if has_succeeded && workflow.paymaster().is_some() {
             context.sponsors.has_paid(workflow.id);
         }
         let last = match past.handled {

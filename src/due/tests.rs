@@ -15,6 +15,8 @@ use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{Head, MockTransport, Rpc};
+use ditto_evaluator::{Cursor, Part, Position, Trailer};
+use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::proposal::hash_pins;
 use ditto_protocol::task::Share;
 use ditto_protocol::userop::lane_key;
@@ -29,9 +31,11 @@ use crate::config::WatchersConfig;
 use crate::index::open_index;
 use crate::load::visits::Visits;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::ending::{Ending, Run, remember};
 use crate::scheduler::Scheduler;
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::reads::{ReadsConfig, SlotReads};
+use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{
     Comparison, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading, Trigger,
 };
@@ -39,6 +43,7 @@ use ditto_workflow::registry::triggers::{
 mod chain;
 mod changes;
 mod crossing;
+mod editions;
 mod edits;
 mod executed;
 mod feeds;
@@ -87,7 +92,7 @@ impl Bench {
         let chain = Arc::new(Mutex::new(Chain::default()));
         let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".to_owned().into()]);
         config.evm.calls = ditto_chain::CallsAt::Node;
-        let rpc = Rpc::playing(CHAIN, &config, Arc::new(Node(chain.clone()))).unwrap();
+        let rpc = Rpc::with_transport(CHAIN, &config, Arc::new(Node(chain.clone()))).unwrap();
         // A single request does not wait for a batch to fill.
         Self { chain, batcher: Batcher::start(Arc::new(rpc), 1), recheck: 0, searches_in_background: false }
     }
@@ -132,7 +137,7 @@ impl Bench {
         let stats = Arc::new(stats);
         let scheduler = Scheduler::new(config, &network, contracts, reads.chains(), stats.clone()).into();
         let occurrences =
-            Occurrences::with_index(Arc::new(network), configs, reads.clone(), node, contracts, in_flight, index);
+            Occurrences::new(Arc::new(network), configs, reads.clone(), node, contracts, in_flight, index);
         Operator { scheduler, visits, stats, occurrences, reads, chain: self.chain.clone(), lag, store }
     }
 }
@@ -151,9 +156,9 @@ struct Operator {
 type Slots = Vec<(Slot, Result<Vec<(u8, u64)>, Unknown>)>;
 
 impl Operator {
-    /// The slots of the due occurrences, with the trigger and block of each observation.
+    /// The slots of the due occurrences of a workflow with `overlap`, with the trigger and block of each observation.
     async fn due(&self, slot: Slot, triggers: Vec<(u8, Vec<u8>)>) -> Slots {
-        let found = self.candidates(slot, &Arc::new(workflow(triggers))).await;
+        let found = self.candidates(slot, &Arc::new(overlapping(triggers))).await;
         let seen = |evidence: Arc<[Observation]>| evidence.iter().map(|one| (one.trigger, one.block_number)).collect();
         found.into_iter().map(|one| (one.occurrence.slot, one.evidence.map(seen))).collect()
     }
@@ -181,11 +186,22 @@ impl Operator {
         std::iter::from_fn(|| checks.try_recv().ok()).collect()
     }
 
+    /// The checks of all these workflows, without a scheduler.
+    fn all_checks(&self, workflows: &[Arc<Workflow>], context: &SlotContext) -> Vec<TriggerCheck> {
+        self.occurrences.follow(context);
+        workflows.iter().flat_map(|workflow| self.occurrences.checks_of(workflow, context.slot, Origin::Own)).collect()
+    }
+
     async fn evaluate(&self, mut checks: Vec<TriggerCheck>, context: &SlotContext) -> Vec<Candidate> {
         checks.sort_by_key(|check| check.workflow.id);
         let mut found = Vec::new();
         for check in checks {
-            found.extend(self.occurrences.evaluate(check, context).await.1);
+            match self.occurrences.decide(&check, context).await {
+                Ok(candidate) => found.push(candidate),
+                Err(why) => {
+                    remember(&self.occurrences.in_flight, &Run::from(&check), &Ending::NotDue(why), context).await;
+                }
+            }
         }
         found
     }
@@ -210,24 +226,25 @@ impl Operator {
             end: later(),
             results_until: later(),
             votes_until: later(),
-            edition: self.occurrences.network.edition(slot),
-            terms: self.occurrences.network.terms(self.occurrences.network.edition(slot)),
+            terms: self.occurrences.network.terms(),
             ..SlotContext::bare(slot)
         }
     }
 }
 
+/// A network that this release has founded.
 fn network() -> NetworkConfig {
-    serde_json::from_value(json!({
+    network_with(EditionStarts::since(0))
+}
+
+fn network_with(editions: EditionStarts) -> NetworkConfig {
+    let mut network = serde_json::from_value(json!({
         "name": "test", "target_chain": CHAIN, "genesis_seconds": GENESIS, "slot_seconds": SLOT_SECONDS,
         "aggregator": Address::ZERO,
     }))
-    .unwrap()
-}
-
-/// A network that has had the third edition from its start.
-fn third_edition() -> NetworkConfig {
-    NetworkConfig { edition_2_from: Some(0), edition_3_from: Some(0), ..network() }
+    .unwrap();
+    editions.configure(&mut network);
+    network
 }
 
 fn limit(count: u64, interval_seconds: u64) -> (u8, Vec<u8>) {
@@ -241,6 +258,30 @@ fn workflow(triggers: Vec<(u8, Vec<u8>)>) -> Workflow {
         published_at: GENESIS,
         ..Workflow::bare(ID)
     }
+}
+
+fn overlapping(triggers: Vec<(u8, Vec<u8>)>) -> Workflow {
+    Workflow { options: Ok(Options { overlap: true, ..Options::default() }), ..workflow(triggers) }
+}
+
+/// The share and the trailer that the evaluator records for an operation that handles all the events of its run.
+fn recorded(slot: Slot, owed: &Owed, makes_calls: bool) -> (Share, Trailer) {
+    let progress = owed.progress.as_ref().unwrap();
+    let counts = makes_calls && !progress.is_counted;
+    let share = match (counts, owed.part) {
+        (true, false) => Share::Whole,
+        (true, true) => Share::Part,
+        (false, true) => Share::Idle,
+        (false, false) => Share::Discarded,
+    };
+    let part = Part {
+        due: progress.due,
+        first: progress.first.unwrap_or(slot),
+        is_counted: progress.is_counted || counts,
+        end: owed.end.clone(),
+        ..Part::default()
+    };
+    (share, Trailer { cursor: owed.cursor.clone(), part: (owed.part || owed.follows_backlog).then_some(part) })
 }
 
 fn every(slots: u64) -> (u8, Vec<u8>) {

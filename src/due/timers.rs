@@ -22,7 +22,7 @@ impl Occurrences {
         origin: Origin,
     ) -> Vec<TriggerCheck> {
         let mut checks = self.checks_of(workflow, context.slot, origin);
-        if workflow.is_serial(context.edition) {
+        if workflow.is_serial() {
             let is_served =
                 |due_slot| due_slot < context.slot && self.executions.served_in(workflow, due_slot, context).is_some();
             checks.retain(|check| {
@@ -37,8 +37,8 @@ impl Occurrences {
     pub(crate) fn next_check(&self, workflow: &Workflow, from: Slot, context: &SlotContext) -> Option<Slot> {
         let pace = self.pace(workflow);
         let schedule = &pace.schedule;
-        let is_serial = workflow.is_serial(context.edition);
-        let is_expired = self.expiry(workflow, context).is_some_and(|expiry| expiry <= from);
+        let is_serial = workflow.is_serial();
+        let is_expired = self.expiry(workflow).is_some_and(|expiry| expiry <= from);
         if is_expired
             || !workflow.has_triggers()
             || (is_serial && (workflow.options.is_err() || self.has_ended(workflow)))
@@ -76,12 +76,9 @@ impl Occurrences {
         let mut slots = from..=due.unwrap_or(from + every * (1 + MAX_BACKOFF_PERIODS));
         let last_part = self.last_part(workflow, from).filter(|last| from <= self.last_slot_after(workflow, *last));
         // A slow check can end the wait for an operation at any time, so that wait must not delay the timer.
-        let executed =
-            if context.edition.rules().attempts_every_slot { LastExecution::Read(None) } else { LastExecution::Unread };
-        let inputs = AttemptInputs { origin: Origin::Own, executed };
+        let inputs = AttemptInputs { origin: Origin::Own, executed: LastExecution::Read(None) };
         // A served due time needs only its regular attempts, because a reorganisation makes the scheduler ask again.
-        let is_served = context.edition.rules().attempts_every_slot
-            && open.is_some_and(|due_slot| self.executions.served_in(workflow, due_slot, context).is_some());
+        let is_served = open.is_some_and(|due_slot| self.executions.served_in(workflow, due_slot, context).is_some());
         let due_time_inputs =
             if is_served { AttemptInputs { executed: LastExecution::Read(Some(from - 1)), ..inputs } } else { inputs };
         let is_retry = |slot: &Slot| {
@@ -94,9 +91,9 @@ impl Occurrences {
     }
 
     /// The slot at which a workflow's checks end; `None` if it is valid forever.
-    pub(crate) fn expiry(&self, workflow: &Workflow, context: &SlotContext) -> Option<Slot> {
+    pub(crate) fn expiry(&self, workflow: &Workflow) -> Option<Slot> {
         // Other workflows carry occurrences beyond their validity.
-        let grace = if workflow.is_serial(context.edition) { 1 } else { HORIZON_SECONDS };
+        let grace = if workflow.is_serial() { 1 } else { HORIZON_SECONDS };
         (workflow.valid_until != 0).then(|| self.slot_from(workflow, workflow.valid_until.saturating_add(grace)))
     }
 
@@ -117,19 +114,13 @@ impl Occurrences {
         match (schedules.next(), schedules.next()) {
             (None, _) => true,
             (Some(Trigger::Interval { every, .. }), None) if *every <= self.network.attempt_every_in(slot) => true,
-            _ => !workflow.is_serial(self.network.edition(slot)),
+            _ => !workflow.is_serial(),
         }
-    }
-
-    /// The slots between two attempts.
-    pub(crate) fn attempt_every_in(&self, slot: Slot) -> u64 {
-        self.network.attempt_every_in(slot)
     }
 
     /// Whether timers that were set in one slot are valid in another.
     pub(crate) fn has_same_rules(&self, one: Slot, other: Slot) -> bool {
-        self.network.edition(one) == self.network.edition(other)
-            && self.network.validity_in(one) == self.network.validity_in(other)
+        self.network.validity_in(one) == self.network.validity_in(other)
             && self.network.attempts_in(one, true) == self.network.attempts_in(other, true)
     }
 }

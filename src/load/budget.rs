@@ -8,7 +8,7 @@ use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::stage::Deadline;
-use ditto_workflow::registry::{RunOptions, Workflow};
+use ditto_workflow::registry::Workflow;
 
 use crate::load::backlog::Backlog;
 use crate::load::byte_limit::{ByteLimit, Review, has_sequencer};
@@ -46,16 +46,10 @@ pub(crate) struct Budget {
 impl Budget {
     /// Opens a slot: reads the chain's room, and sets the time until which its runs may begin.
     pub(crate) fn open(&self, context: &SlotContext) {
-        if context.edition.rules().quotas {
-            self.measure_room(context);
-            self.control.allow_waiting(context.slot, context.delay().waiting(), self.last_start(context));
-        }
+        self.measure_room(context);
+        self.control.allow_waiting(context.slot, context.delay().waiting(), self.last_start(context));
         if has_sequencer(&self.network) {
             self.limit_bytes(context);
-        }
-        // Operations queue at the submitter for some slots more.
-        if context.room.is_scarce() {
-            self.in_flight.overloaded(context.slot);
         }
     }
 
@@ -63,9 +57,8 @@ impl Budget {
     /// that it began, because their operations may not be proposed yet.
     pub(crate) fn note_shortage(&self, slot: Slot, deferral: Deferral) {
         self.control.note_shortage(slot, deferral);
-        match deferral {
-            Deferral::NoTime => self.in_flight.lacked_time(slot),
-            Deferral::NoRoom => self.in_flight.overloaded(slot),
+        if deferral == Deferral::NoTime {
+            self.in_flight.lacked_time(slot);
         }
     }
 
@@ -163,5 +156,5 @@ impl Budget {
 /// Whether a workflow's runs wait while the chain is full. Runs with a tip compete for separate room, which the
 /// performer allocates.
 pub(crate) fn needs_room(workflow: &Workflow) -> bool {
-    RunOptions::from_workflow(workflow).tip_wei.is_none()
+    workflow.tip_wei().is_none()
 }

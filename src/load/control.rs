@@ -14,7 +14,6 @@ use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot, watch};
 
-use crate::load::quota::{Quota, Work};
 use crate::load::resource::{Machine, Resource, Usage};
 use crate::load::room::Room;
 use crate::slot_state::delay::OPEN_SLOTS;
@@ -53,8 +52,6 @@ pub enum Deferral {
 /// Decides when occurrences begin.
 #[derive(Debug)]
 pub struct LoadControl {
-    /// Counts the runs of [`Self::acquire`], for programs that use this library. It limits none.
-    pub quota: Arc<Quota>,
     machine: Machine,
     /// The target chain's endpoints.
     endpoint: Option<Arc<Rpc>>,
@@ -127,8 +124,6 @@ impl State {
 #[derive(Debug)]
 pub struct Permit {
     _held: oneshot::Sender<()>,
-    /// Its entry in [`LoadControl::quota`].
-    work: Option<Work>,
     /// Present until its script has ended.
     in_sandbox: Option<Arc<LoadControl>>,
 }
@@ -159,15 +154,15 @@ impl Drop for Suspended {
 }
 
 impl LoadControl {
-    /// At most `most` occurrences are in progress. `slot` is the length of a slot.
-    #[must_use]
-    pub fn new(most: usize, slot: Duration) -> Arc<Self> {
-        Self::for_machine(Machine { processors: usize::MAX, runs: most.max(1), scripts: usize::MAX }, None, slot)
+    /// A control that only limits the occurrences in progress to `most`.
+    #[cfg(test)]
+    pub(crate) fn with_permits(most: usize, slot: Duration) -> Arc<Self> {
+        Self::new(Machine { processors: usize::MAX, runs: most.max(1), scripts: usize::MAX }, None, slot)
     }
 
-    pub(crate) fn for_machine(machine: Machine, endpoint: Option<Arc<Rpc>>, slot: Duration) -> Arc<Self> {
+    /// `slot` is the length of a slot.
+    pub(crate) fn new(machine: Machine, endpoint: Option<Arc<Rpc>>, slot: Duration) -> Arc<Self> {
         Arc::new(Self {
-            quota: Quota::new(slot),
             machine,
             endpoint,
             slot,
@@ -282,19 +277,6 @@ impl LoadControl {
     ///
     /// # Errors
     /// When it is deferred.
-    pub async fn acquire(
-        self: &Arc<Self>,
-        run: (Slot, Occurrence),
-        useful: Deadline,
-        until: Deadline,
-    ) -> Result<Permit, Deferral> {
-        let (slot, occurrence) = run;
-        let mut permit = self.admit(slot, occurrence, useful, until).await?;
-        permit.work = Some(self.quota.begin(slot));
-        Ok(permit)
-    }
-
-    /// As [`Self::acquire`], without the quota.
     pub(super) async fn admit(
         self: &Arc<Self>,
         slot: Slot,
@@ -346,7 +328,7 @@ impl LoadControl {
         state.slot(slot).begun += 1;
         let (held, ended) = oneshot::channel();
         tokio::spawn(self.clone().follow(slot, latency, ended, until));
-        Ok(Permit { _held: held, work: None, in_sandbox: Some(self.clone()) })
+        Ok(Permit { _held: held, in_sandbox: Some(self.clone()) })
     }
 
     /// The total round-trip time of an ordinary run's consecutive requests.

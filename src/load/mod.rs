@@ -1,26 +1,19 @@
 //! Load control: how much work the operator takes on. The pipeline asks one `Budget`, which has these parts:
 //!
-//! - [`control`]: begins runs while each `resource` has room for another one;
-//! - [`room`]: the operations that the chain can include;
+//! - `control`: begins runs while each `resource` has room for another one;
+//! - `room`: the operations that the chain can include;
 //! - `byte_limit`: the size of batches that a sequencer includes;
 //! - [`costs`]: keeps expensive workflows from occupying all processors;
 //! - `sponsors`: the workflows that their paymasters pay for;
 //! - `visits`: how many unchanged workflows the scheduler visits;
 //! - `backlog`: the slots that are skipped when planning falls behind.
-//!
-//! [`quota`] and [`offers`] remain for programs that use this library. The pipeline predicts no capacity.
 
 pub(crate) mod backlog;
 pub(crate) mod budget;
 pub(crate) mod byte_limit;
-pub mod control;
+pub(crate) mod control;
 pub mod costs;
-pub mod offers;
-pub mod quota;
 pub(crate) mod resource;
-pub mod room;
+pub(crate) mod room;
 pub(crate) mod sponsors;
-mod throughput;
 pub(crate) mod visits;
-
-pub use self::sponsors::Sponsors;

@@ -75,14 +75,13 @@ pub(crate) async fn terms_at(
     slot: Slot,
     head: &Head,
 ) -> Result<Terms, RpcError> {
-    let edition = network.edition(slot);
-    let terms = network.at(slot).terms(edition);
-    let Some(price) = Chain::for_terms(network.target_chain, edition).data_price else { return Ok(terms) };
+    let terms = network.at(slot).terms();
+    let Some(price) = Chain::for_terms(network.target_chain).data_price else { return Ok(terms) };
     let (to, data) = price.question();
     let answer = routine_read(node, (to, data), head.hash).await?;
     let malformed = || RpcError::shape(node.chain(), format!("{to} does not return the data fee"));
     let answer: Bytes = serde_json::from_str(answer.get()).map_err(|_| malformed())?;
-    Ok(Terms { data_wei: price.read_in(edition, &answer).ok_or_else(malformed)?, ..terms })
+    Ok(Terms { data_wei: price.read(&answer).ok_or_else(malformed)?, ..terms })
 }
 
 impl Simulator for AtPin<'_> {
@@ -101,10 +100,6 @@ impl Simulator for AtPin<'_> {
 
     async fn limits(&self, account: Address, session_key: Address) -> Result<Limits, RpcError> {
         self.dry_runs.limits(account, session_key, self.block()).await
-    }
-
-    async fn is_crowded(&self) -> Result<bool, RpcError> {
-        ditto_chain::is_crowded(self.node.rpc(), self.block()).await
     }
 
     async fn storage_price(&self) -> Result<StoragePrice, RpcError> {
@@ -148,7 +143,6 @@ impl AtPin<'_> {
         let context = self.context;
         let pricing = Pricing {
             slot: context.slot,
-            edition: context.edition,
             terms: context.terms,
             timestamp: context.head.timestamp,
             base_fee: context.head.base_fee,
@@ -166,9 +160,7 @@ impl AtPin<'_> {
         let context = self.context;
         let follow = match self.signed_content(hash, context.head.hash).await? {
             Ok(Signed::Policy(policy)) => return Ok(Ok(policy)),
-            // In the first edition, no operator can read it.
-            Ok(Signed::Follow(follow)) if context.edition.rules().curators => follow,
-            Ok(Signed::Follow(_)) => return Ok(Err(Breach::Unreadable)),
+            Ok(Signed::Follow(follow)) => follow,
             Err(breach) => return Ok(Err(breach)),
         };
         let version = curated::at_pin(self.node, self.contracts.registry, &follow, &context.head).await?;

@@ -17,7 +17,7 @@ use crate::duties::{stake, standby};
 use crate::feeds::FeedsFile;
 use crate::observe::slot_stats;
 use crate::pipeline::attest::{late_gossip, resend};
-use crate::pipeline::gossip::{self, FeedsRoute, Router};
+use crate::pipeline::gossip::{self, Router};
 use crate::pipeline::messages::{Due, JudgeInput, ValueInput};
 use crate::pipeline::plan::{self, QueuedSlot};
 use crate::pipeline::values::{self, Verify};
@@ -110,11 +110,11 @@ pub(super) fn start_stake(pipeline: &mut Pipeline, wiring: &Wiring, deps: Option
     let step = Duration::from_secs(config.step_seconds);
     let public_key = consensus.public();
     let own_key = stake::own_key(&public_key);
-    let earnings = stake::Earnings::new(wiring.target.clone(), obls, wiring.domain, schedule)
-        .with_network(NetworkConfig::clone(network));
+    let earnings = stake::Earnings::new(wiring.target.clone(), obls, wiring.domain, schedule);
     let reader = stake::Reader {
         clock: SlotClock::new(config.schedule(), clock),
         config,
+        network: NetworkConfig::clone(network),
         l1: l1.clone(),
         target: target.clone(),
         heads: wiring.heads[&network.target_chain].clone(),
@@ -125,8 +125,14 @@ pub(super) fn start_stake(pipeline: &mut Pipeline, wiring: &Wiring, deps: Option
             slot_seconds: schedule.slot_seconds,
         },
         sets: SetReader::new(target.clone(), obls, 0),
-        convictions: stake::Convictions::new(l1.clone(), target.clone(), governance, own_key, report.clone())
-            .with_proofs(earnings.proof_reader(obls)),
+        convictions: stake::Convictions::new(
+            l1.clone(),
+            target.clone(),
+            governance,
+            own_key,
+            report.clone(),
+            earnings.proof_reader(obls),
+        ),
         earnings,
         stakers: stake::Stakers::new(l1.clone(), governance, obls, report.clone()),
         verdicts,
@@ -139,7 +145,7 @@ pub(super) fn start_stake(pipeline: &mut Pipeline, wiring: &Wiring, deps: Option
 
     pipeline.source("read_stake_rounds", |stopping| stake::rounds(reader, certify, stopping));
     pipeline.actor(to_certify, stake::Certify::new(keys, (round, step), transport.clone(), commit, report.clone()));
-    pipeline.actor(to_commit, stake::Commit::with_signer([target, l1], signer.clone(), account, report));
+    pipeline.actor(to_commit, stake::Commit::new([target, l1], signer.clone(), account, report));
     votes
 }
 
@@ -167,8 +173,8 @@ pub(super) fn start_gossip(pipeline: &mut Pipeline, wiring: &Wiring, queues: Gos
         collectors,
         standby: feed,
         stake,
-        offers: None,
-        feeds: Some(FeedsRoute { stage: feeds, store: wiring.feeds.clone() }),
+        values: feeds,
+        feeds: wiring.feeds.clone(),
     };
     pipeline.source("route_gossip", |stopping| router.run(events, stopping));
 }

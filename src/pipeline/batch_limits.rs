@@ -64,7 +64,7 @@ impl Load {
         let compressed_bytes = if has_sequencer(rules) { compressed_bytes(&task.op.call_data) } else { 0 };
         Self {
             tasks: self.tasks + 1,
-            batched_gas: self.batched_gas.saturating_add(batched_gas(rules, task)),
+            batched_gas: self.batched_gas.saturating_add(batched_gas(task)),
             gas: self.gas.saturating_add(NetworkConfig::task_gas(task)),
             transaction_bytes: self.transaction_bytes + NetworkConfig::task_bytes(task),
             compressed_bytes: self.compressed_bytes + compressed_bytes,

@@ -116,10 +116,10 @@ impl Finish {
         }
     }
 
-    /// Whether another slot's run had nothing to do for the same due time. With attempts in every slot, it may have ended
+    /// Whether another slot's run had nothing to do for the same due time. Every slot is an attempt, so it may have ended
     /// after this one's check. A later due time says nothing about a proposed run that this operator finishes late.
     fn was_closed(&self, run: &Run, context: &SlotContext) -> bool {
-        let is_retry = context.edition.rules().attempts_every_slot && run.due_slot < context.slot;
+        let is_retry = run.due_slot < context.slot;
         is_retry && !run.follows_backlog && self.in_flight.last_empty(run.workflow.id) == Some(run.due_slot)
     }
 
@@ -150,7 +150,7 @@ impl Finish {
     }
 }
 
-/// Whether an ending pauses a run until its next regular attempt, in the seventh edition. A run that was deferred, cut
+/// Whether an ending pauses a run until its next regular attempt. A run that was deferred, cut
 /// short or lacked an answer from the endpoint has no result, and neither has an operation until the chain shows it.
 fn starts_back_off(workflow: &Workflow, ending: &Ending, context: &SlotContext) -> bool {
     match ending {
@@ -171,7 +171,7 @@ fn starts_back_off(workflow: &Workflow, ending: &Ending, context: &SlotContext) 
 /// workflow may sleep.
 pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Ending, context: &SlotContext) {
     let Run { workflow, occurrence, due_slot, .. } = run;
-    let is_serial = workflow.is_serial(context.edition);
+    let is_serial = workflow.is_serial();
     let has_events = workflow.events().next().is_some();
     let hint = match *ending {
         Ending::NotDue(NotDue::NoEvents | NotDue::EventsIgnored) => Some(Hint::NoEvents),
@@ -185,8 +185,7 @@ pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Endi
     if let Some(hint) = hint {
         context.hints.add(workflow, hint);
     }
-    if context.edition.rules().attempts_every_slot
-        && starts_back_off(workflow, ending, context)
+    if starts_back_off(workflow, ending, context)
         && let Some(derived) = context.derived.get()
     {
         let id = workflow.id;
@@ -212,7 +211,7 @@ pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Endi
                 context.gate.pass(async move { hints.add(&workflow, Hint::NoEvents) }).await;
             }
         }
-        Ending::Result(LocalResult::Nothing) if !is_serial && context.edition.rules().empty_run_is_final => {
+        Ending::Result(LocalResult::Nothing) if !is_serial => {
             let in_flight = in_flight.clone();
             let occurrence = *occurrence;
             context.gate.pass(async move { in_flight.record_empty_occurrence(occurrence) }).await;

@@ -14,11 +14,7 @@ use tokio_util::sync::CancellationToken;
 use crate::duties::stake;
 use crate::duties::standby::Feed;
 use crate::feeds::Feeds;
-use crate::load::offers::Offers;
 use crate::pipeline::messages::{JudgeInput, ValueInput};
-
-#[doc(hidden)]
-pub use crate::released::listen::listen;
 
 /// Sends each of the network's events to the part that handles it.
 pub(crate) struct Router {
@@ -34,18 +30,10 @@ pub(crate) struct Router {
     pub standby: Feed,
     /// Gets the votes on operator sets.
     pub stake: stake::Feed,
-    /// `None` in the operator, which ignores offers. Only [`listen`] has them.
-    pub offers: Option<Arc<Offers>>,
-    /// `None` only in [`listen`].
-    pub feeds: Option<FeedsRoute>,
-}
-
-/// The receivers of events that concern signed values.
-pub(crate) struct FeedsRoute {
     /// Verifies gossiped values.
-    pub stage: Outbox<ValueInput>,
+    pub values: Outbox<ValueInput>,
     /// Is notified of new peers, which may have missed values.
-    pub store: Arc<Feeds>,
+    pub feeds: Arc<Feeds>,
 }
 
 impl Router {
@@ -84,21 +72,13 @@ impl Router {
             Event::Gossip { topic: Topic::Internal, bytes, from, token, .. } => {
                 self.stake.gossiped(&bytes, from, token, &*self.transport);
             }
-            Event::Gossip { topic: Topic::Offers, bytes, role, token, .. } => {
-                let acceptance = self.offers.as_ref().map_or(Acceptance::Ignore, |offers| offers.hear(&bytes, role));
-                self.transport.report(token, acceptance);
-            }
             Event::Gossip { topic: Topic::Feeds, bytes, token, .. } => {
-                if let Some(feeds) = &self.feeds {
-                    feeds.stage.offer_now(ValueInput::Gossiped { bytes, token }, Deadline::none());
-                }
+                self.values.offer_now(ValueInput::Gossiped { bytes, token }, Deadline::none());
             }
             Event::Vote { bytes, from, role, reply } => self.standby.direct(bytes, from, role, reply),
             // The network logs both events itself.
             Event::PeerAdmitted { peer, role } => {
-                if let Some(feeds) = &self.feeds {
-                    feeds.store.peer_connected(std::time::Instant::now());
-                }
+                self.feeds.peer_connected(std::time::Instant::now());
                 // If the queue is full, this collector gets the votes at its next connection.
                 if role.collects() && self.collectors.try_send(role.address()).is_err() {
                     tracing::debug!(%peer, "too many collectors connected at once");
@@ -181,7 +161,6 @@ mod tests {
     use ditto_core::telemetry::measured;
     use ditto_p2p::{NullTransport, Role};
     use ditto_protocol::bls::SecretKey;
-    use ditto_protocol::clock::SlotClock;
     use ditto_protocol::operators::{Member, OperatorSet};
     use ditto_protocol::verdict::VerdictVector;
     use ditto_runtime::stage::{Pipeline, StageConfig};
@@ -211,7 +190,7 @@ mod tests {
         let undecodable = || measured("ditto_operator_undecodable_total", &[]);
         let before = undecodable();
         let (events, listening) = mpsc::channel(8);
-        for topic in [Topic::Proposals, Topic::Splits, Topic::Internal, Topic::Offers] {
+        for topic in [Topic::Proposals, Topic::Splits, Topic::Internal] {
             let (from, token) = (PeerId::random(), MessageToken::detached());
             events
                 .send(Event::Gossip { topic, bytes: vec![7; 9], from, role: Role::Operator([1; 20]), token })
@@ -224,20 +203,19 @@ mod tests {
         let (certify, _votes) = pipeline.queue("certify", &stake::CERTIFY);
         let nowhere = Arc::new(NullTransport::default());
         let (collectors, _) = mpsc::channel(1);
-        let clock = SlotClock::new(ditto_testing::network().schedule(), ditto_testing::ManualClock::at(0));
-        listen(
-            listening,
-            nowhere.clone(),
-            AcceptedSets::new(),
+        let (values, _unverified) = pipeline.queue("feeds", &StageConfig::waiting(2, 1));
+        let router = Router {
+            transport: nowhere.clone(),
+            sets: AcceptedSets::new(),
             judge,
             collectors,
-            Feed::none(),
-            stake::Feed::new(certify),
-            Offers::new(nowhere.clone(), AcceptedSets::new(), clock),
-            CancellationToken::new(),
-        )
-        .await;
-        assert_eq!(nowhere.reported(), [Acceptance::Reject; 4]);
-        assert!(undecodable() >= before + 4.0);
+            standby: Feed::none(),
+            stake: stake::Feed::new(certify),
+            values,
+            feeds: Arc::default(),
+        };
+        router.run(listening, CancellationToken::new()).await;
+        assert_eq!(nowhere.reported(), [Acceptance::Reject; 3]);
+        assert!(undecodable() >= before + 3.0);
     }
 }

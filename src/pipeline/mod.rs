@@ -28,16 +28,19 @@
 //! Beside them, **feeds** verifies signed [values] from outside the chain. Plan takes them from its store. If a proposal has
 //! others, the judge sends the occurrence through feeds to simulate again.
 //!
-//! Feedback goes through shared state. [`InFlight`](in_flight::InFlight) keeps plan from repeating a workflow whose operation
+//! Feedback goes through shared state. [`InFlight`] keeps plan from repeating a workflow whose operation
 //! was proposed, or whose run returned nothing. The [budget](crate::load) sets the number of permits from the time that
 //! occurrences take. The judge also records each performer's rejected tasks in [`SlotStats`], from which the stages below
 //! certify a suspension.
 //!
-//! Plan leaves out sleeping workflows. It learns which ones may sleep from the [`hints`] that each run's `ending` leaves.
+//! Plan leaves out sleeping workflows. It learns which ones may sleep from the `hints` that each run's `ending` leaves.
 //! The judge sends it every proposed occurrence without a result, and plan runs it even if its own list left it out.
 //!
 //! The first three stages begin with the next slot as soon as this one is finished and the next pins are known. Their results wait
-//! until that slot starts ([`crate::pipeline::gate`]). Behind a remote endpoint, they work on several slots at once (`delay`).
+//! until that slot starts (`gate`). Behind a remote endpoint, they work on several slots at once (`delay`).
+//!
+//! All of a slot's work begins with its plan. A slot outside this release's edition gets none, and the judge ignores its
+//! proposals, so the operator signs nothing in it.
 //!
 //! Where voting power follows the stake on L1, operators also certify their own successors ([`crate::duties::stake`]):
 //!
@@ -59,17 +62,17 @@
 //! that runs beside them.
 
 pub(crate) mod at_pin;
-pub mod attest;
+pub(crate) mod attest;
 mod background;
 mod batch_limits;
 pub mod build;
 pub(crate) mod ending;
-pub mod engines;
-pub mod gossip;
-pub mod input;
+pub mod engine;
+mod gossip;
+pub(crate) mod input;
 pub mod messages;
 pub mod plan;
-pub mod propose;
+mod propose;
 pub(crate) mod script;
 mod seen_task;
 pub mod simulate;
@@ -84,12 +87,7 @@ use self::background::{FeedQueues, GossipQueues};
 pub use self::ending::Finish;
 pub use self::wiring::Deps;
 use self::wiring::{PlanInputs, Wiring};
-
-// Released paths.
-pub use crate::slot_state::{gate, hints, in_flight};
-
-#[doc(hidden)]
-pub use Deps as Parts;
+pub use crate::slot_state::in_flight::InFlight;
 
 /// Longest duration of a drain. Judged proposals are still signed and voted on, but nothing new begins.
 const DRAIN: Duration = Duration::from_secs(5);

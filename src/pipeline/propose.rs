@@ -36,7 +36,6 @@ use self::selection::Selection;
 use self::sequence::Sequencer;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::engines::Engines;
 use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
 use crate::pipeline::seen_task::SeenTask;
 use crate::slashing_protection::Journal;
@@ -70,8 +69,8 @@ pub struct Propose {
     pub clock: SlotClock,
     /// The domain of consents.
     pub domain: SigningDomain,
-    /// This operator's engines.
-    pub engines: Engines,
+    /// This operator's engine id.
+    pub engine: B256,
     /// The delegated signer.
     pub signer: Signer,
     /// Largest message on the network, in bytes.
@@ -263,11 +262,11 @@ impl Propose {
             let rank = open.rank;
             let rules = self.network.at(slot);
             let prices = Prices { domain: &self.domain, results: &open.results };
-            let surcharge = tasks.iter().map(|(task, _)| prices.binding_surcharge(task)).max().unwrap_or_default();
+            let surcharge = tasks.iter().map(|(task, _)| prices.surcharge(task)).max().unwrap_or_default();
             let cutter =
                 Cutter { rules: &rules, context: &context, max_message_bytes: self.max_message_bytes, surcharge };
             let mut batches = cutter.cut(tasks);
-            prices.apply(&rules, &context, &mut batches);
+            prices.apply(&context, &mut batches);
             // In the slot's span, because the current one is that of the last result.
             self.propose(&context, rank, batches).instrument(spans::slot(slot)).await;
         }
@@ -389,7 +388,7 @@ impl Propose {
             let batch = ProposedBatch {
                 proposal: proposal.clone(),
                 signature,
-                engine_id: self.engines.of(context.edition),
+                engine_id: self.engine,
                 pins: context.proposed_pins(self.network.target_chain),
                 batch_hashes: batch_hashes.clone(),
                 index,

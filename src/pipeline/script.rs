@@ -57,6 +57,21 @@ impl Runs for Sandbox {
     }
 }
 
+/// A sandbox for tests in which no script runs.
+#[cfg(test)]
+pub(super) struct NoScripts;
+
+#[cfg(test)]
+impl Runs for NoScripts {
+    fn limits_of(&self, _workflow: &str) -> Limits {
+        Limits::default()
+    }
+
+    fn submit(&self, _job: Job, _reads: Arc<dyn Reads>, _done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
+        Err(Busy)
+    }
+}
+
 /// The script of a due occurrence.
 pub(crate) struct DueScript<'a> {
     pub sandbox: &'a dyn Runs,

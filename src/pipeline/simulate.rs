@@ -14,15 +14,12 @@ use ditto_sandbox::Observed;
 use crate::load::budget::Budget;
 use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral, Permit};
 use crate::load::costs::CostPermit;
-pub use crate::load::costs::Costs;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::ending::{Ending, Finish};
-use crate::pipeline::messages::Due;
-pub use crate::pipeline::messages::Simulated;
+use crate::pipeline::messages::{Due, Simulated};
 pub use crate::pipeline::script::{Done, Runs};
 use crate::pipeline::script::{DueScript, hash_reads, time_factor};
-pub use ditto_workflow::reads::Reader;
 
 /// The simulate stage.
 pub struct Simulate {

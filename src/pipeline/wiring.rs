@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use alloy::primitives::B256;
 use ditto_chain::{Batcher, ContractsConfig, Heads, SetReader};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Event, Transport};
@@ -23,7 +24,6 @@ use tokio::sync::{Mutex, Notify, mpsc};
 
 use crate::config::OperatorConfig;
 use crate::due::Occurrences;
-use crate::duties::attention::Attention;
 use crate::duties::{stake, standby};
 use crate::feeds::Feeds;
 use crate::index::{IndexOptions, open_index};
@@ -39,7 +39,7 @@ use crate::pipeline::attest::resend::Sent;
 use crate::pipeline::attest::{Cast, Judge, Sign};
 use crate::pipeline::build::Build;
 use crate::pipeline::ending::Finish;
-use crate::pipeline::engines::Engines;
+use crate::pipeline::engine::engine_id;
 use crate::pipeline::messages::{Ballot, Due, JudgeInput, Judged, ProposeInput, Simulated, Unplanned, ValueInput};
 use crate::pipeline::plan::{Ahead, Begun, Checks, Delegation, Opener, PROPOSED_QUEUE, Plan, Scheduler};
 use crate::pipeline::propose::Propose;
@@ -71,12 +71,11 @@ pub(super) struct Wiring {
     pub sent: Sent,
     budget: Arc<Budget>,
     journal: Journal,
-    attention: Arc<Attention>,
     sandbox: Arc<dyn Runs>,
     set_changed: Arc<Notify>,
     workers: Option<Arc<Fleet>>,
     in_flight: Arc<InFlight>,
-    engines: Engines,
+    engine: B256,
     /// The dry runs of the build stage.
     operations: DryRuns,
 }
@@ -115,11 +114,7 @@ impl Wiring {
             target: target.clone(),
             contracts: deps.contracts,
             byte_limit: Arc::default(),
-            control: LoadControl::for_machine(
-                machine,
-                Some(target.rpc().clone()),
-                Duration::from_secs(network.slot_seconds),
-            ),
+            control: LoadControl::new(machine, Some(target.rpc().clone()), Duration::from_secs(network.slot_seconds)),
             costs: Arc::new(Costs::new(config.sandbox.workers)),
             sponsors: Arc::default(),
             visits: Visits::new(config.watchers.awake_per_second.get().saturating_mul(network.slot_seconds as usize)),
@@ -136,7 +131,6 @@ impl Wiring {
             signer: deps.signer.clone(),
             journal: deps.journal.clone(),
             transport: transport.clone(),
-            attention: deps.attention.clone(),
             stats: deps.stats.clone(),
             feeds: Arc::new(Feeds::new(network.target_chain, config.feeds)),
             deliveries: deps.deliveries.clone(),
@@ -147,7 +141,7 @@ impl Wiring {
             set_changed: deps.set_changed.clone(),
             workers: deps.workers.clone(),
             in_flight: deps.turns.clone(),
-            engines: Engines::with(&config.sandbox.limits),
+            engine: engine_id(&config.sandbox.limits),
             operations: DryRuns::start(&target, deps.contracts, dry_run::BENEFICIARY),
             network,
             target,
@@ -199,7 +193,7 @@ impl Wiring {
             registry: Mutex::new(registry),
             feeds: feeds.clone(),
             scheduler: Scheduler::new(config.watchers, network, contracts, chains, stats.clone()).into(),
-            occurrences: Occurrences::with_index(
+            occurrences: Occurrences::new(
                 network.clone(),
                 configs.clone(),
                 reads.clone(),
@@ -212,6 +206,7 @@ impl Wiring {
             dry_runs: DryRuns::start(target, contracts, dry_run::BENEFICIARY),
             policies: Default::default(),
             outage: Default::default(),
+            waiting: Default::default(),
             operations: self.operations.clone(),
             opener: Opener {
                 network: network.clone(),
@@ -227,7 +222,6 @@ impl Wiring {
                 own_key: self.consensus.public(),
                 journal: self.journal.clone(),
                 stats: stats.clone(),
-                checks_pins: Default::default(),
                 assumed_empty: Default::default(),
             },
             budget: self.budget.clone(),
@@ -261,14 +255,13 @@ impl Wiring {
             network: self.network.clone(),
             contracts: self.contracts,
             domain: self.domain,
-            engines: self.engines,
+            engine: self.engine,
             dry_runs: self.operations.clone(),
             node: self.target.clone(),
             sandbox: self.sandbox.clone(),
             costs: self.budget.costs.clone(),
             policies: Default::default(),
             call_gas: Default::default(),
-            attention: self.attention.clone(),
             abstain: self.config.abstain.clone(),
             finish,
         }
@@ -279,7 +272,7 @@ impl Wiring {
             network: self.network.clone(),
             clock: self.clock.clone(),
             domain: self.domain,
-            engines: self.engines,
+            engine: self.engine,
             signer: self.signer.clone(),
             max_message_bytes: self.config.p2p.max_message_bytes,
             transport: self.transport.clone(),
@@ -307,7 +300,7 @@ impl Wiring {
             network: self.network.clone(),
             clock: self.clock.clone(),
             domain: self.domain,
-            engines: self.engines,
+            engine: self.engine,
             transport: self.transport.clone(),
             in_flight: self.in_flight.clone(),
             byte_limit: self.budget.byte_limit.clone(),
@@ -326,7 +319,6 @@ impl Wiring {
             key: self.consensus.clone(),
             journal: self.journal.clone(),
             domain: self.domain,
-            attention: self.attention.clone(),
             stats: self.stats.clone(),
             cast,
         }
@@ -375,8 +367,6 @@ pub struct Deps {
     pub events: mpsc::Receiver<Event>,
     /// Signed values from the server for authors.
     pub deliveries: Arc<Deliveries>,
-    /// The attention test.
-    pub attention: Arc<Attention>,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
     /// Proofs of performers' faults.

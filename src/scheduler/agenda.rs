@@ -18,7 +18,6 @@ use ditto_chain::bindings::EntryPoint::balanceOfCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::QueryId;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::{Workflow, finality};
@@ -161,7 +160,7 @@ impl Agenda {
                 entry.executed_in = entry.executed_in.max(slot);
                 return;
             }
-            Hint::IdleScript(reads) if is_own && depends_only_on_reads(workflow, now.edition) && is_soon() => {
+            Hint::IdleScript(reads) if is_own && depends_only_on_reads(workflow) && is_soon() => {
                 entry.watch_script(&mut self.reads, reads, now.rules.payer(workflow));
                 entry.needs_funding_check |= entry.funded_in.is_none();
             }
@@ -204,13 +203,12 @@ impl Agenda {
         }
         for id in std::mem::take(&mut self.added) {
             let Some(Entry { workflow, evaluated_in, .. }) = self.entries.get(&id).map(Box::as_ref) else { continue };
-            if *evaluated_in == 0 && sleeps_on_events(workflow, now.edition, now.pins) {
+            if *evaluated_in == 0 && sleeps_on_events(workflow, now.pins) {
                 self.backlog.push_new(id);
                 continue;
             }
             // Others would miss a due time or a feed's value. Events wait until they expire.
-            let may_wait =
-                workflow.is_serial(now.edition) && !workflow.uses_feeds() && now.rules.is_continuous(workflow);
+            let may_wait = workflow.is_serial() && !workflow.uses_feeds() && now.rules.is_continuous(workflow);
             if may_wait { self.rotation.push(workflow) } else { self.woken.push(id) }
         }
         self.woken.extend(self.rotation.take(now.slot, most));
@@ -407,7 +405,7 @@ impl Agenda {
             step.unsubscribe.push(entry.workflow.clone());
             entry.quiet_until = None;
             entry.woken_in = self.plan;
-        } else if has_waiting_events(&entry.workflow, now.edition) {
+        } else if has_waiting_events(&entry.workflow) {
             step.subscribe.push(entry.workflow.clone());
         }
         match skip {
@@ -472,7 +470,7 @@ fn may_act(entry: &mut Entry, reads: &mut Reads, target: TargetChain, now: Now<'
     let has_pins = has_pins(workflow, now.pins);
     // Other schedules must record their due times at which there was nothing to do, with or without funds.
     let needs_funds = now.rules.is_continuous(workflow);
-    if entry.needs_funding_check && needs_funds && now.edition.rules().checks_funds {
+    if entry.needs_funding_check && needs_funds {
         entry.check_funding(reads, target, now)?;
     }
     if entry.never_sleeps || !has_pins {
@@ -491,7 +489,7 @@ fn may_act(entry: &mut Entry, reads: &mut Reads, target: TargetChain, now: Now<'
 
 /// Skips a workflow whose past events have yet to be searched, unless it may search now. This may add it to the backlog.
 fn wait_for_search(workflow: &Arc<Workflow>, backlog: &mut Backlog, now: Now<'_>) -> Option<Skip> {
-    if !sleeps_on_events(workflow, now.edition, now.pins) || now.rules.follows_events(workflow) {
+    if !sleeps_on_events(workflow, now.pins) || now.rules.follows_events(workflow) {
         return None;
     }
     if now.rules.awaits_events(workflow) {
@@ -501,20 +499,20 @@ fn wait_for_search(workflow: &Arc<Workflow>, backlog: &mut Backlog, now: Now<'_>
 }
 
 /// Whether a run that returns nothing has no other input than its reads, and no effect.
-pub(crate) fn depends_only_on_reads(workflow: &Workflow, edition: Edition) -> bool {
-    workflow.is_serial(edition) && workflow.events().next().is_none() && !workflow.uses_feeds()
+pub(crate) fn depends_only_on_reads(workflow: &Workflow) -> bool {
+    workflow.is_serial() && workflow.events().next().is_none() && !workflow.uses_feeds()
 }
 
 /// Whether only events make a workflow due, and the event index can follow them.
-fn sleeps_on_events(workflow: &Workflow, edition: Edition, pins: &[Pin]) -> bool {
+fn sleeps_on_events(workflow: &Workflow, pins: &[Pin]) -> bool {
     let has_only_events = workflow.events().next().is_some() && !workflow.is_scheduled();
-    has_only_events && workflow.is_serial(edition) && has_pins(workflow, pins)
+    has_only_events && workflow.is_serial() && has_pins(workflow, pins)
 }
 
 /// Whether a workflow's events wait for its schedule or its conditions.
-fn has_waiting_events(workflow: &Workflow, edition: Edition) -> bool {
+fn has_waiting_events(workflow: &Workflow) -> bool {
     let has_other_triggers = || workflow.is_scheduled() || workflow.conditions().next().is_some();
-    workflow.events().next().is_some() && has_other_triggers() && workflow.is_serial(edition)
+    workflow.events().next().is_some() && has_other_triggers() && workflow.is_serial()
 }
 
 fn has_pins(workflow: &Workflow, pins: &[Pin]) -> bool {

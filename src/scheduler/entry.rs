@@ -152,7 +152,7 @@ impl Entry {
     /// Checks the session, and that the payer can pay for an operation. A failed read does not count against the workflow.
     pub(super) fn check_funding(&mut self, reads: &mut Reads, target: TargetChain, now: Now<'_>) -> Result<(), Skip> {
         let TargetChain { id: chain, contracts } = target;
-        let payer = self.workflow.payer(now.edition);
+        let payer = self.workflow.payer();
         // This differs from `payer` until a paymaster has consented.
         let charged = now.rules.payer(&self.workflow);
         if self.dependencies.funding.is_empty() {

@@ -80,8 +80,6 @@ struct Followed {
 /// What later plans need to know of an earlier one.
 struct Planned {
     slot: Slot,
-    /// Whether its edition has serial workflows.
-    has_serial: bool,
     chains: Vec<u64>,
     hints: Arc<Hints>,
 }
@@ -109,7 +107,7 @@ impl Timetable for InSlot<'_> {
     }
 
     fn expiry(&self, workflow: &Workflow) -> Option<Slot> {
-        self.occurrences.expiry(workflow, self.context)
+        self.occurrences.expiry(workflow)
     }
 
     fn slot_from(&self, workflow: &Workflow, second: u64) -> Slot {
@@ -135,8 +133,8 @@ impl Timetable for InSlot<'_> {
 
 impl InSlot<'_> {
     fn now(&self) -> Now<'_> {
-        let SlotContext { slot, start_seconds, edition, ref pins, .. } = *self.context;
-        Now { slot, start_seconds, edition, pins, prefund: least_prefund(self.context), rules: self }
+        let SlotContext { slot, start_seconds, ref pins, .. } = *self.context;
+        Now { slot, start_seconds, pins, prefund: least_prefund(self.context), rules: self }
     }
 }
 
@@ -213,8 +211,8 @@ impl Scheduler {
 
 impl Reserved {
     /// Reads the chains' changes before a slot is open. [`Self::run`] reads what is missing after `patience`.
-    pub(crate) async fn read_early(&mut self, occurrences: &Occurrences, slot: Slot, pins: &[Pin], patience: Duration) {
-        occurrences.read_early(slot, pins, self.scheduler.slot_duration + patience);
+    pub(crate) async fn read_early(&mut self, occurrences: &Occurrences, pins: &[Pin], patience: Duration) {
+        occurrences.read_early(pins, self.scheduler.slot_duration + patience);
         if patience.is_zero() {
             return;
         }
@@ -294,7 +292,6 @@ impl Reserved {
         let Followed { mirrors, plans } = &mut **followed;
         let slot = context.slot;
         let chains: Vec<u64> = context.pins.iter().map(|pin| pin.chain_id).collect();
-        let has_serial = context.edition.rules().one_in_flight;
         let mut agenda = scheduler.agenda.lock();
         let mut has_overslept = false;
         for (age, plan) in plans.iter().enumerate().rev() {
@@ -312,18 +309,10 @@ impl Reserved {
                 let is_current = age == 0 || agenda.is_unchanged(workflow.id, age as u64);
                 agenda.hint(&workflow, hint, is_current, now);
             }
-            // The record changes a workflow's attempts, so it is made where the workflow gets a new timer.
-            agenda.wake(plan.hints.take_built().into_iter().filter(|id| occurrences.note_unproposed(*id, plan.slot)));
         }
         let last = plans.front();
         if last.is_none() {
             occurrences.retain_events(|id| agenda.workflow(id).is_some());
-        }
-        if last.is_some_and(|last| last.has_serial != has_serial) {
-            // Serial workflows search a longer past, and have to take turns at that.
-            for workflow in agenda.workflows() {
-                occurrences.forget_events(workflow);
-            }
         }
         let is_repeated = last.is_some_and(|last| last.slot == slot);
         let has_other_rules = last.is_some_and(|last| last.slot > slot || !occurrences.has_same_rules(last.slot, slot));
@@ -342,14 +331,13 @@ impl Reserved {
         let settled_slots = SETTLED_SECONDS / scheduler.slot_duration.as_secs().max(1);
         if has_other_rules {
             agenda.wake_quiet(0);
-        } else if changes.is_reorganised && has_serial {
+        } else if changes.is_reorganised {
             // An execution may have been undone. Only serial workflows sleep because of those.
             agenda.wake_quiet(slot.saturating_sub(settled_slots).max(1));
         }
-        if changes.is_reorganised && context.edition.rules().prompt_retries {
-            // The records of attempts and results are gone, so their due times are retried. A slot may have had two plans.
-            let has_results = context.edition.rules().attempts_every_slot;
-            agenda.retime_recent(2 * if has_results { settled_slots } else { occurrences.attempt_every_in(slot) });
+        if changes.is_reorganised {
+            // The records of results are gone, so their due times are retried. A slot may have had two plans.
+            agenda.retime_recent(2 * settled_slots);
         }
         agenda.wake_with_successors(changes.woken);
         let step = agenda.begin(now, is_repeated, visits.awake);
@@ -358,7 +346,7 @@ impl Reserved {
         }
         agenda.search(now, |started, unfinished| visits.searches(started, unfinished));
         plans.truncate(OPEN_SLOTS - 1);
-        plans.push_front(Planned { slot, has_serial, chains, hints: context.hints.clone() });
+        plans.push_front(Planned { slot, chains, hints: context.hints.clone() });
     }
 }
 
@@ -402,7 +390,7 @@ impl Pass<'_> {
         let result = if woken.is_ok() { Ok(()) } else { Err(Unknown) };
         // Only serial workflows catch up on old events. The others have to search with their own filters now.
         let cannot_wait = |workflow: &&Arc<Workflow>| {
-            !workflow.is_serial(context.edition) && workflow.events().any(|(_, event)| event.chain_id == pin.chain_id)
+            !workflow.is_serial() && workflow.events().any(|(_, event)| event.chain_id == pin.chain_id)
         };
         let woken = woken
             .unwrap_or_else(|_| self.agenda().workflows().filter(cannot_wait).map(|workflow| workflow.id).collect());

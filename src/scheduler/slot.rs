@@ -6,7 +6,6 @@ use std::sync::Arc;
 use alloy::primitives::U256;
 use ditto_chain::ContractsConfig;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::Payer;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
@@ -47,7 +46,6 @@ pub(super) trait Timetable: Sync {
 pub(super) struct Now<'a> {
     pub slot: Slot,
     pub start_seconds: u64,
-    pub edition: Edition,
     pub pins: &'a [Pin],
     /// The least funds for an operation, in wei.
     pub prefund: U256,

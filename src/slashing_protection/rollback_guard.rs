@@ -25,7 +25,6 @@ use ditto_runtime::{Condition, Wait};
 use tokio_util::sync::CancellationToken;
 
 use crate::slashing_protection::Journal;
-pub use crate::slashing_protection::first_slot::ClockBehind;
 
 /// A block this many slots ahead of the clock shows that the clock is behind. A smaller lead may be normal block timing.
 const CLOCK_BEHIND_SLOTS: Slot = 2;
@@ -83,6 +82,7 @@ fn pause_reason(journal: &Journal, now: Slot) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::slashing_protection::first_slot::ClockBehind;
     use crate::slashing_protection::first_slot::{FirstSlot, MAX_CLOCK_GAP, PAUSE_SLOTS};
 
     #[test]

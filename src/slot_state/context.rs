@@ -8,7 +8,6 @@ use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Head;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Eligibility;
-use ditto_protocol::network::Edition;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::paymaster::Payer;
 use ditto_protocol::proposal::Pin;
@@ -38,8 +37,6 @@ use crate::load::sponsors::Sponsors;
 #[derive(Debug)]
 pub struct SlotContext {
     pub slot: Slot,
-    /// The edition of the protocol that applies.
-    pub edition: Edition,
     /// The gas limits and fees of its operations.
     pub terms: Terms,
     /// Its first second, Unix time.
@@ -118,21 +115,17 @@ impl SlotContext {
 
     /// The `pins` of this slot's proposals.
     pub(crate) fn signed_pins(&self, target_chain: u64) -> B256 {
-        if self.edition.rules().checked_pins {
-            ditto_protocol::proposal::checked_pins(&self.pins, self.pins_hash, target_chain)
-        } else {
-            self.pins_hash
-        }
+        ditto_protocol::proposal::checked_pins(&self.pins, self.pins_hash, target_chain)
     }
 
     /// The pins that its proposals list.
     pub(crate) fn proposed_pins(&self, target_chain: u64) -> Vec<Pin> {
-        proposed_pins(self.edition, &self.pins, target_chain)
+        proposed_pins(&self.pins, target_chain)
     }
 
     /// Whose turns and allowances a workflow uses: its account's, until its paymaster has consented.
     pub(crate) fn payer(&self, workflow: &Workflow) -> Payer {
-        match workflow.payer(self.edition) {
+        match workflow.payer() {
             Payer::Paymaster(_) if !self.sponsors.consents(workflow.id) => Payer::Account(workflow.account),
             payer => payer,
         }
@@ -140,7 +133,7 @@ impl SlotContext {
 
     /// Whether a task offers more than the network's tip.
     pub(crate) fn is_tipped(&self, task: &Task) -> bool {
-        self.edition.rules().urgency && task.op.max_priority_fee > self.terms.priority_fee_wei.into()
+        task.op.max_priority_fee > self.terms.priority_fee_wei.into()
     }
 
     pub(crate) fn delay(&self) -> Delay {
@@ -157,7 +150,6 @@ impl SlotContext {
     pub(crate) fn bare(slot: Slot) -> Self {
         Self {
             slot,
-            edition: Edition::One,
             terms: Terms::default(),
             start_seconds: 0,
             head: Head { number: 5, hash: B256::ZERO, parent: B256::ZERO, timestamp: 0, base_fee: 0 },
@@ -196,6 +188,8 @@ impl SlotContext {
 #[derive(Debug)]
 pub struct Unplanned {
     pub context: Arc<SlotContext>,
+    /// The index of their batch in its proposal.
+    pub batch_index: u16,
     /// Each with the signed values of its task.
     pub occurrences: Vec<(Occurrence, Vec<Bytes>)>,
 }

@@ -40,9 +40,6 @@ impl Delay {
     /// The delay of a slot whose plan begins this long after its start.
     pub(crate) fn new(network: &NetworkConfig, slot: Slot, lateness: Duration, round_trip: Duration) -> Self {
         let round_trip = if round_trip < REMOTE { Duration::ZERO } else { round_trip };
-        if !network.edition(slot).rules().late_plans {
-            return Self { extension: Duration::ZERO, round_trip };
-        }
         let length = Duration::from_secs(network.slot_seconds);
         let absorbed = (length / 4).max(length.saturating_sub(WORK));
         let needed = (lateness + ROUND_TRIPS * round_trip).saturating_sub(absorbed);
@@ -61,9 +58,6 @@ impl Delay {
     /// A faster performer proposes more than this operator can run in a slot. Where operations stay valid for long, it
     /// finishes them in the following slots, because they would otherwise wait for their next proposal.
     pub(crate) fn last_result(self, network: &NetworkConfig, slot: Slot) -> Duration {
-        if !network.edition(slot).rules().late_plans {
-            return self.last_proposal(network);
-        }
         self.last_proposal(network).max((validity(network, slot) / 2).min(MAX_DELAY))
     }
 
@@ -88,8 +82,7 @@ impl Delay {
 
 /// The milliseconds after a slot's start until which its plan can begin. A third of the validity remains for the work.
 pub(crate) fn last_plan_ms(network: &NetworkConfig, slot: Slot) -> u64 {
-    let has_late_plans = network.edition(slot).rules().late_plans;
-    let late = if has_late_plans { (validity(network, slot) * 2 / 3).min(MAX_DELAY) } else { Duration::ZERO };
+    let late = (validity(network, slot) * 2 / 3).min(MAX_DELAY);
     late.max(Duration::from_secs(network.slot_seconds)).as_millis() as u64
 }
 
@@ -106,7 +99,6 @@ mod tests {
         serde_json::from_value(serde_json::json!({
             "name": "n", "target_chain": 1, "genesis_seconds": 0, "aggregator": alloy::primitives::Address::ZERO,
             "slot_seconds": slot_seconds, "validity_slots": validity_slots,
-            "edition_2_from": 0, "edition_3_from": 0, "edition_4_from": 0, "edition_5_from": 10,
         }))
         .unwrap()
     }
@@ -143,13 +135,6 @@ mod tests {
         };
         assert_eq!(times(network(12, 3), 10), (18, 20));
         assert_eq!(times(network(1, 14), 10), (7, 9));
-        assert_eq!(times(network(1, 14), 9), (1, 7));
         assert_eq!(times(network(1, 7_200), 10), (12, 60));
-    }
-
-    #[test]
-    fn earlier_editions_keep_their_deadlines() {
-        assert_eq!(extension(&network(1, 6), 9, 900, 500), 0);
-        assert_eq!(last_plan_ms(&network(1, 6), 9), 1_000);
     }
 }

@@ -34,10 +34,7 @@ pub(crate) struct Derived {
     pub suspended: ByWorkflow<bool>,
     /// The last operations of runs that have several, as checks have found them.
     pub parts: ByWorkflow<Option<LastPart>>,
-    /// Before the seventh edition: the last slot in which this operator found a workflow due, with the slot of its last
-    /// execution at that time.
-    pub attempted: ByWorkflow<(Slot, Option<Slot>)>,
-    /// From the seventh edition on: the last slot in which a workflow had a result here that starts a back-off.
+    /// The last slot in which a workflow had a result here that starts a back-off.
     pub results: ByWorkflow<Slot>,
 }
 

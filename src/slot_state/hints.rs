@@ -49,10 +49,6 @@ struct State {
     sleepers: HashMap<WorkflowId, Sleep>,
     added: HashSet<Occurrence>,
     listed: HashMap<Occurrence, Address>,
-    /// The index of the first batch that has proposed each occurrence without a result. `Unplanned` is a released
-    /// type, so it cannot get a field for it.
-    batches: HashMap<Occurrence, u16>,
-    built: Vec<WorkflowId>,
 }
 
 impl Hints {
@@ -106,27 +102,6 @@ impl Hints {
 
     pub(crate) fn listed_account(&self, occurrence: Occurrence) -> Option<Address> {
         self.0.lock().listed.get(&occurrence).copied()
-    }
-
-    /// Records occurrences of a proposal's batch that this operator still has to run.
-    pub(crate) fn proposed_in(&self, batch_index: u16, occurrences: impl IntoIterator<Item = Occurrence>) {
-        let mut state = self.0.lock();
-        for occurrence in occurrences {
-            state.batches.entry(occurrence).or_insert(batch_index);
-        }
-    }
-
-    pub(crate) fn batch_index(&self, occurrence: Occurrence) -> Option<u16> {
-        self.0.lock().batches.get(&occurrence).copied()
-    }
-
-    /// Records that a workflow has an operation. Unless that is proposed, the next slot attempts it again.
-    pub(crate) fn built(&self, workflow: WorkflowId) {
-        self.0.lock().built.push(workflow);
-    }
-
-    pub(crate) fn take_built(&self) -> Vec<WorkflowId> {
-        std::mem::take(&mut self.0.lock().built)
     }
 
     pub fn take(&self) -> Vec<(Arc<Workflow>, Hint)> {

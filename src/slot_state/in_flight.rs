@@ -55,12 +55,8 @@ pub struct InFlight {
 #[derive(Default)]
 struct Records {
     in_flight: HashMap<WorkflowId, PendingOperations>,
-    /// The last slot in which a workflow had an operation here, unless one was approved since.
-    unproposed: HashMap<WorkflowId, Slot>,
     /// The last slot in which a workflow's run began, unless the chain shows its operation.
     begun: HashMap<WorkflowId, Slot>,
-    /// The last slot that had more work than time or room.
-    overloaded: Option<Slot>,
     /// The last slot that had more work than time.
     late: Option<Slot>,
     /// The last due time at which a workflow had nothing to do.
@@ -125,7 +121,8 @@ impl InFlight {
     }
 
     /// Records that this operator approved an operation of a workflow in a slot.
-    pub fn approved(&self, workflow: WorkflowId, slot: Slot) {
+    #[cfg(test)]
+    pub(crate) fn approved(&self, workflow: WorkflowId, slot: Slot) {
         self.expect(workflow, slot, u64::MAX);
     }
 
@@ -146,7 +143,6 @@ impl InFlight {
     /// Records a correct operation in a slot's proposal, which a block of the Unix time `expected_by` should show.
     pub(crate) fn expect(&self, workflow: WorkflowId, slot: Slot, expected_by: u64) {
         let mut records = self.records();
-        records.unproposed.remove(&workflow);
         let record =
             records.in_flight.entry(workflow).or_insert(PendingOperations { first: slot, last: slot, expected_by });
         record.first = record.first.min(slot);
@@ -162,29 +158,6 @@ impl InFlight {
         record.is_some_and(|record| slots.contains(&record.last) && pin_time < record.expected_by)
     }
 
-    /// Records that a workflow had an operation in a slot. Returns whether none has been approved since.
-    pub(crate) fn built(&self, workflow: WorkflowId, slot: Slot) -> bool {
-        let mut records = self.records();
-        let is_unproposed = records.in_flight.get(&workflow).is_none_or(|record| record.last < slot);
-        if is_unproposed {
-            records.unproposed.insert(workflow, slot);
-        }
-        is_unproposed
-    }
-
-    /// Whether a workflow had an operation in slot `since` or later, which no performer proposed.
-    pub(crate) fn is_unproposed(&self, workflow: WorkflowId, since: Slot) -> bool {
-        self.records().unproposed.get(&workflow).is_some_and(|built| *built >= since)
-    }
-
-    /// Records the workflows that this operator attempts in an overloaded slot.
-    pub fn attempts(&self, slot: Slot, workflows: impl IntoIterator<Item = WorkflowId>) {
-        self.lacked_time(slot);
-        for workflow in workflows {
-            self.began(workflow, slot);
-        }
-    }
-
     /// Records that a workflow's run of a slot began.
     pub(crate) fn began(&self, workflow: WorkflowId, slot: Slot) {
         let mut records = self.records();
@@ -192,20 +165,10 @@ impl InFlight {
         *last = newer(*last, slot);
     }
 
-    /// Records that a slot had more work than time or room.
-    pub(crate) fn overloaded(&self, slot: Slot) {
-        advance(&mut self.records().overloaded, slot);
-    }
-
-    /// As [`Self::overloaded`], for a lack of time. The slot's last operations are then proposed after the next plan.
+    /// Records that a slot had more work than time. Its last operations are then proposed after the next plan.
     pub(crate) fn lacked_time(&self, slot: Slot) {
-        self.overloaded(slot);
-        advance(&mut self.records().late, slot);
-    }
-
-    /// Whether this slot or a later one was overloaded.
-    pub(crate) fn was_overloaded(&self, since: Slot) -> bool {
-        self.records().overloaded >= Some(since)
+        let mut records = self.records();
+        records.late = Some(records.late.map_or(slot, |last| newer(last, slot)));
     }
 
     /// Whether the previous slot lacked time, and began a run of a workflow that the chain does not show yet.
@@ -360,11 +323,6 @@ fn newer(recorded: Slot, new: Slot) -> Slot {
     if (new..new + OPEN_SLOTS as Slot).contains(&recorded) { recorded } else { new }
 }
 
-/// Records a slot, unless the recorded one is [`newer`].
-fn advance(last: &mut Option<Slot>, slot: Slot) {
-    *last = Some(last.map_or(slot, |last| newer(last, slot)));
-}
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
@@ -448,9 +406,8 @@ mod tests {
         let in_flight = InFlight::default();
         in_flight.began(7, 20);
         assert!(!in_flight.was_just_attempted(7, 21));
-        in_flight.overloaded(20);
-        assert!(!in_flight.was_just_attempted(7, 21), "a full chain delays no proposal");
-        in_flight.attempts(20, [8]);
+        in_flight.lacked_time(20);
+        in_flight.began(8, 20);
         in_flight.executed(7, Some(17));
         assert_eq!([7, 8, 9].map(|workflow| in_flight.was_just_attempted(workflow, 21)), [true, true, false]);
         in_flight.executed(8, Some(20));

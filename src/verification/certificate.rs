@@ -9,7 +9,6 @@ use ditto_chain::bindings::attestation_center::AttestationCenter::{
     self as Center, BatchCertified, Certificate, PackedUserOperation, submitCall, submitWithSchemeCall,
 };
 use ditto_chain::{Head, Request, Rpc, SetReader, task_rule};
-use ditto_protocol::BatchSize;
 use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Electorate;
@@ -36,7 +35,8 @@ pub(super) struct Certified {
     pub pins: B256,
     pub set: Arc<OperatorSet>,
     pub signers: Vec<Address>,
-    pub size: BatchSize,
+    /// The number of its tasks, including those that were not approved.
+    pub tasks: usize,
     pub operations: Vec<Approved>,
 }
 
@@ -80,7 +80,7 @@ impl Certificates {
         });
         let (proposal, batch, consents) =
             signed.context("the transaction's data has no batch that the event's signers have signed")?;
-        let size = BatchSize { tasks: batch.verdicts.len(), is_only_batch: batch.batchHashes.len() == 1 };
+        let tasks = batch.verdicts.len();
         let operations = batch.approved;
         let id = proposal.taskDefinitionId;
         let rule =
@@ -99,7 +99,14 @@ impl Certificates {
             Approved { occurrence, share, account: operation.sender, session_key: consent.sessionKey, op: operation }
         });
         let signers = signers.into_iter().map(|index| set.members[index].controller).collect();
-        Ok(Certified { slot: proposal.slot, pins: proposal.pins, set, signers, size, operations: operations.collect() })
+        Ok(Certified {
+            slot: proposal.slot,
+            pins: proposal.pins,
+            set,
+            signers,
+            tasks,
+            operations: operations.collect(),
+        })
     }
 
     /// The message that attesters sign for a batch.

@@ -2,10 +2,9 @@
 
 use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
 use ditto_evaluator::Built;
-use ditto_protocol::BatchSize;
 
 /// The first part in which an operation differs; `None` if it is the same.
-pub(super) fn difference(executed: &PackedUserOperation, built: &Built, batch: BatchSize) -> Option<&'static str> {
+pub(super) fn difference(executed: &PackedUserOperation, built: &Built, batch_tasks: usize) -> Option<&'static str> {
     let expected: PackedUserOperation = built.task.packed().into();
     let usual = built.task.op.pre_verification_gas;
     let paid = u64::try_from(executed.preVerificationGas);
@@ -20,7 +19,7 @@ pub(super) fn difference(executed: &PackedUserOperation, built: &Built, batch: B
         (executed.nonce == expected.nonce, "its nonce is not the one at its pin"),
         (executed.accountGasLimits == expected.accountGasLimits, "its gas limits are not those of its dry run"),
         (
-            paid.is_ok_and(|paid| built.certificate.allows(usual, paid, batch)),
+            paid.is_ok_and(|paid| built.certificate.allows(usual, paid, batch_tasks)),
             "it pays the submitter another amount than the terms",
         ),
         (executed.gasFees == expected.gasFees, "its fees are not those at its pin"),

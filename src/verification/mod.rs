@@ -28,7 +28,8 @@ use crate::config::OperatorConfig;
 #[strum(serialize_all = "snake_case")]
 pub(crate) enum Finding {
     Same,
-    /// Its signed values are not on the chain. Everything else is as the rules require.
+    /// Its certificate is valid, but its run cannot be repeated: its signed values are not on the chain, or its slot has
+    /// the rules of another release.
     Unverifiable(String),
     /// The check failed, and may succeed with another endpoint.
     Unknown(String),

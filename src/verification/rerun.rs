@@ -5,16 +5,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::B256;
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use ditto_chain::{Batcher, ContractsConfig, Head, Request, read_head};
 use ditto_evaluator::{Evaluation, Ran, Refusal, Trailer, read_call_data, without_script};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::edition::EDITION;
 use ditto_protocol::network::{NetworkConfig, added_chains, reads_chain};
 use ditto_protocol::proposal::{Pin, hash_pins};
-use ditto_protocol::{BatchSize, proposed_pins};
+use ditto_protocol::proposed_pins;
 use ditto_runtime::stage::Deadline;
-use ditto_sandbox::{Call, Edition, Outcome, Sandbox};
+use ditto_sandbox::{Call, Outcome, Sandbox};
 use ditto_workflow::dry_run::{BENEFICIARY, DryRuns};
 use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::Registry;
@@ -33,6 +34,8 @@ use crate::pipeline::script::DueScript;
 
 const NO_VALUES: &str = "its feeds' signed values are not on the chain; everything else matches";
 const NO_CODE: &str = "the endpoint does not return its code";
+/// It has the rules of all editions before [`EDITION`].
+const EARLIER_RELEASE: &str = "release 1.0.0-rc.3";
 /// The time for one batch's reads. An old workflow's history may take many requests.
 const READ_TIMEOUT: Duration = Duration::from_secs(300);
 /// A run gets this multiple of its usual time, so that a slow machine finds no difference.
@@ -64,18 +67,10 @@ impl Reruns {
         let reads = ReadCache::new(chains, &config.reads);
         let index = IndexOptions { first_block, ..IndexOptions::default() };
         let configs = Arc::new(config.chains.clone());
-        let occurrences = Occurrences::with_index(
-            network.clone(),
-            configs,
-            reads.clone(),
-            target.clone(),
-            contracts,
-            Arc::default(),
-            index,
-        )
-        .assuming_values();
-        let sandbox =
-            Sandbox::start_with(Edition::Three, config.sandbox.clone()).context("the sandbox does not start")?;
+        let occurrences =
+            Occurrences::new(network.clone(), configs, reads.clone(), target.clone(), contracts, Arc::default(), index)
+                .assuming_values();
+        let sandbox = Sandbox::start(config.sandbox.clone()).context("the sandbox does not start")?;
         Ok(Self {
             network,
             contracts,
@@ -92,6 +87,11 @@ impl Reruns {
 
     /// One finding for each operation of a batch that executed in `block`.
     pub(super) async fn check(&mut self, batch: &Certified, block: &Head) -> anyhow::Result<Vec<Finding>> {
+        // Only the slot decides this. A quorum chooses the engine id in its proofs, so that could excuse any operation.
+        if self.network.editions().check(batch.slot).is_err() {
+            let finding = other_edition(self.network.edition(batch.slot));
+            return Ok(vec![finding; batch.operations.len()]);
+        }
         let Some(context) = self.rebuild_context(batch, block).await?.map(Arc::new) else {
             let finding = Finding::Different("it was computed on another block than its slot's pin".into());
             return Ok(vec![finding; batch.operations.len()]);
@@ -105,7 +105,7 @@ impl Reruns {
         for operation in &batch.operations {
             let due = self.find_due(operation, &context).await;
             findings.push(match due {
-                Ok(due) => self.compare(operation, &due, batch.size).await.unwrap_or_else(|finding| finding),
+                Ok(due) => self.compare(operation, &due, batch.tasks).await.unwrap_or_else(|finding| finding),
                 Err(finding) => finding,
             });
         }
@@ -130,15 +130,12 @@ impl Reruns {
     async fn target_pin(&self, batch: &Certified, block: &Head) -> anyhow::Result<Option<Head>> {
         let slot = batch.slot;
         let tip = self.pin_of(block);
-        let mut number = self.pin_in(slot, tip).await?.number;
-        if self.network.edition(slot).rules().checked_pins {
-            // If its block is late, a slot keeps the previous pin.
-            let allowed = self.pin_in(slot.saturating_sub(1), tip).await.map_or(0, |pin| pin.number)..=number;
-            match ditto_protocol::pinned_number(batch.pins).filter(|signed| allowed.contains(signed)) {
-                Some(signed) => number = signed,
-                None => return Ok(None),
-            }
-        }
+        let latest = self.pin_in(slot, tip).await?.number;
+        // If its block is late, a slot keeps the previous pin.
+        let allowed = self.pin_in(slot.saturating_sub(1), tip).await.map_or(0, |pin| pin.number)..=latest;
+        let Some(number) = ditto_protocol::pinned_number(batch.pins).filter(|signed| allowed.contains(signed)) else {
+            return Ok(None);
+        };
         Ok(Some(read_head(self.target.rpc(), Request::block(number)).await?))
     }
 
@@ -147,42 +144,35 @@ impl Reruns {
         let Some(head) = self.target_pin(batch, block).await? else { return Ok(None) };
         let slot = batch.slot;
         let target = self.network.target_chain;
-        let mut all_pins = Vec::new();
+        let mut pins = Vec::new();
         let is_missing = |(chain, from): &(u64, Slot)| *from <= slot && !self.reads.chains().contains_key(chain);
         if let Some((chain, from)) = added_chains(&self.network).into_iter().find(is_missing) {
             bail!("the network reads chain {chain} from slot {from} on; add `--rpc {chain}=URL`");
         }
         for (&chain_id, node) in self.reads.chains().iter().filter(|(id, _)| reads_chain(&self.network, **id, slot)) {
-            all_pins.push(if chain_id == target {
+            pins.push(if chain_id == target {
                 self.pin_of(&head)
             } else {
                 let Head { number, hash, .. } = read_head(node.rpc(), Request::latest_block()).await?;
                 self.pin_in(slot, Pin { chain_id, number, hash }).await?
             });
         }
-        let edition = self.network.edition(slot);
-        let terms = terms_at(&self.network, self.target.rpc(), slot, &head).await?;
-        // Operators leave out a chain that has paused.
-        let paused = all_pins.iter().map(|pin| Some(pin.chain_id)).filter(|chain| *chain != Some(target));
-        for paused in std::iter::once(None).chain(paused) {
-            let pins: Vec<Pin> = all_pins.iter().copied().filter(|pin| Some(pin.chain_id) != paused).collect();
-            let context = SlotContext {
-                edition,
-                terms,
-                set: batch.set.clone(),
-                start_seconds: self.network.schedule().start_seconds(slot),
-                head,
-                pins_hash: hash_pins(&proposed_pins(edition, &pins, target)),
-                reads: Arc::new(self.reads.slot(slot, &pins)),
-                pins,
-                end: Deadline::after(READ_TIMEOUT),
-                ..SlotContext::bare(slot)
-            };
-            if context.signed_pins(target) == batch.pins {
-                return Ok(Some(context));
-            }
-        }
-        bail!("the signed pins are not those of the chains now: a reorganisation may have replaced one")
+        let context = SlotContext {
+            terms: terms_at(&self.network, self.target.rpc(), slot, &head).await?,
+            set: batch.set.clone(),
+            start_seconds: self.network.schedule().start_seconds(slot),
+            head,
+            pins_hash: hash_pins(&proposed_pins(&pins, target)),
+            reads: Arc::new(self.reads.slot(slot, &pins)),
+            pins,
+            end: Deadline::after(READ_TIMEOUT),
+            ..SlotContext::bare(slot)
+        };
+        ensure!(
+            context.signed_pins(target) == batch.pins,
+            "the signed pins are not those of the chains now: a reorganisation may have replaced one"
+        );
+        Ok(Some(context))
     }
 
     /// Finds the due run that an operation claims to execute.
@@ -195,11 +185,9 @@ impl Reruns {
             return Err(different("the workflow belongs to another account or session"));
         }
         // Load the workflow's past first. Otherwise the check of a continued run would depend on the index's progress.
-        if context.edition.rules().parts {
-            let past = context.end.within(self.occurrences.past(&workflow, context)).await;
-            if !matches!(past, Some(Ok(_))) {
-                return Err(Finding::Unknown("the endpoint does not return its past".into()));
-            }
+        let past = context.end.within(self.occurrences.past(&workflow, context)).await;
+        if !matches!(past, Some(Ok(_))) {
+            return Err(Finding::Unknown("the endpoint does not return its past".into()));
         }
         let mut checks = self.occurrences.checks_of(&workflow, context.slot, Origin::Proposed).into_iter();
         let check = checks.find(|check| check.occurrence == operation.occurrence);
@@ -211,8 +199,8 @@ impl Reruns {
         let evidence =
             evidence.map_err(|_| Finding::Unknown("the endpoint does not answer its triggers' reads".into()))?;
         let hash = workflow.code_hash;
-        let pin = (&context.head, context.edition);
-        let code = match self.registry.running(&self.target, [hash].into(), pin, context.end).await.remove(&hash) {
+        let mut codes = self.registry.running(&self.target, [hash].into(), &context.head, context.end).await;
+        let code = match codes.remove(&hash) {
             Some(Ok(code)) => code,
             Some(Err(error)) => return Err(Finding::Unknown(format!("{NO_CODE}: {error}"))),
             None => return Err(Finding::Unknown(NO_CODE.into())),
@@ -222,7 +210,7 @@ impl Reruns {
         Ok(Due { context, occurrence, due_slot, workflow, code: code.bytes, evidence, events, permit: None })
     }
 
-    async fn compare(&self, operation: &Approved, due: &Due, batch: BatchSize) -> Result<Finding, Finding> {
+    async fn compare(&self, operation: &Approved, due: &Due, batch_tasks: usize) -> Result<Finding, Finding> {
         let script = DueScript {
             sandbox: &self.sandbox,
             network: &self.network,
@@ -259,7 +247,7 @@ impl Reruns {
             }
         };
         Ok(match evaluation.map_err(|error| Finding::Unknown(format!("its dry run is not possible: {error}")))? {
-            Evaluation::Operation(built) => match difference(&operation.op, &built, batch) {
+            Evaluation::Operation(built) => match difference(&operation.op, &built, batch_tasks) {
                 Some(difference) => Finding::Different(difference.into()),
                 None if has_feeds => Finding::Unverifiable(NO_VALUES.into()),
                 None => Finding::Same,
@@ -272,6 +260,14 @@ impl Reruns {
             Evaluation::Trouble(kind) => Finding::Unknown(format!("its run ends with {kind}")),
         })
     }
+}
+
+/// The finding for an operation from a slot of another edition. It names the release that has that edition's rules.
+fn other_edition(edition: u32) -> Finding {
+    let release = if edition > EDITION { "a newer release" } else { EARLIER_RELEASE };
+    Finding::Unverifiable(format!(
+        "its slot belongs to edition {edition} of the protocol, and this release has edition {EDITION}; {release} can repeat its run"
+    ))
 }
 
 /// The calls and the trailer of an operation whose script cannot run again, because its signed values are not on the chain.

@@ -9,7 +9,7 @@ use async_nats::{
     Client, ConnectError, ConnectErrorKind, ConnectOptions, PublishError, SubscribeError, Subscriber, rustls,
 };
 use ditto_core::exposed::shown;
-use ditto_core::secret::SecretError;
+use ditto_core::keystore::SecretError;
 use serde::Serialize;
 use tokio::sync::watch;
 

@@ -95,8 +95,7 @@ impl Runner {
         let reader = Arc::new(Reader { reads, runtime: Handle::current(), span: Span::current() });
         for chunk in self.fair_order(published, &slot).chunks(CODE_CHUNK) {
             let hashes = chunk.iter().map(|workflow| workflow.code_hash).collect();
-            let codes =
-                self.registry.lock().await.0.running(&self.target, hashes, (&slot.head, slot.edition), until).await;
+            let codes = self.registry.lock().await.0.running(&self.target, hashes, &slot.head, until).await;
             for workflow in chunk {
                 if until.expired() {
                     return;
@@ -115,7 +114,7 @@ impl Runner {
         let mut turns = HashMap::new();
         workflows.sort_by_cached_key(|workflow| {
             let weight = self.costs.weight(workflow.account, workflow.id);
-            let turn: &mut u64 = turns.entry((workflow.payer(slot.edition), weight > 1)).or_default();
+            let turn: &mut u64 = turns.entry((workflow.payer(), weight > 1)).or_default();
             *turn += weight;
             (*turn, mix(slot.input.slot, workflow.id))
         });

@@ -8,7 +8,7 @@ use async_nats::Message;
 use ditto_chain::{Batcher, Clients, Heads, first_block};
 use ditto_core::telemetry::{Check, Readiness, supervisor};
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_sandbox::{Edition, Sandbox, SandboxConfig};
+use ditto_sandbox::{Sandbox, SandboxConfig};
 use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::Registry;
 use ditto_workflow::slot::Chains;
@@ -67,7 +67,7 @@ pub async fn serve(
     let poll = Duration::from_millis(config.chains[&config.network.target_chain].poll_ms);
     let heads = Heads::follow(target.rpc().clone(), poll, stop.clone());
     let max_runs = config.sandbox.workers.saturating_mul(config.sandbox.children_per_worker);
-    let sandbox = Sandbox::start_with(Edition::Three, SandboxConfig { queue: max_runs, ..config.sandbox.clone() })?;
+    let sandbox = Sandbox::start(SandboxConfig { queue: max_runs, ..config.sandbox.clone() })?;
     supervisor::up(readiness, stop);
 
     let first = loop {

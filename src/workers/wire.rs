@@ -2,17 +2,16 @@
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::Head;
-use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 
 use crate::config::OperatorConfig;
-use crate::pipeline::engines::Engines;
+use crate::pipeline::engine::engine_id;
 use crate::pipeline::input::SlotInput;
 
 /// Increment this when [`Request`] or [`Reply`] change. [`Identity`] and [`Hello`] stay readable for every release.
-const VERSION: u32 = 1;
+const VERSION: u32 = 2;
 /// Operators publish their [`Identity`] here, and each worker answers with its [`Hello`].
 pub const DISCOVERY: &str = "ditto.workers.discovery";
 /// Most workflows of a request. With ids of any length, they fit NATS' default limit of 1 MB.
@@ -36,7 +35,6 @@ pub fn is_name(name: &str) -> bool {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Identity {
     pub version: u32,
-    /// The newest edition's engine id.
     pub engine: B256,
     pub chain: u64,
     pub registry: Address,
@@ -64,7 +62,7 @@ impl Identity {
     pub fn of(config: &OperatorConfig) -> Self {
         Self {
             version: VERSION,
-            engine: Engines::with(&config.sandbox.limits).of(Edition::Three),
+            engine: engine_id(&config.sandbox.limits),
             chain: config.network.target_chain,
             registry: config.contracts().map(|contracts| contracts.registry).unwrap_or_default(),
         }
@@ -111,24 +109,10 @@ impl Hello {
 /// A slot as the operator sees it, so that a worker needs neither its clock nor its rules.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SlotView {
-    #[serde(with = "EditionDef")]
-    pub edition: Edition,
     #[serde(with = "HeadDef")]
     pub head: Head,
     pub pins: Vec<Pin>,
     pub input: SlotInput,
-}
-
-#[derive(Serialize, Deserialize)]
-#[serde(remote = "Edition")]
-enum EditionDef {
-    One,
-    Two,
-    Three,
-    Four,
-    Five,
-    Six,
-    Seven,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -2,6 +2,7 @@
 
 use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
 use ditto_protocol::userop::nonce_slot;
 
 use super::*;
@@ -22,12 +23,14 @@ pub struct Chain {
     pub oracle_calls: u64,
     /// The gas without which a call of the oracle fails.
     pub oracle_gas: u64,
-    /// Spent slots.
+    /// The slots of operations outside the lane.
     pub spent: Vec<u64>,
     /// Operations in the workflow's lane: slot, block, and whether each succeeded.
     pub executed: Vec<(Slot, u64, bool)>,
     /// The operations that left events to the next run, by slot.
     pub shares: HashMap<Slot, Share>,
+    /// The trailers of operations, by slot. Any other operation has handled the events up to its pin.
+    pub trailers: HashMap<Slot, Trailer>,
     /// Methods for which the endpoint returns an error.
     pub fails: Vec<&'static str>,
     /// The endpoint refuses a search of more blocks, and one of earlier blocks.
@@ -99,7 +102,10 @@ impl Chain {
             "eth_getBlockByHash" => numbered(&params[0]).map_or(Value::Null, |number| self.block(number)),
             "eth_getLogs" => {
                 let events: Vec<B256> = serde_json::from_value(params[0]["topics"][0].clone()).unwrap_or(vec![EVENT]);
-                events.into_iter().flat_map(|event| self.logs_of(event, &params[0])).collect()
+                let mut logs: Vec<Value> =
+                    events.into_iter().flat_map(|event| self.logs_of(event, &params[0])).collect();
+                logs.sort_by_key(|log| (number(&log["blockNumber"]), number(&log["logIndex"])));
+                logs.into()
             }
             "eth_call" if params[0]["to"] == json!(ORACLE) && number(&params[0]["gas"]) < self.oracle_gas => {
                 return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": "out of gas" } });
@@ -145,9 +151,16 @@ impl Chain {
                 let batch = |(&(slot, block, _), sequence): (&(Slot, u64, bool), u64)| {
                     let (proposal, signers) = Default::default();
                     let event = BatchCertified { proposal, index: 0, slot, setId: 1, signers, handedOver: U256::ONE };
-                    self.log(&filter["address"][0], &event, block, 2 * sequence + 1)
+                    self.log(&filter["address"][0], &event, block, 3 * sequence + 2)
                 };
                 executed.map(batch).collect()
+            }
+            CursorRecorded::SIGNATURE_HASH => {
+                let executed = self.executed.iter().zip(0..).filter(|((_, block, _), _)| (from..=to).contains(block));
+                let cursor = |(&(slot, block, _), sequence): (&(Slot, u64, bool), u64)| {
+                    self.log(&json!(MODULE), &self.cursor_event(slot), block, 3 * sequence)
+                };
+                executed.map(cursor).collect()
             }
             EVENT => {
                 self.event_searches += 1;
@@ -170,6 +183,31 @@ impl Chain {
         }
     }
 
+    /// Adds an operation to the lane.
+    pub fn execute(&mut self, slot: Slot, block: u64, success: bool, record: (Share, Trailer)) {
+        let (share, trailer) = record;
+        self.executed.push((slot, block, success));
+        self.shares.insert(slot, share);
+        self.trailers.insert(slot, trailer);
+    }
+
+    /// The number that a slot's operation spends.
+    fn session_nonce(&self, slot: Slot) -> U256 {
+        let share = self.shares.get(&slot).copied().unwrap_or_default();
+        (U256::from(ID) << 64) | U256::from(share.code(slot))
+    }
+
+    /// The module's event with an operation's trailer.
+    fn cursor_event(&self, slot: Slot) -> CursorRecorded {
+        let cursor = Cursor::from_iter([(CHAIN, Position::after(window(slot)[1]))]);
+        let trailer = self.trailers.get(&slot).cloned().unwrap_or(Trailer { cursor, part: None });
+        CursorRecorded {
+            account: Address::repeat_byte(6),
+            sessionNonce: self.session_nonce(slot),
+            cursor: trailer.encode(),
+        }
+    }
+
     /// The EntryPoint's event for an operation.
     fn outcome(&self, emitter: &Value, (slot, block, success): (Slot, u64, bool), sequence: u64) -> Value {
         let lane = Occurrence { workflow: ID, slot }.workflow_lane();
@@ -182,7 +220,7 @@ impl Chain {
             actualGasCost: U256::ZERO,
             actualGasUsed: U256::ZERO,
         };
-        self.log(emitter, &event, block, 2 * sequence)
+        self.log(emitter, &event, block, 3 * sequence + 1)
     }
 
     fn log(&self, emitter: &Value, event: &impl SolEvent, block: u64, index: u64) -> Value {
@@ -222,9 +260,7 @@ impl Chain {
             let sequence = if key == lane_key(MODULE, ID as u32) { executed.count() } else { 0 };
             return json!(Bytes::from(((key << 64_usize) | U256::from(sequence)).abi_encode()));
         }
-        let code = |slot: &Slot| self.shares.get(slot).copied().unwrap_or_default().code(*slot);
-        let spent: Vec<U256> =
-            self.spent.iter().chain(executed).map(|slot| (U256::from(ID) << 64) | U256::from(code(slot))).collect();
+        let spent: Vec<U256> = self.spent.iter().chain(executed).map(|slot| self.session_nonce(*slot)).collect();
         if let Ok(asked) = DittoValidatorModule::spentCall::abi_decode(&data) {
             let answers: Vec<bool> = asked.sessionNonces.iter().map(|number| spent.contains(number)).collect();
             return json!(Bytes::from(answers.abi_encode()));

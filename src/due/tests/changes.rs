@@ -18,7 +18,7 @@ fn changing(network: NetworkConfig) -> NetworkConfig {
 async fn a_serial_workflow_gets_each_event_once() {
     let (bench, blocks) = (Bench::new(), 604..680);
     bench.chain().logs = blocks.clone().map(|block| (block, 1)).collect();
-    let (operator, workflow) = (bench.operator_of(changing(third_edition()), 1), Arc::new(workflow(vec![event(None)])));
+    let (operator, workflow) = (bench.operator_of(changing(network()), 1), Arc::new(workflow(vec![event(None)])));
     let mut seen = Vec::new();
     for slot in 300..360 {
         let pin = (operator.occurrences.pin_times(CHAIN).at(slot) - GENESIS) / BLOCK_SECONDS;
@@ -26,7 +26,8 @@ async fn a_serial_workflow_gets_each_event_once() {
             assert!(due.evidence.is_ok(), "slot {slot}");
             // The EntryPoint refuses an operation whose pin did not show the last one.
             if bench.chain().executed.iter().all(|(_, block, _)| *block <= pin) {
-                bench.chain().executed.push((slot, slot * SLOT_SECONDS / BLOCK_SECONDS + 1, true));
+                let block = slot * SLOT_SECONDS / BLOCK_SECONDS + 1;
+                bench.chain().execute(slot, block, true, recorded(slot, &due.events.owed, true));
                 seen.extend(due.events.owed.logs.iter().map(|log| log.block_number));
             }
         }

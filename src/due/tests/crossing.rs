@@ -1,7 +1,6 @@
 //! Conditions that fire once for each crossing, and operations that only save state.
 
 use ditto_workflow::registry::crossing::CrossingOption;
-use ditto_workflow::registry::options::Options;
 
 use super::*;
 
@@ -19,16 +18,12 @@ fn crossing(others: Vec<(u8, Vec<u8>)>) -> Arc<Workflow> {
 async fn operations(workflow: &Arc<Workflow>, values: &[u64], mut reverts: u64, hides_logs: bool) -> Vec<String> {
     let bench = Bench::new();
     bench.chain().oracle = (1..).map(|step| 2 * step * STEP - 1).zip(values.iter().copied()).collect();
-    let running = bench.operator_of(third_edition(), 1);
+    let running = bench.operator();
     let mut made = vec![String::new(); values.len()];
     for slot in STEP..STEP * (1 + values.len() as u64) {
         let decision = |mut due: Vec<Candidate>| due.pop().map(|due| (due.events.owed.rearms, due.evidence.unwrap()));
         let due = decision(running.candidates(slot, workflow).await);
-        assert_eq!(
-            decision(bench.operator_of(third_edition(), 1).candidates(slot, workflow).await),
-            due,
-            "slot {slot}"
-        );
+        assert_eq!(decision(bench.operator().candidates(slot, workflow).await), due, "slot {slot}");
         let Some((rearms, _)) = due else { continue };
         let (mut chain, block, success) = (bench.chain(), 2 * slot + 1, reverts == 0);
         reverts = reverts.saturating_sub(1);
@@ -68,7 +63,7 @@ async fn saving_state_serves_its_due_time_and_uses_up_no_limit() {
         let bench = Bench::new();
         let (executed, shares) = (vec![(20, 41, true)], [(20, Share::Discarded)].into());
         *bench.chain() = Chain { executed, shares, hidden, ..Chain::default() };
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         for slot in 21..=40 {
             assert_eq!(operator.candidates(slot, &workflow).await.len(), usize::from(slot == 40), "slot {slot}");
         }
@@ -76,16 +71,14 @@ async fn saving_state_serves_its_due_time_and_uses_up_no_limit() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_second_edition_runs_no_crossing_state_or_time_zone() {
+async fn a_crossing_state_and_a_time_zone_are_due() {
     let bench = Bench::new();
     bench.chain().oracle = vec![(0, 101)];
     let with_state =
         Workflow { options: Ok(Options { state: true, ..Options::default() }), ..workflow(vec![every(1)]) };
     let zoned = workflow(vec![(KIND_CRON, b"* * * * *@Asia/Tokyo".to_vec())]);
     for workflow in [crossing(vec![]), with_state.into(), zoned.into()] {
-        let operator = bench.operator_of(NetworkConfig { edition_3_from: Some(35), ..third_edition() }, 1);
-        assert_eq!(operator.candidates(20, &workflow).await.len(), 0);
-        assert_eq!(operator.candidates(35, &workflow).await.len(), 1);
+        assert_eq!(bench.operator().candidates(35, &workflow).await.len(), 1);
     }
 }
 
@@ -94,7 +87,7 @@ async fn an_idle_crossing_sleeps_until_a_late_execution_wakes_it() {
     let (bench, workflows) = (Bench::new(), [crossing(vec![])]);
     // The operation of slot 10 executes when the value is already back.
     *bench.chain() = Chain { oracle: vec![(19, 101), (20, 80)], executed: vec![(10, 27, true)], ..Chain::default() };
-    let operator = bench.operator_of(third_edition(), 1);
+    let operator = bench.operator();
     let mut seen = Vec::new();
     for slot in 7..=14 {
         let context = operator.context(slot);

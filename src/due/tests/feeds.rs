@@ -11,8 +11,8 @@ fn with_feed(is_trigger: bool) -> Arc<Workflow> {
 }
 
 /// An operator with one value for the slots 302 to 304, and another for 305 and 306.
-fn operator(bench: &Bench, network: NetworkConfig) -> Operator {
-    let mut operator = bench.operator_of(network, 1);
+fn operator(bench: &Bench) -> Operator {
+    let mut operator = bench.operator();
     operator.occurrences.feeds = Arc::new(Feeds::new(1, Default::default()));
     let pin_time = |slot| GENESIS + slot * SLOT_SECONDS - 1;
     for (from, until) in [(pin_time(301) + 1, pin_time(305)), (pin_time(305), pin_time(307))] {
@@ -37,17 +37,15 @@ async fn a_value_triggers_until_a_run_succeeds_or_has_nothing_to_do() {
     for (success, expected) in [(true, vec![302, 305, 306]), (false, vec![302, 303, 304, 305, 306])] {
         let bench = Bench::new();
         bench.chain().executed = vec![(302, 605, success)];
-        assert_eq!(slots(&operator(&bench, third_edition()), true).await, [expected, vec![]]);
+        assert_eq!(slots(&operator(&bench), true).await, [expected, vec![]]);
     }
-    let operator = operator(&Bench::new(), third_edition());
+    let operator = operator(&Bench::new());
     operator.occurrences.in_flight.record_empty_run(ID, 302);
     assert_eq!(slots(&operator, true).await, [vec![305, 306], vec![]]);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_schedule_is_deferred_without_a_value_and_never_due_in_the_second_edition() {
+async fn a_schedule_is_deferred_without_a_value() {
     let bench = Bench::new();
-    assert_eq!(slots(&operator(&bench, third_edition()), false).await, [vec![302, 303, 304, 305, 306], vec![301, 307]]);
-    let second = operator(&bench, NetworkConfig { edition_3_from: None, ..third_edition() });
-    assert!(slots(&second, false).await.concat().is_empty());
+    assert_eq!(slots(&operator(&bench), false).await, [vec![302, 303, 304, 305, 306], vec![301, 307]]);
 }

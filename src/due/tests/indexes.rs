@@ -39,7 +39,7 @@ async fn a_restart_costs_the_same_at_any_age() {
     for now in [20_000, 200_000] {
         let (bench, state) = (Bench::new(), tempfile::tempdir().unwrap());
         bench.chain().executed = vec![(100, 201, true), (5_000, 10_001, false), (9_000, 18_001, true)];
-        let first = bench.operator_in(third_edition(), 1, Some(state.path()));
+        let first = bench.operator_in(network(), 1, Some(state.path()));
         let shown = first.catch_up(now).await;
         assert!(shown.iter().any(|line| line.contains("indexed up to block")), "{shown:?}");
         drop(first);
@@ -49,7 +49,7 @@ async fn a_restart_costs_the_same_at_any_age() {
         bench.chain().executed.push((now + 3, 2 * now + 7, true));
         // Not earlier: a paused clock would skip ahead while the store's thread writes.
         tokio::time::pause();
-        let restarted = bench.operator_in(third_edition(), 1, Some(state.path()));
+        let restarted = bench.operator_in(network(), 1, Some(state.path()));
         assert!(restarted.is_due(now + 10, &counted(4)).await && !restarted.is_due(now + 10, &counted(3)).await);
         tokio::time::resume();
         let chain = bench.chain();
@@ -64,13 +64,13 @@ async fn a_damaged_index_is_rebuilt() {
     let (bench, state) = (Bench::new(), tempfile::tempdir().unwrap());
     std::fs::write(state.path().join("index.redb"), "not a database").unwrap();
     bench.chain().executed = vec![(100, 201, true)];
-    assert!(!bench.operator_in(third_edition(), 1, Some(state.path())).is_due(300, &counted(1)).await);
+    assert!(!bench.operator_in(network(), 1, Some(state.path())).is_due(300, &counted(1)).await);
 }
 
 #[tokio::test(start_paused = true)]
 async fn executions_without_events_are_read_from_the_bitmap_once() {
-    let upgraded = NetworkConfig { edition_2_from: Some(150), ..network() };
-    for (network, hidden) in [(third_edition(), vec![401]), (upgraded, vec![])] {
+    let upgraded = network_with(EditionStarts::since(150));
+    for (network, hidden) in [(network(), vec![401]), (upgraded, vec![])] {
         let bench = Bench::new();
         *bench.chain() = Chain { executed: vec![(200, 401, true), (250, 501, true)], hidden, ..Chain::default() };
         let operator = bench.operator_of(network, 1);
@@ -90,7 +90,7 @@ async fn an_answer_from_a_later_block_does_not_hide_or_repeat_an_execution() {
         let bench = Bench::new();
         let executed = vec![(200, 401, true), (299, 602, true)];
         *bench.chain() = Chain { executed, hidden, ahead, ..Chain::default() };
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         operator.candidates(300, &counted(9)).await;
         bench.chain().ahead = (0, 0);
         // Lets the index reach the later execution, which corrects a wrong seed.
@@ -108,7 +108,7 @@ async fn a_reorganisation_can_change_a_result_without_changing_the_nonce() {
     for now in [305, 500] {
         let bench = Bench::new();
         bench.chain().executed = vec![(300, 601, true)];
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         assert!(!operator.is_due(now, &counted(1)).await);
         bench.chain().fork = (601, 1);
         bench.chain().executed = vec![(300, 602, false)];
@@ -126,7 +126,7 @@ pub(super) fn watchers(count: u8) -> Vec<Arc<Workflow>> {
 async fn idle_event_triggers_share_one_search_and_read_no_history() {
     let (bench, workflows) = (Bench::new(), watchers(100));
     bench.chain().logs = vec![(609, 7), (611, 200)];
-    let operator = bench.operator_of(third_edition(), 1);
+    let operator = bench.operator();
     operator.all_candidates(300, &workflows).await;
     bench.chain().event_searches = 0;
     // The due workflow's nonce, in each of its layouts.
@@ -144,7 +144,7 @@ async fn idle_event_triggers_share_one_search_and_read_no_history() {
 #[tokio::test(start_paused = true)]
 async fn unknown_triggers_fail_readiness_with_their_cause_and_lose_no_event() {
     let (bench, workflows) = (Bench::new(), watchers(2));
-    let operator = bench.operator_of(third_edition(), 1);
+    let operator = bench.operator();
     operator.all_candidates(300, &workflows).await;
     bench.chain().logs = vec![(603, 1)];
     bench.chain().fails = vec!["eth_getLogs"];
@@ -166,7 +166,7 @@ async fn a_running_operator_finds_what_a_new_one_finds() {
     for seed in 0..3 {
         let (bench, mut random, mut workflows) = (Bench::new(), StdRng::seed_from_u64(seed), watchers(2));
         workflows.push(Arc::new(Workflow { id: ID + 2, ..workflow(vec![event(None), event(Some(3))]) }));
-        let (running, mut found) = (bench.operator_of(third_edition(), 1), 0);
+        let (running, mut found) = (bench.operator(), 0);
         for slot in 300..340 {
             if slot == 320 {
                 let (mut chain, from) = (bench.chain(), random.random_range(605..638));
@@ -176,11 +176,7 @@ async fn a_running_operator_finds_what_a_new_one_finds() {
             }
             bench.chain().logs.push((window(slot)[random.random_range(0..2)], random.random_range(0..5)));
             let due = summary(running.all_candidates(slot, &workflows).await);
-            assert_eq!(
-                due,
-                summary(bench.operator_of(third_edition(), 1).all_candidates(slot, &workflows).await),
-                "{seed}"
-            );
+            assert_eq!(due, summary(bench.operator().all_candidates(slot, &workflows).await), "{seed}");
             if due.iter().any(|(occurrence, ..)| occurrence.workflow == ID) {
                 bench.chain().executed.push((slot, 2 * slot + 1, random.random_ratio(3, 4)));
             }
@@ -194,7 +190,7 @@ async fn a_running_operator_finds_what_a_new_one_finds() {
 async fn a_late_log_that_no_header_reveals_is_found() {
     for slots_late in [1, 6] {
         let (bench, workflows) = (Bench::new(), watchers(1));
-        let (operator, mut due) = (bench.operator_of(third_edition(), 1), Vec::new());
+        let (operator, mut due) = (bench.operator(), Vec::new());
         for slot in 300..320 {
             if slot == 302 + slots_late {
                 bench.chain().logs = vec![(603, 0)];

@@ -52,7 +52,7 @@ impl Operator {
 async fn a_new_operator_searches_the_window_once_for_all_triggers() {
     let bench = bench();
     bench.chain().logs = vec![(TIP - 50_000, 1), (TIP - 40_000, 1), (TIP - 5, 1), (TIP - 20_000, 99)];
-    let events = bench.operator_of(third_edition(), 1).events(NOW, &watchers(100)).await;
+    let events = bench.operator().events(NOW, &watchers(100)).await;
     assert_eq!(events[..2], [Some(vec![]), Some(vec![TIP - 40_000, TIP - 5])]);
     assert_eq!(events[99], Some(vec![TIP - 20_000]));
     let searches = bench.chain().event_searches;
@@ -63,7 +63,7 @@ async fn a_new_operator_searches_the_window_once_for_all_triggers() {
 async fn a_busy_trigger_leaves_the_shared_search_and_gets_its_oldest_events() {
     let bench = bench();
     bench.chain().logs = (0..3_000).map(|index| (TIP - 30_000 + 9 * index, 0)).chain([(TIP - 35_000, 1)]).collect();
-    let events = bench.operator_of(third_edition(), 1).events(NOW, &watchers(2)).await;
+    let events = bench.operator().events(NOW, &watchers(2)).await;
     let oldest: Vec<u64> = (0..500).map(|index| TIP - 30_000 + 9 * index).collect();
     assert!(events[0].as_ref().unwrap().starts_with(&oldest));
     assert_eq!(events[1], Some(vec![TIP - 35_000]));
@@ -76,7 +76,7 @@ async fn pruned_logs_concern_only_the_workflows_that_need_them_until_they_expire
     bench.chain().pruned_before = TIP - 10_000;
     let mut workflows = watchers(2);
     Arc::make_mut(&mut workflows[1]).published_at = GENESIS + (TIP - 5_000) * BLOCK_SECONDS;
-    let operator = bench.operator_of(third_edition(), 1);
+    let operator = bench.operator();
     assert_eq!(operator.events(NOW, &workflows).await, [None, Some(vec![TIP - 3_000])]);
     let line = operator.occurrences.failures.line(NOW);
     assert!(line.starts_with("ready") && line.contains("abstains on workflow 9, because"), "{line}");
@@ -93,7 +93,7 @@ async fn a_schedules_events_are_followed_before_its_due_time() {
     let bench = bench();
     bench.chain().logs = vec![(TIP - 3_000, 1), (TIP + 3, 1)];
     let workflows = [Arc::new(workflow(vec![every(NOW + 50), event(Some(1))]))];
-    let operator = bench.operator_of(third_edition(), 1);
+    let operator = bench.operator();
     for slot in NOW..NOW + 50 {
         assert!(operator.all_candidates(slot, &workflows).await.is_empty());
         tokio::time::sleep(POLL).await;
@@ -109,7 +109,7 @@ async fn a_restart_reads_only_what_it_missed_or_a_reorganisation_has_replaced() 
         let bench = bench();
         let state = tempfile::tempdir().unwrap();
         bench.chain().logs = vec![(TIP - 30_000, 0), (TIP - 1_000, 0), (TIP - 10, 0)];
-        let operator = bench.operator_in(third_edition(), 1, Some(state.path()));
+        let operator = bench.operator_in(network(), 1, Some(state.path()));
         for slot in [NOW - 80, NOW - 40, NOW] {
             operator.events(slot, &watchers(1)).await;
         }
@@ -122,7 +122,7 @@ async fn a_restart_reads_only_what_it_missed_or_a_reorganisation_has_replaced() 
             chain.pruned_before = TIP - kept_logs;
             chain.logs.iter().map(|(block, _)| *block).collect()
         };
-        let restarted = bench.operator_in(third_edition(), 1, Some(state.path()));
+        let restarted = bench.operator_in(network(), 1, Some(state.path()));
         assert_eq!(
             restarted.events(NOW + missed_slots, &watchers(1)).await,
             [Some(expected)],
@@ -145,7 +145,7 @@ async fn a_new_operator_reads_a_schedules_last_runs_at_the_same_cost_at_any_age(
         let bench = bench();
         bench.chain().executed =
             [100, now - 30_000, now - 20_000, now - 10_000].map(|slot| (slot, 2 * slot + 1, true)).into();
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         let due = operator.candidates(now, &Arc::new(workflow(vec![every(1)]))).await;
         assert!(due[0].evidence.is_ok());
         let words = bench.chain().words_read;
@@ -173,11 +173,11 @@ async fn the_last_runs_give_the_same_past_as_all_runs() {
             operator.occurrences.follow(&context);
             operator.occurrences.past(workflow, &context).await.unwrap()
         };
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         let of_last = past(&operator, &workflow(vec![every(1)])).await;
         // An edit may add a count, which the partial record cannot answer.
         let of_all = past(&operator, &counted(100)).await;
-        assert_eq!(of_all, past(&bench.operator_of(third_edition(), 1), &counted(100)).await, "{seed}");
+        assert_eq!(of_all, past(&bench.operator(), &counted(100)).await, "{seed}");
         assert_eq!(ditto_evaluator::Past { successes: of_all.successes, ..of_last }, of_all, "{seed}");
     }
 }
@@ -189,7 +189,7 @@ async fn old_nonces_locate_old_runs_unless_the_endpoint_answers_from_later_state
         let bench = bench();
         bench.chain().executed = [1_000, 4 * NOW].map(|slot| (slot, 2 * slot + 1, true)).into();
         bench.chain().state_from = state_from;
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         let context = operator.context(LATER);
         operator.occurrences.follow(&context);
         let past = operator.occurrences.past(&counted(5), &context).await.unwrap();

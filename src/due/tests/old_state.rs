@@ -2,15 +2,13 @@
 
 use std::num::NonZero;
 
-use ditto_workflow::registry::options::Options;
-
 use super::*;
 
 const SLOTS: std::ops::Range<Slot> = 300..310;
 
 /// The readiness after two workflows have waited 400 seconds for a condition that holds.
 async fn readiness(bench: &Bench) -> String {
-    let operator = bench.operator_of(NetworkConfig { edition_4_from: Some(0), ..third_edition() }, 1);
+    let operator = bench.operator();
     bench.chain().oracle = vec![(0, 5)];
     let options = Options { confirmation_seconds: NonZero::new(400), ..Options::default() };
     let waiting = |id| Arc::new(Workflow { id, options: Ok(options.clone()), ..workflow(vec![above(1)]) });

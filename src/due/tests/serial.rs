@@ -1,13 +1,12 @@
-//! Simulates the second edition's rule: an operator decides slot by slot, and its operations reach the chain late,
+//! Simulates a serial workflow: an operator decides slot by slot, and its operations reach the chain late,
 //! in any order, or never. The chain accepts an operation if its nonce is the next one, as the EntryPoint does.
 
-use ditto_protocol::network::Edition;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
 use super::*;
 use ditto_workflow::registry::due_slots::{Done, Pace};
-use ditto_workflow::registry::options::{Options, Successes};
+use ditto_workflow::registry::options::Successes;
 
 const FIRST: Slot = 300;
 /// Some operations are lost until this slot.
@@ -41,7 +40,7 @@ impl<'a> Simulation<'a> {
     }
 
     fn operator(&self) -> Operator {
-        self.bench.operator_of(NetworkConfig { edition_2_from: Some(0), ..network() }, self.lag)
+        self.bench.operator_of(network(), self.lag)
     }
 
     /// Simulates these slots. `fate` decides from the state whether an accepted operation succeeds.
@@ -87,14 +86,9 @@ impl<'a> Simulation<'a> {
             if chain.executed.len() != nonce {
                 continue;
             }
-            let share = match events.owed.part {
-                false => Share::Whole,
-                true if self.random.random_ratio(1, 4) => Share::Idle,
-                true => Share::Part,
-            };
-            chain.shares.insert(slot, share);
+            let makes_calls = !events.owed.part || self.random.random_ratio(3, 4);
             let success = fate(&mut chain, block);
-            chain.executed.push((slot, block, success));
+            chain.execute(slot, block, success, recorded(slot, &events.owed, makes_calls));
             if success {
                 self.acted_on.extend(events.owed.logs.iter().map(|log| (log.block_number, log.log_index)));
             }
@@ -139,30 +133,30 @@ async fn the_predicted_slots_are_those_of_operators() {
     let limited = [every(4), limit(0, 40)];
     let schedules =
         [vec![every(1)], vec![every(4)], vec![every(13)], vec![(KIND_CRON, b"* * * * *".to_vec())], limited.to_vec()];
-    for edition in [Edition::One, Edition::Two] {
-        let from = (edition == Edition::Two).then_some(0);
+    for overlap in [true, false] {
         for (lag, edited, late_hours) in [(1, true, 24), (6, true, 24), (8, false, 24), (1, true, 0)] {
-            let rules = NetworkConfig { edition_2_from: from, ..network() };
+            let rules = network();
             let pace = Pace { schedule: rules.schedule(), attempt_every: rules.attempt_every(), pin_lag: lag };
             for (triggers, published) in schedules.iter().flat_map(|one| (FIRST..FIRST + 15).map(move |at| (one, at))) {
                 let replaces = if edited { vec![3] } else { Vec::new() };
                 let workflow = Arc::new(Workflow {
                     published_at: GENESIS + published * SLOT_SECONDS - 1,
-                    options: Ok(Options { replaces, late_hours, ..Options::default() }),
+                    options: Ok(Options { replaces, late_hours, overlap, ..Options::default() }),
                     ..workflow(triggers.clone())
                 });
                 let operator = bench.operator_of(rules.clone(), lag);
                 let checked = (published..published + 60).find(|slot| {
-                    // In the first edition, missed slots are attempted again.
+                    // With `overlap`, missed slots are attempted again.
                     operator
                         .occurrences
                         .checks_of(&workflow, *slot, Origin::Own)
                         .iter()
                         .any(|check| check.occurrence.slot == *slot)
                 });
-                let predicted = workflow.due_slots(&pace, edition, Done::default(), published, 1).unwrap();
-                let case =
-                    format!("{edition:?}, lag {lag}, edited {edited}, {late_hours} h, {triggers:?}, slot {published}");
+                let predicted = workflow.due_slots(&pace, Done::default(), published, 1).unwrap();
+                let case = format!(
+                    "overlap {overlap}, lag {lag}, edited {edited}, {late_hours} h, {triggers:?}, slot {published}"
+                );
                 assert_eq!(predicted.first().copied(), checked, "{case}");
             }
         }
@@ -279,8 +273,7 @@ async fn an_old_backlog_is_dropped_and_no_event_is_handled_twice() {
     let operator = Simulation::new(&bench, 1, false, 0).operator();
     let first = operator.candidates(303, &workflow).await;
     assert_eq!((first[0].events.owed.logs.len(), first[0].events.owed.part), (500, true));
-    bench.chain().shares.insert(303, Share::Part);
-    bench.chain().executed.push((303, 607, true));
+    bench.chain().execute(303, 607, true, recorded(303, &first[0].events.owed, true));
     let second = operator.candidates(310, &workflow).await;
     assert_eq!(second[0].events.owed.logs[0].log_index, 500);
     // A day and an hour later.

@@ -2,7 +2,6 @@
 
 use ditto_core::telemetry::measured;
 use ditto_sandbox::{Outcome, ReadRequest, Report};
-use ditto_workflow::registry::options::Options;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
@@ -33,8 +32,7 @@ async fn skipping_never_changes_what_is_due() {
     for seed in 0..12 {
         let (bench, mut random) = (Bench::new(), StdRng::seed_from_u64(seed));
         let workflows: Vec<_> = (ID..ID + 8).map(|id| random_workflow(id, &mut random)).collect();
-        let network = || NetworkConfig { edition_3_from: Some(260 + 10 * seed), ..third_edition() };
-        let (sleeping, full) = (bench.operator_of(network(), 1), bench.operator_of(network(), 1));
+        let (sleeping, full) = (bench.operator(), bench.operator());
         let mut slot = 300;
         while slot < 380 {
             if random.random_ratio(1, 20) && bench.chain().fork.1 == 0 {
@@ -51,8 +49,7 @@ async fn skipping_never_changes_what_is_due() {
                 chain.oracle.extend(random.random_ratio(1, 6).then(|| (block, random.random_range(0..10))));
             }
             let (context, same) = (sleeping.context(slot), full.context(slot));
-            let (awake, checks) =
-                (sleeping.awake(&workflows, &context).await, full.occurrences.checks(workflows.iter(), &same));
+            let (awake, checks) = (sleeping.awake(&workflows, &context).await, full.all_checks(&workflows, &same));
             (selected, all) = (selected + awake.len(), all + checks.len());
             let due = summary(sleeping.evaluate(awake, &context).await);
             assert_eq!(due, summary(full.evaluate(checks, &same).await), "seed {seed}, slot {slot}");
@@ -71,7 +68,7 @@ async fn no_condition_runs_without_a_session_and_funds() {
         let options = Ok(Options { overlap, ..Options::default() });
         let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { options, ..workflow(vec![above(0)]) })]);
         *bench.chain() = Chain { oracle: vec![(0, 1)], session_from: 604, deposit_from: 608, ..Chain::default() };
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         for slot in 300..305 {
             assert!(operator.all_candidates(slot, &workflows).await.is_empty());
         }
@@ -85,7 +82,7 @@ async fn a_paused_workflow_sleeps_until_its_pause_ends_or_it_is_resumed() {
     for (until, resumed_in) in [(305, Slot::MAX), (1 << 40, 305)] {
         let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![above(0)]))]);
         bench.chain().oracle = vec![(0, 1)];
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         for slot in 300..=305 {
             bench.chain().paused_until = if slot < resumed_in { GENESIS + until * SLOT_SECONDS } else { 0 };
             assert_eq!(operator.awake(&workflows, &operator.context(slot)).await.is_empty(), slot < 305, "{slot}");
@@ -98,7 +95,7 @@ async fn a_reorganisation_wakes_only_the_sleepers_that_executed() {
     let bench = Bench::new();
     *bench.chain() = Chain { logs: vec![(300, 0)], executed: vec![(295, 591, true)], ..Chain::default() };
     let of_topic = |topic| Arc::new(Workflow { id: ID + u64::from(topic), ..workflow(vec![event(Some(topic))]) });
-    let (operator, workflows) = (bench.operator_of(third_edition(), 1), [0, 1, 2].map(of_topic));
+    let (operator, workflows) = (bench.operator(), [0, 1, 2].map(of_topic));
     for slot in 300..303 {
         assert!(operator.all_candidates(slot, &workflows).await.is_empty());
     }
@@ -112,7 +109,7 @@ async fn a_reorganisation_wakes_only_the_sleepers_that_executed() {
 async fn the_logs_of_an_expired_or_cancelled_trigger_are_no_longer_requested() {
     for (valid_until, cancelled_in) in [(GENESIS + 303 * SLOT_SECONDS, Slot::MAX), (0, 302)] {
         let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { valid_until, ..workflow(vec![event(None)]) })]);
-        let (operator, mut searched) = (bench.operator_of(third_edition(), 1), Vec::new());
+        let (operator, mut searched) = (bench.operator(), Vec::new());
         for slot in 300..308 {
             operator.all_candidates(slot, if slot < cancelled_in { &workflows } else { &[] }).await;
             searched.extend((std::mem::take(&mut bench.chain().event_searches) > 0).then_some(slot));
@@ -126,7 +123,7 @@ async fn an_event_trigger_with_overlap_sleeps_except_while_an_event_is_attempted
     let options = Ok(Options { overlap: true, ..Options::default() });
     let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { options, ..workflow(vec![event(Some(0))]) })]);
     bench.chain().logs.push((window(305)[0], 0));
-    let network = || NetworkConfig { attempts: 3, event_catch_up_slots: 0, ..third_edition() };
+    let network = || NetworkConfig { attempts: 3, event_catch_up_slots: 0, ..network() };
     let (operator, mut awake, mut due) = (bench.operator_of(network(), 1), Vec::new(), Vec::new());
     for slot in 300..350 {
         let context = operator.context(slot);
@@ -148,7 +145,7 @@ async fn no_event_is_lost_when_the_index_cannot_read_logs_or_blocks() {
         let options = Ok(Options { overlap, ..Options::default() });
         let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { options, ..workflow(vec![event(Some(0))]) })]);
         bench.chain().logs.push((window(302)[0], 0));
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         assert!(operator.all_candidates(300, &workflows).await.is_empty());
         assert!(operator.awake(&workflows, &operator.context(301)).await.is_empty());
         bench.chain().fails.extend(fails);
@@ -169,7 +166,7 @@ async fn a_condition_that_needs_much_gas_at_the_node_counts_as_heavy_and_is_stil
     for (oracle_gas, is_heavy) in [(300_000, false), (300_001, true), (25_000_000, true)] {
         let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![above(0)]))]);
         *bench.chain() = Chain { oracle: vec![(0, 1)], oracle_gas, ..Chain::default() };
-        let operator = bench.operator_of(third_edition(), 1);
+        let operator = bench.operator();
         let context = operator.context(300);
         let checks = operator.awake(&workflows, &context).await;
         assert_eq!(checks[0].is_heavy, is_heavy);
@@ -189,7 +186,7 @@ async fn an_idle_script_runs_again_at_the_first_due_time_with_another_answer() {
     for (interval, expected) in [(1, 322), (20, 340)] {
         let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![every(interval)]))]);
         bench.chain().oracle = vec![(0, 1), (window(322)[0], 2)];
-        let (operator, mut ran) = (bench.operator_of(third_edition(), 1), Vec::new());
+        let (operator, mut ran) = (bench.operator(), Vec::new());
         for slot in 300..370 {
             let context = operator.context(slot);
             for check in operator.awake(&workflows, &context).await {
@@ -207,7 +204,7 @@ async fn an_idle_script_runs_again_at_the_first_due_time_with_another_answer() {
 async fn a_sleeper_that_a_recheck_contradicts_is_counted_and_stays_awake() {
     let differences = || measured("ditto_operator_sleep_differences_total", &[("kind", "script")]);
     assert!(differences() < 0.5);
-    let operator = Bench { recheck: 1, ..Bench::new() }.operator_of(third_edition(), 1);
+    let operator = Bench { recheck: 1, ..Bench::new() }.operator();
     let workflows: Vec<_> = (ID..ID + 4).map(|id| Arc::new(Workflow { id, ..workflow(vec![every(1)]) })).collect();
     let mut awake = Vec::new();
     for slot in 300..304 {
@@ -227,7 +224,7 @@ async fn a_sleeper_that_a_recheck_contradicts_is_counted_and_stays_awake() {
 
 #[tokio::test(start_paused = true)]
 async fn too_many_awake_workflows_take_turns_and_delay_no_slow_schedule() {
-    let operator = Bench::new().operator_of(third_edition(), 1);
+    let operator = Bench::new().operator();
     let most = WatchersConfig::default().awake_per_second.get() * SLOT_SECONDS as usize;
     let (frequent, last) = (workflow(vec![every(1)]), most as u64 + 100);
     let mut workflows: Vec<_> = (1..=last).map(|id| Arc::new(Workflow { id, ..frequent.clone() })).collect();

@@ -224,12 +224,13 @@ impl Executions {
         needs: Needs<impl Fn(Slot) -> F>,
         context: &SlotContext,
     ) -> Result<Executed, Unknown> {
-        let is_serial_in = |slot| self.network.edition(slot).rules().one_in_flight;
+        // Before lanes, every operation had a nonce of its own. So a lane at 0 does not show that an older workflow never ran.
+        let lanes_since = self.network.editions().lanes_since();
         let published = self.network.schedule().slot_at_ms(publication.published_at.saturating_mul(1_000));
-        let was_always_serial = is_serial_in(published.unwrap_or_default());
-        // Operations of the first edition stay valid for some slots after its end.
-        let stays_in_lane = was_always_serial || is_serial_in(self.network.first_retried_from(context.slot));
-        if publication.overlap || publication.id >= LANES || !is_serial_in(context.slot) {
+        let was_always_serial = published.unwrap_or_default() >= lanes_since;
+        // Such operations stay valid for some slots after lanes have begun.
+        let stays_in_lane = was_always_serial || self.network.first_retried_from(context.slot) >= lanes_since;
+        if publication.overlap || publication.id >= LANES {
             return self.scan(publication, context).await;
         }
         if !stays_in_lane {
@@ -378,17 +379,13 @@ impl Executions {
     /// Reads a publication's executions from all regions of the bitmap that can have some.
     async fn scan(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
         let schedule = self.network.schedule();
-        let later = self.network.later();
-        let parts_from = if publication.has_events { later.edition_2_from } else { None };
-        let discards_from = if publication.has_discards { later.edition_3_from } else { None };
-        let regions = [
-            (Region::Whole, Some(0)),
-            // From the fifth edition on, any script can return a list.
-            (Region::Parts, parts_from.or(later.edition_5_from)),
-            (Region::Discards, discards_from.or(later.edition_5_from)),
-        ];
+        let editions = self.network.editions();
+        // Events could be left to a further operation, or be discarded, before trailers let any script return a list.
+        let parts_from = if publication.has_events { editions.lanes_since() } else { editions.trailers_since() };
+        let discards_from =
+            if publication.has_discards { editions.discards_since() } else { editions.trailers_since() };
+        let regions = [(Region::Whole, 0), (Region::Parts, parts_from), (Region::Discards, discards_from)];
         let reads = regions.map(|(region, from)| async move {
-            let Some(from) = from else { return Ok(Executed::default()) };
             let since = schedule.start_seconds(from).max(publication.published_at);
             let range = BitmapRange { workflow: publication.id, account: publication.account, region, since };
             self.bitmap.read(range, &schedule, context).await

@@ -17,7 +17,7 @@ fn occurrence(workflow: u64) -> Occurrence {
 async fn acquire(load: &Arc<LoadControl>, workflow: u64) -> Option<Result<Permit, Deferral>> {
     // Lets dropped permits return.
     tokio::task::yield_now().await;
-    load.acquire((7, occurrence(workflow)), Deadline::none(), Deadline::none()).now_or_never()
+    load.admit(7, occurrence(workflow), Deadline::none(), Deadline::none()).now_or_never()
 }
 
 async fn all_permits(load: &Arc<LoadControl>) -> Vec<Permit> {
@@ -30,7 +30,7 @@ async fn all_permits(load: &Arc<LoadControl>) -> Vec<Permit> {
 
 #[tokio::test]
 async fn the_next_slot_defers_waiting_occurrences_that_are_not_proposed() {
-    let load = LoadControl::new(4, SLOT);
+    let load = LoadControl::with_permits(4, SLOT);
     load.begin(7);
     let mut held = all_permits(&load).await;
     assert_eq!(held.len(), 4);
@@ -44,7 +44,7 @@ async fn the_next_slot_defers_waiting_occurrences_that_are_not_proposed() {
 
 #[tokio::test]
 async fn concurrency_follows_the_work_that_a_slot_completes() {
-    let load = LoadControl::new(512, SLOT);
+    let load = LoadControl::with_permits(512, SLOT);
     assert_eq!(all_permits(&load).await.len(), BASE);
     assert_eq!(all_permits(&load).await.len(), 2 * BASE);
     tokio::task::yield_now().await;
@@ -54,17 +54,17 @@ async fn concurrency_follows_the_work_that_a_slot_completes() {
 
 #[tokio::test]
 async fn runs_that_miss_their_deadline_do_not_raise_the_concurrency() {
-    let load = LoadControl::new(512, SLOT);
+    let load = LoadControl::with_permits(512, SLOT);
     let passed = Deadline::after(Duration::ZERO);
     for workflow in 0..100 {
-        drop(load.acquire((7, occurrence(workflow)), Deadline::none(), passed).await.unwrap());
+        drop(load.admit(7, occurrence(workflow), Deadline::none(), passed).await.unwrap());
     }
     assert_eq!(all_permits(&load).await.len(), BASE);
 }
 
 #[tokio::test]
 async fn only_operations_use_up_the_room_and_proposed_ones_still_run() {
-    let (load, room) = (LoadControl::new(512, SLOT), Arc::new(Room::default()));
+    let (load, room) = (LoadControl::with_permits(512, SLOT), Arc::new(Room::default()));
     load.limit_to(7, room.clone(), 2);
     room.set(Supply { per_block: 1_000_000, per_slot: 1_000_000 });
     for idle in 0..100 {
@@ -78,7 +78,7 @@ async fn only_operations_use_up_the_room_and_proposed_ones_still_run() {
 
 #[tokio::test]
 async fn a_script_holds_its_place_in_the_sandbox_until_it_ends() {
-    let load = LoadControl::for_machine(Machine { processors: 1, runs: 512, scripts: 2 }, None, SLOT);
+    let load = LoadControl::new(Machine { processors: 1, runs: 512, scripts: 2 }, None, SLOT);
     let mut held = all_permits(&load).await;
     assert_eq!(held.len(), 2);
     held[0].end_script();
@@ -87,7 +87,7 @@ async fn a_script_holds_its_place_in_the_sandbox_until_it_ends() {
 
 #[tokio::test]
 async fn a_script_that_waits_for_a_read_leaves_its_processor_to_another() {
-    let load = LoadControl::for_machine(Machine { processors: 1, runs: 512, scripts: 64 }, None, SLOT);
+    let load = LoadControl::new(Machine { processors: 1, runs: 512, scripts: 64 }, None, SLOT);
     let computing = all_permits(&load).await;
     assert_eq!(computing.len(), 4);
     let _reading = load.suspend();
@@ -96,7 +96,7 @@ async fn a_script_that_waits_for_a_read_leaves_its_processor_to_another() {
 
 #[tokio::test]
 async fn a_late_run_of_an_earlier_slot_begins_if_it_need_not_wait() {
-    let load = LoadControl::new(4, SLOT);
+    let load = LoadControl::with_permits(4, SLOT);
     load.begin(8);
     assert!(acquire(&load, 1).await.unwrap().is_ok());
 }
@@ -108,7 +108,7 @@ async fn a_slot_that_defers_runs_names_the_resource() {
         ditto_core::telemetry::measured("ditto_operator_limited_slots_total", &[("resource", resource)]) as u64
     };
     assert_eq!(counted("processor"), 0);
-    let load = LoadControl::new(512, SLOT);
+    let load = LoadControl::with_permits(512, SLOT);
     assert!(!load.has_recently_deferred());
     load.note_shortage(6, Deferral::NoTime);
     load.state.lock().slot(7).waited.insert(Resource::Memory, SLOT);
@@ -117,4 +117,23 @@ async fn a_slot_that_defers_runs_names_the_resource() {
     load.note_shortage(8, Deferral::NoRoom);
     assert!(load.has_recently_deferred());
     assert_eq!(["processor", "memory", "block_space"].map(counted), [1; 3]);
+}
+
+#[tokio::test]
+#[test_fork::fork]
+async fn the_quota_is_what_an_overloaded_operator_completed_in_the_previous_slot() {
+    let quota = || ditto_core::telemetry::measured("ditto_operator_quota", &[]) as usize;
+    assert_eq!(quota(), 0);
+    let load = LoadControl::with_permits(4, SLOT);
+    load.begin(7);
+    drop(all_permits(&load).await);
+    // Lets the dropped permits return.
+    tokio::task::yield_now().await;
+    load.note_shortage(7, Deferral::NoTime);
+    load.begin(8);
+    assert_eq!(quota(), 4);
+    drop(all_permits(&load).await);
+    tokio::task::yield_now().await;
+    load.begin(8 + OVERLOADED_SLOTS);
+    assert_eq!(quota(), 0, "the overload is over");
 }

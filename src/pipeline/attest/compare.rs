@@ -1,16 +1,18 @@
 //! Decides verdicts: compares a proposed task with this operator's own result.
 
 use alloy::primitives::B256;
-use ditto_protocol::BatchSize;
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::UserOperation;
 use ditto_protocol::verdict::{Reason, Verdict};
 
 use crate::pipeline::messages::LocalResult;
 
-/// As [`verdict`], in a batch whose size may change the operation's `preVerificationGas`.
-pub(super) fn verdict_in(
-    batch: BatchSize,
+/// The verdict on a task in a batch of `batch_tasks`, whose size sets the operation's `preVerificationGas`.
+///
+/// `hash` is the proposed task's userOpHash. `result` is this operator's result, if the occurrence was due and has been
+/// simulated. `planned` says whether the occurrence is due in this slot.
+pub(super) fn verdict(
+    batch_tasks: usize,
     task: &Task,
     hash: B256,
     result: Option<&LocalResult>,
@@ -19,25 +21,23 @@ pub(super) fn verdict_in(
     let proposed = task.op.pre_verification_gas;
     if let Some(LocalResult::Operation { task: own, hash: own_hash, certificate, .. }) = result
         && let usual = own.op.pre_verification_gas
-        && (proposed != usual || !certificate.allows(usual, proposed, batch))
+        && (proposed != usual || !certificate.allows(usual, proposed, batch_tasks))
         && own.op == (UserOperation { pre_verification_gas: usual, ..task.op.clone() })
     {
-        if certificate.allows(usual, proposed, batch) {
+        if certificate.allows(usual, proposed, batch_tasks) {
             // The operations differ only in an allowed price, so compare as if their hashes were equal.
-            return verdict(task, *own_hash, result, planned);
+            return compare(task, *own_hash, result, planned);
         }
         // A rejection would bind this operator in the batch where the same operation is correct.
         if proposed == usual || certificate.allows_in_any_batch(usual, proposed) {
             return Verdict::Abstain;
         }
     }
-    verdict(task, hash, result, planned)
+    compare(task, hash, result, planned)
 }
 
-/// The verdict on a task. `hash` is the proposed task's userOpHash. `result` is this operator's result, if the
-/// occurrence was due and has been simulated. `planned` says whether the occurrence is due in this slot.
-#[must_use]
-pub fn verdict(task: &Task, hash: B256, result: Option<&LocalResult>, planned: bool) -> Verdict {
+/// Compares a task with the result, as if its batch did not change its price.
+fn compare(task: &Task, hash: B256, result: Option<&LocalResult>, planned: bool) -> Verdict {
     // The operation may be correct for another occurrence. A rejection does not name the occurrence, so it would
     // contradict our approval there, which would prove a fault of ours, and we could not approve the operation
     // where it belongs.
@@ -80,7 +80,6 @@ mod tests {
     use alloy::primitives::{Address, U256};
     use ditto_protocol::CertificateCost;
     use ditto_protocol::evidence::{Observation, Observed};
-    use ditto_protocol::network::Edition;
     use ditto_protocol::terms::Terms;
     use ditto_protocol::userop::nonce_keys;
 
@@ -103,52 +102,43 @@ mod tests {
     fn only_an_identical_task_is_approved() {
         let hash = B256::repeat_byte(9);
         let own = LocalResult::operation(task(), hash);
-        assert_eq!(verdict(&task(), hash, Some(&own), true), Verdict::Approve);
+        assert_eq!(compare(&task(), hash, Some(&own), true), Verdict::Approve);
         let other = B256::repeat_byte(8);
-        assert_eq!(verdict(&task(), other, Some(&own), true), Verdict::Reject(Reason::OtherOperation));
+        assert_eq!(compare(&task(), other, Some(&own), true), Verdict::Reject(Reason::OtherOperation));
     }
 
     const USUAL: u64 = 80_000;
     const OTHER: Verdict = Verdict::Reject(Reason::OtherOperation);
 
-    fn cost_in(edition: Edition) -> CertificateCost {
-        CertificateCost::new(1, edition, &Terms { pre_verification_gas: USUAL, ..Terms::default() }, 1, 4, 0)
-    }
-
-    fn only(tasks: usize) -> BatchSize {
-        BatchSize { tasks, is_only_batch: true }
+    fn cost() -> CertificateCost {
+        CertificateCost::new(1, &Terms { pre_verification_gas: USUAL, ..Terms::default() }, 1, 4, 0)
     }
 
     /// The verdict on our own task with another `preVerificationGas`.
-    fn judge(batch: BatchSize, proposed: u64, certificate: CertificateCost) -> Verdict {
+    fn judge(batch_tasks: usize, proposed: u64) -> Verdict {
         let priced = |gas| Task { op: UserOperation { pre_verification_gas: gas, ..task().op }, ..task() };
         let hash = |gas| B256::from(U256::from(gas));
         let own = Box::new(priced(USUAL));
-        let own = LocalResult::Operation { task: own, hash: hash(USUAL), certificate, is_doubtful: false };
-        verdict_in(batch, &priced(proposed), hash(proposed), Some(&own), true)
+        let own = LocalResult::Operation { task: own, hash: hash(USUAL), certificate: cost(), is_doubtful: false };
+        verdict(batch_tasks, &priced(proposed), hash(proposed), Some(&own), true)
     }
 
     #[test]
     fn only_the_surcharge_of_the_batchs_size_is_approved() {
-        let cost = cost_in(Edition::Four);
-        let alone = USUAL + cost.surcharge(1);
-        assert_eq!([alone, USUAL].map(|gas| judge(only(1), gas, cost)), [Verdict::Approve; 2]);
-        let one_of_several = BatchSize { tasks: 1, is_only_batch: false };
-        assert_eq!([only(2), one_of_several].map(|batch| judge(batch, alone, cost)), [Verdict::Abstain; 2]);
-        assert_eq!(judge(only(1), alone + 1, cost), OTHER);
-        assert_eq!(judge(only(1), alone, cost.without_surcharge()), OTHER, "its limits allow none");
+        let alone = USUAL + cost().surcharge(1);
+        assert_eq!(judge(1, alone), Verdict::Approve);
+        assert_eq!(judge(1, USUAL), Verdict::Abstain, "a performer may not waive it");
+        assert_eq!(judge(2, alone), Verdict::Abstain);
+        assert_eq!(judge(1, alone + 1), OTHER);
     }
 
     #[test]
     fn only_the_discount_of_the_batchs_size_is_approved() {
-        let cost = cost_in(Edition::Five);
-        let shared = USUAL - cost.discount(24);
-        let one_of_several = BatchSize { tasks: 24, is_only_batch: false };
-        assert_eq!([only(24), one_of_several].map(|batch| judge(batch, shared, cost)), [Verdict::Approve; 2]);
-        assert_eq!(judge(only(24), USUAL, cost), Verdict::Approve, "a performer may keep the usual amount");
-        assert_eq!([1, 23, 25].map(|tasks| judge(only(tasks), shared, cost)), [Verdict::Abstain; 3]);
-        assert_eq!([0, shared - 1].map(|gas| judge(only(24), gas, cost)), [OTHER; 2]);
-        assert_eq!(judge(only(24), shared, cost_in(Edition::Four)), OTHER);
+        let shared = USUAL - cost().discount(24);
+        assert_eq!(judge(24, shared), Verdict::Approve);
+        assert_eq!(judge(24, USUAL), Verdict::Approve, "a performer may keep the usual amount");
+        assert_eq!([1, 23, 25].map(|tasks| judge(tasks, shared)), [Verdict::Abstain; 3]);
+        assert_eq!([0, shared - 1].map(|gas| judge(24, gas)), [OTHER; 2]);
     }
 
     #[test]
@@ -158,10 +148,10 @@ mod tests {
             let mut proposed = task();
             proposed.op.nonce = (key << 64) | U256::from(3);
             let own = LocalResult::operation(proposed.clone(), hash);
-            assert_eq!(verdict(&proposed, hash, Some(&own), true), Verdict::Approve, "{key:x}");
+            assert_eq!(compare(&proposed, hash, Some(&own), true), Verdict::Approve, "{key:x}");
             proposed.occurrence.slot += 1;
             assert_eq!(
-                verdict(&proposed, hash, None, false),
+                compare(&proposed, hash, None, false),
                 Verdict::Abstain,
                 "in another occurrence's name: {key:x}"
             );
@@ -176,7 +166,7 @@ mod tests {
         let wrapped = |change: fn(&mut Task)| {
             let mut forged = task();
             change(&mut forged);
-            verdict(&forged, hash, Some(&own), true)
+            compare(&forged, hash, Some(&own), true)
         };
         assert_eq!(wrapped(|task| task.terms.valid_until = 3), Verdict::Abstain);
         assert_eq!(wrapped(|task| task.run = B256::ZERO), Verdict::Abstain);
@@ -191,7 +181,7 @@ mod tests {
         let other = |change: fn(&mut Vec<Observation>)| {
             let mut forged = task();
             change(&mut forged.evidence);
-            verdict(&forged, other_hash, Some(&own), true)
+            compare(&forged, other_hash, Some(&own), true)
         };
         let reason = Verdict::Reject(Reason::OtherEvidence);
         assert_eq!(other(|seen| seen[0].observed = Observed::Log(2)), reason);
@@ -205,10 +195,10 @@ mod tests {
     #[test]
     fn a_local_failure_abstains_and_a_local_refusal_rejects() {
         let hash = B256::ZERO;
-        assert_eq!(verdict(&task(), hash, None, false), Verdict::Reject(Reason::NotDue));
-        assert_eq!(verdict(&task(), hash, None, true), Verdict::Abstain);
+        assert_eq!(compare(&task(), hash, None, false), Verdict::Reject(Reason::NotDue));
+        assert_eq!(compare(&task(), hash, None, true), Verdict::Abstain);
         assert_eq!(
-            verdict(
+            compare(
                 &task(),
                 hash,
                 Some(&LocalResult::Trouble(crate::pipeline::messages::Trouble::Run("timed_out"))),
@@ -216,8 +206,8 @@ mod tests {
             ),
             Verdict::Abstain
         );
-        assert_eq!(verdict(&task(), hash, Some(&LocalResult::Nothing), true), Verdict::Reject(Reason::NothingToDo));
+        assert_eq!(compare(&task(), hash, Some(&LocalResult::Nothing), true), Verdict::Reject(Reason::NothingToDo));
         let refused = LocalResult::Refused(Reason::Policy);
-        assert_eq!(verdict(&task(), hash, Some(&refused), true), Verdict::Reject(Reason::Policy));
+        assert_eq!(compare(&task(), hash, Some(&refused), true), Verdict::Reject(Reason::Policy));
     }
 }

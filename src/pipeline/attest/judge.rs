@@ -18,7 +18,6 @@ use std::time::{Duration, Instant};
 use alloy::primitives::{Address, B256};
 use ditto_core::telemetry::spans;
 use ditto_p2p::{Acceptance, MessageToken, Transport};
-use ditto_protocol::BatchSize;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
@@ -40,7 +39,6 @@ use super::reruns::Reruns;
 use super::splits::Splits;
 use crate::load::byte_limit::ByteLimit;
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::engines::Engines;
 use crate::pipeline::messages::{
     JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, ValueInput,
 };
@@ -58,8 +56,8 @@ pub struct Judge {
     pub clock: SlotClock,
     /// The domain of consents.
     pub domain: SigningDomain,
-    /// This operator's engines.
-    pub engines: Engines,
+    /// This operator's engine id.
+    pub engine: B256,
     /// Reports verdicts on gossip.
     pub transport: Arc<dyn Transport>,
     /// The workflows with an operation in flight.
@@ -141,9 +139,9 @@ impl OpenSlot {
     }
 
     /// Decides the verdict on a proposed task, whose userOpHash is `hash`.
-    fn decide(&mut self, context: &SlotContext, batch: BatchSize, task: &Task, hash: B256) -> Verdict {
+    fn decide(&mut self, context: &SlotContext, batch_tasks: usize, task: &Task, hash: B256) -> Verdict {
         let result = self.results.get(&task.occurrence).map(AsRef::as_ref);
-        let verdict = compare::verdict_in(batch, task, hash, result, self.may_be_due(task.occurrence));
+        let verdict = compare::verdict(batch_tasks, task, hash, result, self.may_be_due(task.occurrence));
         if matches!(result, Some(LocalResult::Trouble(Trouble::Listed)))
             && context.own_eligibility == Eligibility::Attests
         {
@@ -168,6 +166,7 @@ impl Actor for Judge {
         "too_many",
         "too_large",
         "out_of_time",
+        "outside_edition",
         "not_elected",
         "too_early",
         "other_engine",
@@ -290,7 +289,7 @@ impl Judge {
                 let hashes: Arc<[B256]> = hashes.iter().map(|task| task.operation).collect();
                 let mut verdicts = Vec::with_capacity(batch.tasks.len());
                 for (task, hash) in batch.tasks.iter().zip(hashes.iter()) {
-                    let verdict = open.decide(&context, BatchSize::new(&batch), task, *hash);
+                    let verdict = open.decide(&context, batch.tasks.len(), task, *hash);
                     if verdict == Verdict::Approve {
                         self.in_flight.approve(task, &view);
                         open.unfinished.remove(&task.occurrence);

@@ -318,7 +318,7 @@ mod tests {
             own: Address::ZERO,
             deadline: ContractDeadline::default(),
             stats: Arc::default(),
-            load: LoadControl::new(1, Duration::from_secs(2)),
+            load: LoadControl::with_permits(1, Duration::from_secs(2)),
         }
     }
 

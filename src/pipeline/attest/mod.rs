@@ -18,7 +18,6 @@ mod sign;
 mod splits;
 
 pub use cast::Cast;
-pub use compare::verdict;
 #[cfg(test)]
 pub(crate) use fixtures::ballot;
 pub use judge::Judge;

@@ -11,7 +11,6 @@ use ditto_protocol::wire::Vote;
 use ditto_runtime::stage::{Deadline, Outbox, Outcome, Work};
 
 use super::cast::missed;
-use crate::duties::attention::Attention;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::messages::{Ballot, Judged};
@@ -24,8 +23,6 @@ pub struct Sign {
     pub journal: Journal,
     /// The domain of consents.
     pub domain: SigningDomain,
-    /// Decides when the attention test requires this operator to stay silent.
-    pub attention: Arc<Attention>,
     /// The statistics of recent slots.
     pub stats: Arc<SlotStats>,
     /// Receives signed votes.
@@ -37,7 +34,6 @@ impl Work for Sign {
     const OUTCOMES: &'static [Outcome] = &[
         "signed",
         "abstained",
-        "silent",
         "not_a_member",
         "powerless",
         "below_minimum",
@@ -94,13 +90,6 @@ impl Work for Sign {
                 missed("abstained");
             }
             return "abstained";
-        }
-        if let Some(own) = context.set.members.get(index)
-            && self.attention.silences(own.controller, context.start_seconds, &batch.tasks, &verdicts)
-        {
-            tracing::debug!("staying silent about this batch: the attention test");
-            self.stats.participation.note(context.slot, |record| record.may_abstain = true);
-            return "silent";
         }
         let digest = self.domain.verdict_digest_on(id.proposal, &batch.tasks, &hashes, &verdicts);
         let signature = Bls12381::sign(&self.key, &digest, Purpose::Vote);

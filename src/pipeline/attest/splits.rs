@@ -59,19 +59,12 @@ impl Splits {
 }
 
 impl Shape {
-    /// `None` for an empty batch, and before the sixth edition.
+    /// `None` for an empty batch.
     fn new(rules: &NetworkConfig, context: &SlotContext, tasks: &[Task], is_last: bool) -> Option<Self> {
-        if !context.edition.rules().binding_prices {
-            return None;
-        }
         let first = tasks.first()?;
         let limits = Load::limits(rules, context, first, MESSAGE_BYTES);
         let tip = first.op.max_priority_fee;
-        let compressed_bytes = if context.edition.rules().splits_by_bytes {
-            limits.compressed_bytes / usize::from(ESTIMATE_MARGIN)
-        } else {
-            usize::MAX
-        };
+        let compressed_bytes = limits.compressed_bytes / usize::from(ESTIMATE_MARGIN);
         Some(Self {
             load: tasks.iter().fold(Load::empty(), |load, task| load.with(rules, task)),
             limits: Load { gas: limits.gas / u64::from(ESTIMATE_MARGIN), compressed_bytes, ..limits },
@@ -91,18 +84,17 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use alloy::primitives::{Address, B256};
-    use ditto_protocol::network::Edition;
 
     use super::*;
 
     /// Judges the batches that have arrived. Each is a list of tips; an empty one is missing.
-    fn judged(edition: Edition, base_fee_gwei: u128, batches: &[&[u128]]) -> Vec<Option<bool>> {
+    fn judged(base_fee_gwei: u128, batches: &[&[u128]]) -> Vec<Option<bool>> {
         let rules = serde_json::json!({
             "name": "test", "target_chain": 1, "genesis_seconds": 0, "slot_seconds": 2,
             "aggregator": Address::ZERO, "batch_tasks": 8,
         });
         let rules: NetworkConfig = serde_json::from_value(rules).unwrap();
-        let mut context = SlotContext { edition, ..SlotContext::bare(1) };
+        let mut context = SlotContext::bare(1);
         context.head.base_fee = base_fee_gwei * 1_000_000_000;
         let id = |index: usize| BatchId { proposal: B256::ZERO, index: index as u16 };
         let task = |tip: &u128| {
@@ -120,22 +112,21 @@ mod tests {
     }
 
     #[test]
-    fn small_batches_that_fit_together_get_no_vote_from_the_sixth_edition_on() {
+    fn small_batches_that_fit_together_get_no_vote() {
         let split: &[&[u128]] = &[&[1], &[1], &[1]];
-        assert_eq!(judged(Edition::Six, 1, split), [Some(false); 3]);
-        assert_eq!(judged(Edition::Five, 1, split), [Some(true); 3]);
-        assert_eq!(judged(Edition::Six, 700, split), [Some(true); 3], "the cap on fees requires it");
+        assert_eq!(judged(1, split), [Some(false); 3]);
+        assert_eq!(judged(700, split), [Some(true); 3], "the cap on fees requires it");
     }
 
     #[test]
     fn a_full_neighbour_or_a_falling_tip_justifies_a_small_batch() {
-        assert_eq!(judged(Edition::Six, 1, &[&[3], &[1; 8], &[1]]), [Some(true); 3]);
-        assert_eq!(judged(Edition::Six, 1, &[&[1], &[3]]), [Some(false); 2]);
-        assert_eq!(judged(Edition::Six, 1, &[&[3, 1, 1, 1, 1, 1]]), [Some(false)]);
+        assert_eq!(judged(1, &[&[3], &[1; 8], &[1]]), [Some(true); 3]);
+        assert_eq!(judged(1, &[&[1], &[3]]), [Some(false); 2]);
+        assert_eq!(judged(1, &[&[3, 1, 1, 1, 1, 1]]), [Some(false)]);
     }
 
     #[test]
     fn only_a_small_batch_waits_for_its_neighbour() {
-        assert_eq!(judged(Edition::Six, 1, &[&[1; 5], &[], &[1]]), [Some(true), None]);
+        assert_eq!(judged(1, &[&[1; 5], &[], &[1]]), [Some(true), None]);
     }
 }

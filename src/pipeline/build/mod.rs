@@ -16,15 +16,12 @@ use ditto_workflow::dry_run::DryRuns;
 use parking_lot::Mutex;
 
 use crate::config::AbstainConfig;
-use crate::duties::attention::Attention;
 use crate::load::costs::Costs;
 use crate::load::sponsors::is_refusal;
 use crate::observe::failures::Work;
 use crate::observe::history::Event;
-use crate::pipeline::at_pin::AtPin;
-pub use crate::pipeline::at_pin::{NoPolicy, Reading, Signed};
+use crate::pipeline::at_pin::{AtPin, Reading};
 use crate::pipeline::ending::{Ending, Finish};
-use crate::pipeline::engines::Engines;
 use crate::pipeline::messages::{Due, LocalResult, Simulated, Trouble};
 use crate::pipeline::script::{DueScript, Runs, time_factor};
 
@@ -41,8 +38,8 @@ pub struct Build {
     pub contracts: ContractsConfig,
     /// Where consents are valid.
     pub domain: SigningDomain,
-    /// This operator's engines.
-    pub engines: Engines,
+    /// This operator's engine id.
+    pub engine: B256,
     /// The target chain's endpoints.
     pub node: Batcher,
     /// Runs a script again, if its events do not fit one operation.
@@ -55,8 +52,6 @@ pub struct Build {
     pub policies: Mutex<HashMap<B256, Reading>>,
     /// The gas limit of each workflow's last operation, while a remote node runs the calls.
     pub call_gas: Mutex<HashMap<WorkflowId, u64>>,
-    /// Records the reads of the runs.
-    pub attention: Arc<Attention>,
     /// The operations that this operator takes no part in.
     pub abstain: AbstainConfig,
     /// Ends the runs.
@@ -141,7 +136,7 @@ impl Build {
         let run = ProofOfTask {
             occurrence: due.occurrence,
             code_hash: workflow.code_hash,
-            engine_id: self.engines.of(context.edition),
+            engine_id: self.engine,
             trigger: workflow.trigger_hash,
             pins: context.pins_hash,
             reads,
@@ -150,20 +145,15 @@ impl Build {
         };
         task.run = run.hash();
         self.remember_call_gas(due, task.op.call_gas);
-        let rules = context.edition.rules();
-        if rules.retries_unproposed && !rules.attempts_every_slot && workflow.is_serial(context.edition) {
-            context.hints.built(workflow.id);
-        }
         if context.is_tipped(&task) {
             context.room.add_tipped(due.occurrence, gas_used);
         } else {
             context.room.add(due.occurrence, gas_used);
         }
-        if workflow.paymaster(context.edition).is_some() {
+        if workflow.paymaster().is_some() {
             context.sponsors.accepted(workflow.id, true);
         }
         self.finish.stats.failures.count(Work::Trials, context.slot, 1, 0);
-        self.attention.note(&task, &run);
         // Last, because the others' operation still takes room on the chain.
         if self.abstain.covers(workflow.code_hash, &task.op) {
             self.finish.stats.participation.note(context.slot, |record| record.may_abstain = true);
@@ -192,7 +182,7 @@ impl Build {
     fn is_doubtful(&self, due: &Due) -> bool {
         let context = &due.context;
         // With `overlap`, earlier operations are expected to be in flight.
-        let is_serial = due.workflow.is_serial(context.edition);
+        let is_serial = due.workflow.is_serial();
         let patience = if is_serial { 0 } else { self.network.attempt_every_in(context.slot) };
         self.finish.in_flight.has_unexecuted(due.workflow.id, context.slot, patience)
     }

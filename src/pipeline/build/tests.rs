@@ -5,11 +5,12 @@ use alloy::primitives::Address;
 use ditto_chain::{ChainConfig, Rpc};
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::{Pipeline, StageConfig};
-use ditto_sandbox::{Busy, Call, Job, Limits, Reads, Report};
+use ditto_sandbox::Call;
 use serde_json::json;
 
 use super::*;
 use crate::pipeline::messages::{Events, SlotContext};
+use crate::pipeline::script::NoScripts;
 use ditto_workflow::dry_run::with_margin;
 use ditto_workflow::registry::Workflow;
 
@@ -61,31 +62,17 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
         network: Arc::new(network),
         contracts,
         domain: SigningDomain { chain_id: 1, attestation_center: Address::ZERO, entry_point: Address::ZERO },
-        engines: crate::pipeline::engines::Engines { one: B256::ZERO, two: B256::ZERO },
+        engine: B256::ZERO,
         dry_runs: DryRuns::start(&node, contracts, Address::ZERO),
         node,
         sandbox: Arc::new(NoScripts),
         costs: Arc::new(crate::load::costs::Costs::new(1)),
         policies: Mutex::default(),
         call_gas: Mutex::default(),
-        attention: Arc::default(),
         abstain: AbstainConfig::default(),
         finish: Finish { in_flight: Arc::default(), stats: Arc::default(), propose, judge: judge.clone() },
     };
     let handled = tokio::time::timeout(ditto_testing::PATIENCE, build.handle(simulated(), Deadline::none())).await;
     assert_eq!(handled, Ok("trouble"));
     assert_eq!(judge.depth(), 1, "the judge stage gets the finding");
-}
-
-/// The runs here have no events, so no script runs again.
-struct NoScripts;
-
-impl Runs for NoScripts {
-    fn limits_of(&self, _workflow: &str) -> Limits {
-        Limits::default()
-    }
-
-    fn submit(&self, _job: Job, _reads: Arc<dyn Reads>, _done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
-        Err(Busy)
-    }
 }

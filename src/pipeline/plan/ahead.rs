@@ -14,7 +14,6 @@ use ditto_workflow::slot::begins;
 use tokio_util::sync::CancellationToken;
 
 use crate::pipeline::plan::Plan;
-pub use crate::pipeline::plan::early::Ahead;
 
 /// The work of an early plan counts as early until this part of the slot, in thousandths. Then it ends before the performer's cut-off.
 const EARLY_PERMILLE: u64 = 500;

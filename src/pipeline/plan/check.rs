@@ -140,7 +140,7 @@ impl Plan {
             Ok(due) if due.in_flight => Err(Ending::InFlight),
             Ok(due) if origin == Origin::Proposed || self.is_paid_for(&due, context).await => Ok(due),
             Ok(_) => Err(Ending::Unsponsored),
-            Err(why) if origin == Origin::Proposed && !self.may_reject(why, context) => {
+            Err(_) if origin == Origin::Proposed && self.has_passed(context) => {
                 Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger)))
             }
             Err(why) => Err(Ending::NotDue(why)),
@@ -155,14 +155,7 @@ impl Plan {
         Duration::from_secs(self.network.slot_seconds) * percent / 100
     }
 
-    /// Whether a proposed task is rejected for this reason, and does not only get an abstention.
-    ///
-    /// Before the seventh edition, this operator's attempts depend on its records.
-    fn may_reject(&self, why: NotDue, context: &SlotContext) -> bool {
-        !self.has_passed(context) && (why != NotDue::BetweenAttempts || context.edition.rules().attempts_every_slot)
-    }
-
-    /// Whether this operator's records may come from later slots.
+    /// Whether this operator's records may come from later slots. They are then no ground for a rejection.
     pub(super) fn has_passed(&self, context: &SlotContext) -> bool {
         self.budget.clock.current() > Some(context.slot)
     }
@@ -274,7 +267,7 @@ impl<'a> Part<'a> {
         // A check that used up its time has reported that. Its code is not late.
         let needs_code = |candidate: &&Candidate| candidate.evidence.is_ok() || !self.until.expired();
         let hashes: HashSet<_> = due.iter().filter(needs_code).map(|candidate| candidate.workflow.code_hash).collect();
-        let codes = plan.codes.running(&plan.target, hashes, &context.head, context.edition, self.until).await;
+        let codes = plan.codes.running(&plan.target, hashes, &context.head, self.until).await;
         let mut failed = codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?)));
         if let Some((hash, error)) = failed.next() {
             let others = failed.count();

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox::{Outcome, ReadRequest, Report};
 use ditto_workflow::registry::Workflow;
@@ -16,8 +15,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
 use crate::due::TriggerCheck;
 use crate::pipeline::input::SlotInput;
-use crate::pipeline::plan::Plan;
-pub use crate::pipeline::plan::stage::Delegation;
+use crate::pipeline::plan::{Delegation, Plan};
 use crate::scheduler::depends_only_on_reads;
 use crate::slot_state::context::SlotContext;
 use crate::slot_state::context::close;
@@ -40,9 +38,7 @@ impl Plan {
     ) {
         let Delegation { fleet, in_flight } = workers;
         let input = SlotInput::new(&self.network, self.contracts.registry, context);
-        // Scripts run alike since the third edition, and released workers know no later one.
-        let edition = context.edition.min(Edition::Three);
-        let view = SlotView { edition, head: context.head, pins: context.pins.clone(), input };
+        let view = SlotView { head: context.head, pins: context.pins.clone(), input };
         // A plan that begins late still gives workers time, because they are faster than this machine alone.
         let left = self.clock.until(context.slot, u64::try_from(fleet.deadline.as_millis()).unwrap_or_default());
         let until = Instant::now() + left.max(fleet.deadline / 2);
@@ -95,9 +91,9 @@ impl Plan {
     fn may_delegate(&self, workflow: &Workflow, in_flight: &InFlight, context: &SlotContext) -> bool {
         // Its operation may be in flight, and it is likely to act again.
         let has_just_acted = |sent: Slot| context.slot <= self.network.next_attempt(sent);
-        depends_only_on_reads(workflow, context.edition)
+        depends_only_on_reads(workflow)
             && !workflow.has_crossing()
-            && (workflow.paymaster(context.edition).is_none() || context.sponsors.consents(workflow.id))
+            && (workflow.paymaster().is_none() || context.sponsors.consents(workflow.id))
             && !mix(context.slot, workflow.id).is_multiple_of(LOCAL_ONE_IN)
             && !in_flight.last_approved(workflow.id).is_some_and(has_just_acted)
             && !context.hints.is_rechecked(workflow.id)

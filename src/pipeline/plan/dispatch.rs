@@ -33,7 +33,7 @@ impl Plan {
             let (queue, due) = self.next_run(Origin::Own).await;
             let context = &queue.context;
             // An earlier slot's proposal may have arrived since its check.
-            if due.workflow.is_serial(context.edition) && self.occurrences.is_in_flight(due.workflow.id, context) {
+            if due.workflow.is_serial() && self.occurrences.is_in_flight(due.workflow.id, context) {
                 self.finish.skip(vec![due.occurrence], context).await;
                 queue.put_back(due);
                 continue;

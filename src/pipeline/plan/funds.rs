@@ -45,7 +45,7 @@ pub(super) async fn unaffordable(
     early: Option<&EarlyFunds>,
     context: &SlotContext,
 ) -> Vec<Candidate> {
-    let payer = |candidate: &Candidate| candidate.workflow.payer(context.edition);
+    let payer = |candidate: &Candidate| candidate.workflow.payer();
     let payers: BTreeSet<Payer> = due.iter().map(payer).collect();
     let funds = match early {
         Some(early) if !payers.is_empty() && payers.is_subset(&early.payers) => early.reading.clone().await,
@@ -69,11 +69,8 @@ pub(super) async fn unfunded_payers(
     Some(funds.into_iter().filter(|(_, funds)| *funds < least_prefund(context)).map(|(payer, _)| payer).collect())
 }
 
-/// Whether a payer is known to have the funds for an operation, or funds do not matter.
+/// Whether a payer is known to have the funds for an operation.
 pub(super) async fn can_pay(node: &Batcher, contracts: ContractsConfig, payer: Payer, context: &SlotContext) -> bool {
-    if !context.edition.rules().checks_funds {
-        return true;
-    }
     let Some(funds) = read(node, contracts, [payer].into(), context).await else { return false };
     funds.get(&payer).is_some_and(|funds| *funds >= least_prefund(context))
 }
@@ -85,7 +82,7 @@ async fn read(
     payers: BTreeSet<Payer>,
     context: &SlotContext,
 ) -> Option<Funds> {
-    if !context.edition.rules().checks_funds || payers.is_empty() {
+    if payers.is_empty() {
         return Some(Funds::new());
     }
     let payers: Vec<Payer> = payers.into_iter().collect();

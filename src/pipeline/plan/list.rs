@@ -133,7 +133,7 @@ impl Plan {
         let context = &queue.context;
         self.order(&mut checks, context);
         let view = context.view();
-        let postponed = checks.extract_if(.., |check| self.time_to_verify(check, context, &view).is_some()).collect();
+        let postponed = checks.extract_if(.., |check| self.time_to_verify(check, &view).is_some()).collect();
         add_to_list(checks, queue);
         postponed
     }
@@ -143,7 +143,7 @@ impl Plan {
     async fn list_last(&self, mut postponed: Vec<TriggerCheck>, queue: &RunQueue) {
         let context = &queue.context;
         let view = context.view();
-        let left = |check: &TriggerCheck| self.time_to_verify(check, context, &view).unwrap_or_default();
+        let left = |check: &TriggerCheck| self.time_to_verify(check, &view).unwrap_or_default();
         let time_in_slot = context.end.remaining().unwrap_or(Duration::MAX);
         postponed.retain(|check| left(check) < time_in_slot);
         while postponed.iter().any(|check| !left(check).is_zero()) && !context.end.expired() {
@@ -152,8 +152,8 @@ impl Plan {
         add_to_list(postponed, queue);
     }
 
-    fn time_to_verify(&self, check: &TriggerCheck, context: &SlotContext, view: &SlotView) -> Option<Duration> {
-        if !check.workflow.is_serial(context.edition) {
+    fn time_to_verify(&self, check: &TriggerCheck, view: &SlotView) -> Option<Duration> {
+        if !check.workflow.is_serial() {
             return None;
         }
         self.finish.in_flight.unexecuted.time_to_verify(check.workflow.id, view)
@@ -161,12 +161,6 @@ impl Plan {
 
     /// Puts checks in the slot's order. So overloaded operators complete the same ones, and other ones in every slot.
     fn order(&self, checks: &mut Vec<TriggerCheck>, context: &SlotContext) {
-        let rules = context.edition.rules();
-        // The first edition's order is by id, which would never reach the newest workflows.
-        if !rules.quotas {
-            checks.sort_by_cached_key(|check| context.seed(check.workflow.id));
-            return;
-        }
         // Sleepers and those that have just had their turn are rarely due, so they take no turn from their payers.
         let takes_work = |id| !self.finish.in_flight.is_recent(id, context.slot) && !context.hints.is_rechecked(id);
         let costs = &self.budget.costs;
@@ -179,9 +173,7 @@ impl Plan {
             &schedule,
         );
         // A burst must not stop the lists that have begun.
-        if rules.parts {
-            alternate(checks, |check| self.occurrences.has_begun_list(&check.workflow, context.slot));
-        }
+        alternate(checks, |check| self.occurrences.has_begun_list(&check.workflow, context.slot));
     }
 }
 

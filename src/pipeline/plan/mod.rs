@@ -1,6 +1,6 @@
 //! Plan: turns each slot into the occurrences to simulate.
 //!
-//! `emit_slots` is the pipeline's source, and emits every slot at its start. [`Plan`] takes it through these steps:
+//! `emit_slots` is the pipeline's source, and emits every slot at its start. `Plan` takes it through these steps:
 //!
 //! ```text
 //!                   proposed ─┐
@@ -9,12 +9,12 @@
 //!              ╰── hints ── finish(run, ending) ◄───────────────────┴─────────╯
 //! ```
 //!
-//! 1. [`Opener`] waits for the slot's pins, reads the operator set there, and elects the performers;
-//! 2. the [`Scheduler`] wakes the workflows for which something has changed, and `list` puts them in the slot's order;
-//! 3. `check` applies the rules in [`due`] to the next ones, whenever the slot's `queue` runs low;
+//! 1. `Opener` waits for the slot's pins, reads the operator set there, and elects the performers;
+//! 2. the `Scheduler` wakes the workflows for which something has changed, and `list` puts them in the slot's order;
+//! 3. `check` applies the rules in `due` to the next ones, whenever the slot's `queue` runs low;
 //! 4. `dispatch` begins the due ones as far as the budget allows, in turn with those that a performer has `proposed`.
 //!
-//! Every run ends in `pipeline::ending`. [`plan_ahead`] does all this before the slot begins, when there is time.
+//! Every run ends in `pipeline::ending`. `plan_ahead` does all this before the slot begins, when there is time.
 
 mod ahead;
 mod check;
@@ -32,35 +32,22 @@ mod proposed;
 mod queue;
 mod sponsored;
 mod stage;
+mod waiting;
 
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_runtime::stage::{Deadline, Outbox, Refused};
 use ditto_workflow::slot::begins;
 use tokio_util::sync::CancellationToken;
 
-pub use self::stage::Delegation;
-pub use crate::scheduler::Scheduler;
-pub use ahead::{Ahead, plan_ahead};
+pub(crate) use crate::scheduler::Scheduler;
+pub(crate) use ahead::plan_ahead;
 pub(crate) use dispatch::begin_runs;
+pub(crate) use early::Ahead;
 pub(crate) use list::find_runs;
-pub use open::Opener;
-pub use proposed::{PROPOSED_QUEUE, evaluate_proposed};
-pub(crate) use stage::Begun;
-pub use stage::{Checks, Plan, QueuedSlot};
-
-/// Finds the occurrences that are due in a slot.
-pub mod due {
-    pub use crate::due::{Candidate, Events, InFlight, Occurrences, Position, REVERTS, TriggerCheck, Unknown};
-    #[doc(hidden)]
-    pub use crate::released::ingest::due::Checked;
-}
-
-// Released names of two parts of the stage.
-#[doc(hidden)]
-pub use stage::{Plan as Admission, Plan as Finder};
-
-#[doc(hidden)]
-pub use crate::released::ingest::slots;
+pub(crate) use open::Opener;
+pub(crate) use proposed::{PROPOSED_QUEUE, evaluate_proposed};
+pub use stage::Checks;
+pub(crate) use stage::{Begun, Delegation, Plan, QueuedSlot};
 
 /// Emits every slot at its start, beginning with the next one. A slot is missed if the stage's queue has no room for it
 /// within `last_plan_ms` of its start. If a clock that was ahead is corrected, the slots follow it back.
@@ -140,7 +127,7 @@ mod tests {
         let (plan, inbox) = pipeline.queue("first", &StageConfig::waiting(2, 1));
         let (sender, mut received) = mpsc::unbounded_channel();
         pipeline.io(inbox, Forward(sender));
-        pipeline.source("slots", |stopping| slots(clock, plan, stopping));
+        pipeline.source("slots", |stopping| emit_slots(clock, |_| 2_000_000, plan, stopping));
         let first = tokio::time::timeout(Duration::from_secs(60), received.recv()).await.unwrap();
         pipeline.shutdown().await;
         first

@@ -14,6 +14,7 @@ use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::{Electorate, Eligibility};
+use ditto_protocol::edition::OutsideEdition;
 use ditto_protocol::election::performers;
 use ditto_protocol::network::{NetworkConfig, announced_chains, reads_chain};
 use ditto_protocol::operators::OperatorSet;
@@ -40,6 +41,9 @@ const LAST_START_PERCENT: u64 = 120;
 /// Why a slot has no plan. Its occurrences return with the next attempt.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum NoPlan {
+    /// The operator waits, so this is no fault.
+    #[error(transparent)]
+    OutsideEdition(#[from] OutsideEdition),
     #[error("{0}")]
     NoPin(String),
     #[error(
@@ -63,6 +67,7 @@ impl NoPlan {
     /// The stage's outcome, for its metrics.
     pub(super) fn outcome(&self) -> Outcome {
         match self {
+            Self::OutsideEdition(_) => "outside_edition",
             Self::NoPin(_) | Self::Behind => "no_pin",
             Self::Set(_) => "no_set",
             Self::Rpc(_) | Self::NoRules => "rpc",
@@ -117,8 +122,6 @@ pub struct Opener {
     pub journal: Journal,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
-    /// Whether the contracts check pins, once known.
-    pub(crate) checks_pins: tokio::sync::OnceCell<bool>,
     /// The last slot whose block on the target chain did not come in time.
     pub(crate) assumed_empty: AtomicU64,
 }
@@ -185,8 +188,7 @@ impl Opener {
         let chains = self.configs.keys().copied().chain(announced_chains(&self.network).into_keys());
         let mut read = chains.filter(|chain| reads_chain(&self.network, *chain, slot));
         let unpinned = read.find(|chain| !context.pins.iter().any(|pin| pin.chain_id == *chain));
-        let separate_chains = context.edition.rules().separate_chains;
-        self.stats.participation.planned(slot, context.own_eligibility, unpinned, separate_chains);
+        self.stats.participation.planned(slot, context.own_eligibility, unpinned);
     }
 
     /// Records a slot without a plan. The last known set shows whether this operator was a performer in it.
@@ -235,11 +237,10 @@ impl Opener {
         let last_result = delay.last_result(&self.network, slot);
         SlotContext {
             slot,
-            edition: self.network.edition(slot),
             terms: Terms::default(),
             start_seconds: self.network.schedule().start_seconds(slot),
             head,
-            pins_hash: hash_pins(&proposed_pins(self.network.edition(slot), &pins, self.network.target_chain)),
+            pins_hash: hash_pins(&proposed_pins(&pins, self.network.target_chain)),
             reads: Arc::new(self.reads.slot(slot, &pins)),
             own_rank: own_index.and_then(|own| ranks.iter().position(|ranked| *ranked == own)),
             own_index,
@@ -281,4 +282,4 @@ fn measure_power(set: &OperatorSet, own_index: Option<usize>) {
 }
 
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;

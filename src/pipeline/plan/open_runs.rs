@@ -56,9 +56,6 @@ impl Search<'_> {
     /// Reads the executions of the next workflows, and wakes those with an unfinished run.
     pub(super) async fn run(&self, context: &SlotContext) {
         let Some(gaps) = self.occurrences.index_gaps() else { return };
-        if !context.edition.rules().parts {
-            return;
-        }
         let entries = self.next_entries(gaps, context);
         let inspect = |entry: Entry| async move {
             if context.end.within(self.has_no_open_run(entry.workflow, context)).await == Some(true) {
@@ -76,7 +73,7 @@ impl Search<'_> {
         let state = &mut *self.open_runs.0.lock();
         if state.gaps.replace(gaps) != Some(gaps) {
             let mut workflows = self.scheduler.scheduled();
-            workflows.retain(|workflow| workflow.is_serial(context.edition));
+            workflows.retain(|workflow| workflow.is_serial());
             // The runs of recent due times are the likeliest to be open.
             let schedule = self.network.schedule();
             workflows.sort_by_cached_key(|workflow| {

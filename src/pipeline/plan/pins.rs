@@ -3,19 +3,14 @@
 //! A slot has one plan. A pin is known when a later block has been seen. The plan waits briefly for a chain that is only
 //! read, and then leaves it out; only the workflows that read it wait.
 //!
-//! Before the fifth edition, proposals sign the pins of all chains. So the slowest chain delays the slot, and a chain
-//! without a pin until the slot's end leaves it without a plan. From the second edition on, a read-only chain without a
-//! block for a minute is left out.
-//!
-//! Where the contract checks the target chain's pin, that pin needs no later block: if it is replaced, its batches fail.
+//! The contract checks the target chain's pin, so that pin needs no later block: if it is replaced, its batches fail.
 //! If its block does not come, the slot keeps the previous pin, so that schedules run on time. The block may only be
 //! late, so event and condition triggers wait for a later slot.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_chain::{Head, Heads, Rpc, RpcError, head_arrival, unconfirmed_pin};
+use ditto_chain::{Head, Heads, Rpc, head_arrival, unconfirmed_pin};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{knows_rules, reads_chain};
 use ditto_protocol::proposal::Pin;
@@ -27,9 +22,9 @@ use crate::load::backlog::Backlog;
 /// A read-only chain counts as paused when it has no block for this many seconds before the pin's time. That is
 /// several blocks of the slowest chain.
 const PAUSE_SECONDS: u64 = 60;
-/// A paused chain gets this part of a slot, in thousandths, to continue.
-const PAUSE_PERMILLE: u64 = 100;
-/// From the fifth edition on, the plan waits for a read-only chain until this part of a slot, in thousandths.
+/// A plan that begins late still waits this part of a slot, in thousandths, for a read-only chain.
+const LEAST_WAIT_PERMILLE: u64 = 100;
+/// The plan waits for a read-only chain until this part of a slot, in thousandths.
 const OTHER_CHAIN_PERMILLE: u64 = 250;
 /// It waits until this part if the previous slot's pin is known. Otherwise a chain whose blocks are always a little late
 /// would never have a pin. An outage thus delays one slot.
@@ -38,34 +33,43 @@ const SLOW_CHAIN_PERMILLE: u64 = 750;
 const FAIL_OVER_PERMILLE: u64 = 500;
 /// After this part, the chain is assumed to have missed its block. Ethereum's payloads may take half a slot (EIP-7732).
 const MISSED_PERMILLE: u64 = 600;
-/// From the fifth edition on, this much of a slot must also have passed since the last block arrived.
+/// This much of a slot must also have passed since the last block arrived.
 const OVERDUE_PERMILLE: u64 = 1_150;
 /// The round trips that are allowed for one request.
 const REQUEST_ROUND_TRIPS: u32 = 2;
-/// The same for a contract's first call, which loads its account and code.
-const FIRST_CALL_ROUND_TRIPS: u32 = 6;
 /// Interval for polling whether the announcement has been read. Polling makes no request.
 const RULES_PAUSE: Duration = Duration::from_millis(10);
 
 impl Opener {
-    /// The pins of all chains, and the target chain's with its header. A slot whose rules are unknown has none, so nothing
-    /// is signed in it.
+    /// The pins of all chains, and the target chain's with its header.
+    ///
+    /// Every plan begins here, also an early one. A slot has no pins if its rules are unknown, or are not this release's, so
+    /// nothing is signed in it.
     pub(super) async fn pins(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
-        if !knows_rules(&self.network, slot) {
-            // The block that gives the slot a pin also starts a reading of the announcement, which may change the pins.
-            Box::pin(self.pins_by_adopted_rules(slot, deadline)).await?;
-            tracing::debug!(slot, "waiting for the announcement");
-            let rules_known = async {
-                while !knows_rules(&self.network, slot) {
-                    tokio::time::sleep(RULES_PAUSE).await;
-                }
-            };
-            deadline.within(rules_known).await.ok_or(NoPlan::NoRules)?;
-        }
+        let known = self.wait_for_rules(slot, deadline).await;
+        // The announcement that was just read may have begun or ended the edition. An operator that waits misses no slot,
+        // even if the chain does not answer.
+        self.network.editions().check(slot)?;
+        known?;
         self.pins_by_adopted_rules(slot, deadline).await
     }
 
-    /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
+    async fn wait_for_rules(&self, slot: Slot, deadline: Deadline) -> Result<(), NoPlan> {
+        if knows_rules(&self.network, slot) {
+            return Ok(());
+        }
+        // The block that gives the slot a pin also starts a reading of the announcement, which may change the pins.
+        Box::pin(self.pins_by_adopted_rules(slot, deadline)).await?;
+        tracing::debug!(slot, "waiting for the announcement");
+        let rules_known = async {
+            while !knows_rules(&self.network, slot) {
+                tokio::time::sleep(RULES_PAUSE).await;
+            }
+        };
+        deadline.within(rules_known).await.ok_or(NoPlan::NoRules)
+    }
+
+    /// A paused chain has no pin, and stops only the workflows that read it.
     async fn pins_by_adopted_rules(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
         let read = self.heads.iter().filter(|(chain, _)| reads_chain(&self.network, **chain, slot));
         let waits = read.map(|(chain, heads)| async move {
@@ -87,30 +91,18 @@ impl Opener {
         slot: Slot,
         deadline: Deadline,
     ) -> Result<Option<Head>, NoPlan> {
-        let at = self.pin_time(chain, slot);
-        let may_pause = chain != self.network.target_chain && self.network.edition(slot).rules().skips_paused_chains;
-        let is_paused =
-            || may_pause && heads.latest().is_none_or(|head| head.timestamp.saturating_add(PAUSE_SECONDS) < at);
-        if may_pause && self.network.edition(slot).rules().separate_chains {
-            return Ok(if is_paused() { None } else { self.other_pin(chain, heads, slot).await });
+        if chain != self.network.target_chain {
+            return Ok(self.other_pin(chain, heads, slot).await);
         }
-        if is_paused() {
-            let timeout = self.clock.until(slot, self.network.slot_seconds * PAUSE_PERMILLE);
-            // The first block after a pause ends it.
-            return match tokio::time::timeout(timeout, heads.pin(at)).await {
-                Ok(Some(pin)) if !is_paused() => Ok(Some(pin)),
-                _ => Ok(None),
-            };
-        }
-        let waiting = self.pin(chain, heads, slot);
+        let waiting = self.target_pin(heads, slot);
         let pin = match deadline.instant() {
             Some(instant) => tokio::time::timeout_at(instant.into(), waiting).await.unwrap_or(None),
             None => waiting.await,
         };
-        if pin.is_none() && !is_paused() {
-            return Err(NoPlan::NoPin(self.why_no_pin(chain, heads)));
+        match pin {
+            Some(pin) => Ok(Some(pin)),
+            None => Err(NoPlan::NoPin(self.why_no_pin(chain, heads))),
         }
-        Ok(pin)
     }
 
     /// Explains a missing pin. It blames the configured lag only if the chain and its endpoints keep their pace.
@@ -134,12 +126,15 @@ impl Opener {
         backlog.skips(slot, most, |later| self.clock.current() >= Some(later) && has_pin(later))
     }
 
-    /// The pin of a chain that is only read, unless the target chain's workflows would have to wait for it.
+    /// The pin of a chain that is only read, unless it is paused, or the target chain's workflows would have to wait for it.
     async fn other_pin(&self, chain: u64, heads: &Heads, slot: Slot) -> Option<Head> {
         let at = self.pin_time(chain, slot);
+        if heads.latest().is_none_or(|head| head.timestamp.saturating_add(PAUSE_SECONDS) < at) {
+            return None;
+        }
         let until = self.clock.until(slot, self.network.slot_seconds * OTHER_CHAIN_PERMILLE);
         // A plan that begins late still has to ask its endpoints.
-        let least = Duration::from_millis(self.network.slot_seconds * PAUSE_PERMILLE);
+        let least = Duration::from_millis(self.network.slot_seconds * LEAST_WAIT_PERMILLE);
         let has_block = heads.latest().is_some_and(|head| head.timestamp > at);
         let least = if has_block { least + REQUEST_ROUND_TRIPS * self.round_trip(chain) } else { least };
         let mut pin = tokio::time::timeout(until.max(least), heads.pin(at)).await.unwrap_or(None);
@@ -158,12 +153,12 @@ impl Opener {
         self.network.pin_times(chain, self.configs[&chain].pin_lag_seconds).at(slot)
     }
 
-    /// Waits for a chain's pin. Meanwhile it may switch to another endpoint, or assume that the block was missed.
-    async fn pin(&self, chain: u64, heads: &Heads, slot: Slot) -> Option<Head> {
-        // Before its slot there is time to wait for a successor.
-        let is_urgent = chain == self.network.target_chain && self.clock.until(slot, 0).is_zero();
+    /// Waits for the target chain's pin. Meanwhile it may switch to another endpoint, or assume that the block was missed.
+    async fn target_pin(&self, heads: &Heads, slot: Slot) -> Option<Head> {
+        let chain = self.network.target_chain;
         let at = self.pin_time(chain, slot);
-        let may_be_head = is_urgent && self.is_pin_checked(heads, slot).await;
+        // Before its slot there is time to wait for a successor.
+        let may_be_head = self.clock.until(slot, 0).is_zero();
         let pin = async |at| if may_be_head { unconfirmed_pin(heads, at).await } else { heads.pin(at).await };
         let until = |permille| self.clock.until(slot, self.network.slot_seconds * permille);
         if let Ok(pin) = tokio::time::timeout(until(FAIL_OVER_PERMILLE), pin(at)).await {
@@ -177,7 +172,7 @@ impl Opener {
             let is_recent =
                 self.network.schedule().start_seconds(slot).saturating_sub(before) < self.network.longest_pin_lag();
             if may_be_head && is_recent && heads.latest().is_some_and(|head| head.timestamp == before) {
-                self.wait_until_overdue(heads, slot).await;
+                self.wait_until_overdue(heads).await;
                 tracing::info!(slot, "the slot's block has not come; keeping the previous pin");
                 self.assumed_empty.store(slot, Ordering::Relaxed);
                 return pin(before).await;
@@ -193,36 +188,11 @@ impl Opener {
 
     /// Waits until more than a slot has passed since the last block arrived, because an endpoint that delivers every block
     /// late has not missed one.
-    async fn wait_until_overdue(&self, heads: &Heads, slot: Slot) {
+    async fn wait_until_overdue(&self, heads: &Heads) {
         let Some(arrival) = head_arrival(heads) else { return };
-        if !self.network.edition(slot).rules().late_plans {
-            return;
-        }
         let overdue = Duration::from_millis(self.network.slot_seconds * OVERDUE_PERMILLE);
         let polling = REQUEST_ROUND_TRIPS * self.round_trip(self.network.target_chain);
         tokio::time::sleep_until((arrival + overdue + polling).into()).await;
-    }
-
-    /// Whether the contract refuses a slot's batches once their pin is replaced. The contracts that do so were released
-    /// together with the module that records cursors.
-    async fn is_pin_checked(&self, heads: &Heads, slot: Slot) -> bool {
-        if !self.network.edition(slot).rules().checked_pins {
-            return false;
-        }
-        let Some(head) = heads.latest() else { return false };
-        let node = self.chains[&self.network.target_chain].rpc();
-        let module = self.contracts.validator_module;
-        let asking = self.checks_pins.get_or_try_init(async || {
-            match node.call(module, &DittoValidatorModule::recordsCursorsCall {}, head.hash).await {
-                Ok(_) => Ok(true),
-                Err(RpcError::Reverted(_)) => Ok(false),
-                Err(error) => Err(error),
-            }
-        });
-        let patience = self.clock.until(slot, self.network.slot_seconds * FAIL_OVER_PERMILLE);
-        let patience = patience.max(FIRST_CALL_ROUND_TRIPS * self.round_trip(self.network.target_chain));
-        // Without an answer, the slot takes the safe way and waits for a later block. The next slot asks again.
-        matches!(tokio::time::timeout(patience, asking).await, Ok(Ok(true)))
     }
 }
 

@@ -57,22 +57,21 @@ impl Plan {
                 self.prefetch_session(check, context);
             }
         }
-        let payers = awake.map(|check| check.workflow.payer(context.edition)).collect();
+        let payers = awake.map(|check| check.workflow.payer()).collect();
         Some(EarlyFunds::read(self.target.clone(), self.contracts, payers, context.clone()))
     }
 
     /// Reads the nonces of many checks together. Otherwise they would take a round trip for every few hundred, and three
     /// requests each where the node runs the calls.
     pub(super) fn prefetch_nonces(&self, checks: &[TriggerCheck], context: &SlotContext) {
-        let is_read = |check: &&TriggerCheck| {
-            check.workflow.is_serial(context.edition) && !context.hints.is_rechecked(check.workflow.id)
-        };
+        let is_read =
+            |check: &&TriggerCheck| check.workflow.is_serial() && !context.hints.is_rechecked(check.workflow.id);
         let serial: Vec<&TriggerCheck> = checks.iter().filter(is_read).take(MOST_CHECKS).collect();
         let few = if self.target.runs_calls() { FEW_CHECKS } else { FEW_NONCES };
         if serial.len() <= few {
             return;
         }
-        let slots = serial.iter().flat_map(|check| self.nonce_slots(&check.workflow, check.occurrence, context));
+        let slots = serial.iter().flat_map(|check| self.nonce_slots(&check.workflow, check.occurrence));
         let entry_point = self.contracts.entry_point;
         let pin = context.head.hash;
         let rpc = self.target.rpc().clone();
@@ -84,8 +83,8 @@ impl Plan {
     }
 
     /// The EntryPoint's storage slots with the nonce of a run's lane.
-    fn nonce_slots(&self, workflow: &Workflow, occurrence: Occurrence, context: &SlotContext) -> [U256; 3] {
-        let lane = workflow.lane(occurrence, context.edition);
+    fn nonce_slots(&self, workflow: &Workflow, occurrence: Occurrence) -> [U256; 3] {
+        let lane = workflow.lane(occurrence);
         nonce_keys(self.contracts.validator_module, lane).map(|key| nonce_slot(workflow.account, key))
     }
 
@@ -93,11 +92,11 @@ impl Plan {
     fn prefetch_session(&self, check: &TriggerCheck, context: &SlotContext) {
         let operations = self.operations.clone();
         let workflow = check.workflow.clone();
-        let lane = workflow.lane(check.occurrence, context.edition);
+        let lane = workflow.lane(check.occurrence);
         let pin = context.head.hash;
         let until = context.results_until;
         // Only a run that may take several operations needs the limits.
-        let may_divide = context.edition.rules().parts && workflow.events().next().is_some();
+        let may_divide = workflow.events().next().is_some();
         tokio::spawn(async move {
             let standing = operations.standing(workflow.account, workflow.session_key, lane, pin);
             let limits = may_divide.then(|| operations.limits(workflow.account, workflow.session_key, pin));
@@ -110,7 +109,7 @@ impl Plan {
         let contracts = self.contracts;
         let entries = runs.clone().flat_map(|(workflow, occurrence)| {
             let nonce = |slot| StateKey::Slot(contracts.entry_point, slot);
-            let nonces = self.nonce_slots(workflow, occurrence, context).map(nonce);
+            let nonces = self.nonce_slots(workflow, occurrence).map(nonce);
             let session = session_slots(workflow).map(|slot| StateKey::Slot(contracts.validator_module, slot));
             nonces.into_iter().chain(session).chain([StateKey::Account(workflow.account)])
         });

@@ -30,7 +30,7 @@ pub async fn evaluate_proposed(plan: Arc<Plan>, mut proposed: mpsc::Receiver<Unp
 
 impl Plan {
     async fn add_proposed(&self, unplanned: Unplanned) {
-        let Unplanned { context, occurrences } = unplanned;
+        let Unplanned { context, batch_index, occurrences } = unplanned;
         let Some(queue) = self.queues.get(context.slot) else { return };
         let mut proposed = Vec::new();
         let mut without_record = Vec::new();
@@ -51,19 +51,25 @@ impl Plan {
                 (check, _) => proposed.push((occurrence, check)),
             }
         }
-        for occurrence in queue.propose(proposed) {
+        for occurrence in queue.propose(batch_index, proposed) {
             self.answer_without_check(occurrence, &context).await;
         }
 
         let mut reads = Vec::new();
         for (occurrence, workflow) in without_record {
-            reads.push(self.queue_after_reading(occurrence, workflow, &queue));
+            reads.push(self.queue_after_reading(occurrence, workflow, batch_index, &queue));
         }
         join_all(reads).await;
     }
 
     /// Reads a workflow's executions, which may show that this slot continues its run.
-    async fn queue_after_reading(&self, occurrence: Occurrence, workflow: Arc<Workflow>, queue: &RunQueue) {
+    async fn queue_after_reading(
+        &self,
+        occurrence: Occurrence,
+        workflow: Arc<Workflow>,
+        batch_index: u16,
+        queue: &RunQueue,
+    ) {
         let context = &queue.context;
         let reading = async {
             let _turn = queue.history_reads.acquire().await;
@@ -72,7 +78,7 @@ impl Plan {
         };
         let knows_executions = matches!(context.results_until.within(reading).await, Some(Ok(_)));
         let proposed = vec![(occurrence, self.proposed_check(occurrence, context))];
-        for occurrence in queue.propose(proposed) {
+        for occurrence in queue.propose(batch_index, proposed) {
             if knows_executions {
                 self.answer_without_check(occurrence, context).await;
             } else {
@@ -96,8 +102,7 @@ impl Plan {
     /// The workflow of an occurrence that may continue a run which the index does not show.
     fn with_possible_parts(&self, occurrence: Occurrence, context: &SlotContext) -> Option<Arc<Workflow>> {
         let workflow = self.scheduler.workflow(occurrence.workflow)?;
-        let has_parts = context.edition.rules().parts && workflow.is_serial(context.edition);
-        (has_parts && workflow.is_scheduled() && occurrence.slot == context.slot).then_some(workflow)
+        (workflow.is_serial() && workflow.is_scheduled() && occurrence.slot == context.slot).then_some(workflow)
     }
 
     /// `None` if the slot does not attempt the occurrence.

@@ -222,13 +222,17 @@ impl RunQueue {
         self.change(|state| state.is_listed = true);
     }
 
-    /// Adds proposed occurrences, each with its check unless it has none in this slot. Returns those that need an answer
+    /// Adds a proposed batch's occurrences, each with its check unless it has none in this slot. Returns those that need an answer
     /// without one.
-    pub(super) fn propose(&self, proposed: Vec<(Occurrence, Option<TriggerCheck>)>) -> Vec<Occurrence> {
+    pub(super) fn propose(
+        &self,
+        batch_index: u16,
+        proposed: Vec<(Occurrence, Option<TriggerCheck>)>,
+    ) -> Vec<Occurrence> {
         let unanswered = self.change(|state| {
             let mut unanswered = Vec::new();
             for (occurrence, check) in proposed {
-                if !state.proposed.place(occurrence, self.context.hints.batch_index(occurrence)) {
+                if !state.proposed.place(occurrence, Some(batch_index)) {
                     continue;
                 }
                 if state.ready.contains_key(&occurrence) {

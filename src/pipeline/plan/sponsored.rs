@@ -20,7 +20,7 @@ impl Plan {
     /// An endpoint's failure counts against it only if its paymaster has refused.
     pub(super) async fn is_paid_for(&self, due: &Candidate, context: &SlotContext) -> bool {
         let workflow = &due.workflow;
-        let Some(paymaster) = workflow.paymaster(context.edition) else { return true };
+        let Some(paymaster) = workflow.paymaster() else { return true };
         // Its script does not run anyway.
         if due.evidence.is_err() {
             return true;
@@ -49,7 +49,7 @@ impl Plan {
         let workflow = &due.workflow;
         let block = context.head.hash;
         let base_fee = context.head.base_fee;
-        let lane = workflow.lane(due.occurrence, context.edition);
+        let lane = workflow.lane(due.occurrence);
         let standing = self.dry_runs.standing(workflow.account, workflow.session_key, lane, block);
         let (standing, storage) = tokio::try_join!(standing, self.dry_runs.storage_price(block))?;
         let op = Prices { terms: context.terms, base_fee, storage }.operation(Draft {

@@ -4,7 +4,6 @@
 //! from the plan. It becomes the occurrence's result, so the operator abstains.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use ditto_chain::{Batcher, ContractsConfig, Head, RpcError, in_shared_requests};
@@ -12,6 +11,7 @@ use ditto_core::telemetry::Check;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::edition::OutsideEdition;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
@@ -34,6 +34,7 @@ use crate::pipeline::plan::open::NoPlan;
 use crate::pipeline::plan::open_runs::OpenRuns;
 use crate::pipeline::plan::outage::{Cause, Outage};
 use crate::pipeline::plan::queue::Queues;
+use crate::pipeline::plan::waiting::Waiting;
 use crate::pipeline::plan::{Ahead, Opener, Scheduler, funds};
 use crate::scheduler::Reserved;
 use crate::slot_state::gate::Gate;
@@ -61,7 +62,7 @@ impl Checks {
         match error {
             NoPlan::NoPin(_) | NoPlan::NoRules | NoPlan::Rpc(_) => Some(&self.chain),
             NoPlan::Set(_) => Some(&self.set),
-            NoPlan::Behind => None,
+            NoPlan::OutsideEdition(_) | NoPlan::Behind => None,
         }
     }
 }
@@ -103,6 +104,7 @@ pub struct Plan {
     pub(crate) ahead: Ahead,
     pub(crate) checks: Checks,
     pub(crate) outage: Outage,
+    pub(crate) waiting: Waiting,
     pub(crate) stats: Arc<SlotStats>,
 }
 
@@ -141,7 +143,7 @@ impl Drop for QueuedSlot {
 
 impl Handler for Plan {
     type Item = QueuedSlot;
-    const OUTCOMES: &'static [Outcome] = &["planned", "no_pin", "no_set", "rpc"];
+    const OUTCOMES: &'static [Outcome] = &["planned", "no_pin", "no_set", "rpc", "outside_edition"];
 
     async fn handle(&self, slot: QueuedSlot, deadline: Deadline) -> Outcome {
         let slot = slot.begin();
@@ -156,10 +158,17 @@ impl Handler for Plan {
                 self.occurrences.save().await;
                 self.checks.chain.ready();
                 self.checks.set.ready();
+                if self.waiting.end() {
+                    tracing::info!(slot, "this release's edition is in force, so this operator begins its work");
+                }
                 if let Some(missed) = self.outage.end(slot) {
                     tracing::info!(slot, missed, "slots are planned again");
                 }
                 "planned"
+            }
+            Err(error @ NoPlan::OutsideEdition(reason)) => {
+                self.wait(slot, reason).await;
+                error.outcome()
             }
             Err(error) => self.miss(slot, &error),
         }
@@ -167,6 +176,17 @@ impl Handler for Plan {
 }
 
 impl Plan {
+    /// Records a slot outside this release's edition. It is not missed, and no vote is expected in it.
+    async fn wait(&self, slot: Slot, reason: OutsideEdition) {
+        if self.waiting.extend(reason) {
+            tracing::warn!(slot, %reason, "this operator waits, and signs nothing");
+        }
+        self.outage.end(slot);
+        self.stats.participation.note(slot, |record| record.is_explained = true);
+        // The next release needs the results of the edition's last slots.
+        self.occurrences.save().await;
+    }
+
     /// Records a slot without a plan, and logs its cause if that is new.
     fn miss(&self, slot: Slot, error: &NoPlan) -> Outcome {
         self.opener.record_missed(slot);
@@ -243,7 +263,6 @@ impl Plan {
         let context = Arc::new(SlotContext { early_until, gate, unplanned, sponsors, ..context });
         self.occurrences.follow_feeds(self.scheduler.with_feeds().iter(), &context);
         self.opener.record_role(&context);
-        self.occurrences.signs_from.store(self.opener.journal.opens().unwrap_or_default(), Ordering::Relaxed);
         // The channel is closed only while the pipeline stops.
         drop(self.begun.send(Begun { context: context.clone(), scheduler }).await);
         Ok(context)
@@ -256,12 +275,12 @@ impl Plan {
         let opening = self.opener.open(slot, head, pins.clone(), delay).boxed();
         let syncing = self.sync(&mut registry, &head).boxed();
         let sleepers = self.scheduler.next_rechecked();
-        let rechecking = self.occurrences.read_nonces(&sleepers, slot, head.hash).boxed();
+        let rechecking = self.occurrences.read_nonces(&sleepers, head.hash).boxed();
         let mut reserved = self.scheduler.try_reserve();
         // The scheduler's reads are independent of the three above, so all four share requests.
         let patience = EARLY_ROUND_TRIPS * delay.round_trip;
         let reading =
-            reserved.as_mut().map(|scheduler| scheduler.read_early(&self.occurrences, slot, &pins, patience).boxed());
+            reserved.as_mut().map(|scheduler| scheduler.read_early(&self.occurrences, &pins, patience).boxed());
         let all = join4(opening, syncing, rechecking, OptionFuture::from(reading));
         let (opened, synced, (), _) = in_shared_requests(&self.target, all).await;
         let opened = opened?;
@@ -301,16 +320,13 @@ impl Plan {
 }
 
 /// Whether all operators must know the result of a due time in this slot. If its run produces nothing, only the
-/// operators that ran it know this, and the due time stays open for all. It need not be known if the next due time
-/// comes before the first later attempt.
+/// operators that ran it know this, and the due time stays open for all. It need not be known if the next slot
+/// has a due time of its own.
 pub(super) fn must_be_known(network: &NetworkConfig, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
-    let schedule = network.schedule();
-    let has_next_slot = network.edition(slot + 1).rules().attempts_every_slot;
-    let next_attempt = if has_next_slot { slot + 1 } else { network.next_attempt(slot) };
     due_slot == slot
         && workflow.is_scheduled()
-        && workflow.is_serial(network.edition(slot))
-        && !(slot + 1..=next_attempt).any(|next| workflow.schedule_names(next, &schedule))
+        && workflow.is_serial()
+        && !workflow.schedule_names(slot + 1, &network.schedule())
 }
 
 /// Whether this operator runs almost nothing in a slot, because its votes would not count and no other operator waits

@@ -24,7 +24,7 @@ pub(super) struct Cutter<'a> {
     pub rules: &'a NetworkConfig,
     pub context: &'a SlotContext,
     pub max_message_bytes: usize,
-    /// The gas that binding surcharges can add to a batch.
+    /// The gas that surcharges can add to a batch.
     pub surcharge: u64,
 }
 
@@ -52,15 +52,10 @@ impl Cutter<'_> {
         limits.gas =
             limits.gas.min(self.rules.batch_gas.max(NetworkConfig::TRANSACTION_GAS).saturating_sub(2 * self.surcharge));
         let mut batches = self.fill(limits, tasks);
-        // Attesters of earlier editions would regard the additional batches as needless splits.
-        let may_split = self.context.edition.rules().splits_by_bytes || limits.compressed_bytes == usize::MAX;
-        if !may_split && batches.len() > self.fill(Load { compressed_bytes: usize::MAX, ..limits }, tasks).len() {
-            batches.truncate(1);
-        }
         let ends_short = matches!(&batches[..], [.., before, last] if last.len() < before.len());
         if ends_short && batches.len() > FEW_BATCHES && self.context.room.is_full() && !self.context.is_tipped(first) {
             batches.pop();
-        } else if ends_short && self.context.edition.rules().discounts {
+        } else if ends_short {
             self.balance(limits, &mut batches);
         }
         batches

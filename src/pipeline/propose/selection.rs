@@ -43,7 +43,7 @@ impl Selection<'_> {
         let mut tasks = self.unproposed(tipped, tipped_room);
         tasks.extend(self.unproposed(routine, routine_room));
         tasks.sort_by_cached_key(|(task, _)| self.never_executes(task.occurrence.workflow));
-        funded_tasks(tasks, context, |task| self.prices.binding_surcharge(task))
+        funded_tasks(tasks, context, |task| self.prices.surcharge(task))
     }
 
     /// Of the operations in flight, those that may execute before this proposal: one for each nonce.

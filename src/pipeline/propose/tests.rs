@@ -9,9 +9,7 @@ use std::sync::Mutex;
 use alloy::primitives::Address;
 use ditto_chain::Head;
 use ditto_p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt};
-use ditto_protocol::BatchSize;
 use ditto_protocol::bls::SecretKey;
-use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::{MAX_BATCHES, Pin, hash_pins};
 use ditto_runtime::stage::{Inbox, Pipeline, StageConfig};
 use ditto_runtime::store::WriterConfig;
@@ -52,7 +50,6 @@ struct Bench {
     propose: Propose,
     clock: Arc<ManualClock>,
     heard: Arc<RecordingTransport>,
-    edition: Edition,
     base_fee: u128,
     /// Its own proposals stay here.
     _judge: Inbox<crate::pipeline::messages::JudgeInput>,
@@ -93,7 +90,7 @@ impl Bench {
                 attestation_center: Address::repeat_byte(1),
                 entry_point: Address::repeat_byte(2),
             },
-            engines: crate::pipeline::engines::Engines { one: B256::repeat_byte(0xee), two: B256::repeat_byte(0xee) },
+            engine: B256::repeat_byte(0xee),
             signer: alloy::signers::local::PrivateKeySigner::from_bytes(&B256::repeat_byte(1)).unwrap().into(),
             max_message_bytes: 262_144,
             transport: heard.clone(),
@@ -104,8 +101,7 @@ impl Bench {
             sequencer: None,
             open: BTreeMap::new(),
         };
-        let mut bench =
-            Self { propose, clock, heard, edition: Edition::One, base_fee: 0, _judge: inbox, _state: state };
+        let mut bench = Self { propose, clock, heard, base_fee: 0, _judge: inbox, _state: state };
         assert_eq!(bench.plan(Some(rank), due, Deadline::none()).await, "noted");
         bench
     }
@@ -127,7 +123,6 @@ impl Bench {
             pins,
             own_rank,
             results_until,
-            edition: self.edition,
             ..SlotContext::bare(SLOT)
         });
         let due = (1..=due).map(|workflow| task(workflow).occurrence).collect();
@@ -150,10 +145,10 @@ impl Bench {
 
     /// The judge accepted a proposal with these tasks.
     async fn seen(&mut self, tasks: &[Task]) {
-        let batch = BatchSize { tasks: tasks.len(), is_only_batch: true };
+        let batch_tasks = tasks.len();
         let seen = |task: &Task| {
             let id = self.propose.domain.task_id(task);
-            (task.occurrence, SeenTask { id, pre_verification_gas: task.op.pre_verification_gas, batch })
+            (task.occurrence, SeenTask { id, pre_verification_gas: task.op.pre_verification_gas, batch_tasks })
         };
         let covered = tasks.iter().map(seen).collect();
         for task in tasks {
@@ -358,7 +353,7 @@ async fn cut_for(message: usize, batch_tasks: usize, count: u64, make: impl Fn(u
 
 #[tokio::test]
 async fn tasks_are_cut_into_batches_that_fit() {
-    assert_eq!(cut(4, 10, task).await, [4, 4, 2], "the number of tasks limits a batch");
+    assert_eq!(cut(4, 10, task).await, [4, 3, 3], "the number of tasks limits a batch");
     let heavy = |workflow| {
         let mut task = task(workflow);
         task.op.call_gas = 4_000_000;

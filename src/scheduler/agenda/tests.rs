@@ -105,7 +105,7 @@ impl Timetable for World {
 impl World {
     fn now(&self) -> Now<'_> {
         let (slot, prefund) = (self.slot, U256::from(self.prefund));
-        Now { slot, start_seconds: slot, edition: Edition::NEWEST, pins: &PINS, prefund, rules: self }
+        Now { slot, start_seconds: slot, pins: &PINS, prefund, rules: self }
     }
 
     fn is_due(&self, workflow: &Workflow) -> bool {

@@ -4,12 +4,10 @@ use std::collections::HashSet;
 
 use ditto_core::telemetry::spans;
 use ditto_p2p::{Acceptance, MessageToken, PeerId};
-use ditto_protocol::BatchSize;
-use ditto_protocol::edition::EDITIONS;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::{Task, TaskHashes};
 use ditto_runtime::stage::Outcome;
-use ditto_settlement::evidence::{Evidence, SignedProposal};
+use ditto_settlement::evidence::{Record, SignedProposal};
 
 use super::{Checked, Judge, OpenSlot};
 use crate::pipeline::messages::{ProposeInput, SlotContext, Unplanned};
@@ -49,8 +47,10 @@ impl OpenSlot {
         let without_result = batch.tasks.iter().filter(|task| !self.results.contains_key(&task.occurrence));
         let occurrences: Vec<_> = without_result.map(|task| (task.occurrence, task.inputs.clone())).collect();
         self.due.extend(occurrences.iter().map(|(occurrence, _)| occurrence));
-        context.hints.proposed_in(batch.index, occurrences.iter().map(|(occurrence, _)| *occurrence));
-        if !occurrences.is_empty() && plan.try_send(Unplanned { context: context.clone(), occurrences }).is_err() {
+        if occurrences.is_empty() {
+            return;
+        }
+        if plan.try_send(Unplanned { context: context.clone(), batch_index: batch.index, occurrences }).is_err() {
             tracing::warn!("no room to request the runs of a proposed batch");
         }
     }
@@ -60,6 +60,11 @@ impl Judge {
     /// Handles a proposed batch: screens it if its slot is planned, and parks it otherwise.
     pub(super) fn on_proposal(&mut self, batch: ProposedBatch, from: Option<(PeerId, MessageToken)>) -> Outcome {
         let (peer, token) = from.unzip();
+        // First, because a batch that is malformed by this release's rules may be correct by those of its slot.
+        if self.network.editions().check(batch.proposal.slot).is_err() {
+            self.report(token, Acceptance::Ignore);
+            return "outside_edition";
+        }
         let (id, hashes) = match batch.check_and_hash(&self.domain) {
             Ok(checked) => checked,
             Err(error) => {
@@ -172,7 +177,7 @@ impl Judge {
             self.report(token, Acceptance::Ignore);
             return outcome;
         }
-        if !self.network.at(slot).fits(&batch.tasks) || !batch.is_known_in(context.edition) {
+        if !self.network.at(slot).fits(&batch.tasks) {
             tracing::info!(performer = %batch.proposal.performer, "refused a batch that exceeds the network's limits");
             self.report(token, Acceptance::Reject);
             return "too_large";
@@ -207,21 +212,14 @@ impl Judge {
     /// Whether the batch names another engine. The performer does not sign its engine's id, so any forwarder can
     /// change it: such a copy must not displace the original, and is not forwarded.
     fn has_other_engine(&self, batch: &ProposedBatch) -> bool {
-        let ours = self.engines.of(self.network.edition(batch.proposal.slot));
-        if batch.engine_id == ours {
+        if batch.engine_id == self.engine {
             return false;
         }
-        if EDITIONS.iter().any(|edition| self.engines.of(*edition) == batch.engine_id) {
-            tracing::warn!(
-                "a proposal by another edition of the protocol: `network.edition_2_from`, or that of a later edition, is not what the \
-                 network announced, here or there. `ditto-operator doctor` compares"
-            );
-        } else {
-            tracing::warn!(
-                theirs = %batch.engine_id, %ours,
-                "a proposal of another engine; if all of a performer's are, one of us must upgrade"
-            );
-        }
+        tracing::warn!(
+            theirs = %batch.engine_id, ours = %self.engine,
+            "ignored a proposal of another engine. If all of a performer's are, it has another release or other \
+             `sandbox.limits` than this operator. `ditto-operator doctor` shows whether this release has the network's edition"
+        );
         true
     }
 
@@ -235,7 +233,7 @@ impl Judge {
         if let Some(evidence) = self.evidence.clone()
             && let Some(set) = set
         {
-            let proof = Evidence::of_proposals(&self.domain, set, other, batch, self.clock.now_ms());
+            let proof = Record::of_proposals(&self.domain, set, other, batch, self.clock.now_ms());
             // Durable writes take long on some disks, and votes do not wait for them.
             tokio::task::spawn_blocking(move || evidence.keep(&proof));
         }
@@ -255,9 +253,12 @@ impl Judge {
                 }
             }
         }
-        let batch = BatchSize::new(&checked.batch);
+        let batch_tasks = checked.batch.tasks.len();
         let seen = |(task, hashes): (&Task, &TaskHashes)| {
-            (task.occurrence, SeenTask { id: hashes.id(), pre_verification_gas: task.op.pre_verification_gas, batch })
+            (
+                task.occurrence,
+                SeenTask { id: hashes.id(), pre_verification_gas: task.op.pre_verification_gas, batch_tasks },
+            )
         };
         let covered = checked.batch.tasks.iter().zip(&checked.hashes).map(seen).collect();
         self.propose.offer_now(ProposeInput::Seen { slot: context.slot, covered }, context.results_until);

@@ -11,8 +11,9 @@ use ditto_core::telemetry::measured;
 use ditto_p2p::NullTransport;
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::consent::Proposal;
+use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::operators::{Member, OperatorSet};
-use ditto_protocol::proposal::{Pin, hash_batch, hash_batches, hash_pins};
+use ditto_protocol::proposal::{Pin, checked_pins, hash_batch, hash_batches, hash_pins};
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::Reason;
 use ditto_runtime::stage::{Pipeline, StageConfig, Work};
@@ -31,6 +32,7 @@ use crate::slashing_protection::Journal;
 use ditto_workflow::reads::SlotReads;
 
 mod conflicts;
+mod editions;
 mod feeds;
 mod gossip;
 mod questions;
@@ -63,10 +65,16 @@ struct Bench {
 }
 
 fn network() -> NetworkConfig {
-    serde_json::from_value(serde_json::json!({
+    network_with(EditionStarts::since(0))
+}
+
+fn network_with(editions: EditionStarts) -> NetworkConfig {
+    let mut network = serde_json::from_value(serde_json::json!({
         "name": "test", "target_chain": 1, "genesis_seconds": 1_000, "slot_seconds": 2, "aggregator": Address::ZERO,
     }))
-    .unwrap()
+    .unwrap();
+    editions.configure(&mut network);
+    network
 }
 
 fn task(workflow: u64) -> Task {
@@ -97,7 +105,6 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
     let later = || Deadline::after(PATIENCE);
     Arc::new(SlotContext {
         slot,
-        edition: ditto_protocol::network::Edition::One,
         terms: Default::default(),
         start_seconds: 1_000 + slot * 2,
         head: Head { number: 5, hash: B256::repeat_byte(5), parent: B256::ZERO, timestamp: 1_019, base_fee: 0 },
@@ -155,7 +162,7 @@ impl Bench {
             network,
             clock: slots,
             domain,
-            engines: crate::pipeline::engines::Engines { one: ENGINE, two: ENGINE },
+            engine: ENGINE,
             transport: transport.clone(),
             in_flight: Arc::default(),
             stats: Arc::default(),
@@ -199,7 +206,7 @@ impl Bench {
                 taskDefinitionId: 1,
                 performer: performer.address(),
                 aggregator: Address::ZERO,
-                pins: self.context.pins_hash,
+                pins: self.context.signed_pins(1),
                 tasks: hash_batches(&[hash]),
                 targetChainId: U256::from(1),
             },
@@ -329,7 +336,7 @@ async fn other_blocks_or_another_engine_get_no_verdict() {
     let mut bench = Bench::new().await;
     let wrong_pin = bench.batch(0, vec![task(1)], |batch| {
         batch.pins[0].number = 4;
-        batch.proposal.pins = hash_pins(&batch.pins);
+        batch.proposal.pins = checked_pins(&batch.pins, hash_pins(&batch.pins), 1);
     });
     assert_eq!(bench.hear(wrong_pin).await, "wrong_pin");
     let other_engine = bench.batch(0, vec![task(1)], |batch| batch.engine_id = B256::ZERO);
@@ -377,12 +384,12 @@ async fn a_flood_uses_up_only_its_authors_allowance() {
     let patience = Instant::now() + PATIENCE;
     let kept = loop {
         assert!(Instant::now() < patience, "the proof is not kept");
-        match evidence::list(dir.path()).unwrap().pop() {
+        match evidence::RecordFile::list(dir.path()).unwrap().pop() {
             Some(kept) => break kept,
             None => tokio::time::sleep(Duration::from_millis(5)).await,
         }
     };
-    assert_eq!((kept.evidence.unwrap().operator, kept.proven), (bench.context.set.members[0].controller, Ok(())));
+    assert_eq!((kept.record.unwrap().operator, kept.proven), (bench.context.set.members[0].controller, Ok(())));
 }
 
 #[tokio::test]
@@ -430,7 +437,7 @@ async fn the_proposer_is_notified_of_proposed_tasks_before_they_are_judged() {
     let seen = SeenTask {
         id: bench.judge.domain.task_id(&task(1)),
         pre_verification_gas: task(1).op.pre_verification_gas,
-        batch: BatchSize { tasks: 1, is_only_batch: true },
+        batch_tasks: 1,
     };
     let refused = bench.batch(2, vec![task(2)], |_| {});
     assert_eq!(bench.hear(refused).await, "not_elected");
@@ -477,7 +484,7 @@ async fn without_a_journal_nothing_is_signed_and_it_is_counted() {
     let cast_to = cast.clone();
     let key = SecretKey::derive(&[3; 32]).unwrap();
     let stats = Arc::new(SlotStats::new(History::default()));
-    let sign = Sign { key, journal, domain, attention: Arc::default(), stats, cast };
+    let sign = Sign { key, journal, domain, stats, cast };
     let outcome = tokio::task::spawn_blocking(move || sign.work(judged, Deadline::none())).await.unwrap();
     assert_eq!(outcome, "journal_failed");
     assert!(failures() > before.0 && missed() > before.1);

@@ -61,7 +61,7 @@ async fn an_ineligible_operator_signs_nothing_and_journals_nothing() {
     let (cast, to_cast) = pipeline.queue("cast", &StageConfig::waiting(16, 1));
     pipeline.actor(to_cast, Collector(votes.clone()));
     let stats = Arc::new(SlotStats::new(History::default()));
-    let sign = Arc::new(Sign { key, journal, domain, attention: Arc::default(), stats, cast });
+    let sign = Arc::new(Sign { key, journal, domain, stats, cast });
     let work = |judged| {
         let sign = sign.clone();
         async { tokio::task::spawn_blocking(move || sign.work(judged, Deadline::NONE)).await.unwrap() }

@@ -15,7 +15,7 @@ use super::*;
 use crate::pipeline::plan::pins::fail_over_if_behind;
 
 /// An endpoint that stops at this block. Its chain has a block every second.
-async fn stalled_at(last: u64) -> String {
+pub(in crate::pipeline::plan) async fn stalled_at(last: u64) -> String {
     let answer = move |Json(asked): Json<Value>| async move {
         let one = |asked: &Value| {
             let result = if asked["method"] == "eth_chainId" {

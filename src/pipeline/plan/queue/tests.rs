@@ -19,7 +19,12 @@ fn checks(queue: &RunQueue, workflows: Range<u64>) -> Vec<TriggerCheck> {
 }
 
 fn propose(queue: &RunQueue, workflows: Range<u64>) {
-    queue.propose(checks(queue, workflows).into_iter().map(|check| (check.occurrence, Some(check))).collect());
+    propose_in(queue, 0, workflows);
+}
+
+fn propose_in(queue: &RunQueue, batch_index: u16, workflows: Range<u64>) {
+    let proposed = checks(queue, workflows).into_iter().map(|check| (check.occurrence, Some(check)));
+    queue.propose(batch_index, proposed.collect());
 }
 
 /// Checks a lane's next part, if it has run low, and returns its workflows.
@@ -118,8 +123,7 @@ fn proposed_runs_begin_in_the_order_of_their_batches_however_those_arrive() {
     let queues = Queues::default();
     let queue = queues.open(Arc::new(SlotContext::bare(10)));
     for (index, batch) in [(3, 0..2), (2, 20..26), (0, 30..36), (1, 10..16)] {
-        queue.context.hints.proposed_in(index, batch.clone().map(|workflow| Occurrence { workflow, slot: 10 }));
-        propose(&queue, batch);
+        propose_in(&queue, index, batch);
     }
     assert_eq!(check(&queue, Origin::Proposed, |_| true), [30, 31, 32, 33, 34, 35, 10, 11]);
     assert_eq!(begin(&queues, Origin::Proposed, 7), [30, 31, 32, 33, 34, 35, 10]);

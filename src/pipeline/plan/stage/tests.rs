@@ -46,13 +46,14 @@ fn an_operator_without_a_rank_or_a_counted_vote_sits_out() {
 #[test]
 fn a_rare_due_time_is_run_by_all_and_a_frequent_one_by_its_committee() {
     let network: NetworkConfig = serde_json::from_value(serde_json::json!({
-        "name": "n", "target_chain": 1, "genesis_seconds": 0, "slot_seconds": 2, "aggregator": Address::ZERO, "edition_2_from": 0,
+        "name": "n", "target_chain": 1, "genesis_seconds": 0, "slot_seconds": 2, "aggregator": Address::ZERO,
     }))
     .unwrap();
     let every = |every| Workflow { triggers: Ok(vec![Trigger::Interval { every, phase: 0 }]), ..Workflow::bare(1) };
     let known = |workflow: &Workflow, due_slot, slot| must_be_known(&network, workflow, due_slot, slot);
     assert!(known(&every(1_800), 3_600, 3_600));
     assert!(!known(&every(1_800), 3_600, 3_605), "a later attempt has its own committee");
-    assert!(!known(&every(5), 3_600, 3_600), "the next due time replaces it");
+    assert!(known(&every(2), 3_600, 3_600), "the next slot attempts it again");
+    assert!(!known(&every(1), 3_600, 3_600), "the next due time replaces it");
     assert!(!known(&Workflow::bare(1), 3_600, 3_600), "without a schedule every slot is a due time");
 }

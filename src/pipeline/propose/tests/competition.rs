@@ -88,8 +88,6 @@ async fn an_overdue_operation_keeps_its_place_when_it_is_proposed_again() {
 #[tokio::test]
 async fn each_tip_has_its_own_batch_and_the_highest_comes_first() {
     let mut bench = Bench::new(0, 5).await;
-    bench.edition = Edition::Six;
-    bench.plan(Some(0), 5, Deadline::none()).await;
     for (workflow, gwei) in (1..).zip([0, 3, 0, 9, 3]) {
         let mut task = task(workflow);
         task.op.max_priority_fee = gwei * 1_000_000_000;

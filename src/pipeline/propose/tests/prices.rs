@@ -9,20 +9,13 @@ use crate::load::room::{Room, Supply};
 const USUAL: u64 = 80_000;
 
 fn certificate() -> CertificateCost {
-    CertificateCost::new(1, Edition::Five, &Terms { pre_verification_gas: USUAL, ..Terms::default() }, 1, 4, 0)
+    CertificateCost::new(1, &Terms { pre_verification_gas: USUAL, ..Terms::default() }, 1, 4, 0)
 }
 
 fn priced(workflow: u64, gas: u64) -> Task {
     let mut task = task(workflow);
     task.op.pre_verification_gas = gas;
     task
-}
-
-async fn planned(rank: usize, count: u64) -> Bench {
-    let mut bench = Bench::new(rank, count).await;
-    bench.edition = Edition::Five;
-    bench.plan(Some(rank), count, Deadline::none()).await;
-    bench
 }
 
 impl Bench {
@@ -49,7 +42,7 @@ impl Bench {
 }
 
 async fn prices(count: u64, doubtful: &[u64]) -> Vec<(usize, u64)> {
-    let mut bench = planned(0, count).await;
+    let mut bench = Bench::new(0, count).await;
     bench.find_all(count, doubtful).await;
     bench.prices()
 }
@@ -75,7 +68,7 @@ async fn a_doubtful_operation_costs_its_batch_the_discount_and_keeps_the_surchar
 
 #[tokio::test]
 async fn there_is_no_discount_while_the_chain_is_full() {
-    let mut bench = planned(0, 24).await;
+    let mut bench = Bench::new(0, 24).await;
     let previous = Room::default();
     previous.set(Supply { per_block: 30_000_000, per_slot: 30_000_000 });
     previous.add(task(1).occurrence, 90_000_000);
@@ -86,7 +79,7 @@ async fn there_is_no_discount_while_the_chain_is_full() {
 
 #[tokio::test]
 async fn the_next_rank_recognises_a_task_only_at_a_price_that_attesters_approve() {
-    let mut bench = planned(1, 24).await;
+    let mut bench = Bench::new(1, 24).await;
     let mut seen: Vec<Task> = (1..=24).map(|workflow| priced(workflow, 32_600)).collect();
     seen[0] = priced(1, USUAL);
     seen[1] = priced(2, 29_700);

@@ -1,7 +1,6 @@
 //! The judge together with the feeds stage: proposals with values that this operator lacks, or that it must not use.
 
 use alloy::primitives::{Bytes, keccak256};
-use ditto_protocol::network::Edition;
 use ditto_protocol::wire::{decode_batch, encode_batch};
 use ditto_testing::pyth;
 use ditto_workflow::registry::Workflow;
@@ -74,8 +73,7 @@ async fn judge(
     bench.pipeline.actor(to_judge, Answer(answers, Box::new(|item| item)));
     bench.judge.values = values;
 
-    let context =
-        Arc::new(SlotContext { edition: Edition::Three, ..Arc::into_inner(context(SLOT, &bench.signers)).unwrap() });
+    let context = context(SLOT, &bench.signers);
     let due = is_due.then_some(occurrence).into_iter().collect();
     bench.judge.open.clear();
     bench.judge.note(Note::Planned { context: context.clone() });
@@ -156,11 +154,11 @@ async fn a_task_with_values_is_not_rejected_as_not_due() {
 }
 
 #[tokio::test]
-async fn values_travel_under_the_performers_signature_from_the_third_edition_on() {
+async fn values_travel_under_the_performers_signature() {
     let mut bench = Bench::new().await;
     let mut batch = bench.batch(0, vec![task_with(vec![signed(1, 100, 110, "a")]), task(12)], |_| {});
     assert_eq!(decode_batch(&encode_batch(&batch).unwrap()).unwrap(), *batch);
-    assert_eq!(bench.hear(batch.clone()).await, "too_large");
+    assert_eq!(bench.hear(batch.clone()).await, "taken");
     batch.tasks[0].inputs[0] = signed(1, 100, 110, "b");
     assert_eq!(bench.hear(batch).await, "malformed");
 }

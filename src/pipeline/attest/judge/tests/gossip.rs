@@ -44,7 +44,7 @@ async fn every_outcome_has_its_gossip_verdict() {
         (
             batch(0, |batch| {
                 batch.pins[0].number = 4;
-                batch.proposal.pins = hash_pins(&batch.pins);
+                batch.proposal.pins = checked_pins(&batch.pins, hash_pins(&batch.pins), 1);
             }),
             "wrong_pin",
             ignored,
