@@ -228,8 +228,7 @@ pub fn fund(
     let mut contract = deployment.require(kind)?;
     // AvsGovernance pays the bounties.
     if kind == Kind::Challenges {
-        deployment.require_l1()?;
-        contract = deployment.get(Kind::Avs).unwrap_or(contract);
+        contract = deployment.require(Kind::Avs)?;
     }
     let from = payer.unwrap_or(planner.owner(contract)?);
     let message = Message { from, to: contract.address, value: wei, ..Message::default() };
@@ -243,10 +242,7 @@ pub fn fund(
 
 /// Sets how many of the payer's tokens may be paid to stakers.
 pub fn allow_staker_pay(planner: &mut Planner, deployment: &Deployment, amount: U256) -> Result<()> {
-    approve_payments(planner, deployment.require(Kind::StakerPayments)?, amount)
-}
-
-pub(crate) fn approve_payments(planner: &mut Planner, payments: Contract, amount: U256) -> Result<()> {
+    let payments = deployment.require(Kind::StakerPayments)?;
     let from = planner.read(payments, StakerPayments::payerCall {})?;
     let to = planner.read(payments, StakerPayments::tokenCall {})?;
     let data = alloy::sol_types::SolCall::abi_encode(&Erc20::approveCall { spender: payments.address, amount }).into();

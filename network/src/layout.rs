@@ -17,8 +17,8 @@ pub struct Layout {
     salt: B256,
     target_chain: u64,
     pub(crate) l1_chain: Option<u64>,
-    /// One contract that was deployed by other means.
-    existing: Option<(Kind, Address)>,
+    /// A predecessor's registry.
+    inherited_registry: Option<Address>,
     /// Whether the DittoEntryPoint is a second one, beside that of an earlier release.
     has_revised_entry_point: bool,
     revisions: Revisions,
@@ -31,7 +31,7 @@ impl Layout {
             salt: keccak256(name),
             target_chain,
             l1_chain,
-            existing: None,
+            inherited_registry: None,
             has_revised_entry_point: false,
             revisions: Revisions::default(),
         }
@@ -58,15 +58,17 @@ impl Layout {
         self.address(Kind::Deployer).create2_from_code(keccak256(name), creator_code()).create(1)
     }
 
-    pub(crate) fn with_existing(self, kind: Kind, address: Address) -> Self {
-        Self { existing: Some((kind, address)), ..self }
+    pub(crate) fn with_registry(self, registry: Address) -> Self {
+        Self { inherited_registry: Some(registry), ..self }
     }
 
     /// The contract's address, whether or not it is deployed yet.
     #[must_use]
     pub fn address(&self, kind: Kind) -> Address {
-        if let Some((_, address)) = self.existing.filter(|(existing, _)| *existing == kind) {
-            return address;
+        if kind == Kind::Registry
+            && let Some(registry) = self.inherited_registry
+        {
+            return registry;
         }
         if let Some((salt, arguments)) = self.create2(kind) {
             return CREATE2_PROXY.create2_from_code(salt, [&kind.artifact().bytecode[..], &arguments].concat());

@@ -218,9 +218,7 @@ impl Spec {
         let l1_chain = self.stake.as_ref().map(|stake| stake.chain);
         let layout = Layout::new(self.founder, &self.network.name, self.network.target_chain, l1_chain);
         let layout = layout.with_revisions(self.revisions, self.revised_entry_point);
-        self.predecessor
-            .as_ref()
-            .map_or(layout, |predecessor| layout.with_existing(crate::contracts::Kind::Registry, predecessor.registry))
+        self.predecessor.as_ref().map_or(layout, |predecessor| layout.with_registry(predecessor.registry))
     }
 
     /// The service fee that the hook should have; `None` to keep its present one.

@@ -14,14 +14,13 @@ use crate::planner::Planner;
 use crate::revisions::Revisions;
 use crate::spec::Spec;
 
-/// `S` is the file, or the part of it that is planned.
-pub struct Setup<'a, S = Spec> {
+pub struct Setup<'a> {
     pub planner: &'a mut Planner,
-    pub spec: &'a S,
+    pub spec: &'a Spec,
     pub layout: Layout,
 }
 
-impl<S> Setup<'_, S> {
+impl Setup<'_> {
     /// The first owner of a new contract: the founder, or its successor.
     pub fn governance(&mut self, kind: Kind) -> Result<Address> {
         self.planner.owner(self.layout.contract(kind.deployer()))

@@ -12,7 +12,7 @@ use crate::contracts::{Contract, Kind};
 use crate::error::Result;
 use crate::pending;
 use crate::planner::Planner;
-use crate::spec::{Rates, Stakers};
+use crate::spec::Rates;
 
 /// The risk of the optional penalties.
 pub const HONEST_PENALTIES: &str = "the optional penalties can hit honest operators: a faulty endpoint causes both faults, \
@@ -122,11 +122,6 @@ pub fn challenges(setup: &mut Setup) -> Result<()> {
 
 pub fn stakers(setup: &mut Setup) -> Result<()> {
     let Some(spec) = &setup.spec.stakers else { return setup.warn_if_deployed("stakers", Kind::StakerPayments) };
-    pay_stakers(&mut Setup { planner: setup.planner, spec, layout: setup.layout })
-}
-
-pub fn pay_stakers(setup: &mut Setup<Stakers>) -> Result<()> {
-    let spec = setup.spec;
     let avs = setup.layout.contract(Kind::Avs);
     let payments = setup.deploy(
         Kind::StakerPayments,

@@ -1,7 +1,6 @@
 //! Plans the difference between a network file and the chain. Each module declares the contracts and settings of one
 //! part of the file.
 
-pub mod attach;
 mod base;
 mod deploy;
 mod incentives;

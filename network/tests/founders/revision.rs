@@ -21,7 +21,7 @@ fn downgrade(founder: &Founder, entry_point: Address) {
     let is_set =
         |slot: &B256| !founder.chain.request::<B256>("eth_getStorageAt", json!([deployer, slot, "latest"])).is_zero();
     let slot = (0..3).map(record).find(is_set).unwrap();
-    let hash = keccak256(ditto_testing::earlier_contracts::earlier_entry_point());
+    let hash = keccak256(ditto_testing::entry_point::earlier_entry_point_code());
     founder.chain.control("anvil_setStorageAt", json!([deployer, slot, hash]));
 }
 

@@ -82,6 +82,11 @@ fn is_refused_and_succeeded(release: &str) {
 }
 
 #[test]
+fn the_contracts_of_0_1_are_refused_and_get_a_successor() {
+    is_refused_and_succeeded("7162939");
+}
+
+#[test]
 fn the_contracts_of_0_2_are_refused_and_get_a_successor() {
     is_refused_and_succeeded("eb6ccadc");
 }

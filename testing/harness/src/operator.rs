@@ -152,11 +152,10 @@ impl Fixture {
             engine: B256::ZERO,
             dry_runs: DryRuns::start(&node, contracts, HOOK),
             sandbox: Arc::new(NoScripts),
-            costs: Arc::new(ditto_operator::simulate::Costs::new(1)),
+            costs: Arc::new(ditto_operator::load::costs::Costs::new(1)),
             node,
             policies: Default::default(),
             call_gas: Default::default(),
-            attention: Arc::default(),
             abstain: Default::default(),
             finish: Finish {
                 in_flight: Arc::default(),

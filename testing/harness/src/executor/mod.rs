@@ -22,10 +22,9 @@ use ditto_executor::tally::{Tally, Totals};
 use ditto_executor::turn::Turn;
 use ditto_executor::verdict::{self, Idle};
 use ditto_runtime::stage::Pipeline;
-use ditto_settlement::tx::{Account, Broadcast};
 use ditto_support::{anvil, wait};
 use ditto_testing::entry_point::{self, RecurringCall};
-use ditto_tx::Private;
+use ditto_tx::{Account, Broadcast, Private};
 use serde_json::{Value, json};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
