@@ -2,7 +2,7 @@
 """Tests the documentation: runs its commands and checks its links.
 
     scripts/docs.py [DIRECTORY OF THE BINARIES]        default: target/debug
-    scripts/docs.py --links                            only links, redirects and the table of contents; needs no binaries
+    scripts/docs.py --links                            only links and the table of contents; needs no binaries
 
 Every block of commands (```sh, or ```console with `$ ` before each command and what it prints below) has a hidden mark in the line
 before it:
@@ -24,14 +24,11 @@ import re
 import subprocess
 import sys
 import tempfile
-import tomllib
 from pathlib import Path
 from urllib.parse import unquote
 
 ROOT = Path(__file__).resolve().parent.parent
 BOOK = ROOT / "docs"
-# Released alerts link to this file in the repository. It points to the runbook, and is no page of the book.
-POINTER = BOOK / "runbook.md"
 # Longer than any command takes on a busy machine.
 PATIENCE_SECONDS = 180
 SHELL = ("sh", "console")
@@ -238,8 +235,6 @@ def follow(page, prose, anchors):
                 problem(page, line, f"{target}: there is no such file")
             elif page.is_relative_to(BOOK) and (not there.is_relative_to(BOOK) or there.is_dir()):
                 problem(page, line, f"{target}: the book can link only to files in docs/; write the path as code")
-            elif there == POINTER:
-                problem(page, line, f"{target}: link to docs/reference/runbook.md instead")
             elif anchor and there.suffix == ".md" and there in anchors and unquote(anchor) not in anchors[there]:
                 problem(page, line, f"{target}: there is no such heading")
     return count
@@ -248,33 +243,10 @@ def follow(page, prose, anchors):
 def check_summary(all_pages):
     """Checks that SUMMARY.md lists every page of docs/, because mdBook omits the others."""
     summary = BOOK / "SUMMARY.md"
-    listed = {summary, POINTER} | {BOOK / target for target in re.findall(r"\]\(([^)]+)\)", summary.read_text())}
+    listed = {summary} | {BOOK / target for target in re.findall(r"\]\(([^)]+)\)", summary.read_text())}
     for page in all_pages:
         if page.is_relative_to(BOOK) and page not in listed:
             problem(page, 1, "the page is missing from docs/SUMMARY.md")
-
-
-def check_redirects(anchors: dict[Path, set[str]]) -> int:
-    """Checks that each redirect of book.toml leads to a page of the book, and that mdBook accepts it. Returns their number."""
-    settings = ROOT / "book.toml"
-    text = settings.read_text()
-    redirects = tomllib.loads(text)["output"]["html"]["redirect"]
-    book = {page for page in anchors if page.is_relative_to(BOOK) and page != POINTER}
-    for old, new in redirects.items():
-        line = text.partition(f'"{old}"')[0].count("\n") + 1
-        old_path, _, old_anchor = old.partition("#")
-        new_path, _, new_anchor = new.partition("#")
-        source = (BOOK / old_path.lstrip("/")).with_suffix(".md")
-        target = (source.parent / new_path).resolve().with_suffix(".md")
-        if not new_path.endswith(".html") or target not in book:
-            problem(settings, line, f"{new}: the book has no such page, relative to {old_path}")
-        elif new_anchor and new_anchor not in anchors[target]:
-            problem(settings, line, f"{new}: there is no such heading")
-        if source in book and (not old_anchor or old_anchor in anchors[source]):
-            problem(settings, line, f"{old} still exists")
-        elif source not in book and old_path not in redirects:
-            problem(settings, line, f"{old}: add a redirect for {old_path} too")
-    return len(redirects)
 
 
 def main():
@@ -287,13 +259,12 @@ def main():
     anchors = {page: slugs(prose) for page, (_, prose) in read.items()}
     links = sum(follow(page, prose, anchors) for page, (_, prose) in read.items())
     check_summary(read)
-    redirects = check_redirects(anchors)
     blocks = 0 if only_links else sum(try_page(page, parts, binaries) for page, (parts, _) in read.items())
     for text in problems:
         print(text, file=sys.stderr)
     if problems:
         sys.exit(1)
-    print(f"{len(read)} pages: {blocks} command blocks, {links} links and {redirects} redirects checked")
+    print(f"{len(read)} pages: {blocks} command blocks and {links} links checked")
 
 
 main()
