@@ -40,6 +40,7 @@ help:
 	@echo "make soak       simulated networks from SEEDS=5000 other seeds, starting with FROM=1000"
 	@echo "make quorum     simulated quorums of unequal operators, beside the slowest one that they need"
 	@echo "make chaos      real processes under faults from SEED=1, for MINUTES=20"
+	@echo "make upgrades   running networks of earlier releases take the hard fork, or move to a successor"
 	@echo "make client     a network on geth, across Glamsterdam, judged by the reference model"
 	@echo "make access-lists    the same on ethrex, whose block access lists the operators must follow"
 	@echo "make geth-network    the test network on geth, until Ctrl-C; FLAGS=--help lists its flags"
@@ -108,7 +109,7 @@ first-workflow: programs
 
 # The second tier.
 
-CI := lint integration files released
+CI := lint integration files successor
 .PHONY: ci
 ci: $(CI)
 
@@ -143,11 +144,9 @@ files: setup-scenarios programs
 	scripts/docs.py
 	python3 -m unittest discover --quiet --start-directory scripts/release
 
-# Today's binaries on the contracts of earlier releases, and accounts' moves to new contracts.
-.PHONY: released
-released: setup-scenarios programs
-	$(PYTHON) -m scenarios.released target/debug
-	$(PYTHON) -m scenarios.released target/debug 9e081520
+# Accounts' moves to new contracts.
+.PHONY: successor
+successor: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs.successor
 
 # The third tier.
@@ -271,7 +270,7 @@ FROM ?= 1000
 soak: programs
 	target/debug/ditto-sim --seeds $(SEEDS) --from $(FROM)
 
-# scenarios/chaos/README.md. OLD is a folder with the binaries of the release that is upgraded.
+# scenarios/chaos/README.md.
 SEED ?= 1
 MINUTES ?= 20
 .PHONY: chaos
@@ -279,7 +278,18 @@ chaos:
 	@scripts/setup.sh chaos
 	$(PYTHON) -m unittest --quiet scenarios.chaos.test_audit
 	cargo build --workspace --bins
-	old="$(or $(OLD),$$(scripts/earlier-release.sh 9974996a))" && $(PYTHON) -m scenarios.chaos --seed $(SEED) --minutes $(MINUTES) --old "$$old"
+	$(PYTHON) -m scenarios.chaos --seed $(SEED) --minutes $(MINUTES)
+
+# The hard fork from 0.4 and from the last release, and successors of the contracts of 0.1 to 0.3. It builds both releases.
+LAST_RELEASE = $$(scripts/earlier-release.sh 7fdf426e)
+.PHONY: upgrades
+upgrades: setup-scenarios programs
+	$(PYTHON) -m scenarios.upgrades.fork "$(LAST_RELEASE)"
+	$(PYTHON) -m scenarios.upgrades.fork "$$(scripts/earlier-release.sh f9175a91)"
+	$(PYTHON) -m scenarios.upgrades.fork "$$(scripts/earlier-release.sh f9175a91)" --late 10
+	$(PYTHON) -m scenarios.upgrades.successor "$(LAST_RELEASE)" 7162939
+	$(PYTHON) -m scenarios.upgrades.successor "$(LAST_RELEASE)" eb6ccadc
+	$(PYTHON) -m scenarios.upgrades.successor "$(LAST_RELEASE)" 9e081520
 
 .PHONY: client
 client: setup-geth programs

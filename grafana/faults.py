@@ -23,8 +23,7 @@ from scenarios.processes import ROOT
 from scenarios.proxy import Proxy
 from scenarios.sockets import get
 
-# Half of the operators have been upgraded, and know an announced edition of the protocol that is not in force yet.
-OPTIONS = "--publish --operators 4 --workflows 2 --standby --edition-2-from 1000000 --older 2".split()
+OPTIONS = "--publish --operators 4 --workflows 2 --standby".split()
 # Real seconds per second of the test.
 SCALE = 20
 # Scrapes are a second apart, and a rate needs several.

@@ -13,7 +13,7 @@ cd "$(dirname "$0")/.."
 suite=${1:-bookworm}
 include=ca-certificates,curl,dbus,nats-server,procps,systemd,systemd-sysv
 old_release=f9175a91
-last_release=9974996a
+last_release=7fdf426e
 base=target/debian-root-$suite-${include//,/-}.tar
 say() { echo "packaging/test.sh: $*" >&2; exit 1; }
 if [ -z "${DITTO_PACKAGES_INSIDE:-}" ]; then

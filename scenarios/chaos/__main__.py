@@ -1,9 +1,8 @@
-"""Upgrades a network of real processes, runs it under a schedule of faults, and checks the outcome: scenarios/chaos/README.md."""
+"""Runs a network of real processes under a schedule of faults, and checks the outcome: scenarios/chaos/README.md."""
 
 import argparse
 import json
 import os
-import random
 import shutil
 import signal
 import subprocess
@@ -15,7 +14,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
-from scenarios.chaos import faults, governance, system
+from scenarios.chaos import faults, system
 from scenarios.chaos.audit import VALIDITY_SLOTS
 from scenarios.chaos.chain import MinedChain
 from scenarios.chaos.machine import NAMES, OPERATORS, Machine
@@ -30,8 +29,6 @@ from scenarios.processes import ROOT, Failure
 SLOT_SECONDS = 4
 # With Base's blocks, the chain has 78 million.
 AGE_DAYS = 180
-# Between the upgrades of two nodes.
-UPGRADE_SLOTS = 4
 # After the last fault: for the recovery, and the retries of what is owed.
 FINAL_SLOTS = 20
 MIN_MINUTES = 6
@@ -41,39 +38,36 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m scenarios.chaos", description=__doc__)
     parser.add_argument("--seed", type=int, default=1, help="determines the faults (default: 1)")
     parser.add_argument("--minutes", type=int, default=20, help="without the setup (default: 20)")
-    parser.add_argument("--old", type=Path, required=True, help="folder with the binaries of release 1.0.0-rc.2 (9974996a)")
-    parser.add_argument("--new", type=Path, default=ROOT / "target/debug", help="folder with the binaries under test")
+    parser.add_argument("--bin", type=Path, default=ROOT / "target/debug", help="folder with the binaries under test")
     parser.add_argument("--dir", type=Path, help="new folder for logs and report.json (default: below target/chaos)")
     parser.add_argument("--only", nargs="+", choices=faults.KINDS, default=faults.KINDS, help="the kinds of faults")
     options = parser.parse_args()
     options.dir = options.dir or ROOT / f"target/chaos/seed-{options.seed}-{time.strftime('%Y%m%d-%H%M%S')}"
-    options.old, options.new, options.dir = options.old.resolve(), options.new.resolve(), options.dir.resolve()
+    options.bin = options.bin.resolve()
+    options.dir = options.dir.resolve()
     if options.minutes < MIN_MINUTES:
-        parser.error(f"--minutes must be at least {MIN_MINUTES}: the upgrade, the restart and the final checks take over five")
+        parser.error(f"--minutes must be at least {MIN_MINUTES}: the restart and the final checks take up to five")
     if options.dir.exists():
         parser.error(f"--dir: {options.dir} exists; name a new folder")
-    for flag, programs in (("old", ("operator", "aggregator")), ("new", ("operator", "aggregator", "devnet"))):
-        for path in (getattr(options, flag) / f"ditto-{program}" for program in programs):
-            if not path.is_file():
-                parser.error(f"--{flag}: {path} is missing; `make chaos` builds it")
+    for path in (options.bin / f"ditto-{program}" for program in ("operator", "aggregator", "devnet")):
+        if not path.is_file():
+            parser.error(f"--bin: {path} is missing; `make chaos` builds it")
     return options
 
 
 class Soak:
     def __init__(self, options: argparse.Namespace, network: Network) -> None:
         self.options = options
-        # The earlier release makes the journals, and its nodes refuse an edition that they do not know.
-        earlier = ("--bin-dir", options.old, "--edition-7-from", "never")
         age = ("--age-days", AGE_DAYS, "--past-block-ms", BLOCK_MS, "--watchers", 0)
         timing = ("--slot-seconds", SLOT_SECONDS, "--pin-lag-seconds", 0)
-        founding = network.start_devnet("--operators", len(OPERATORS), *timing, *age, *earlier)
+        founding = network.start_devnet("--operators", len(OPERATORS), *timing, *age)
         self.slots = founding.slots
         self.chain = MinedChain(network.chain.url, self.slots, founding.contracts["attestation_center"])
         self.workload = Workload(network, self.chain, founding)
-        self.nodes = {name: Machine(name, network, options.old, self.chain) for name in NAMES}
-        self.workload.publish(options.old / "ditto-operator")
+        self.nodes = {name: Machine(name, network, self.chain) for name in NAMES}
+        self.workload.publish()
         self.payroll = Payroll(self.workload)
-        self.payroll.begin(options.old / "ditto-operator")
+        self.payroll.begin()
         first = self.slots.now() + VALIDITY_SLOTS
         self.last = first + options.minutes * 60 // SLOT_SECONDS
         self.due = range(first, self.last - FINAL_SLOTS // 2)
@@ -86,11 +80,9 @@ class Soak:
         with ThreadPoolExecutor(len(jobs)) as pool:
             self.threads = [pool.submit(job, stop) for job in jobs]
             try:
-                upgrade = self.upgrade()
-                rounds = self.rounds(upgrade.end + faults.CALM_SLOTS)
-                self.wait(upgrade.end)
-                self.payroll.at_edition = self.payroll.balances()
+                rounds = self.rounds(self.due.start + faults.CALM_SLOTS)
                 self.wait(rounds[0].start)
+                self.payroll.at_restart = self.payroll.balances()
                 # Enough to pay everybody twice.
                 self.payroll.fund(2 * len(EMPLOYEES))
                 for one in rounds:
@@ -101,7 +93,7 @@ class Soak:
         for node in self.nodes.values():
             node.stop(signal.SIGKILL)
             shutil.copytree(node.state, self.options.dir / node.name)
-        return report(self.workload, self.payroll, monitors, [upgrade, *rounds], self.due, self.last - VALIDITY_SLOTS)
+        return report(self.workload, self.payroll, monitors, rounds, self.due, self.last - VALIDITY_SLOTS)
 
     def rounds(self, first: int) -> list[faults.Round]:
         """All operators restart in the first round. After it, one of them keeps running, so that a leak would show."""
@@ -113,21 +105,6 @@ class Soak:
         for slot in self.due:
             if not stop.wait(self.slots.start(slot + 0.1) - time.time()):
                 self.workload.act(slot)
-
-    def upgrade(self) -> faults.Round:
-        """Replaces one node after the other. Then governance announces the new edition."""
-        order = random.Random(self.options.seed).sample(NAMES, len(NAMES))
-        for index, name in enumerate(order):
-            self.wait(self.due.start + index * UPGRADE_SLOTS + 0.5)
-            print(f"slot {self.slots.now()}: upgrade {name}")
-            node = self.nodes[name]
-            node.stop(signal.SIGTERM)
-            node.binaries = self.options.new
-            node.start()
-        end = self.slots.now() + governance.NOTICE_SLOTS
-        print(f"slot {self.slots.now()}: announce {governance.EDITION_KEY} = {end}")
-        governance.announce_edition(self.chain, end)
-        return faults.Round(self.due.start, end, [faults.Fault("upgrade", order)])
 
     def disturb(self, one: faults.Round) -> None:
         self.wait(one.start)
@@ -151,9 +128,9 @@ def main() -> int:
     system.libfaketime()
     system.isolate("scenarios.chaos")
     options.dir.mkdir(parents=True)
-    print(f"Founding a network for the earlier release. Logs are in {options.dir}")
+    print(f"Founding a network. Logs are in {options.dir}")
     # anvil writes old states below HOME, which ends with the namespaces. So do the processes.
-    network = Network(options.new, options.dir, {"PATH": os.environ["PATH"], "HOME": "/run"})
+    network = Network(options.bin, options.dir, {"PATH": os.environ["PATH"], "HOME": "/run"})
     result = {"seed": options.seed, "minutes": options.minutes, **Soak(options, network).run()}
     (options.dir / "report.json").write_text(json.dumps(result, indent=2) + "\n")
     print(json.dumps({key: result[key] for key in ("seed", "ok", "checks", "executions")}, indent=2))

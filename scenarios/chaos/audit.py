@@ -67,9 +67,9 @@ def executions(transfers: list[Transfer], slots: range) -> Executions:
     return result
 
 
-def was_open(before_upgrade: list[int], at_edition: list[int]) -> bool:
-    """Whether the earlier release paid a part of the list, and the rest was still owed when the edition began."""
-    return set(before_upgrade) == {0, SALARY} and at_edition == before_upgrade
+def was_open(at_start: list[int], at_restart: list[int]) -> bool:
+    """Whether a part of the list was paid, and the rest was still owed when the operators restarted."""
+    return set(at_start) == {0, SALARY} and at_restart == at_start
 
 
 def paid_once(balances: list[int]) -> bool:

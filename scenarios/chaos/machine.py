@@ -43,10 +43,9 @@ class Machine:
 
     process: subprocess.Popen[bytes]
 
-    def __init__(self, name: str, network: Network, binaries: Path, chain: MinedChain) -> None:
+    def __init__(self, name: str, network: Network, chain: MinedChain) -> None:
         self.name = name
         self.network = network
-        self.binaries = binaries
         self.clock = network.directory / f"{name}.clock"
         self.disk = network.directory / f"{name}.disk"
         self.state = self.disk / "state"
@@ -87,7 +86,7 @@ class Machine:
         # Huge pages would make resident memory three times what is used, and move it in steps of 2 MiB.
         variables = [*clock, "FAKETIME_DONT_FAKE_MONOTONIC=1", "MIMALLOC_ALLOW_THP=0"]
         node = self.network.nodes[self.name]
-        command = [self.binaries / f"ditto-{node.role}", *node.arguments(self.settings)]
+        command = [self.network.binaries / f"ditto-{node.role}", *node.arguments(self.settings)]
         self.process = self.network.start(self.name, NSENTER, f"--net=/run/netns/{self.name}", "env", *variables, *command)
         self.held, self.restart_at = False, None
 

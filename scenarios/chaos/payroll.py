@@ -1,7 +1,6 @@
-"""A list that the earlier release begins to pay, and that waits for funds until the new edition has begun."""
+"""A list that is paid in part, and then waits for funds until all operators restart."""
 
 import json
-from pathlib import Path
 
 from scenarios.chain import address
 from scenarios.chaos.workload import MINT, Holder, Workload
@@ -17,10 +16,10 @@ class Payroll:
     def __init__(self, workload: Workload) -> None:
         self.workload = workload
         self.account = int(workload.account, 16)
-        self.before_upgrade: list[int] = []
-        self.at_edition: list[int] = []
+        self.at_start: list[int] = []
+        self.at_restart: list[int] = []
 
-    def begin(self, operator: Path) -> None:
+    def begin(self) -> None:
         """Publishes the list, and waits until it has spent the first funds."""
         workload = self.workload
         self.fund(PAID_EARLY)
@@ -42,9 +41,9 @@ class Payroll:
             call = "transfer(address to, uint256 amount)"
             where.to = {employees}
             """
-        workload.publish_one(operator, "payroll", "payroll.ts", manifest)
+        workload.publish_one("payroll", "payroll.ts", manifest)
         workload.network.wait_for("the list's first payments", lambda: sum(self.balances()) >= PAID_EARLY * SALARY)
-        self.before_upgrade = self.balances()
+        self.at_start = self.balances()
 
     def fund(self, salaries: int) -> None:
         """Raises the account's balance to this many salaries."""

@@ -1,13 +1,11 @@
 """The report of a run."""
 
-import re
 from dataclasses import asdict
 from itertools import groupby
 from typing import Any
 
 from scenarios.chaos import audit
 from scenarios.chaos.faults import NO_AGGREGATOR, Round
-from scenarios.chaos.governance import EDITION_KEY
 from scenarios.chaos.machine import OPERATORS
 from scenarios.chaos.monitor import Monitor
 from scenarios.chaos.payroll import Payroll
@@ -19,11 +17,6 @@ def without_aggregator(transfers: list[Transfer], monitors: list[Monitor], round
     attended = set.intersection(*(one.approved_in & one.connected_in for one in monitors if one.node.name in OPERATORS))
     outages = [range(int(one.start) + 1, one.end) for one in rounds if one.faults[0].kind == NO_AGGREGATOR]
     return [audit.served_during(transfers, monitors[0].slots, outage, attended) for outage in outages]
-
-
-def has_adopted_edition(monitor: Monitor) -> bool:
-    log = monitor.node.network.log(monitor.node.name)
-    return re.search(rf"adopted the announced rules.*{EDITION_KEY}\W+\d", log) is not None
 
 
 def report(
@@ -59,8 +52,7 @@ def report(
         "no_crashes": not crashes,
         "flat_memory": bool(memory) and all(growth.is_flat() for growth in memory.values()),
         "flat_files": all(growth.is_flat() for growth in files.values()),
-        "edition_adopted": all(map(has_adopted_edition, monitors)),
-        "list_open_at_edition": audit.was_open(payroll.before_upgrade, payroll.at_edition),
+        "list_open_at_restart": audit.was_open(payroll.at_start, payroll.at_restart),
         "list_paid_once": audit.paid_once(salaries),
         "served_without_aggregator": all(served),
         "recovered": all(slots is not None and slots <= audit.RECOVERY_SLOTS for slots in recoveries),
@@ -69,7 +61,7 @@ def report(
         "ok": all(checks.values()),
         "checks": checks,
         "executions": asdict(executions),
-        "list_balances": {"before_upgrade": payroll.before_upgrade, "at_edition": payroll.at_edition, "at_end": salaries},
+        "list_balances": {"at_start": payroll.at_start, "at_restart": payroll.at_restart, "at_end": salaries},
         "verdicts": sum(len(monitor.verdicts) for monitor in monitors),
         "slots_served_without_aggregator": served,
         "replaced_pins": workload.chain.replaced_pins,

@@ -65,7 +65,7 @@ class Workload:
             chain.fund(address(holder))
         self.send(Holder.ORACLE, MINT, Holder.ORACLE, PRICE)
 
-    def publish(self, operator: Path) -> None:
+    def publish(self) -> None:
         event = f"""event.signature = "Transfer(address indexed from, address indexed to, uint256 value)"
             event.contractAddress = "{self.token}"
             event.chainId = {CHAIN_ID}
@@ -78,7 +78,9 @@ class Workload:
             *(("payment", Holder.PAYEE + phase, f"every = {PERIOD_SLOTS}\nphase = {phase}") for phase in PHASES),
         ]
         template = self.network.directory / "template"
-        self.network.run(operator, "workflow", "new", template, "--network", self.founding.file, "--account", self.account)
+        self.network.run(
+            "ditto-operator", "workflow", "new", template, "--network", self.founding.file, "--account", self.account
+        )
         tables = re.split(r"^(?=\[)", (template / "workflow.toml").read_text(), flags=re.MULTILINE)
         self.connection = "".join(table for table in tables if table.startswith(("[network", "[chains")))
         for kind, to, trigger in workflows:
@@ -97,9 +99,9 @@ class Workload:
                 target = "{self.token}"
                 call = "mint(address to, uint256 amount)"
                 """
-            self.publish_one(operator, f"{kind}-{to:x}", "hostile.ts" if kind == "hostile" else "honest.ts", manifest)
+            self.publish_one(f"{kind}-{to:x}", "hostile.ts" if kind == "hostile" else "honest.ts", manifest)
 
-    def publish_one(self, operator: Path, name: str, script: str, manifest: str) -> None:
+    def publish_one(self, name: str, script: str, manifest: str) -> None:
         folder = self.network.directory / "workflows" / name
         folder.mkdir(parents=True)
         shutil.copy(Path(__file__).with_name(script), folder / "workflow.ts")
@@ -109,7 +111,7 @@ class Workload:
             target_chain = {CHAIN_ID}
             """
         (folder / "workflow.toml").write_text(header + manifest + self.connection)
-        self.network.run(operator, "workflow", "publish", folder, "--yes", "--beside", "--key", self.founding.owner_key)
+        self.network.run("ditto-operator", "workflow", "publish", folder, "--yes", "--beside", "--key", self.founding.owner_key)
 
     def condition(self, holder: Holder, comparison: str) -> str:
         return f"""onchain.target = "{self.token}"

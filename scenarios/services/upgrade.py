@@ -1,10 +1,18 @@
 """The upgrade of running services, and services of release 0.4 that are configured in the ways that its units allowed."""
 
+import re
+import time
+import tomllib
 from pathlib import Path
 
+from scenarios.chain import Slots
+from scenarios.processes import ROOT
 from scenarios.services.container import expect
-from scenarios.services.installation import Installation, config_of, state_of
+from scenarios.services.installation import Installation, InstalledChain, config_of, state_of
 from scenarios.services.units import unit_property
+
+# From the announcement of the hard fork to its first slot.
+NOTICE_SLOTS = 20
 
 
 def add_drop_in(network: Installation, service: str, *lines: str) -> None:
@@ -58,6 +66,18 @@ def versions(network: Installation) -> set[str]:
     return {network.host.run(f"{service.split('@')[0]} --version") for service in network.services}
 
 
+def announce_fork(network: Installation, chain: InstalledChain) -> float:
+    """Takes governance's step. Returns the Unix time of the fork."""
+    rules = tomllib.loads(network.host.path(chain.file).read_text())["network"]
+    slots = Slots(rules["genesis_seconds"], rules["slot_seconds"])
+    fork = slots.now() + NOTICE_SLOTS
+    (edition,) = re.findall(r"const EDITION: u32 = (\d+)", (ROOT / "crates/protocol/src/edition.rs").read_text())
+    keys = [f"edition_{number}_from" for number in range(2, int(edition) + 1)]
+    network.host.edit(chain.file, "^(?=edition_2_from)", "".join(f"{key} = {fork}\n" for key in keys if key not in rules))
+    network.govern(chain, "apply")
+    return slots.start(fork)
+
+
 def upgrade(network: Installation, packages: Path) -> None:
     host = network.host
     before = keys_and_databases(network)
@@ -65,6 +85,9 @@ def upgrade(network: Installation, packages: Path) -> None:
     first_config = host.path("/etc/ditto/operator.toml").read_bytes()
     old_versions = versions(network)
     network.download(packages)
+    host.run("dpkg --install ./ditto-network_*.deb")
+    last_fork = max(announce_fork(network, chain) for chain in network.chains)
+    time.sleep(max(0, last_fork - time.time()))
     host.follow("operator/upgrading.md", "Every upgrade")
     expect(old_versions.isdisjoint(versions(network)), "every service's program to have a new version")
     restarted = {unit_property(network, service, "MainPID") for service in network.services}

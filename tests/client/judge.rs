@@ -3,7 +3,7 @@
 use std::error::Error;
 
 use ditto_model::{
-    Action, Block, Condition, Effect, Event, Execution, Fifth, Filter, History, Patience, Schedule, Version, Workflow,
+    Action, Block, Condition, Effect, Event, Execution, Filter, History, Patience, Schedule, Version, Workflow,
 };
 
 const CHAIN: u64 = 1;
@@ -30,7 +30,7 @@ fn add(history: &mut History, patience: &mut Option<Patience>, line: &str) -> Op
         (["clock"], &[genesis, slot_seconds, pin_lag]) => {
             (history.genesis, history.slot_seconds, history.pin_lag) = (genesis, slot_seconds, pin_lag);
         }
-        (["fifth"], &[from, period]) => history.fifth = Some(Fifth { from, period, has_parts: true }),
+        (["period"], &[period]) => history.period = period,
         (["patience"], &[from, to, slots]) => {
             *patience = Some(Patience { healthy: from..to, slots, max_age: u64::MAX });
         }
@@ -49,8 +49,16 @@ fn add(history: &mut History, patience: &mut Option<Patience>, line: &str) -> Op
                 "rearmed" => Effect::Rearmed,
                 _ => return None,
             };
-            let execution =
-                Execution { id, slot, time, is_canonical: true, effect, events: events.into(), state: None, part: Default::default() };
+            let execution = Execution {
+                id,
+                slot,
+                time,
+                is_canonical: true,
+                effect,
+                events: events.into(),
+                state: None,
+                part: Default::default(),
+            };
             history.workflows.last_mut()?.executions.push(execution);
         }
         (["empty"], slots) => history.workflows.last_mut()?.empty_runs.extend(slots),

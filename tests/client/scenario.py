@@ -359,7 +359,7 @@ def history(net: Client, healthy_since: int) -> str:
         return f"{kind}: {' '.join(map(str, numbers))}\n"
 
     text = record("clock", genesis, slot_seconds, pin_lag) + record("patience", start, end, PATIENCE_SLOTS)
-    text += record("fifth", file["network"]["edition_5_from"], ATTEMPT_EVERY)
+    text += record("period", ATTEMPT_EVERY)
     for one in transfers:
         text += record("block", one.time, balance(net.sender, one.time), *([one.amount] if one.target == INBOX else []))
     triggers = {
