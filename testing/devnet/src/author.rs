@@ -26,7 +26,7 @@ pub fn configuration(network: &Network, path: &Path) -> anyhow::Result<()> {
     let chain = toml::Value::try_from(network.chain_config()?)?;
     let chains = toml::Table::from_iter([(CHAIN_ID.to_string(), chain)]);
     table.insert("chains".into(), toml::Value::Table(chains));
-    crate::config_file::write(path, table)
+    crate::config_file::write(path, &table)
 }
 
 /// A funded account, and its owner's files.

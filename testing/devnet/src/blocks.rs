@@ -64,7 +64,3 @@ pub(crate) async fn quickly(chain: &Chain, block_ms: Option<u64>) -> anyhow::Res
         let _: serde_json::Value = chain.provider.raw_request("evm_mine".into(), ()).await?;
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use self::pause_chain as rest;

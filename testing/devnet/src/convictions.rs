@@ -10,7 +10,6 @@ use alloy::rpc::types::Filter;
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, ensure};
 use ditto_chain::Rpc;
-use ditto_network::setup::attach;
 use ditto_network::{Kind, govern};
 use ditto_stake::L1Block;
 use ditto_stake::bindings::governance::AvsGovernance::barredCall;
@@ -34,13 +33,6 @@ const PENALTY_CAP_BPS: u16 = 100;
 const BOUNTY: u64 = ETHER / 1_000;
 /// Interval between polls of L1.
 const POLL: Duration = Duration::from_millis(200);
-
-// Released function, for an L1 that was deployed by hand.
-#[doc(hidden)]
-pub async fn allow_slashing(provider: &DynProvider, obls: Address, governance: Address) -> anyhow::Result<Address> {
-    const SETTLE_SECONDS: u64 = 1;
-    execute(provider, move |planner| attach::quorum_slashing(planner, governance, obls, SETTLE_SECONDS)).await
-}
 
 /// The network file's `[challenges]`.
 pub(crate) fn table() -> serde_json::Value {
@@ -75,10 +67,9 @@ impl SlashingContracts {
     pub async fn open(
         owner: &mut Sender,
         network: &Network,
-        handler: Address,
         (l1, governance, allocations): (Arc<Rpc>, Address, Address),
     ) -> anyhow::Result<Self> {
-        network.governance.apply_at(handler, json!({ "challenges": table() })).await?;
+        network.governance.apply(json!({ "challenges": table() })).await?;
         let (kind, wei) = (Kind::Challenges, U256::from(10 * BOUNTY));
         network
             .governance
@@ -131,7 +122,3 @@ impl SlashingContracts {
         Ok(self.l1.call(self.governance, &barredCall {}, block.hash).await?.iter().any(|stake| stake.keyHash == key))
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use self::SlashingContracts as Court;

@@ -55,19 +55,6 @@ impl Governance {
         self.send(move |planner, spec| setup::plan(planner, spec, &entry_point)).await
     }
 
-    /// As [`Self::apply`], for `[rewards]` or `[challenges]` at an InternalTaskHandler that need not be the file's.
-    pub(crate) async fn apply_at(&self, handler: Address, keys: Value) -> anyhow::Result<()> {
-        if handler == self.address(Kind::Handler)? {
-            return self.apply(keys).await;
-        }
-        // Without `[stake]`, these tables would make the file invalid for later commands.
-        let original = self.file.lock().clone();
-        self.edit(&keys);
-        let sent = self.send(move |planner, spec| setup::attach::incentives(planner, spec, handler)).await;
-        *self.file.lock() = original;
-        sent
-    }
-
     fn edit(&self, keys: &Value) {
         for (key, value) in keys.as_object().into_iter().flatten() {
             self.file.lock()[key] = value.clone();
@@ -107,6 +94,3 @@ impl Governance {
         Ok(())
     }
 }
-
-#[cfg(test)]
-mod real_time;

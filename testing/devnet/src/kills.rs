@@ -99,10 +99,6 @@ impl KillSchedule {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::KillSchedule as Deaths;
-
 #[cfg(test)]
 mod tests {
     use super::*;

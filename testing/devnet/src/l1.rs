@@ -56,23 +56,6 @@ pub async fn send<C: SolCall>(provider: &DynProvider, from: Address, to: Address
     Ok(())
 }
 
-/// Plans with `ditto-network`, and sends each step from the account that has the right to.
-pub(crate) async fn execute<T: Send + 'static>(
-    provider: &DynProvider,
-    build: impl FnOnce(&mut Planner) -> ditto_network::Result<T> + Send + 'static,
-) -> anyhow::Result<T> {
-    let http = provider.client().transport().as_any().downcast_ref::<Http<reqwest::Client>>();
-    let url = http.context("the provider must be a plain HTTP one, such as a `Chain`'s")?.url().into();
-    let (value, plan) = Planner::run(&Endpoints::connect(&url, None).await?, build).await?;
-    for step in plan.steps {
-        let from = step.sender.unwrap_or(GOVERNANCE);
-        let hash =
-            submit(provider, json!({ "from": from, "to": step.to, "value": step.value, "data": step.data })).await?;
-        mined(provider, hash).await.context(step.what)?;
-    }
-    Ok(value)
-}
-
 /// Sends a transaction for which anvil signs.
 pub async fn submit(provider: &DynProvider, mut transaction: serde_json::Value) -> anyhow::Result<B256> {
     transaction["gas"] = "0xe4e1c0".into();
@@ -91,7 +74,3 @@ pub async fn mined(provider: &DynProvider, hash: B256) -> anyhow::Result<Transac
     }
     bail!("the transaction {hash} was not mined")
 }
-
-// Released names.
-#[doc(hidden)]
-pub use self::{TIMEOUT as PATIENCE, submit as hand_in};

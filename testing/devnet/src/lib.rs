@@ -82,7 +82,3 @@ pub mod wrong_node;
 pub use no_nodes::{NoNodesOptions, run as run_without_nodes};
 pub use proxy::{ProxyOptions, run as run_proxy};
 pub use reaction::show as show_reaction;
-
-// Released names.
-#[doc(hidden)]
-pub use self::{kills as deaths, new_operator as newcomer, random as chance};

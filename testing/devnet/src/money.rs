@@ -174,10 +174,6 @@ fn signed(amount: U256) -> anyhow::Result<i128> {
     i128::try_from(amount).ok().with_context(|| format!("{amount} does not fit i128"))
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::BalanceTracker as Books;
-
 #[cfg(test)]
 mod tests {
     use super::*;

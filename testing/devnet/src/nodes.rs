@@ -9,11 +9,11 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use ditto_chain::ChainConfig;
-use ditto_core::secret::SecretSource;
+use ditto_core::keystore::SecretSource;
 use ditto_core::telemetry::{LogConfig, LogFormat, TelemetryConfig};
 use ditto_operator::config::StakeConfig;
 use ditto_p2p::P2pConfig;
-use ditto_protocol::network::{EditionStarts, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::ports::free_port;
 use serde::Serialize;
 
@@ -128,12 +128,20 @@ struct NodeConfig {
     authors: Option<AuthorsTable>,
     #[serde(skip_serializing_if = "Option::is_none")]
     stake: Option<StakeConfig>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    challenges: Option<ChallengesTable>,
     executor: Option<ExecutorTable>,
     network: NetworkConfig,
     p2p: P2pConfig,
     telemetry: TelemetryConfig,
     // TOML keys cannot be integers.
     chains: BTreeMap<String, ChainConfig>,
+}
+
+/// An operator's `[challenges]` table.
+#[derive(Serialize)]
+struct ChallengesTable {
+    automatic: bool,
 }
 
 /// A node's `[standby]` table.
@@ -144,15 +152,6 @@ enum StandbyTable {
     Process { rank: u64, step_seconds: u64 },
     /// For an operator.
     Operator { enabled: bool, step_seconds: u64 },
-}
-
-/// Which rules a node's configuration contains.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Release {
-    /// All rules.
-    This,
-    /// Only those that the first release knows; others would stop it.
-    First,
 }
 
 /// An aggregator's `[submission]` table.
@@ -219,18 +218,16 @@ pub(crate) fn prepare(
     let (log, sandbox) = (&options.log, &options.sandbox);
     let links = options.link_ms.map(|ms| (Duration::from_millis(ms), RefCell::default()));
     let written = Writer { dir, network, entry_point, mute, serves_authors, log, sandbox, links };
-    let honest = options.operators.saturating_sub(options.byzantine + options.dissenting);
-    let older = honest.saturating_sub(options.older)..honest;
 
     let program = bin_dir.join("ditto-aggregator");
     let keys = [("submitter", network.submitter.to_bytes().0)];
-    let files = written.write(AGGREGATOR, Release::This, bootstrap, None, &keys)?;
+    let files = written.write(AGGREGATOR, bootstrap, None, &keys)?;
     let aggregator = Launch::new(&program, files, network.submitter.address())?;
     let standby = match network.operators.first().filter(|_| options.standby) {
         Some(operator) => {
             let keys = [("submitter", operator.signer.to_bytes().0)];
             let table = StandbyTable::Process { rank: 1, step_seconds: STEP_SECONDS };
-            let files = written.write(STANDBY, Release::This, free_port()?, Some(table), &keys)?;
+            let files = written.write(STANDBY, free_port()?, Some(table), &keys)?;
             Some(Launch::new(&program, files, operator.signer_address())?)
         }
         None => None,
@@ -242,9 +239,7 @@ pub(crate) fn prepare(
         // Two processes must not submit with the same key.
         let enabled = standby.is_none() || operator.index != 0;
         let table = StandbyTable::Operator { enabled, step_seconds: STEP_SECONDS };
-        let release = if older.contains(&operator.index) { Release::First } else { Release::This };
-        let bin_dir = options.older_bin_dir.as_ref().filter(|_| release == Release::First).unwrap_or(&bin_dir);
-        let mut files = written.write(&operator.name(), release, free_port()?, Some(table), &keys)?;
+        let mut files = written.write(&operator.name(), free_port()?, Some(table), &keys)?;
         files.node.byzantine = operator.conduct != Conduct::Honest;
         let config = &files.config_file;
         if let Some(workers) = options.workers.get(operators.len()) {
@@ -321,7 +316,6 @@ impl Writer<'_> {
     fn write(
         &self,
         name: &str,
-        release: Release,
         p2p: u16,
         standby: Option<StandbyTable>,
         secrets: &[(&'static str, [u8; 32])],
@@ -335,22 +329,19 @@ impl Writer<'_> {
             key_files.insert(*key, path);
         }
         let http = free_port()?;
-        let mut network = self.network.config.clone();
-        if release == Release::First {
-            EditionStarts::default().configure(&mut network);
-        }
         let mut chain = self.network.chain_config()?;
         if let Some(node) = self.network.wrong_node.as_ref().filter(|_| name == WITH_WRONG_NODE) {
             chain.rpc = vec![node.url.clone().into()];
         }
-        let has_author_api = self.serves_authors && name == SERVES_AUTHORS && release == Release::This;
+        let has_author_api = self.serves_authors && name == SERVES_AUTHORS;
         let authors = has_author_api.then(free_port).transpose()?;
         let is_operator = matches!(standby, Some(StandbyTable::Operator { .. }));
-        let runs_vaults = is_operator && release == Release::This;
+        let stake = if is_operator { self.network.stake.clone() } else { None };
         let config = NodeConfig {
-            executor: self.entry_point.filter(|_| runs_vaults).map(|entry_point| ExecutorTable { entry_point }),
+            executor: self.entry_point.filter(|_| is_operator).map(|entry_point| ExecutorTable { entry_point }),
             authors: authors.map(|port| AuthorsTable { listen: ([127, 0, 0, 1], port).into(), page: true }),
-            stake: self.network.stake.clone().filter(|_| is_operator && release == Release::This),
+            challenges: stake.is_some().then_some(ChallengesTable { automatic: true }),
+            stake,
             state_dir: state_dir.clone(),
             keys: key_files.iter().map(|(key, path)| (*key, SecretSource::file(path.clone()))).collect(),
             standby,
@@ -366,7 +357,7 @@ impl Writer<'_> {
                 workers: std::thread::available_parallelism()
                     .map_or(1, |cores| cores.get().div_ceil(self.network.operators.len().max(1))),
             }),
-            network,
+            network: self.network.config.clone(),
             p2p: self.p2p(p2p)?,
             telemetry: TelemetryConfig {
                 listen: ([127, 0, 0, 1], http).into(),
@@ -376,15 +367,10 @@ impl Writer<'_> {
         };
         let path = self.dir.join(format!("{name}.toml"));
         let mut config = toml::Table::try_from(&config).context("cannot serialise the configuration as TOML")?;
-        if release == Release::First
-            && let Some(chains) = config.get_mut("chains").and_then(toml::Value::as_table_mut)
-        {
-            chains.iter_mut().filter_map(|(_, chain)| chain.as_table_mut()).for_each(|chain| drop(chain.remove("evm")));
-        }
         if let Some(sandbox) = config.get_mut("sandbox").and_then(toml::Value::as_table_mut) {
             sandbox.extend(self.sandbox.clone());
         }
-        crate::config_file::write(&path, config)?;
+        crate::config_file::write(&path, &config)?;
         let url = |port| format!("http://127.0.0.1:{port}");
         let node = Node { name: name.to_owned(), http: url(http), authors: authors.map(url), byzantine: false };
         Ok(Files { node, config_file: path, state_dir, key_files, p2p_port: p2p })

@@ -7,7 +7,6 @@ use std::str::FromStr;
 use clap::Parser;
 use clap::builder::ArgPredicate;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
 
 use crate::anvil::BLOCK_GAS;
 
@@ -66,10 +65,10 @@ pub struct Options {
     #[arg(long, value_name = "MS", requires = "endpoint_ms", value_parser = clap::value_parser!(u64).range(1..=12_000))]
     pub block_delay_ms: Option<u64>,
     /// Announce a local block builder that loses every fifth block, and check that all batches reach the chain through it.
-    #[arg(long, conflicts_with_all = ["older", "full_chain", "reaction"])]
+    #[arg(long, conflicts_with_all = ["full_chain", "reaction"])]
     pub private: bool,
     /// After the counted slots, add a second target chain to the stake on L1, with a workflow that watches the first one.
-    #[arg(long, conflicts_with_all = ["older", "byzantine", "dissenting", "standby", "link_ms", "mute_aggregator", "full_chain"])]
+    #[arg(long, conflicts_with_all = ["byzantine", "dissenting", "standby", "link_ms", "mute_aggregator", "full_chain"])]
     pub second_target: bool,
     /// Give the operators only the processor time that the chain and the aggregator leave, as if these had machines of their own.
     /// Otherwise overloaded operators slow the chain down. Other programs on this machine come first, too.
@@ -92,36 +91,10 @@ pub struct Options {
     #[arg(long, default_value_t = BLOCK_GAS, value_name = "GAS")]
     #[arg(value_parser = clap::value_parser!(u64).range(30_000_000..=1_000_000_000))]
     pub block_gas: u64,
-    /// Seconds between a slot's pin and its start. Default: the shortest that the blocks allow or, before the fourth
-    /// edition and with irregular blocks or a faulty endpoint, a second more than a slot.
+    /// Seconds between a slot's pin and its start. Default: the shortest that the blocks allow or, with
+    /// irregular blocks or a faulty endpoint, a second more than a slot.
     #[arg(long, value_name = "SECONDS")]
     pub pin_lag_seconds: Option<u64>,
-    /// The slot, counted from the network's first one, from which the protocol's second edition is in effect;
-    /// `never` keeps the first edition.
-    #[arg(long, value_name = "SLOT", default_value = "0")]
-    pub edition_2_from: Edition2From,
-    /// The same for the third edition. Default: with the second one, or `never` with `--older`.
-    #[arg(long, value_name = "SLOT")]
-    pub edition_3_from: Option<Edition2From>,
-    /// The same for the fourth edition. Default: with the third one.
-    #[arg(long, value_name = "SLOT")]
-    pub edition_4_from: Option<Edition2From>,
-    /// The same for the fifth edition. Default: with the fourth one.
-    #[arg(long, value_name = "SLOT")]
-    pub edition_5_from: Option<Edition2From>,
-    /// The same for the sixth edition. Default: with the fifth one.
-    #[arg(long, value_name = "SLOT")]
-    pub edition_6_from: Option<Edition2From>,
-    /// The same for the seventh edition. Default: with the sixth one.
-    #[arg(long, value_name = "SLOT")]
-    pub edition_7_from: Option<Edition2From>,
-    /// Start this many of the operators, the last honest ones, without the second edition in their configuration,
-    /// like an earlier release.
-    #[arg(long, default_value_t = 0, value_name = "N")]
-    pub older: u64,
-    /// Directory of the binary for these operators. Default: the same as for the others.
-    #[arg(long, value_name = "DIR", requires = "older")]
-    pub older_bin_dir: Option<PathBuf>,
     /// Seed of all keys: the same seed gives the same network. Two on one machine need different seeds.
     #[arg(long, default_value = "ditto")]
     pub seed: String,
@@ -255,7 +228,7 @@ impl Options {
     pub fn pin_lag(&self) -> u64 {
         let is_regular = !self.late_blocks && self.slot_seconds.is_multiple_of(self.block_seconds);
         let is_prompt = self.endpoint == crate::endpoint::Faults::default();
-        let may_be_short = is_regular && is_prompt && self.edition_start(Edition::Four) == Some(0) && self.older == 0;
+        let may_be_short = is_regular && is_prompt;
         // A pin among several blocks of one second needs a successor.
         let shortest = u64::from(self.block_seconds > 1 || self.block_ms.is_some());
         self.pin_lag_seconds.unwrap_or(if may_be_short { shortest } else { self.slot_seconds + 1 })
@@ -270,33 +243,6 @@ impl Options {
             _ => 0,
         }
     }
-
-    /// An edition's first slot. Without its flag, it begins with the previous edition.
-    pub(crate) fn edition_start(&self, edition: Edition) -> Option<Slot> {
-        let (flag, previous) = match edition {
-            Edition::One => return Some(0),
-            Edition::Two => return self.edition_2_from.0,
-            Edition::Three if self.older > 0 => return self.edition_3_from?.0,
-            Edition::Three => (self.edition_3_from, Edition::Two),
-            Edition::Four => (self.edition_4_from, Edition::Three),
-            Edition::Five => (self.edition_5_from, Edition::Four),
-            Edition::Six => (self.edition_6_from, Edition::Five),
-            Edition::Seven => (self.edition_7_from, Edition::Six),
-        };
-        flag.map_or_else(|| self.edition_start(previous), |from| from.0)
-    }
-}
-
-/// The first slot of the protocol's second edition, if any.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Edition2From(pub Option<Slot>);
-
-impl FromStr for Edition2From {
-    type Err = ParseIntError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        if text == "never" { Ok(Self(None)) } else { text.parse().map(|slot| Self(Some(slot))) }
-    }
 }
 
 #[cfg(test)]
@@ -304,11 +250,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_default_pin_lag_is_short_only_where_pins_are_checked_and_on_time() {
+    fn the_default_pin_lag_is_short_only_where_blocks_are_on_time() {
         let lag = |arguments: &[&str]| Options::parse_from([&["ditto-devnet"], arguments].concat()).pin_lag();
         assert_eq!((lag(&[]), lag(&["--slot-seconds", "12"])), (0, 0));
         assert_eq!(lag(&["--slot-seconds", "12", "--block-seconds", "12"]), 1);
-        assert_eq!((lag(&["--edition-4-from", "9"]), lag(&["--late-blocks"])), (3, 3));
+        assert_eq!(lag(&["--late-blocks"]), 3);
         assert_eq!(lag(&["--pin-lag-seconds", "1"]), 1);
     }
 
@@ -317,24 +263,5 @@ mod tests {
         let most = |arguments: &[&str]| Options::parse_from([&["ditto-devnet"], arguments].concat()).workflows;
         assert_eq!((most(&[]), most(&["--find-limit"])), (24, 1_024));
         assert_eq!(most(&["--find-limit", "--workflows", "64"]), 64);
-    }
-
-    #[test]
-    fn an_edition_without_a_flag_begins_with_the_previous_one() {
-        let newest = |flag| Options::parse_from(["ditto-devnet", flag]).edition_start(Edition::NEWEST);
-        assert_eq!(newest("--edition-4-from=9"), Some(9));
-        assert_eq!(newest("--edition-6-from=never"), None);
-        assert_eq!(newest("--edition-7-from=never"), None);
-        assert_eq!(newest("--older=1"), None);
-    }
-
-    #[test]
-    fn the_second_edition_counts_from_a_slot_or_never() {
-        let from = |text| Options::try_parse_from(["ditto-devnet", "--edition-2-from", text]).ok();
-        let from = |text| from(text).map(|options| options.edition_2_from);
-        assert_eq!(Options::parse_from(["ditto-devnet"]).edition_2_from, Edition2From(Some(0)));
-        assert_eq!(from("12"), Some(Edition2From(Some(12))));
-        assert_eq!(from("never"), Some(Edition2From(None)));
-        assert_eq!(from("soon"), None);
     }
 }

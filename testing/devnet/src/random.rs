@@ -21,7 +21,3 @@ impl Random {
         self.0 % limit
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use self::Random as Chance;

@@ -144,7 +144,7 @@ impl Restaking {
         let layout = founder.spec()?.layout();
         let [keys, governance, handler] = [Kind::L1Obls, Kind::Avs, Kind::Handler].map(|kind| layout.address(kind));
         let treasury = match connect(anvil::CHAIN_ID, &target)? {
-            rpc if pays.operators => Some(Treasury::start(owner, network, handler, rpc).await?),
+            rpc if pays.operators => Some(Treasury::start(owner, network, rpc).await?),
             _ => None,
         };
         let stakers = if pays.stakers {
@@ -154,7 +154,7 @@ impl Restaking {
         };
 
         let l1 = connect(CHAIN_ID, &chain)?;
-        let court = SlashingContracts::open(owner, network, handler, (l1.clone(), governance, allocations)).await?;
+        let court = SlashingContracts::open(owner, network, (l1.clone(), governance, allocations)).await?;
         let operators = network.operators.clone();
         let synced_seconds = Arc::default();
         let restaking = Self {
@@ -285,7 +285,7 @@ impl Restaking {
             // Anvil finalizes two blocks behind its head, and makes one every second.
             lag_seconds: 3,
             step_seconds: 2,
-            challenge: true,
+            stored_challenge: false,
             is_announced: false,
         }
     }

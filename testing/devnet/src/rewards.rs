@@ -11,7 +11,7 @@ use ditto_chain::{Batcher, Rpc, SetReader};
 use ditto_network::{Kind, govern};
 use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::treasury::Rewards;
-use ditto_stake::rewards::{RewardsReader, Standing, Tree};
+use ditto_stake::rewards::{RewardsReader, RewardsState, Tree};
 use serde_json::json;
 
 use crate::anvil::{self, Chain};
@@ -39,14 +39,11 @@ impl Treasury {
     ///
     /// # Errors
     /// Names the step that failed.
-    pub async fn start(owner: &mut Sender, network: &Network, handler: Address, rpc: Arc<Rpc>) -> anyhow::Result<Self> {
+    pub async fn start(owner: &mut Sender, network: &Network, rpc: Arc<Rpc>) -> anyhow::Result<Self> {
         let (chain, contracts, governance) = (network.chain.clone(), &network.contracts, &network.governance);
         let rates = json!({ "performer_wei": RATES.0, "attesters_wei": RATES.1, "aggregator_wei": RATES.2 });
         governance
-            .apply_at(
-                handler,
-                json!({ "rewards": { "epoch_seconds": EPOCH_SECONDS, "rates": rates, "ceilings": rates } }),
-            )
+            .apply(json!({ "rewards": { "epoch_seconds": EPOCH_SECONDS, "rates": rates, "ceilings": rates } }))
             .await?;
         let ether = U256::from(GWEI * GWEI);
         governance
@@ -80,7 +77,7 @@ impl Treasury {
         let running = self.books.epochs().await?.at(now);
         let deadline = tokio::time::Instant::now() + TIMEOUT;
         let sums = loop {
-            let Standing { epoch, sums, .. } = self.books.standing().await?;
+            let RewardsState { epoch, sums, .. } = self.books.standing().await?;
             if epoch >= running {
                 break sums;
             }

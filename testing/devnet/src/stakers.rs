@@ -10,7 +10,6 @@ use alloy::rpc::types::Filter;
 use alloy::sol_types::{SolEvent, SolValue};
 use anyhow::{Context, ensure};
 use ditto_chain::Rpc;
-use ditto_network::setup::attach;
 use ditto_network::spec::Stakers;
 use ditto_network::{Kind, govern};
 use ditto_stake::stakers::StakerPay;
@@ -34,20 +33,6 @@ pub struct StakerFund {
 }
 
 impl StakerFund {
-    // Released function, for an L1 that was deployed by hand.
-    #[doc(hidden)]
-    pub async fn start(
-        provider: &DynProvider,
-        governance: Address,
-        allocations: Address,
-        strategy: Address,
-    ) -> anyhow::Result<Self> {
-        let table = Self::table(provider, allocations, strategy, GOVERNANCE).await?;
-        let coordinator = table.rewards_coordinator;
-        execute(provider, move |planner| attach::staker_pay(planner, governance, &table, U256::from(ETHER))).await?;
-        Ok(Self { governance, coordinator })
-    }
-
     /// Adds `[stakers]` to the network's file, and allows the payments.
     pub(crate) async fn enable(
         provider: &DynProvider,

@@ -270,7 +270,3 @@ async fn reason(chain: &Chain, hash: B256) -> String {
 pub fn u64_of(number: U256) -> u64 {
     number.saturating_to()
 }
-
-// Released names.
-#[doc(hidden)]
-pub use self::TxGroup as Row;

@@ -158,8 +158,8 @@ impl<'a> Watch<'a> {
         let rules = &self.network.config;
         // The last attempt of the last slot's occurrences, plus its validity.
         let last_attempt = self.window.last() + rules.attempt_every() * rules.attempts.saturating_sub(1);
-        let is_staggered = rules.edition(last_attempt).rules().staggered_retries;
-        let last_attempt = last_attempt + if is_staggered { rules.attempt_every() - 1 } else { 0 };
+        // Retries are staggered over a period.
+        let last_attempt = last_attempt + rules.attempt_every() - 1;
         let rest_ms = self.options.rest_at.map_or(0, |_| self.options.rest_seconds * 1_000);
         let deadline = start_ms(last_attempt + rules.validity_slots + 1) + rest_ms;
         let (mut settled_at, began) = (None, CpuSnapshot::now(children));

@@ -15,6 +15,7 @@ use std::sync::Arc;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use ditto_chain::Clients;
+use ditto_core::onchain_config::ContractFlags;
 use ditto_core::telemetry::log;
 use ditto_operator::config::OperatorConfig;
 use ditto_operator::keyring::Keys;
@@ -27,6 +28,7 @@ use ditto_protocol::proposal::{BatchId, ProposedBatch, hash_batch, hash_batches}
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
 use ditto_protocol::wire::{self, Vote};
+use ditto_tx::Signer;
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
@@ -73,12 +75,13 @@ enum Fault {
 fn main() -> anyhow::Result<()> {
     ditto_sandbox::enter_if_zygote();
     let Command::Run(source) = Cli::parse().command;
-    let config = OperatorConfig::load(Some(&source.config), &[], None)?.value;
+    let config = OperatorConfig::load(Some(&source.config), &[], &ContractFlags::default())?.value;
     log::install(&config.telemetry.log)?;
     tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(async {
         let mut terminate = tokio::signal::unix::signal(tokio::signal::unix::SignalKind::terminate())?;
         let corrupt = move |ends: Ends, keys: &Keys, domain| corrupt(ends, keys, domain, &source);
-        let node = Node::start(config, Clients::default(), Arc::new(SystemClock), Some(Box::new(corrupt))).await?;
+        let node =
+            Node::start(config, Clients::default(), Arc::new(SystemClock), Some(Box::new(corrupt)), |_| {}).await?;
         terminate.recv().await;
         node.shutdown().await;
         Ok(())
@@ -87,10 +90,11 @@ fn main() -> anyhow::Result<()> {
 
 /// Inserts the lying layer between pipeline and network.
 fn corrupt(ends: Ends, keys: &Keys, domain: SigningDomain, source: &Source) -> Ends {
+    let Signer::Local(signer) = keys.signer.clone() else { panic!("the devnet gives every operator a key file") };
     let liar = Arc::new(Liar {
         honest: ends.transport,
         consensus: keys.consensus.clone(),
-        signer: keys.signer.clone(),
+        signer,
         domain,
         dissent: source.dissent,
         fault: source.fault,

@@ -250,10 +250,6 @@ pub fn percentile(sorted: &[u64], percent: usize) -> Option<u64> {
     sorted.get(rank.saturating_sub(1)).copied()
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::OccurrenceRecord as Fate;
-
 #[cfg(test)]
 mod tests {
     use ditto_protocol::clock::SlotSchedule;

@@ -178,10 +178,6 @@ fn sample(line: &str) -> Option<Sample> {
     Some(Sample { name: name.to_owned(), labels, value })
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::Scraped as Heard;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -130,10 +130,6 @@ fn by_root(all: &HashMap<u32, ProcessStat>, roots: &HashMap<u32, &str>) -> BTree
     sums.into_iter().map(|(name, ticks)| (name.to_owned(), ticks as f64 / 100.0)).collect()
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::CpuSnapshot as Clocked;
-
 #[cfg(test)]
 mod tests {
     use super::*;

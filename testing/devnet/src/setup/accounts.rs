@@ -9,10 +9,10 @@ use alloy::providers::Provider;
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{SolCall, SolValue};
 use anyhow::Context;
+use ditto_author::NewAccount;
 use ditto_chain::bindings::registry::WorkflowRegistry::{self, Policy, Rule};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::{ContractsConfig, Rpc};
-use ditto_operator::workflow::account::NewAccount;
 use futures::future::try_join_all;
 
 use super::Demo;

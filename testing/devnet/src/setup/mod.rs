@@ -15,7 +15,8 @@ use anyhow::Context;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_network::Kind;
 use ditto_operator::config::StakeConfig;
-use ditto_protocol::network::{EditionStarts, NetworkConfig};
+use ditto_protocol::edition::EditionStarts;
+use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::ports::free_port;
 use serde_json::json;
 
@@ -181,6 +182,6 @@ fn rules(options: &Options, aggregator: Address, now: u64) -> anyhow::Result<Net
         "set_settles_blocks": 4,
     });
     let mut network = serde_json::from_value(rules).context("the network's rules")?;
-    EditionStarts::from_fn(|edition| options.edition_start(edition)).configure(&mut network);
+    EditionStarts::since(0).configure(&mut network);
     Ok(network)
 }

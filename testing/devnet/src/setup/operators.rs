@@ -97,26 +97,3 @@ pub(crate) async fn enrol(chain: &Chain, obls: Address, operators: &[Operator]) 
 pub(crate) fn powers(operators: &[Operator]) -> Vec<(Address, U96)> {
     operators.iter().map(|operator| (operator.controller.address(), U96::from(POWER))).collect()
 }
-
-// Released function: registers the operators, and commits a set with them.
-#[doc(hidden)]
-pub async fn register(
-    chain: &Chain,
-    governance: &mut Sender,
-    contracts: &ContractsConfig,
-    operators: &[Operator],
-    row: &mut TxGroup,
-) -> anyhow::Result<()> {
-    row.settle().await?;
-    enrol(chain, contracts.obls, operators).await?;
-    let (center, powers) = (contracts.attestation_center, powers(operators));
-    let power = move |planner: &mut Planner| {
-        Deployment::find(planner, center).and_then(|network| govern::power(planner, &network, &powers))
-    };
-    let ((), plan) = Planner::run(&Endpoints::connect(&chain.url.as_str().into(), None).await?, power).await?;
-    for step in plan.steps {
-        row.add(governance.call(step.what, step.to, step.value, step.data.into(), step.gas + step.gas / 5).await?)
-            .await?;
-    }
-    Ok(())
-}

@@ -16,7 +16,3 @@ pub const SLOT_BLOCKS: u64 = 8;
 
 /// The number under which the target counts a vault's payments, and that of its workflow in the vault.
 pub const PAYMENT: U256 = U256::ONE;
-
-// Released names.
-#[doc(hidden)]
-pub use self::payments as moments;

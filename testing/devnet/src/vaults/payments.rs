@@ -124,10 +124,6 @@ impl Payments {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::Payments as Moments;
-
 #[cfg(test)]
 mod tests {
     use super::*;

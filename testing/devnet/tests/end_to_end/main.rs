@@ -119,17 +119,6 @@ fn one_stake_serves_a_second_chain_and_a_lone_run_pays_its_way() {
     devnet.end();
 }
 
-/// Half of the operators know an announced edition that is not in force yet.
-#[test]
-#[ignore = "needs all binaries: `make e2e`"]
-fn upgraded_and_older_operators_serve_the_first_edition_together() {
-    let arguments = ["--workflows=2", "--slots=2", "--standby", "--edition-2-from=1000000", "--older=2"];
-    let mut devnet = Devnet::start("half-upgraded", &arguments);
-    devnet.read_until("Every due occurrence was executed on the chain exactly once.");
-    assert_served(&devnet.report());
-    devnet.end();
-}
-
 /// Checks that every honest occurrence was executed exactly once.
 fn assert_served(report: &Value) {
     assert!(number(report, "due_expected") > 0);

@@ -8,7 +8,7 @@ use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowCancelled, WorkflowPublished};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
 use ditto_devnet::anvil::CHAIN_ID;
-use ditto_model::{Action, Block, Effect, Event, Execution, Fifth, History, Patience, Version, Workflow};
+use ditto_model::{Action, Block, Effect, Event, Execution, History, Patience, Version, Workflow};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::task::Share;
 use serde_json::json;
@@ -186,7 +186,7 @@ impl<'a> Author<'a> {
             genesis: network.config.genesis_seconds,
             slot_seconds: network.config.slot_seconds,
             pin_lag: network.pin_lag_seconds,
-            fifth: Some(Fifth { from: 0, period: network.config.attempt_every(), has_parts: true }),
+            period: network.config.attempt_every(),
             chains: [(CHAIN_ID, orders.iter().map(block).collect())].into(),
             workflows: vec![Workflow { actions, executions, ..Workflow::default() }],
             ..History::default()

@@ -75,11 +75,6 @@ pub fn a_trailing_stop_remembers_its_high_and_sells_once(shared: &SharedDevnet) 
     let run = shared.tried(NAME, r#"--state '{"high": "300n"}'"#);
     assert!(run["state"]["after"] == r#"{"high":"300n","sold":true}"# && run["policy"]["allowed"] == true, "{run:#}");
 
-    let old = deploy(&shared.rpc, &ditto_testing::released::bytecode("WorkflowRegistry").to_string());
-    let refused = shared
-        .sh(NAME, &format!("ditto-operator workflow publish --dry-run --set chains.31337.contracts.registry={old}"));
-    assert!(!refused.status.success() && super::said(&refused).contains("cannot store state"), "{refused:?}");
-
     order.publish("");
     order.until("saved_state", r#"{"high":"100n"}"#);
     order.set_price(150);
