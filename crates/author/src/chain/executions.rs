@@ -95,7 +95,7 @@ impl Operations {
         let mut found = Vec::new();
         let mut failure = None;
         if let Some((schedule, first)) = network.schedule.zip(first) {
-            if let Ok(events) = events(network, account, schedule.start_seconds(first), 0).await {
+            if let Ok(events) = events(network, account, schedule.start_seconds(first)).await {
                 found = outcomes(events);
             } else {
                 // The endpoint does not search all blocks at once, so search near each operation.
@@ -201,11 +201,11 @@ impl Operations {
     }
 }
 
-/// The EntryPoint's events since a time: all at once, or else those in the newest `pages`.
-async fn events(network: &Network, account: Address, second: u64, pages: usize) -> Result<Vec<Log>, RpcError> {
+/// The account's events since a Unix time, in one request.
+async fn events(network: &Network, account: Address, second: u64) -> Result<Vec<Log>, RpcError> {
     let first = block_search::before(network, second).await.saturating_sub(EARLIER_BLOCKS);
     let filter = operation_logs::filter(network, account);
-    Ok(logs::cached(network, &filter, first..=network.block.number, pages).await?.logs.clone())
+    Ok(logs::cached(network, &filter, first..=network.block.number, 0).await?.logs.clone())
 }
 
 /// The possible beginnings of the signature of an occurrence's operation.

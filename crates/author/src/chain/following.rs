@@ -252,9 +252,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use alloy::primitives::U256;
-    use ditto_workflow::policy::Rule;
-
-    use ditto_workflow::policy::Policy;
+    use ditto_workflow::policy::{Policy, Rule};
 
     use super::*;
 

@@ -28,7 +28,6 @@ use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::manifest::Demand;
 use crate::model::state::State;
-use crate::model::units::date;
 
 /// The number of consecutive reverted operations after which a workflow is suspended.
 const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
