@@ -58,14 +58,14 @@ test("an account and its workflow are created, changed and closed, with the JSON
   expect(fields(await json(dir, "publish", "--dry-run"))).toEqual(
     fields(await workflowJson(dir, "publish", "--dry-run")),
   );
-  const deposit = ["publish", "--deposit", "0.1 ether", ...key];
-  const { workflow: id } = await json(dir, ...deposit);
+  await expect(json(dir, "publish", "--deposit", "0.1 ether", ...key)).rejects.toThrow("unexpected argument");
+  const { workflow: id } = await json(dir, "publish", "--min-deposit", "0.1 ether", ...key);
   await expect
     .poll(() => client.getBalance({ address: payee }), { timeout: 100_000, interval: 500 })
     .toBeGreaterThan(0n);
   await workflowJson(dir, "publish", "--unsigned", "again.json");
   expect(JSON.parse(readFileSync(`${dir}/again.json`, "utf8")).transactions).toEqual([]);
-  expect(await command(dir, ...deposit, "--yes")).toContain("nothing to do");
+  expect(await command(dir, "publish", "--min-deposit", "0.01 ether", "--yes", ...key)).toContain("nothing to do");
   expect(await command(dir, "list", "--account", account, "--all")).toContain("top up");
   expect(fields(await json(dir, "list"))).toEqual(fields(await workflowJson(dir, "list")));
   expect(await command(dir, "cancel", `${id}`, "--dry-run")).toContain("nothing was sent");

@@ -44,7 +44,7 @@ struct Transaction {
 }
 
 /// A deposit for the account's gas. The EntryPoint ignores the appended `purpose`, which distinguishes equal deposits
-/// for different workflows.
+/// of different commands.
 pub(crate) fn deposit(entry_point: Address, account: Address, amount: Amount, purpose: Address) -> Intent {
     let data = [depositToCall { account }.abi_encode().as_slice(), purpose.as_slice()].concat();
     Intent {

@@ -54,15 +54,8 @@ pub(crate) struct PublishOptions {
     /// Print the steps and their cost without sending anything. Needs no key
     #[arg(long)]
     pub dry_run: bool,
-    /// Deposit this much at the EntryPoint for the account, such as "0.05 ether". Its operations' gas is paid from
-    /// the deposit
+    /// Raise the account's deposit for gas to this amount, such as "0.05 ether". The key pays for publishing
     #[arg(long, value_name = "AMOUNT", value_parser = with_unit)]
-    pub deposit: Option<Amount>,
-    /// Deposit although the same amount was deposited for this workflow in the last 20 hours
-    #[arg(long, requires = "deposit")]
-    pub again: bool,
-    /// Raise the account's deposit to this amount, such as "0.05 ether". The key pays for publishing
-    #[arg(long, value_name = "AMOUNT", value_parser = with_unit, conflicts_with = "deposit")]
     pub min_deposit: Option<Amount>,
     /// File with another key that sends the transactions, and pays for code, policy and deposit
     #[arg(long, value_name = "FILE")]
@@ -70,7 +63,7 @@ pub(crate) struct PublishOptions {
     /// Clear the saved state, which otherwise stays through edits
     #[arg(long)]
     pub reset_state: bool,
-    /// After `cancel`, continue with the saved state and a crossing that has fired.
+    /// After `cancel`, continue with the saved state and a crossing that has fired
     #[arg(long, conflicts_with = "reset_state")]
     pub keep_state: bool,
     /// Keep earlier versions of the workflow next to the new one
@@ -106,6 +99,6 @@ impl PublishOptions {
 
     /// The wei to add to a deposit of `present`.
     pub(crate) fn added_deposit(&self, present: U256) -> U256 {
-        self.min_deposit.map_or(self.deposit.unwrap_or_default().0, |least| least.0.saturating_sub(present))
+        self.min_deposit.unwrap_or_default().0.saturating_sub(present)
     }
 }

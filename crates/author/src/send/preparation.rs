@@ -156,7 +156,7 @@ impl Prepared {
             script: Some(attempt::for_assessment),
         };
         let mut plan = Plan::make(inputs, wanted).await?;
-        let steps = Steps::estimate(&mut plan, inputs, options, &keys.payer).await?;
+        let steps = Steps::estimate(&plan, inputs, options, &keys.payer).await?;
         warnings.extend(unsearched.into_iter().chain(suspended).chain(plan.warnings.clone()));
         warnings.extend(Code::FeeLimit.warnings(steps.above_fee_cap(&network)));
         warnings.extend(Code::EndpointIncomplete.warnings(pruning::warning(&network).await));

@@ -86,7 +86,7 @@ pub(crate) struct Steps {
 impl Steps {
     /// Estimates a plan's gas, and adds the requested deposit.
     pub(crate) async fn estimate(
-        plan: &mut Plan,
+        plan: &Plan,
         inputs: Inputs<'_>,
         options: &PublishOptions,
         payer: &Payer,
@@ -117,8 +117,14 @@ impl Steps {
         }
         let sends_operation = plan.wanted.wallet.signs_here() && options.signing.file().is_none();
         let mut steps = Self { all, sends_operation, operation_fees, storage, fees: payer.fees(), value: U256::ZERO };
-        let deposit = deposit(plan, inputs, options).await?;
-        steps.fund_operation(account, deposit, found, payer)?;
+        steps.check_account_can_pay(account, found, payer)?;
+        let missing = options.added_deposit(found.deposit);
+        if !missing.is_zero() {
+            let entry_point = network.contracts.entry_point;
+            let intent = repeated::deposit(entry_point, account, Amount(missing), plan.wanted.session_key);
+            steps.value = missing;
+            steps.all.insert(0, Step::Transaction { intent, gas: gas::deposit(storage) });
+        }
         if options.signing.safe_file.is_some() && options.payer_key.is_none() && !plan.uploads.is_empty() {
             steps.check_batch_fits(&network.rpc).await?;
         }
@@ -138,39 +144,28 @@ impl Steps {
         Ok(())
     }
 
-    /// Checks that the account can pay for its operation, and makes the deposit the first step.
-    fn fund_operation(
-        &mut self,
-        account: Address,
-        deposit: Option<Intent>,
-        found: &OnChain,
-        payer: &Payer,
-    ) -> anyhow::Result<()> {
+    /// Checks that the account can pay for its operation. With `--min-deposit`, the key pays for that.
+    fn check_account_can_pay(&self, account: Address, found: &OnChain, payer: &Payer) -> anyhow::Result<()> {
         let needed = self.all.iter().find_map(|step| match step {
             Step::Operation { calls, gas, .. } if self.sends_operation => {
                 Some(operation::prefund(self.storage, *gas, &operation::call_data(calls), self.operation_fees))
             }
             Step::Operation { .. } | Step::Transaction { .. } => None,
         });
-        let given = deposit.as_ref().map_or(U256::ZERO, |intent| intent.value);
         let has = found.deposit.saturating_add(found.balance);
-        if let Some(needed) = needed.filter(|needed| has.saturating_add(given) < *needed) {
+        if let Some(needed) = needed.filter(|needed| has < *needed) {
             // Without a key, and if the account does not expose its owner, the address is the account's own.
             let from = Some(payer.address()).filter(|address| *address != account);
             bail!(
                 "account {} pays the gas of its operation, at most {}; it has {} and a deposit of {} at the EntryPoint. \
-                 `--deposit \"{}\"` deposits from {}",
+                 `--min-deposit \"{}\"` deposits from {}",
                 account,
                 Amount(needed),
                 Amount(found.balance),
                 Amount(found.deposit),
-                Amount(round_up(needed - has)),
+                Amount(round_up(needed - found.balance)),
                 from.map_or_else(|| "the owner's own address".to_owned(), |address| address.to_string())
             );
-        }
-        if let Some(intent) = deposit {
-            self.value = given;
-            self.all.insert(0, Step::Transaction { intent, gas: gas::deposit(self.storage) });
         }
         Ok(())
     }
@@ -298,24 +293,6 @@ pub(crate) async fn operation_gas(
         }
         error => would_fail(what, error, decoder),
     })
-}
-
-/// The requested deposit, unless an earlier run of this command has made it.
-async fn deposit(plan: &mut Plan, inputs: Inputs<'_>, options: &PublishOptions) -> anyhow::Result<Option<Intent>> {
-    let Inputs { network, found, .. } = inputs;
-    let amount = Amount(options.added_deposit(found.deposit));
-    if amount.0.is_zero() {
-        return Ok(None);
-    }
-    let intent = repeated::deposit(network.contracts.entry_point, plan.wanted.account, amount, plan.wanted.session_key);
-    if !options.again
-        && options.min_deposit.is_none()
-        && let Some(hash) = repeated::earlier_deposit(network, plan.wanted.account, &intent).await?
-    {
-        plan.already.push(format!("the deposit of {amount}, from transaction {hash}; `--again` makes another one"));
-        return Ok(None);
-    }
-    Ok(Some(intent))
 }
 
 /// Explains an endpoint's refusal to estimate gas.

@@ -174,7 +174,7 @@ describe("existing wallets", { concurrency: true }, () => {
     const owner = await newKey();
     const project = await newProject("kernel-events", await newKernel(owner));
     await signFile(await project.file("account prepare --unsigned"), owner);
-    await discards(project, async () => signFile(await project.file("publish --deposit 1ether --unsigned"), owner));
+    await discards(project, async () => signFile(await project.file("publish --min-deposit 1ether --unsigned"), owner));
   });
 
   it("a Nexus works with its owner's key", async () => {
@@ -185,9 +185,13 @@ describe("existing wallets", { concurrency: true }, () => {
   it("a Safe works from files, while another key pays for the code", async () => {
     const safe = await newSafe();
     const [project, payer] = [await newProject("safe", safe.address), await newKey()];
-    const pays = `--deposit 1ether ${await keystore(payer, "--payer-key")}`;
-    const sign = async (line) =>
-      safe.execute(await project.file(`${line.replace("publish", `publish ${pays}`)} --safe-file`));
+    const payerKey = await keystore(payer, "--payer-key");
+    async function sign(line) {
+      // Runs have spent only a little of the first deposit, so the lower amount adds nothing.
+      const least = (await deposit(safe.address)) === 0n ? "1ether" : "0.5ether";
+      const command = line.replace("publish", `publish --min-deposit ${least} ${payerKey}`);
+      return safe.execute(await project.file(`${command} --safe-file`));
+    }
     await project.refuses(`account prepare --adapter ${token} --dry-run`, /--adapter: there is no Safe7579/);
     await project.refuses(`account prepare --adapter ${adapter} ${await keystore(safe.signers[0])}`, /--safe-file/);
     await sign(`account prepare --adapter ${adapter}`);
@@ -200,7 +204,7 @@ describe("existing wallets", { concurrency: true }, () => {
     assert.equal((await project.status()).deposit_wei, "0");
     await topUpAndClose(tab, safe.address, safe.signers.slice(1));
 
-    await sign("publish --again");
+    await sign("publish");
     const reopened = (await project.status()).workflow;
     const closing = await project.file("account close --safe-file");
     await sign("withdraw --amount 1gwei");
@@ -223,7 +227,7 @@ describe("existing wallets", { concurrency: true }, () => {
     const project = await newProject("discards", account);
     await fund(safe.address);
     const workflow = await discards(project, async () =>
-      safe.execute(await project.file("publish --deposit 1ether --safe-file")),
+      safe.execute(await project.file("publish --min-deposit 1ether --safe-file")),
     );
 
     const tab = await visit(PHONE, safe.signers[0]);

@@ -57,9 +57,8 @@ pub(crate) async fn run(options: PublishOptions) -> anyhow::Result<()> {
     {
         steps.check_balance(balance)?;
     }
-    // Before anything is sent, checks whether the account would accept it. Without code and deposit this cannot be
-    // tried yet.
-    let can_try = found.has_code && options.deposit.is_none() && steps.sends_operation;
+    // Before anything is sent, checks whether the account would accept it. Without the code this cannot be tried yet.
+    let can_try = found.has_code && steps.sends_operation;
     if can_try
         && let Some(sender) = sender
         && let Some(owner) = owner

@@ -118,7 +118,7 @@ fn show_cost(cost: &Cost) {
             format!("paymaster {address} pays, and its deposit of {deposit} is enough for {}", runs(cost.runs))
         }
         (None, true, true) => {
-            format!("{BAD}the account has nothing to pay it from{BAD:#}: `publish --deposit AMOUNT`")
+            format!("{BAD}the account has nothing to pay it from{BAD:#}: `publish --min-deposit AMOUNT`")
         }
         (None, true, false) => format!("the account's {} pay for {}", Amount(cost.balance_wei), runs(cost.runs)),
         (None, false, _) => format!("the account's deposit and balance pay for {}", runs(cost.runs)),

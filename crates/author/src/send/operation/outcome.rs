@@ -101,7 +101,7 @@ fn refusal(data: &[u8]) -> String {
         };
     let meaning = match reason.get(..4) {
         Some("AA20") => "there is no account at that address; is it deployed on this chain?",
-        Some("AA21") => "the account cannot pay for its gas; give it a deposit with `--deposit AMOUNT`",
+        Some("AA21") => "the account cannot pay for its gas; give it a deposit with `--min-deposit AMOUNT`",
         Some("AA23") => {
             "the account does not accept a signature of this kind; is it a DittoAccount, or one whose ECDSA owner signs? Others make \
              the calls with their own wallet: `--unsigned FILE` writes them"
@@ -129,7 +129,7 @@ mod tests {
         let failed =
             |reason: &str| EntryPointReads::FailedOp { opIndex: U256::ZERO, reason: reason.into() }.abi_encode();
         assert!(refusal(&failed("AA24 signature error")).contains("owner"));
-        assert!(refusal(&failed("AA21 didn't pay prefund")).contains("--deposit"));
+        assert!(refusal(&failed("AA21 didn't pay prefund")).contains("--min-deposit"));
         let inner = EntryPointReads::FailedOpWithRevert {
             opIndex: U256::ZERO,
             reason: "AA23 reverted".into(),
