@@ -43,5 +43,5 @@ fn a_full_queue_returns_busy_and_a_bad_config_names_its_field() {
     assert_eq!(error.to_string(), "sandbox.queue must be at least 1, is 0");
     let wrong = SandboxConfig { program: Some("/bin/true".into()), ..config(1) };
     assert!(matches!(Sandbox::start(wrong), Err(SandboxError::Zygote { .. })));
-    assert_ne!(ditto_sandbox::engine_id(), [0; 32]);
+    assert_ne!(ditto_sandbox::engine_id(&Limits::default()), [0; 32]);
 }
