@@ -35,7 +35,7 @@ pub fn of(bytes: &[u8]) -> Result<String> {
             return Ok(text.strip_prefix('\u{feff}').unwrap_or(text).to_owned());
         }
     };
-    let units: Vec<u16> = bytes.chunks_exact(2).skip(1).map(|pair| from([pair[0], pair[1]])).collect();
+    let units: Vec<u16> = bytes.as_chunks::<2>().0.iter().skip(1).map(|pair| from(*pair)).collect();
     String::from_utf16(&units).map_err(|_| wrong("it is broken UTF-16: save it as UTF-8"))
 }
 

@@ -27,7 +27,7 @@ fn expand_message_xmd(domain: B256, message: &[u8]) -> [u8; 2 * ELEMENT_BYTES] {
     let length = (bytes.len() as u16).to_be_bytes();
     let seed = finish(Sha256::new().chain_update([0; 64]).chain_update(message).chain_update(length).chain_update([0]));
     let mut previous = B256::ZERO;
-    for (block, index) in bytes.chunks_exact_mut(32).zip(1u8..) {
+    for (block, index) in bytes.as_chunks_mut::<32>().0.iter_mut().zip(1u8..) {
         previous = finish(Sha256::new().chain_update(seed ^ previous).chain_update([index]));
         block.copy_from_slice(previous.as_slice());
     }

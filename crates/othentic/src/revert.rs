@@ -74,7 +74,7 @@ pub(crate) fn explain(data: &[u8]) -> String {
     if let Some((signature, meaning)) = ERRORS.iter().find(|(signature, _)| keccak256(signature).starts_with(selector))
     {
         let (name, types) = signature.trim_end_matches(')').split_once('(').unwrap_or_default();
-        let mut words = arguments.chunks_exact(32);
+        let mut words = arguments.as_chunks::<32>().0.iter().map(|word| word.as_slice());
         let meaning = types.split(',').enumerate().fold((*meaning).to_owned(), |meaning, (index, kind)| {
             meaning.replace(&format!("{{{index}}}"), &argument(kind, words.next()))
         });

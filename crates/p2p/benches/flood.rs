@@ -118,7 +118,7 @@ async fn flood(to: Multiaddr, key: u8, rates: Rates) {
         println!("{} {}", shown.load(Ordering::Relaxed), began.elapsed().as_millis());
     });
     let per_second = rates.votes + rates.gossip;
-    for number in 0u64.. {
+    for number in 0..=u64::MAX {
         let due = Duration::from_nanos(1_000_000_000 / per_second * number);
         if let Some(early) = due.checked_sub(began.elapsed())
             && early > Duration::from_millis(1)

@@ -134,7 +134,7 @@ pub(super) async fn load(
     for chunk in accounts.chunks(ENTRIES_PER_REQUEST) {
         let words = next_words(2 * chunk.len())?;
         facts.extend(
-            chunk.iter().zip(words.chunks_exact(2)).map(|(address, two)| (*address, two[0], B256::from(two[1]))),
+            chunk.iter().zip(words.as_chunks::<2>().0).map(|(address, two)| (*address, two[0], B256::from(two[1]))),
         );
     }
     let mut layer = Layer::default();
@@ -216,7 +216,8 @@ fn returned(result: &RawValue) -> Option<Bytes> {
 /// The words of a call's output; `None` unless there are exactly `count`.
 fn words(result: &RawValue, count: usize) -> Option<Vec<U256>> {
     let bytes = returned(result)?;
-    (bytes.len() == 32 * count).then(|| bytes.chunks_exact(32).map(U256::from_be_slice).collect())
+    (bytes.len() == 32 * count)
+        .then(|| bytes.as_chunks::<32>().0.iter().map(|word| U256::from_be_bytes(*word)).collect())
 }
 
 /// Splits the output of [`READ_CODES`].

@@ -62,7 +62,7 @@ async fn an_unadmitted_peer_receives_no_gossip_and_no_peer_list() {
     swarm.behaviour_mut().peers.send_request(&id, Question::PeerList.encode());
     until(&mut swarm, |event| is_list(&event).then_some(())).await;
     let saying = async {
-        for number in 20.. {
+        for number in 20..=u32::MAX {
             publish(&target, number).await;
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
