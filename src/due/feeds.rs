@@ -33,7 +33,7 @@ impl Occurrences {
     pub(crate) fn follow_feeds<'a>(&self, workflows: impl Iterator<Item = &'a Arc<Workflow>>, context: &SlotContext) {
         let slot = context.slot;
         self.feeds.advance(self.feed_time(slot), self.feed_time(slot.saturating_sub(JUDGED_SLOTS)));
-        self.feeds.declare_for(workflows.map(|workflow| (&**workflow, context.payer(workflow))));
+        self.feeds.declare(workflows.map(|workflow| (&**workflow, context.payer(workflow))));
     }
 
     /// Stores the valid values of a proposed task, which may make its workflow due.

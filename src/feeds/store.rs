@@ -114,13 +114,8 @@ impl Feeds {
         Self { chain_id, config, state: Mutex::default() }
     }
 
-    /// Accepts values only for the feeds of these workflows.
-    pub fn declare<'a>(&self, workflows: impl Iterator<Item = &'a Arc<Workflow>>) {
-        self.declare_for(workflows.map(|workflow| (&**workflow, Payer::Account(workflow.account))));
-    }
-
-    /// Like [`Self::declare`], with the payer of each workflow.
-    pub(crate) fn declare_for<'a>(&self, workflows: impl Iterator<Item = (&'a Workflow, Payer)>) {
+    /// Accepts values only for the feeds of these workflows, each with its payer.
+    pub(crate) fn declare<'a>(&self, workflows: impl Iterator<Item = (&'a Workflow, Payer)>) {
         let feeds = workflows.flat_map(|(workflow, payer)| workflow.feeds().map(move |feed| (feed.id(), feed, payer)));
         let feeds: Vec<_> = feeds.collect();
         let restored = {

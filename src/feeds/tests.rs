@@ -16,6 +16,10 @@ pub(crate) fn workflow(id: u8) -> Arc<Workflow> {
     Arc::new(Workflow { options: Ok(Options { feeds, ..Options::default() }), ..Workflow::bare(id.into()) })
 }
 
+pub(crate) fn paid_by_accounts(workflows: &[Arc<Workflow>]) -> impl Iterator<Item = (&Workflow, Payer)> {
+    workflows.iter().map(|workflow| (&**workflow, Payer::Account(workflow.account)))
+}
+
 /// A value for that workflow, on chain 1.
 pub(crate) fn signed(id: u8, from: u64, until: u64, text: &str) -> Bytes {
     let value = FeedValue { feed: "nav".into(), validFrom: from, validUntil: until, value: text.into() };
@@ -28,7 +32,7 @@ fn feed(id: u8) -> B256 {
 
 fn store(config: FeedsConfig) -> (Feeds, Instant) {
     let feeds = Feeds::new(1, config);
-    feeds.declare([workflow(1), workflow(2)].iter());
+    feeds.declare(paid_by_accounts(&[workflow(1), workflow(2)]));
     feeds.advance(100, 96);
     (feeds, Instant::now())
 }
@@ -55,17 +59,17 @@ fn an_accepted_value_outlasts_a_cancellation_until_it_ends() {
     let later = now + Duration::from_secs(40);
     feeds.peer_connected(later);
 
-    feeds.declare([workflow(2)].iter());
+    feeds.declare(paid_by_accounts(&[workflow(2)]));
     assert_eq!(feeds.add(feed(1), &signed(1, 200, 300, "b"), now).err(), Some(Refusal::Undeclared));
     assert_eq!(feeds.repeat(later), []);
 
-    feeds.declare([workflow(1)].iter());
+    feeds.declare(paid_by_accounts(&[workflow(1)]));
     assert_eq!(feeds.inputs(&workflow(1), 150).bytes(), std::slice::from_ref(&value));
     assert_eq!(feeds.repeat(later), [(feed(1), value)]);
 
-    feeds.declare([workflow(2)].iter());
+    feeds.declare(paid_by_accounts(&[workflow(2)]));
     feeds.advance(204, 200);
-    feeds.declare([workflow(1)].iter());
+    feeds.declare(paid_by_accounts(&[workflow(1)]));
     assert_eq!(feeds.held(feed(1)).unwrap().last, None);
 }
 
@@ -75,7 +79,7 @@ fn values_of_cancelled_workflows_make_room_for_funded_ones() {
     let add = |id, from| feeds.add(feed(id), &signed(id, from, from + 1, "a"), now).is_ok();
     assert!((100..104).all(|from| add(1, from)));
     feeds.set_funded([(Payer::Account(workflow(2).account), true)].into_iter());
-    feeds.declare([workflow(2)].iter());
+    feeds.declare(paid_by_accounts(&[workflow(2)]));
     assert!(add(2, 100) && add(2, 101));
     let held = |id| (100..104).filter(|time| feeds.inputs(&workflow(id), *time).missing.is_none()).count();
     assert_eq!([held(1), held(2)], [2, 2]);
@@ -86,7 +90,7 @@ fn among_unfunded_payers_a_cancelled_workflow_loses_its_values_first() {
     let (feeds, now) = store(FeedsConfig { max_values: 4, ..FeedsConfig::default() });
     let add = |id, from| feeds.add(feed(id), &signed(id, from, from + 1, "a"), now).is_ok();
     assert!(add(1, 100));
-    feeds.declare([workflow(2)].iter());
+    feeds.declare(paid_by_accounts(&[workflow(2)]));
     assert!((100..104).all(|from| add(2, from)));
     assert!(feeds.inputs(&workflow(1), 100).missing.is_some());
 }
@@ -126,7 +130,7 @@ fn unfunded_feeds_do_not_crowd_out_a_funded_one() {
     let feeds = Feeds::new(1, FeedsConfig { max_values: 8, values_per_second: NonZeroU32::new(10).unwrap() });
     let (workflows, now) = ((1..=40).map(workflow).collect::<Vec<_>>(), Instant::now());
     let payer = |id: u64| Payer::Account(signer(id as usize));
-    let declare = || feeds.declare_for(workflows.iter().map(|workflow| (&**workflow, payer(workflow.id))));
+    let declare = || feeds.declare(workflows.iter().map(|workflow| (&**workflow, payer(workflow.id))));
     declare();
     feeds.set_funded(feeds.next_payers(40).into_iter().map(|of| (of, of == payer(1))));
     declare();
@@ -148,7 +152,7 @@ async fn values_survive_a_restart_and_are_gossiped_to_returning_peers() {
         let feeds = Arc::new(Feeds::new(1, FeedsConfig::default()));
         let file = FeedsFile::open(feeds.clone(), state.path(), &network);
         feeds.advance(time, time);
-        feeds.declare([workflow(1)].iter());
+        feeds.declare(paid_by_accounts(&[workflow(1)]));
         (feeds, file)
     };
     let ((feeds, file), value, now) = (start(100), signed(1, 100, 900, "a"), Instant::now());
@@ -191,6 +195,6 @@ fn assert_keeps_a_value(released: &[u8]) {
     let feeds = Arc::new(Feeds::new(1, FeedsConfig::default()));
     let _file = FeedsFile::open(feeds.clone(), state.path(), &serde_json::from_value(network).unwrap());
     feeds.advance(500, 500);
-    feeds.declare([workflow(1)].iter());
+    feeds.declare(paid_by_accounts(&[workflow(1)]));
     assert_eq!(feeds.inputs(&workflow(1), 500).bytes(), [value]);
 }

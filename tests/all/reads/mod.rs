@@ -162,7 +162,8 @@ async fn reads_ahead(clock: SetRight) {
     let heads = Heads::follow(stack.rpc.clone(), Duration::from_millis(10), stop.clone());
     let reads = stack.cache.slot(0, &[stack.pin]);
     assert_eq!(reads.read(CHAIN, call(1)).await, word(1));
-    tokio::spawn(prefetch::follow(stack.cache.clone(), clock, CHAIN, 1, heads.clone(), stop.clone()));
+    let pin_time = move |slot| schedule.start_seconds(slot) - 1;
+    tokio::spawn(prefetch::follow_pins(stack.cache.clone(), clock, CHAIN, pin_time, heads.clone(), stop.clone()));
 
     // Slot 1 begins a thousand seconds after genesis. Its pin is the previous block, and known with the next one.
     let block = stack.anvil.mine(900).await;

@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 
 use super::*;
 use crate::feeds::Feeds;
-use crate::feeds::tests::{signed, workflow};
+use crate::feeds::tests::{paid_by_accounts, signed, workflow};
 use crate::pipeline::messages::{Due, Events};
 use crate::pipeline::values::Verify;
 
@@ -42,7 +42,7 @@ async fn judge(
 ) -> (Vec<Verdict>, Arc<Feeds>) {
     let mut bench = Bench::new().await;
     let feeds = Arc::new(Feeds::new(1, Default::default()));
-    feeds.declare([&workflow].into_iter());
+    feeds.declare(paid_by_accounts(std::slice::from_ref(&workflow)));
     assert!(own.iter().all(|value| feeds.add(workflow.feeds().next().unwrap().id(), value, Instant::now()).is_ok()));
     let (domain, occurrence, size) = (bench.judge.domain, task(1).occurrence, StageConfig::waiting(16, 1));
     let run = move |due: Due| -> JudgeInput {
