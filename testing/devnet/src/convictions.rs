@@ -18,7 +18,7 @@ use serde_json::json;
 
 use crate::bindings::allocation_manager::DevnetAllocationManager::OperatorSlashed;
 use crate::bindings::delegation_manager::DevnetDelegationManager::getOperatorsSharesCall;
-use crate::l1::{ETHER, TIMEOUT, execute, time};
+use crate::l1::{ETHER, TIMEOUT, time};
 use crate::setup::Network;
 use crate::transactions::Sender;
 

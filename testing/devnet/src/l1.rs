@@ -8,10 +8,8 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolCall;
-use alloy::transports::http::{Http, reqwest};
 use anyhow::{Context, bail, ensure};
 use ditto_chain::{ChainConfig, Rpc};
-use ditto_network::{Endpoints, Planner};
 use serde_json::json;
 
 use crate::anvil::Chain;

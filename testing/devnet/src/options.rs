@@ -1,12 +1,9 @@
 //! The command line.
 
-use std::num::ParseIntError;
 use std::path::PathBuf;
-use std::str::FromStr;
 
 use clap::Parser;
 use clap::builder::ArgPredicate;
-use ditto_protocol::clock::Slot;
 
 use crate::anvil::BLOCK_GAS;
 

@@ -142,7 +142,7 @@ impl Restaking {
         });
         founder.apply(json!({ "stake": stake, "challenges": convictions::table() })).await?;
         let layout = founder.spec()?.layout();
-        let [keys, governance, handler] = [Kind::L1Obls, Kind::Avs, Kind::Handler].map(|kind| layout.address(kind));
+        let [keys, governance] = [Kind::L1Obls, Kind::Avs].map(|kind| layout.address(kind));
         let treasury = match connect(anvil::CHAIN_ID, &target)? {
             rpc if pays.operators => Some(Treasury::start(owner, network, rpc).await?),
             _ => None,

@@ -18,7 +18,7 @@ use serde_json::json;
 use crate::bindings::rewards_coordinator::DevnetRewardsCoordinator;
 use crate::bindings::token::DemoToken;
 use crate::governance::Governance;
-use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, deploy, execute, send, time};
+use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, deploy, send, time};
 
 /// Short, so that a run has some payments. EigenLayer's last a week.
 const INTERVAL_SECONDS: u32 = 20;

@@ -118,7 +118,7 @@ fn corrupt(ends: Ends, keys: &Keys, domain: SigningDomain, source: &Source) -> E
 struct Liar {
     honest: Arc<dyn Transport>,
     consensus: SecretKey,
-    signer: PrivateKeySigner,
+    signer: Arc<PrivateKeySigner>,
     domain: SigningDomain,
     /// Set for an operator that only dissents.
     dissent: Option<u64>,
@@ -230,7 +230,7 @@ impl Transport for Liar {
         match topic {
             Topic::Proposals => Box::pin(self.misperform(bytes)),
             Topic::Votes => self.honest.publish(topic, self.lie(bytes)),
-            Topic::Splits | Topic::Internal | Topic::Offers | Topic::Feeds => self.honest.publish(topic, bytes),
+            Topic::Splits | Topic::Internal | Topic::Feeds => self.honest.publish(topic, bytes),
         }
     }
 

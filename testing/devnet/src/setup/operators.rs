@@ -4,15 +4,13 @@ use alloy::primitives::Address;
 use alloy::primitives::aliases::U96;
 use alloy::providers::Provider;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_chain::ContractsConfig;
-use ditto_network::{Deployment, Endpoints, Planner, govern};
 use ditto_operator::membership;
 use ditto_protocol::bls::SecretKey;
 
 use crate::anvil::Chain;
 use crate::keys::{Role, Seed};
 use crate::options::Options;
-use crate::transactions::{Sender, TxGroup, fund, send_steps};
+use crate::transactions::{fund, send_steps};
 
 /// Every operator's initial voting power.
 pub const POWER: u64 = 1_000;
