@@ -216,8 +216,6 @@ def operator():
               [(f"max(ditto_operator_funded_epochs{{{O}}})", "epochs")]),
         graph("Tokens for stakers", "Payments to stakers on L1 for which governance's tokens suffice. With less than one, the next payment waits.",
               [(f"max(ditto_operator_funded_staker_payments{{{O}}})", "payments")]),
-        graph("Exposures", "Batches that this operator signed although it had to stay silent. Each costs an epoch's pay as an attester.",
-              [(rate("ditto_operator_exposures_total", O), "exposures")], "ops"),
         row("Voting power that follows stake: empty in other networks"),
         graph("Age of the stakes that count", "Age of the block of L1 whose stakes the certified powers correspond to. Up to an hour is usual.",
               [(f"time() - max(ditto_operator_stake_followed_timestamp_seconds{{{O}}})", "age")], "s", 6),

@@ -14,10 +14,10 @@ use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
 use ditto_core::doctor::network::Shared;
 use ditto_core::exposed::shown;
+use ditto_core::keystore::SecretSource;
 use ditto_core::onchain_config::{Announcement, ContractFlags, check_rules};
-use ditto_core::secret::SecretSource;
 use ditto_core::telemetry::TelemetryConfig;
-use ditto_core::{Role, own_layers};
+use ditto_core::{Role, find_state_dir, own_layers};
 use ditto_executor::config::ExecutorConfig;
 use ditto_p2p::P2pConfig;
 use ditto_protocol::network::NetworkConfig;
@@ -195,32 +195,33 @@ impl OperatorConfig {
         Role::Operator.default_state_dir()
     }
 
-    /// Loads and checks the configuration. `network` holds the settings from the network's contract, if it was
-    /// read.
+    /// Loads and checks the configuration. It reads the network's settings if `contract` names an AttestationCenter, or
+    /// if the configuration names nothing else of its network.
     ///
     /// # Errors
     /// Names the key, its source and the fix.
     pub fn load(
         file: Option<&Path>,
         overrides: &[(String, String)],
-        network: Option<&Announcement>,
-    ) -> Result<Loaded<Self>, ConfigError> {
-        Self::from_layers(own_layers(Role::Operator, file, overrides)?, network)
-    }
-
-    /// As [`Self::load`], and reads the network's settings if the configuration names only its AttestationCenter.
-    ///
-    /// # Errors
-    /// As [`Self::load`].
-    #[doc(hidden)]
-    pub fn load_named(
-        file: &Path,
-        overrides: &[(String, String)],
         contract: &ContractFlags,
     ) -> Result<Loaded<Self>, ConfigError> {
-        let mut layers = own_layers(Role::Operator, Some(file), overrides)?;
-        let network = contract.read_named(&mut layers, &Self::default_state_dir())?;
-        Self::from_layers(layers, network.as_ref())
+        let mut overrides = overrides.to_vec();
+        let state_dir = contract.contract_addr.and_then(|_| find_state_dir(Role::Operator, file, &overrides));
+        let from_flags = contract.read_with_state(&mut overrides, state_dir.as_deref())?;
+        let mut layers = own_layers(Role::Operator, file, &overrides)?;
+        if from_flags.is_some() {
+            return Self::from_layers(layers, from_flags);
+        }
+        let named = contract.read_named(&mut layers, &Self::default_state_dir())?;
+        Self::from_layers(layers, named.as_ref())
+    }
+
+    /// The configuration that follows from a network's announcement, without a file.
+    pub(crate) fn from_announcement(
+        announcement: &Announcement,
+        overrides: &[(String, String)],
+    ) -> Result<Loaded<Self>, ConfigError> {
+        Self::from_layers(own_layers(Role::Operator, None, overrides)?, Some(announcement))
     }
 
     fn from_layers(mut layers: Layers, network: Option<&Announcement>) -> Result<Loaded<Self>, ConfigError> {
@@ -233,6 +234,12 @@ impl OperatorConfig {
         if let Some(stake) = &mut loaded.value.stake {
             stake.is_announced =
                 matches!(loaded.origins.get("stake.governance"), Some(ditto_core::config::Origin::Contract(_)));
+            if stake.stored_challenge && !loaded.value.challenges.automatic {
+                loaded.value.challenges.automatic = true;
+                if let Some(origin) = loaded.origins.get("stake.challenge").cloned() {
+                    loaded.origins.insert("challenges.automatic".to_owned(), origin);
+                }
+            }
         }
         loaded.value.check().map_err(|(key, cause)| loaded.refuse(key, cause))?;
         let Self { network: rules, chains, .. } = &loaded.value;
@@ -323,9 +330,30 @@ mod tests {
     "#;
 
     fn load(text: &str) -> Result<OperatorConfig, String> {
+        loaded(text).map(|loaded| loaded.value).map_err(|error| error.to_string())
+    }
+
+    fn loaded(text: &str) -> Result<Loaded<OperatorConfig>, ConfigError> {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), text).unwrap();
-        OperatorConfig::load(Some(file.path()), &[], None).map(|loaded| loaded.value).map_err(|error| error.to_string())
+        OperatorConfig::load(Some(file.path()), &[], &ContractFlags::default())
+    }
+
+    #[test]
+    fn a_stored_stake_challenge_turns_on_automatic_challenges_and_is_not_shown() {
+        let stake = "[stake]\nchain = 31337\ngovernance = \"0x0000000000000000000000000000000000000007\"";
+        for (keys, is_on) in [
+            ("", false),
+            ("challenge = true", true),
+            ("challenge = false", false),
+            ("challenge = true\n[challenges]\nautomatic = false", true),
+            ("challenge = false\n[challenges]\nautomatic = true", true),
+            ("challenge = false\n[challenges]\nautomatic = false", false),
+        ] {
+            let loaded = loaded(&format!("{GOOD}\n{stake}\n{keys}\n")).unwrap();
+            assert_eq!(loaded.value.challenges.automatic, is_on, "{keys}");
+            assert!(loaded.shown().unwrap().iter().all(|shown| shown.key != "stake.challenge"));
+        }
     }
 
     #[test]

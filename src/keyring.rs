@@ -3,7 +3,7 @@
 use alloy::primitives::B256;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_core::exposed::shown;
-use ditto_core::keystore::{Kept, KeyKind, SecretSource};
+use ditto_core::keystore::{KeyKind, SecretSource, SecretStorage};
 use ditto_protocol::bls::SecretKey;
 use ditto_tx::Signer;
 use ditto_tx::web3signer::Web3Signer;
@@ -11,58 +11,20 @@ use ditto_tx::web3signer::Web3Signer;
 use crate::config::{KeysConfig, OperatorConfig};
 
 /// The keys with which an operator signs.
-pub struct Keys<S = PrivateKeySigner> {
+pub struct Keys {
     /// The consensus key.
     pub consensus: SecretKey,
     /// The delegated signer.
-    pub signer: S,
+    pub signer: Signer,
 }
 
-/// The keys, with a delegated signer that may be remote.
-pub type NodeKeys = Keys<Signer>;
-
-impl NodeKeys {
+impl Keys {
     /// Reads the keys from the configured sources. Does not connect to a remote signer.
     ///
     /// # Errors
     /// Names the field and the fix; never the content.
     pub fn open(config: &OperatorConfig) -> anyhow::Result<Self> {
-        Ok(Self { consensus: Keys::consensus(config)?, signer: config.keys.open_signer()? })
-    }
-}
-
-impl KeysConfig {
-    /// The delegated signer: `[keys.web3signer]`, or else `[keys.signer]`.
-    ///
-    /// # Errors
-    /// As [`NodeKeys::open`].
-    pub fn open_signer(&self) -> anyhow::Result<Signer> {
-        Ok(match &self.web3signer {
-            Some(remote) => Web3Signer::new(remote)?.into(),
-            None => self.local_signer()?.into(),
-        })
-    }
-
-    pub(crate) fn local_signer(&self) -> anyhow::Result<PrivateKeySigner> {
-        let secret = self.signer.load_key("keys.signer", KeyKind::Ecdsa)?;
-        PrivateKeySigner::from_bytes(&B256::from(*secret.expose()))
-            .map_err(|_| anyhow::anyhow!("`keys.signer`: not a secp256k1 key: zero, or not below the curve's order"))
-    }
-
-    /// The keys that are read on this machine, with their tables' names.
-    pub(crate) fn local(&self) -> impl Iterator<Item = (&'static str, &SecretSource)> {
-        let signer = self.web3signer.is_none().then_some(("keys.signer", &self.signer));
-        [("keys.consensus", &self.consensus)].into_iter().chain(signer)
-    }
-}
-
-impl Keys {
-    /// Reads both keys from this machine.
-    ///
-    /// # Errors
-    /// Names the field and the fix; never the content.
-    pub fn load(config: &OperatorConfig) -> anyhow::Result<Self> {
-        Ok(Self { consensus: Self::consensus(config)?, signer: Self::signer(config)? })
+        Ok(Self { consensus: Self::consensus(config)?, signer: config.keys.open_signer()? })
     }
 
     /// The keys' files that the next start would not find, or could not read, with the fix. Opens no keystore.
@@ -74,19 +36,36 @@ impl Keys {
     /// Reads only the consensus key.
     ///
     /// # Errors
-    /// As [`Self::load`].
+    /// As [`Self::open`].
     pub fn consensus(config: &OperatorConfig) -> anyhow::Result<SecretKey> {
         let secret = config.keys.consensus.load_key("keys.consensus", KeyKind::Bls)?;
         SecretKey::from_bytes(secret.expose())
             .map_err(|error| anyhow::anyhow!("`keys.consensus`: {error}; is it a BLS12-381 key?"))
     }
+}
 
-    /// Reads only the delegated signer's local key.
+impl KeysConfig {
+    /// The delegated signer: `[keys.web3signer]`, or else `[keys.signer]`.
     ///
     /// # Errors
-    /// As [`Self::load`].
-    pub fn signer(config: &OperatorConfig) -> anyhow::Result<PrivateKeySigner> {
-        config.keys.local_signer()
+    /// As [`Keys::open`].
+    pub fn open_signer(&self) -> anyhow::Result<Signer> {
+        Ok(match &self.web3signer {
+            Some(remote) => Web3Signer::new(remote)?.into(),
+            None => self.local_signer()?.into(),
+        })
+    }
+
+    fn local_signer(&self) -> anyhow::Result<PrivateKeySigner> {
+        let secret = self.signer.load_key("keys.signer", KeyKind::Ecdsa)?;
+        PrivateKeySigner::from_bytes(&B256::from(*secret.expose()))
+            .map_err(|_| anyhow::anyhow!("`keys.signer`: not a secp256k1 key: zero, or not below the curve's order"))
+    }
+
+    /// The keys that are read on this machine, with their tables' names.
+    pub(crate) fn local(&self) -> impl Iterator<Item = (&'static str, &SecretSource)> {
+        let signer = self.web3signer.is_none().then_some(("keys.signer", &self.signer));
+        [("keys.consensus", &self.consensus)].into_iter().chain(signer)
     }
 }
 
@@ -100,12 +79,12 @@ fn key_file_problem(field: &str, source: &SecretSource) -> Option<String> {
     }
     let error = match source.kept() {
         None => source.load_text(field).err(),
-        Some(Kept::Keystore) => {
+        Some(SecretStorage::Keystore) => {
             let file = SecretSource::file(source.password_file.clone()?);
             let password = SecretSource { allow_exposed_file: true, ..file };
             password.load_text(&format!("{field}.password_file")).err()
         }
-        Some(Kept::Bare | Kept::Environment) => None,
+        Some(SecretStorage::Bare | SecretStorage::Environment) => None,
     };
     error.map(|error| error.to_string())
 }

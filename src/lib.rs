@@ -40,7 +40,6 @@ pub mod membership;
 pub mod node;
 pub mod observe;
 pub mod pipeline;
-mod released;
 mod scheduler;
 pub mod slashing_protection;
 mod slot_state;
@@ -49,14 +48,3 @@ mod test_disk;
 pub mod transactions;
 mod verification;
 pub mod workers;
-
-#[doc(hidden)]
-pub use released::*;
-
-/// `doctor --require-votes`, for which the released options have no field.
-pub fn doctor_requiring_votes(
-    options: &crate::commands::doctor::DoctorOptions,
-    config: anyhow::Result<ditto_core::config::Loaded<crate::config::OperatorConfig>>,
-) -> anyhow::Result<bool> {
-    crate::commands::doctor::run_with(options, config, true)
-}

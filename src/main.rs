@@ -21,7 +21,6 @@ use ditto_operator::commands::{
     VerifyOptions, arguments, challenge, doctor, executor, keys, rewards, run, stake, status, top, verify,
 };
 use ditto_operator::config::OperatorConfig;
-use ditto_operator::doctor_requiring_votes;
 use ditto_operator::observe::metrics;
 use ditto_sandbox::HostAllocator;
 use mimalloc::MiMalloc;
@@ -76,9 +75,6 @@ enum Command {
         source: Source,
         #[command(flatten)]
         options: doctor::DoctorOptions,
-        /// Also fail while the operator is stopped, or waits for voting power or for the first slot that it may sign
-        #[arg(long)]
-        require_votes: bool,
     },
     /// Tools for authors: create, check, run, build and publish a workflow
     Workflow {
@@ -245,10 +241,9 @@ fn main() -> ExitCode {
 /// Runs a command. Returns `false` if it has found a problem and printed it.
 fn act(command: Command) -> anyhow::Result<bool> {
     match command {
-        Command::Doctor { source, options, require_votes } => {
+        Command::Doctor { source, options } => {
             return match source.entry_point()? {
                 Some(target) => doctor::run_alone(&options, &target, source.overrides()),
-                None if require_votes => doctor_requiring_votes(&options, source.loaded()),
                 None => doctor::run(&options, source.loaded()),
             };
         }
@@ -260,7 +255,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
         },
         Command::Worker { source, options } => worker::run(options, || source.load())?,
         Command::Instance { what } => {
-            what.act(Role::Operator, |file, contract| OperatorConfig::load_named(file, &[], contract).map(drop))?
+            what.act(Role::Operator, |file, contract| OperatorConfig::load(Some(file), &[], contract).map(drop))?
         }
         Command::Journal { source, what } => journal::act(&source.load()?, &what)?,
         Command::Trace { source, options } => return trace::act(&options, &source.load()?),
@@ -282,7 +277,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
             top::run(&flags, || source.listens())?;
         }
         Command::Register { source, options, signature } => match source.entry_point()? {
-            Some(target) => entry_point::register_signed(&target, &options, &signature)?,
+            Some(target) => entry_point::register(&target, &options, &signature)?,
             None if !signature.is_empty() => {
                 anyhow::bail!("`--signature` needs a DittoEntryPoint as `--contract-addr`")
             }
@@ -304,14 +299,14 @@ fn act(command: Command) -> anyhow::Result<bool> {
             Some(target) => entry_point::set_active(false, &target, source.overrides(), &options)?,
             None => keys::set_active(false, &options, &source.load()?)?,
         },
-        Command::Stake { source, operator, what } => stake::act_for(operator, &what, &source.load()?)?,
+        Command::Stake { source, operator, what } => stake::act(operator, &what, &source.load()?)?,
         Command::Rewards { source, options } => rewards::act(&options, &source.load()?)?,
         Command::Challenge { source, options } => challenge::act(&options, &source.load()?)?,
         Command::Arrange { source, options } => {
             let which =
                 "which DittoEntryPoint? Give `--node-url URL --contract-addr ADDRESS`, or set `executor.entry_point`";
             let (target, keys) = source.executor().context(which)?.context(which)?;
-            epoch::arrange_with(&target, keys.open_signer()?, &options)?;
+            epoch::arrange(&target, keys.open_signer()?, &options)?;
         }
         Command::Status { source, options } => status::act(&source, &options)?,
         Command::Generate(options) => keys::generate(&options)?,

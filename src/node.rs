@@ -33,7 +33,7 @@ use crate::config::OperatorConfig;
 use crate::duties::activation::Presence;
 use crate::duties::standby::Standby;
 use crate::duties::vaults;
-pub use crate::keyring::Keys;
+use crate::keyring::Keys;
 use crate::pipeline::{self, Deps};
 use crate::slot_state::in_flight::InFlight;
 
@@ -80,21 +80,12 @@ pub struct Node {
 
 impl Node {
     /// Starts an operator. Waits, with a message, for unavailable endpoints and missing operator sets; fails if
-    /// only the operator's owner can fix the problem. `clients` gets the chains' clients.
+    /// only the operator's owner can fix the problem. `clients` gets the chains' clients, and `on_open` the state
+    /// directory once the journal has opened.
     ///
     /// # Errors
     /// Names the problem that the owner must fix.
     pub async fn start(
-        config: OperatorConfig,
-        clients: Clients,
-        clock: Arc<dyn Clock>,
-        interpose: Option<Interpose>,
-    ) -> anyhow::Result<Self> {
-        Self::start_with(config, clients, clock, interpose, |_| {}).await
-    }
-
-    /// As [`Self::start`]. `on_open` gets the state directory once the journal has opened.
-    pub(crate) async fn start_with(
         config: OperatorConfig,
         clients: Clients,
         clock: Arc<dyn Clock>,
@@ -106,20 +97,20 @@ impl Node {
         let deliveries = endpoints.serve_authors(&process).await?;
         let local = Local::open(&process).await?;
         on_open(&process.config.state_dir);
-        // All checks that need the owner have passed; the remaining steps only wait.
+        // The remaining steps wait for the chain, and systemd must not end them.
         supervisor::up(process.readiness.clone(), process.stop.clone());
-        let synced = Synced::wait(&process, &endpoints, &local).await;
+        let synced = Synced::wait(&process, &endpoints, &local).await?;
         let Joined { network, events, set_changed } = Joined::start(&process, &local, &synced)?;
         let duties = Duties::start(&process, &endpoints, &synced, &network)?;
 
         let Process { keys, contracts, domain, clock, readiness, ready, stats, status, stop, .. } = process;
         let Local { sandbox, workers, in_flight, evidence, .. } = local;
         let Synced { config, sets, admitted, journal, .. } = synced;
-        let Duties { standby, standby_ends, presence, vaults, stake, attention } = duties;
+        let Duties { standby, standby_ends, presence, vaults, stake } = duties;
         let journal_failed = journal.failed();
         let ends = Ends { transport: Arc::new(network.clone()), events };
         let Ends { transport, events } = match interpose {
-            Some(interpose) => interpose(ends, &Keys::load(&config)?, domain),
+            Some(interpose) => interpose(ends, &keys, domain),
             None => ends,
         };
         let pipeline = pipeline::start(Deps {
@@ -141,7 +132,6 @@ impl Node {
             transport,
             events,
             deliveries,
-            attention,
             stats,
             evidence,
             checks: ready.plan,

@@ -30,7 +30,7 @@ pub(crate) struct Power(pub Arc<AtomicU64>);
 
 impl Power {
     fn draw(&self) -> io::Result<()> {
-        let left = self.0.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| Some(left.saturating_sub(1)));
+        let left = self.0.try_update(Ordering::SeqCst, Ordering::SeqCst, |left| Some(left.saturating_sub(1)));
         if left.unwrap_or_default() <= 1 { Err(io::Error::other("the power is gone")) } else { Ok(()) }
     }
 

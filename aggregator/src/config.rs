@@ -9,9 +9,8 @@ use alloy::signers::Signer as _;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
-use ditto_core::keystore::KeyKind;
+use ditto_core::keystore::{KeyKind, SecretError, SecretSource};
 use ditto_core::onchain_config::{Announcement, ContractFlags, read_with_state};
-use ditto_core::secret::{SecretError, SecretSource};
 use ditto_core::telemetry::TelemetryConfig;
 use ditto_core::{Role, find_state_dir, own_layers};
 use ditto_p2p::P2pConfig;
@@ -151,58 +150,29 @@ pub fn with_pipeline(filter: &str) -> String {
 }
 
 impl AggregatorConfig {
-    /// The state directory, before the announcement is read. `None` after a mistake, which [`Self::load`] reports.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn find_state_dir(file: Option<&Path>, set: &[(String, String)]) -> Option<PathBuf> {
-        find_state_dir(Role::Aggregator, file, set)
-    }
-
     fn default_state_dir() -> PathBuf {
         Role::Aggregator.default_state_dir()
     }
 
-    /// Loads and checks the configuration.
+    /// Loads and checks the configuration. It reads the network's settings if `contract` names an AttestationCenter, or
+    /// if the configuration names nothing else of its network.
     ///
     /// # Errors
     /// Names the key, its source and the fix.
-    pub fn load(file: Option<&Path>, set: &[(String, String)]) -> Result<Self, ConfigError> {
-        Self::loaded(file, set).map(|loaded| loaded.value)
-    }
-
-    /// Like [`Self::load`], with the origin of each value.
-    ///
-    /// # Errors
-    /// As [`Self::load`].
-    pub fn loaded(file: Option<&Path>, set: &[(String, String)]) -> Result<Loaded<Self>, ConfigError> {
-        Self::loaded_with(file, set, None)
-    }
-
-    /// Like [`Self::loaded`], with the settings from the network's contract.
-    ///
-    /// # Errors
-    /// As [`Self::load`].
-    pub fn loaded_with(
+    pub fn load(
         file: Option<&Path>,
-        set: &[(String, String)],
-        announcement: Option<&Announcement>,
-    ) -> Result<Loaded<Self>, ConfigError> {
-        Self::from_layers(own_layers(Role::Aggregator, file, set)?, announcement)
-    }
-
-    /// Like [`Self::loaded`], and reads the network's settings if the configuration names only its AttestationCenter.
-    ///
-    /// # Errors
-    /// As [`Self::load`].
-    #[doc(hidden)]
-    pub fn load_named(
-        file: Option<&Path>,
-        set: &[(String, String)],
+        overrides: &[(String, String)],
         contract: &ContractFlags,
     ) -> Result<Loaded<Self>, ConfigError> {
-        let mut layers = own_layers(Role::Aggregator, file, set)?;
-        let announcement = contract.read_named(&mut layers, &Self::default_state_dir())?;
-        Self::from_layers(layers, announcement.as_ref())
+        let mut overrides = overrides.to_vec();
+        let state_dir = contract.contract_addr.and_then(|_| find_state_dir(Role::Aggregator, file, &overrides));
+        let from_flags = contract.read_with_state(&mut overrides, state_dir.as_deref())?;
+        let mut layers = own_layers(Role::Aggregator, file, &overrides)?;
+        if from_flags.is_some() {
+            return Self::from_layers(layers, from_flags);
+        }
+        let named = contract.read_named(&mut layers, &Self::default_state_dir())?;
+        Self::from_layers(layers, named.as_ref())
     }
 
     fn from_layers(mut layers: Layers, announcement: Option<&Announcement>) -> Result<Loaded<Self>, ConfigError> {
@@ -249,17 +219,7 @@ impl AggregatorConfig {
         })
     }
 
-    /// Reads the local submitter key. It must be the network aggregator's key; for a standby, it must not be.
-    ///
-    /// # Errors
-    /// Names the key and the fix.
-    pub fn submitter(&self) -> Result<PrivateKeySigner, KeyError> {
-        let signer = self.local_key()?;
-        self.check_submitter(signer.address())?;
-        Ok(signer)
-    }
-
-    /// Like [`Self::submitter`], but uses `[keys.web3signer]` if it is set.
+    /// Opens the submitter's key, local or remote. It must be the network aggregator's key; for a standby, it must not be.
     ///
     /// # Errors
     /// Names the key and the fix.
@@ -283,7 +243,6 @@ impl AggregatorConfig {
     ///
     /// # Errors
     /// Names the key and the fix.
-    #[doc(hidden)]
     pub fn open_signer(&self) -> Result<Signer, SignerError> {
         Ok(match &self.keys.web3signer {
             Some(remote) => Web3Signer::new(remote)?.into(),

@@ -17,8 +17,4 @@ pub mod doctor;
 mod head_check;
 mod identity;
 pub mod node;
-mod released;
 pub mod status;
-
-#[doc(hidden)]
-pub use released::*;

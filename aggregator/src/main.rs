@@ -142,17 +142,8 @@ impl Source {
 
     fn loaded(&self) -> Result<Loaded<AggregatorConfig>, ConfigError> {
         let preset = self.preset.iter().map(|name| ("preset".to_owned(), name.clone()));
-        let mut overrides: Vec<_> = self.set.iter().cloned().chain(preset).collect();
-        let state_dir = if self.contract.contract_addr.is_some() {
-            AggregatorConfig::find_state_dir(self.config.as_deref(), &overrides)
-        } else {
-            None
-        };
-        let announcement = self.contract.read_with_state(&mut overrides, state_dir.as_deref())?;
-        match announcement {
-            Some(_) => AggregatorConfig::loaded_with(self.config.as_deref(), &overrides, announcement),
-            None => AggregatorConfig::load_named(self.config.as_deref(), &overrides, &self.contract),
-        }
+        let overrides: Vec<_> = self.set.iter().cloned().chain(preset).collect();
+        AggregatorConfig::load(self.config.as_deref(), &overrides, &self.contract)
     }
 }
 
@@ -165,9 +156,8 @@ fn main() -> ExitCode {
         Command::Run(source) => run(&source),
         Command::Config { what: ConfigCommand::Check { source, offline } } => check(source, offline),
         Command::Instance { what } => {
-            let done = what.act(Role::Aggregator, |file, contract| {
-                AggregatorConfig::load_named(Some(file), &[], contract).map(drop)
-            });
+            let done = what
+                .act(Role::Aggregator, |file, contract| AggregatorConfig::load(Some(file), &[], contract).map(drop));
             done.map(|()| ExitCode::SUCCESS)
         }
         Command::Doctor { source, json } => run_doctor(&source, json),
@@ -221,7 +211,7 @@ fn run(source: &Source) -> anyhow::Result<ExitCode> {
         let mut interrupt = signal(SignalKind::interrupt())?;
         let mut hangup = signal(SignalKind::hangup())?;
         let store = |state_dir: &Path| source.contract.store(state_dir);
-        let running = node::run_with(config, in_force.clients(), signer, metrics, stop.clone(), store);
+        let running = node::run(config, in_force.clients(), signer, metrics, stop.clone(), store);
         tokio::pin!(running);
         loop {
             tokio::select! {
@@ -229,7 +219,7 @@ fn run(source: &Source) -> anyhow::Result<ExitCode> {
                 _ = terminate.recv() => stop.cancel(),
                 _ = interrupt.recv() => stop.cancel(),
                 _ = hangup.recv() => {
-                    in_force.reload(|| source.load(), |config| (&config.telemetry.log, &config.chains)).await;
+                    in_force.reload(|| source.load(), |config| (&config.telemetry.log, &config.chains), |_| Vec::new()).await;
                 }
             }
         }

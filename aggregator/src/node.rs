@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
 use ditto_chain::{Clients, ContractsConfig, Heads, Rpc, RpcConfigError};
-use ditto_core::onchain_config::Follower;
+use ditto_core::onchain_config::{ContractsError, Follower};
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, StatusFn, TelemetryError, supervisor};
 use ditto_core::top::log_status;
@@ -16,19 +16,16 @@ use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::owner;
 use ditto_runtime::stage::Pipeline;
-use ditto_settlement::Watcher;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::service::{self, Checks, Service, ServiceError};
 use ditto_settlement::submit::RightOfWay;
+use ditto_settlement::{Watcher, contracts_check, edition_check};
 use ditto_tx::{Account, Signer};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::AggregatorConfig;
 use crate::status::Vitals;
-
-#[doc(hidden)]
-pub use crate::released::wrappers::run;
 
 /// Most events of the p2p service that wait for the first stage. The service's own limits bound what each peer
 /// adds.
@@ -44,6 +41,9 @@ pub enum StartError {
     /// Wrong configuration of the endpoints.
     #[error(transparent)]
     Rpc(#[from] RpcConfigError),
+    /// The contracts are too old for this release.
+    #[error(transparent)]
+    Contracts(#[from] ContractsError),
     /// The state directory cannot be created.
     #[error("`state_dir`: cannot create {path}: {cause}")]
     StateDir { path: PathBuf, cause: std::io::Error },
@@ -67,27 +67,12 @@ pub enum StartError {
     LedgerFailed,
 }
 
-/// Runs an aggregator until `stop`, and then drains it. `clients` gets the chain's client. Returns `true` if no
-/// work is left.
+/// Runs an aggregator until `stop`, and then drains it. `clients` gets the chain's client, and `on_open` the state
+/// directory once the ledger has opened. Returns `true` if no work is left.
 ///
 /// # Errors
 /// Why the aggregator does not start, or cannot continue.
-pub async fn run_with_signer(
-    config: AggregatorConfig,
-    clients: Clients,
-    signer: Signer,
-    metrics: Metrics,
-    stop: CancellationToken,
-) -> Result<bool, StartError> {
-    run_with(config, clients, signer, metrics, stop, |_| {}).await
-}
-
-/// As [`run_with_signer`]. `on_open` gets the state directory once the ledger has opened.
-///
-/// # Errors
-/// As [`run_with_signer`].
-#[doc(hidden)]
-pub async fn run_with(
+pub async fn run(
     config: AggregatorConfig,
     clients: Clients,
     signer: Signer,
@@ -105,6 +90,7 @@ pub async fn run_with(
     let ledger_check = readiness.check("ledger");
     let p2p_check = readiness.check("p2p");
     let chain_check = readiness.check("target_chain");
+    let contracts_ready = readiness.check("contracts");
     let set_check = readiness.check("operator_set");
 
     let rpc = clients.start(config.network.target_chain, &chain)?;
@@ -129,6 +115,7 @@ pub async fn run_with(
     let keypair = p2p::load_or_create(&config.state_dir)?;
     let (to_events, events) = mpsc::channel(MAX_QUEUED_EVENTS);
     let (network, p2p_service) = p2p::spawn(
+        None,
         config.p2p.clone(),
         &config.network.realm(&chain),
         config.network.target_chain,
@@ -163,7 +150,7 @@ pub async fn run_with(
 
     report.tell_funds(account.address(), readiness.check("funds"));
     if config.challenges.automatic {
-        tokio::spawn(watcher(&config, rpc, contracts, signer, account.clone()).follow(tasks_stop.clone()));
+        tokio::spawn(watcher(&config, rpc.clone(), contracts, signer, account.clone()).follow(tasks_stop.clone()));
     }
     let vitals = Vitals {
         rules: config.network.clone(),
@@ -184,7 +171,11 @@ pub async fn run_with(
     let logging = tokio::spawn(log_status_until(status, readiness.clone(), tasks_stop.clone()));
     supervisor::up(readiness, tasks_stop.clone());
 
-    wait_for_shutdown(&stop, &pipeline, &ledger_failed).await;
+    // Health and metrics must answer while the endpoint is down, so the contracts are checked only now.
+    let refusal = tokio::select! {
+        () = wait_for_shutdown(&stop, &pipeline, &ledger_failed) => None,
+        Err(refusal) = contracts_check::wait(&rpc, &heads, contracts, &contracts_ready) => Some(refusal),
+    };
     supervisor::stopping();
     let drained = pipeline.shutdown().await;
     p2p_stop.cancel();
@@ -195,6 +186,9 @@ pub async fn run_with(
         }
     }
     Serving::shutdown(serving).await;
+    if let Some(refusal) = refusal {
+        return Err(refusal.into());
+    }
     if ledger_failed.is_cancelled() {
         return Err(StartError::LedgerFailed);
     }
@@ -262,7 +256,7 @@ struct Monitors<'a> {
 }
 
 impl Monitors<'_> {
-    /// Starts the tasks that follow the disk, the announcement, the head, the term and a remote signer.
+    /// Starts the tasks that follow the disk, the announcement, the edition, the head, the term and a remote signer.
     fn start(self, rpc: Arc<Rpc>, contracts: ContractsConfig, signer: &Signer, clock: &SlotClock) {
         let Self { config, heads, readiness, stop } = self;
         telemetry::disk::follow(readiness.check("disk"), stop.clone());
@@ -277,6 +271,8 @@ impl Monitors<'_> {
         // Health and metrics must answer while the endpoint is down, so only transactions wait for the announced
         // builders.
         ditto_core::onchain_config::follow_for_submitting(follower, &config.state_dir, stop.clone());
+        let edition = edition_check::watch(config.network.clone(), clock.clone(), readiness.check("edition"));
+        tokio::spawn(stop.clone().run_until_cancelled_owned(edition));
         let max_age = config.submission.max_head_age_seconds;
         let head = crate::head_check::watch(heads.clone(), clock.clone(), max_age, readiness.check("head"));
         tokio::spawn(stop.clone().run_until_cancelled_owned(head));

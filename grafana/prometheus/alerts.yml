@@ -82,6 +82,9 @@ groups:
               action from you.
             - `announcement`: the operator cannot read the network's on-chain configuration, and signs nothing. Its endpoint is
               behind, fails the calls, or lacks the logs of earlier versions. See docs/spec/announcements.md#missing-history.
+            - `edition`: the network is outside the edition of the protocol that this release runs, so the node waits. The message
+              names the slot to wait for, or the step to take. See docs/operator/upgrading.md.
+            - `contracts`: no endpoint answers, or the configuration has a wrong `attestation_center` or `validator_module`.
             - `operator_set`: no endpoint answers, `chains.N.contracts.obls` is wrong, or OBLS has no settled operator set yet. In
               the last case, the log names the block to wait for. On the aggregator, the task definition may be inactive.
             - `votes`: the operator's votes do not count. The message and `doctor` name the cause.
@@ -715,9 +718,8 @@ groups:
           description: >-
             Other operators' proposals come from a different JavaScript engine, so this operator abstains from them.
           action: |
-            Run `doctor` to check when each protocol version (edition) begins. Then compare `engine_id` in `/status` with other
-            operators'. The minority must upgrade. Keep `sandbox.limits` at its defaults, because the limits are part of the engine
-            id.
+            Compare `engine_id` in `/status` with other operators'. Those whose release does not run the network's edition must
+            upgrade. Keep `sandbox.limits` at its defaults, because the limits are part of the engine id.
 
       # Proposals that are too early by this clock show that it may be wrong, even if nothing else does.
       - alert: DittoClockSuspect
@@ -795,6 +797,7 @@ groups:
             - `l1_not_final`: the L1 node is behind, or L1 is not finalising.
             - `l1_outvoted`: your L1 endpoints disagree. Remove the one that is on a fork.
             - `no_pin`, `target_chain`: see DittoNodeFailing and DittoChainHeadStale.
+            - `outside_edition`: see the check `edition` of DittoNotReady.
             - `power_source`: voting power does not follow stake in this network. Remove `[stake]` until governance announces that
               it does.
 
@@ -870,8 +873,7 @@ groups:
 
             1. Do the checks `peers`, `agreement` and `signer` pass? If not, see DittoPeersLost, DittoDisagrees or DittoWrongSigner.
             2. Is `last_vote` in `/status` either `direct` or `gossiped`? If not, see DittoVotesLost.
-            3. Did the operator fail an attention check (DittoExposed), or was its executor certified as idle? See
-               docs/operator/executor.md#idle-executors.
+            3. Was its executor certified as idle? See docs/operator/executor.md#idle-executors.
             4. Does `slots` in `/status` show committee seats (`attests`)? Small operators get few.
             5. Is its power below `minimum_attester_power` in the aggregator's `/status`?
 
@@ -947,21 +949,6 @@ groups:
           action: |
             Ask governance to remove the strategy from `stake.weights`, and to run `ditto-network apply`. After the timelock, the
             other stakers are paid again, and stake in that strategy gives no voting power.
-
-      # An honest operator stays silent when it must, so something is wrong with this one.
-      - alert: DittoExposed
-        expr: increase(ditto_operator_exposures_total[1h]) > 0
-        labels: *critical
-        annotations:
-          summary: "{{ $labels.instance }} signed a batch on which it had to stay silent, and loses its attester pay for the epoch"
-          runbook: "{{ $externalLabels.runbooks }}docs/reference/runbook.md#dittoexposed"
-          description: >-
-            This operator failed an attention check: it signed a batch on which it had to stay silent. It loses its attester pay for
-            the reward epoch.
-          action: |
-            The log names the slot. If `trace` has no verdict for that slot, another process has the key: stop that process.
-            Otherwise upgrade if your release is outdated, or report the log. A failing endpoint (DittoNodeFailing) may have hidden
-            the check. Passed checks appear as the outcome `silent` of the stage `sign`. See docs/spec/protocol.md#attention-checks.
 
       # In whole coins of the chain. Set it to the cost of some submissions. Only a standby operator pays for them, and only
       # it has a metric of open batches.

@@ -1574,29 +1574,6 @@ tests:
               runbook: docs/reference/runbook.md#dittostrategyunlisted
       - eval_time: 90m
         alertname: DittoStrategyUnlisted
-  - name: 'DittoExposed: somebody showed it on the chain'
-    interval: 1m
-    input_series:
-      - series: ditto_operator_exposures_total{job="ditto-operator",instance="bad"}
-        values: 0x3 1x10
-      - series: ditto_operator_exposures_total{job="ditto-operator",instance="good"}
-        values: '0x13'
-      - *bad-operator
-      - *good-operator
-    alert_rule_test:
-      - eval_time: 3m
-        alertname: DittoExposed
-      - eval_time: 5m
-        alertname: DittoExposed
-        exp_alerts:
-          - exp_labels:
-              severity: critical
-              job: ditto-operator
-              instance: bad
-              target_chain: "1"
-            exp_annotations:
-              summary: "bad signed a batch on which it had to stay silent, and loses its attester pay for the epoch"
-              runbook: docs/reference/runbook.md#dittoexposed
   - name: 'DittoDescriptorsLow: four fifths of what may be open'
     interval: 1m
     input_series:

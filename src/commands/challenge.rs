@@ -133,7 +133,7 @@ async fn submit(flags: &SendFlags, view: &ContractView, config: &OperatorConfig,
     carry_out(flags, view, &Caller { address: key.address(), key: Some(key), role: "signer" }, call).await
 }
 
-/// Tells the user how a bounty is paid. Only the contracts of earlier releases pay a bounty on the target chain.
+/// Tells the user how a bounty is paid. Governance can name a manager that pays one on the target chain.
 fn bounty_hint(bounty: U256) -> String {
     if bounty.is_zero() {
         return "L1 pays any bounty for contradictory votes to the first who sends them with `--l1`.".to_owned();
@@ -340,7 +340,7 @@ impl ChallengeClient {
         }
     }
 
-    /// Reports a conviction, or has its bounty paid where an earlier release's contract owes one to this signer.
+    /// Reports a conviction, or has its bounty paid where the manager owes one to this signer.
     async fn collect(
         &self,
         record: &Record,

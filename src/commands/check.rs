@@ -12,7 +12,7 @@ use ditto_core::telemetry::log;
 use super::doctor::announced_chains;
 use super::executor::{ExecutorTarget, NotConnected};
 use crate::config::OperatorConfig;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::workers::broker::Dialer;
 
 /// Reads everything that the start reads, and compares it with the network's contract and nodes unless `offline`. Prints
@@ -130,17 +130,14 @@ pub(super) fn run_without_network(loaded: &Loaded<OperatorConfig>) -> anyhow::Re
 }
 
 /// Opens the keys and the chains' clients, and checks everything else that needs no connection.
-fn open_local_parts(loaded: &Loaded<OperatorConfig>) -> anyhow::Result<(NodeKeys, Vec<Rpc>)> {
+fn open_local_parts(loaded: &Loaded<OperatorConfig>) -> anyhow::Result<(Keys, Vec<Rpc>)> {
     let config = &loaded.value;
     log::check(&config.telemetry.log)?;
     config.sandbox.check()?;
     if let Some(workers) = &config.workers {
         Dialer::new(workers)?;
     }
-    let keys = NodeKeys::open(config)?;
+    let keys = Keys::open(config)?;
     let chains = config.chains.iter().map(|(chain, table)| Rpc::new(*chain, table)).collect::<Result<_, _>>()?;
-    for old in &loaded.old_names {
-        eprintln!("warning: {}", without_keys(old));
-    }
     Ok((keys, chains))
 }

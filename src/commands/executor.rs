@@ -25,12 +25,6 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use crate::config::{KeysConfig, OperatorConfig};
 use crate::observe::checks::neighbour::{self, Neighbour};
 
-// Released names.
-#[doc(hidden)]
-pub use self::ExecutorTarget as Place;
-#[doc(hidden)]
-pub use crate::released::local_signer::signer;
-
 /// Longest wait of a command for the chain's head.
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval between two checks of the chain's head.
@@ -180,7 +174,7 @@ pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactiv
         }
         let alone = readiness.check("alone");
         let neighbour =
-            neighbour::watch_in(&shared_secret(&signer).await, target.chain, target.entry_point, stop.clone()).await;
+            neighbour::watch(&shared_secret(&signer).await, target.chain, target.entry_point, stop.clone()).await;
         tokio::spawn(report_doppelganger(neighbour, alone.clone(), stop.clone()));
         let directory = settings.state_dir.map(|directory| directory.join("executor"));
         let checks = (readiness.check("executor"), alone);

@@ -17,10 +17,6 @@ use tokio_util::sync::CancellationToken;
 use super::executor::first_head;
 use crate::config::OperatorConfig;
 
-// Released names.
-#[doc(hidden)]
-pub use self::OblsView as Place;
-
 /// Reminds an operator who moves or leaves that a command acts on one instance.
 pub(crate) fn other_chains(config: &OperatorConfig) -> String {
     format!(

@@ -15,7 +15,7 @@ pub mod stake;
 pub mod status;
 pub mod top;
 pub mod trace;
-pub(crate) mod verify;
+mod verify;
 mod verify_position;
 pub mod worker;
 

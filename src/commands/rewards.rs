@@ -14,7 +14,7 @@ use ditto_chain::{Batcher, ContractsConfig, Rpc, SetReader};
 use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::bindings::treasury::Rewards::{claimCall, freeCall, settledOfCall};
-use ditto_stake::rewards::{Books, Earned, Epochs, Standing, Tree};
+use ditto_stake::rewards::{Earned, Epochs, RewardsReader, RewardsState, Tree};
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
@@ -48,7 +48,7 @@ enum RewardsCommand {
 struct Account {
     view: ContractView,
     earned: Earned,
-    standing: Standing,
+    standing: RewardsState,
     epochs: Epochs,
     /// The last epoch whose earnings are certified in full.
     complete: u64,
@@ -224,7 +224,7 @@ async fn find_rewards(obls: &ContractView, rpc: &Arc<Rpc>) -> anyhow::Result<Add
     Ok(rewards)
 }
 
-fn books(config: &OperatorConfig, contracts: &ContractsConfig, rpc: Arc<Rpc>, rewards: Address) -> Books {
+fn books(config: &OperatorConfig, contracts: &ContractsConfig, rpc: Arc<Rpc>, rewards: Address) -> RewardsReader {
     let domain = SigningDomain {
         chain_id: config.network.target_chain,
         attestation_center: contracts.attestation_center,
@@ -232,5 +232,5 @@ fn books(config: &OperatorConfig, contracts: &ContractsConfig, rpc: Arc<Rpc>, re
     };
     let sets = Arc::new(SetReader::new(rpc.clone(), contracts.obls, config.network.settling()));
     let chain = Batcher::start(rpc.clone(), rpc.batch());
-    Books { chain, sets, domain, schedule: config.network.schedule(), rewards }
+    RewardsReader { chain, sets, domain, schedule: config.network.schedule(), rewards }
 }

@@ -27,16 +27,12 @@ pub struct RunOptions {
     pub auto_deactivate: bool,
 }
 
-/// Runs until SIGTERM or SIGINT, then drains. SIGHUP reads the configuration again, with `load`.
+/// Runs until SIGTERM or SIGINT, then drains. SIGHUP reads the configuration again, with `load`. `on_open` gets the
+/// state directory once the journal has opened.
 ///
 /// # Errors
 /// When it cannot start or continue.
-pub fn run(options: &RunOptions, load: impl Fn() -> anyhow::Result<OperatorConfig>) -> anyhow::Result<()> {
-    run_with(options, load, |_| {})
-}
-
-/// As [`run`]. `on_open` gets the state directory once the journal has opened.
-pub(super) fn run_with(
+pub(super) fn run(
     options: &RunOptions,
     load: impl Fn() -> anyhow::Result<OperatorConfig>,
     on_open: impl FnOnce(&Path),
@@ -61,14 +57,14 @@ pub(super) fn run_with(
         };
         tokio::pin!(stopped);
         // Signals also stop an operator that still waits for its chain.
-        let starting = Node::start_with(config, in_force.clients(), Arc::new(SystemClock), None, on_open);
+        let starting = Node::start(config, in_force.clients(), Arc::new(SystemClock), None, on_open);
         tokio::pin!(starting);
         let mut node = loop {
             tokio::select! {
                 node = &mut starting => break node?,
                 () = &mut stopped => return Ok(()),
                 _ = hangup.recv() => {
-                    in_force.reload_with(&reload, |config| (&config.telemetry.log, &config.chains), Keys::lacking).await;
+                    in_force.reload(&reload, |config| (&config.telemetry.log, &config.chains), Keys::lacking).await;
                 }
             }
         };
@@ -78,7 +74,7 @@ pub(super) fn run_with(
                 () = &mut stopped => break None,
                 fault = node.fault() => break Some(fault),
                 _ = hangup.recv() => {
-                    in_force.reload_with(&reload, |config| (&config.telemetry.log, &config.chains), Keys::lacking).await;
+                    in_force.reload(&reload, |config| (&config.telemetry.log, &config.chains), Keys::lacking).await;
                 }
             }
         };

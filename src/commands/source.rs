@@ -9,8 +9,8 @@ use ditto_chain::ChainConfig;
 use ditto_core::config::{Layers, Loaded, OPERATOR_FLAG_VARIABLES, parse_key_value};
 use ditto_core::onchain_config::{ContractFlags, follow_announced_editions};
 use ditto_core::telemetry::TelemetryConfig;
-use ditto_core::{Role, find_state_dir};
-use ditto_executor::service::entry_point_at;
+use ditto_executor::entry_point_at;
+use ditto_executor::service::StartError;
 use serde::Deserialize;
 
 use super::check;
@@ -63,20 +63,9 @@ impl Source {
         if !self.preset.is_empty() {
             overrides.push(("preset".to_owned(), serde_json::to_string(&self.preset)?));
         }
-        let state_dir = if self.contract.contract_addr.is_some() {
-            find_state_dir(Role::Operator, self.config.as_deref(), &overrides)
-        } else {
-            None
-        };
-        let network = self.contract.read_with_state(&mut overrides, state_dir.as_deref())?;
-        Ok(match network {
-            // The packages' file is an example until somebody edits it: ignore it when flags name the network.
-            Some(_) => OperatorConfig::load(self.config.as_deref(), &overrides, network)?,
-            None => {
-                let file = self.config.as_deref().unwrap_or(Path::new(FILE));
-                OperatorConfig::load_named(file, &overrides, &self.contract)?
-            }
-        })
+        // The packages' file is an example until somebody edits it: ignore it when flags name the network.
+        let default_file = self.contract.contract_addr.is_none().then_some(Path::new(FILE));
+        Ok(OperatorConfig::load(self.config.as_deref().or(default_file), &overrides, &self.contract)?)
     }
 
     /// The configuration for `run`.
@@ -89,17 +78,15 @@ impl Source {
     /// Runs the operator. Once the journal has opened, it stores the network's settings for a start at which no endpoint answers.
     ///
     /// # Errors
-    /// As [`run::run`].
-    #[doc(hidden)]
+    /// When it cannot start or continue.
     pub fn run(&self, options: &RunOptions) -> anyhow::Result<()> {
-        run::run_with(options, || self.load_to_run(), |state_dir| self.contract.store(state_dir))
+        run::run(options, || self.load_to_run(), |state_dir| self.contract.store(state_dir))
     }
 
     /// Runs `config check`.
     ///
     /// # Errors
     /// As [`check::run`].
-    #[doc(hidden)]
     pub fn check(mut self, offline: bool) -> anyhow::Result<bool> {
         if offline {
             self.contract.only_for_offline_check();
@@ -112,7 +99,6 @@ impl Source {
     ///
     /// # Errors
     /// As [`Self::load`].
-    #[doc(hidden)]
     pub fn show(mut self, is_json: bool) -> anyhow::Result<String> {
         self.contract.only_for_show();
         Ok(self.contract.render(self.loaded()?.shown()?, is_json))
@@ -128,7 +114,7 @@ impl Source {
         };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         // If the node does not answer, loading the configuration reports the error.
-        let chain = runtime.block_on(entry_point_at(node, entry_point)).ok().flatten();
+        let chain = runtime.block_on(entry_point_at::<StartError>(node, entry_point)).ok().flatten();
         let endpoints = ChainConfig::new(vec![node.clone()]);
         Ok(chain.map(|chain| ExecutorTarget { endpoints, chain, entry_point }))
     }

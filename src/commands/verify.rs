@@ -130,7 +130,7 @@ impl<'a> Session<'a> {
             };
             endpoints.push((format!("chains.{chain}.rpc"), json!([url]).to_string()));
         }
-        let loaded = OperatorConfig::load(None, &endpoints, Some(&announcement));
+        let loaded = OperatorConfig::from_announcement(&announcement, &endpoints);
         let config =
             Arc::new(loaded.context("every chain that the network reads needs `--rpc CHAIN=URL`")?.into_value());
         let contracts = config.contracts().context("the network announces no contracts")?;

@@ -60,7 +60,7 @@ pub fn run(options: WorkerOptions, load: impl Fn() -> anyhow::Result<OperatorCon
                 _ = interrupt.recv() => break,
                 _ = hangup.recv() => {
                     let reload = || load().map_err(|error| with_causes(&error));
-                    in_force.reload(reload, |config| (&config.telemetry.log, &config.chains)).await;
+                    in_force.reload(reload, |config| (&config.telemetry.log, &config.chains), |_| Vec::new()).await;
                 }
             }
         }

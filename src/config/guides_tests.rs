@@ -1,7 +1,6 @@
 //! Checks the packages' example files, and the manual's table of presets.
 #![allow(clippy::unwrap_used)]
 
-use clap::Parser;
 use ditto_aggregator::config::AggregatorConfig;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::ContractFlags;
@@ -9,33 +8,27 @@ use ditto_core::telemetry::LogFormat;
 
 use super::OperatorConfig;
 
-#[derive(Parser)]
-struct NoFlags {
-    #[command(flatten)]
-    contract: ContractFlags,
-}
-
 #[test]
 fn packaged_examples_need_only_their_network_s_address() {
     let file = tempfile::NamedTempFile::new().unwrap();
     let state_dir = tempfile::tempdir().unwrap();
     let overrides = [("state_dir".to_owned(), state_dir.path().display().to_string())];
-    let mut contract = NoFlags::parse_from(["test"]).contract;
+    let mut contract = ContractFlags::default();
     contract.only_for_offline_check();
     let edit = |example: &str| example.replace("0000a01", "0001a01").replace("# [p2p]\n# ", "[p2p]\n");
 
     let example = include_str!("../../systemd/operator.toml");
     std::fs::write(file.path(), example).unwrap();
-    let error = OperatorConfig::load_named(file.path(), &overrides, &contract).unwrap_err().to_string();
+    let error = OperatorConfig::load(Some(file.path()), &overrides, &contract).unwrap_err().to_string();
     assert!(error.contains("the example's address"), "{error}");
     std::fs::write(file.path(), edit(example)).unwrap();
-    let operator = OperatorConfig::load_named(file.path(), &overrides, &contract).unwrap();
+    let operator = OperatorConfig::load(Some(file.path()), &overrides, &contract).unwrap();
     assert_eq!(operator.doubts, []);
     assert!(operator.value.challenges.automatic && !operator.value.p2p.external.is_empty());
     assert_eq!(operator.value.telemetry.log.format, LogFormat::Human);
 
     std::fs::write(file.path(), edit(include_str!("../../systemd/aggregator.toml"))).unwrap();
-    let aggregator = AggregatorConfig::load_named(Some(file.path()), &overrides, &contract).unwrap();
+    let aggregator = AggregatorConfig::load(Some(file.path()), &overrides, &contract).unwrap();
     assert_eq!(aggregator.doubts, []);
     assert!(aggregator.value.challenges.automatic && !aggregator.value.p2p.external.is_empty());
     assert_eq!(aggregator.value.telemetry.log.format, LogFormat::Human);

@@ -32,9 +32,10 @@ pub struct StakeConfig {
     /// Delay between consecutive senders. Longer than a transaction takes, because a duplicate wastes gas.
     #[serde(default = "StakeConfig::default_step")]
     pub step_seconds: u64,
-    /// Like `challenges.automatic`, but without a default budget.
-    #[serde(default)]
-    pub challenge: bool,
+    /// The key `challenge` in files of release 1.0.0-rc.3 and earlier. Loading moves `true` to `challenges.automatic`.
+    #[serde(default, rename = "challenge", skip_serializing)]
+    #[schemars(skip)]
+    pub stored_challenge: bool,
     /// Whether `governance` comes from the announcement. Then it must have a release's code.
     #[serde(skip)]
     pub is_announced: bool,

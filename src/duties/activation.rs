@@ -9,8 +9,7 @@ use alloy::sol_types::SolCall;
 use anyhow::Context;
 use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_settlement::tx::Account;
-use ditto_tx::Signer;
+use ditto_tx::{Account, Signer};
 use tokio::task::JoinHandle;
 
 use crate::transactions::ContractView;
@@ -41,7 +40,7 @@ struct Activator {
 impl Presence {
     /// Activates the operator, and repeats that while it runs: the deactivation from its last stop may be mined
     /// only now. `account` is shared with the other senders of this process that use the signer.
-    pub(crate) fn with_signer(rpc: Arc<Rpc>, obls: Address, signer: Signer, account: Option<Arc<Account>>) -> Self {
+    pub(crate) fn begin(rpc: Arc<Rpc>, obls: Address, signer: Signer, account: Option<Arc<Account>>) -> Self {
         let activator = Activator { rpc, obls, signer, account };
         let task = tokio::spawn(activator.clone().keep_active());
         Self { activator, task }

@@ -2,13 +2,10 @@
 //!
 //! - [`standby`]: submits certificates when the aggregator does not;
 //! - [`stake`]: certifies operator sets, rewards and slashings that follow from stake on L1;
-//! - [`challenges`], [`attention`]: prove other operators' faults on the target chain;
 //! - [`vaults`]: runs vaults' workflows at the DittoEntryPoint;
 //! - [`activation`]: joins and leaves the operator sets.
 
 pub mod activation;
-pub mod attention;
-pub mod challenges;
 pub mod stake;
 pub mod standby;
 pub mod vaults;

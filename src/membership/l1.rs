@@ -111,8 +111,8 @@ impl L1 {
         Self::find(rpc, governance, obls).await.map(Some)
     }
 
-    /// Finds the other contracts through AvsGovernance, at the latest block. Older deployments name their OBLS only
-    /// through their slasher, or in the announcement.
+    /// Finds the other contracts through AvsGovernance, at the latest block. Operators must be able to leave any
+    /// network, and an AvsGovernance of release 0.2 or older names its OBLS only through its slasher.
     ///
     /// # Errors
     /// When the endpoint does not answer, or the address has another contract.

@@ -10,9 +10,9 @@ use ditto_executor::config::ExecutorConfig;
 use ditto_executor::service::Shared;
 use ditto_executor::turn::Turn as ExecutorTurn;
 use ditto_p2p::Network;
-use ditto_settlement::tx::Account;
 use ditto_settlement::{SlasherClient, Watcher};
-use ditto_stake::rewards::Books;
+use ditto_stake::rewards::RewardsReader;
+use ditto_tx::Account;
 use ditto_workflow::slot::Chains;
 
 use super::endpoints::Endpoints;
@@ -20,7 +20,6 @@ use super::process::Process;
 use super::waiting::Synced;
 use crate::config::{Activation, OperatorConfig, StakeConfig};
 use crate::duties::activation::Presence;
-use crate::duties::attention::{Attention, Reporter};
 use crate::duties::stake;
 use crate::duties::standby::{self, Standby};
 use crate::observe::income::{self, Income};
@@ -33,7 +32,6 @@ pub(super) struct Duties {
     /// For the executor, which starts after the pipeline.
     pub vaults: Option<(ExecutorConfig, Shared)>,
     pub stake: Option<stake::Deps>,
-    pub attention: Arc<Attention>,
 }
 
 impl Duties {
@@ -69,7 +67,7 @@ impl Duties {
             account = Some(Arc::new(Account::with_signer(keys.signer.clone(), config.network.target_chain, [])));
         }
         let presence = (config.activation == Activation::Automatic)
-            .then(|| Presence::with_signer(endpoints.rpc(), contracts.obls, keys.signer.clone(), account.clone()));
+            .then(|| Presence::begin(endpoints.rpc(), contracts.obls, keys.signer.clone(), account.clone()));
         // The executor's records of other executors are judged in the certification rounds.
         let records = ditto_executor::checks::Records::default();
         let vaults = account.clone().zip(ready.executor.clone()).map(|(account, check)| {
@@ -106,22 +104,22 @@ impl Duties {
         if let Some(stake) = &stake {
             status.stake(stake.report.clone());
         }
-        let attention = start_watchers(process, endpoints, synced, stake.as_ref(), account);
-        Ok(Self { standby, standby_ends, presence, vaults, stake, attention })
+        start_watchers(process, endpoints, synced, stake.as_ref(), account);
+        Ok(Self { standby, standby_ends, presence, vaults, stake })
     }
 }
 
-/// Starts the tasks that send proofs and read earnings. Returns the attention test's state.
+/// Starts the tasks that send proofs and read earnings.
 fn start_watchers(
     process: &Process,
     endpoints: &Endpoints,
     synced: &Synced,
     stake: Option<&stake::Deps>,
     account: Option<Arc<Account>>,
-) -> Arc<Attention> {
+) {
     let Process { config, keys, clock, status, stop, .. } = process;
     let Process { contracts, domain, .. } = *process;
-    if config.challenges.automatic || stake.is_some_and(|stake| stake.config.challenge) {
+    if config.challenges.automatic {
         let watcher = Watcher {
             chain: endpoints.rpc(),
             contracts,
@@ -130,29 +128,15 @@ fn start_watchers(
             step: Duration::from_secs(stake.map_or_else(StakeConfig::default_step, |stake| stake.config.step_seconds)),
             config: config.challenges,
             signer: keys.signer.clone(),
-            account: account.clone(),
+            account,
         };
         tokio::spawn(watcher.follow(stop.clone()));
     }
-    let attention = Arc::<Attention>::default();
-    let reporter = Reporter {
-        attention: attention.clone(),
-        chain: endpoints.target.clone(),
-        heads: endpoints.target_heads.clone(),
-        sets: SetReader::new(endpoints.rpc(), contracts.obls, config.network.settling()),
-        obls: contracts.obls,
-        domain,
-        schedule: clock.schedule(),
-        definition: config.network.task_definition,
-        signer: keys.signer.clone(),
-        account,
-    };
-    tokio::spawn(reporter.follow(stop.clone()));
     let income = Income::default();
     status.income(income.clone());
     let reader = income::Reader {
-        attention: attention.clone(),
-        books: Books {
+        obls: contracts.obls,
+        books: RewardsReader {
             chain: endpoints.target.clone(),
             sets: Arc::new(SetReader::new(endpoints.rpc(), contracts.obls, 0)),
             domain,
@@ -164,7 +148,6 @@ fn start_watchers(
         key: keys.consensus.public(),
     };
     tokio::spawn(income.follow(reader, stop.clone()));
-    attention
 }
 
 /// Starts the standby, if the configuration and the disk allow it.

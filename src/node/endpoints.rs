@@ -68,14 +68,8 @@ impl Endpoints {
             let vaults = config.executor.entry_point.map(|entry_point| (chain.clone(), entry_point));
             let page = || Pages::new(network, self.rpc(), *contracts, first_block, lag).with_vaults(vaults);
             let shown = Shown { recent: recent.clone(), pages: config.authors.page.then(|| Arc::new(page())) };
-            let served = server::serve_with_readiness(
-                listen,
-                shown,
-                readiness.clone(),
-                deliveries.clone().routes(),
-                stop.clone(),
-            )
-            .await;
+            let served =
+                server::serve(listen, shown, readiness.clone(), deliveries.clone().routes(), stop.clone()).await;
             served.map_err(|error| anyhow::anyhow!("`authors.listen`: cannot listen on {listen}: {error}"))?;
         }
         Ok(deliveries)

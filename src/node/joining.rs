@@ -31,7 +31,7 @@ impl Joined {
         let keypair = Keypair::generate_ed25519();
         let admission = SetAdmission::following(admitted.clone(), config.network.clone(), clock.clone())
             .among(config.p2p.whitelist.clone());
-        let (network, _service) = p2p::spawn_with_state(
+        let (network, _service) = p2p::spawn(
             Some(&config.state_dir),
             config.p2p.clone(),
             &config.network.realm(&config.chains[&config.network.target_chain]),

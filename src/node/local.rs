@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use ditto_protocol::network::Edition;
 use ditto_sandbox::Sandbox;
 use ditto_settlement::evidence::Store;
 use tokio::sync::watch;
@@ -16,8 +15,6 @@ use crate::workers::Fleet;
 
 pub(super) struct Local {
     pub sandbox: Sandbox,
-    /// The edition for which the sandbox has started.
-    pub in_force: Edition,
     pub workers: Option<Arc<Fleet>>,
     /// The journal before its slots are checked against the chain's time. Sign only with the one in `Synced`.
     pub unguarded_journal: Journal,
@@ -30,11 +27,10 @@ impl Local {
     pub(super) async fn open(process: &Process) -> anyhow::Result<Self> {
         let Process { config, keys, contracts, clock, readiness, stop, .. } = process;
         // The zygotes start while the operator waits for its chains.
-        let in_force = config.network.edition(clock.current().unwrap_or_default());
-        let sandbox = Sandbox::start_with(ditto_workflow::slot::sdk(in_force), config.sandbox_with_room())?;
+        let sandbox = Sandbox::start(config.sandbox_with_room())?;
         let workers = Fleet::start(config, || readiness.check("workers"), stop.clone())?;
         let journal = stores::journal(config, keys, clock)?;
-        let neighbour = neighbour::watch_in(
+        let neighbour = neighbour::watch(
             &keys.consensus.to_bytes(),
             config.network.target_chain,
             contracts.attestation_center,
@@ -57,6 +53,6 @@ impl Local {
                 None
             }
         };
-        Ok(Self { sandbox, in_force, workers, unguarded_journal: journal, neighbour, in_flight, evidence })
+        Ok(Self { sandbox, workers, unguarded_journal: journal, neighbour, in_flight, evidence })
     }
 }

@@ -12,7 +12,7 @@ use ditto_tx::Signer;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::{OperatorConfig, make_state_dir};
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::observe::history::{History, Recent};
 use crate::observe::slot_stats::SlotStats;
 use crate::observe::status::StatusSource;
@@ -21,7 +21,7 @@ use crate::pipeline::plan::Checks;
 /// The state that all later steps of the start share.
 pub(super) struct Process {
     pub config: Arc<OperatorConfig>,
-    pub keys: NodeKeys,
+    pub keys: Keys,
     pub contracts: ContractsConfig,
     pub domain: SigningDomain,
     pub time: Arc<dyn Clock>,
@@ -42,7 +42,9 @@ pub(super) struct Ready {
     pub journal: Check,
     pub alone: Check,
     pub signer: Check,
+    pub contracts: Check,
     pub rules: Check,
+    pub edition: Check,
     pub agreement: Check,
     pub votes: Check,
     pub turns: Check,
@@ -56,7 +58,7 @@ impl Process {
         metrics.set_network(&config.network.name, config.network.target_chain);
         crate::observe::metrics::describe();
         let config = Arc::new(config);
-        let keys = NodeKeys::open(&config)?;
+        let keys = Keys::open(&config)?;
         let contracts = config.contracts().ok_or_else(|| anyhow::anyhow!("the target chain names no contracts"))?;
         make_state_dir(&config)?;
         disk::watch(&config.state_dir);
@@ -76,7 +78,9 @@ impl Process {
             journal: readiness.check("journal"),
             alone: readiness.check("alone"),
             signer: readiness.check("signer"),
+            contracts: readiness.check("contracts"),
             rules: readiness.check("rules"),
+            edition: readiness.check("edition"),
             agreement: readiness.check("agreement"),
             votes: readiness.check("votes"),
             turns: readiness.check("turns"),
@@ -97,7 +101,7 @@ impl Process {
         let triggers_ready = readiness.check("triggers");
         let trials_ready = readiness.check("trials");
         tokio::spawn(stats.failures.clone().watch(clock.clone(), triggers_ready, trials_ready, stop.clone()));
-        let status = StatusSource::with_keys(&config, &clock, &stats, &readiness, &keys);
+        let status = StatusSource::new(&config, &clock, &stats, &readiness, &keys);
         let serving = serve(&config.telemetry, metrics, readiness.clone(), status.answers()).await?;
         tokio::spawn(stop.clone().run_until_cancelled_owned(log_status(status.answers(), readiness.clone())));
         let domain = SigningDomain {

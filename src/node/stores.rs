@@ -4,11 +4,11 @@ use ditto_protocol::clock::SlotClock;
 use ditto_runtime::store::StoreError;
 
 use crate::config::OperatorConfig;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::slashing_protection::Journal;
 use crate::slot_state::in_flight::InFlight;
 
-pub(super) fn journal(config: &OperatorConfig, keys: &NodeKeys, clock: &SlotClock) -> anyhow::Result<Journal> {
+pub(super) fn journal(config: &OperatorConfig, keys: &Keys, clock: &SlotClock) -> anyhow::Result<Journal> {
     let identity = Journal::identity(&config.network.name, config.network.target_chain, &keys.consensus.public());
     // Nothing can have been signed before slot 0.
     Ok(Journal::open(&config.state_dir, &identity, &config.journal, clock.current().unwrap_or_default())?)
@@ -16,7 +16,7 @@ pub(super) fn journal(config: &OperatorConfig, keys: &NodeKeys, clock: &SlotCloc
 
 /// Opens the record of due times without an operation. Without it, an operator follows the majority, so neither a
 /// damaged file nor a full disk stops it.
-pub(super) fn in_flight(config: &OperatorConfig, keys: &NodeKeys) -> InFlight {
+pub(super) fn in_flight(config: &OperatorConfig, keys: &Keys) -> InFlight {
     let network = format!("{}/eip155:{}", config.network.name, config.network.target_chain);
     let key = alloy::hex::encode(keys.consensus.public().to_bytes());
     match InFlight::open(&config.state_dir, &network, &key) {

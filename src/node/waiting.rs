@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use ditto_chain::{Head, Heads, SetReader, first_block};
 use ditto_core::doctor::network::Compared;
+use ditto_core::onchain_config::ContractsError;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::operators::OperatorSet;
+use ditto_settlement::{contracts_check, edition_check};
 use tokio::sync::watch;
 
 use super::endpoints::Endpoints;
@@ -37,7 +39,8 @@ pub(super) struct Synced {
 }
 
 impl Synced {
-    pub(super) async fn wait(process: &Process, endpoints: &Endpoints, local: &Local) -> Self {
+    /// Fails only if the contracts are too old. It does not wait for the edition, which vaults do not need.
+    pub(super) async fn wait(process: &Process, endpoints: &Endpoints, local: &Local) -> Result<Self, ContractsError> {
         let Process { config, keys, clock, readiness, ready, history, stats, stop, .. } = process;
         let contracts = process.contracts;
         let target = endpoints.rpc();
@@ -45,6 +48,7 @@ impl Synced {
         let admitted = AcceptedSets::new();
         let checks = &ready.plan;
         first_head(heads, checks, clock).await;
+        contracts_check::wait(&target, heads, contracts, &ready.contracts).await?;
         let (compared, contract) = watch::channel(Arc::default());
         let rules = Rules {
             config: config.clone(),
@@ -56,12 +60,9 @@ impl Synced {
             compared,
         };
         rules.adopt(stop.clone()).await;
+        let edition = edition_check::watch(config.network.clone(), clock.clone(), ready.edition.clone());
+        tokio::spawn(stop.clone().run_until_cancelled_owned(edition));
         let sets = SetReader::new(target.clone(), contracts.obls, config.network.settling());
-        let announced = config.network.edition(u64::MAX);
-        if announced != local.in_force {
-            // Prepares the announced edition's engine, so that the edition begins without an interruption.
-            local.sandbox.ready(ditto_workflow::slot::sdk(announced));
-        }
         // Checked before anything is signed: the clock may have been wrong when the journal was opened.
         let journal = local.unguarded_journal.clone();
         rollback_guard::follow(journal.clone(), clock.clone(), heads.clone(), ready.journal.clone(), stop.clone());
@@ -100,7 +101,7 @@ impl Synced {
         };
         checks.set.ready();
         let config = Arc::new(OperatorConfig { registry_first_block, ..OperatorConfig::clone(config) });
-        Self { config, sets, admitted, journal, contract }
+        Ok(Self { config, sets, admitted, journal, contract })
     }
 }
 

@@ -118,7 +118,7 @@ pub(super) fn keys_to_compare(reason: &str) -> &'static str {
         "wrong_pin" => {
             "the list of `chains`, which must be the same everywhere, and `pin_lag_seconds` of each; then the endpoints"
         }
-        "other_engine" => "the release, `sandbox.limits` and each `network.edition_N_from`",
+        "other_engine" => "the release and `sandbox.limits`",
         "not_elected" => {
             "`network.ranks`, `network.task_definition` and `network.aggregator`; then the target chain's endpoint"
         }
@@ -128,8 +128,8 @@ pub(super) fn keys_to_compare(reason: &str) -> &'static str {
             "`registry_first_block`, `network.attempts`, `network.event_catch_up_slots` and `network.validity_slots`; then the endpoints"
         }
         "reject (other_operation)" => {
-            "`network.verification_gas`, `network.pre_verification_gas`, `network.priority_fee_wei` and their `edition_2_` variants; then \
-             the release and the endpoints"
+            "`network.edition_2_verification_gas`, `network.edition_2_pre_verification_gas` and \
+             `network.edition_2_priority_fee_wei`; then the release and the endpoints"
         }
         _ => "everything in `[network]`; then the release and the endpoints",
     }

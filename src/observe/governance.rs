@@ -8,7 +8,7 @@ use alloy::primitives::Address;
 use alloy::rpc::types::Header;
 use ditto_chain::{ContractsConfig, Request, Rpc};
 use ditto_core::onchain_config::{
-    NOTICE_SECONDS, NOTICED_KINDS, Noticed, UsedPowers, deployer_of, noticed, noticed_on_l1, report_with_state,
+    NOTICED_KINDS, Noticed, UsedPowers, deployer_of, noticed, noticed_on_l1, report_with_state,
 };
 use ditto_workflow::governance::Pending;
 use metrics::{describe_gauge, gauge};
@@ -72,7 +72,7 @@ async fn update(
         exporter.on_l1 = on_l1;
     }
     changes.extend(exporter.on_l1.clone());
-    exporter.export(&Pending::read(rpc, contracts, head.hash, head.timestamp).await?, changes, head.timestamp);
+    exporter.export(&Pending::read(rpc, contracts, head.hash, head.timestamp).await?, changes);
     let has_stake = l1.is_some() || announcement.addresses().avs_governance.is_some();
     exporter.export_powers(UsedPowers::read(rpc, contracts, has_stake, head.hash).await?);
     Ok(())
@@ -80,9 +80,6 @@ async fn update(
 
 #[derive(Default)]
 struct Exporter {
-    power_source: Option<Address>,
-    /// Earlier contracts do not store when the power source changed.
-    reported_until: u64,
     logged: Vec<String>,
     on_l1: Vec<Noticed>,
 }
@@ -99,13 +96,9 @@ impl Exporter {
         }
     }
 
-    fn export(&mut self, pending: &Pending, changes: Vec<Noticed>, now: u64) {
-        if self.power_source.replace(pending.power_source).is_some_and(|old| old != pending.power_source) {
-            self.reported_until = now + NOTICE_SECONDS;
-        }
+    fn export(&mut self, pending: &Pending, changes: Vec<Noticed>) {
         let has = |kind| changes.iter().any(|change| change.kind == kind);
-        let others =
-            NOTICED_KINDS.map(|kind| (kind, has(kind) || (kind == "power_source" && now < self.reported_until)));
+        let others = NOTICED_KINDS.map(|kind| (kind, has(kind)));
         let own = [
             ("hook", pending.hook.is_some()),
             ("set", pending.set.is_some()),
@@ -151,18 +144,14 @@ mod tests {
         };
         assert_eq!(exported(), [false, false]);
         let (mut exporter, other) = (Exporter::default(), Address::repeat_byte(1));
-        exporter.export(&Pending { hook: Some((other, 9)), ..Pending::default() }, Vec::new(), 1);
+        exporter.export(&Pending { hook: Some((other, 9)), ..Pending::default() }, Vec::new());
         assert_eq!(exported(), [true, false]);
-        let changed = Pending { power_source: other, ..Pending::default() };
-        exporter.export(&changed, Vec::new(), 2);
+        let noticed = |kind| vec![Noticed { kind, detail: String::new(), from: u64::MAX }];
+        exporter.export(&Pending::default(), noticed("power_source"));
         assert_eq!(exported(), [false, true]);
-        exporter.export(&changed, Vec::new(), 2 + NOTICE_SECONDS);
+        exporter.export(&Pending::default(), Vec::new());
         assert_eq!(exported(), [false, false]);
-        exporter.export(
-            &changed,
-            vec![Noticed { kind: "fees", detail: String::new(), from: u64::MAX }],
-            3 + NOTICE_SECONDS,
-        );
+        exporter.export(&Pending::default(), noticed("fees"));
         assert!(measured("ditto_operator_governance_pending", &[("change", "fees")]) > 0.0);
     }
 }

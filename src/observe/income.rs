@@ -6,22 +6,24 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, U256};
-use ditto_chain::Heads;
+use alloy::primitives::{Address, B256, U256};
+use ditto_chain::bindings::obls::OBLS::powerSourceCall;
+use ditto_chain::{Heads, RpcError};
 use ditto_core::telemetry::status::IncomeStatus;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
 use ditto_stake::ReadError;
+use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::bindings::treasury::Rewards::{freeCall, lastCertifiedCall, settledOfCall};
-use ditto_stake::rewards::{Books, Epochs, Standing};
+use ditto_stake::rewards::{Epochs, RewardsReader, RewardsState};
 use metrics::{Unit, describe_gauge, gauge};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
-use crate::duties::attention::Attention;
-
 /// Interval between two reads. Epochs last hours.
 const CHECK_INTERVAL: Duration = Duration::from_secs(20);
+/// The contract that pays is looked up once in this many slots, because governance seldom changes it.
+const LOOKUP_SLOTS: u64 = 20;
 
 const EARNED: &str = "ditto_operator_earned_wei";
 const CLAIMABLE: &str = "ditto_operator_claimable_wei";
@@ -55,10 +57,10 @@ pub struct Income(Arc<Mutex<Option<IncomeStatus>>>);
 
 /// The account and the contracts from which the income is read.
 pub struct Reader {
-    /// Knows the contract that pays.
-    pub attention: Arc<Attention>,
+    /// Its power source names the contract that pays.
+    pub obls: Address,
     /// Reads that contract; the address stored in it is ignored.
-    pub books: Books,
+    pub books: RewardsReader,
     pub heads: Heads,
     pub sets: AcceptedSets,
     /// This operator's consensus key.
@@ -68,9 +70,12 @@ pub struct Reader {
 /// The values that change only with an epoch.
 #[derive(Debug, Default)]
 struct Certified {
-    rewards: Address,
+    /// `None` in a network that does not pay its operators.
+    rewards: Option<Address>,
+    /// The Unix time from which `rewards` is looked up again.
+    next_lookup: u64,
     epochs: Option<Epochs>,
-    standing: Standing,
+    standing: RewardsState,
     /// The last epoch that `standing` contains in full.
     complete: u64,
     unpaid: u64,
@@ -105,14 +110,17 @@ impl Reader {
         let sets = self.sets.get();
         let own = sets.current().and_then(|set| Some(set.by_key(&self.key)?.1.controller));
         let Some(account) = own else { return Ok(None) };
-        let Some(rule) = self.attention.rule() else { return Ok(None) };
         let Some(head) = self.heads.latest() else { return Ok(None) };
         let rpc = self.books.chain.rpc();
-        let rewards = rule.rewards;
-        if certified.rewards != rewards {
-            *certified = Certified { rewards, ..Certified::default() };
+        if head.timestamp >= certified.next_lookup {
+            let rewards = self.paying_contract(head.hash).await?;
+            if certified.rewards != rewards {
+                *certified = Certified { rewards, ..Certified::default() };
+            }
+            certified.next_lookup = head.timestamp.saturating_add(LOOKUP_SLOTS * self.books.schedule.slot_seconds);
         }
-        let books = Books { rewards, ..self.books.clone() };
+        let Some(rewards) = certified.rewards else { return Ok(None) };
+        let books = RewardsReader { rewards, ..self.books.clone() };
         let epochs = match certified.epochs {
             Some(epochs) => epochs,
             None => *certified.epochs.insert(books.epochs().await?),
@@ -128,17 +136,27 @@ impl Reader {
         let last_ended = epochs.at(head.timestamp).saturating_sub(1);
         Ok(Some(certified.status(account, settled, free, last_ended)))
     }
+
+    async fn paying_contract(&self, block: B256) -> Result<Option<Address>, RpcError> {
+        let rpc = self.books.chain.rpc();
+        let source = rpc.call(self.obls, &powerSourceCall {}, block).await?;
+        match rpc.call(source, &rewardsCall {}, block).await {
+            // Governance's key, or a contract that is not an InternalTaskHandler, names no rewards contract.
+            Ok(Address::ZERO) | Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => Ok(None),
+            rewards => rewards.map(Some),
+        }
+    }
 }
 
 impl Certified {
     /// Takes over newly certified earnings, and counts the epochs in which only others earned.
-    fn follow(&mut self, now: Standing, account: Address) {
+    fn follow(&mut self, now: RewardsState, account: Address) {
         let before = std::mem::replace(&mut self.standing, now);
         // Earnings that were certified before the start cannot be attributed to epochs.
         if before.epoch == 0 {
             return;
         }
-        let own = |standing: &Standing| standing.sums.of(account).total();
+        let own = |standing: &RewardsState| standing.sums.of(account).total();
         if own(&self.standing) > own(&before) {
             self.unpaid = 0;
         } else if total_earnings(&self.standing) > total_earnings(&before) {
@@ -148,7 +166,7 @@ impl Certified {
 
     /// Updates the metrics, and returns the state for `/status`. `last_ended` is the last epoch that has ended.
     fn status(&self, account: Address, settled: U256, free: U256, last_ended: u64) -> IncomeStatus {
-        let Standing { epoch, sums, .. } = &self.standing;
+        let RewardsState { epoch, sums, .. } = &self.standing;
         let earned = U256::from(sums.of(account).total());
         let claimable = earned.saturating_sub(settled);
         let average = total_earnings(&self.standing) / u128::from(self.complete.max(1));
@@ -174,7 +192,7 @@ impl Certified {
 }
 
 /// The total earnings of all accounts.
-fn total_earnings(standing: &Standing) -> u128 {
+fn total_earnings(standing: &RewardsState) -> u128 {
     standing.sums.list().iter().map(|earned| earned.total()).sum()
 }
 
@@ -187,10 +205,10 @@ mod tests {
 
     const OWN: Address = Address::repeat_byte(1);
 
-    fn standing(epoch: u64, own: u128, others: u128) -> Standing {
+    fn standing(epoch: u64, own: u128, others: u128) -> RewardsState {
         let earned = |account, as_attester| Earned { account, as_attester, ..Earned::default() };
         let sums = [earned(OWN, own), earned(Address::repeat_byte(2), others)].into_iter().collect();
-        Standing { epoch, last_block: epoch, sums }
+        RewardsState { epoch, last_block: epoch, sums }
     }
 
     #[test_fork::test]

@@ -111,7 +111,6 @@ pub fn describe() {
     );
     describe_gauge!("ditto_operator_total_power", "Total voting power of the last planned slot's operator set.");
     crate::observe::agreement::describe();
-    crate::duties::attention::describe();
     crate::observe::income::describe();
     crate::observe::governance::describe();
     crate::duties::stake::describe();

@@ -36,8 +36,6 @@ struct State {
 pub(crate) struct Record {
     /// `None` if the slot had no plan.
     eligibility: Option<Eligibility>,
-    /// A chain of the network that had no pin.
-    unpinned: Option<u64>,
     /// An abstention was intended, or concerns only the workflows that read another chain.
     pub may_abstain: bool,
     /// A condition needed older state than the endpoint has. Operators with archive nodes may still execute it.
@@ -67,8 +65,6 @@ struct Streak {
 enum Loss {
     #[error("it had no plan for the slot. Check the log, the clock and the machine's load")]
     Unplanned,
-    #[error("it had no block of chain {0}, and refused the others' proposals. Check `chains.{0}.rpc`")]
-    Unpinned(u64),
     #[error("it refused the others' proposals as {reason}. Compare with another operator's settings: {}", keys_to_compare(.reason))]
     Refused { reason: Outcome },
     #[error("the aggregator refused its vote, or the vote reached nobody. The log has the reason")]
@@ -101,13 +97,7 @@ impl Record {
         {
             // Nothing is certified if the quorum needs this operator. Its own operation then shows that there was work.
             let had_work = is_certified || self.has_operation;
-            if !had_work {
-                return None;
-            }
-            return Some(match self.unpinned {
-                Some(chain) if !self.may_abstain => Loss::Unpinned(chain),
-                _ => Loss::Refused { reason },
-            });
+            return had_work.then_some(Loss::Refused { reason });
         }
         if !is_certified || self.may_abstain || (self.lacks_old_state && self.has_accepted) {
             return None;
@@ -131,13 +121,12 @@ impl Participation {
         }
     }
 
-    /// Records a slot's plan. With `separate_chains`, a chain without a pin affects only the workflows that read it.
-    pub(crate) fn planned(&self, slot: Slot, eligibility: Eligibility, unpinned: Option<u64>, separate_chains: bool) {
+    /// Records a slot's plan. An `unpinned` chain affects only the workflows that read it.
+    pub(crate) fn planned(&self, slot: Slot, eligibility: Eligibility, unpinned: Option<u64>) {
         self.0.lock().eligibility = Some(eligibility);
         self.note(slot, |record| {
             record.eligibility = Some(eligibility);
-            record.unpinned = unpinned;
-            record.may_abstain |= separate_chains && unpinned.is_some();
+            record.may_abstain |= unpinned.is_some();
         });
     }
 
@@ -192,7 +181,7 @@ mod tests {
     fn cause(certified: &[BatchId], change: impl Fn(&mut Record)) -> Option<Loss> {
         let participation = Participation::default();
         for slot in 0..LOST_SLOTS {
-            participation.planned(slot, Eligibility::Attests, None, true);
+            participation.planned(slot, Eligibility::Attests, None);
             participation.note(slot, &change);
             participation.close(slot, &certified.iter().copied().collect());
         }
@@ -237,20 +226,19 @@ mod tests {
             record.has_operation = true;
             record.delivered = [BATCH].into();
             record.refusal = Some("wrong_pin");
-            record.unpinned = Some(10);
         });
-        assert_eq!(halted, Some(Loss::Unpinned(10)));
+        assert_eq!(halted, Some(Loss::Refused { reason: "wrong_pin" }));
     }
 
     #[test]
     fn an_outage_of_a_separate_chain_is_not_a_loss() {
-        for separate_chains in [false, true] {
+        for unpinned in [None, Some(10)] {
             let participation = Participation::default();
             for slot in 0..LOST_SLOTS {
-                participation.planned(slot, Eligibility::Attests, Some(10), separate_chains);
+                participation.planned(slot, Eligibility::Attests, unpinned);
                 participation.close(slot, &[BATCH].into());
             }
-            assert_eq!(participation.problem(SLOT_SECONDS).is_none(), separate_chains);
+            assert_eq!(participation.problem(SLOT_SECONDS).is_none(), unpinned.is_some());
         }
     }
 

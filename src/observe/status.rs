@@ -43,7 +43,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, B256, U256};
 use ditto_chain::{Heads, Request, Rpc};
 use ditto_core::telemetry::status::{BalanceStatus, ChainStatus, RoleStatus, SetStatus, Status, TurnStatus};
 use ditto_core::telemetry::{Readiness, StatusFn};
@@ -61,10 +61,10 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::OperatorConfig;
 use crate::duties::stake;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::observe::income::Income;
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::engines::Engines;
+use crate::pipeline::engine::engine_id;
 
 /// How often the signer's balance is read.
 const BALANCE_INTERVAL: Duration = Duration::from_secs(15);
@@ -85,7 +85,7 @@ struct Inner {
     readiness: Readiness,
     key: PublicKey,
     signer: Address,
-    engines: Engines,
+    engine: B256,
     started: Instant,
     heads: OnceLock<Arc<BTreeMap<u64, Heads>>>,
     sets: OnceLock<AcceptedSets>,
@@ -110,12 +110,12 @@ struct TurnSearch {
 
 impl StatusSource {
     /// The components that exist from the start.
-    pub(crate) fn with_keys(
+    pub(crate) fn new(
         config: &Arc<OperatorConfig>,
         clock: &SlotClock,
         stats: &Arc<SlotStats>,
         readiness: &Readiness,
-        keys: &NodeKeys,
+        keys: &Keys,
     ) -> Self {
         stats.follow(readiness);
         Self(Arc::new(Inner {
@@ -125,7 +125,7 @@ impl StatusSource {
             readiness: readiness.clone(),
             key: keys.consensus.public(),
             signer: keys.signer.address(),
-            engines: Engines::with(&config.sandbox.limits),
+            engine: engine_id(&config.sandbox.limits),
             started: Instant::now(),
             heads: OnceLock::new(),
             sets: OnceLock::new(),
@@ -216,7 +216,6 @@ impl StatusSource {
         let rules = &config.network;
         let ready = self.0.readiness.report();
         let slot = clock.current();
-        let edition = rules.edition(slot.unwrap_or_default());
         let set = self.0.sets.get().and_then(|sets| sets.get().current().cloned());
         let executor = self.0.executor.get();
         let network = self.0.network.get();
@@ -238,7 +237,7 @@ impl StatusSource {
             network: rules.name.clone(),
             network_id: config.chains.get(&rules.target_chain).map(|chain| rules.id(chain).to_string()),
             target_chain: rules.target_chain,
-            engine_id: Some(self.0.engines.of(edition).to_string()),
+            engine_id: Some(self.0.engine.to_string()),
             slot,
             slot_elapsed_ms: slot.map_or(0, |slot| clock.since_ms(slot)),
             slot_seconds: rules.slot_seconds,
@@ -326,8 +325,6 @@ mod tests {
     use ditto_protocol::bls::SecretKey;
     use ditto_protocol::operators::Member;
 
-    use alloy::primitives::B256;
-
     use super::*;
     use crate::keyring::Keys;
 
@@ -413,7 +410,7 @@ mod tests {
         let check = readiness.check("chain");
         // Installs the metrics recorder.
         assert!(!measured("ditto_operator_balance_wei", &[]).is_nan(), "another test has installed its own recorder");
-        let status = StatusSource::new(&config, &clock, &stats, &readiness, &Keys { consensus, signer });
+        let status = StatusSource::new(&config, &clock, &stats, &readiness, &Keys { consensus, signer: signer.into() });
 
         let early = (status.answers())();
         assert_eq!((&early["ready"], &early["checks"]["chain"]["reason"]), (&json!(false), &json!("starting")));

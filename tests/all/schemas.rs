@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use ditto_aggregator::config::AggregatorConfig;
-use ditto_author::workflow::manifest::Manifest;
+use ditto_author::Manifest;
 use ditto_network::Spec;
 use ditto_operator::config::OperatorConfig;
 use schemars::generate::SchemaSettings;
@@ -101,6 +101,9 @@ fn the_schemas_accept_the_examples_and_refuse_mistakes() {
         ("operator", "tests/released/9974996a/state/operator-0.toml"),
         ("aggregator", "tests/released/9974996a/state/aggregator.toml"),
         ("workflow", "tests/released/9974996a/state/workflow/workflow.toml"),
+        ("operator", "tests/released/7fdf426e/state/operator-0.toml"),
+        ("aggregator", "tests/released/7fdf426e/state/aggregator.toml"),
+        ("workflow", "tests/released/7fdf426e/state/workflow/workflow.toml"),
     ];
     let files: Vec<_> = manifests.chain(others.map(|(name, file)| (name, path(file)))).collect();
     assert!(files.len() > 10, "{files:?}");

@@ -10,6 +10,21 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, U256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
+use ditto_p2p::NullTransport;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::bls::{Purpose, SecretKey};
+use ditto_protocol::clock::{Clock, SlotClock};
+use ditto_protocol::consent::{Proposal, SigningDomain};
+use ditto_protocol::edition::EditionStarts;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::operators::{Member, OperatorSet};
+use ditto_protocol::proposal::{ProposedBatch, hash_batch, hash_batches, hash_pins};
+use ditto_protocol::quorum::TaskRule;
+use ditto_protocol::task::{ConsentTerms, Occurrence, Task};
+use ditto_protocol::userop::UserOperation;
+use ditto_protocol::verdict::VerdictVector;
+use ditto_protocol::wire::Vote;
+use ditto_runtime::stage::{Outbox, Pipeline, StageConfig};
 use ditto_settlement::ask::Ask;
 use ditto_settlement::bans::Bans;
 use ditto_settlement::batch::Batch;
@@ -19,20 +34,6 @@ use ditto_settlement::evidence::Store;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::verify::{SharedVotePool, Verified, Verify};
 use ditto_settlement::votes::{RequestedParts, SplitRequest};
-use ditto_p2p::admission::AcceptedSets;
-use ditto_protocol::bls::{Purpose, SecretKey};
-use ditto_protocol::clock::{Clock, SlotClock};
-use ditto_protocol::consent::{Proposal, SigningDomain};
-use ditto_protocol::network::NetworkConfig;
-use ditto_protocol::operators::{Member, OperatorSet};
-use ditto_p2p::NullTransport;
-use ditto_protocol::proposal::{ProposedBatch, hash_batch, hash_batches, hash_pins};
-use ditto_protocol::quorum::TaskRule;
-use ditto_runtime::stage::{Outbox, Pipeline, StageConfig};
-use ditto_protocol::task::{ConsentTerms, Occurrence, Task};
-use ditto_protocol::userop::UserOperation;
-use ditto_protocol::verdict::VerdictVector;
-use ditto_protocol::wire::Vote;
 
 /// The slot of all batches.
 pub const SLOT: u64 = 100;
@@ -91,11 +92,13 @@ fn now_ms(slot: u64) -> u64 {
 /// The network's rules.
 #[must_use]
 pub fn network() -> NetworkConfig {
-    serde_json::from_value(serde_json::json!({
+    let mut network = serde_json::from_value(serde_json::json!({
         "name": "bench", "target_chain": 31337, "genesis_seconds": 1_000_000, "slot_seconds": 2,
         "aggregator": submitter().address(), "validity_slots": 20,
     }))
-    .expect("a network's rules")
+    .expect("a network's rules");
+    EditionStarts::since(0).configure(&mut network);
+    network
 }
 
 /// The domain of all signatures.
@@ -202,7 +205,8 @@ pub fn batch(slot: u64, performer: u64, tasks: u64) -> Arc<Batch> {
             valid_until: network.valid_until(slot),
             share: Default::default(),
         },
-        evidence: Vec::new(), inputs: Vec::new(),
+        evidence: Vec::new(),
+        inputs: Vec::new(),
         run: B256::with_last_byte(3),
     };
     let tasks: Vec<Task> = (0..tasks).map(task).collect();

@@ -77,12 +77,12 @@ fn a_wrong_key_is_refused_with_both_addresses() {
     std::fs::write(&path, format!("0x{}01", "00".repeat(31))).unwrap();
     std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600)).unwrap();
     config.keys.submitter = SecretSource::file(&path);
-    let error = config.submitter().unwrap_err().to_string();
+    let error = config.signer().unwrap_err().to_string();
     assert!(error.contains("`keys.submitter`") && error.contains("`network.aggregator`"), "{error}");
     config.network.aggregator = alloy::primitives::address!("7E5F4552091A69125d5DfCb7b8C2659029395Bdf");
-    config.submitter().unwrap();
+    config.signer().unwrap();
     config.standby.rank = 1;
-    let error = config.submitter().unwrap_err().to_string();
+    let error = config.signer().unwrap_err().to_string();
     assert!(error.contains("standby.rank"), "{error}");
     // Any BLS key is also a number below secp256k1's order: only its keystore reveals its type.
     let secret = keystore::generate(KeyKind::Bls).unwrap();
@@ -91,9 +91,9 @@ fn a_wrong_key_is_refused_with_both_addresses() {
     keystore::write_new(&password, b"correct horse").unwrap();
     keystore::replace(&path, sealed.as_bytes()).unwrap();
     config.keys.submitter.password_file = Some(password);
-    let error = config.submitter().unwrap_err().to_string();
+    let error = config.signer().unwrap_err().to_string();
     assert!(error.contains("`keys.submitter`") && error.contains("BLS"), "{error}");
     config.standby.rank = 0;
     config.keys.submitter = SecretSource::default();
-    assert!(config.submitter().unwrap_err().to_string().contains("keys.submitter"));
+    assert!(config.signer().unwrap_err().to_string().contains("keys.submitter"));
 }

@@ -9,9 +9,7 @@ use ditto_core::doctor::{Finding, Findings, Listener, chain, clock, config, disk
 use ditto_runtime::store::StoreError;
 
 use ditto_settlement::ledger::{self, LedgerError};
-use ditto_settlement::{Role, examine_latency};
-
-pub use ditto_settlement::fee_check as fees;
+use ditto_settlement::{Role, contracts_check, edition_check, examine_latency, fee_check};
 
 use crate::config::AggregatorConfig;
 
@@ -48,10 +46,12 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
     };
     let shared = network::Shared { network: rules, chains, first_block: None };
     network::examine(&mut findings, shared, p2p).await;
+    contracts_check::examine(&mut findings, rules.target_chain, chains, head).await;
+    edition_check::examine(&mut findings, rules, chains).await;
     storage::examine(&mut findings, rules, chains, head).await;
-    fees::examine_room(&mut findings, rules, chains, head).await;
+    fee_check::examine_room(&mut findings, rules, chains, head).await;
     governance::examine(&mut findings, &config, head).await;
-    fees::examine(&mut findings, "submission", submission, rules, head);
+    fee_check::examine(&mut findings, "submission", submission, rules, head);
     examine_latency(&mut findings, Role::Aggregator, rules, chains, Some(submission), head).await;
     if let Some(key) = key {
         submitter::balance(&mut findings, &config, key, head).await;

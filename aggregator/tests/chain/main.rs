@@ -1,6 +1,7 @@
 //! The whole aggregator on a real chain: proposals and votes arrive over libp2p, operations execute on anvil.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
+mod editions;
 mod full_disk;
 mod lost_power;
 mod whole;

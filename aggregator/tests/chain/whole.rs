@@ -34,7 +34,7 @@ fn target(chain: &Chain) -> ChainConfig {
     serde_json::from_value(json!({ "rpc": [chain.anvil.url], "poll_ms": 100, "contracts": chain.contracts })).unwrap()
 }
 
-fn config(chain: &Chain, state: &Path, p2p: u16, http: u16) -> AggregatorConfig {
+pub fn config(chain: &Chain, state: &Path, p2p: u16, http: u16) -> AggregatorConfig {
     serde_json::from_value(json!({
         "network": chain.network,
         "chains": { CHAIN.to_string(): target(chain) },
@@ -52,7 +52,7 @@ impl Aggregator {
         let (config, signer) = (config(chain, state, p2p, http), chain.submitter.clone());
         let metrics = Metrics::install("ditto-aggregator", "test").unwrap();
         let stop = CancellationToken::new();
-        let running = tokio::spawn(node::run(config, Clients::default(), signer, metrics, stop.clone()));
+        let running = tokio::spawn(node::run(config, Clients::default(), signer.into(), metrics, stop.clone(), |_| {}));
         let running = tokio::spawn(async move { running.await.unwrap().unwrap() });
         Self { stop, running, http }
     }
@@ -102,6 +102,7 @@ fn join(chain: &Chain, operator: &Operator, set: &Arc<OperatorSet>, p2p: u16, st
         ..P2pConfig::default()
     };
     let (network, _service) = p2p::spawn(
+        None,
         config,
         &chain.network.realm(&target(chain)),
         CHAIN,

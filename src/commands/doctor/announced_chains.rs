@@ -1,9 +1,8 @@
 //! Checks that the configuration has every chain that governance has announced.
 
 use ditto_core::doctor::Findings;
-use ditto_core::onchain_config::Announcement;
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_protocol::network::{Adopted, NetworkConfig};
+use ditto_settlement::edition_check::with_announcement;
 
 use crate::config::OperatorConfig;
 use crate::observe::checks::missing_chains::{self, MissingChain};
@@ -23,17 +22,7 @@ pub(super) async fn examine(findings: &mut Findings, config: &OperatorConfig) {
 
 /// Empty if the announcement cannot be read, which the comparison of the rules reports.
 pub(crate) async fn missing(config: &OperatorConfig) -> Vec<MissingChain> {
-    let Some(contracts) = config.contracts() else { return Vec::new() };
-    // A plain clone would share what it adopts with the configuration.
-    let network = NetworkConfig { adopted: Adopted::default(), ..config.network.clone() };
-    for node in &config.chains[&network.target_chain].rpc {
-        if let Ok(announcement) = Announcement::read(node, contracts.attestation_center).await
-            && announcement.chain == network.target_chain
-        {
-            announcement.adopt(&network);
-            break;
-        }
-    }
+    let Some(network) = with_announcement(&config.network, &config.chains).await else { return Vec::new() };
     let now = network.schedule().slot_at_ms(SystemClock.now_ms()).unwrap_or_default();
     missing_chains::find(&network, &config.chains, now)
 }

@@ -10,14 +10,14 @@ use ditto_core::terminal::with_causes;
 use crate::commands::stake::next_step;
 use crate::config::OperatorConfig;
 use crate::duties::stake::own_key;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::membership::L1;
 use crate::transactions::ContractView;
 
 const SECTION: &str = "stake";
 const WHAT: &str = "both chains";
 
-pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: &NodeKeys) {
+pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: &Keys) {
     if let Err(error) = compare(findings, config, own_key(&keys.consensus.public())).await {
         findings.skip(SECTION, WHAT, with_causes(&error));
     }
@@ -46,7 +46,7 @@ async fn compare(findings: &mut Findings, config: &OperatorConfig, key: B256) ->
             "To leave, run `ditto-operator deregister`. To join, follow `ditto-operator stake status`.",
         ),
         (Some(_), true) if signer != position.key.as_ref().map(|member| member.signer) => warn(
-            "the delegated signers on the two chains differ; a Slasher of release 0.3 slashes for the one on L1",
+            "the delegated signers on the two chains differ",
             "Run `ditto-operator stake register` with the new `keys.signer`.",
         ),
         (None, false) if position.counted => warn(

@@ -7,7 +7,7 @@ use ditto_runtime::store::StoreError;
 use std::sync::Arc;
 
 use crate::config::OperatorConfig;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::slashing_protection::{Journal, JournalError};
 
 const SECTION: &str = "disk";
@@ -15,7 +15,7 @@ const WHAT: &str = "journal";
 
 /// Checks the journal, and returns whether it belongs to another consensus key. `is_running` says whether an operator
 /// answers at the configured address.
-pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, is_running: bool) -> bool {
+pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&Keys>, is_running: bool) -> bool {
     let path = Journal::path(&config.state_dir);
     let Some(keys) = keys else {
         if path.exists() {

@@ -1,22 +1,21 @@
 //! Checks the keys: whether they exist, are encrypted, are readable only by their owner, and are of the right kind.
 
 use ditto_core::doctor::Findings;
-use ditto_core::keystore::KeystoreError;
-use ditto_core::secret::{Kept, SecretError, SecretSource};
+use ditto_core::keystore::{KeystoreError, SecretError, SecretSource, SecretStorage};
 use ditto_settlement::signer_check;
 
 use crate::config::OperatorConfig;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::slashing_protection::Journal;
 use ditto_core::terminal::with_causes;
 
 const SECTION: &str = "keys";
 
-pub async fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<NodeKeys> {
+pub async fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<Keys> {
     for (field, source) in config.keys.local() {
         check_storage(findings, field, source);
     }
-    match NodeKeys::open(config) {
+    match Keys::open(config) {
         Ok(keys) => {
             let public = alloy::hex::encode_prefixed(keys.consensus.public().to_bytes());
             findings.ok(SECTION, "consensus", format!("{}…", &public[..18]));
@@ -51,8 +50,8 @@ fn is_about_password(error: &SecretError) -> bool {
 fn check_storage(findings: &mut Findings, field: &str, source: &SecretSource) {
     let fix = "`ditto-operator keys import` puts it into a keystore.";
     match source.kept() {
-        Some(Kept::Keystore) => findings.ok(SECTION, field, "in a keystore"),
-        Some(Kept::Bare) => {
+        Some(SecretStorage::Keystore) => findings.ok(SECTION, field, "in a keystore"),
+        Some(SecretStorage::Bare) => {
             findings.warn(
                 SECTION,
                 field,
@@ -60,7 +59,7 @@ fn check_storage(findings: &mut Findings, field: &str, source: &SecretSource) {
                 fix,
             );
         }
-        Some(Kept::Environment) => {
+        Some(SecretStorage::Environment) => {
             findings.warn(SECTION, field, "in the environment, which every process started from there has, too", fix);
         }
         None => {}

@@ -18,7 +18,7 @@ use super::next_sets;
 use crate::commands::leaving::OblsView;
 use crate::config::OperatorConfig;
 use crate::duties::stake::own_key;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::observe::checks::votes::BELOW_MINIMUM;
 
 const SECTION: &str = "operator";
@@ -37,7 +37,7 @@ pub const START: &str = "Start it: `systemctl start ditto-operator`, or `ditto-o
 pub async fn examine(
     findings: &mut Findings,
     config: &OperatorConfig,
-    keys: Option<&NodeKeys>,
+    keys: Option<&Keys>,
     heads: &Heads,
     is_stopped: bool,
 ) -> bool {
@@ -142,7 +142,7 @@ async fn check_member(
 }
 
 /// Explains why the operator is not in the set in force. Returns whether `keys.signer` is not the registered key.
-async fn check_non_member(findings: &mut Findings, view: &OblsView<'_>, keys: &NodeKeys, current: u32) -> bool {
+async fn check_non_member(findings: &mut Findings, view: &OblsView<'_>, keys: &Keys, current: u32) -> bool {
     let OblsView { rpc, obls, sets, head, .. } = *view;
     let newest = rpc.call(obls, &OBLS::currentSetIdCall {}, head.hash).await.unwrap_or(current);
     if newest > current
@@ -246,7 +246,7 @@ fn report_waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
     }
 }
 
-async fn check_balance(findings: &mut Findings, rpc: &Rpc, keys: &NodeKeys, block: B256) {
+async fn check_balance(findings: &mut Findings, rpc: &Rpc, keys: &Keys, block: B256) {
     let signer = keys.signer.address();
     let request = Request::new("eth_getBalance", &json!([signer, at(block)]));
     match rpc.ask_for::<U256>(request).await {

@@ -22,7 +22,7 @@ use ditto_core::doctor::{
     Finding, Findings, Listener, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
 };
 use ditto_p2p::P2pConfig;
-use ditto_settlement::{Role, examine_latency, fee_check, signer_check};
+use ditto_settlement::{Role, contracts_check, edition_check, examine_latency, fee_check, signer_check};
 
 use super::executor::{ExecutorTarget, settings};
 use crate::config::OperatorConfig;
@@ -33,6 +33,9 @@ pub struct DoctorOptions {
     /// Print the findings as JSON
     #[arg(long)]
     pub json: bool,
+    /// Also fail while the operator is stopped, or waits for voting power or for the first slot that it may sign
+    #[arg(long)]
+    pub require_votes: bool,
 }
 
 /// Runs and prints all checks, and returns whether none failed. A configuration that cannot be loaded is the first
@@ -41,17 +44,8 @@ pub struct DoctorOptions {
 /// # Errors
 /// When the findings cannot be printed.
 pub fn run(options: &DoctorOptions, config: anyhow::Result<Loaded<OperatorConfig>>) -> anyhow::Result<bool> {
-    run_with(options, config, false)
-}
-
-/// As [`run`]. With `requires_votes`, it also fails during expected waits, such as that for voting power.
-pub(crate) fn run_with(
-    options: &DoctorOptions,
-    config: anyhow::Result<Loaded<OperatorConfig>>,
-    requires_votes: bool,
-) -> anyhow::Result<bool> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
-    Ok(show(&runtime.block_on(examine(config, requires_votes)), options.json))
+    Ok(show(&runtime.block_on(examine(config, options.require_votes)), options.json))
 }
 
 /// Like [`run`], for an executor of vaults' workflows that runs alone.
@@ -141,13 +135,15 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     pace::examine(&mut findings, &config.network, &config.chains, &heads).await;
     if node_answers {
         network::examine(&mut findings, config.shared(), &config.p2p).await;
+        let head = &heads[&config.network.target_chain];
+        contracts_check::examine(&mut findings, config.network.target_chain, &config.chains, head).await;
+        edition_check::examine(&mut findings, &config.network, &config.chains).await;
         announced_chains::examine(&mut findings, &config).await;
         // A running operator reports this itself.
         if is_stopped {
             announcements::examine(&mut findings, &config).await;
         }
         let standby = &config.standby;
-        let head = &heads[&config.network.target_chain];
         storage::examine(&mut findings, &config.network, &config.chains, head).await;
         fee_check::examine_room(&mut findings, &config.network, &config.chains, head).await;
         if standby.enabled {

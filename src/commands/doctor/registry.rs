@@ -23,18 +23,6 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, head: u64
     let Some((chain, contracts)) = config.chains.get(&id).and_then(|chain| Some((chain, chain.contracts?))) else {
         return;
     };
-    if let Ok(rpc) = Rpc::new(id, chain)
-        && let Ok(anchor) = rpc.log_anchor(head).await
-        && let Ok(Some(faults)) = ditto_core::onchain_config::remaining_faults(
-            &rpc,
-            contracts.validator_module,
-            contracts.attestation_center,
-            anchor.hash,
-        )
-        .await
-    {
-        findings.warn(SECTION, "contracts", faults, "Governance can found a successor of this network.");
-    }
     let probes = chain.rpc.iter().map(|url| async move {
         let mut single = chain.clone();
         single.rpc = vec![url.clone()];

@@ -18,13 +18,13 @@ use crate::commands::leaving::clock;
 use crate::commands::stake::next_step;
 use crate::config::{OperatorConfig, StakeConfig};
 use crate::duties::stake::own_key;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::membership::{L1, NoSeat, Position, announced};
 
 const SECTION: &str = "stake";
 
 /// Checks L1, this operator's registration there, and that stake gives power on the target chain.
-pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, heads: &Heads) {
+pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&Keys>, heads: &Heads) {
     let Some(stake) = &config.stake else {
         if heads.contains_key(&config.network.target_chain) {
             check_missing_table(findings, config).await;
@@ -188,7 +188,7 @@ fn check_registration(
     findings: &mut Findings,
     l1: &L1State,
     latest: &L1State,
-    keys: Option<&NodeKeys>,
+    keys: Option<&Keys>,
     next: Option<&str>,
 ) {
     let what = "registration on L1";
@@ -323,7 +323,7 @@ mod tests {
 
     #[test]
     fn the_power_of_an_operator_s_stake_is_reported() {
-        let keys = NodeKeys {
+        let keys = Keys {
             consensus: SecretKey::derive(&[1; 32]).unwrap(),
             signer: PrivateKeySigner::from_bytes(&B256::repeat_byte(2)).unwrap().into(),
         };

@@ -11,7 +11,7 @@ use ditto_executor::config::ExecutorConfig;
 use ditto_executor::prices::asked;
 use ditto_executor::situation::{Role, Situation};
 use ditto_executor::skip_reason::SkipReason;
-use ditto_executor::standing::operator_of;
+use ditto_executor::status::operator_of;
 use ditto_executor::{probe, unprofitable_terms};
 
 use crate::commands::executor::{ExecutorTarget, NotConnected};

@@ -23,22 +23,11 @@ pub(super) async fn view(target: &ExecutorTarget) -> anyhow::Result<ContractView
 }
 
 /// Registers the operator as one of this service, with its signature over the digest that the contract gives.
+/// A Safe needs its owners' `signatures`. Without any, prints what they have to sign.
 ///
 /// # Errors
-/// When something is missing, or the chain would refuse the transaction.
-pub fn register(target: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
-    register_signed(target, options, &[])
-}
-
-/// As [`register`], with the signatures of a Safe's owners. Without any, prints what they have to sign.
-///
-/// # Errors
-/// As [`register`], or when the signatures are wrong or too few.
-pub fn register_signed(
-    target: &ExecutorTarget,
-    options: &ControllerOptions,
-    signatures: &[Bytes],
-) -> anyhow::Result<()> {
+/// When something is missing, the signatures are wrong or too few, or the chain would refuse the transaction.
+pub fn register(target: &ExecutorTarget, options: &ControllerOptions, signatures: &[Bytes]) -> anyhow::Result<()> {
     let operator = load(options)?;
     block_on(async {
         let view = view(target).await?;

@@ -15,9 +15,6 @@ use crate::commands::executor::ExecutorTarget;
 use crate::transactions::{Call, Caller, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{DIM, GOOD};
 
-#[doc(hidden)]
-pub use crate::released::local_signer::arrange;
-
 /// Blocks within which the node must show a mined call.
 const RESEND_AFTER_BLOCKS: u64 = 4;
 
@@ -26,7 +23,7 @@ const RESEND_AFTER_BLOCKS: u64 = 4;
 ///
 /// # Errors
 /// When the node does not answer, or refuses a transaction.
-pub fn arrange_with(target: &ExecutorTarget, key: Signer, flags: &SendFlags) -> anyhow::Result<()> {
+pub fn arrange(target: &ExecutorTarget, key: Signer, flags: &SendFlags) -> anyhow::Result<()> {
     let caller = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
         let (node, mut heads, _following) = target.follow(caller.address).await?;

@@ -18,7 +18,7 @@ pub(crate) use register::load as load_controller;
 pub use register::{ControllerOptions, SetSignerOptions, deregister, register, set_signer};
 
 use crate::config::OperatorConfig;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 
 /// Subcommands of `keys`.
 #[derive(Subcommand)]
@@ -38,7 +38,7 @@ pub fn act(command: Option<KeysCommand>, load: impl FnOnce() -> anyhow::Result<O
         Some(KeysCommand::Keystore(keystore)) => command::act(&keystore)?,
         Some(KeysCommand::Registration(options)) => registration::print(&options, &load()?)?,
         None => {
-            let keys = NodeKeys::open(&load()?)?;
+            let keys = Keys::open(&load()?)?;
             println!("consensus key  {}", alloy::hex::encode_prefixed(keys.consensus.public().to_bytes()));
             println!("signer         {}", keys.signer.address());
         }

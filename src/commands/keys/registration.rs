@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::json;
 
 use crate::config::OperatorConfig;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::membership::registration;
 
 #[derive(Args)]
@@ -22,7 +22,7 @@ pub struct RegistrationOptions {
 }
 
 pub(super) fn print(options: &RegistrationOptions, config: &OperatorConfig) -> anyhow::Result<()> {
-    let keys = NodeKeys::open(config)?;
+    let keys = Keys::open(config)?;
     let contracts = config.contracts().context("the target chain names no contracts")?;
     let chain = config.network.target_chain;
     let signer = keys.signer.address();

@@ -11,7 +11,7 @@ use ditto_core::terminal::WARNING;
 
 use super::keys::{ControllerOptions, load_controller};
 use crate::config::OperatorConfig;
-use crate::keyring::NodeKeys;
+use crate::keyring::Keys;
 use crate::membership::{L1, Position, Seat, Step};
 use crate::transactions::block_on;
 
@@ -91,26 +91,18 @@ impl From<Vec<Step>> for Plan {
     }
 }
 
-/// Runs the command for the operator that sends it.
+/// Runs the command for its sender, or for an `operator` whose admin at EigenLayer the sender is.
 ///
 /// # Errors
-/// When something is missing, or L1 would refuse a transaction.
-pub fn act(command: &StakeCommand, config: &OperatorConfig) -> anyhow::Result<()> {
-    act_for(None, command, config)
-}
-
-/// As [`act`]. With an `operator`, the sender is one of its admins at EigenLayer.
-///
-/// # Errors
-/// As [`act`], and when the sender may not act for the operator.
-pub fn act_for(operator: Option<Address>, command: &StakeCommand, config: &OperatorConfig) -> anyhow::Result<()> {
+/// When something is missing, the sender may not act for the operator, or L1 would refuse a transaction.
+pub fn act(operator: Option<Address>, command: &StakeCommand, config: &OperatorConfig) -> anyhow::Result<()> {
     let runner = Runner { config, operator };
     match command {
         StakeCommand::Status { controller, json } => {
             block_on(async { status::print(connect(config).await?, config, operator.or(*controller), *json).await })
         }
         StakeCommand::Register { allocation_delay, metadata_uri, controller } => {
-            let keys = NodeKeys::open(config)?;
+            let keys = Keys::open(config)?;
             runner.run(controller, async |position, _| register(position, &keys, *allocation_delay, metadata_uri))
         }
         StakeCommand::Deposit { amount, options } => runner
@@ -130,7 +122,7 @@ pub fn act_for(operator: Option<Address>, command: &StakeCommand, config: &Opera
     }
 }
 
-fn register(position: &Position, keys: &NodeKeys, allocation_delay: u32, metadata_uri: &str) -> anyhow::Result<Plan> {
+fn register(position: &Position, keys: &Keys, allocation_delay: u32, metadata_uri: &str) -> anyhow::Result<Plan> {
     let steps = position.register(&keys.consensus, keys.signer.address(), allocation_delay, metadata_uri)?;
     let mut plan = Plan::from(steps);
     if !position.is_eigenlayer_operator {

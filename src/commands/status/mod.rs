@@ -10,7 +10,7 @@ use alloy::primitives::{Address, U256};
 use anstream::println;
 use anyhow::anyhow;
 use clap::Args;
-use ditto_chain::{Rpc, Still, still};
+use ditto_chain::{Rpc, Stall, stall};
 use ditto_core::doctor::ports;
 use ditto_core::exact_ether;
 use ditto_core::telemetry::STARTING;
@@ -104,7 +104,7 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
             (None, Some((chain, endpoints))) => (*chain, endpoints),
             (None, None) => anyhow::bail!("the target chain has no table"),
         };
-        let still = still(&Rpc::new(chain, endpoints)?).await;
+        let still = stall(&Rpc::new(chain, endpoints)?).await;
         if let Some(still) = still {
             add(json!({ "no_block_since": still.since }));
             if !options.json {
@@ -155,7 +155,7 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
 }
 
 /// Warns that the chain has stalled, so the rest of the output is stale.
-fn print_stalled(chain: u64, still: &Still) {
+fn print_stalled(chain: u64, still: &Stall) {
     let message = format!(
         "chain {chain} has had {still}. What follows is as of block {}; `ditto-operator doctor` says what to do",
         still.newest

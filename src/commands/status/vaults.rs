@@ -4,11 +4,10 @@ use alloy::primitives::{Address, U256};
 use anstream::println;
 use anyhow::Context;
 use chrono::DateTime;
-use ditto_chain::Still;
+use ditto_chain::Stall;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::skip_reason::SkipReason;
-use ditto_executor::standing::Standing;
 use serde_json::{Value, json};
 
 use super::{ether, flag_row, row};
@@ -19,7 +18,7 @@ use ditto_core::terminal::{BOLD, DIM, WARNING, hanging};
 pub struct VaultsStatus<'a> {
     target: &'a ExecutorTarget,
     signer: Address,
-    standing: Standing,
+    standing: ditto_executor::status::ExecutorStatus,
     /// The on-chain problem that prevents runs, if any.
     skip_reason: Option<SkipReason>,
     /// The local executor's statistics, if it has this signer.
@@ -37,19 +36,19 @@ impl<'a> VaultsStatus<'a> {
         signer: Address,
         config: &ExecutorConfig,
         running: Option<ExecutorStatus>,
-        still: Option<Still>,
+        still: Option<Stall>,
     ) -> anyhow::Result<Self> {
         let (node, heads, _following) = target.follow(signer).await?;
         let head = heads.latest().context("the node reports no block")?;
         let present = still.map_or(head.number, |still| still.expected.max(head.number));
-        let standing = Standing::read(&node, head, present).await?;
+        let standing = ditto_executor::status::ExecutorStatus::read(&node, head, present).await?;
         let skip_reason = SkipReason::foreseen(&standing.now, config, signer);
         let running = running.filter(|running| running.executor == signer.to_string());
         Ok(Self { target, signer, standing, skip_reason, running })
     }
 
     pub fn as_json(&self) -> Value {
-        let Standing { now, operator, stake, turns, money, .. } = &self.standing;
+        let ditto_executor::status::ExecutorStatus { now, operator, stake, turns, money, .. } = &self.standing;
         let mut report = json!({
             "chain": self.target.chain, "entry_point": self.target.entry_point, "block": now.head.number,
             "operator": operator, "registered": operator.is_some(), "signer": self.signer, "active": now.active,
@@ -69,7 +68,7 @@ impl<'a> VaultsStatus<'a> {
     pub fn print(&self) {
         let ExecutorTarget { chain, entry_point, .. } = self.target;
         println!("{BOLD}Executor of vaults' workflows{BOLD:#}  {DIM}at {entry_point}, chain {chain}{DIM:#}\n");
-        let Standing { now, operator, stake, turns, money, .. } = &self.standing;
+        let ditto_executor::status::ExecutorStatus { now, operator, stake, turns, money, .. } = &self.standing;
         let block = now.head.number;
         let Some(operator) = operator else {
             row("signer", &self.signer.to_string(), "no operator's delegated signer");

@@ -2,11 +2,15 @@
 
 use alloy::primitives::Address;
 use ditto_chain::{RpcError, SetError};
+use ditto_protocol::edition::OutsideEdition;
 use ditto_stake::ReadError;
 
 /// Why this operator signs nothing in a round. The other operators continue without it.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum Abstention {
+    /// The round's earnings and verdicts may follow other rules than this release has.
+    #[error(transparent)]
+    OutsideEdition(#[from] OutsideEdition),
     /// L1's node does not answer, has another chain, or has not finalized the block.
     #[error("L1: {0}")]
     L1(#[from] ReadError),
@@ -24,13 +28,14 @@ pub enum Abstention {
 
 impl Abstention {
     /// Every label that [`Self::label`] returns.
-    pub const LABELS: [&'static str; 7] =
-        ["l1", "l1_not_final", "l1_outvoted", "no_pin", "target_chain", "power_source", "no_power"];
+    pub const LABELS: [&'static str; 8] =
+        ["outside_edition", "l1", "l1_not_final", "l1_outvoted", "no_pin", "target_chain", "power_source", "no_power"];
 
     /// The reason as a metric's label.
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
+            Self::OutsideEdition(_) => "outside_edition",
             Self::L1(ReadError::NotFinal { .. }) => "l1_not_final",
             Self::L1(ReadError::Outvoted { .. }) => "l1_outvoted",
             Self::L1(ReadError::Set(_) | ReadError::Rpc(_) | ReadError::Earnings { .. }) => "l1",
@@ -44,7 +49,7 @@ impl Abstention {
     /// Whether another attempt in the same round may succeed.
     #[must_use]
     pub fn may_pass(&self) -> bool {
-        !matches!(self, Self::PowerSource(_) | Self::NoPower(_))
+        !matches!(self, Self::OutsideEdition(_) | Self::PowerSource(_) | Self::NoPower(_))
     }
 }
 

@@ -9,7 +9,7 @@ use ditto_p2p::{Acceptance, MessageToken, PublishError, Topic, Transport};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::operators::OperatorSet;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
-use ditto_stake::{Certified, Domain, Elsewhere, Message, Round, Vote, VoteError};
+use ditto_stake::{Certified, Domain, Message, RemoteMessages, Round, Vote, VoteError};
 
 use super::early::{Buffered, EarlyVotes};
 use super::{Due, Report};
@@ -30,7 +30,7 @@ pub struct Planned {
     /// The messages derived from the chains. The stage does not inspect them.
     pub messages: Vec<Message>,
     /// The messages that the same members certify for L1.
-    pub on_l1: Option<Elsewhere>,
+    pub on_l1: Option<RemoteMessages>,
     /// The messages that are sent without a signature.
     pub ready: Vec<Certified>,
 }

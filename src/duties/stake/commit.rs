@@ -6,9 +6,8 @@ use std::time::Instant;
 use alloy::primitives::U256;
 use ditto_chain::Rpc;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
-use ditto_settlement::tx::Account;
 use ditto_stake::{Certified, explain_error};
-use ditto_tx::Signer;
+use ditto_tx::{Account, Signer};
 
 use super::Report;
 use crate::transactions::ContractView;
@@ -38,7 +37,7 @@ pub struct Commit {
 impl Commit {
     /// Creates the stage. `account` assigns the signer's nonces on the target chain, if other parts of the process send
     /// with it.
-    pub(crate) fn with_signer(
+    pub(crate) fn new(
         [target, l1]: [Arc<Rpc>; 2],
         signer: Signer,
         account: Option<Arc<Account>>,

@@ -28,7 +28,7 @@ pub struct Convictions {
     /// This operator's key, as both chains name it.
     own: B256,
     report: Report,
-    proofs: Option<ProofReader>,
+    proofs: ProofReader,
     /// A manager, and its first conviction that may still need action. Earlier ones are not read again.
     open_from: Mutex<(Address, u64)>,
 }
@@ -44,32 +44,19 @@ pub(super) struct Slashings {
 impl Convictions {
     /// Follows the convictions for the operator whose key has the hash `own`.
     #[must_use]
-    pub fn new(l1: Arc<Rpc>, target: Arc<Rpc>, governance: Address, own: B256, report: Report) -> Self {
-        Self { l1, target, governance, own, report, proofs: None, open_from: Mutex::new((Address::ZERO, 1)) }
+    pub fn new(
+        l1: Arc<Rpc>,
+        target: Arc<Rpc>,
+        governance: Address,
+        own: B256,
+        report: Report,
+        proofs: ProofReader,
+    ) -> Self {
+        Self { l1, target, governance, own, report, proofs, open_from: Mutex::new((Address::ZERO, 1)) }
     }
 
-    /// Verifies convictions with this reader. Without one, they are only reported.
-    #[must_use]
-    pub fn with_proofs(self, proofs: ProofReader) -> Self {
-        Self { proofs: Some(proofs), ..self }
-    }
-
-    /// The calls that follow from the target chain's state at a block, and from L1's. Only convictions that were final
+    /// The calls and proofs that follow from the target chain's state at a block, and from L1's. Only convictions that were final
     /// at `over_by` count, so all operators compute the same calls.
-    ///
-    /// # Errors
-    /// When there is no answer.
-    pub async fn look(
-        &self,
-        handler: Address,
-        block: B256,
-        l1: &L1State,
-        over_by: u64,
-    ) -> Result<Vec<L1Message>, ReadError> {
-        Ok(self.review(handler, block, l1, over_by).await?.calls)
-    }
-
-    /// Like [`Self::look`], and also returns the proofs to relay.
     pub(super) async fn review(
         &self,
         handler: Address,
@@ -136,8 +123,7 @@ impl Convictions {
         if contracts.is_delivered(&self.l1, id).await? {
             return Ok(Step::Done);
         }
-        let Some(proofs) = &self.proofs else { return Ok(Step::Wait) };
-        let Some(fault) = proofs.verify(manager, number, conviction, block).await? else {
+        let Some(fault) = self.proofs.verify(manager, number, conviction, block).await? else {
             tracing::warn!(%manager, number, "a conviction's transaction holds no valid proof; not asking L1 to slash");
             return Ok(Step::Wait);
         };

@@ -11,12 +11,12 @@ use alloy::primitives::{Address, B256};
 use ditto_chain::{Batcher, RpcError, SetReader};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::edition::EditionStarts;
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::bindings::treasury::Rewards::{freeCall, lastCertifiedCall};
 use ditto_stake::proofs::ProofReader;
-use ditto_stake::rewards::{Books, Roots};
-use ditto_stake::{L1Block, Message, ReadError};
+use ditto_stake::rewards::{RewardsReader, Roots};
+use ditto_stake::{Message, ReadError};
 use tokio::sync::Mutex;
 use tokio::task::JoinHandle;
 
@@ -30,8 +30,6 @@ pub struct Earnings {
     /// The AttestationCenter whose certificates are paid.
     domain: SigningDomain,
     schedule: SlotSchedule,
-    /// Without it, the rules before the sixth edition apply.
-    network: Option<NetworkConfig>,
     computed: Mutex<Option<Computation>>,
 }
 
@@ -47,7 +45,6 @@ struct Inputs {
     rewards: Address,
     certified: u64,
     due: u64,
-    edition: Edition,
 }
 
 enum State {
@@ -60,12 +57,7 @@ impl Earnings {
     #[must_use]
     pub fn new(chain: Batcher, obls: Address, domain: SigningDomain, schedule: SlotSchedule) -> Self {
         let sets = Arc::new(SetReader::new(chain.rpc().clone(), obls, 0));
-        Self { chain, sets, domain, schedule, network: None, computed: Mutex::default() }
-    }
-
-    /// Applies this network's editions.
-    pub(crate) fn with_network(self, network: NetworkConfig) -> Self {
-        Self { network: Some(network), ..self }
+        Self { chain, sets, domain, schedule, computed: Mutex::default() }
     }
 
     /// A reader of proofs for the same chain and signing domain.
@@ -77,9 +69,9 @@ impl Earnings {
     ///
     /// # Errors
     /// When there is no answer.
-    pub async fn books(&self, handler: Address, block: B256) -> Result<Option<Books>, RpcError> {
+    pub async fn books(&self, handler: Address, block: B256) -> Result<Option<RewardsReader>, RpcError> {
         let rewards = self.chain.rpc().call(handler, &rewardsCall {}, block).await?;
-        Ok((!rewards.is_zero()).then(|| Books {
+        Ok((!rewards.is_zero()).then(|| RewardsReader {
             chain: self.chain.clone(),
             sets: self.sets.clone(),
             domain: self.domain,
@@ -89,18 +81,14 @@ impl Earnings {
     }
 
     /// The message for a round, if an epoch was over at `over_by`, is not certified yet, and its earnings are computed.
+    /// The funds are read at the round's `block`, on which all operators agree.
     ///
     /// # Errors
     /// When there is no answer, or the chain has not finalized so much.
-    pub async fn message(&self, books: Books, over_by: u64, valid_until: u64) -> Result<Option<Message>, ReadError> {
-        let latest = L1Block::latest(self.chain.rpc()).await?.hash;
-        self.message_at(books, latest, over_by, valid_until).await
-    }
-
-    /// As [`Self::message`], with the funds at the round's block, on which all operators agree.
-    pub(super) async fn message_at(
+    pub async fn message(
         &self,
-        books: Books,
+        books: RewardsReader,
+        editions: EditionStarts,
         block: B256,
         over_by: u64,
         valid_until: u64,
@@ -113,11 +101,9 @@ impl Earnings {
             return Ok(None);
         };
         let certified = rpc.call(rewards, &lastCertifiedCall {}, block).await?.epoch;
-        let edition = edition_at(self.network.as_ref(), over_by);
-        let inputs = Inputs { rewards, certified, due, edition };
+        let inputs = Inputs { rewards, certified, due };
         if computed.as_ref().is_none_or(|computation| computation.inputs != inputs) {
-            let network = self.network.clone();
-            let running = async move { books.roots(over_by, |time| edition_at(network.as_ref(), time)).await };
+            let running = async move { books.roots(over_by, editions).await };
             *computed = Some(Computation { inputs, state: State::Running(tokio::spawn(running)) });
         }
         let Some(computation) = computed.as_mut() else { return Ok(None) };
@@ -138,20 +124,10 @@ impl Earnings {
             }
         }
         let State::Done(roots) = &computation.state else { return Ok(None) };
-        let funds = if edition.rules().partial_rewards {
-            rpc.call(rewards, &freeCall {}, block).await?.saturating_to()
-        } else {
-            u128::MAX
-        };
+        let funds = rpc.call(rewards, &freeCall {}, block).await?.saturating_to();
         if let Some(lacking_wei @ 1..) = roots.cost().checked_sub(funds) {
             tracing::warn!(%rewards, lacking_wei, "Rewards cannot pay the next epochs, at most 16, in full; the rest stays owed");
         }
         Ok(roots.within(funds, valid_until).map(Message::Rewards))
     }
-}
-
-/// The edition at a Unix time.
-fn edition_at(network: Option<&NetworkConfig>, time: u64) -> Edition {
-    let Some(network) = network else { return Edition::Five };
-    network.edition(network.schedule().slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default())
 }

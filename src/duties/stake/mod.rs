@@ -37,7 +37,7 @@ use std::sync::Arc;
 use ditto_chain::Rpc;
 use ditto_protocol::clock::Clock;
 use ditto_runtime::stage::StageConfig;
-use ditto_settlement::tx::Account;
+use ditto_tx::Account;
 
 use crate::config::StakeConfig;
 
@@ -54,10 +54,6 @@ pub use rounds::{Reader, rounds};
 pub use stakers::Stakers;
 pub use suspensions::Suspensions;
 pub use verdicts::{NoVerdicts, Verdicts};
-
-// Released names.
-#[doc(hidden)]
-pub use suspensions::Suspensions as Rests;
 
 /// Holds a vote on each of a round's messages by every member of a large set. A dropped vote is sent again.
 pub const CERTIFY: StageConfig = StageConfig::waiting(1_024, 1);

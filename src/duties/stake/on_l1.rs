@@ -5,14 +5,14 @@ use std::sync::Arc;
 use alloy::primitives::Address;
 use ditto_chain::{Rpc, SetReader};
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
-use ditto_stake::convictions::Court;
-use ditto_stake::{Certified, Elsewhere, L1Block, Message, ReadError};
+use ditto_stake::convictions::L1Contracts;
+use ditto_stake::{Certified, L1Block, Message, ReadError, RemoteMessages};
 
 /// The pending messages for L1.
 #[derive(Debug, Default)]
 pub struct OnL1 {
     /// The messages that L1's operator set must sign.
-    pub messages: Option<Elsewhere>,
+    pub messages: Option<RemoteMessages>,
     /// A message that needs no signature.
     pub ready: Option<Certified>,
 }
@@ -29,18 +29,18 @@ impl OnL1 {
         governance: Address,
         block: L1Block,
     ) -> Result<Self, ReadError> {
-        let Some(court) = Court::find(l1, governance, block).await? else { return Ok(Self::default()) };
+        let Some(contracts) = L1Contracts::find(l1, governance, block).await? else { return Ok(Self::default()) };
         if calls.is_empty() {
-            let mut ready = if court.settles_slowly(l1).await? { court.sync(l1).await? } else { None };
+            let mut ready = if contracts.settles_slowly(l1).await? { contracts.sync(l1).await? } else { None };
             if ready.is_none() {
-                ready = court.clearing(l1).await?;
+                ready = contracts.clearing(l1).await?;
             }
             return Ok(Self { messages: None, ready });
         }
-        let ready = court.sync(l1).await?;
-        let Some(set) = court.set_in_force(l1).await? else { return Ok(Self { messages: None, ready }) };
-        let members = SetReader::new(l1.clone(), court.obls, 0).set(set, block.hash).await?;
+        let ready = contracts.sync(l1).await?;
+        let Some(set) = contracts.set_in_force(l1).await? else { return Ok(Self { messages: None, ready }) };
+        let members = SetReader::new(l1.clone(), contracts.obls, 0).set(set, block.hash).await?;
         let messages = calls.into_iter().map(|call| Message::OnL1 { call, set }).collect();
-        Ok(Self { messages: Some(Elsewhere { domain: court.domain, set: members, messages }), ready })
+        Ok(Self { messages: Some(RemoteMessages { domain: contracts.domain, set: members, messages }), ready })
     }
 }

@@ -9,6 +9,7 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Heads, Rpc, RpcError, SetReader};
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::SlotClock;
+use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
 use ditto_stake::{
@@ -34,6 +35,7 @@ const MIN_PAUSE: Duration = Duration::from_millis(250);
 /// The inputs of a round's messages.
 pub struct Reader {
     pub config: StakeConfig,
+    pub network: NetworkConfig,
     /// The rounds' clock.
     pub clock: SlotClock,
     pub l1: Arc<Rpc>,
@@ -99,6 +101,8 @@ impl Reader {
 
     async fn read(&self, round: u64) -> Result<Planned, Abstention> {
         let time = self.clock.schedule().start_seconds(round);
+        let editions = self.network.editions();
+        editions.check(self.network.schedule().slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default())?;
         let block = finalized_at(&self.l1, time.saturating_sub(self.config.lag_seconds)).await?;
         if self.config.is_announced {
             StakeConfig::check_announced(&self.l1, self.config.governance, block.hash).await?;
@@ -159,7 +163,7 @@ impl Reader {
                     Ok(pay) => calls.extend(pay),
                     Err(why) => tracing::debug!(round, %why, "pay for stakers is left to a later round"),
                 }
-                match self.earnings.message_at(books, pin.hash, over_by, valid_until).await {
+                match self.earnings.message(books, editions, pin.hash, over_by, valid_until).await {
                     Ok(earned) => messages.extend(earned),
                     Err(why) => tracing::debug!(round, %why, "earnings are left to a later round"),
                 }

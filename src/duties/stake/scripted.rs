@@ -55,5 +55,5 @@ pub fn node<S: Script>(chain: u64, script: S) -> (Arc<Rpc>, Arc<Mutex<S>>) {
     // The script answers calls, and has no state on which they could run elsewhere.
     config.evm.calls = CallsAt::Node;
     let node = Node { chain, script: script.clone() };
-    (Arc::new(Rpc::playing(chain, &config, Arc::new(node)).unwrap()), script)
+    (Arc::new(Rpc::with_transport(chain, &config, Arc::new(node)).unwrap()), script)
 }

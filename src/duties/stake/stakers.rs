@@ -6,8 +6,8 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::Address;
 use ditto_chain::Rpc;
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
-use ditto_stake::convictions::Court;
-use ditto_stake::rewards::Books;
+use ditto_stake::convictions::L1Contracts;
+use ditto_stake::rewards::RewardsReader;
 use ditto_stake::stakers::{Funds, StakerPay};
 use ditto_stake::{L1Block, ReadError, unlisted_strategies};
 
@@ -34,7 +34,12 @@ impl Stakers {
     ///
     /// # Errors
     /// When there is no answer.
-    pub async fn look(&self, books: &Books, now: BlockNumHash, block: L1Block) -> Result<Option<L1Message>, ReadError> {
+    pub async fn look(
+        &self,
+        books: &RewardsReader,
+        now: BlockNumHash,
+        block: L1Block,
+    ) -> Result<Option<L1Message>, ReadError> {
         // Only a report: the contract decides whether a payment passes.
         match unlisted_strategies(&self.l1, self.governance, block.hash).await {
             Ok(strategies) => self.report.unlisted(strategies),
@@ -51,8 +56,8 @@ impl Stakers {
         if due > block.timestamp {
             return Ok(None);
         }
-        let Some(court) = Court::find(&self.l1, self.governance, block).await? else { return Ok(None) };
-        let Some((until, work)) = pay.work(due, books, (self.obls, now), &court).await? else { return Ok(None) };
+        let Some(contracts) = L1Contracts::find(&self.l1, self.governance, block).await? else { return Ok(None) };
+        let Some((until, work)) = pay.work(due, books, (self.obls, now), &contracts).await? else { return Ok(None) };
         let payment = pay.cost(work.clone()).await?;
         if payment.is_zero() {
             return Ok(Some(pay.call(due, until, work)));

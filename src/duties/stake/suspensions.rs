@@ -30,7 +30,7 @@ impl Suspensions {
     /// that want one in the same round compute the same bytes.
     ///
     /// # Errors
-    /// When there is no answer, or the contract is of an earlier release.
+    /// When there is no answer, or the contract reverts.
     pub async fn messages(
         &self,
         chain: &Rpc,
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
     use crate::duties::stake::scripted::{Script, node};
 
-    /// An `InternalTaskHandler` with these operators suspended; without a list, one of an earlier release.
+    /// An `InternalTaskHandler` with these operators suspended; without a list, one that reverts.
     struct Handler(Option<Vec<(Address, u64)>>);
 
     impl Script for Handler {

@@ -15,7 +15,6 @@ pub enum NoVerdicts {
     NotFinal(#[from] ReadError),
     #[error(transparent)]
     Judge(#[from] JudgeError),
-    /// Also when the contract is of an earlier release.
     #[error(transparent)]
     Handler(#[from] RpcError),
 }

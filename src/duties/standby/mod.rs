@@ -27,12 +27,12 @@ use ditto_protocol::wire::Split;
 use ditto_settlement::config::{
     CollectionConfig, EvidenceConfig, LedgerConfig, StagesConfig, SubmissionConfig, Tuning,
 };
+use ditto_settlement::edition_check;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::report::Report;
 use ditto_settlement::service::{Checks, Service, ServiceError};
 use ditto_settlement::submit::RightOfWay;
-use ditto_settlement::tx::Account;
-use ditto_tx::Signer;
+use ditto_tx::{Account, Signer};
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
@@ -157,7 +157,7 @@ impl Standby {
             network: network.clone(),
             contracts,
             domain,
-            clock,
+            clock: clock.clone(),
             tuning,
             directory: &directory,
             rpc,
@@ -172,6 +172,8 @@ impl Standby {
             stop: stop.clone(),
         })
         .inspect_err(|error| ledger_check.not_ready(error.to_string()))?;
+        let edition = edition_check::watch(network.clone(), clock, readiness.check("standby_edition"));
+        tokio::spawn(stop.clone().run_until_cancelled_owned(edition));
         let (feed, heard) = Feed::new();
         let intake = tokio::spawn(intake::run(heard, to_events, peers.local_peer_id(), turn, stop.clone()));
         tracing::info!(signer = %service.account.address(), "standby ready: this operator submits what the aggregator has not submitted by the deadline");

@@ -9,45 +9,25 @@ use ditto_protocol::network::{NetworkConfig, announced_chains};
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct MissingChain {
     pub chain: u64,
-    pub effect: Effect,
-}
-
-/// The votes that a missing chain costs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Effect {
-    /// No votes are lost before this slot.
-    Later(Slot),
-    /// The votes on the workflows that read the chain are lost.
-    SomeVotes,
-    /// All votes are lost, because proposals sign every chain's pin before the fifth edition.
-    AllVotes,
+    /// The slot from which the network reads it, if that is still ahead.
+    pub read_from: Option<Slot>,
 }
 
 /// `network` must have adopted the announcement.
 pub(crate) fn find(network: &NetworkConfig, configured: &Chains, now: Slot) -> Vec<MissingChain> {
-    let effect = |from: Slot| {
-        if now < from {
-            Effect::Later(from)
-        } else if network.edition(now).rules().separate_chains {
-            Effect::SomeVotes
-        } else {
-            Effect::AllVotes
-        }
-    };
     let missing = announced_chains(network).into_iter().filter(|(chain, _)| !configured.contains_key(chain));
-    missing.map(|(chain, from)| MissingChain { chain, effect: effect(from) }).collect()
+    missing.map(|(chain, from)| MissingChain { chain, read_from: (now < from).then_some(from) }).collect()
 }
 
 impl MissingChain {
     pub(crate) fn is_read(&self) -> bool {
-        !matches!(self.effect, Effect::Later(_))
+        self.read_from.is_none()
     }
 
     pub(crate) fn problem(&self) -> String {
-        let effect = match self.effect {
-            Effect::Later(slot) => format!("votes are lost from slot {slot} on"),
-            Effect::SomeVotes => "votes on the workflows that read it are lost".to_owned(),
-            Effect::AllVotes => "all votes are lost".to_owned(),
+        let effect = match self.read_from {
+            Some(slot) => format!("votes are lost from slot {slot} on"),
+            None => "votes on the workflows that read it are lost".to_owned(),
         };
         format!("the network has announced chain {}, which is not configured here, so {effect}", self.chain)
     }
@@ -71,12 +51,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_missing_chain_costs_all_votes_from_its_slot_until_the_fifth_edition() {
-        let mut network = ditto_testing::network();
-        network.edition_2_from = Some(0);
-        network.edition_3_from = Some(0);
-        network.edition_4_from = Some(0);
-        network.edition_5_from = Some(200);
+    fn a_missing_chain_costs_votes_from_its_slot_on() {
+        let network = ditto_testing::network();
         adopt_founding_chains(&network, [77].into());
         let addition = Change { chains: [(88, ChainChange { pin_lag_seconds: 3 })].into(), ..Change::default() };
         network.adopt_changes([(100, addition)].into());
@@ -84,10 +60,9 @@ mod tests {
             let configured = configured.iter().map(|chain| (*chain, ChainConfig::new(Vec::new()))).collect();
             find(&network, &configured, now)
         };
-        assert_eq!(missing(&[77], 99), [MissingChain { chain: 88, effect: Effect::Later(100) }]);
-        assert_eq!(missing(&[77], 100), [MissingChain { chain: 88, effect: Effect::AllVotes }]);
-        assert_eq!(missing(&[77], 200), [MissingChain { chain: 88, effect: Effect::SomeVotes }]);
-        assert_eq!(missing(&[88], 0), [MissingChain { chain: 77, effect: Effect::AllVotes }]);
+        assert_eq!(missing(&[77], 99), [MissingChain { chain: 88, read_from: Some(100) }]);
+        assert_eq!(missing(&[77], 100), [MissingChain { chain: 88, read_from: None }]);
+        assert_eq!(missing(&[88], 0), [MissingChain { chain: 77, read_from: None }]);
         assert_eq!(missing(&[77, 88], 100), []);
     }
 }

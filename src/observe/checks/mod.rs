@@ -9,7 +9,3 @@ pub mod rules;
 pub mod signer;
 pub mod suspension;
 pub(crate) mod votes;
-
-// Released names.
-#[doc(hidden)]
-pub use suspension as rest;

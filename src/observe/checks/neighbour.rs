@@ -12,7 +12,6 @@ use std::os::unix::net::{SocketAddr, UnixListener as StdListener, UnixStream as 
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Keccak256};
-use ditto_protocol::bls::SecretKey;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::watch;
@@ -38,26 +37,11 @@ pub enum Neighbour {
     Process(i32),
 }
 
-/// Watches for another process with this consensus key until `stop`. Returns after the first check.
-pub async fn watch(key: &SecretKey, stop: CancellationToken) -> watch::Receiver<Neighbour> {
-    watch_for(&key.to_bytes(), stop).await
-}
-
-/// Like [`watch_for`], but only among the processes that serve one contract on one chain. Signatures for other contracts
-/// cannot conflict.
-pub(crate) async fn watch_in(
-    key: &[u8],
-    chain: u64,
-    contract: Address,
-    stop: CancellationToken,
-) -> watch::Receiver<Neighbour> {
-    watch_for(&[key, &chain.to_be_bytes(), contract.as_slice()].concat(), stop).await
-}
-
-/// Like [`watch()`], for any kind of key.
-pub async fn watch_for(key: &[u8], stop: CancellationToken) -> watch::Receiver<Neighbour> {
+/// Watches for another process with this key until `stop`, and returns after the first check. Only processes that serve
+/// this contract on this chain count, because signatures for other contracts cannot conflict.
+pub async fn watch(key: &[u8], chain: u64, contract: Address, stop: CancellationToken) -> watch::Receiver<Neighbour> {
     let (state, mut receiver) = watch::channel(Neighbour::Unknown);
-    let secret = Secret::derive(key);
+    let secret = Secret::derive(&[key, &chain.to_be_bytes(), contract.as_slice()].concat());
     tokio::spawn(async move {
         tokio::select! {
             () = stop.cancelled() => {}
@@ -200,6 +184,8 @@ fn hash(parts: &[&[u8]]) -> B256 {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use ditto_protocol::bls::SecretKey;
+
     use super::*;
 
     fn key() -> SecretKey {
@@ -220,11 +206,11 @@ mod tests {
         let _held = hold_clock();
         let (key, other) = (key(), key());
         let stops = [CancellationToken::new(), CancellationToken::new(), CancellationToken::new()];
-        let mut first = watch(&key, stops[0].clone()).await;
-        let stranger = watch(&other, stops[1].clone()).await;
+        let mut first = watch(&key.to_bytes(), 1, Address::ZERO, stops[0].clone()).await;
+        let stranger = watch(&other.to_bytes(), 1, Address::ZERO, stops[1].clone()).await;
         assert_eq!((*first.borrow(), *stranger.borrow()), (Neighbour::None, Neighbour::None));
         let own = Neighbour::Process(std::process::id().try_into().unwrap());
-        let mut second = watch(&key, stops[2].clone()).await;
+        let mut second = watch(&key.to_bytes(), 1, Address::ZERO, stops[2].clone()).await;
         assert_eq!(*second.borrow(), own, "before it does anything else");
         first.wait_for(|met| *met == own).await.unwrap();
         assert_eq!(*stranger.borrow(), Neighbour::None);
@@ -241,6 +227,6 @@ mod tests {
             let (mut stream, _) = squatter.accept().await.unwrap();
             stream.write_all(&[7; 64]).await.unwrap();
         });
-        assert_eq!(*watch(&key, CancellationToken::new()).await.borrow(), Neighbour::None);
+        assert_eq!(*watch(&key.to_bytes(), 1, Address::ZERO, CancellationToken::new()).await.borrow(), Neighbour::None);
     }
 }

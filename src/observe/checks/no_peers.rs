@@ -4,16 +4,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_core::doctor::network::{Compared, Contract, in_words, remedy, untold};
+use ditto_core::doctor::network::{Compared, Contract, describe_unconfirmed, in_words, remedy};
 use ditto_p2p::{OthersRules, PeerInfo};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::OperatorConfig;
-
-// Released names.
-#[doc(hidden)]
-pub use self::RuleSources as Others;
 
 /// By then, nodes with equal rules are connected.
 const GRACE_PERIOD: Duration = Duration::from_secs(3);
@@ -66,7 +62,7 @@ async fn poll(config: Arc<OperatorConfig>, mut sources: RuleSources, reason_send
     }
 }
 
-/// Describes the differences that prevent a connection. Rules of later editions prevent none: they apply from a slot on.
+/// Describes the differences that prevent a connection. Rules that apply from a slot on prevent none.
 fn reason(compared: &Compared) -> Option<String> {
     if let Contract::Stranger(cause) = &compared.contract {
         return Some(cause.clone());
@@ -81,7 +77,8 @@ fn reason(compared: &Compared) -> Option<String> {
         return None;
     }
     let doubtful = compared.unconfirmed.iter().filter(|rule| rule.keeps_apart());
-    let doubtful: Vec<String> = doubtful.map(|rule| format!("`{}`: {}", rule.key, untold(rule))).collect();
+    let doubtful: Vec<String> =
+        doubtful.map(|rule| format!("`{}`: {}", rule.key, describe_unconfirmed(rule))).collect();
     (!doubtful.is_empty()).then(|| format!("no node answers yet, and nothing confirms {}", doubtful.join("; ")))
 }
 

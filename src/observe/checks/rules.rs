@@ -1,8 +1,8 @@
 //! Compares governance's announced rules with this operator's configuration.
 //!
 //! An operator with another rule than the others looks healthy: it plans, runs and votes, but its votes are lost. So
-//! if the file does not set a rule that is newer than the first release, the operator adopts the announced value,
-//! also while it runs. If the file sets another value, the operator is not ready.
+//! if the file does not set a rule that governance can change, the operator adopts the announced value, also while it
+//! runs. If the file sets another value, the operator is not ready.
 
 use std::sync::Arc;
 
@@ -80,7 +80,7 @@ impl Rules {
         }
         let l1 = self.config.stake.as_ref().map(|stake| stake.chain);
         let chain = configured.keys().find(|id| Some(**id) != l1 && !reads_chain(network, **id, u64::MAX))?;
-        Some(format!("chain {chain} is not announced, so workflows cannot read it in the fourth edition"))
+        Some(format!("chain {chain} is not announced, so workflows cannot read it"))
     }
 }
 

@@ -7,7 +7,6 @@ use ditto_core::telemetry::{Check, Readiness};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::committee::Eligibility;
 
-use super::missing_chains::{self, Effect};
 use crate::config::OperatorConfig;
 use crate::observe::slot_stats::SlotStats;
 
@@ -15,7 +14,7 @@ use crate::observe::slot_stats::SlotStats;
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// Votes that are lost while one of these checks fails are not counted. Otherwise an operator that has recovered would
 /// stay unready until the network has work again.
-const EXPLAINING_CHECKS: [&str; 6] = ["alone", "chain", "journal", "operator_set", "peers", "rules"];
+const EXPLAINING_CHECKS: [&str; 7] = ["alone", "chain", "edition", "journal", "operator_set", "peers", "rules"];
 
 pub(crate) const BELOW_MINIMUM: &str =
     "this operator has less power than the network's `minimum_attester_power`, so its votes do not count";
@@ -34,10 +33,7 @@ pub(crate) async fn watch(
         if EXPLAINING_CHECKS.iter().any(|name| readiness.fails(name)) {
             participation.note(now, |record| record.is_explained = true);
         }
-        let missing = missing_chains::find(&config.network, &config.chains, now);
-        if let Some(chain) = missing.iter().find(|chain| chain.effect == Effect::AllVotes) {
-            check.not_ready(chain.to_string());
-        } else if participation.eligibility() == Some(Eligibility::BelowMinimum) {
+        if participation.eligibility() == Some(Eligibility::BelowMinimum) {
             check.not_ready(BELOW_MINIMUM);
         } else {
             check.set(participation.problem(config.network.slot_seconds));

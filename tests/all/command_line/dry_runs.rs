@@ -43,9 +43,8 @@ fn severity<'a>(diagnostics: &'a [Value], code: &str) -> Option<&'a str> {
 }
 
 #[tokio::test]
-async fn a_call_that_depends_on_the_gas_left_works_with_a_note() {
+async fn a_call_that_depends_on_the_gas_left_works() {
     let found = diagnostics(Bytes::new()).await;
-    assert_eq!(severity(&found, "needs_edition"), Some("note"));
     assert_eq!(severity(&found, "too_large"), None);
 }
 

@@ -6,6 +6,7 @@ use std::net::TcpListener;
 use std::path::Path;
 use std::process::Command;
 
+use ditto_core::onchain_config::ContractFlags;
 use ditto_operator::config::OperatorConfig;
 use ditto_runtime::ports::free_port;
 
@@ -52,7 +53,10 @@ fn each_instance_gets_its_own_keys_state_and_ports() {
         run(root, &format!("instance add {name} --keys {name}")).unwrap();
         run(root, &format!("journal init --config operator-{name}.toml")).unwrap();
         assert!(root.join(format!("operator-{name}/journal.redb")).exists());
-        let config = OperatorConfig::load(Some(&root.join(format!("operator-{name}.toml"))), &[], None).unwrap().value;
+        let config =
+            OperatorConfig::load(Some(&root.join(format!("operator-{name}.toml"))), &[], &ContractFlags::default())
+                .unwrap()
+                .value;
         assert_eq!(config.keys.signer.file, Some(root.join(name).join("signer.json")));
         let p2p = config.p2p.listen[0].to_string();
         assert!(ports.insert(p2p.strip_prefix("/ip4/127.0.0.1/tcp/").unwrap().parse().unwrap()));

@@ -4,6 +4,7 @@
 mod config;
 mod doctor;
 mod dry_runs;
+mod editions;
 mod environment;
 mod imported_sheets;
 mod instances;
@@ -19,6 +20,7 @@ mod start;
 mod support;
 mod toolchains;
 mod top;
+mod verify;
 mod workflow;
 
 const BINARY: &str = env!("CARGO_BIN_EXE_ditto-operator");

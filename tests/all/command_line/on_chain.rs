@@ -56,7 +56,7 @@ impl Network {
         self.chain.send(self.chain.owner, to, call.abi_encode(), 0).await;
     }
 
-    async fn announce(&self, lines: &str) {
+    pub async fn announce(&self, lines: &str) {
         let (aggregator, registry) = (self.chain.network.aggregator, self.chain.contracts.registry);
         let text = format!(
             "network.name = 'test'\nnetwork.aggregator = '{aggregator}'\nchains.{CHAIN}.contracts.registry = '{registry}'\n{lines}"
@@ -102,6 +102,10 @@ impl Network {
 
     /// Runs a command without a configuration file.
     pub fn run(&self, arguments: &str) -> Output {
+        self.command(arguments).output().unwrap()
+    }
+
+    pub fn command(&self, arguments: &str) -> Command {
         let center = self.chain.contracts.attestation_center.to_string();
         let own = ["state_dir=state", "keys.consensus.file=consensus", "keys.signer.file=signer", "sandbox.workers=1"];
         let ports = ["telemetry.listen=127.0.0.1:0", "p2p.listen=['/ip4/127.0.0.1/tcp/0']"];
@@ -109,7 +113,8 @@ impl Network {
         command.args(arguments.split_whitespace()).args(["--contract-addr", &center]);
         command.env_clear().env("DITTO_NODE_URL", &self.chain.anvil.url);
         command.args(own.into_iter().chain(ports).flat_map(|setting| ["--set", setting]));
-        command.current_dir(&self.directory).stdin(Stdio::null()).output().unwrap()
+        command.current_dir(&self.directory).stdin(Stdio::null());
+        command
     }
 
     /// Runs a command, and checks its output.

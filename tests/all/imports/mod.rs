@@ -1,7 +1,6 @@
 //! A module or a file can be read alone only if imports form no cycle.
 //!
-//! Reads every path in the sources: `use` items, and paths such as `crate::clock::Slot` in code. Tests do not count,
-//! nor do `#[doc(hidden)] pub use` items, which keep old paths reachable.
+//! Reads every path in the sources: `use` items, and paths such as `crate::clock::Slot` in code. Tests do not count.
 
 mod paths;
 
@@ -99,8 +98,8 @@ fn the_authors_layers_import_downwards_and_only_commands_print() {
     let files = sources_of("author");
     let layer = |name: &str| LAYERS.iter().position(|layer| layer.contains(&name));
     let found = imports(&files);
-    assert_eq!(found.keys().filter(|name| layer(name).is_none()).collect::<Vec<_>>(), ["released"]);
-    let upwards = found.iter().filter(|(name, _)| *name != "released").flat_map(|(name, imports)| {
+    assert_eq!(found.keys().filter(|name| layer(name).is_none()).collect::<Vec<_>>(), [""; 0]);
+    let upwards = found.iter().flat_map(|(name, imports)| {
         imports.iter().filter(move |import| layer(&import.to).is_none_or(|to| Some(to) > layer(name)))
     });
     assert_eq!(upwards.map(|import| import.location.as_str()).collect::<Vec<_>>(), [""; 0]);
@@ -134,14 +133,11 @@ fn portable_crates_do_not_take_unix_for_native() {
 }
 
 /// The modules of `ditto-author` outside `system` that differ between the native program and WebAssembly.
-const SELECTING_A_TARGET: [&str; 9] = [
+const SELECTING_A_TARGET: [&str; 6] = [
     // The crate's root.
     "",
     "chain::http",
     "commands",
-    "commands::command_line",
-    "commands::dapp",
-    "package",
     "trial",
     "trial::log_notes",
     "trial::vaults::forecast",
@@ -390,7 +386,6 @@ fn a_cycle_is_named_with_its_lines() {
         ),
         ("", "#[cfg(test)]\nmod probe;"),
         ("probe", "use crate::a; use crate::b;"),
-        ("b::old", "#[doc(hidden)]\npub use crate::a::Y;\n#[derive(Debug)]\npub struct S;"),
     ]);
     assert_eq!(allowed, "");
 }

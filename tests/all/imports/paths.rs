@@ -17,12 +17,10 @@ pub fn paths(text: &str, module: &[String], from: &str) -> Vec<Found> {
             let end = closing(&tokens, at + 1);
             let attribute: Vec<&str> = (at..end).map(word).collect();
             let is_test = attribute.contains(&"cfg") && attribute.contains(&"test") && !attribute.contains(&"not");
-            let is_old =
-                attribute == ["#", "[", "doc", "(", "hidden", ")"] && (word(end + 1), word(end + 2)) == ("pub", "use");
             if from == "test" && is_test && word(end + 1) == "mod" && word(end + 3) == ";" {
                 found.push((vec![word(end + 2).to_owned()], None, 0));
             }
-            at = if is_test || is_old { item_end(&tokens, end + 1) } else { end + 1 };
+            at = if is_test { item_end(&tokens, end + 1) } else { end + 1 };
             continue;
         }
         match word(at) {

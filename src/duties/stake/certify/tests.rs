@@ -7,7 +7,7 @@ use ditto_core::telemetry::measured;
 use ditto_p2p::{PeerId, SendError, VoteReceipt};
 use ditto_protocol::operators::Member;
 use ditto_runtime::stage::Pipeline;
-use ditto_stake::bindings::handler::InternalTaskHandler::{IdleExecutor, JailList, RescueRefusal};
+use ditto_stake::bindings::handler::InternalTaskHandler::{IdleExecutor, JailList};
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
 use futures::future::BoxFuture;
 
@@ -161,7 +161,7 @@ async fn votes_for_a_message_that_comes_later_are_kept_within_bounds() {
     assert_eq!(ours.takes(planned(1, vec![])).await, "idle");
     for operator in &mut theirs {
         // More messages than any round has.
-        let many = (0..9).map(|from| Message::Refuse(RescueRefusal { rescue: B256::ZERO, from })).collect();
+        let many = (0..9).map(message).collect();
         operator.takes(planned(2, many)).await;
         let votes = operator.sent();
         for vote in &votes[..8] {
@@ -171,10 +171,10 @@ async fn votes_for_a_message_that_comes_later_are_kept_within_bounds() {
         assert_eq!(ours.hears(&votes[8]).await, ("too_many", Acceptance::Ignore));
     }
     // Now it computes the same message, and with its own vote there is a quorum.
-    let refusal = Message::Refuse(RescueRefusal { rescue: B256::ZERO, from: 3 });
-    ours.takes(planned(2, vec![refusal.clone()])).await;
+    let same = message(3);
+    ours.takes(planned(2, vec![same.clone()])).await;
     let due = ours.due().await;
-    assert_eq!(due.iter().map(|due| &due.certified.message).collect::<Vec<_>>(), [&refusal]);
+    assert_eq!(due.iter().map(|due| &due.certified.message).collect::<Vec<_>>(), [&same]);
 }
 
 #[tokio::test]
@@ -216,10 +216,10 @@ async fn votes_are_sent_again_until_there_is_a_quorum_and_then_no_more() {
 
     // A message that stays the same in the next round is gossiped again.
     let mut patient = Operator::new(1);
-    let refusal = || vec![Message::Refuse(RescueRefusal { rescue: B256::ZERO, from: 1 })];
-    patient.takes(planned(1, refusal())).await;
+    let same = || vec![message(1)];
+    patient.takes(planned(1, same())).await;
     let before = patient.sent();
-    patient.takes(planned(2, refusal())).await;
+    patient.takes(planned(2, same())).await;
     assert_ne!(before, patient.sent());
 
     // No other operator computed this message. That shows when the round can no longer succeed.
@@ -244,7 +244,7 @@ async fn the_same_members_certify_for_l1_and_unsigned_messages_get_a_turn() {
     let slashing = Message::OnL1 { call, set: 9 };
     let planned = || {
         // L1 has the same members in another set.
-        let on_l1 = Elsewhere { domain: l1, set: set(9), messages: vec![slashing.clone()] };
+        let on_l1 = RemoteMessages { domain: l1, set: set(9), messages: vec![slashing.clone()] };
         let ready = vec![Certified::by_nobody(Message::Sync, l1)];
         Input::Planned(Planned { round: 1, domain: DOMAIN, set: set(1), messages: vec![], on_l1: Some(on_l1), ready })
     };

@@ -54,7 +54,7 @@ impl Script for Chain {
 fn start(chain: Chain) -> (Commit, Arc<Mutex<Chain>>) {
     let (rpc, chain) = node(CHAIN, chain);
     let signer = PrivateKeySigner::from_bytes(&B256::repeat_byte(7)).unwrap();
-    (Commit::new([rpc.clone(), rpc], signer, None, Report::new()), chain)
+    (Commit::new([rpc.clone(), rpc], signer.into(), None, Report::new()), chain)
 }
 
 fn due(l1_block: u64, at: Instant) -> Due {
@@ -102,7 +102,7 @@ async fn messages_for_l1_are_sent_to_l1() {
     let (target, on_target) = node(CHAIN, Chain::default());
     let (l1, on_l1) = node(1, Chain::default());
     let signer = PrivateKeySigner::from_bytes(&B256::repeat_byte(7)).unwrap();
-    let mut commit = Commit::new([target, l1], signer, None, Report::new());
+    let mut commit = Commit::new([target, l1], signer.into(), None, Report::new());
     let mut due = due(1, Instant::now());
     due.certified.domain.chain_id = 1;
     commit.handle(due, Deadline::none()).await;

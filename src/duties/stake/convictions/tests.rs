@@ -3,6 +3,7 @@
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::{SolCall, SolValue};
+use ditto_chain::Batcher;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_core::telemetry::measured;
 use ditto_protocol::bls::SecretKey;
@@ -52,8 +53,12 @@ fn conviction(number: u64) -> Conviction {
 
 impl Script for Chain {
     fn answer(&mut self, method: &str, params: &Value) -> Result<Value, &'static str> {
+        // No conviction has logged a proof.
+        if method == "eth_getLogs" {
+            return Ok(json!([]));
+        }
         if method != "eth_call" {
-            return Ok(json!({ "number": "0x1", "hash": B256::ZERO, "timestamp": "0x1" }));
+            return Ok(json!({ "number": "0x0", "hash": B256::ZERO, "parentHash": B256::ZERO, "timestamp": "0x1" }));
         }
         let data: Bytes = serde_json::from_value(params[0]["data"].clone()).unwrap();
         let word = data.get(4..36).map(U256::from_be_slice).unwrap_or_default();
@@ -104,13 +109,20 @@ async fn convictions_are_followed_until_l1_has_slashed() {
     let (target, on_target) = node(TARGET, Chain::default());
     let governance = Address::repeat_byte(6);
     let report = Report::new();
+    let proofs = ProofReader {
+        chain: Batcher::start(target.clone(), 1),
+        obls: Address::repeat_byte(8),
+        domain: ditto_testing::domain(),
+        schedule: ditto_testing::network().schedule(),
+    };
     // This operator is the third one, whose conviction can still be refused.
-    let convictions = Convictions::new(l1.clone(), target, governance, B256::with_last_byte(3), report.clone());
+    let convictions = Convictions::new(l1.clone(), target, governance, B256::with_last_byte(3), report.clone(), proofs);
     let block = L1Block { number: 1, hash: B256::repeat_byte(1), timestamp: FINAL };
     let state = L1State { block, members: 4, stakes: vec![], barred: vec![] };
 
-    let calls = convictions.look(Address::repeat_byte(7), B256::ZERO, &state, FINAL).await.unwrap();
-    assert!(calls.is_empty(), "nothing is signed without a verified proof");
+    let Slashings { calls, proofs } =
+        convictions.review(Address::repeat_byte(7), B256::ZERO, &state, FINAL).await.unwrap();
+    assert!(calls.is_empty() && proofs.is_empty(), "nothing is signed without a verified proof");
     let contracts = L1Contracts::find(&l1, governance, block).await.unwrap().unwrap();
     let call = contracts.slashing(&l1, message_id(TARGET, MANAGER, 2), &conviction(2)).await.unwrap().unwrap();
     let found = OnL1::of(vec![call], &l1, governance, block).await.unwrap();
@@ -129,14 +141,14 @@ async fn convictions_are_followed_until_l1_has_slashed() {
 
     // Completed convictions are not read again.
     on_target.lock().unwrap().read.clear();
-    convictions.look(Address::repeat_byte(7), B256::ZERO, &state, FINAL - 1).await.unwrap();
+    convictions.review(Address::repeat_byte(7), B256::ZERO, &state, FINAL - 1).await.unwrap();
     let mut read = std::mem::take(&mut on_target.lock().unwrap().read);
     read.sort_unstable();
     assert_eq!(read, [2, 3]);
     assert_eq!(report.show(0).refusable_convictions, 2, "nothing is final yet");
 
     on_target.lock().unwrap().manager = Some(Address::repeat_byte(0xc5));
-    convictions.look(Address::repeat_byte(7), B256::ZERO, &state, FINAL).await.unwrap();
+    convictions.review(Address::repeat_byte(7), B256::ZERO, &state, FINAL).await.unwrap();
     assert_eq!(report.show(0).unslashed_convictions, 2, "a new manager's first conviction counts");
 }
 

@@ -6,6 +6,7 @@ use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::Batcher;
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::clock::SystemClock;
+use ditto_protocol::edition::{EDITION, EditionStarts};
 use ditto_stake::bindings::governance::AvsGovernance::termsCall;
 use serde_json::{Value, json};
 
@@ -70,31 +71,34 @@ async fn an_operator_that_cannot_read_a_round_reports_why() {
         round_seconds: 100,
         lag_seconds: 900,
         step_seconds: 10,
-        challenge: false,
+        stored_challenge: false,
         is_announced: false,
     };
     let slots = config.schedule();
+    let obls = Address::repeat_byte(7);
+    let earnings = Earnings::new(Batcher::start(target.clone(), 1), obls, ditto_testing::domain(), slots);
+    let proofs = earnings.proof_reader(obls);
+    // The slots are as long as the rounds.
+    let mut network = NetworkConfig { genesis_seconds: 0, slot_seconds: 100, ..ditto_testing::network() };
+    EditionStarts::from_fn(|edition| Some(if edition > EDITION { 101 } else { 99 })).configure(&mut network);
     let reader = Reader {
+        network,
         clock: SlotClock::new(config.schedule(), Arc::new(SystemClock)),
         config,
         l1: l1.clone(),
         target: target.clone(),
         heads,
         pin_lag: 3,
-        obls: Address::repeat_byte(7),
+        obls,
         rests: crate::duties::stake::Suspensions { performances: Arc::default(), slot_seconds: 2 },
-        earnings: Earnings::new(
-            Batcher::start(target.clone(), 1),
-            Address::repeat_byte(7),
-            ditto_testing::domain(),
-            slots,
-        ),
+        earnings,
         convictions: Convictions::new(
             l1.clone(),
             target.clone(),
             Address::repeat_byte(6),
             B256::ZERO,
             Report::default(),
+            proofs,
         ),
         stakers: Stakers::new(l1, Address::repeat_byte(6), Address::repeat_byte(7), Report::default()),
         verdicts: None,
@@ -107,6 +111,7 @@ async fn an_operator_that_cannot_read_a_round_reports_why() {
     // Round 99 begins at 9,900 s, and needs the block of 9,000 s.
     assert_eq!(why(99).await, "power_source", "governance's key gives power, not stake");
     assert_eq!(why(100).await, "l1_not_final");
+    assert_eq!([why(98).await, why(101).await], ["outside_edition"; 2]);
     on_l1.lock().unwrap().has_governance = false;
     assert_eq!(why(99).await, "l1", "there is no such contract");
     stop.cancel();

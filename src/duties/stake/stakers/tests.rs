@@ -119,7 +119,7 @@ async fn l1_is_asked_to_pay_stakers_when_it_is_due_and_there_is_money() {
     let (l1, on_l1) = node(1, Chains { due: 0, cost: 0, is_listed: true });
     let (target, _) = node(TARGET, Chains { due: 0, cost: 0, is_listed: true });
     let obls = Address::repeat_byte(8);
-    let books = Books {
+    let books = RewardsReader {
         chain: Batcher::start(target.clone(), 1),
         sets: Arc::new(SetReader::new(target, obls, 0)),
         domain: ditto_testing::domain(),

@@ -6,8 +6,7 @@
 use alloy::primitives::{Bytes, U64};
 use alloy::sol_types::SolCall;
 use ditto_model::{
-    Action, Block, Effect, Event, Execution, Fifth, Filter, History, Part, Patience, Schedule, Version, Violation,
-    Workflow,
+    Action, Block, Effect, Event, Execution, Filter, History, Part, Patience, Schedule, Version, Violation, Workflow,
 };
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -86,9 +85,7 @@ impl Reference {
             slot_seconds: SLOT_SECONDS,
             pin_lag: 1,
             chains: [(ANVIL_ID, Vec::new())].into(),
-            fifth: Some(Fifth { from: 0, period: PERIOD, has_parts: true }),
-            sixth: Some(0),
-            seventh: Some(0),
+            period: PERIOD,
             ..History::default()
         };
         Self { history, workflow: Workflow::default(), version, id: 0, first_turn: 0, next_slot: 1 }
