@@ -26,16 +26,6 @@ pub enum Origin {
     Default,
 }
 
-impl Origin {
-    /// Whether both were set in the same source: the same file, the environment, or the flags.
-    pub(super) fn is_same_source(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::File { path, .. }, Self::File { path: other, .. }) => path == other,
-            (one, other) => std::mem::discriminant(one) == std::mem::discriminant(other),
-        }
-    }
-}
-
 impl fmt::Display for Origin {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use toml::de::{DeTable, DeValue};
 
 use super::redact::excerpt;
-use super::{ConfigError, Origin, redacted, remedy, renamed};
+use super::{ConfigError, Origin, redacted, remedy};
 use crate::{exposed, text};
 
 /// A value whose type is not decided yet: text that is also a valid TOML value.
@@ -30,8 +30,6 @@ pub struct Layers {
     pub(super) ambiguous: BTreeMap<String, Ambiguous>,
     /// Variables that are not configuration.
     ignored: BTreeSet<String>,
-    /// Messages about keys that were set by an old name, which will become an error.
-    pub(super) old_names: Vec<String>,
 }
 
 impl Layers {
@@ -99,7 +97,6 @@ impl Layers {
                 continue;
             }
             let origin = Origin::Environment(name.clone());
-            let Some(key) = self.current_name(&key, &origin) else { continue };
             if self.origins.get(&key) == Some(&Origin::Flag) {
                 continue;
             }
@@ -122,24 +119,15 @@ impl Layers {
 
     /// Sets one value that was given as text.
     fn set_text(&mut self, key: &str, text: String, origin: &Origin) -> Result<(), ConfigError> {
-        let Some(key) = self.current_name(key, origin) else { return Ok(()) };
         match toml_value(&text) {
-            None => self.set(&key, Value::String(text), origin)?,
-            Some(toml::Value::Table(table)) => self.set_table(&key, table, &|_| origin.clone())?,
+            None => self.set(key, Value::String(text), origin)?,
+            Some(toml::Value::Table(table)) => self.set_table(key, table, &|_| origin.clone())?,
             Some(value) => {
-                self.set(&key, to_json(value), origin)?;
-                self.ambiguous.insert(key, Ambiguous { text });
+                self.set(key, to_json(value), origin)?;
+                self.ambiguous.insert(key.to_owned(), Ambiguous { text });
             }
         }
         Ok(())
-    }
-
-    /// The present name of a key. `None` if the source sets it by both names, because the present name then counts.
-    fn current_name(&mut self, key: &str, origin: &Origin) -> Option<String> {
-        let Some(now) = renamed::current_name(key) else { return Some(key.to_owned()) };
-        self.old_names.push(format!("`{key}` ({origin}) is called `{now}` now; both names work"));
-        let is_set_twice = self.origins.get(&now).is_some_and(|other| other.is_same_source(origin));
-        if is_set_twice { None } else { Some(now) }
     }
 
     /// Adds the defaults of the table `at` below all other sources, value by value. So a table without defaults of
@@ -178,22 +166,16 @@ impl Layers {
 
     fn set_table(&mut self, at: &str, table: toml::Table, origin: &dyn Fn(&str) -> Origin) -> Result<(), ConfigError> {
         if table.is_empty() && !at.is_empty() {
-            return self.set_renamed(at, Value::Object(Map::new()), &origin(at));
+            return self.set(at, Value::Object(Map::new()), &origin(at));
         }
         for (name, value) in table {
             let key = if at.is_empty() { name } else { format!("{at}.{name}") };
             match value {
                 toml::Value::Table(table) => self.set_table(&key, table, origin)?,
-                value => self.set_renamed(&key, to_json(value), &origin(&key))?,
+                value => self.set(&key, to_json(value), &origin(&key))?,
             }
         }
         Ok(())
-    }
-
-    /// Sets a value under the current name of its key, for which the source may use an old one.
-    fn set_renamed(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
-        let Some(key) = self.current_name(key, origin) else { return Ok(()) };
-        self.set(&key, value, origin)
     }
 
     pub(crate) fn set(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {

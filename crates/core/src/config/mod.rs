@@ -27,7 +27,6 @@ pub mod presets;
 mod read;
 mod redact;
 mod remedy;
-mod renamed;
 pub mod show;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]

@@ -13,7 +13,6 @@ use super::lints::lint;
 use super::magnitude;
 use super::presets::hint;
 use super::redact::unquoted;
-use super::renamed::suggested_name;
 use super::{ConfigError, Layers, Lint, Origin, redacted, remedy};
 use crate::exposed::{HIDDEN, is_key, is_phrase, without_keys};
 #[cfg(not(target_family = "wasm"))]
@@ -25,8 +24,6 @@ pub struct Loaded<T> {
     pub value: T,
     /// The source of each value, by dotted key. Other values have their defaults.
     pub origins: BTreeMap<String, Origin>,
-    /// Messages about keys that were set by an old name.
-    pub old_names: Vec<String>,
     /// Valid values that are probably mistakes.
     pub doubts: Vec<Lint>,
 }
@@ -38,12 +35,12 @@ impl<T> Loaded<T> {
         origin(&self.origins, key)
     }
 
-    /// Returns the configuration. Prints renamed keys and lints to standard error, because there is no log yet.
+    /// Returns the configuration. Prints lints to standard error, because there is no log yet.
     #[must_use]
     #[cfg(not(target_family = "wasm"))]
     pub fn into_value(self) -> T {
-        for warning in self.old_names.into_iter().chain(self.doubts.iter().map(Lint::to_string)) {
-            print_warning(&without_keys(&warning));
+        for lint in &self.doubts {
+            print_warning(&without_keys(&lint.to_string()));
         }
         self.value
     }
@@ -51,6 +48,15 @@ impl<T> Loaded<T> {
     /// Refuses a valid value that cannot work, such as a timeout longer than a slot.
     pub fn refuse(&self, key: &str, cause: impl Into<Box<dyn Error + Send + Sync>>) -> ConfigError {
         ConfigError::Wrong { key: key.to_owned(), origin: self.origin(key), cause: cause.into() }
+    }
+}
+
+/// The key for a flag's name that was written as a key.
+fn key_for_flag(key: &str) -> Option<&'static str> {
+    match key {
+        "node_url" => Some("chains.<chain id>.rpc"),
+        "contract_addr" => Some("chains.<chain id>.contracts.attestation_center"),
+        _ => None,
     }
 }
 
@@ -92,7 +98,7 @@ impl Layers {
     /// # Errors
     /// Names the key, its source and the expected value.
     pub fn load<T: DeserializeOwned>(self) -> Result<Loaded<T>, ConfigError> {
-        let Self { tree, origins, mut ambiguous, old_names, .. } = self;
+        let Self { tree, origins, mut ambiguous, .. } = self;
         let mut tree = Value::Object(tree);
         if let Some(key) = find_pasted_secret(&tree, &origins) {
             let cause = format!("{HIDDEN} stands here, and no key or seed phrase belongs in a configuration");
@@ -105,7 +111,7 @@ impl Layers {
             let (key, error) = match serde_path_to_error::deserialize::<_, T>(&tree) {
                 Ok(value) => {
                     let lints = lint(&tree, &origins);
-                    return Ok(Loaded { value, origins, old_names, doubts: lints });
+                    return Ok(Loaded { value, origins, doubts: lints });
                 }
                 Err(error) => (error.path().to_string(), error.into_inner()),
             };
@@ -188,13 +194,13 @@ fn explain(failure: Failure, tree: &Value, origins: &BTreeMap<String, Origin>) -
         } else {
             format!("{key}.{unknown}")
         };
-        let now = suggested_name(&key).map(|now| format!("it is called `{now}` now"));
+        let for_flag = key_for_flag(&key).map(|meant| format!("in a file, it is called `{meant}`"));
         let near =
             || nearest(&unknown, expected.iter().map(String::as_str)).map(|near| format!("did you mean `{near}`?"));
         return ConfigError::UnknownKey {
             origin: origin(origins, &key),
             key,
-            meant: now.or_else(near),
+            meant: for_flag.or_else(near),
             known: if expected.is_empty() { "nothing".to_owned() } else { expected.join(", ") },
         };
     }

@@ -160,34 +160,6 @@ fn one_key_of_a_stage_is_enough() {
 }
 
 #[test]
-fn an_old_name_works_in_every_source_with_a_warning() {
-    let file = "[ballot]\nqueue = 4\n[chains.1]\nrpc = 'x'\nlag = 3\n";
-    let mut layers = Layers::new();
-    // Keys below it have their current names.
-    layers.text(Path::new("x.toml"), file).unwrap().defaults("vote", &StageConfig::dropping(16, 3)).unwrap();
-    let loaded = layers.load::<Config>().unwrap();
-    assert_eq!((loaded.value.vote, loaded.value.chains[&1].pin_lag), (StageConfig::dropping(4, 3), 3));
-    assert_eq!(loaded.origin("chains.1.pin_lag"), Origin::File { path: "x.toml".into(), line: Some(5) });
-    let message = loaded.old_names.join("\n");
-    assert!(message.contains("`chains.1.lag` (set in x.toml, line 5) is called `chains.1.pin_lag` now"), "{message}");
-    assert!(
-        loaded.old_names.len() == 2 && message.contains("`ballot.queue`") && message.contains("both names work"),
-        "{message}"
-    );
-
-    // An old name has the same precedence as the new one; where one source sets both, the new one counts.
-    let lag = |file: &str, env: &[(&str, &str)], flags: &[(&str, &str)]| {
-        read(&format!("[chains.1]\nrpc = 'x'\n{file}"), env, flags).unwrap().value.chains[&1].pin_lag
-    };
-    assert_eq!(lag("pin_lag = 1", &[("DITTO_CHAINS__1__LAG", "2")], &[]), 2);
-    assert_eq!(lag("lag = 1", &[("DITTO_CHAINS__1__LAG", "2")], &[("chains.1.pin_lag", "3")]), 3);
-    assert_eq!(lag("lag = 1", &[("DITTO_CHAINS__1__PIN_LAG", "2")], &[("chains.1.lag", "3")]), 3);
-    for both in ["lag = 8\npin_lag = 9", "pin_lag = 9\nlag = 8"] {
-        assert_eq!(lag(both, &[], &[]), 9, "{both}");
-    }
-}
-
-#[test]
 fn a_missing_key_is_named() {
     refused("[chains.31337]\npin_lag = 3", &[], &[], &["`chains.31337.rpc` is not set"]);
     // The error is about the missing key, not about the variable's number.
@@ -399,8 +371,8 @@ fn an_announcement_cannot_set_node_specific_values() {
 }
 
 #[test]
-fn a_renamed_key_is_reported_with_its_new_name() {
-    refused("node_url = 'http://x'", &[], &[], &["`node_url`", "line 1", "it is called `chains.<chain id>.rpc` now"]);
+fn a_flag_s_name_is_reported_with_its_key() {
+    refused("node_url = 'http://x'", &[], &[], &["`node_url`", "line 1", "it is called `chains.<chain id>.rpc`"]);
 }
 
 #[test]
