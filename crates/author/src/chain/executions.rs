@@ -246,7 +246,8 @@ fn exhausted_limit(input: &[u8], log: &Log, outcome: &OperationOutcome) -> Optio
         return None;
     }
     // The fifth word of a `PackedUserOperation` ends with the calls' limit, and the sixth is `preVerificationGas`.
-    let mut words = input.get(start(input, outcome.sender, outcome)?..)?.chunks_exact(32).map(U256::from_be_slice);
+    let (words, _) = input.get(start(input, outcome.sender, outcome)?..)?.as_chunks::<32>();
+    let mut words = words.iter().copied().map(U256::from_be_bytes);
     let limit: u64 = words.nth(4)?.wrapping_to();
     let charged = UserOperationEvent::decode_log_data(log.data()).ok()?.actualGasUsed;
     let measured: u64 = charged.saturating_sub(words.next()?).saturating_to();

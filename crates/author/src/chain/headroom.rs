@@ -216,6 +216,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use alloy::primitives::B256;
+    use ditto_workflow::registry::options::Options;
 
     use super::*;
     use crate::chain::block::Rules;
@@ -240,7 +241,8 @@ mod tests {
     }
 
     fn headroom(args: &str, gas: Option<RunGas>, balance: &str, gwei: u128) -> Headroom {
-        let workflow = Workflow { args: args.into(), ..crate::model::due::unpublished(&[], Default::default()) };
+        let workflow =
+            Workflow { options: Options::read(args), ..crate::model::due::unpublished(&[], Default::default()) };
         let policy =
             Policy { rules: Vec::new(), maxValuePerOp: U256::ZERO, maxCallGas: 500_000, maxFeePerGas: 800 * GWEI };
         let funds = GasFunds { deposit: U256::ZERO, balance: wei(balance) };

@@ -36,8 +36,8 @@ impl Fingerprint {
         let is_own = |call: &&Call| Grant::redeemed_by(call).is_none();
         match declared_calls(code) {
             Some(declared) => parties.extend(declared.iter().flatten().filter(is_own).flat_map(|call| {
-                let words = call.data.get(4..).unwrap_or_default().chunks_exact(32);
-                words.filter_map(address_in_word).chain([Address::from(call.to)])
+                let (words, _) = call.data.get(4..).unwrap_or_default().as_chunks::<32>();
+                words.iter().filter_map(address_in_word).chain([Address::from(call.to)])
             })),
             None => match script::read(code) {
                 Some(list) => parties.extend(list.rows.iter().map(|row| row.recipient)),
@@ -75,7 +75,7 @@ impl Fingerprint {
 
 /// The address in a word of call data. Amounts are smaller than this, and addresses are larger, except for deliberately
 /// chosen ones.
-fn address_in_word(word: &[u8]) -> Option<Address> {
+fn address_in_word(word: &[u8; 32]) -> Option<Address> {
     let number = U256::from_be_slice(word);
     (number >= U256::ONE << 128 && number < U256::ONE << 160).then(|| Address::from_slice(&word[12..]))
 }

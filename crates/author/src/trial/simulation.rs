@@ -10,7 +10,7 @@ use std::sync::Arc;
 use alloy::primitives::Address;
 use anyhow::bail;
 use clap::Args;
-use ditto_chain::Rpc;
+use ditto_chain::{Rpc, RpcError};
 use ditto_evaluator::{Code, Diagnostic, LONGEST_WAIT_DAYS, List, rendered, waits_long};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::Pin;
@@ -150,10 +150,7 @@ pub(crate) async fn simulate_with<R: Runner>(
     let pins = pins(&blocks);
     let rpc = &chains[&manifest.target_chain];
     let block = &blocks[&manifest.target_chain];
-    let unsupported = match manifest.contracts() {
-        Some(contracts) => Unsupported::find(rpc, &contracts, block).await?,
-        None => None,
-    };
+    let unsupported = find_unsupported(manifest, rpc, block).await?;
     warnings.extend(unsupported.map(|unsupported| unsupported.diagnostic(manifest.network)));
     let state = saved_state::initial(manifest, options.state.as_deref(), rpc, block.hash).await?;
     let pinned = Pinned::new(manifest, &blocks, options.slot);
@@ -251,6 +248,12 @@ async fn read_rules(
         block.rules = crate::chain::block::Rules::read(&chains[&id], &manifest.chains[&id], &network, block).await?;
     }
     Ok(())
+}
+
+/// Why the manifest's network, if it names one, does not follow this release's rules.
+async fn find_unsupported(manifest: &Manifest, rpc: &Rpc, block: &Block) -> Result<Option<Unsupported>, RpcError> {
+    let Some(contracts) = manifest.contracts() else { return Ok(None) };
+    Unsupported::find(rpc, &contracts, block).await
 }
 
 /// The report for code that does not compile, which needs no endpoint.

@@ -88,7 +88,7 @@ pub(crate) async fn assess(scope: &Scope<'_>, status: &WorkflowStatus, memory: &
 }
 
 /// The due time of a run that operators still attempt, and that an edit could lose. It is assumed to act if that is unknown.
-pub(crate) async fn open_run(scope: &Scope<'_>, status: &WorkflowStatus) -> Result<Option<u64>, Diagnostic> {
+pub(crate) async fn open_run(scope: &Scope<'_>, status: &WorkflowStatus) -> Result<Option<u64>, Box<Diagnostic>> {
     let Scope { network, nodes, script, .. } = *scope;
     let found = &status.found;
     let workflow = found.for_operators();
@@ -96,8 +96,9 @@ pub(crate) async fn open_run(scope: &Scope<'_>, status: &WorkflowStatus) -> Resu
     if !workflow.is_scheduled() && workflow.events().next().is_none() {
         return Ok(None);
     }
-    let due =
-        Box::pin(DueRun::read(&Scope { patience: 0, ..*scope }, status)).await.map_err(|failed| failed.diagnostic())?;
+    let due = Box::pin(DueRun::read(&Scope { patience: 0, ..*scope }, status))
+        .await
+        .map_err(|failed| Box::new(failed.diagnostic()))?;
     let Some(mut due) = due.filter(|due| due.is_open) else { return Ok(None) };
     // If the code cannot be read or run, the run counts as open: a needless warning is better than a lost run.
     if let Some(run) = script
