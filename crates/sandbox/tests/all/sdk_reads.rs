@@ -80,6 +80,7 @@ fn blocks_come_typed_and_not_beyond_the_pin() {
     };
     assert_eq!(shown("ctx.log(show(await chain.getBlock()));"), block(16));
     assert_eq!(shown("ctx.log(show(await chain.getBlock({ blockNumber: 5n })));"), block(5));
+    assert_eq!(shown("ctx.log(show(await chain.getBlock({ blockNumber: null })));"), block(16));
     assert_eq!(shown("ctx.log(show(await chain.getBlock({ blockNumber: 0 })));"), block(0));
     assert_eq!(
         shown("ctx.log(show(Object.keys(await chain.getBlock())));"),
@@ -93,7 +94,7 @@ fn blocks_come_typed_and_not_beyond_the_pin() {
         shown("try { await chain.getBlock({ blockNumber: 17n }); } catch (e) { ctx.log(e.name); }"),
         "ReadRefused"
     );
-    for number in ["-1n", "-1", "1.5", "1n << 64n", "'5'", "null"] {
+    for number in ["-1n", "-1", "1.5", "1n << 64n", "'5'"] {
         let (message, _) = threw(&run(&format!("await chain.getBlock({{ blockNumber: {number} }});")));
         assert!(message.contains("is not a block number"), "{number} {message}");
     }

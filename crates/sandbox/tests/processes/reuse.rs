@@ -124,12 +124,14 @@ fn runs_in_a_reused_process_equal_runs_in_fresh_ones() {
     let _alone = alone();
     let plain = started(SandboxConfig { templates_bytes: 0, ..config(1) });
     let reusing = started(config(1));
+    let before = measured("ditto_sandbox_forks_spared_total");
     for code in CLEAN.into_iter().chain([LOCKED]) {
         assert!(compared(&reusing, &plain, code) > 0, "no process was reused: {code}");
     }
     for code in LEAVING {
         assert_eq!(compared(&reusing, &plain, code), 0, "a process was reused although it kept state: {code}");
     }
+    assert!(measured("ditto_sandbox_forks_spared_total") > before);
 }
 
 #[test]
