@@ -118,10 +118,10 @@ impl Cursor {
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Self {
         let number = |bytes: &[u8]| bytes.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
-        let entry = |entry: &[u8]| {
+        let entry = |entry: &[u8; ENTRY]| {
             (number(&entry[..8]), Position { block: number(&entry[8..16]), index: number(&entry[16..]) as u32 })
         };
-        Self(bytes.chunks_exact(ENTRY).take(8).map(entry).collect())
+        Self(bytes.as_chunks().0.iter().take(8).map(entry).collect())
     }
 }
 

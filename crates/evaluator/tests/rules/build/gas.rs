@@ -71,8 +71,9 @@ fn an_expected_gas_limit_changes_no_result_and_costs_a_dry_run_only_if_it_is_wro
 fn an_operation_that_fits_no_batch_is_refused_for_that_before_a_revert() {
     for behaviour in [Behaviour::Works, Behaviour::NeedsAllGas] {
         let mut run = Run::of_calls(vec![call(VAULT, 100_000, behaviour)]);
-        run.network.batch_gas = 800_000;
-        assert!(matches!(run.refusal(), Refusal::Transaction { most: 800_000, .. }));
+        // Too little even if the calls get no gas.
+        run.network.batch_gas = OPERATION_GAS;
+        assert!(matches!(run.refusal(), Refusal::Transaction { most: OPERATION_GAS, .. }));
     }
 }
 
