@@ -13,7 +13,7 @@ use crate::error::{Error, Result, require};
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::units::date;
-use crate::{editions, expiry, govern};
+use crate::{editions, expiry, timing};
 
 /// Nodes read these from the AttestationCenter itself.
 const ON_CHAIN_RULES: [&str; 3] = ["target_chain", "genesis_seconds", "slot_seconds"];
@@ -84,7 +84,7 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
     {
         return Ok(current);
     }
-    let gives_notice = govern::gives_notice(planner, center)?;
+    let gives_notice = timing::gives_notice(planner, center)?;
     editions::check_served(old_starts, new_starts)?;
     if gives_notice {
         editions::check_notice(old_starts, new_starts, slots, now)?;

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::{Address, B256, Bytes, b256, keccak256};
+use alloy::primitives::{Address, B256, b256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_core::onchain_config::{Announced, check_contracts, validate};
+use ditto_core::onchain_config::{Announced, validate};
 use ditto_protocol::clock::SlotSchedule;
-use tokio::runtime::Handle;
 
 use crate::bindings::NetworkDeployer::{recordOfCall, recordOfReturn};
 use crate::bindings::{AttestationCenter, OBLS};
@@ -77,7 +76,7 @@ impl Deployment {
     /// Finds a network that this release can govern.
     pub fn open(planner: &mut Planner, center: Address) -> Result<Self> {
         let deployment = Self::find(planner, center)?;
-        refuse_old_contracts(planner, deployment.address(Kind::Module)?, center)?;
+        planner.refuse_old_contracts(deployment.address(Kind::Module)?, center)?;
         Ok(deployment)
     }
 
@@ -232,15 +231,6 @@ impl Deployment {
         let Some(layout) = self.layout else { return Ok(false) };
         Ok(read_record(planner, layout, contract)?.is_some_and(|record| record.codeHash == EARLIER_ENTRY_POINT))
     }
-}
-
-/// Refuses a network whose contracts are too old for this release. One that is not deployed yet gets this release's.
-pub(crate) fn refuse_old_contracts(planner: &mut Planner, module: Address, center: Address) -> Result<()> {
-    let remote = planner.fork(planner.target_chain())?.remote();
-    if remote.account_field::<Bytes>("eth_getCode", center)?.is_empty() {
-        return Ok(());
-    }
-    Ok(Handle::current().block_on(check_contracts(&remote.rpc, module, center, remote.head.hash))?)
 }
 
 /// The deployed revisions of a contract, in order.

@@ -14,7 +14,7 @@ use crate::error::Result;
 use crate::fork::Message;
 use crate::planner::Planner;
 use crate::units::date;
-use crate::{editions, govern};
+use crate::{editions, timing};
 
 /// The step's purpose. It must be in the same batch as the next step.
 pub const GUARD: &str = "refuse an outdated announcement";
@@ -63,7 +63,7 @@ pub fn guard(
             return Ok(());
         }
     };
-    let gives_notice = govern::gives_notice(planner, center)?;
+    let gives_notice = timing::gives_notice(planner, center)?;
     let deadline =
         first_difference(&old, &new).map(|slot| deadline(&old, &new, slot.saturating_sub(LAST_SLOTS), gives_notice));
     let arguments = (center.address, keccak256(current), deadline.unwrap_or(u64::MAX)).abi_encode_params().into();

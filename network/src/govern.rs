@@ -5,7 +5,7 @@ use alloy::eips::eip7702::constants::EIP7702_DELEGATION_DESIGNATOR;
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, U256, keccak256};
 
-use crate::bindings::{AttestationCenter, AvsGovernance, Erc20, InternalTaskHandler, OBLS, Ownable, StakerPayments};
+use crate::bindings::{AvsGovernance, Erc20, InternalTaskHandler, OBLS, Ownable, StakerPayments};
 use crate::contracts::{Contract, Kind};
 use crate::deployment::Deployment;
 use crate::error::{Error, Result, require};
@@ -74,16 +74,6 @@ pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address,
 /// The timelock, in seconds, of a new quorum rule and of a set that does not follow stake.
 pub(crate) fn notice(planner: &mut Planner, obls: Contract) -> Result<u64> {
     planner.read(obls, OBLS::noticeSecondsCall {})
-}
-
-/// Whether higher fees and a hard fork need notice on the network of this AttestationCenter. One that is not deployed yet
-/// gives none.
-pub(crate) fn gives_notice(planner: &mut Planner, center: Contract) -> Result<bool> {
-    if !planner.exists(center)? {
-        return Ok(false);
-    }
-    let obls = Contract { kind: Kind::Obls, address: planner.read(center, AttestationCenter::oblsCall {})?, ..center };
-    Ok(planner.read(obls, OBLS::settleSecondsCall {})? != 0)
 }
 
 /// Jails or releases an operator. Where power follows stake, this happens on L1, and operators certify the change.

@@ -4,10 +4,12 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use alloy::primitives::{Address, U256, keccak256};
+use alloy::primitives::{Address, Bytes, U256, keccak256};
 use alloy::sol_types::SolCall;
+use ditto_core::onchain_config::check_contracts;
 use ditto_tx::sender::Payer;
 use revm::context::result::ExecutionResult;
+use tokio::runtime::Handle;
 
 use crate::bindings::AvsGovernance::announcedFromCall;
 use crate::bindings::Ownable;
@@ -73,6 +75,15 @@ impl Planner {
 
     pub(crate) fn exists(&mut self, contract: Contract) -> Result<bool> {
         self.has_code(contract.chain, contract.address)
+    }
+
+    /// Refuses a network whose contracts are too old for this release. One that is not deployed yet gets this release's.
+    pub(crate) fn refuse_old_contracts(&mut self, module: Address, center: Address) -> Result<()> {
+        let remote = self.fork(self.target_chain())?.remote();
+        if remote.account_field::<Bytes>("eth_getCode", center)?.is_empty() {
+            return Ok(());
+        }
+        Ok(Handle::current().block_on(check_contracts(&remote.rpc, module, center, remote.head.hash))?)
     }
 
     pub(crate) fn drop_note(&mut self, note: &str) {

@@ -17,9 +17,9 @@ use crate::contracts::Kind;
 use crate::error::{Error, Result, require};
 use crate::planner::Planner;
 use crate::spec::Spec;
-use crate::timing::{Timing, is_for_tests};
+use crate::timing::{Timing, gives_notice, is_for_tests};
 use crate::units::{DAY, parse_address};
-use crate::{announcement, deployment, gas_terms, govern, targets};
+use crate::{announcement, gas_terms, targets};
 
 /// The length of an executor's turn. The DittoEntryPoint needs at least 8 blocks.
 const VAULT_SLOT_MS: u64 = 96_000;
@@ -360,7 +360,7 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     let rules = announcement::render(&spec)?.1.network;
     let time = planner.head(spec.network.target_chain)?.timestamp + u64::from(notice);
     let slot_after = |time: u64| slots.slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default() + 1;
-    let gives_notice = govern::gives_notice(planner, spec.layout().contract(Kind::Center))?;
+    let gives_notice = gives_notice(planner, spec.layout().contract(Kind::Center))?;
     let mut slot = slot_after(time);
     if gives_notice && needs_notice(&rules, slot, &change) {
         slot = slot_after(time + NOTICE_SECONDS);
@@ -409,7 +409,7 @@ pub(crate) fn check_target(planner: &mut Planner, spec: &Spec) -> Result<()> {
          `ditto-network add-target`"
     );
     let layout = spec.layout();
-    deployment::refuse_old_contracts(planner, layout.address(Kind::Module), layout.address(Kind::Center))
+    planner.refuse_old_contracts(layout.address(Kind::Module), layout.address(Kind::Center))
 }
 
 #[cfg(test)]

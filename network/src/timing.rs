@@ -7,7 +7,8 @@ use ditto_core::onchain_config::Announced;
 use ditto_protocol::Chain;
 use ditto_protocol::network::NetworkConfig;
 
-use crate::bindings::EigenLayer;
+use crate::bindings::{AttestationCenter, EigenLayer, OBLS};
+use crate::contracts::{Contract, Kind};
 use crate::error::{Error, Result, require};
 use crate::fork::BLOCK_SECONDS;
 use crate::planner::Planner;
@@ -58,6 +59,16 @@ pub struct Timing<'a> {
     pub has_stake: bool,
     /// The longest time from a fault to its final conviction.
     pub conviction: Option<u64>,
+}
+
+/// Whether higher fees and a hard fork need notice on the network of this AttestationCenter. One that is not deployed yet
+/// gives none.
+pub(crate) fn gives_notice(planner: &mut Planner, center: Contract) -> Result<bool> {
+    if !planner.exists(center)? {
+        return Ok(false);
+    }
+    let obls = Contract { kind: Kind::Obls, address: planner.read(center, AttestationCenter::oblsCall {})?, ..center };
+    Ok(planner.read(obls, OBLS::settleSecondsCall {})? != 0)
 }
 
 /// A pin lag that the founding rules or a change set.

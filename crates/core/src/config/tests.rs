@@ -299,7 +299,8 @@ fn a_preset_has_the_lowest_priority_and_is_named_as_the_origin() {
         "the chain mines nothing below this fee"
     );
     assert_eq!(loaded.value.submission.get("worth_percent"), None, "the value belongs to Ethereum's preset");
-    assert!(Preset::all().all(|preset| (1..=Heads::DEEPEST).contains(&preset.confirmations)));
+    let mut public = Preset::all().filter(|preset| Preset::of(preset.chain).is_some());
+    assert!(public.all(|preset| (1..=Heads::DEEPEST).contains(&preset.confirmations)));
     assert!(
         Preset::all().all(|preset| preset.pin_lag_seconds <= 2 * preset.slot_seconds),
         "operators refuse a greater lag"

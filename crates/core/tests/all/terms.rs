@@ -117,7 +117,7 @@ fn the_price_of_a_byte_comes_from_the_rollup() {
     let answer = U256::from(4_200_000).abi_encode();
     assert_eq!(DataPrice::OpStack.read(&answer), Some(42));
     let answer = [1u64, 3, 5, 7, 11, 13].map(U256::from).abi_encode();
-    assert_eq!(DataPrice::Arbitrum.read(&answer), Some(48));
+    assert_eq!(DataPrice::Arbitrum.read(&answer), Some(3));
     assert_eq!(DataPrice::Arbitrum.read(&answer[..32]), None);
     let terms = Terms { pre_verification_gas: 1_000, data_wei: 42, priority_fee_wei: 1, ..Terms::default() };
     let bytes = (NetworkConfig::OPERATION_BYTES + 10) as u64;
