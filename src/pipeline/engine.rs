@@ -1,6 +1,7 @@
-//! The identity of this operator's JavaScript engine.
+//! The identity of the code that decides this operator's results.
 
 use alloy::primitives::{B256, keccak256};
+use ditto_protocol::edition::EDITION;
 use ditto_sandbox::Limits;
 use ditto_workflow::registry::triggers::TIME_ZONE_DATA;
 
@@ -8,5 +9,5 @@ use ditto_workflow::registry::triggers::TIME_ZONE_DATA;
 #[must_use]
 pub fn engine_id(limits: &Limits) -> B256 {
     let sandbox = ditto_sandbox::engine_id(limits);
-    keccak256([sandbox.as_slice(), TIME_ZONE_DATA.as_bytes()].concat())
+    keccak256([sandbox.as_slice(), TIME_ZONE_DATA.as_bytes(), &EDITION.to_be_bytes()].concat())
 }

@@ -1,37 +1,21 @@
 //! The edition of the protocol that this release runs, and the first slots of all editions: `docs/spec/editions.md`.
 //!
 //! A release has one set of rules. To change them after a release, edit the rules, raise [`EDITION`], and give
-//! [`NetworkConfig`] the key of the edition after it.
+//! [`NetworkConfig`](crate::network::NetworkConfig) the key of the edition after it.
 //!
 //! The first slots of earlier editions remain as data, because a workflow's history reaches back into them. Code that
 //! reads the past asks for them by what they changed, as in [`EditionStarts::lanes_since`].
 
 use crate::clock::Slot;
-use crate::network::NetworkConfig;
 
 /// The edition whose rules this release has. Nodes work only in its slots.
-pub const EDITION: u32 = 7;
+pub const EDITION: u32 = 8;
 
 /// The first edition that has to be announced. A network that announces none is in the one before it.
 const FIRST_ANNOUNCED: u32 = 2;
 
 /// The table ends with the edition after [`EDITION`]. Later ones cannot begin before it, so they never matter.
 const TABLE_LENGTH: usize = EDITION as usize;
-
-/// The `edition_N_from` fields of a [`NetworkConfig`], as an array that can also be assigned to.
-macro_rules! fields {
-    ($rules:ident) => {
-        [
-            $rules.edition_2_from,
-            $rules.edition_3_from,
-            $rules.edition_4_from,
-            $rules.edition_5_from,
-            $rules.edition_6_from,
-            $rules.edition_7_from,
-            $rules.edition_8_from,
-        ]
-    };
-}
 
 /// Why a slot does not have this release's rules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -57,19 +41,13 @@ pub enum OutsideEdition {
 
 /// The announced first slot of each edition, from the second to the one after [`EDITION`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct EditionStarts([Option<Slot>; TABLE_LENGTH]);
+pub struct EditionStarts(pub(crate) [Option<Slot>; TABLE_LENGTH]);
 
 impl EditionStarts {
     /// All editions up to [`EDITION`] begin in one slot. For a new network, that is slot 0.
     #[must_use]
     pub fn since(slot: Slot) -> Self {
         Self::from_fn(|edition| (edition <= EDITION).then_some(slot))
-    }
-
-    /// The starts in a network's own fields, without the announced ones.
-    #[must_use]
-    pub fn configured(network: &NetworkConfig) -> Self {
-        Self(fields!(network))
     }
 
     /// Calls `start` for each edition of the table.
@@ -101,11 +79,6 @@ impl EditionStarts {
     #[must_use]
     pub fn or(self, other: Self) -> Self {
         Self::from_fn(|edition| self.get(edition).or(other.get(edition)))
-    }
-
-    /// Writes these starts to a network's own fields.
-    pub fn configure(self, network: &mut NetworkConfig) {
-        fields!(network) = self.0;
     }
 
     /// The slot in which an edition begins. None begins before the previous one.
@@ -207,28 +180,11 @@ impl EditionStarts {
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use serde_json::json;
 
     use super::*;
-    use crate::network::tests::network;
 
     fn next_edition_from(slot: Slot) -> EditionStarts {
         EditionStarts::from_fn(|edition| (edition > EDITION).then_some(slot))
-    }
-
-    #[test]
-    fn each_start_has_its_own_key() {
-        let starts = EditionStarts::from_fn(|edition| Some(10 * Slot::from(edition)));
-        let mut network = network();
-        starts.configure(&mut network);
-        assert_eq!(network.editions(), starts);
-        assert_eq!(starts.iter().last().map(|(edition, _)| edition), Some(EDITION + 1));
-        for (edition, from) in starts.iter() {
-            let key = EditionStarts::key(edition);
-            assert_eq!(json!(network)[&key], json!(from));
-            assert!(NetworkConfig::is_optional_rule(&key));
-            assert_eq!(network.edition(10 * Slot::from(edition)), edition);
-        }
     }
 
     #[test]

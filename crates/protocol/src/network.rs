@@ -8,6 +8,7 @@ mod batch_bytes;
 mod batch_gas;
 mod changes;
 mod route;
+mod starts;
 mod timing;
 
 use std::collections::BTreeSet;
@@ -110,9 +111,12 @@ pub struct NetworkConfig {
     /// The first slot of the seventh edition.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_7_from: Option<Slot>,
-    /// The first slot of the eighth edition.
+    /// The first slot of the eighth edition, in which this release works.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_8_from: Option<Slot>,
+    /// The first slot of the ninth edition, in which this release stops. Governance announces it with a later release.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edition_9_from: Option<Slot>,
     /// Seconds after which a new operator set takes over. They replace [`Self::set_settles_blocks`] for sets that are
     /// committed from `edition_2_from` on, so that a chain with a new time between blocks changes nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -372,12 +376,12 @@ impl NetworkConfig {
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
-pub(crate) mod tests {
+mod tests {
     use alloy_core::primitives::b256;
 
     use super::*;
 
-    pub(crate) fn network() -> NetworkConfig {
+    pub(super) fn network() -> NetworkConfig {
         serde_json::from_value(serde_json::json!({
             "name": "test", "target_chain": 31_337, "genesis_seconds": 1_700_000_000, "slot_seconds": 2,
             "aggregator": Address::repeat_byte(7),

@@ -149,8 +149,8 @@ impl ProofOfTask {
             self.call_data,
             self.user_op_hash,
         ];
-        for (word, field) in words.chunks_exact_mut(32).zip(fields) {
-            word.copy_from_slice(field.as_slice());
+        for (word, field) in words.as_chunks_mut().0.iter_mut().zip(fields) {
+            *word = field.0;
         }
         words
     }

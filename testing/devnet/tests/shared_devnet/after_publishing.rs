@@ -154,7 +154,7 @@ pub fn an_automation_compatible_contract_works_unchanged(shared: &SharedDevnet) 
     let asked = format!("ditto-operator workflow import upkeep {contract} --network {network} --account {account}");
     let made = shared.done("", &asked);
     assert!(!made.contains("warning"), "{made}");
-    let dir = format!("upkeep-{}", &contract[2..10].to_lowercase());
+    let dir = format!("upkeep-{}", contract[2..10].to_lowercase());
     let idle = shared.tried(&dir, "");
     assert_eq!(idle["outcome"], "nothing_to_do", "{idle:#}");
     let ask = alloy::hex::encode(&alloy::primitives::keccak256("ask(uint256)")[..4]);
