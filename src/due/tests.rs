@@ -18,7 +18,7 @@ use ditto_chain::{Head, MockTransport, Rpc};
 use ditto_evaluator::{Cursor, Part, Position, Trailer};
 use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::proposal::hash_pins;
-use ditto_protocol::task::Share;
+use ditto_protocol::task::{Region, Share};
 use ditto_protocol::userop::lane_key;
 use ditto_sandbox::Read;
 use ditto_workflow::registry::triggers::Condition;
@@ -305,6 +305,11 @@ fn above(operand: u64) -> (u8, Vec<u8>) {
         operands: vec![U256::from(operand).abi_encode().into()],
     };
     (KIND_CONDITION, condition.published().unwrap())
+}
+
+/// The number of words that a region of the bitmap has for these slots.
+fn words(region: Region, first: Slot, last: Slot) -> u64 {
+    last / region.slots() - first / region.slots() + 1
 }
 
 /// The blocks of a slot's window: the pin of the previous slot is two blocks earlier.

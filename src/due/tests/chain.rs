@@ -3,7 +3,7 @@
 use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
-use ditto_protocol::userop::nonce_slot;
+use ditto_protocol::userop::{nonce_key, nonce_slot};
 
 use super::*;
 
@@ -23,7 +23,7 @@ pub struct Chain {
     pub oracle_calls: u64,
     /// The gas without which a call of the oracle fails.
     pub oracle_gas: u64,
-    /// The slots of operations outside the lane.
+    /// The slots of successful operations outside the lane. Each has a nonce of its own.
     pub spent: Vec<u64>,
     /// Operations in the workflow's lane: slot, block, and whether each succeeded.
     pub executed: Vec<(Slot, u64, bool)>,
@@ -57,6 +57,19 @@ pub struct Chain {
 
 fn number(value: &Value) -> u64 {
     u64::from_str_radix(value.as_str().unwrap().trim_start_matches("0x"), 16).unwrap()
+}
+
+/// The EntryPoint's event for an operation.
+fn outcome(nonce: U256, success: bool) -> UserOperationEvent {
+    UserOperationEvent {
+        userOpHash: B256::ZERO,
+        sender: Address::repeat_byte(6),
+        paymaster: Address::ZERO,
+        nonce,
+        success,
+        actualGasCost: U256::ZERO,
+        actualGasUsed: U256::ZERO,
+    }
 }
 
 impl Chain {
@@ -142,7 +155,17 @@ impl Chain {
             UserOperationEvent::SIGNATURE_HASH => {
                 let executed = self.executed.iter().zip(0..).filter(|((_, block, _), _)| (from..=to).contains(block));
                 let emitter = &filter["address"][0];
-                executed.map(|(executed, sequence)| self.outcome(emitter, *executed, sequence)).collect()
+                let in_lane = executed.map(|(&(_, block, success), sequence)| {
+                    let nonce = (lane_key(MODULE, ID as u32) << 64) | U256::from(sequence);
+                    self.log(emitter, &outcome(nonce, success), block, 3 * sequence + 1)
+                });
+                let block_of = |slot: Slot| window(slot + 1)[0];
+                let spent = self.spent.iter().filter(|slot| (from..=to).contains(&block_of(**slot)));
+                let outside_lane = spent.map(|&slot| {
+                    let nonce = nonce_key(MODULE, Occurrence { workflow: ID, slot }) << 64;
+                    self.log(emitter, &outcome(nonce, true), block_of(slot), 0)
+                });
+                in_lane.chain(outside_lane).collect()
             }
             BatchCertified::SIGNATURE_HASH => {
                 self.blocks_searched += to - from + 1;
@@ -206,21 +229,6 @@ impl Chain {
             sessionNonce: self.session_nonce(slot),
             cursor: trailer.encode(),
         }
-    }
-
-    /// The EntryPoint's event for an operation.
-    fn outcome(&self, emitter: &Value, (slot, block, success): (Slot, u64, bool), sequence: u64) -> Value {
-        let lane = Occurrence { workflow: ID, slot }.workflow_lane();
-        let event = UserOperationEvent {
-            userOpHash: B256::ZERO,
-            sender: Address::repeat_byte(6),
-            paymaster: Address::ZERO,
-            nonce: (lane_key(MODULE, lane) << 64) | U256::from(sequence),
-            success,
-            actualGasCost: U256::ZERO,
-            actualGasUsed: U256::ZERO,
-        };
-        self.log(emitter, &event, block, 3 * sequence + 1)
     }
 
     fn log(&self, emitter: &Value, event: &impl SolEvent, block: u64, index: u64) -> Value {

@@ -1,7 +1,5 @@
 //! Histories that reach back into earlier editions, under this release's rules.
 
-use ditto_protocol::task::Region;
-
 use super::indexes::counted;
 use super::*;
 
@@ -32,6 +30,10 @@ async fn a_count_that_was_used_up_before_lanes_is_not_paid_again() {
         assert!(!is_due(&after_fork(&bench), slot, &once).await, "after a restart in slot {slot}");
     }
     assert!(is_due(&after_fork(&bench), FORK + 20, &counted(2)).await, "it has executed only once");
+    assert!(
+        is_due(&bench.operator(), FORK + 20, &once).await,
+        "if lanes had always existed, only the lane would count"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -75,9 +77,9 @@ async fn each_region_of_the_bitmap_is_read_from_the_edition_that_could_first_wri
         let found: Vec<_> =
             executed.unwrap().recent.iter().map(|execution| (execution.slot, execution.share)).collect();
         assert_eq!(found, history);
-        let words = |region: Region, from: Slot| NOW / region.slots() - from / region.slots() + 1;
-        let expected =
-            words(Region::Whole, 0) + words(Region::Parts, parts_from) + words(Region::Discards, discards_from);
+        let expected = words(Region::Whole, 0, NOW)
+            + words(Region::Parts, parts_from, NOW)
+            + words(Region::Discards, discards_from, NOW);
         assert_eq!(bench.chain().words_read, expected, "earlier words cannot have an execution");
     }
 }

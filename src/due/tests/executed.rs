@@ -66,12 +66,17 @@ async fn an_old_workflow_s_history_is_read_over_several_slots() {
     // Its history takes three calls, and it has executed during the first two of them.
     let now = 256 * 5_000 + 1;
     bench.chain().spent = vec![101, 256 * 3_000];
+    let workflow = Arc::new(overlapping(vec![every(1), limit(3, 0)]));
     let mut results = Vec::new();
     for slot in [now, now + 5, now + 10] {
         bench.chain().calls_left = Some(1);
-        results.extend(operator.due(slot, vec![every(1), limit(3, 0)]).await.into_iter().map(|(_, result)| result));
+        // Without the check for a suspension, which would use up the call.
+        let context = operator.context(slot);
+        for check in operator.all_checks(std::slice::from_ref(&workflow), &context) {
+            results.push(operator.occurrences.at(&context).overlapping(&workflow, &check.spans).await);
+        }
     }
-    assert_eq!(results, [Err(Unknown), Err(Unknown), Ok(vec![])]);
+    assert_eq!(results, [Err(Unknown), Err(Unknown), Ok(Some(vec![]))]);
     bench.chain().calls_left = Some(1);
     assert_eq!(operator.due(now + 15, vec![every(1), limit(2, 0)]).await, [], "both executions were counted");
 }

@@ -73,14 +73,17 @@ async fn executions_without_events_are_read_from_the_bitmap_once() {
     for (network, hidden) in [(network(), vec![401]), (upgraded, vec![])] {
         let bench = Bench::new();
         *bench.chain() = Chain { executed: vec![(200, 401, true), (250, 501, true)], hidden, ..Chain::default() };
+        let since = network.editions().trailers_since();
+        let once =
+            words(Region::Whole, 0, 300) + words(Region::Parts, since, 300) + words(Region::Discards, since, 300);
         let operator = bench.operator_of(network, 1);
         assert!(!operator.is_due(300, &counted(2)).await && operator.is_due(301, &counted(3)).await);
-        assert_eq!(bench.chain().words_read, 2);
+        assert_eq!(bench.chain().words_read, once);
         bench.chain().executed.push((301, 603, true));
         for slot in [310, 400, 500] {
             assert!(!operator.is_due(slot, &counted(3)).await);
         }
-        assert_eq!(bench.chain().words_read, 2);
+        assert_eq!(bench.chain().words_read, once);
     }
 }
 

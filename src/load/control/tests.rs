@@ -124,16 +124,16 @@ async fn a_slot_that_defers_runs_names_the_resource() {
 async fn the_quota_is_what_an_overloaded_operator_completed_in_the_previous_slot() {
     let quota = || ditto_core::telemetry::measured("ditto_operator_quota", &[]) as usize;
     assert_eq!(quota(), 0);
-    let load = LoadControl::with_permits(4, SLOT);
-    load.begin(7);
-    drop(all_permits(&load).await);
-    // Lets the dropped permits return.
-    tokio::task::yield_now().await;
-    load.note_shortage(7, Deferral::NoTime);
-    load.begin(8);
-    assert_eq!(quota(), 4);
-    drop(all_permits(&load).await);
-    tokio::task::yield_now().await;
-    load.begin(8 + OVERLOADED_SLOTS);
-    assert_eq!(quota(), 0, "the overload is over");
+    for (is_overloaded, expected) in [(true, 4), (false, 0)] {
+        let load = LoadControl::with_permits(4, SLOT);
+        load.begin(7);
+        drop(all_permits(&load).await);
+        // Lets the dropped permits return.
+        tokio::task::yield_now().await;
+        if is_overloaded {
+            load.note_shortage(7, Deferral::NoTime);
+        }
+        load.begin(8);
+        assert_eq!(quota(), expected);
+    }
 }

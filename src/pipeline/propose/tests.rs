@@ -11,6 +11,7 @@ use ditto_chain::Head;
 use ditto_p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::proposal::{MAX_BATCHES, Pin, hash_pins};
+use ditto_protocol::terms::Terms;
 use ditto_runtime::stage::{Inbox, Pipeline, StageConfig};
 use ditto_runtime::store::WriterConfig;
 use ditto_testing::ManualClock;
@@ -110,6 +111,7 @@ impl Bench {
     async fn plan(&mut self, own_rank: Option<usize>, due: u64, results_until: Deadline) -> Outcome {
         let pins = vec![Pin { chain_id: 1, number: 5, hash: B256::repeat_byte(5) }];
         let context = Arc::new(SlotContext {
+            terms: Terms { priority_fee_wei: task(1).op.max_priority_fee.try_into().unwrap(), ..Terms::default() },
             start_seconds: START_MS / 1_000,
             head: Head {
                 number: 5,

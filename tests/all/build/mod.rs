@@ -29,19 +29,25 @@ async fn a_slot_s_dry_runs_take_few_calls_and_a_policy_is_read_once() {
 
 #[tokio::test]
 #[test_fork::fork]
-async fn calls_that_fail_with_their_gas_limit_are_refused_wherever_they_run() {
+async fn calls_that_need_spare_gas_get_it_up_to_their_policys_limit_wherever_they_run() {
     let own_calls = || ditto_core::telemetry::measured("ditto_evm_calls_total", &[]) as u64;
     let before = own_calls();
     let fixture = Fixture::start().await;
     let stage = fixture.stage(Batcher::start(fixture.rpc.clone(), 100));
-    let greedy = fixture.run(1).await.due.workflow.account;
-    let runs = [(fixture.run(0).await, fixture.run(1).await), (fixture.run(0).await, fixture.run(1).await)];
-    // It uses hardly any gas, and reverts unless it has 200,000.
-    fixture.anvil.ask("anvil_setCode", json!([greedy, "0x5a62030d4010600c575f5ffd5b"])).await;
+    let mut rounds = Vec::new();
+    for _ in 0..2 {
+        rounds.push([fixture.run(0).await, fixture.run(1).await, fixture.run(2).await]);
+    }
+    // These accounts use hardly any gas, and revert unless they have this much. The policy allows 500,000.
+    for (run, gas) in rounds[0][1..].iter().zip([200_000, 600_000]) {
+        let code = format!("0x5a62{gas:06x}10600c575f5ffd5b");
+        fixture.anvil.ask("anvil_setCode", json!([run.due.workflow.account, code])).await;
+    }
     let stop = CancellationToken::new();
     let _stop = stop.drop_guard_ref();
-    for (index, (plain, greedy)) in runs.into_iter().enumerate() {
-        assert_eq!([stage.build(plain).await, stage.build(greedy).await], ["operation", "refused"], "round {index}");
+    for (index, [plain, greedy, too_greedy]) in rounds.into_iter().enumerate() {
+        let built = [stage.build(plain).await, stage.build(greedy).await, stage.build(too_greedy).await];
+        assert_eq!(built, ["operation", "operation", "refused"], "round {index}");
         // From now on, calls at the head run in this process.
         assert!(Heads::follow(fixture.rpc.clone(), Duration::from_secs(60), stop.clone()).changed().await);
     }

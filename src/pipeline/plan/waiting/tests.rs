@@ -170,12 +170,16 @@ async fn an_operator_waits_for_an_edition_that_is_announced_while_it_runs() {
 #[test_fork::fork]
 async fn an_operator_stops_when_a_later_edition_begins() {
     assert_eq!(missed_slots(), 0);
+    let before = Bench::new(END - 1).await;
+    before.announce(Some(END));
+    assert!(before.has_pins(END - 1).await);
+
     let bench = Bench::new(END).await;
     bench.announce(None);
     assert!(bench.has_pins(END).await);
 
     bench.announce(Some(END));
-    assert!(bench.has_pins(END - 1).await && !bench.has_pins(END).await);
+    assert!(!bench.has_pins(END).await);
     assert_eq!(bench.handle(END).await, "outside_edition");
     assert_eq!(bench.reason(), Some(OutsideEdition::Ended { from: END }));
     // The endpoint has no block for this slot, so the announcement is not read either.

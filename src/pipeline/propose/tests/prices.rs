@@ -1,7 +1,6 @@
 //! The `preVerificationGas` that a performer proposes: "The price of a batch" in `docs/spec/protocol.md`.
 
 use ditto_protocol::CertificateCost;
-use ditto_protocol::terms::Terms;
 
 use super::*;
 use crate::load::room::{Room, Supply};
