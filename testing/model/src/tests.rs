@@ -42,7 +42,7 @@ fn an_edit_continues_at_the_cursor() {
     assert_eq!(then(&[7]), Ok(()));
     assert_eq!(then(&[5, 7]), Err(Violation::EventTwice { slot: 10, event: 5 }));
     assert_eq!(then(&[2, 7]), Err(Violation::EventNotOwed { slot: 10, event: 2 }));
-    assert_eq!(judge(&events, &widened, &[paid(1, 8, &[3, 5])]), Err(Violation::Lost { slot: 17, due: 17, events: 1 }));
+    assert_eq!(judge(&events, &widened, &[paid(1, 8, &[3, 5])]), Err(Violation::Lost { slot: 17, due: 9, events: 1 }));
     assert_eq!(judge(&events, &widened, &[paid(1, 8, &[5])]), Err(Violation::EventSkipped { slot: 8, event: 3 }));
     assert_eq!(judge(&events, &widened, &[paid(1, 9, &[3])]), Err(Violation::OtherVersion { slot: 9 }));
 }

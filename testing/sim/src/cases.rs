@@ -1,7 +1,7 @@
 //! Fixed networks, which stay the same when seeds draw differently.
 //!
 //! Each file in `cases/` is a [`Setting`] without the fields that have their defaults. A number as its name is the seed that
-//! drew it.
+//! first drew it.
 
 use anyhow::Context;
 
