@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
-use ditto_chain::{Clients, ContractsConfig, Heads, Rpc, RpcConfigError};
+use ditto_chain::{ChainConfig, Clients, ContractsConfig, Heads, Rpc, RpcConfigError};
 use ditto_core::onchain_config::{ContractsError, Follower};
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, StatusFn, TelemetryError, supervisor};
 use ditto_core::top::log_status;
 use ditto_p2p::admission::{AcceptedSets, SetAdmission};
-use ditto_p2p::{self as p2p, KeyFileError, Network, P2pError};
+use ditto_p2p::{self as p2p, Event, KeyFileError, Network, P2pError};
 use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::owner;
@@ -22,6 +22,7 @@ use ditto_settlement::submit::RightOfWay;
 use ditto_settlement::{Watcher, contracts_check, edition_check};
 use ditto_tx::{Account, Signer};
 use tokio::sync::mpsc;
+use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::AggregatorConfig;
@@ -112,19 +113,7 @@ pub async fn run(
     }
     let monitors = Monitors { config: &config, heads: &heads, readiness: &readiness, stop: &tasks_stop };
     monitors.start(rpc.clone(), contracts, &signer, &clock);
-    let keypair = p2p::load_or_create(&config.state_dir)?;
-    let (to_events, events) = mpsc::channel(MAX_QUEUED_EVENTS);
-    let (network, p2p_service) = p2p::spawn(
-        None,
-        config.p2p.clone(),
-        &config.network.realm(&chain),
-        config.network.target_chain,
-        keypair,
-        crate::identity::from_signer(&signer),
-        Arc::new(admission.clone()),
-        to_events,
-        p2p_stop.clone(),
-    )?;
+    let (network, p2p_service, events) = start_p2p(&config, &chain, &signer, admission.clone(), p2p_stop.clone())?;
     admission.enforce_handovers(network.clone(), tasks_stop.clone());
     let listening = tokio::spawn(watch_listening(network.clone(), p2p_check, tasks_stop.clone()));
     let right_of_way = if config.standby.rank == 0 { RightOfWay::Named } else { RightOfWay::Standby(config.standby) };
@@ -193,6 +182,30 @@ pub async fn run(
         return Err(StartError::LedgerFailed);
     }
     Ok(drained.is_clean())
+}
+
+/// Starts the p2p service. Returns its handle, its task and its events.
+fn start_p2p(
+    config: &AggregatorConfig,
+    chain: &ChainConfig,
+    signer: &Signer,
+    admission: SetAdmission,
+    stop: CancellationToken,
+) -> Result<(Network, JoinHandle<()>, mpsc::Receiver<Event>), StartError> {
+    let keypair = p2p::load_or_create(&config.state_dir)?;
+    let (to_events, events) = mpsc::channel(MAX_QUEUED_EVENTS);
+    let (network, service) = p2p::spawn(
+        None,
+        config.p2p.clone(),
+        &config.network.realm(chain),
+        config.network.target_chain,
+        keypair,
+        crate::identity::from_signer(signer),
+        Arc::new(admission),
+        to_events,
+        stop,
+    )?;
+    Ok((network, service, events))
 }
 
 /// The status holds the ledger open, so the node must wait for this task before it returns.

@@ -128,8 +128,8 @@ pub(super) fn keys_to_compare(reason: &str) -> &'static str {
             "`registry_first_block`, `network.attempts`, `network.event_catch_up_slots` and `network.validity_slots`; then the endpoints"
         }
         "reject (other_operation)" => {
-            "`network.edition_2_verification_gas`, `network.edition_2_pre_verification_gas` and \
-             `network.edition_2_priority_fee_wei`; then the release and the endpoints"
+            "`network.verification_gas`, `network.pre_verification_gas`, `network.priority_fee_wei` and their `edition_2_` variants; then \
+             the release and the endpoints"
         }
         _ => "everything in `[network]`; then the release and the endpoints",
     }

@@ -85,6 +85,8 @@ fn finding(network: &Network, flags: &str, what: &str) -> (Value, Value) {
 async fn an_operator_and_its_standby_wait_outside_their_edition_and_name_the_step() {
     let network = Network::start().await;
     network.announce("").await;
+    // The standby starts once the first operator set has settled.
+    network.chain.ask("anvil_mine", json!([200, 0])).await;
     let later = network.chain.slot() + 100_000;
     for (flags, outside) in [
         (String::new(), OutsideEdition::Unannounced),

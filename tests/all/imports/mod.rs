@@ -297,7 +297,9 @@ fn imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
         let Some(top) = top_level(&file.module) else { continue };
         for (path, _, line) in paths(&file.text, &file.module, "crate") {
             let Some(first) = top_level(&path).filter(|first| *first != top) else { continue };
-            let to = exported.get(first).unwrap_or(first);
+            // The root may export a function under a module's name. A path that continues names the module.
+            let names_module = path.last() != Some(first) && modules.contains(first.as_str());
+            let to = if names_module { first } else { exported.get(first).unwrap_or(first) };
             if to != top && modules.contains(to.as_str()) {
                 let location = format!("{}:{line}: {}", file.name, path.join("::"));
                 imports.entry(top.clone()).or_default().push(Import { to: to.clone(), location });
@@ -377,6 +379,9 @@ fn a_cycle_is_named_with_its_lines() {
         file("b::inner", "fn g() { crate::a::f() }"),
     ];
     assert!(cycles(&file_imports(&through_a_module)).concat().contains("a → b::inner → a"));
+
+    let namesakes = [("", "pub use a::b;"), ("a", "use crate::c::C;"), ("b", ""), ("c", "use crate::b::B;")];
+    assert_eq!(cycles_in(&namesakes), "", "a function and a module can share a name");
 
     let allowed = cycles_in(&[
         ("a", "use crate::b::X;\nuse super::a::Z;\n#[cfg(test)]\nfn f() { crate::probe::g() }"),

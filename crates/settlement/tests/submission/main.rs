@@ -346,7 +346,7 @@ async fn a_submission_that_settles_nothing_is_not_sent() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[test_fork::fork]
 async fn reorganisations_are_recovered_from() {
-    let mut fixture = Fixture::new(Rules { validity_slots: 60, deadline: 3, ..Rules::default() }).await;
+    let mut fixture = Fixture::new(Rules { validity_slots: 60, deadline: 3 }).await;
     reorganised::a_transaction_is_resent_after_a_shallow_reorganisation(&mut fixture).await;
     reorganised::an_operation_is_retried_after_a_deep_reorganisation(&mut fixture).await;
     reorganised::a_standby_waits_for_confirmations_of_another_submission(&mut fixture).await;
@@ -356,7 +356,7 @@ async fn reorganisations_are_recovered_from() {
 #[test_fork::fork]
 async fn reverting_submissions_are_dropped_and_a_standby_submits_only_missing_ones() {
     let deadline = 3;
-    let mut fixture = Fixture::new(Rules { validity_slots: 60, deadline, ..Rules::default() }).await;
+    let mut fixture = Fixture::new(Rules { validity_slots: 60, deadline }).await;
     a_reverting_submission_is_dropped(&mut fixture).await;
     a_held_back_certificate_steps_in(&mut fixture).await;
     a_standby_waits_for_the_deadline(&mut fixture, u64::from(deadline)).await;

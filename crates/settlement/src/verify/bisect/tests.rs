@@ -34,7 +34,11 @@ fn votes(kinds: &[Kind]) -> Candidates<Bls12381, Kind> {
     let good = |i: usize| secret(i).sign(&DIGEST, Purpose::Vote);
     let pairs = |wanted: Kind| -> BTreeMap<usize, (usize, bool)> {
         let all: Vec<usize> = (0..kinds.len()).filter(|i| kinds[*i] == wanted).collect();
-        all.chunks_exact(2).flat_map(|pair| [(pair[0], (pair[1], false)), (pair[1], (pair[0], true))]).collect()
+        all.as_chunks::<2>()
+            .0
+            .iter()
+            .flat_map(|pair| [(pair[0], (pair[1], false)), (pair[1], (pair[0], true))])
+            .collect()
     };
     let (swapped, shifted) = (pairs(Kind::Swapped), pairs(Kind::Shifted));
     let error = |a: usize, b: usize| secret(a.min(b)).sign(&keccak256([7]).0, Purpose::Vote);
