@@ -3,24 +3,12 @@
 //! A crossing is *armed* until its workflow acts. When the value has returned, an operation without calls arms it again.
 //! So the workflow's executions are its whole memory, and all operators agree on it.
 
-use alloy::primitives::B256;
 use ditto_protocol::clock::Slot;
-use serde::{Deserialize, Serialize};
 
 use crate::registry::Workflow;
+pub use crate::registry::crossing_option::CrossingOption;
 use crate::registry::options::Options;
 use crate::registry::triggers::{Comparison, Condition, Trigger};
-
-/// The option `crossing`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct CrossingOption {
-    /// The index of the condition among the triggers.
-    pub trigger: u8,
-    /// The value that the result must reach again. Default: any for which the condition is false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub rearm_at: Option<B256>,
-}
 
 /// A checked crossing.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -102,7 +90,7 @@ impl CrossingOption {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use alloy::primitives::{Address, Bytes, I256};
+    use alloy::primitives::{Address, B256, Bytes, I256};
 
     use super::*;
     use crate::registry::triggers::Reading;

@@ -6,6 +6,7 @@
 //! The events are not trusted to be complete: `audit` compares the result with the contract's state.
 
 pub mod crossing;
+mod crossing_option;
 pub mod declared;
 pub mod due_slots;
 mod feeds;

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::feeds::{self, Source};
-use crate::registry::crossing::CrossingOption;
+use crate::registry::crossing_option::CrossingOption;
 
 /// The arguments' key for operators.
 pub const KEY: &str = "$ditto";
