@@ -98,8 +98,8 @@ impl Notice {
 
 fn encode_words<const N: usize, const B: usize>(words: [u64; N]) -> [u8; B] {
     let mut bytes = [0; B];
-    for (to, word) in bytes.chunks_exact_mut(8).zip(words) {
-        to.copy_from_slice(&word.to_le_bytes());
+    for (to, word) in bytes.as_chunks_mut::<8>().0.iter_mut().zip(words) {
+        *to = word.to_le_bytes();
     }
     bytes
 }
