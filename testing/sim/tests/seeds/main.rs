@@ -86,7 +86,8 @@ fn standbys_do_not_repeat_a_batch_that_was_sent_while_they_waited() {
     assert!(text.contains("ditto_settlement") && resumed < 20, "{resumed}");
 }
 
-/// In this case, a certificate expires while the submit stage prepares another one for the same operations.
+/// In this case, a certificate expires while the submit stage prepares another one for the same operations. Few
+/// values of its `seed` give that order of events, in which `Claims::try_claim` returns `Held`.
 #[test]
 fn a_certificate_that_is_being_prepared_is_not_sent_a_second_time() {
     pass("9500489", &[]);
