@@ -104,7 +104,7 @@ test.each([
   ["triggers[0].every", { triggers: [{ every: 0 }] }],
   ["triggers[0].phase", { triggers: [{ every: 5, phase: 5 }] }],
   ["steps[0].args[0]", { steps: [{ target: token, abi: "f(uint8 x)", args: [256] }] }],
-  ["args.$ditto", { args: { $ditto: 1 } }],
+  ["args", { args: { $ditto: 1 } }],
   ["paymaster.address", { paymaster: { address: `0x${"0".repeat(40)}`, verification_gas: 50_000 } }],
   ["target_chain", { target_chain: 1 }],
   ["code", { steps: undefined }],

@@ -30,7 +30,7 @@ const abi = parseAbi([
 type Decision = { what: string; transactions: { to: Address; data: Hex }[]; hasExecuted: boolean };
 
 describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) => {
-  // This release publishes nothing on an earlier module, but owners can still stop what is there.
+  // This release can pause, resume and stop on an earlier module. Only an earlier package can publish there.
   const canPublish = release === "this release";
   const chain = await copyChain();
   let devnet: Devnet;
@@ -133,15 +133,6 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
     const draw = (below: number) => Number(BigInt(keccak256(toHex(`${seed} ${draws++}`))) % BigInt(below));
     const [user, payee] = [await devnet.user(`order ${seed}`), toHex(0xfee00 + seed, { size: 20 })];
     const decisions: Decision[] = [];
-    const choices = [
-      ...(canPublish ? ["publish", "publish"] : []),
-      "pause",
-      "pause",
-      "resume",
-      "cancel",
-      "revoke",
-      "send",
-    ];
     let stale = 0;
 
     async function execute(index: number) {
@@ -174,7 +165,10 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
     }
 
     for (let number = 0; number < DECISIONS; number++) {
-      const what = number === 0 ? "publish" : choices[draw(choices.length)];
+      const what =
+        number === 0
+          ? "publish"
+          : ["publish", "publish", "pause", "pause", "resume", "cancel", "revoke", "send"][draw(8)];
       const transactions = await prepare(user, what, draw(2) === 0, draw(6), payee);
       if (transactions.length === 0) continue;
       const index = decisions.push({ what, transactions, hasExecuted: false }) - 1;

@@ -25,6 +25,7 @@ use ditto_core::terminal::with_causes;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::history::recent::Recent;
 use maud::html;
 use parking_lot::Mutex;
 use serde_json::json;
@@ -33,7 +34,6 @@ use tokio::sync::Semaphore;
 use crate::author_api::directory::Directory;
 use crate::author_api::html::Text;
 use crate::author_api::layout::document;
-use crate::author_api::server::Shown;
 use crate::author_api::{actions, detail, overview};
 use crate::chain::block::Rules;
 use crate::chain::network::Network;
@@ -52,6 +52,15 @@ const MAX_WAIT: Duration = Duration::from_secs(20);
 /// The page may only use its own style sheet, script and routes.
 const POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; form-action 'self'; \
                       base-uri 'none'; frame-ancestors 'none'";
+
+/// The served data.
+#[derive(Clone)]
+pub struct Shown {
+    /// The last runs.
+    pub recent: Arc<Recent>,
+    /// The web page, if it is on.
+    pub pages: Option<Arc<Pages>>,
+}
 
 /// The data for pages.
 pub struct Pages {

@@ -1,7 +1,6 @@
 //! The routes: `/workflows/ID/runs` for programs, and the optional web page.
 
 use std::net::SocketAddr;
-use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, Extension, Path, State};
@@ -11,24 +10,15 @@ use axum::routing::{get, post};
 use ditto_core::serve_http;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::health::Readiness;
-use ditto_workflow::history::recent::Recent;
 use serde_json::json;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
-use crate::author_api::page::{self, Pages};
+use crate::author_api::page;
+pub use crate::author_api::page::Shown;
 
 /// Enough for two addresses and the signature of a contract wallet.
 const MAX_ACTION_BYTES: usize = 8 * 1024;
-
-/// The served data.
-#[derive(Clone)]
-pub struct Shown {
-    /// The last runs.
-    pub recent: Arc<Recent>,
-    /// The web page, if it is on.
-    pub pages: Option<Arc<Pages>>,
-}
 
 /// Serves until `stop`, and reports the names of the operator's failing readiness checks. Returns the address on which
 /// it listens.

@@ -109,7 +109,7 @@ enum WorkflowCommand {
     New(scaffold::NewOptions),
     /// Create workflows from Ditto workflow documents, a payroll's CSV file, a Gelato resolver, or an
     /// Automation-compatible contract (`import upkeep ADDRESS`)
-    Import(import::ImportOptions),
+    Import(Box<import::ImportOptions>),
     /// Compile the code, and check triggers, policy and types. Needs no chain
     Check(check::CheckOptions),
     /// Run the workflow once against its chains. Sends nothing
