@@ -49,7 +49,7 @@ impl Answer {
 
     /// The returned word with this index.
     pub(super) fn word(&self, position: u8) -> Option<U256> {
-        self.returned()?.chunks_exact(32).nth(position.into()).map(U256::from_be_slice)
+        self.returned()?.as_chunks::<32>().0.get(usize::from(position)).copied().map(U256::from_be_bytes)
     }
 
     /// Its hash in [`ditto_sandbox::Report::reads`].

@@ -21,7 +21,7 @@ const SEALED: B256 = B256::repeat_byte(0xff);
 
 impl Record {
     pub fn read(bytes: &[u8]) -> Self {
-        let mut words = bytes.chunks_exact(32).map(B256::from_slice);
+        let mut words = bytes.as_chunks::<32>().0.iter().copied().map(B256::new);
         Self { approved: words.next().unwrap_or_default(), rejected: words.collect() }
     }
 
