@@ -417,6 +417,7 @@ mod tests {
     #![allow(clippy::unwrap_used, clippy::expect_used)]
 
     use ditto_protocol::edition::EDITION;
+    use serde_json::json;
 
     use super::*;
 
@@ -450,6 +451,18 @@ mod tests {
             let after = terms(&with_gas_terms(&before)).unwrap();
             assert_eq!([after.reserve_base, after.alone, after.base], [170_000, 320_000, 350_000]);
         }
+    }
+
+    #[test]
+    fn a_fork_gives_an_old_network_no_service_fee() {
+        let mut spec = parse(Path::new("file"), &text(Preset::ETHEREUM)).unwrap();
+        let rates = json!({ "performer_wei": 1, "attesters_wei": 1, "aggregator_wei": 1 });
+        spec.rewards =
+            serde_json::from_value(json!({ "epoch_seconds": 1, "rates": rates, "ceilings": rates })).unwrap();
+        spec.service_fee_gas = None;
+        assert_eq!(spec.service_fee(), Some(DEFAULT_SERVICE_GAS));
+        EditionStarts::from_fn(|edition| Some(if edition <= 4 { 0 } else { 500 })).configure(&mut spec.network);
+        assert_eq!(spec.service_fee(), None);
     }
 
     #[test]

@@ -7,9 +7,7 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use alloy::rpc::types::Header;
 use ditto_chain::{ContractsConfig, Request, Rpc};
-use ditto_core::onchain_config::{
-    NOTICED_KINDS, Noticed, UsedPowers, deployer_of, noticed, noticed_on_l1, report_with_state,
-};
+use ditto_core::onchain_config::{NOTICED_KINDS, Noticed, UsedPowers, noticed, noticed_on_l1, report_with_state};
 use ditto_workflow::governance::Pending;
 use metrics::{describe_gauge, gauge};
 use tokio_util::sync::CancellationToken;
@@ -67,7 +65,7 @@ async fn update(
     let mut changes = noticed(rpc, &announcement, head.hash).await?;
     // While L1 does not answer, its last changes stay reported.
     if let Some((l1, governance)) = l1
-        && let Ok(on_l1) = noticed_on_l1(l1, deployer_of(&announcement), *governance).await
+        && let Ok(on_l1) = noticed_on_l1(l1, announcement.deployer(), *governance).await
     {
         exporter.on_l1 = on_l1;
     }

@@ -66,8 +66,7 @@ use self::notice::{Notice, Settled};
 pub use self::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
 use self::past::Timeline;
 pub use self::pending::{
-    NOTICED_KINDS, Noticed, deployer_of, foreign_power_source, noticed, noticed_on_l1, read_quickly, settled_text,
-    with_any_registry,
+    NOTICED_KINDS, Noticed, foreign_power_source, noticed, noticed_on_l1, read_quickly, settled_text, with_any_registry,
 };
 #[cfg(not(target_family = "wasm"))]
 pub use self::powers::UsedPowers;
@@ -253,7 +252,9 @@ impl Announcement {
         followed(&self.entries)
     }
 
-    fn deployer(&self) -> Deployer {
+    /// The deployer that proves the origin of the network's contracts.
+    #[must_use]
+    pub fn deployer(&self) -> Deployer {
         Deployer::derive(self.chain, self.text())
     }
 

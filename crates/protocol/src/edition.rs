@@ -110,12 +110,18 @@ impl EditionStarts {
     }
 }
 
-/// The slots since which the chain records the past as it does today. Each is [`Slot::MAX`] until it is announced.
+/// The slots since which the chain records the past as it does today. Each is [`Slot::MAX`], or `None`, until it is announced.
 impl EditionStarts {
     /// Since this slot, a workflow's operations share a nonce lane. Each earlier one had its own nonce.
     #[must_use]
     pub fn lanes_since(self) -> Slot {
         self.first_slot_or_never(2)
+    }
+
+    /// Operator sets that were committed since this slot settle by seconds, if the network has `set_settles_seconds`.
+    #[must_use]
+    pub fn timed_settling_since(self) -> Option<Slot> {
+        self.first_slot(2)
     }
 
     /// Since this slot, an operation without calls can discard events.
@@ -202,6 +208,17 @@ mod tests {
         assert_eq!(starts.check(100), Err(OutsideEdition::Unannounced));
         assert_eq!([starts.cursors_since(), starts.forfeits_since()], [0, Slot::MAX]);
         assert!(OutsideEdition::Unannounced.to_string().contains(&EditionStarts::key(EDITION)));
+    }
+
+    #[test]
+    fn each_record_began_with_its_own_edition() {
+        let starts = EditionStarts::from_fn(|edition| Some(100 * Slot::from(edition)));
+        assert_eq!((starts.lanes_since(), starts.timed_settling_since()), (200, Some(200)));
+        assert_eq!(starts.discards_since(), 300);
+        assert_eq!([starts.cursors_since(), starts.checked_pins_since()], [400; 2]);
+        assert_eq!([starts.trailers_since(), starts.long_waits_since()], [500; 2]);
+        assert_eq!([starts.least_validity_since(), starts.service_fee_since()], [500; 2]);
+        assert_eq!([starts.hand_payments_since(), starts.forfeits_since()], [600; 2]);
     }
 
     proptest! {

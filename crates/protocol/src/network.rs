@@ -278,7 +278,7 @@ impl NetworkConfig {
     #[must_use]
     #[cfg(not(target_family = "wasm"))]
     pub fn settling(&self) -> Settling {
-        let since = self.optional_rule(|rules| rules.edition_2_from).map(|from| self.schedule().start_seconds(from));
+        let since = self.editions().timed_settling_since().map(|from| self.schedule().start_seconds(from));
         Settling { blocks: self.set_settles_blocks, seconds: self.set_settles_seconds().zip(since) }
     }
 

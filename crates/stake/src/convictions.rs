@@ -174,7 +174,11 @@ impl L1Contracts {
                     Step::Send(Box::new(Certified::by_nobody(message, self.domain)))
                 }
                 ProofStatus::Blocked => Step::Wait,
-                ProofStatus::Spent | ProofStatus::Unsupported => Step::Done,
+                ProofStatus::Unsupported => {
+                    tracing::warn!(%slasher, "the slasher takes no proof of double signing; governance must name a `Slasher`");
+                    Step::Wait
+                }
+                ProofStatus::Spent => Step::Done,
             });
         }
         // The target chain's governance can install a quorum, so its convictions count only if L1 caps the penalty.

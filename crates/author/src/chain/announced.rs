@@ -59,7 +59,7 @@ impl Rules {
         Ok(rules.with_prices(rpc, block.hash).await)
     }
 
-    /// `adopt` adds the announced changes of rules.
+    /// `adopt` adds the editions and the changes of rules that nodes follow.
     pub(crate) fn from_announcement(
         chain: u64,
         text: &str,
@@ -74,7 +74,11 @@ impl Rules {
         let number = |key: &str| table.get(key).and_then(Value::as_u64);
         let schedule = number("genesis_seconds").zip(number("slot_seconds"));
         let schedule = schedule.map(|(genesis_seconds, slot_seconds)| SlotSchedule { genesis_seconds, slot_seconds });
-        let network = overridden(&announced, table).unwrap_or(announced);
+        // As configured values, the text's editions would override those that its history and its notice allow.
+        let mut without_editions = announced.clone();
+        EditionStarts::default().configure(&mut without_editions);
+        let network = overridden(&without_editions, table).unwrap_or(without_editions);
+        network.adopt_table(&announced);
         adopt(&network);
         let slot = schedule.map(|schedule| schedule.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default());
         // All nodes have the announced lag, and a file may leave it out.
@@ -162,6 +166,16 @@ mod tests {
 
         let unannounced = rules_at(&announcement(EditionStarts::default()), 2_000);
         assert_eq!((unannounced.outside, unannounced.terms), (Some(OutsideEdition::Unannounced), after.terms));
+    }
+
+    #[test]
+    fn the_editions_that_nodes_follow_replace_those_of_the_text() {
+        let mut followed = config::rules(1, "").unwrap();
+        EditionStarts::since(900).configure(&mut followed);
+        let adopt = |network: &NetworkConfig| assert!(network.adopt_table(&followed));
+        let rules =
+            Rules::from_announcement(1, &announcement(EditionStarts::since(100)), &json!(SLOTS), 1, 2_000, adopt);
+        assert_eq!(rules.outside, Some(OutsideEdition::NotBegun { from: 900 }));
     }
 
     #[test]

@@ -3,12 +3,13 @@
 use alloy::primitives::Address;
 use ditto_chain::Rpc;
 use ditto_core::onchain_config::{
-    Announcement, ContractsError, Noticed, check_contracts, deployer_of, foreign_power_source, noticed, noticed_on_l1,
+    Announcement, ContractsError, Noticed, check_contracts, foreign_power_source, noticed, noticed_on_l1,
 };
 use ditto_workflow::governance::{Pending, PendingSet};
 use serde::{Deserialize, Serialize};
 
 use crate::chain::network::Network;
+use crate::chain::support::Unsupported;
 use crate::model::trouble::{Kind, Message};
 use crate::model::units::{counted, date};
 use crate::system::PROGRAM;
@@ -30,13 +31,17 @@ pub(crate) struct Changes {
 /// Reads the pending changes. Those on L1 are included if the network's file has an endpoint for it.
 pub(crate) async fn read(network: &Network) -> anyhow::Result<Changes> {
     let Network { rpc, contracts, block, chains, .. } = network;
+    // Such contracts lack these functions, and each workflow's report names them.
+    if Unsupported::find(rpc, contracts, block).await? == Some(Unsupported::Contracts) {
+        return Ok(Changes::default());
+    }
     let announcement = Announcement::at(rpc, contracts.attestation_center, block.hash).await?;
     let mut noticed = noticed(rpc, &announcement, block.hash).await?;
     let addresses = announcement.addresses();
     if let Some((chain, governance)) = addresses.l1_chain.zip(addresses.avs_governance)
         && let Some(endpoints) = chains.get(&chain).filter(|endpoints| !endpoints.rpc.is_empty())
     {
-        let on_l1 = noticed_on_l1(&Rpc::new(chain, endpoints)?, deployer_of(&announcement), governance).await?;
+        let on_l1 = noticed_on_l1(&Rpc::new(chain, endpoints)?, announcement.deployer(), governance).await?;
         // A slasher concerns operators only.
         noticed.extend(on_l1.into_iter().filter(|change| change.kind != "slasher"));
     }

@@ -69,12 +69,6 @@ pub fn settled_text(announcement: &Announcement) -> Option<&str> {
     announcement.settled().map(|text| text.entry.text.as_str())
 }
 
-/// The deployer that proves the origin of the network's contracts.
-#[must_use]
-pub fn deployer_of(announcement: &Announcement) -> Deployer {
-    announcement.deployer()
-}
-
 /// The changes in a network's announcement and in its OBLS, at a block.
 ///
 /// # Errors

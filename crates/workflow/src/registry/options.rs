@@ -25,8 +25,6 @@ pub const MAX_LATE_HOURS: u64 = 72;
 /// The *run options*: how runs treat failures, old events and competition. They are the last fields of [`Options`].
 const RUN_KEYS: [&str; 6] =
     ["skip_failures", "unexpired_since", "tip_wei", "spare_call_gas", "pause_after_reverts", "drain_events"];
-/// Serde also reads a struct from an array of its fields. Such an array may not reach the run options.
-const MAX_POSITIONAL: usize = 15;
 
 /// An author's options. Rare ones are boxed, because an operator keeps those of every workflow.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -185,9 +183,6 @@ impl Options {
     /// When the options are invalid.
     pub fn read(args: &str) -> Result<Self, OptionsError> {
         let Some(value) = arguments(args).and_then(|mut args| args.remove(KEY)) else { return Ok(Self::default()) };
-        if value.as_array().is_some_and(|fields| fields.len() > MAX_POSITIONAL) {
-            return Err(OptionsError::Shape(format!("an array of more than {MAX_POSITIONAL} options")));
-        }
         let options: Self = serde_json::from_value(value).map_err(|error| OptionsError::Shape(error.to_string()))?;
         if options.overlap && options != options.clone().without_run_options() {
             let problem = "skipping, `unexpired_since`, a tip, spare gas and pauses cannot be combined with `overlap`";
@@ -215,9 +210,7 @@ impl Options {
         }
         feeds::check(&options.feeds, &options.feed_triggers, options.overlap)
             .map_err(|error| OptionsError::Shape(error.to_string()))?;
-        // Run options whose keys are all spelled with JSON escapes are checked, but have no effect.
-        let names_run_option = RUN_KEYS.iter().any(|key| args.contains(key));
-        Ok(if names_run_option { options } else { options.without_run_options() })
+        Ok(options)
     }
 
     /// Writes the options into arguments; defaults do not change them. `None` when the arguments are not an object.
@@ -228,7 +221,8 @@ impl Options {
         }
         let mut args = if args.is_empty() { Map::new() } else { arguments(args)? };
         let mut written = serde_json::to_value(self).ok()?;
-        // Run options alone are published without the default of `late_hours`.
+        // Run options alone are published without the default of `late_hours`. Other bytes would make `publish` replace
+        // an unchanged workflow.
         if self.clone().without_run_options() == Self::default() {
             written.as_object_mut()?.retain(|key, _| RUN_KEYS.contains(&key.as_str()));
         }
@@ -340,9 +334,8 @@ mod tests {
     }
 
     #[test]
-    fn a_run_option_with_an_escaped_key_has_no_effect_alone() {
-        assert_eq!(Options::read(r#"{"$ditto":{"tip\u005fwei":3}}"#).unwrap(), Options::default());
-        assert_eq!(Options::read(r#"{"$ditto":{"tip\u005fwei":3,"drain_events":true}}"#).unwrap().tip_wei, Some(3));
+    fn an_escaped_key_names_the_same_option() {
+        assert_eq!(Options::read(r#"{"$ditto":{"tip\u005fwei":3}}"#).unwrap().tip_wei, Some(3));
     }
 
     #[test]
@@ -373,7 +366,6 @@ mod tests {
             (r#"{"skip_failures":true,"overlap":true}"#, "cannot be combined"),
             (r#"{"tip_wei":0,"overlap":true}"#, "cannot be combined"),
             (r#"{"tip\u005fwei":3,"overlap":true}"#, "cannot be combined"),
-            ("[1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,true]", "more than 15"),
             (r#"{"takes_over":null}"#, "invalid type"),
             (r#"{"takes_over":{},"overlap":true}"#, "cannot be combined"),
         ] {
