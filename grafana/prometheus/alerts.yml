@@ -215,8 +215,9 @@ groups:
           description: >-
             The node cannot apply part of the network's on-chain configuration. The check `announcement` names the key.
           action: |
-            If the key belongs to a newer release, upgrade before it takes effect. If the configuration is malformed, tell
-            governance, and change nothing.
+            If it announces a new edition, set a timer that installs the new release at the hard fork, and not before. If another key
+            belongs to a newer release, upgrade before it takes effect. If the configuration is malformed, tell governance, and
+            change nothing.
 
       # Messages that this node dropped because of a full queue, without those beyond a single peer's limits.
       - alert: DittoMessagesDropped

@@ -246,7 +246,7 @@ class Fork:
         batches = [json.loads(line) for line in output.splitlines()]
         results = Counter(operation["result"] for batch in batches for operation in batch["operations"])
         if results["different"] or not results["unverifiable"] or not results["same"]:
-            raise Failure(f"`workflow verify` reports {dict(results)}")
+            raise Failure(f"`workflow verify` reports {dict(results)}:\n{output}")
         print(f"ok      `workflow verify` crosses the fork: {dict(results)}")
 
 

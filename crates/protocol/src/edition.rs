@@ -22,13 +22,13 @@ const TABLE_LENGTH: usize = EDITION as usize;
 pub enum OutsideEdition {
     #[error(
         "this release runs edition {EDITION} of the protocol, which the network has not announced. Governance must set \
-         `network.edition_{EDITION}_from`, and every earlier edition's key, and run `ditto-network apply`; until that slot, use \
-         the network's current release (docs/operator/upgrading.md)"
+         `network.edition_{EDITION}_from`, and every earlier edition's key, and run `ditto-network apply` \
+         (docs/operator/upgrading.md)"
     )]
     Unannounced,
     #[error(
-        "this release runs edition {EDITION} of the protocol, which begins in slot {from}; wait for that slot, or use the \
-         network's current release until then (docs/operator/upgrading.md)"
+        "this release runs edition {EDITION} of the protocol, which begins in slot {from}. Until then, only the \
+         earlier release executes and publishes workflows; wait for that slot (docs/operator/upgrading.md)"
     )]
     NotBegun { from: Slot },
     #[error(
