@@ -52,7 +52,11 @@ impl Unsupported {
 pub(crate) async fn require(network: &Network) -> anyhow::Result<()> {
     let Network { rpc, contracts, block, .. } = network;
     // The contracts come first, because no edition helps if they are too old.
-    check_contracts(rpc, contracts.validator_module, contracts.attestation_center, block.hash).await?;
+    match check_contracts(rpc, contracts.validator_module, contracts.attestation_center, block.hash).await {
+        Ok(()) => {}
+        Err(ContractsError::Rpc(error)) => return Err(error.into()),
+        Err(too_old @ ContractsError::TooOld) => return Err(too_old.into()),
+    }
     match block.rules.outside {
         Some(outside) => Err(outside.into()),
         None => Ok(()),
