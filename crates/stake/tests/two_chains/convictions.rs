@@ -202,7 +202,7 @@ async fn a_slasher_without_a_cap_is_asked_for_nothing() {
     ];
     fixture.network.l1.ask("anvil_setCode", json!([contracts.domain.handler, Bytes::from(code.concat())])).await;
     fixture.network.l1.pass(2_000).await;
-    assert_eq!(fixture.step(&conviction, &fault).await, Step::Done);
+    assert_eq!(fixture.step(&conviction, &fault).await, Step::Wait, "a later slasher may take the proof");
     assert_eq!(fixture.step(&conviction, &VerifiedFault::Disagreement).await, Step::Done);
 }
 
