@@ -85,7 +85,9 @@ class Fork:
         pay_occurrence = f"({{ occurrence }}) => [pay(numbered({OCCURRENCES}n + BigInt.asUintN(64, occurrence)), 1)]"
         net.publish("overlap", f"overlap = true\ntriggers = [{{ every = {OVERLAP_PERIOD} }}]", pay_occurrence)
         net.publish("salary", f"count = {SALARIES}\ntriggers = [{{ every = 4 }}]", f'() => [pay("{SALARY}", 1)]')
-        step = f"({{ state }}) => ({{ calls: [pay(numbered({STEPS} + (state?.n ?? 0)), 1)], state: {{ n: (state?.n ?? 0) + 1 }} }})"
+        step = (
+            f"({{ state }}) => ({{ calls: [pay(numbered({STEPS} + (state?.n ?? 0)), 1)], state: {{ n: (state?.n ?? 0) + 1 }} }})"
+        )
         net.publish("steps", f"state = true\ncount = {STATE_STEPS}\ntriggers = [{{ every = 4 }}]", step)
         vault = net.fund(net.create(current_bytecode("RecurringVault"), "address,address", DEPLOYER, self.entry_point))
         call = f"({VAULT_PAYEE},1,0,{VAULT_PERIOD_SECONDS},{VAULT_PAYMENTS},0x)"
