@@ -511,7 +511,7 @@ test.each([
     (cron) => ["triggers[0].cron", { triggers: [{ cron }] }],
   ),
   ["triggers[0].time_zone", { triggers: [{ cron: "@daily", time_zone: "Berlin" }] }],
-  ["triggers", { triggers: [{ cron: "0 0 30 2 *" }] }],
+  ["triggers[0].cron", { triggers: [{ cron: "0 0 30 2 *" }] }],
   ["triggers", { triggers: [{ cron: "0 9 * * *" }, { cron: "0 18 * * *" }] }],
   ["triggers[0].event.filter.value", { triggers: [{ event: { ...event, filter: { value: 1 } } }] }],
   [
