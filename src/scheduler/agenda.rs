@@ -339,6 +339,11 @@ impl Agenda {
             if self.rotation.contains(id) || self.backlog.contains(id) {
                 continue;
             }
+            // This plan has woken it already. It can have a check by now, because a proposal has ended its wait for an operation.
+            let has_timer = self.entries.get(&id).is_some_and(|entry| entry.state == State::Timer);
+            if has_timer && self.visited.contains(&id) {
+                continue;
+            }
             let before = step.checks.len();
             // Such a workflow has no timer, although its pause or search may have ended, or the base fee fallen.
             let was_waiting =

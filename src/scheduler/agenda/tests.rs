@@ -460,6 +460,18 @@ fn new_events_wake_all_their_workflows_but_those_that_stay_awake_take_turns() {
 }
 
 #[test]
+fn only_a_workflow_that_the_plan_has_not_visited_can_have_overslept() {
+    for (plans, overslept) in [(1, vec![]), (2, vec![(1, Sleep::Trigger)])] {
+        let mut bench = Bench::new();
+        bench.publish(1, vec![interval(700)], 0);
+        bench.evaluated_in(plans);
+        // It gets a check while the last plan is still at work.
+        bench.world.slot = 1_400;
+        assert_eq!(bench.agenda.recheck(1, bench.world.now()).sleepers, overslept);
+    }
+}
+
+#[test]
 fn rechecks_reach_every_sleeper_and_eventually_its_funds() {
     let mut bench = Bench { most: (100, 100, 2), ..Bench::new() };
     (1..=3).for_each(|id| bench.publish(id, vec![above(5)], 0));
