@@ -24,8 +24,6 @@ SCENARIOS = Path("scenarios")
 # It has the scenarios' libraries, with their types.
 SCENARIOS_PYTHON = "target/scenarios/bin/python"
 NPM_TOOLS = ROOT / "node_modules/.bin"
-# The native compiler takes a sixth of the time. Authors' types are also checked with the version that new projects get.
-TSC = ROOT / "node_modules/@typescript/typescript-linux-x64/lib/tsc"
 CACHE = ROOT / "target/lint-scripts"
 # Skipped in a copy without git, which otherwise applies .gitignore.
 GENERATED = {"target", "node_modules", ".demo"}
@@ -118,7 +116,7 @@ def check_types(files: list[Path], directory: Path, settings: str) -> bool:
         "files": [str(ROOT / file) for file in files],
     }
     (directory / "tsconfig.json").write_text(json.dumps(project))
-    command: list[str | Path] = [TSC, "--pretty", "false", "--project", directory]
+    command: list[str | Path] = [NPM_TOOLS / "tsc", "--pretty", "false", "--project", directory]
     result = subprocess.run(command, check=False, stdout=subprocess.PIPE, text=True)
     # A message is an unindented line with the indented lines that follow it.
     messages = re.findall(r"^\S.*\n(?: .*\n)*", result.stdout, re.MULTILINE)
