@@ -4,13 +4,13 @@
 "use strict";
 const fs = require("fs");
 const path = require("path");
-const { bls12_381: bls } = require("@noble/curves/bls12-381");
+const { bls12_381: bls } = require("@noble/curves/bls12-381.js");
 const { AbiCoder, TypedDataEncoder, keccak256, solidityPackedKeccak256, toUtf8Bytes, concat, zeroPadValue, toBeHex, computeAddress, SigningKey } = require("ethers");
 
 const coder = AbiCoder.defaultAbiCoder();
 const write = (name, value) => fs.writeFileSync(path.join(__dirname, name), JSON.stringify(value, null, 2) + "\n");
 const hex = (n, bytes) => n.toString(16).padStart(2 * bytes, "0");
-const G1 = bls.G1.ProjectivePoint, G2 = bls.G2.ProjectivePoint;
+const G1 = bls.G1.Point, G2 = bls.G2.Point;
 const R = bls.fields.Fr.ORDER;
 
 // Two encodings: EIP-2537 (64 bytes per Fp, Fp2 as c0, c1) and plain uncompressed (48 bytes per Fp, Fp2 as c1, c0: blst, zkcrypto).

@@ -4,8 +4,8 @@
 // The Rust core's tests read that file, and another implementation's tests can, too. The output is deterministic.
 import fs from "node:fs";
 import { ByteListType, ByteVectorType, ContainerType, ListCompositeType, UintBigintType, UintNumberType } from "@chainsafe/ssz";
-import { bls12_381 as bls } from "@noble/curves/bls12-381";
-import { ed25519 } from "@noble/curves/ed25519";
+import { bls12_381 as bls } from "@noble/curves/bls12-381.js";
+import { ed25519 } from "@noble/curves/ed25519.js";
 import { AbiCoder, SigningKey, TypedDataEncoder, computeAddress, concat, getBytes, hexlify, keccak256, toBeHex, toUtf8Bytes, zeroPadValue } from "ethers";
 
 const VERSION = 3;
@@ -69,11 +69,11 @@ const performer = new SigningKey(hash("performer")), aggregator = new SigningKey
 const addressOf = (key) => computeAddress(key).toLowerCase();
 const ecdsa = (key, digest) => key.sign(digest).serialized;
 const consensus = BigInt(hash("consensus")) % bls.fields.Fr.ORDER;
-const consensusKey = hexlify(bls.G2.ProjectivePoint.BASE.multiply(consensus).toRawBytes(true));
+const consensusKey = hexlify(bls.G2.Point.BASE.multiply(consensus).toBytes(true));
 const signed = (digest, purpose) => {
   const tag = `DITTO-V01-${purpose}-BLS12381G1_XMD:SHA-256_SSWU_RO_POP_`;
-  const point = bls.G1.ProjectivePoint.fromAffine(bls.G1.hashToCurve(getBytes(digest), { DST: tag }).toAffine());
-  return hexlify(point.multiply(consensus).toRawBytes(false));
+  const point = bls.G1.Point.fromAffine(bls.G1.hashToCurve(getBytes(digest), { DST: tag }).toAffine());
+  return hexlify(point.multiply(consensus).toBytes(false));
 };
 
 const domain = { name: "Ditto", version: "1", chainId, verifyingContract: center };

@@ -1,8 +1,8 @@
 // The reference for mcl.rs: keys, points and signatures from mcl, which Othentic's node uses. Answers each line of JSON with one.
 import { createInterface } from "node:readline";
-import { expand_message_xmd } from "@noble/curves/abstract/hash-to-curve";
-import { bn254 } from "@noble/curves/bn254";
-import { sha256 } from "@noble/hashes/sha2";
+import { expand_message_xmd } from "@noble/curves/abstract/hash-to-curve.js";
+import { bn254 } from "@noble/curves/bn254.js";
+import { sha256 } from "@noble/hashes/sha2.js";
 import mcl from "mcl-wasm";
 
 await mcl.init(mcl.BN_SNARK1);
