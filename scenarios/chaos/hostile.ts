@@ -12,7 +12,7 @@ export default defineWorkflow<{ chainId: number; token: Address; source: Address
     if (!(await chain.readContract({ address: token, abi, functionName: "balanceOf", args: [source] }))) return;
     const turn = ctx.slot % 6n;
     if (turn === 0n) for (;;) {}
-    if (turn === 1n) for (const kept = []; ; ) kept.push(new Uint8Array(1 << 20).fill(1));
+    if (turn === 1n) for (const kept = []; ;) kept.push(new Uint8Array(1 << 20).fill(1));
     if (turn === 2n) recurse(0);
     if (turn === 3n) for (let holder = 1; ; holder++) await chain.getBalance(toHex(holder, { size: 20 }));
     if (turn === 4n) return [{ to: token, data: `0x${"ab".repeat(1 << 20)}` }];
