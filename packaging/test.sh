@@ -23,8 +23,10 @@ if [ -z "${DITTO_PACKAGES_INSIDE:-}" ]; then
   export PACKAGES=${PACKAGES:-target/debian} OLD_PACKAGES LAST_PACKAGES
   # The devnet is not in a package.
   [ -x target/debug/ditto-devnet ] || cargo build --workspace --bin ditto-devnet
+  # The PATH of sudo may have an older one.
+  export PYTHON=${PYTHON:-$(python3 -c 'import sys; print(sys.executable)')}
   # It makes a root file system, and changes into it.
-  [ "$(id -u)" = 0 ] || exec sudo --preserve-env=PACKAGES,OLD_PACKAGES,LAST_PACKAGES "$PWD/packaging/test.sh" "$@"
+  [ "$(id -u)" = 0 ] || exec sudo --preserve-env=PACKAGES,OLD_PACKAGES,LAST_PACKAGES,PYTHON "$PWD/packaging/test.sh" "$@"
   if ! [ -s "$base" ]; then
     packaging/tools.sh mmdebstrap
     echo "making a clean $suite (once; needs a Debian mirror)"
@@ -32,7 +34,7 @@ if [ -z "${DITTO_PACKAGES_INSIDE:-}" ]; then
     mv "$base.new" "$base"
   fi
   command -v systemd-nspawn >/dev/null || packaging/tools.sh systemd-container
-  python3 -B -m scenarios.services "$base" "$PACKAGES" "$OLD_PACKAGES" "$LAST_PACKAGES"
+  "$PYTHON" -B -m scenarios.services "$base" "$PACKAGES" "$OLD_PACKAGES" "$LAST_PACKAGES"
   # The mounts disappear with this process, and nothing in it reaches a network.
   DITTO_PACKAGES_INSIDE=yes exec unshare --mount --net --pid --fork --kill-child --propagation private "$0" "$@"
 fi

@@ -51,7 +51,7 @@ class Artifact:
     bytecode: str
 
     @classmethod
-    def read(cls, file: Path) -> "Artifact":
+    def read(cls, file: Path) -> Artifact:
         content = json.loads(file.read_text())
         return cls(content["abi"], content["bytecode"])
 

@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 ROOT = Path(__file__).resolve().parents[1]
 # Longer than any step takes with debug binaries on a busy machine.
@@ -22,7 +22,6 @@ POLL_SECONDS = 0.2
 # How much of a program's output a failure quotes.
 QUOTED_CHARACTERS = 2000
 
-Found = TypeVar("Found")
 Variables = Mapping[str, str]
 
 
@@ -30,7 +29,7 @@ class Failure(AssertionError):
     """A step of a scenario did not have the expected result."""
 
 
-def wait_for(
+def wait_for[Found](
     what: str,
     look: Callable[[], Found | None],
     seconds: float = PATIENCE_SECONDS,
@@ -157,7 +156,7 @@ class Processes:
             if process.poll() is not None and self.processes.get(name) is process:
                 raise Failure(f"{name} ended with {process.returncode}:\n{self.log(name)[-QUOTED_CHARACTERS:]}")
 
-    def wait_for(self, what: str, look: Callable[[], Found | None]) -> Found:
+    def wait_for[Found](self, what: str, look: Callable[[], Found | None]) -> Found:
         return wait_for(what, look, self.patience_seconds, self.pause)
 
     def stop_all(self) -> None:

@@ -17,7 +17,7 @@ class Counts:
     refused: int
     searched_blocks: int
 
-    def since(self, earlier: "Counts") -> "Counts":
+    def since(self, earlier: Counts) -> Counts:
         return Counts(
             self.requests - earlier.requests, self.refused - earlier.refused, self.searched_blocks - earlier.searched_blocks
         )

@@ -27,7 +27,7 @@ class Run:
     slot: int
 
     @classmethod
-    def of(cls, amount: int) -> "Run":
+    def of(cls, amount: int) -> Run:
         return cls(*divmod(amount, 2**64))
 
 
@@ -110,7 +110,7 @@ class Growth:
     after: int
 
     @classmethod
-    def of(cls, sizes: list[int]) -> "Growth":
+    def of(cls, sizes: list[int]) -> Growth:
         quarter = len(sizes) // 4
         return cls(int(median(sizes[-2 * quarter : -quarter])), int(median(sizes[-quarter:])))
 

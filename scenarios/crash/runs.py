@@ -18,7 +18,7 @@ class Runs:
     reverted: list[Operation]
 
     @classmethod
-    def read(cls, network: JobNetwork, market: Market, after_block: int) -> "Runs":
+    def read(cls, network: JobNetwork, market: Market, after_block: int) -> Runs:
         """Every sale, purchase and rescue moves its account's USDC. Any other operation counts as a revert."""
         paid = [one for one in operations(network) if one.block > after_block]
         search = {"address": market.usdc, "topics": [topic("Transfer(address,address,uint256)")], "fromBlock": hex(after_block)}
@@ -28,6 +28,6 @@ class Runs:
         executed = [one for one in paid if one.account in parties.get(one.transaction, ())]
         return cls(executed, [one for one in paid if one not in executed])
 
-    def of(self, accounts: Collection[str]) -> "Runs":
+    def of(self, accounts: Collection[str]) -> Runs:
         executed = [one for one in self.executed if one.account in accounts]
         return Runs(executed, [one for one in self.reverted if one.account in accounts])

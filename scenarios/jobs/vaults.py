@@ -57,7 +57,7 @@ class Terms:
     fork_offset: int | None = None
 
     @classmethod
-    def on_geth(cls, base_fee: int, fork_offset: int | None) -> "Terms":
+    def on_geth(cls, base_fee: int, fork_offset: int | None) -> Terms:
         """A real base fee changes by an eighth in a block, so these fees are closer together."""
         gas = GAS_LIMIT if fork_offset is None else GLAMSTERDAM_GAS_LIMIT
         return cls(gas_limit=gas, price_limit=2 * base_fee, spike=3 * base_fee, after_spike=base_fee, fork_offset=fork_offset)

@@ -62,7 +62,7 @@ class Checkout:
     compiler: str
 
     @classmethod
-    def read(cls, root: Path) -> "Checkout":
+    def read(cls, root: Path) -> Checkout:
         return cls(root, clean_commit(root), shared_version(root), output(root, "rustc", "-vV"))
 
     def require_unchanged(self) -> None:
