@@ -4,7 +4,7 @@
 # licence texts.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-declare -A version=([cargo-deb]=3.8.0 [cargo-deny]=0.20.2 [cargo-about]=0.9.3 [cargo-cyclonedx]=0.5.9 [mdbook]=0.5.2
+declare -A version=([cargo-deb]=3.8.0 [cargo-deny]=0.22.3 [cargo-about]=0.9.3 [cargo-cyclonedx]=0.5.10 [mdbook]=0.5.4
   [cargo-mutants]=27.1.0)
 declare -A features=([cargo-about]=cli) level=([cargo-about]=3 [cargo-mutants]=0)
 
