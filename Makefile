@@ -1,4 +1,5 @@
-# Commands for people and CI. Everything works on a Debian-like AMD64 machine with Rust and apt.
+# Commands for people and CI. Everything works on a Debian-like AMD64 machine with apt and the toolchains
+# that scripts/setup.sh checks.
 #
 # Native builds select targets from the whole workspace. With `-p`, dependencies get other features and compile again.
 
@@ -17,8 +18,6 @@ FOUNDERS := --test founders --test frozen
 export PROPTEST_RNG_SEED ?= 7162939
 # rustc's allocator then uses huge pages, which makes compiling about 5% faster.
 export MALLOC_CONF ?= thp:always,metadata_thp:always
-# scripts/setup-node.sh installs a Node there if the machine's is too old.
-export PATH := $(CURDIR)/target/node/bin:$(PATH)
 # Otherwise make's job slots would limit cargo's.
 unexport MAKEFLAGS
 
@@ -198,13 +197,13 @@ e2e: networks alerts
 
 # Networks of real processes, under Prometheus.
 .PHONY: networks
-networks: setup-browser programs
+networks: setup-python setup-browser programs
 	@scripts/nats.sh >/dev/null
 	scripts/monitoring.sh cargo test --workspace --test end_to_end --test shared_devnet -- $(IGNORED)
 
 # Breaks the nodes of a network, and checks which alerts fire.
 .PHONY: alerts
-alerts: programs
+alerts: setup-python programs
 	scripts/monitoring.sh --faults
 
 # Clippy on our crates in the npm package's module, for WebAssembly.
@@ -340,13 +339,13 @@ deb: setup
 # In no tier, because it needs release builds, which take longer than all tests, root, and on the first run
 # a Debian mirror. PACKAGES names a directory with finished packages.
 .PHONY: packages-test
-packages-test: programs
+packages-test: setup-python programs
 	packaging/test.sh
 	packaging/image.sh $(PACKAGES)
 
 # docs/design/contributing.md.
 .PHONY: release
-release:
+release: setup-python
 	@scripts/release/main.py
 
 # In no tier, because cargo-deny takes minutes to build, and its findings change without a change in this
@@ -377,6 +376,10 @@ fmt:
 .PHONY: setup
 setup:
 	@scripts/setup.sh
+
+.PHONY: setup-python
+setup-python:
+	@scripts/setup.sh python
 
 .PHONY: setup-lint
 setup-lint:

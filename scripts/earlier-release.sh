@@ -16,16 +16,13 @@ tree="$result.source"
 build_packages() {
   mkdir -p "$root/target/tools"
   ln -sfn "$root/target/tools" target/tools
-  if [ -d "$root/target/wasm/rust" ]; then
-    mkdir -p target/wasm
-    ln -sfn "$root/target/wasm/rust" target/wasm/rust
-  fi
   sed --in-place --expression 's/ --no-build / --no-build --fast /' scripts/deb.sh
   if [ -e scripts/programs.sh ]; then
     ln -sfn debug target/dev
     PROFILE=dev scripts/deb.sh
   else
-    # Release 0.4 has no choice of profile.
+    # Release 0.4 has no choice of profile, and does not install its npm packages.
+    ln -sfn "$root/node_modules" node_modules
     ln -sfn debug target/release
     sed --in-place --expression 's/^cargo build --release /cargo build /' scripts/deb.sh
     scripts/deb.sh
@@ -44,7 +41,6 @@ if [ ! -d "$result" ]; then
   git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null || fail "this checkout lacks commit $commit; run 'git fetch --unshallow'"
   mkdir -p "$tree/target"
   git -C "$root" archive "$commit" | tar --extract --directory "$tree"
-  ln -sfn "$root/node_modules" "$tree/node_modules"
   cd "$tree"
   unset CARGO_TARGET_DIR
   # The tree lies in this checkout, whose commit its binaries would otherwise report.

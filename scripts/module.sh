@@ -10,10 +10,11 @@ cd "$root"
 target=wasm32-unknown-unknown
 built="$root/target/wasm"
 
-scripts/setup-rust.sh
-if [ -x "$built/rust/bin/rustc" ]; then
-  PATH="$built/rust/bin:$PATH"
-fi
+# An unreachable server would otherwise keep rustup waiting for minutes.
+[ -d "$(rustc --print target-libdir --target $target)" ] || timeout 120 rustup target add $target >&2 || {
+  echo "scripts/module.sh: install Rust's target $target for your compiler" >&2
+  exit 1
+}
 
 # The parser of scripts recurses, so the stack is as large as a main thread's on Linux.
 stack=-zstack-size=8388608

@@ -3,7 +3,6 @@
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
 "$root/scripts/setup.sh" >&2
-PATH="$root/target/node/bin:$PATH"
 modules="$("$root/scripts/module.sh")"
 mkdir -p "$root/target/npm"
 package="$(mktemp -d -p "$root/target/npm")"

@@ -1,29 +1,66 @@
 #!/usr/bin/env bash
-# Installs what a build needs besides Rust on a Debian-like machine: a C compiler (for the JavaScript engine and
-# cryptography), node and npm (for Solidity dependencies, forge, anvil, TypeScript), and a few tools that tests call.
-# Does nothing, silently, if everything is installed.
+# Checks the machine's toolchains, and installs what else a build needs on a Debian-like machine: npm's packages (Solidity
+# dependencies, forge, anvil, TypeScript), and a few tools that tests call. Does nothing, silently, if everything is
+# installed.
 #
 #   scripts/setup.sh [PURPOSE]        build: only what compiling needs, as in packaging/Dockerfile
+#                                     python: also checks Python
 #                                     lint: also rustfmt, clippy, shellcheck, ruff and mypy
 #                                     units: also systemd's tools
 #                                     prove: also halmos
 #                                     scenarios: also the Python packages that scenarios/ imports
 #                                     chaos: those, iproute2, nftables and libfaketime
-#                                     geth: also geth, and Go to build it
+#                                     geth: also geth
 #                                     ethrex: also OpenSSL's headers
 #                                     browser: also Chromium, for the tests of the web page
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
 
+# is_at_least VERSION FOUND
+is_at_least() {
+  printf '%s\n' "$1" "$2" | sort --version-sort --check=quiet
+}
+
+# version_of COMMAND...: the first version number that the command prints, or nothing.
+version_of() {
+  if [[ "$("$@" 2>/dev/null </dev/null)" =~ [0-9]+(\.[0-9]+)* ]]; then echo "${BASH_REMATCH[0]}"; fi
+}
+
+lacking=()
+# require NAME VERSION ADDRESS COMMAND...
+require() {
+  local found
+  found="$(version_of "${@:4}")"
+  is_at_least "$2" "$found" || lacking+=("$1 $2 or later (found: ${found:-none}), from $3")
+}
+
+require Rust 1.100 https://rustup.rs rustc --version
+# Cargo's build scripts choose the compiler in the same way.
+read -ra cc <<<"${CC:-cc}"
+if ! "${cc[@]}" -std=gnu23 -fsyntax-only -x c - <<<'#include <stdlib.h>' 2>/dev/null; then
+  found="$(version_of "${cc[@]}" -dumpversion)"
+  lacking+=("a C23 compiler with libc's headers, such as GCC 16, as cc or in CC (found: ${found:+${cc[*]} }${found:-none})")
+fi
+if [ "${1:-}" != build ]; then
+  require Node.js 26 https://nodejs.org node --version
+  command -v npm >/dev/null || lacking+=("npm, which comes with Node.js")
+fi
+if [[ "${1:-}" =~ ^(python|lint|prove|scenarios|chaos|geth|ethrex)$ ]]; then
+  require Python 3.15 https://www.python.org python3 --version
+fi
+if [ "${1:-}" = geth ] && ! "$root/scripts/setup-geth.sh" --check; then
+  require Go 1.27 https://go.dev go version
+fi
+if [ "${#lacking[@]}" -gt 0 ]; then
+  echo "scripts/setup.sh: install the following, and try again:" >&2
+  printf '  - %s\n' "${lacking[@]}" >&2
+  exit 1
+fi
+
 packages=()
-command -v cc >/dev/null || packages+=(gcc libc6-dev)
 command -v c++ >/dev/null || packages+=(g++)
 command -v make >/dev/null || packages+=(make)
 if [ "${1:-}" != build ]; then
-  # Debian's node package does not include npm; others do.
-  command -v node >/dev/null || packages+=(nodejs)
-  command -v npm >/dev/null || packages+=(npm)
-  command -v python3 >/dev/null || packages+=(python3)
   # For the certificate of the workers' broker.
   command -v openssl >/dev/null || packages+=(openssl)
   # The end-to-end tests ask the chain with it.
@@ -40,9 +77,6 @@ if [ "${1:-}" = chaos ]; then
   command -v ip >/dev/null || packages+=(iproute2)
   compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || packages+=(libfaketime)
   PATH="$PATH:/usr/sbin" command -v nft >/dev/null || packages+=(nftables)
-fi
-if [ "${1:-}" = geth ]; then
-  command -v geth go >/dev/null || packages+=(golang-go ca-certificates)
 fi
 if [ "${1:-}" = ethrex ]; then
   pkg-config --exists openssl 2>/dev/null || packages+=(pkg-config libssl-dev)
@@ -81,15 +115,7 @@ if [ "${#packages[@]}" -gt 0 ]; then
   rm -f "$log"
 fi
 
-command -v cargo >/dev/null || {
-  echo "scripts/setup.sh: cargo is missing; install Rust from https://rustup.rs" >&2
-  exit 1
-}
-
 [ "${1:-}" != build ] || exit 0
-
-"$root/scripts/setup-node.sh"
-PATH="$root/target/node/bin:$PATH"
 
 [ "${1:-}" != geth ] || "$root/scripts/setup-geth.sh"
 
