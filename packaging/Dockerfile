@@ -17,16 +17,16 @@
 # key. With `--network host` other nodes can reach this one, too. The sandbox needs seccomp, and takes Landlock; Docker's own
 # profile allows both.
 #
-# The same build as the packages': Debian 12, so glibc 2.36.
-FROM rust:1.95-bookworm AS build
+# GCC 16's image is based on Debian 13, so the operator runs on that too.
+FROM gcc:16-trixie AS build
+ENV RUSTUP_HOME=/usr/local/rustup CARGO_HOME=/usr/local/cargo PATH=/usr/local/cargo/bin:$PATH
+COPY --from=rust:1.100-slim-trixie /usr/local/rustup /usr/local/rustup
+COPY --from=rust:1.100-slim-trixie /usr/local/cargo /usr/local/cargo
 WORKDIR /source
-# By itself, so that another source does not install everything again.
-COPY scripts/setup.sh scripts/
-RUN scripts/setup.sh build
 COPY . .
 RUN cargo build --profile maxperf --locked --bin ditto-operator
 
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN apt-get update -qq \
  && apt-get install -qq -y --no-install-recommends ca-certificates \
  && rm -rf /var/lib/apt/lists/* \

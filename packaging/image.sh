@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Builds the image of packaging/Dockerfile without Docker's daemon, and runs the documented commands in it. buildah
-# executes the same instructions, with two replacements for what only a registry has: `debian:bookworm-slim` is the
-# clean root that packaging/test.sh created, and the build stage is the binary in the operator's package.
-# Installs buildah if it is missing, becomes root by sudo, and needs a network for the image's own apt-get.
+# executes the same instructions, with two replacements for what only a registry has: `debian:trixie-slim` is a
+# clean root from mmdebstrap, and the build stage is the binary in the operator's package.
+# Installs these tools if they are missing, becomes root by sudo, and needs a network for the image's own apt-get.
 #
-#   packaging/test.sh && packaging/image.sh [DIRECTORY OF THE PACKAGES]        default: target/debian
+#   packaging/image.sh [DIRECTORY OF THE PACKAGES]        default: target/debian
 set -euo pipefail
 cd "$(dirname "$0")/.."
 packages=${1:-target/debian}
@@ -12,7 +12,13 @@ say() { echo "packaging/image.sh: $*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || exec sudo "$PWD/packaging/image.sh" "$@"
 packaging/tools.sh buildah
 package=$(compgen -G "$packages/ditto-operator_*.deb") || say "there is no operator's package in $packages; run \`make deb\` first"
-base=$(compgen -G "target/debian-root-bookworm-*.tar" | head -1) || say "there is no clean Debian yet; run packaging/test.sh first"
+base=target/debian-root-trixie.tar
+if ! [ -s $base ]; then
+  packaging/tools.sh mmdebstrap
+  echo "making a clean trixie (once; needs a Debian mirror)"
+  mmdebstrap --quiet --format=tar --variant=minbase trixie $base.new || say "trixie cannot be made; is there a network?"
+  mv $base.new $base
+fi
 
 work=$(mktemp -d)
 buildah() { command buildah --storage-driver vfs --root "$work/storage" --runroot "$work/run" "$@"; }
@@ -29,11 +35,11 @@ quietly cargo metadata --offline --no-deps --format-version 1 --manifest-path "$
 
 root=$(buildah from scratch)
 quietly buildah add "$root" "$base" / || fail "the clean Debian"
-quietly buildah commit --rm "$root" docker.io/library/debian:bookworm-slim || fail "the clean Debian"
+quietly buildah commit --rm "$root" docker.io/library/debian:trixie-slim || fail "the clean Debian"
 mkdir -p "$work/build/source/target/maxperf"
 dpkg-deb --extract "$package" "$work/package"
 cp "$work/package/usr/bin/ditto-operator" "$work/build/source/target/maxperf/"
-sed -n '/^FROM debian:bookworm-slim/,$p' packaging/Dockerfile >"$work/Dockerfile"
+sed -n '/^FROM debian:trixie-slim/,$p' packaging/Dockerfile >"$work/Dockerfile"
 quietly buildah build --pull-never --network host --ignorefile .dockerignore --build-context "build=$work/build" \
   --file "$work/Dockerfile" --tag localhost/ditto-operator . || fail "the image is not built"
 
