@@ -137,7 +137,7 @@ test("Vitest with jsdom", async () => {
     "dapp.test.js": UNIT_TEST,
     "vitest.config.js": `export default { server: { fs: { strict: false } }, test: { globals: true, environment: "jsdom" } };`,
   });
-  expect(JSON.parse(await exec(dir, tool("vitest"), "run", "--reporter=json")).numPassedTests).toBe(1);
+  expect(await exec(dir, tool("vitest"), "run")).toContain("1 passed");
 });
 
 test("Jest with Babel and jsdom", async () => {
