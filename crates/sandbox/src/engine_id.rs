@@ -8,14 +8,14 @@ use alloy::primitives::keccak256;
 use crate::limits::Limits;
 
 /// deno_core's version and backend, pinned exactly in the workspace's Cargo.toml; a test compares.
-pub(crate) const DENO_CORE: &str = "0.413.0";
+pub(crate) const DENO_CORE: &str = "0.415.0";
 pub(crate) const BACKEND: &str = "quickjs";
 /// The crate that provides deno_core's engine; the workspace's Cargo.lock pins it, and a test compares.
 pub(crate) const V8X: &str = "149.4.0-rc.4";
 /// The TypeScript compiler, pinned in the same way: it determines the engine's input.
-pub(crate) const OXC: &str = "0.146.0";
+pub(crate) const OXC: &str = "0.165.1";
 /// The ABI coder of the SDK; the workspace's Cargo.lock pins it, and a test compares.
-pub(crate) const DYN_ABI: &str = "1.7.3";
+pub(crate) const DYN_ABI: &str = "1.8.1";
 /// The implementation of `Math` functions that are not in hardware; pinned like the compiler.
 pub(crate) const LIBM: &str = "0.2.16";
 

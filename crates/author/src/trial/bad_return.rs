@@ -59,7 +59,8 @@ fn is_in_run_function(semantic: &Semantic<'_>, id: NodeId) -> bool {
         return true;
     }
     match nodes.parent_kind(function) {
-        AstKind::ObjectProperty(property) => property.key.static_name().is_some_and(|name| name == "run"),
+        AstKind::ObjectProperty(property) => property.key.is_specific_static_name("run"),
+        AstKind::ObjectMethodProperty(method) => method.key.is_specific_static_name("run"),
         AstKind::VariableDeclarator(declarator) => {
             declarator.id.get_binding_identifier().is_some_and(|name| name.name.as_str() == "run")
         }
@@ -94,11 +95,13 @@ fn suspect(value: &Expression<'_>, whole: Span, message: &str) -> Option<(Likeli
     for property in &object.properties {
         match property {
             ObjectPropertyKind::SpreadProperty(_) => return Some((Likelihood::Possible, object.span)),
-            ObjectPropertyKind::ObjectProperty(property) => {
-                if property.key.static_name().is_some_and(|name| name == field) {
-                    named = Some(property);
-                }
+            ObjectPropertyKind::MethodProperty(method) if method.key.is_specific_static_name(field) => {
+                return Some((Likelihood::Possible, method.span));
             }
+            ObjectPropertyKind::ObjectProperty(property) if property.key.is_specific_static_name(field) => {
+                named = Some(property)
+            }
+            ObjectPropertyKind::MethodProperty(_) | ObjectPropertyKind::ObjectProperty(_) => {}
         }
     }
     match named {

@@ -14,7 +14,7 @@ use ditto_sandbox::{Outcome, Sandbox, SandboxConfig};
 
 use crate::{measure, processes, workload};
 
-const VERSION: &str = "2.9.6";
+const VERSION: &str = "2.9.10";
 const RUNS: u32 = 20;
 
 pub struct Deno {

@@ -6,7 +6,7 @@ use std::path::Path;
 use oxc::allocator::Allocator;
 use oxc::ast::AstKind;
 use oxc::codegen::{Codegen, CodegenOptions, CommentOptions};
-use oxc::parser::Parser;
+use oxc::parser::{ParseOptions, Parser};
 use oxc::semantic::SemanticBuilder;
 use oxc::span::{SourceType, Span};
 use oxc::transformer::{TransformOptions, Transformer};
@@ -89,14 +89,16 @@ type Look<'l> = &'l mut dyn FnMut(&dyn Fn(u32, u32) -> Option<u32>);
 
 fn generate(source: &str, look: Option<Look<'_>>) -> Result<Compiled, CompileError> {
     let allocator = Allocator::default();
-    let parsed = Parser::new(&allocator, source, SourceType::ts()).parse();
+    let options = ParseOptions { build_module_record: true, ..ParseOptions::default() };
+    let parsed = Parser::new(&allocator, source, SourceType::ts()).with_options(options).parse();
     if let Some(problem) = parsed.diagnostics.first() {
         return Err(refused(&problem.message, problem.labels.first().map(|label| label.offset())));
     }
-    if let Some(import) = parsed.module_record.dynamic_imports.first() {
+    let module = parsed.module_record.as_ref().ok_or_else(|| refused("its imports cannot be read", None))?;
+    if let Some(import) = module.dynamic_imports.first() {
         return Err(CompileError::ForbiddenImport { specifier: text_of(source, import.module_request) });
     }
-    if let Some(span) = parsed.module_record.import_metas.first() {
+    if let Some(span) = module.import_metas.first() {
         return Err(refused("import.meta is not available in a workflow", Some(span.start)));
     }
     let mut program = parsed.program;

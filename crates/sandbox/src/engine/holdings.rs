@@ -13,7 +13,7 @@ use std::collections::{HashMap, HashSet};
 use oxc::ast::ast::{
     Argument, ArrayExpressionElement, AssignmentOperator, AssignmentTarget, BindingPattern, Class, ClassElement,
     Declaration, ExportDefaultDeclarationKind, Expression, ImportDeclaration, ImportDeclarationSpecifier,
-    LogicalOperator, ObjectExpression, ObjectPropertyKind, Program, PropertyKey, PropertyKind, Statement,
+    LogicalOperator, ObjectExpression, ObjectMethodKind, ObjectPropertyKind, Program, PropertyKey, Statement,
     UnaryOperator, VariableDeclaration, VariableDeclarationKind,
 };
 
@@ -113,12 +113,12 @@ impl<'a> Top<'a> {
         heir && self.function(class.id.as_ref().map(|id| id.name.as_str()))
             && class.body.body.iter().all(|element| match element {
                 ClassElement::MethodDefinition(method) => {
-                    let named = !method.computed || is_symbol(&method.key);
+                    let named = !method.key.is_computed() || is_symbol(&method.key);
                     named && !method.r#static && !method.key.is_private_identifier()
                 }
                 ClassElement::PropertyDefinition(field) => {
                     let open = class.heritage.is_none() || !field.key.is_private_identifier();
-                    open && !field.r#static && !field.computed
+                    open && !field.r#static && !field.key.is_computed()
                 }
                 _ => false,
             })
@@ -167,25 +167,32 @@ impl<'a> Top<'a> {
     }
 
     fn definition(&self, object: &ObjectExpression<'_>) -> bool {
-        self.properties(object, |value| match value {
-            Expression::FunctionExpression(_) | Expression::ArrowFunctionExpression(_) => true,
-            Expression::Identifier(name) => self.names.contains(&name.name.as_str()),
-            _ => self.is_data(value),
+        object.properties.iter().all(|property| match property {
+            ObjectPropertyKind::MethodProperty(method) => {
+                method.kind == ObjectMethodKind::Method && self.is_key(&method.key)
+            }
+            other => self.property(other, |value| match value {
+                Expression::FunctionExpression(_) | Expression::ArrowFunctionExpression(_) => true,
+                Expression::Identifier(name) => self.names.contains(&name.name.as_str()),
+                _ => self.is_data(value),
+            }),
         })
     }
 
-    fn properties(&self, object: &ObjectExpression<'_>, takes: impl Fn(&Expression<'_>) -> bool) -> bool {
-        object.properties.iter().all(|property| match property {
-            ObjectPropertyKind::ObjectProperty(property) => {
-                let named = if property.computed {
-                    property.key.as_expression().is_some_and(|key| self.is_member(key))
-                } else {
-                    property.key.static_name().is_some_and(|name| name != PROTOTYPE)
-                };
-                named && property.kind == PropertyKind::Init && takes(&property.value)
-            }
+    /// Whether this is `key: value` with a value that `takes` accepts, or spreads data.
+    fn property(&self, property: &ObjectPropertyKind<'_>, takes: impl Fn(&Expression<'_>) -> bool) -> bool {
+        match property {
+            ObjectPropertyKind::ObjectProperty(property) => self.is_key(&property.key) && takes(&property.value),
+            ObjectPropertyKind::MethodProperty(_) => false,
             ObjectPropertyKind::SpreadProperty(spread) => self.is_data(&spread.argument),
-        })
+        }
+    }
+
+    fn is_key(&self, key: &PropertyKey<'_>) -> bool {
+        match key.as_expression() {
+            Some(computed) => self.is_member(computed),
+            None => key.static_name().is_some_and(|name| name.as_js_str() != PROTOTYPE),
+        }
     }
 
     /// A member of an enum, which is a number or a text.
@@ -226,7 +233,9 @@ impl<'a> Top<'a> {
                 ArrayExpressionElement::SpreadElement(spread) => self.is_data(&spread.argument),
                 element => element.as_expression().is_some_and(|element| self.is_data(element)),
             }),
-            Expression::ObjectExpression(object) => self.properties(object, |value| self.is_data(value)),
+            Expression::ObjectExpression(object) => {
+                object.properties.iter().all(|property| self.property(property, |value| self.is_data(value)))
+            }
             Expression::CallExpression(call) => {
                 let known = match &call.callee {
                     Expression::Identifier(callee) => {
@@ -288,7 +297,7 @@ fn members<'a>(name: &str, value: &'a Expression<'a>) -> Option<Vec<&'a str>> {
         plain.then_some((&target.expression, &put.right))
     };
     let text = |value: &'a Expression<'a>| match value {
-        Expression::StringLiteral(text) if text.value.as_str() != PROTOTYPE => Some(text.value.as_str()),
+        Expression::StringLiteral(text) if text.value != PROTOTYPE => text.value.as_str(),
         _ => None,
     };
     let member = |statement: &'a Statement<'a>| {

@@ -99,7 +99,7 @@ pub(super) fn check_named(program: &Program<'_>) -> Result<(), CompileError> {
             Statement::ExportAllDeclaration(export) => (&export.source, Vec::new()),
             _ => continue,
         };
-        let package = specifier.value.as_str();
+        let package = &specifier.value.display().to_string();
         if sdk::package(package).is_none() {
             return Err(CompileError::ForbiddenImport { specifier: package.chars().take(200).collect() });
         }
@@ -128,7 +128,7 @@ pub(super) fn has_namespace(program: &Program<'_>) -> bool {
 pub(super) fn check_namespaces(program: &Program<'_>, semantic: &Semantic<'_>) -> Result<(), CompileError> {
     for statement in &program.body {
         let Statement::ImportDeclaration(import) = statement else { continue };
-        let package = import.source.value.as_str();
+        let package = &import.source.value.display().to_string();
         if sdk::package(package).is_none() {
             continue; // refused by `check_named`, if it is more than types
         }
@@ -142,7 +142,7 @@ pub(super) fn check_namespaces(program: &Program<'_>, semantic: &Semantic<'_>) -
                     }
                     AstKind::ComputedMemberExpression(member) => {
                         if let Expression::StringLiteral(name) = &member.expression {
-                            check(package, name.value.as_str(), name.span.start)?;
+                            check(package, &name.value.display().to_string(), name.span.start)?;
                         }
                     }
                     AstKind::VariableDeclarator(VariableDeclarator {
@@ -151,7 +151,7 @@ pub(super) fn check_namespaces(program: &Program<'_>, semantic: &Semantic<'_>) -
                     }) => {
                         for property in &pattern.properties {
                             if let Some(name) = property.key.static_name() {
-                                check(package, &name, property.span.start)?;
+                                check(package, &name.display().to_string(), property.span.start)?;
                             }
                         }
                     }

@@ -252,7 +252,7 @@ impl Module {
                     Binding { local: specifier.local().name.to_string(), imported, is_type_only }
                 });
                 let names = names.collect();
-                self.imports.push(Import { start, end, source: import.source.value.to_string(), names });
+                self.imports.push(Import { start, end, source: import.source.value.display().to_string(), names });
             }
             ModuleDeclaration::ExportDeclaration(export) => {
                 self.export_syntax.push((start, export.declaration.span().start as usize, Removal::Keyword));
@@ -268,7 +268,7 @@ impl Module {
                 }
             }
             ModuleDeclaration::ExportFromDeclaration(export) => {
-                let source = export.source.value.to_string();
+                let source = export.source.value.display().to_string();
                 for specifier in &export.specifiers {
                     let name = Imported::Name(specifier.local.name().to_string());
                     self.exports.insert(specifier.exported.name().to_string(), Export::From(source.clone(), name));
@@ -276,7 +276,7 @@ impl Module {
                 self.imports.push(Import { start, end, source, names: Vec::new() });
             }
             ModuleDeclaration::ExportAllDeclaration(export) => {
-                let source = export.source.value.to_string();
+                let source = export.source.value.display().to_string();
                 match &export.exported {
                     Some(name) => {
                         let all = Export::From(source.clone(), Imported::Everything);

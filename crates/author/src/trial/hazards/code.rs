@@ -91,7 +91,7 @@ pub(crate) fn find_with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) 
             _ => None,
         };
         let habit = package.and_then(|package| match package {
-            Argument::StringLiteral(package) => foreign_packages::instead_of(package.value.as_str()),
+            Argument::StringLiteral(package) => package.value.as_str().and_then(foreign_packages::instead_of),
             _ => None,
         });
         let usual = INSTEAD.iter().find(|(global, _)| *global == name).map(|(_, instead)| *instead);
@@ -105,7 +105,7 @@ pub(crate) fn find_with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) 
     for node in nodes.iter() {
         match node.kind() {
             AstKind::StringLiteral(literal) => {
-                let problem = mistyped(&literal.value);
+                let problem = literal.value.as_str().and_then(mistyped);
                 found.extend(problem.map(|problem| hazard_at(code, literal.span, Severity::Error, problem)));
             }
             AstKind::NumericLiteral(literal) => {
@@ -170,7 +170,7 @@ fn analyse<'a>(allocator: &'a Allocator, code: &'a str) -> Option<Semantic<'a>> 
 
 /// Whether this is `toLocaleString` or one of its variants, which a run replaces by ones without options.
 fn formats_by_locale(callee: &Expression<'_>) -> bool {
-    let name = callee.as_member_expression().and_then(|member| member.static_property_name());
+    let name = callee.as_member_expression().and_then(|member| member.static_property_name()?.as_str());
     matches!(name, Some("toLocaleString" | "toLocaleDateString" | "toLocaleTimeString"))
 }
 
