@@ -96,7 +96,7 @@ mod tests {
     fn only_a_newer_database_outdates_a_zone() {
         let database = tempfile::tempdir().unwrap();
         std::fs::create_dir(database.path().join("America")).unwrap();
-        std::fs::write(database.path().join("America/Havana"), four_hours_behind()).unwrap();
+        std::fs::write(database.path().join("America/New_York"), four_hours_behind()).unwrap();
         let warning = |release: &str, name: &str, now| {
             std::fs::write(database.path().join("tzdata.zi"), format!("# version {release}\n")).unwrap();
             zone(&Trigger::parse(KIND_CRON, format!("0 9 * * *@{name}").as_bytes()).unwrap(), database.path(), now)
@@ -104,11 +104,11 @@ mod tests {
         let january = 1_798_761_600;
         let july = 1_814_400_000;
         assert!(
-            warning("2026f", "America/Havana", january).unwrap().ends_with("`time_zone = \"America/Havana=CDT4\"`")
+            warning("2099a", "America/New_York", january).unwrap().ends_with("`time_zone = \"America/New_York=CDT4\"`")
         );
-        assert_eq!(warning("2026f", "America/Havana=CDT4", january), None);
-        assert_eq!(warning("2026f", "America/Havana", july), None, "both have summer time for months");
-        assert_eq!(warning("2025b", "America/Havana", january), None);
+        assert_eq!(warning("2099a", "America/New_York=CDT4", january), None);
+        assert_eq!(warning("2099a", "America/New_York", july), None, "both have summer time for months");
+        assert_eq!(warning("2025b", "America/New_York", january), None);
     }
 
     #[tokio::test]

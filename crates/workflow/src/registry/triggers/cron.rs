@@ -2,8 +2,9 @@
 //!
 //! Accepted are numbers, `*`, lists, ranges, steps, and the English three-letter names of months and weekdays.
 //! Other features of the parser (seconds, years, `@daily`, `L`, `W`, `#`, `?`, `+`) are refused, because another
-//! version of it may interpret them differently, and then operators would disagree on what is due. If both days are
-//! restricted, either suffices, as in crontab(5). UTC has no daylight saving time: no minute is skipped or
+//! version of it may interpret them differently, and then operators would disagree on what is due. The registry stores any
+//! five fields, so this module decides which are valid: a schedule must not start or stop with the parser's version. If both
+//! days are restricted, either suffices, as in crontab(5). UTC has no daylight saving time: no minute is skipped or
 //! repeated. A [`Calendar`](super::Calendar) adds time zones and `L`.
 
 use chrono::{DateTime, Timelike, Utc};
@@ -13,14 +14,51 @@ use ditto_protocol::clock::{Slot, SlotSchedule};
 
 use super::Span;
 
+/// The parser's version, which the workspace pins. It is part of the engine's id.
+pub const CRON_PARSER: &str = "5.1.3";
 /// The longest cron schedule, in bytes.
 pub(super) const MAX_SCHEDULE: usize = 128;
 const MONTHS: [&str; 12] = ["JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"];
 const WEEKDAYS: [&str; 7] = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 const DAY_OF_MONTH: &str = "day of month";
-/// The fields, with the names allowed in them.
-const FIELDS: [(&str, &[&str]); 5] =
-    [("minute", &[]), ("hour", &[]), (DAY_OF_MONTH, &[]), ("month", &MONTHS), ("day of week", &WEEKDAYS)];
+const FIELDS: [Field; 5] = [
+    Field { meaning: "minute", names: &[], first_name: 0 },
+    Field { meaning: "hour", names: &[], first_name: 0 },
+    Field { meaning: DAY_OF_MONTH, names: &[], first_name: 0 },
+    Field { meaning: "month", names: &MONTHS, first_name: 1 },
+    Field { meaning: "day of week", names: &WEEKDAYS, first_name: 0 },
+];
+
+struct Field {
+    meaning: &'static str,
+    names: &'static [&'static str],
+    /// The number of the first name.
+    first_name: usize,
+}
+
+impl Field {
+    fn number_of(&self, name: &str) -> Option<usize> {
+        self.names.iter().position(|known| known.eq_ignore_ascii_case(name)).map(|index| self.first_name + index)
+    }
+
+    /// Checks the field's text, and writes it without empty entries and with numbers as steps, which the parser requires.
+    fn canonical(&self, text: &str, last_day: bool) -> Result<String, String> {
+        let is_known = |word: &str| word.bytes().all(|byte| byte.is_ascii_digit()) || self.number_of(word).is_some();
+        let mut entries = Vec::new();
+        for entry in text.split(',').filter(|entry| !entry.is_empty()) {
+            if entry == "*" && text != "*" {
+                return Err("`*` cannot be part of a list".to_owned());
+            }
+            let is_last_day = last_day && self.meaning == DAY_OF_MONTH && entry.eq_ignore_ascii_case("L");
+            if !is_last_day && let Some(word) = entry.split(['*', '-', '/']).find(|word| !is_known(word)) {
+                return Err(format!("{word:?} is not known as a {}", self.meaning));
+            }
+            let named_step = entry.split_once('/').and_then(|(range, step)| Some((range, self.number_of(step)?)));
+            entries.push(named_step.map_or_else(|| entry.to_owned(), |(range, step)| format!("{range}/{step}")));
+        }
+        Ok(entries.join(","))
+    }
+}
 
 /// The last of these slots that contains a minute of the schedule.
 ///
@@ -61,15 +99,16 @@ fn parse_fields(schedule: &str, last_day: bool) -> Result<Cron, String> {
     if fields.len() != FIELDS.len() {
         return Err(format!("it has {} (no seconds, years or time zones: schedules are in UTC)", fields.len()));
     }
-    for (field, (meaning, names)) in fields.iter().zip(FIELDS) {
-        let is_allowed = |word: &str| {
-            word.bytes().all(|byte| byte.is_ascii_digit()) || names.iter().any(|name| name.eq_ignore_ascii_case(word))
-        };
-        let is_last_day = |item: &&str| last_day && meaning == DAY_OF_MONTH && item.eq_ignore_ascii_case("L");
-        let items = field.split(',').filter(|item| !is_last_day(item));
-        if let Some(word) = items.flat_map(|item| item.split(['*', '-', '/'])).find(|word| !is_allowed(word)) {
-            return Err(format!("{word:?} is not known as a {meaning}"));
+    let fields = fields.iter().zip(FIELDS).map(|(text, field)| field.canonical(text, last_day));
+    let mut fields = fields.collect::<Result<Vec<_>, _>>()?;
+    // Either day suffices, so a list without entries leaves the choice to the other.
+    for (day, other) in [(2, 4), (4, 2)] {
+        if fields[day].is_empty() && !matches!(fields[other].as_str(), "" | "*") {
+            fields[day] = "*".to_owned();
         }
+    }
+    if let Some((_, field)) = fields.iter().zip(FIELDS).find(|(text, _)| text.is_empty()) {
+        return Err(format!("it names no {}", field.meaning));
     }
     // Sets every option, so that changed defaults have no effect.
     let parser = CronParser::builder()

@@ -19,6 +19,7 @@ use ditto_protocol::clock::{Slot, SlotSchedule};
 
 pub use calendar::Calendar;
 pub use condition::{Comparison, Condition, Reading};
+pub use cron::CRON_PARSER;
 pub use event::EventFilter;
 pub use zones::{TIME_ZONE_DATA, time_zones};
 

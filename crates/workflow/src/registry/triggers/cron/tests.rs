@@ -112,6 +112,37 @@ fn only_five_classic_fields_are_a_schedule() {
 }
 
 #[test]
+fn unusual_spellings_keep_their_meaning() {
+    let days = |schedule: &str| {
+        let slots = SlotSchedule { genesis_seconds: 0, slot_seconds: 86_400 };
+        let trigger = cron(schedule);
+        (0..400).filter(|day| fires(&trigger, *day, &slots)).collect::<Vec<_>>()
+    };
+    for (unusual, plain) in [
+        ("0 0 5, * *", "0 0 5 * *"),
+        ("0 0 ,5,,20 * *", "0 0 5,20 * *"),
+        ("0 0 , * MON", "0 0 * * MON"),
+        ("0 0 13 * ,", "0 0 13 * *"),
+        ("0 0 1 */MAR *", "0 0 1 */3 *"),
+        ("0 0 * * MON-SAT/tue", "0 0 * * 1,3,5"),
+        ("0 0 * * SUN-SUN", "0 0 * * 0"),
+    ] {
+        assert_eq!(days(unusual), days(plain), "{unusual}");
+    }
+    for never_ran in
+        ["*,5 * * * *", "0 0 1,* * MON", "0 0 *, * *", "0 , * * *", "0 0 , * *", "0 0 , * ,", "0 0 * * */SUN"]
+    {
+        assert!(parse(never_ran).is_err(), "{never_ran}");
+    }
+}
+
+#[test]
+fn the_parser_has_the_version_in_the_engine_id() {
+    let manifest = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../../Cargo.toml"));
+    assert!(manifest.contains(&format!("\ncroner = \"={CRON_PARSER}\"")));
+}
+
+#[test]
 fn no_minute_is_skipped_or_doubled_where_clocks_are_changed() {
     // The nights of the European and American clock changes in 2024: UTC is unaffected.
     for night in ["2024-03-31T00:00:00Z", "2024-10-27T00:00:00Z", "2024-03-10T00:00:00Z", "2024-11-03T00:00:00Z"] {
