@@ -6,7 +6,8 @@ use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-use ditto_runtime::store::{Marks, redb};
+use ditto_runtime::store::Marks;
+use ditto_runtime::store::redb::{self, BackendError};
 
 /// A small random generator; its whole state is the printed seed.
 pub(crate) struct Rng(pub u64);
@@ -116,35 +117,35 @@ pub(crate) struct Disk {
 }
 
 impl redb::StorageBackend for Disk {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         Ok(self.contents.lock().unwrap().seen.len() as u64)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         let contents = self.contents.lock().unwrap();
         let from = usize::try_from(offset).unwrap();
-        let bytes = contents.seen.get(from..from + out.len()).ok_or(io::ErrorKind::UnexpectedEof)?;
+        let bytes = contents.seen.get(from..from + out.len()).ok_or(io::Error::from(io::ErrorKind::UnexpectedEof))?;
         out.copy_from_slice(bytes);
         Ok(())
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         self.power.draw()?;
         self.contents.lock().unwrap().change(Unsynced::Length(usize::try_from(len).unwrap()));
         Ok(())
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         self.power.draw()?;
         self.contents.lock().unwrap().sync();
         Ok(())
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         let mut contents = self.contents.lock().unwrap();
         // The last write is in progress at the power cut.
         contents.change(Unsynced::Write(usize::try_from(offset).unwrap(), data.to_vec()));
-        self.power.draw()
+        Ok(self.power.draw()?)
     }
 }
 

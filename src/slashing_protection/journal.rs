@@ -502,7 +502,7 @@ fn prune(transaction: &WriteTransaction, slot: Slot) -> Result<Slot, redb::Error
     }
     marks.insert(FLOOR, new_floor)?;
     let end = verdict_key(Occurrence { workflow: 0, slot: 0 }, new_floor);
-    transaction.open_table(VERDICTS)?.retain_in::<&[u8; 24], _>(..&end, |_, _| false)?;
+    transaction.open_table(VERDICTS)?.retain_in(..&end, |_, _| false)?;
     transaction.open_table(PROPOSALS)?.retain_in(..new_floor, |_, _| false)?;
     Ok(new_floor.max(since))
 }

@@ -19,9 +19,11 @@ const MAX_RECORDS: usize = 1 << 20;
 /// Workflow, account, and the index in [`SOURCES`].
 type StoredKey = (u64, [u8; 20], u8);
 /// [`Record::next`], [`Record::is_seeded`], the count, and the code and result of each recent execution.
-type StoredRecord = (u64, bool, u64, Vec<(u64, Option<bool>)>);
+type StoredRecord<Success = bool> = (u64, bool, u64, Vec<(u64, Option<Success>)>);
 
-const RECORDS: TableDefinition<'static, StoredKey, StoredRecord> = TableDefinition::new("executions");
+/// `Legacy` selects the encoding of format version 1. redb 5 has another for a plain `Option<bool>`.
+const RECORDS: TableDefinition<'static, StoredKey, StoredRecord<redb::Legacy<bool>>> =
+    TableDefinition::new("executions");
 /// The number and hash of the block up to which the lanes' records are stored.
 const BLOCK: TableDefinition<'static, (), (u64, [u8; 32])> = TableDefinition::new("executions_block");
 const SOURCES: [Source; 4] =

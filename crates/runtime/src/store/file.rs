@@ -6,9 +6,10 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
+use redb::backends::FileBackend;
 use redb::{
-    Builder, Database, DatabaseError, Durability, Key, ReadTransaction, ReadableDatabase, StorageBackend, StorageError,
-    TableDefinition, TableError, Value, WriteTransaction,
+    Builder, Database, DatabaseError, Durability, Key, ReadTransaction, ReadableDatabase, ReadableTable,
+    StorageBackend, StorageError, TableDefinition, TableError, Value, WriteTransaction,
 };
 
 use super::commit_marker::{CommitMarker, Distrust, Found, Marks, MarksFile};
@@ -116,7 +117,7 @@ impl Store {
         let path = PathBuf::from("(simulated)");
         let builder = builder(cache_bytes);
         let failed = |cause| StoreError::File { action: "use the marks of", path: "(simulated)".into(), cause };
-        let empty = storage.len().map_err(failed)? == 0;
+        let empty = storage.len().map_err(|cause| open_error(&path, redb::StorageError::from(cause).into()))? == 0;
         if empty && marks.read().map_err(failed)?.is_empty() {
             let marker = CommitMarker::create(marks, rand::random()).map_err(failed)?;
             let database = builder.create_with_backend(storage).map_err(|cause| open_error(&path, cause))?;
@@ -269,7 +270,9 @@ impl Store {
         fs::remove_file(&draft).ok();
         let file = owner::create(OpenOptions::new().read(true).write(true).mode(0o600), &draft);
         let file = file.map_err(at("make", &draft))?;
-        let database = builder(CACHE_BYTES).create_file(file).map_err(|cause| open_error(&draft, cause))?;
+        let database = builder(CACHE_BYTES)
+            .create_with_backend(FileBackend::new(file))
+            .map_err(|cause| open_error(&draft, cause))?;
         let database = RwLock::new(Some(database));
         let store = Self { path: path.to_owned(), identity: identity.clone(), database, new: true, marker: None };
         store.write(|tx| identity.write(tx))?;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use redb::{ReadTransaction, TableDefinition, TableError, WriteTransaction};
+use redb::{ReadTransaction, ReadableTable, TableDefinition, TableError, WriteTransaction};
 
 const IDENTITY: TableDefinition<'static, &str, &str> = TableDefinition::new("ditto_identity");
 

@@ -404,7 +404,7 @@ mod tests {
     use std::sync::atomic::{AtomicBool, Ordering};
 
     use redb::backends::InMemoryBackend;
-    use redb::{StorageBackend, TableDefinition};
+    use redb::{BackendError, StorageBackend, TableDefinition};
 
     use super::*;
     use crate::store::{Marks, StoreIdentity};
@@ -416,19 +416,19 @@ mod tests {
     struct Disk(Arc<InMemoryBackend>, Arc<AtomicBool>);
 
     impl StorageBackend for Disk {
-        fn len(&self) -> io::Result<u64> {
+        fn len(&self) -> Result<u64, BackendError> {
             self.0.len()
         }
-        fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
             self.0.read(offset, out)
         }
-        fn set_len(&self, len: u64) -> io::Result<()> {
+        fn set_len(&self, len: u64) -> Result<(), BackendError> {
             self.0.set_len(len)
         }
-        fn sync_data(&self) -> io::Result<()> {
-            if self.1.swap(false, Ordering::SeqCst) { Err(io::Error::other("no space left")) } else { Ok(()) }
+        fn sync_data(&self) -> Result<(), BackendError> {
+            if self.1.swap(false, Ordering::SeqCst) { Err(io::Error::other("no space left").into()) } else { Ok(()) }
         }
-        fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+        fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
             self.0.write(offset, data)
         }
     }

@@ -36,7 +36,7 @@ impl Ledger {
                 let (_, id) = read_slot_key(key);
                 let from = task_key(id, 0);
                 let to = task_key(id, u16::MAX);
-                tasks.retain_in::<&[u8], _>(from.as_slice()..=to.as_slice(), |_, _| false)?;
+                tasks.retain_in(from.as_slice()..=to.as_slice(), |_, _| false)?;
                 slots.remove(key)?;
             }
             Ok(())
