@@ -28,8 +28,6 @@ use mimalloc::MiMalloc;
 /// Stages free what other threads allocated, which costs the C library's allocator a fifth of the operator's time.
 #[global_allocator]
 static ALLOCATOR: HostAllocator<MiMalloc> = HostAllocator(MiMalloc);
-/// mimalloc's `mi_option_purge_delay`, which its crate does not name.
-const PURGE_DELAY_OPTION: libmimalloc_sys::mi_option_t = 15;
 /// How long freed memory stays with the process: longer than Ethereum's slot. With the default of a second, the kernel clears
 /// the same pages in every slot. `MIMALLOC_PURGE_DELAY` overrides it.
 const PURGE_DELAY_MS: std::ffi::c_long = 15_000;
@@ -221,7 +219,7 @@ fn main() -> ExitCode {
     // Before any thread starts: in a process that was started as a zygote, this never returns.
     ditto_sandbox::enter_if_zygote();
     // SAFETY: mimalloc's options are not thread-safe, but there is no other thread yet.
-    unsafe { libmimalloc_sys::mi_option_set_default(PURGE_DELAY_OPTION, PURGE_DELAY_MS) };
+    unsafe { libmimalloc_sys::mi_option_set_default(libmimalloc_sys::mi_option_purge_delay, PURGE_DELAY_MS) };
     console::begin("ditto-operator");
     if let Err(error) = forbid_dumps() {
         eprintln!("ditto-operator: cannot disable core dumps: {error}");
