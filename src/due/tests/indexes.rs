@@ -1,7 +1,7 @@
 //! The indexes of executions and events save requests, and change no result.
 
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! Starts and restarts on a chain whose history is long, paged or pruned.
 
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::indexes::{counted, watchers};
 use super::*;

@@ -2,7 +2,7 @@
 //! in any order, or never. The chain accepts an operation if its nonce is the next one, as the EntryPoint does.
 
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::*;
 use ditto_workflow::registry::due_slots::{Done, Pace};

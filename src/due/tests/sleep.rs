@@ -3,7 +3,7 @@
 use ditto_core::telemetry::measured;
 use ditto_sandbox::{Outcome, ReadRequest, Report};
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::*;
 use crate::slot_state::context::close;

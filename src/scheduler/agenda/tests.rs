@@ -12,7 +12,7 @@ use ditto_workflow::registry::triggers::{Comparison, Condition, EventFilter, Rea
 use ditto_workflow::watching::call;
 use parking_lot::Mutex;
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::super::answer::read_of;
 use super::super::slot::Timetable;

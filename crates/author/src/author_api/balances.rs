@@ -1,7 +1,7 @@
 //! An account's ether, its deposit, and the tokens that its workflows name.
 
 use alloy::primitives::{Address, U256};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::author_api::html::Text;
 use crate::chain::network::Network;
@@ -39,7 +39,7 @@ impl Balances {
         Ok(Self { deposit, ether, tokens: tokens.collect() })
     }
 
-    pub(crate) fn render(&self) -> Markup {
+    pub(crate) fn render(&self) -> Html {
         html! {
             div.balances {
                 // Any token can have any symbol, so its address is shown too.

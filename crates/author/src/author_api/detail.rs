@@ -8,7 +8,7 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::history::recent::Recent;
 use ditto_workflow::registry::options::for_script;
 use ditto_workflow::state::Store;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::author_api::allowed::Allowed;
 use crate::author_api::balances::{Balances, ether};
@@ -111,7 +111,7 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     Ok((layout::document(&format!("Workflow {id}"), &body), status.next.first().map(|next| next.at)))
 }
 
-fn render_header(full: &FullStatus, summary: &Summary, purpose: Option<&str>) -> Markup {
+fn render_header(full: &FullStatus, summary: &Summary, purpose: Option<&str>) -> Html {
     let status = &full.status;
     let Status { workflow: id, account, state, .. } = *status;
     let changes = match &status.follows {
@@ -134,7 +134,7 @@ fn render_header(full: &FullStatus, summary: &Summary, purpose: Option<&str>) ->
     }
 }
 
-fn render_calls(calls: &[Call], decoder: &Decoder) -> Markup {
+fn render_calls(calls: &[Call], decoder: &Decoder) -> Html {
     // The sentence above describes a grant.
     let calls: Vec<Call> =
         calls.iter().filter(|call| Grant::redeemed_by(call).is_none()).take(CALLS).cloned().collect();
@@ -144,7 +144,7 @@ fn render_calls(calls: &[Call], decoder: &Decoder) -> Markup {
     }))
 }
 
-fn render_fees(status: &Status) -> Markup {
+fn render_fees(status: &Status) -> Html {
     let payer = match status.paymaster {
         Some(paymaster) => format!("The sponsor {}, with {},", short(paymaster.address), ether(paymaster.deposit_wei)),
         None => "The account".to_owned(),
@@ -159,7 +159,7 @@ fn render_fees(status: &Status) -> Markup {
     html! { @if let Some(runs) = runs { p { small { (payer) " can pay the network fees of " (runs) "." } } } }
 }
 
-fn render_source(script: &str, found: &Found, status: &Status) -> Markup {
+fn render_source(script: &str, found: &Found, status: &Status) -> Html {
     let script = libraries::move_to_end(script);
     let shown: String = script.chars().take(SCRIPT).collect();
     html! {
@@ -178,7 +178,7 @@ fn render_source(script: &str, found: &Found, status: &Status) -> Markup {
     }
 }
 
-fn render_permissions(status: &Status, found: &Found, allowed: &Allowed) -> Markup {
+fn render_permissions(status: &Status, found: &Found, allowed: &Allowed) -> Html {
     if !status.session_open {
         return html! { p { "Nothing: its permission has ended. Token allowances that it gave stay until you change them." } };
     }
@@ -208,7 +208,7 @@ fn render_permissions(status: &Status, found: &Found, allowed: &Allowed) -> Mark
     }
 }
 
-fn render_exact_limits(found: &Found, allowed: &Allowed) -> Markup {
+fn render_exact_limits(found: &Found, allowed: &Allowed) -> Html {
     let permissions = &allowed.permissions;
     let mut rules = permissions.in_words();
     if rules.is_empty() {
@@ -227,7 +227,7 @@ fn render_history(
     history: &[(&Execution, Option<Moved>)],
     total: &Changes,
     decoder: &Decoder,
-) -> Markup {
+) -> Html {
     if history.is_empty() {
         return html! { p { "Nothing yet." } };
     }
@@ -260,7 +260,7 @@ fn render_history(
     }
 }
 
-fn render_result(execution: &Execution, moved: Option<&Moved>, decoder: &Decoder) -> Markup {
+fn render_result(execution: &Execution, moved: Option<&Moved>, decoder: &Decoder) -> Html {
     match (&execution.ended, moved) {
         (Ended::Succeeded, Some(moved)) => {
             let amounts: Vec<_> =

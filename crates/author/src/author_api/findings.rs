@@ -3,7 +3,7 @@
 
 use alloy::primitives::U256;
 use ditto_evaluator::{Code, Diagnostic, Severity};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::Value;
 
 use crate::author_api::html::Text;
@@ -26,7 +26,7 @@ pub(crate) fn needs_attention(found: &Diagnostic, state: State) -> bool {
 }
 
 /// Each finding as a sentence, with the original messages folded away.
-pub(crate) fn render<'a>(all: impl IntoIterator<Item = &'a Diagnostic>) -> Markup {
+pub(crate) fn render<'a>(all: impl IntoIterator<Item = &'a Diagnostic>) -> Html {
     let all = Vec::from_iter(all);
     let mut sentences = Vec::from_iter(all.iter().map(|found| sentence(found)));
     sentences.dedup();

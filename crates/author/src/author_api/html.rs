@@ -31,9 +31,9 @@ impl<T: fmt::Display> fmt::Display for Text<T> {
     }
 }
 
-impl<T: fmt::Display> maud::Render for Text<T> {
-    fn render_to(&self, buffer: &mut String) {
-        buffer.push_str(&self.to_string());
+impl<T: fmt::Display> maud::ToHtml for Text<T> {
+    fn append_html_to(&self, output: &mut maud::Output) {
+        output.push_already_escaped(&self.to_string());
     }
 }
 

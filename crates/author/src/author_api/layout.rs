@@ -4,7 +4,7 @@ use alloy::primitives::{Address, B256};
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Run;
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 
 use crate::author_api::html::Text;
 use crate::chain::published::times;
@@ -17,7 +17,7 @@ use crate::trial::summary::Summary;
 const STALLED: usize = 3;
 
 /// A complete HTML document around `body`.
-pub(crate) fn document(title: &str, body: &Markup) -> String {
+pub(crate) fn document(title: &str, body: &Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -43,7 +43,7 @@ pub(crate) fn document(title: &str, body: &Markup) -> String {
 }
 
 /// A message in which backticks mark code.
-pub(crate) fn prose(text: &str) -> Markup {
+pub(crate) fn prose(text: &str) -> Html {
     html! {
         @for (index, part) in text.split('`').enumerate() {
             @if index % 2 == 0 { (Text(part)) } @else { code { (Text(part)) } }
@@ -56,16 +56,16 @@ pub(crate) fn capitalised(text: &str) -> String {
     letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
 }
 
-pub(crate) fn list(items: impl IntoIterator<Item = Markup>) -> Markup {
+pub(crate) fn list(items: impl IntoIterator<Item = Html>) -> Html {
     html! { ul { @for item in items { li { (item) } } } }
 }
 
 /// The box at the top of a page.
-pub(crate) fn problems(items: Vec<Markup>) -> Markup {
+pub(crate) fn problems(items: Vec<Html>) -> Html {
     html! { @if !items.is_empty() { section.problems { h2 { "Needs attention" } (list(items)) } } }
 }
 
-pub(crate) fn link(account: Address) -> Markup {
+pub(crate) fn link(account: Address) -> Html {
     html! { a href={ "/account/" (account) } { (account) } }
 }
 
@@ -82,7 +82,7 @@ pub(crate) fn stalled(runs: &[Run]) -> Option<Diagnostic> {
 }
 
 /// What a workflow does, what it has done, and what comes next. `purpose` is shown for a script.
-pub(crate) fn summary(summary: Option<&Summary>, purpose: Option<&str>, runs: u64) -> Markup {
+pub(crate) fn summary(summary: Option<&Summary>, purpose: Option<&str>, runs: u64) -> Html {
     html! {
         @if let Some(summary) = summary {
             (Text(&summary.sentence))
@@ -102,11 +102,11 @@ pub(crate) fn summary(summary: Option<&Summary>, purpose: Option<&str>, runs: u6
     }
 }
 
-pub(crate) fn title(id: WorkflowId, name: Option<&str>) -> Markup {
+pub(crate) fn title(id: WorkflowId, name: Option<&str>) -> Html {
     html! { @if let Some(name) = name { (Text(name)) " " small { "#" (id) } } @else { "Workflow " (id) } }
 }
 
-pub(crate) fn badge(state: State, failing: bool, verdict: &Verdict, diagnostics: &[Diagnostic]) -> Markup {
+pub(crate) fn badge(state: State, failing: bool, verdict: &Verdict, diagnostics: &[Diagnostic]) -> Html {
     let lacks_funds = diagnostics.iter().any(|found| matches!(found.code, Code::LacksFunds | Code::NoGasFunds));
     let class = match state {
         _ if failing => "bad",
@@ -120,7 +120,7 @@ pub(crate) fn badge(state: State, failing: bool, verdict: &Verdict, diagnostics:
 }
 
 /// The buttons for a workflow whose session is open.
-pub(crate) fn buttons(account: Address, id: WorkflowId, state: State) -> Markup {
+pub(crate) fn buttons(account: Address, id: WorkflowId, state: State) -> Html {
     let first = (!state.is_over()).then_some(if state == State::Paused { "Resume" } else { "Pause" });
     html! {
         p.actions {
@@ -132,7 +132,7 @@ pub(crate) fn buttons(account: Address, id: WorkflowId, state: State) -> Markup 
 }
 
 /// The buttons for a whole account.
-pub(crate) fn account_buttons(account: Address, has_sessions: bool) -> Markup {
+pub(crate) fn account_buttons(account: Address, has_sessions: bool) -> Html {
     html! {
         p.actions {
             button data-action="top_up" data-account=(account) { "Top up" }
@@ -143,7 +143,7 @@ pub(crate) fn account_buttons(account: Address, has_sessions: bool) -> Markup {
 }
 
 /// A link to a transaction, or its hash if the chain's explorer is unknown.
-pub(crate) fn transaction(chain: u64, hash: B256) -> Markup {
+pub(crate) fn transaction(chain: u64, hash: B256) -> Html {
     let explorer = match chain {
         1 => "etherscan.io",
         10 => "optimistic.etherscan.io",
@@ -158,7 +158,7 @@ pub(crate) fn transaction(chain: u64, hash: B256) -> Markup {
     html! { a href={ "https://" (explorer) "/tx/" (hash) } { "Transaction" } }
 }
 
-pub(crate) fn run(run: &Run) -> Markup {
+pub(crate) fn run(run: &Run) -> Html {
     let class = match run.state.as_str() {
         "executed" => "good",
         "refused" | "reverted" => "bad",

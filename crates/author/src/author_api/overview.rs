@@ -8,7 +8,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOf
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Recent;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::author_api::allowed::Allowed;
 use crate::author_api::balances::{Balances, ether};
@@ -134,7 +134,7 @@ async fn read_account(network: &Network, address: Address, recent: &Recent) -> a
     Ok(Some(Account { address, kind, entries, has_sessions, balances, purposes }))
 }
 
-fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Diagnostic]) -> Markup {
+fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Diagnostic]) -> Html {
     let mut problems = Vec::new();
     let mut running = 0;
     let mut all = 0;
@@ -180,11 +180,11 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
     }
 }
 
-fn name(line: &Line) -> Markup {
+fn name(line: &Line) -> Html {
     html! { a href={ "/workflow/" (line.workflow) } { (title(line.workflow, line.name.as_deref())) } }
 }
 
-fn render_account(account: &Account) -> Markup {
+fn render_account(account: &Account) -> Html {
     let Account { address, kind, entries, has_sessions, balances, purposes } = account;
     let card = |entry: &Entry| card(entry, purposes.get(&entry.line.workflow).map(String::as_str));
     let (ended, open): (Vec<&Entry>, Vec<&Entry>) =
@@ -202,7 +202,7 @@ fn render_account(account: &Account) -> Markup {
     }
 }
 
-fn card(entry: &Entry, purpose: Option<&str>) -> Markup {
+fn card(entry: &Entry, purpose: Option<&str>) -> Html {
     let Entry { line, summary, diagnostics, .. } = entry;
     let unchecked =
         diagnostics.iter().filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete));
@@ -216,7 +216,7 @@ fn card(entry: &Entry, purpose: Option<&str>) -> Markup {
     }
 }
 
-fn render_vault(vault: &Vault) -> Markup {
+fn render_vault(vault: &Vault) -> Html {
     html! {
         section {
             h2 { "Vault " small { (link(vault.vault)) } }

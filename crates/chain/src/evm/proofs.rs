@@ -55,7 +55,7 @@ impl Claim {
         let address =
             layer.slots.keys().map(|(address, _)| address).filter(|address| exists(*address)).choose(&mut random)?;
         let own_slots = layer.slots.iter().filter(|((contract, _), _)| contract == address);
-        let slots = own_slots.map(|((_, slot), value)| (*slot, *value)).choose_multiple(&mut random, SLOTS);
+        let slots = own_slots.map(|((_, slot), value)| (*slot, *value)).sample(&mut random, SLOTS);
         Some(Self { address: *address, account: *layer.accounts.get(address)?, slots })
     }
 

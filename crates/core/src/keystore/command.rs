@@ -138,7 +138,7 @@ pub enum CommandError {
     NotHexadecimal,
     /// The system provides no random numbers.
     #[error("the system provides no random numbers: {0}")]
-    Random(rand::rand_core::OsError),
+    Random(rand::rngs::SysError),
     /// The key is invalid for this curve.
     #[error(transparent)]
     Key(#[from] KeystoreError),

@@ -169,10 +169,10 @@ pub fn public_of(kind: KeyKind, secret: &Secret) -> Result<String, KeystoreError
 /// # Errors
 /// When the system provides none.
 #[cfg(not(target_family = "wasm"))]
-pub fn generate(kind: KeyKind) -> Result<Secret, rand::rand_core::OsError> {
+pub fn generate(kind: KeyKind) -> Result<Secret, rand::rngs::SysError> {
     loop {
         let mut bytes = Zeroizing::new([0; 32]);
-        rand::TryRngCore::try_fill_bytes(&mut rand::rngs::OsRng, bytes.as_mut_slice())?;
+        rand::TryRng::try_fill_bytes(&mut rand::rngs::SysRng, bytes.as_mut_slice())?;
         // Repeated until the number is below the curve's order: uniform, and after a few attempts at most (for BLS,
         // 45 % of the numbers fit).
         let secret = Secret::new(*bytes);

@@ -14,7 +14,7 @@ use std::ops::Range;
 use ditto_protocol::bls::{Purpose, Scheme};
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::operators::OperatorSet;
-use rand::Rng;
+use rand::RngExt;
 
 use crate::signer_selection::cheapest;
 
@@ -42,7 +42,7 @@ pub fn certificate<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     digest: &[u8; 32],
     suffices: impl Fn(u128) -> bool,
     margin: usize,
-    rng: &mut impl Rng,
+    rng: &mut impl RngExt,
 ) -> Found<S, Tag> {
     let mut found = Found { certificate: None, culprits: Vec::new(), checks: 0, bisections: 0 };
     let mut checker = Checker::<S>::new(digest);
@@ -69,7 +69,7 @@ pub fn sift<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     set: &OperatorSet,
     candidates: &mut Candidates<S, Tag>,
     digest: &[u8; 32],
-    rng: &mut impl Rng,
+    rng: &mut impl RngExt,
 ) -> Found<S, Tag> {
     let mut found = Found { certificate: None, culprits: Vec::new(), checks: 0, bisections: 0 };
     let mut checker = Checker::<S>::new(digest);
@@ -112,7 +112,7 @@ pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
     checks: u64,
     failed: bool,
     deep: bool,
-    rng: &mut impl Rng,
+    rng: &mut impl RngExt,
 ) -> Sorted<S> {
     let keyed = votes.iter().filter_map(|(index, signature)| {
         let key = &set.members.get(*index)?.key;
@@ -163,7 +163,7 @@ fn remove_invalid<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     chosen: &[usize],
     checker: &mut Checker<'_, S>,
     culprits: &mut Vec<(usize, Tag)>,
-    rng: &mut impl Rng,
+    rng: &mut impl RngExt,
 ) -> bool {
     let votes = first_votes(set, candidates, chosen);
     let mut invalid = Vec::new();
@@ -187,7 +187,7 @@ fn remove_invalid<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
 
 /// A weight that shares no factor with the cofactor of G1, 3 · 11² · 10177² · 859267² · 52437899²: otherwise the
 /// weight could move a vote from outside the subgroup into it.
-fn weight(rng: &mut impl Rng) -> u16 {
+fn weight(rng: &mut impl RngExt) -> u16 {
     loop {
         let weight = rng.random_range(1..=u16::MAX);
         if [3, 11, 10_177].iter().all(|factor| !weight.is_multiple_of(*factor)) {

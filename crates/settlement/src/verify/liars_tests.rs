@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
-use rand::Rng;
+use rand::RngExt;
 
 use super::tests::{asked, dice, shuffled};
 use crate::simulator::{Behaviour, Simulation, honest};

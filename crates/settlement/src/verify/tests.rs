@@ -5,7 +5,7 @@ use ditto_protocol::quorum::TaskRule;
 use proptest::prelude::*;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::liars_tests::{liar, withhold_nothing};
 use crate::confirm::outcome::written_off;

@@ -7,7 +7,7 @@ use ditto_protocol::quorum::QuorumRule;
 use proptest::prelude::*;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use std::sync::{Arc, LazyLock};
 
 const DIGEST: [u8; 32] = [1; 32];
