@@ -59,12 +59,13 @@ pub use spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
 pub use storage_price::StoragePrice;
 pub use url::{RpcUrl, list as urls, optional_list as optional_urls};
 
-cfg_if::cfg_if! {
-    if #[cfg(target_family = "wasm")] {
+cfg_select! {
+    target_family = "wasm" => {
         mod wasm_rpc;
 
         pub use wasm_rpc::{Batcher, Rpc, connect_with};
-    } else {
+    }
+    _ => {
         mod arrivals;
         mod batcher;
         mod behind;

@@ -6,10 +6,11 @@ use alloy::rpc::types::Log;
 use crate::pager::Pager;
 use crate::{LogFilter, Rpc, RpcError};
 
-cfg_if::cfg_if! {
-    if #[cfg(target_family = "wasm")] {
+cfg_select! {
+    target_family = "wasm" => {
         use crate::{Batcher, LogEntry};
-    } else {
+    }
+    _ => {
         mod verified;
 
         pub use self::verified::{LogPage, LogPager, batched_logs};

@@ -18,8 +18,8 @@ pub mod secret;
 pub mod terminal;
 pub mod text;
 
-cfg_if::cfg_if! {
-    if #[cfg(not(target_family = "wasm"))] {
+cfg_select! {
+    not(target_family = "wasm") => {
         mod amount;
         pub mod console;
         pub mod doctor;
@@ -37,4 +37,5 @@ cfg_if::cfg_if! {
         pub use journald::with_priority;
         pub use node_config::{ConfigCommand, find_state_dir, own_layers};
     }
+    _ => {}
 }

@@ -33,8 +33,8 @@ pub mod prices;
 pub mod situation;
 pub mod trial;
 
-cfg_if::cfg_if! {
-    if #[cfg(not(target_family = "wasm"))] {
+cfg_select! {
+    not(target_family = "wasm") => {
         pub mod backoff;
         pub mod checks;
         pub mod choose;
@@ -59,6 +59,7 @@ cfg_if::cfg_if! {
         pub mod verdict;
         pub mod workflows;
     }
+    _ => {}
 }
 
 pub use decision::{Decision, decide, probe, unprofitable_terms};

@@ -54,14 +54,15 @@ pub mod terms;
 pub mod userop;
 pub mod verdict;
 
-cfg_if::cfg_if! {
-    if #[cfg(not(target_family = "wasm"))] {
+cfg_select! {
+    not(target_family = "wasm") => {
         pub mod bls;
         pub mod committee;
         pub mod election;
         pub mod operators;
         pub mod wire;
     }
+    _ => {}
 }
 
 pub use certificate_cost::{CertificateCost, DEFAULT_SERVICE_GAS};

@@ -9,6 +9,8 @@ mod ens;
 use std::{env, error::Error, fs, path::Path, process::ExitCode};
 
 use ditto_package_files::Package;
+// Only its files are read.
+use ens_normalize_rs as _;
 
 const SPEC: &str = "src/static_data/spec.json";
 const NORMAL_FORMS: &str = "src/static_data/nf.json";

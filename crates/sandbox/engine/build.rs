@@ -20,6 +20,8 @@ const V8X: Package = Package {
     sha256: "fb214b90b761f046c5626906882865c034373a75bcac0bcb31fa70fe52251a43",
 };
 
+/// C23, with the GNU extensions that QuickJS uses.
+const C_STANDARD: &str = "gnu23";
 /// `unchanged.c` includes the fourth source file, `quickjs.c`.
 const QUICKJS_SOURCES: [&str; 3] = ["libregexp.c", "libunicode.c", "dtoa.c"];
 
@@ -119,6 +121,7 @@ fn with_immortals(source: String) -> String {
 
 fn compile_c(quickjs: &Path) {
     cc::Build::new()
+        .std(C_STANDARD)
         .include(quickjs)
         .files(QUICKJS_SOURCES.map(|file| quickjs.join(file)))
         .file("unchanged.c")
@@ -130,5 +133,5 @@ fn compile_c(quickjs: &Path) {
         .warnings(false)
         .opt_level(3)
         .compile("quickjs");
-    cc::Build::new().file("no_wasm.c").warnings(false).compile("no_wasm");
+    cc::Build::new().std(C_STANDARD).file("no_wasm.c").warnings(false).compile("no_wasm");
 }

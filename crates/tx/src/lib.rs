@@ -50,11 +50,12 @@ pub use submission::{Signed, Submission};
 pub use tracker::{NonceUser, Poll, SentAt, Status, Tracker, receipts};
 pub use transmitter::{InMemory, Response, Store, TransmitError, Transmitter};
 
-cfg_if::cfg_if! {
-    if #[cfg(target_family = "wasm")] {
+cfg_select! {
+    target_family = "wasm" => {
         #[path = "wasm_broadcast.rs"]
         mod broadcast;
-    } else {
+    }
+    _ => {
         mod broadcast;
         mod bundles;
         mod relay;

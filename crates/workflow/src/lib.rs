@@ -27,11 +27,12 @@ pub mod slot;
 pub mod state;
 mod trial;
 
-cfg_if::cfg_if! {
-    if #[cfg(target_family = "wasm")] {
+cfg_select! {
+    target_family = "wasm" => {
         #[path = "reads/answer.rs"]
         mod answer;
-    } else {
+    }
+    _ => {
         pub mod dry_run;
         pub mod reads;
         pub mod watching;

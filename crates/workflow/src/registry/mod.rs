@@ -21,8 +21,8 @@ pub use takeover::{events_start, takeover_of_events};
 pub use triggers::calendar::{declared_rules, local_time, zone_correction};
 pub use triggers::{PublishedTrigger, Trigger, TriggerError};
 
-cfg_if::cfg_if! {
-    if #[cfg(not(target_family = "wasm"))] {
+cfg_select! {
+    not(target_family = "wasm") => {
         mod audit;
         mod codes;
         mod history;
@@ -44,6 +44,7 @@ cfg_if::cfg_if! {
         pub use probe::FirstEvents;
         pub use running::Code;
     }
+    _ => {}
 }
 
 /// Number of consecutive reverted operations after which a workflow is suspended until it is published again. Each
