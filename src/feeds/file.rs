@@ -86,3 +86,15 @@ fn read(writer: &Writer) -> Result<Vec<StoredFeed>, StoreError> {
         Err(error) => Err(error.into()),
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use ditto_testing::stores::assert_reads_released;
+
+    use super::*;
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("feeds", VALUES);
+    }
+}

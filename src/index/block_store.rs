@@ -63,3 +63,15 @@ fn write(tx: &WriteTransaction, changes: &[Change]) -> Result<(), redb::Error> {
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests {
+    use ditto_testing::stores::assert_reads_released;
+
+    use super::*;
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("index", BLOCKS);
+    }
+}

@@ -326,6 +326,8 @@ fn newer(recorded: Slot, new: Slot) -> Slot {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use ditto_testing::stores::assert_reads_released;
+
     use super::*;
 
     #[test]
@@ -439,5 +441,11 @@ mod tests {
             drop(in_flight);
             assert_eq!(over(&open()), expected);
         }
+    }
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("moments", NOTHING);
+        assert_reads_released("moments", OCCURRENCES);
     }
 }

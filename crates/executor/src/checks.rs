@@ -201,6 +201,7 @@ fn put(tx: &WriteTransaction, block: u64, record: &[u8], before: u64, max_bytes:
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::U256;
+    use ditto_testing::stores::assert_reads_released;
 
     use super::*;
 
@@ -262,5 +263,10 @@ mod tests {
         open(directory.path(), 1).unwrap();
         assert!(path.with_extension("damaged").exists());
         assert!(Checks::open(directory.path(), 2, Address::repeat_byte(2), SIGNER, 1).is_err(), "of another chain");
+    }
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("checks", CHECKS);
     }
 }

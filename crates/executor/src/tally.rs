@@ -165,6 +165,7 @@ fn now() -> u64 {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::Address;
+    use ditto_testing::stores::assert_reads_released;
 
     use super::*;
     use crate::checks::Checks;
@@ -188,5 +189,10 @@ mod tests {
         drop(tally.writing.clone().lock_owned().await);
         drop(tally);
         assert_eq!(Tally::kept_in(open().writer()).unwrap().read(), before);
+    }
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("checks", TOTALS);
     }
 }

@@ -109,6 +109,8 @@ fn lock(directory: &Path, path: PathBuf) -> Result<File, JournalError> {
 mod tests {
     use std::fs;
 
+    use ditto_testing::stores::assert_reads_released;
+
     use super::*;
     use crate::bls::SecretKey;
 
@@ -128,5 +130,10 @@ mod tests {
         assert!(matches!(open(), Err(JournalError::Untrusted(_))));
         fs::remove_file(&path).unwrap();
         assert!(matches!(open(), Err(JournalError::Untrusted(_))));
+    }
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("othentic", VERDICTS);
     }
 }

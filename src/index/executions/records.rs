@@ -184,6 +184,7 @@ fn read(tx: &ReadTransaction) -> Result<(Cache, Option<BlockNumHash>), redb::Err
 
 #[cfg(test)]
 mod tests {
+    use ditto_testing::stores::{assert_reads_released, read_released};
     use proptest::prelude::*;
 
     use super::*;
@@ -215,5 +216,17 @@ mod tests {
         }
         assert_eq!(executed.count, 1);
         assert!(executed.recent.iter().map(|execution| execution.slot).eq([0].into_iter().chain(45..=300)));
+    }
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("index", RECORDS);
+        assert_reads_released("index", BLOCK);
+
+        let (cache, block) = read_released("index", read).unwrap();
+        assert_eq!((cache.records.len(), block.unwrap().number), (3, 4096));
+        let record = &cache.records[&(1, Address::repeat_byte(1), Source::Lane)];
+        let results: Vec<_> = record.executed.recent.iter().map(|execution| execution.success).collect();
+        assert_eq!((record.next, record.executed.count, results), (10, 7, vec![Some(true), Some(false), None]));
     }
 }

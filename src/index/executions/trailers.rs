@@ -96,3 +96,15 @@ fn write(tx: &WriteTransaction, trailers: &[(Key, Logged)]) -> Result<(), redb::
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests {
+    use ditto_testing::stores::assert_reads_released;
+
+    use super::*;
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("index", TRAILERS);
+    }
+}

@@ -2,6 +2,7 @@
 
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::verdict::Reason;
+use ditto_testing::stores::assert_reads_released;
 use proptest::prelude::*;
 
 use super::*;
@@ -550,4 +551,11 @@ fn a_journal_that_the_next_start_would_find_goes_on_signing() {
         std::fs::rename(state_dir, state_dir.with_file_name("moved")).unwrap();
         symlink("moved", state_dir).unwrap();
     }));
+}
+
+#[test]
+fn reads_the_rows_of_earlier_releases() {
+    assert_reads_released("journal", VERDICTS);
+    assert_reads_released("journal", PROPOSALS);
+    assert_reads_released("journal", MARKS);
 }

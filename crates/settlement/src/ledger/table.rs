@@ -126,3 +126,17 @@ pub(super) fn decode<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, 
 pub(super) fn decode_in_tx<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, redb::Error> {
     serde_json::from_slice(bytes).map_err(|error| redb::Error::Corrupted(error.to_string()))
 }
+
+#[cfg(test)]
+mod tests {
+    use ditto_testing::stores::assert_reads_released;
+
+    use super::*;
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("ledger", TASKS);
+        assert_reads_released("ledger", BATCHES);
+        assert_reads_released("ledger", SLOTS);
+    }
+}

@@ -146,3 +146,17 @@ fn load(tx: &ReadTransaction) -> Result<Option<Published>, redb::Error> {
     published.reached(number, B256::from(hash));
     Ok(Some(published))
 }
+
+#[cfg(test)]
+mod tests {
+    use ditto_testing::stores::assert_reads_released;
+
+    use super::*;
+
+    #[test]
+    fn reads_the_rows_of_earlier_releases() {
+        assert_reads_released("index", PUBLISHED);
+        assert_reads_released("index", CANCELLED);
+        assert_reads_released("index", BLOCK);
+    }
+}

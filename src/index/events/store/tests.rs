@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use ditto_runtime::store::{Store, StoreIdentity, WriterConfig};
 use ditto_sandbox::Event;
+use ditto_testing::stores::assert_reads_released;
 
 use super::super::watches::Group;
 use super::*;
@@ -69,4 +70,10 @@ async fn a_power_cut_leaves_exactly_the_events_up_to_the_stored_tip() {
         }
     }
     assert!(saved > 30, "only {saved} writes completed");
+}
+
+#[test]
+fn reads_the_rows_of_earlier_releases() {
+    assert_reads_released("index", TRIGGERS);
+    assert_reads_released("index", TIPS);
 }
