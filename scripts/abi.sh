@@ -22,7 +22,7 @@ const fs = require("fs");
 const path = require("path");
 const [root, mode] = process.argv.slice(2);
 const contracts = [
-  "AttestationCenter", "OBLS", "DittoHook", "DittoValidatorModule", "WorkflowRegistry", "Curators",
+  "AttestationCenter", "OBLS", "DittoHook", "DittoValidatorModule", "DailyBudgets", "WorkflowRegistry", "Curators",
   "DittoEntryPoint", "ProtocolFees", "OblsRestaking", "RecurringVault", "AccountWorkflows", "CuratedCalls", "CuratedVault",
   "DittoAccount", "DittoAccountFactory", "CallEach", "CallMeter", "CallSequence", "ItemMeter", "DryRun", "SubmitProbe", "RunMeter", "RegistryScan",
   "OccurrenceCounter", "DemoToken", "DemoOracle", "DemoVault", "DemoPool", "DemoUpkeep", "Mischief",

@@ -8,6 +8,7 @@ import {
 } from "@openzeppelin/contracts/interfaces/draft-IERC7579.sol";
 import {CallReader} from "./CallReader.sol";
 import {CodeStore} from "./CodeStore.sol";
+import {DailyBudgets} from "./DailyBudgets.sol";
 import {HookPointer} from "./HookPointer.sol";
 import {MODULE_ANSWER_GAS, isModule} from "./IsModule.sol";
 import {SessionLimits} from "./SessionLimits.sol";
@@ -44,9 +45,10 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     bytes4 private constant ERC1271_INVALID = 0xffffffff;
     /// How long after midnight an operation of the previous day may still execute.
     uint256 private constant DAY_OVERRUN = 15 minutes;
-    /// The bits of `limited` and `revision` in a Grant's first slot.
-    uint256 private constant OUTLIVES_SESSION = 0xff << 104 | 0xffffffff << 168;
+    /// The bits of `limited`, `revision` and `hasDailyBudget` in a Grant's first slot.
+    uint256 private constant OUTLIVES_SESSION = 0xff << 104 | 0xffffffff << 168 | 0xff << 200;
 
+    /// @param hasDailyBudget whether its limits let a call take from a daily budget
     struct Grant {
         uint48 validAfter;
         uint48 validUntil;
@@ -55,6 +57,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         uint48 enabledAt;
         bool ofSafe;
         uint32 revision;
+        bool hasDailyBudget;
         bytes32 policyHash;
     }
 
@@ -64,11 +67,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         uint32 revocations;
     }
 
-    /// The amount taken from a budget on a day.
-    struct Spending {
-        uint32 day;
-        uint224 amount;
-    }
+    DailyBudgets private immutable _budgets = new DailyBudgets();
 
     mapping(address account => Installation) private _accounts;
     mapping(address sessionKey => mapping(address account => Grant)) private _grants;
@@ -77,7 +76,6 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     /// The contract whose code holds a session's limits: reading code is cheaper than storage, and ERC-7562 allows
     /// it in validation.
     mapping(address sessionKey => mapping(address account => address)) private _limits;
-    mapping(bytes32 budget => mapping(address account => Spending)) private _spendings;
     /// @inheritdoc IDittoValidatorModule
     IDittoValidatorModule public predecessor;
 
@@ -145,7 +143,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         if (approval == 0) return SIG_VALIDATION_FAILED;
         _checkTargets(callData, approval);
         if (packed >> 160 & 0xff != 0) _checkTargetsOfSafe(callData);
-        if (packed >> 104 & 0xff != 0) validUntil = _spend(sessionKey, userOp, validAfter, validUntil);
+        if (packed >> 104 & 0xff != 0) validUntil = _spend(sessionKey, sessionNonce, userOp, validAfter, validUntil);
 
         if (!_spent.add(msg.sender, sessionNonce)) revert OccurrenceAlreadySpent(msg.sender, sessionNonce);
         _recordCursor(callData, sessionNonce);
@@ -266,34 +264,48 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         }
     }
 
-    /// Checks the calls and the fee against the session's limits, and subtracts their amounts from its budgets.
+    /// Checks the calls and the fee against the session's limits, and claims their amounts from its daily budgets. If the
+    /// last call charges the budgets, the calls' amounts are only reserved for it. The fee is always charged here.
     /// @dev The day is that of validAfter, because ERC-7562 forbids TIMESTAMP here. The quorum chooses that
     ///      time, so the operation expires with the day that it is charged to.
     /// @return until validUntil, cut to that day
-    function _spend(address sessionKey, PackedUserOperation calldata userOp, uint256 validAfter, uint256 validUntil)
-        private
-        returns (uint256 until)
-    {
+    function _spend(
+        address sessionKey,
+        uint256 sessionNonce,
+        PackedUserOperation calldata userOp,
+        uint256 validAfter,
+        uint256 validUntil
+    ) private returns (uint256 until) {
         until = validUntil;
         (bytes calldata callData,) = _bytesOf(userOp);
         CallReader.Call[] memory calls = CallReader.read(callData);
+        bool charges = _removeCharge(calls, sessionNonce);
         Limits memory limits = abi.decode(CodeStore.read(_limits[sessionKey][msg.sender]), (Limits));
         uint256[] memory amounts = SessionLimits.amountsOf(limits, calls);
-        SessionLimits.addFee(limits, userOp, amounts);
+        (uint256 feeBudget, uint256 fee) = SessionLimits.addFee(limits, userOp, amounts);
         for (uint256 i = 0; i < amounts.length; ++i) {
             uint256 most = limits.budgets[i].maxPerDay;
             if (most == 0 || amounts[i] == 0) continue;
             require(validUntil != 0 && validUntil <= validAfter + 1 days, WindowTooLong(validAfter, validUntil));
-            Spending storage spending = _spendings[_budgetId(sessionKey, i + 1)][msg.sender];
-            (uint256 day, uint256 spentBefore) = (spending.day, spending.amount);
-            if (validAfter / 1 days > day) (day, spentBefore) = (validAfter / 1 days, 0);
-            require(
-                amounts[i] <= most && spentBefore <= most - amounts[i],
-                BudgetExceeded(i + 1, spentBefore + amounts[i], most)
+            uint256 ofCalls = i + 1 == feeBudget ? amounts[i] - fee : amounts[i];
+            DailyBudgets.Claim memory claim = DailyBudgets.Claim(
+                _budgetId(sessionKey, i + 1), validAfter / 1 days, amounts[i], charges ? ofCalls : 0, most
             );
-            (spending.day, spending.amount) = (uint32(day), uint224(spentBefore + amounts[i]));
-            uint256 dayEnd = (day + 1) * 1 days + DAY_OVERRUN;
+            uint256 dayEnd = (_budgets.claim(msg.sender, sessionNonce, claim) + 1) * 1 days + DAY_OVERRUN;
             if (dayEnd < until) until = dayEnd;
+        }
+    }
+
+    /// Removes the last call if it charges this operation's budgets. That call needs no rule.
+    /// @dev An account executes all calls or none, because CallReader accepts no other mode.
+    function _removeCharge(CallReader.Call[] memory calls, uint256 sessionNonce) private view returns (bool charges) {
+        if (calls.length == 0) return false;
+        CallReader.Call memory last = calls[calls.length - 1];
+        if (last.target != address(_budgets) || last.value != 0 || last.length != 36) return false;
+        (uint256 at, bytes4 selector) = (last.at, DailyBudgets.chargeBudgets.selector);
+        assembly ("memory-safe") {
+            charges := and(iszero(shr(224, xor(calldataload(at), selector))), eq(calldataload(add(at, 4)), sessionNonce))
+            mstore(calls, sub(mload(calls), charges))
         }
     }
 
@@ -354,7 +366,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         require(isInitialized(msg.sender), NotInstalled(msg.sender));
         SessionLimits.check(limits);
         _enable(session);
-        _grants[session.sessionKey][msg.sender].limited = true;
+        Grant storage grant = _grants[session.sessionKey][msg.sender];
+        (grant.limited, grant.hasDailyBudget) = (true, SessionLimits.hasDailyBudget(limits));
         bytes memory encoded = abi.encode(limits);
         _limits[session.sessionKey][msg.sender] = CodeStore.write(encoded, 0, encoded.length);
         if (address(predecessor) != address(0)) _inheritSpending(session.sessionKey, limits.budgets.length);
@@ -364,17 +377,19 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     /// So that moving here does not renew the day's budgets.
     function _inheritSpending(address sessionKey, uint256 budgets) private {
         for (uint8 budget = 1; budget <= budgets; ++budget) {
-            Spending storage spending = _spendings[_budgetId(sessionKey, budget)][msg.sender];
-            if (spending.day != 0) continue;
-            (uint256 day, uint256 amount) = predecessor.spentOf(msg.sender, sessionKey, budget);
-            (spending.day, spending.amount) = (uint32(day), uint224(amount));
+            try predecessor.spentOf(msg.sender, sessionKey, budget) returns (uint256 day, uint256 amount) {
+                _budgets.inherit(msg.sender, _budgetId(sessionKey, budget), day, amount);
+            } catch {
+                // The first module has no budgets, and lacks the function.
+                return;
+            }
         }
     }
 
     /// @inheritdoc IDittoValidatorModule
     function removeLimits(address sessionKey) external {
         Grant storage grant = _grants[sessionKey][msg.sender];
-        grant.limited = false;
+        (grant.limited, grant.hasDailyBudget) = (false, false);
         _revise(grant);
         emit LimitsRemoved(msg.sender, sessionKey);
     }
@@ -424,8 +439,17 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         view
         returns (uint256 day, uint256 amount)
     {
-        Spending storage spending = _spendings[_budgetId(sessionKey, budget)][account];
-        return (spending.day, spending.amount);
+        return _budgets.spentOf(account, _budgetId(sessionKey, budget));
+    }
+
+    /// @inheritdoc IDittoValidatorModule
+    function dailyBudgets() external view returns (address) {
+        return address(_budgets);
+    }
+
+    /// @inheritdoc IDittoValidatorModule
+    function chargeTargetOf(address account, address sessionKey) external view returns (address) {
+        return _grants[sessionKey][account].hasDailyBudget ? address(_budgets) : address(0);
     }
 
     /// @inheritdoc IDittoValidatorModule

@@ -148,6 +148,7 @@ contract OBLS is IOBLS, OperatorSets, Governable {
     function setJailed(address controller, bool jailed) external onlyPowerSource {
         Operator storage operator = _recorded(controller);
         if (operator.jailed == jailed) return;
+        require(!jailed || block.timestamp >= _source.trustedFrom, PowerSourceUnderNotice(_source.trustedFrom));
         operator.jailed = jailed;
         _markJailed(controller, jailed);
         emit JailedChanged(controller, jailed);

@@ -28,6 +28,16 @@ library SessionLimits {
         }
     }
 
+    /// @notice Whether a call can take from a daily budget. The limits must be valid.
+    function hasDailyBudget(Limits calldata limits) internal pure returns (bool) {
+        for (uint256 i = 0; i < limits.rules.length; ++i) {
+            CallRule calldata rule = limits.rules[i];
+            if (rule.target == address(0) || rule.budget == 0) continue;
+            if (limits.budgets[rule.budget - 1].maxPerDay != 0) return true;
+        }
+        return false;
+    }
+
     /// @notice Checks calls against the limits. Each call needs a matching rule; the first match counts.
     /// @return amounts the amounts taken per budget
     function amountsOf(Limits memory limits, CallReader.Call[] memory calls)
@@ -50,9 +60,11 @@ library SessionLimits {
     /// @dev The submitter of an operation receives its fee. So without this limit, a dishonest quorum could take all
     ///      of an account's ether by one operation with a very high price of gas. A paymaster's operations count, too,
     ///      because some paymasters take the account's tokens for the fee.
+    /// @return budget the budget to whose amount it has added the `fee`; 0: none
     function addFee(Limits memory limits, PackedUserOperation calldata userOp, uint256[] memory amounts)
         internal
         pure
+        returns (uint256 budget, uint256 fee)
     {
         for (uint256 i = 0; i < limits.rules.length; ++i) {
             CallRule memory rule = limits.rules[i];
@@ -62,10 +74,10 @@ library SessionLimits {
             bytes calldata paymaster = userOp.paymasterAndData;
             // Its address (20 bytes), and two limits. The EntryPoint refuses fewer bytes.
             if (paymaster.length >= 52) gas_ += uint128(bytes16(paymaster[20:36])) + uint128(bytes16(paymaster[36:52]));
-            uint256 fee = gas_ * uint128(uint256(userOp.gasFees));
+            fee = gas_ * uint128(uint256(userOp.gasFees));
             require(fee <= rule.maxValue, IDittoValidatorModule.FeeOutOfLimits(fee, rule.maxValue));
             if (rule.budget != 0) _take(limits, rule.budget, fee, amounts);
-            return;
+            return (rule.budget, fee);
         }
     }
 

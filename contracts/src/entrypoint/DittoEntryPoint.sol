@@ -167,15 +167,15 @@ contract DittoEntryPoint is Turns, WorkflowList {
         (gasLimit, got, reason) = _takePrefund(round, vault, workflowId, cap);
         if (gasLimit == 0) return (false, 0, reason);
 
-        if (round.unusedTurn != 0) {
-            _markUsed(round.unusedTurn);
-            round.unusedTurn = 0;
-        }
         // With less, the workflow would fail because of its executor.
         uint256 available = gasleft() - gasleft() / 64;
         if (available < gasLimit + RESERVE) {
             _send(vault, got);
             return (false, 0, _why(round, DittoEntryPoint_NotEnoughGas.selector, available, gasLimit + RESERVE));
+        }
+        if (round.unusedTurn != 0) {
+            _markUsed(round.unusedTurn);
+            round.unusedTurn = 0;
         }
         uint256 failures = _noteRun(vault, workflowId);
         (success, reason) =

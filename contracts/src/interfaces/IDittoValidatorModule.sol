@@ -130,12 +130,20 @@ interface IDittoValidatorModule {
     /// @notice The limits of a session; without rules if it has none.
     function limitsOf(address account, address sessionKey) external view returns (Limits memory);
 
-    /// @notice The amount taken from a session's budget (from 1) on the last day with any spending. Days since
-    ///         1970, UTC.
+    /// @notice The amount taken from a session's budget (from 1) on the last day with an operation that could take from it.
+    ///         Days since 1970, UTC.
     function spentOf(address account, address sessionKey, uint8 budget)
         external
         view
         returns (uint256 day, uint256 amount);
+
+    /// @notice The DailyBudgets contract, which holds these amounts. Modules up to release 1.0.0-rc.3 lack this function.
+    function dailyBudgets() external view returns (address);
+
+    /// @notice The same contract if the session's calls take from a daily budget, and otherwise zero. An operation whose last
+    ///         call is its `chargeBudgets(sessionNonce)` pays for its calls only if they succeed.
+    function chargeTargetOf(address account, address sessionKey) external view returns (address);
+
     function sessionKeysOf(address account) external view returns (address[] memory);
     function sessionOf(address account, address sessionKey) external view returns (Session memory);
 

@@ -83,6 +83,7 @@ interface IOBLS {
     error SetNotSettled(uint32 setId, uint256 countsFrom);
     error SetCounts(uint32 setId);
     error SetsOutliveStake();
+    error PowerSourceUnderNotice(uint64 until);
     error SettleTooLong(uint64 settleSeconds);
     error PairingGasOutOfBounds(uint256 gas);
 
@@ -116,7 +117,8 @@ interface IOBLS {
 
     /// @notice Jails or releases an operator. A jailed one counts zero in every set immediately, including accepted
     ///         ones. Only the power source. The jailed members' power is subtracted from a set's total, up to a
-    ///         third of it, so that jailing cannot leave a small minority that decides alone.
+    ///         third of it, so that jailing cannot leave a small minority that decides alone. A new power
+    ///         source cannot jail before `powerSourceNoticeEnds`, or governance could name itself and shrink the quorum.
     function setJailed(address controller, bool jailed) external;
 
     /// @notice Snapshots the operators that have power, are active and not jailed. Only the power source. The set

@@ -38,10 +38,12 @@ contract DryRun {
     }
 
     /// @param known whether the account has the session
+    /// @param chargeTarget the contract at which its operations charge their daily budgets; zero: validation charges them
     struct Standing {
         bool known;
         Session session;
         uint256 nonce;
+        address chargeTarget;
     }
 
     /// The funds that an account can prepay an operation with.
@@ -72,6 +74,10 @@ contract DryRun {
             standings[i].nonce = IEntryPointNonces(entryPoint).getNonce(one.account, key);
             try IDittoValidatorModule(module).sessionOf(one.account, one.sessionKey) returns (Session memory session) {
                 (standings[i].known, standings[i].session) = (true, session);
+            } catch {}
+            // Modules up to release 1.0.0-rc.3 lack the function.
+            try IDittoValidatorModule(module).chargeTargetOf(one.account, one.sessionKey) returns (address target) {
+                standings[i].chargeTarget = target;
             } catch {}
         }
     }

@@ -80,6 +80,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Slashings, AnnouncedCall
     /// @param keys OBLS on this chain
     /// @param recipient receives slashed stake; zero: it is burnt. It cannot be changed, and with a recipient
     ///        EigenLayer refuses native ether and EIGEN as strategies
+    /// @param slashCap_ see `slashCap`
     constructor(
         address owner_,
         IAllocationManager allocations,
@@ -88,8 +89,9 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Slashings, AnnouncedCall
         IOBLS keys,
         string memory metadataUri,
         address recipient,
-        Terms memory terms_
-    ) Ownable(owner_) {
+        Terms memory terms_,
+        uint64 slashCap_
+    ) Ownable(owner_) Slashings(slashCap_) {
         (_allocations, _delegation, avsDirectory, _keys) = (allocations, delegation, directory, keys);
         _setTerms(terms_);
         allocations.updateAVSMetadataURI(address(this), metadataUri);

@@ -73,6 +73,7 @@ interface IAvsGovernance is IAVSRegistrar {
     error NothingToClear();
     /// @notice An earlier slashing covers the operator's faults up to this unix second.
     error AlreadySlashed(uint64 coveredUntil);
+    error FaultInFuture(uint256 time);
     error PaymentRefused(address to);
     error TooManyDecimals(address strategy, uint8 decimals);
 
@@ -90,8 +91,8 @@ interface IAvsGovernance is IAVSRegistrar {
 
     /// @notice Slashes the same part of an operator's stake in every strategy, bars it, and pays the bounty. Only the
     ///         slasher. An operator whose stake cannot be slashed is only barred, and earns nobody a bounty.
-    /// @param time unix second of the fault; must be after `provenUntil`
-    /// @param wad the part; 1e18 is all that it allocated to this network
+    /// @param time unix second of the fault; must be after `provenUntil`, and not in the future
+    /// @param wad the part; 1e18 is all that it allocated to this network. It is cut to `slashCap`
     function slashProven(address operator, uint64 time, uint64 wad, string calldata evidence, address challenger) external;
 
     /// @notice Raises an operator's loss of the last 18 days to `wad`, without barring it. Only the slasher. The same evidence
@@ -109,6 +110,9 @@ interface IAvsGovernance is IAVSRegistrar {
     function withdraw(address payable to) external;
 
     function bounty() external view returns (uint96);
+
+    /// @notice The largest part of its stake that an operator can lose in 18 days, under any slasher. It never changes.
+    function slashCap() external view returns (uint64);
 
     /// @notice An operator's last loss, and the unix second up to which it covers faults that cost no more.
     function lastSlashing(address operator) external view returns (uint64 lost, uint64 coveredUntil);

@@ -179,7 +179,9 @@ contract InternalTaskHandler is IInternalTaskHandler, IStakeSource, ExecutorVerd
     function convict(address controller) external onlyChallenges {
         // As long as L1's bar lasts at least. Until then no jail list releases it, however old that is.
         convictedUntil[controller] = block.timestamp + STAKE_NOTICE;
-        _obls.setJailed(controller, true);
+        // The conviction must stand even while OBLS refuses to jail, because operators relay its proof to L1. Their jail
+        // list then follows L1's bar.
+        if (block.timestamp >= _obls.powerSourceNoticeEnds()) _obls.setJailed(controller, true);
     }
 
     /// @inheritdoc IInternalTaskHandler
