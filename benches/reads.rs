@@ -3,6 +3,7 @@
 //! through the build stage. Writes `target/bench/reads.json`.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -115,7 +116,7 @@ impl Stack {
                     for read in reads(workflow, private) {
                         let asked = Instant::now();
                         let answer = slot_reads.read(CHAIN, read).await;
-                        assert!(matches!(answer, ReadAnswer::Ok(_)), "{answer:?}");
+                        assert_matches!(answer, ReadAnswer::Ok(_));
                         latencies.push(asked.elapsed().as_secs_f64() * 1e6);
                     }
                     latencies

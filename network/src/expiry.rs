@@ -71,7 +71,7 @@ pub fn guard(
     let call =
         NetworkDeployer::deployCall { name: unique.to_string(), code: AnnouncementGuard::BYTECODE.clone(), arguments };
     let message = Message { from, to: deployer.address, data: call.abi_encode().into(), ..Message::default() };
-    let late = deadline.map(|deadline| format!(", or after {}", date(deadline))).unwrap_or_default();
+    let late = deadline.map_or_default(|deadline| format!(", or after {}", date(deadline)));
     let shown = format!("create an AnnouncementGuard, which reverts after another announcement{late}");
     planner.transact(GUARD, center.chain, shown, message)
 }

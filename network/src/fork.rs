@@ -120,7 +120,7 @@ impl Fork {
 
     pub fn code(&mut self, address: Address) -> Result<Bytes> {
         let code = self.db.basic(address)?.and_then(|account| account.code);
-        Ok(code.map(|code| code.original_bytes()).unwrap_or_default())
+        Ok(code.map_or_default(|code| code.original_bytes()))
     }
 
     /// Returns a call's output, or `None` if it reverts.

@@ -297,9 +297,9 @@ impl ChallengeClient {
         println!("{BOLD}{:>10}  {:<9}  {:<42}  file{BOLD:#}", "slot", "fault", "operator");
         for Row { file, operator, why, .. } in &rows {
             let record = file.record.as_ref().ok();
-            let slot = record.map(|record| record.slot.to_string()).unwrap_or_default();
-            let fault = record.map(Record::label).unwrap_or_default();
-            let operator = operator.map(|operator| operator.to_string()).unwrap_or_default();
+            let slot = record.map_or_default(|record| record.slot.to_string());
+            let fault = record.map_or_default(Record::label);
+            let operator = operator.map_or_default(|operator| operator.to_string());
             // Another person may have written the file and its name.
             let name = file.name.replace(char::is_control, " ");
             let why = why.replace(char::is_control, " ");

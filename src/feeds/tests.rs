@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::B256;
@@ -42,7 +43,7 @@ fn only_current_values_of_declared_feeds_are_accepted() {
     let (feeds, now) = store(FeedsConfig::default());
     let refusal = |id, bytes: Bytes| feeds.add(feed(id), &bytes, now).err();
     assert_eq!(refusal(3, signed(3, 100, 110, "a")), Some(Refusal::Undeclared));
-    assert!(matches!(refusal(1, signed(2, 100, 110, "a")), Some(Refusal::Invalid(_))));
+    assert_matches!(refusal(1, signed(2, 100, 110, "a")), Some(Refusal::Invalid(_)));
     assert_eq!(refusal(1, signed(1, 90, 96, "a")), Some(Refusal::OutOfTime));
     assert_eq!(refusal(1, signed(1, 900_000, 900_001, "a")), Some(Refusal::OutOfTime));
     assert_eq!(refusal(1, signed(1, 100, 110, "a")), None);

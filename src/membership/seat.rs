@@ -54,7 +54,7 @@ impl Position {
         let l1 = &self.l1;
         let terms = l1.call(l1.governance, termsCall {}).await?;
         let state = read_registered(&l1.rpc, l1.governance, L1Block::latest(&l1.rpc).await?).await?;
-        let key = self.key.as_ref().map(|member| keccak256(&member.key)).unwrap_or_default();
+        let key = self.key.as_ref().map_or_default(|member| keccak256(&member.key));
         let (target, contracts) = target_chain(config)?;
         let block = Block::latest(&target).await?.hash;
         let keys = state.stakes.iter().map(|stake| stake.key).chain([key]).collect();
@@ -93,13 +93,15 @@ impl Holding {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
     fn more_stake_is_not_advised_if_it_cannot_win_a_seat() {
         let check = |power, needed| Seat { power, needed, maximum: 100 }.check();
         assert!(check(100, 100).is_ok());
-        assert!(matches!(check(99, 100), Err(NoSeat::TooSmall { .. })));
-        assert!(matches!(check(100, 101), Err(NoSeat::Full { .. })));
+        assert_matches!(check(99, 100), Err(NoSeat::TooSmall { .. }));
+        assert_matches!(check(100, 101), Err(NoSeat::Full { .. }));
     }
 }

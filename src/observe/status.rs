@@ -233,7 +233,7 @@ impl StatusSource {
             uptime_seconds: self.0.started.elapsed().as_secs(),
             ready: ready.ready,
             checks: ready.checks,
-            standby: self.0.standby_ready.get().map(|ready| ready.report().checks).unwrap_or_default(),
+            standby: self.0.standby_ready.get().map_or_default(|ready| ready.report().checks),
             network: rules.name.clone(),
             network_id: config.chains.get(&rules.target_chain).map(|chain| rules.id(chain).to_string()),
             target_chain: rules.target_chain,

@@ -292,7 +292,7 @@ pub fn import(
         let mut verdicts = tx.open_table(VERDICTS)?;
         for entry in from.verdicts.iter().filter(|entry| entry.slot >= floor) {
             let key = verdict_key(Occurrence { workflow: entry.workflow, slot: entry.due }, entry.slot);
-            let mut record = verdicts.get(&key)?.map(|stored| Record::read(stored.value())).unwrap_or_default();
+            let mut record = verdicts.get(&key)?.map_or_default(|stored| Record::read(stored.value()));
             let was_sealed = record.is_sealed();
             record.merge(&Record { approved: entry.approved.unwrap_or_default(), rejected: entry.rejected.clone() });
             if record.is_sealed() && !was_sealed {

@@ -114,7 +114,7 @@ impl Lineage {
         if !is_reorganised {
             return None;
         }
-        Some(first_replaced.map(|first| in_flight.forget_from(first)).unwrap_or_default())
+        Some(first_replaced.map_or_default(|first| in_flight.forget_from(first)))
     }
 }
 

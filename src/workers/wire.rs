@@ -64,7 +64,7 @@ impl Identity {
             version: VERSION,
             engine: engine_id(&config.sandbox.limits),
             chain: config.network.target_chain,
-            registry: config.contracts().map(|contracts| contracts.registry).unwrap_or_default(),
+            registry: config.contracts().map_or_default(|contracts| contracts.registry),
         }
     }
 

@@ -1,5 +1,7 @@
 //! An aggregator on a network that this release cannot serve: outside its edition, or with contracts that are too old.
 
+use std::assert_matches;
+
 use ditto_aggregator::node::{self, StartError};
 use ditto_chain::Clients;
 use ditto_core::onchain_config::ContractsError;
@@ -48,5 +50,5 @@ async fn an_aggregator_refuses_old_contracts() {
     let signer = chain.submitter.clone().into();
     let running = node::run(config, Clients::default(), signer, metrics, CancellationToken::new(), |_| {});
     let ended = tokio::time::timeout(PATIENCE, running).await.unwrap();
-    assert!(matches!(ended, Err(StartError::Contracts(ContractsError::TooOld))), "{ended:?}");
+    assert_matches!(ended, Err(StartError::Contracts(ContractsError::TooOld)));
 }

@@ -6,6 +6,7 @@ mod full_disk;
 mod lost_power;
 mod whole;
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -269,7 +270,7 @@ async fn votes_under_the_previous_set_count_until_the_grace_period_ends() {
     // Operators in no accepted set are disconnected; the others learn that votes under this set no longer count.
     assert!(sees_the_aggregator(&networks[0], false).await, "an operator without stake is still admitted");
     let refused = networks[3].send_vote(vote(&chain, &first, &chain.operators[3], &late, &[0])).await;
-    assert!(matches!(refused, Err(SendError::Refused(_))), "{refused:?}");
+    assert_matches!(refused, Err(SendError::Refused(_)));
     proposed(&chain, &first, 3, &networks[3]).await;
     aggregator.until("/metrics", "ditto_aggregator_batches_total{fate=\"unknown_set\"} 1").await;
     aggregator.end().await;
@@ -277,6 +278,6 @@ async fn votes_under_the_previous_set_count_until_the_grace_period_ends() {
 
     let ledger = Ledger::open(state.path(), &identity(&chain), chain.domain(), &LedgerConfig::default()).unwrap();
     let notes: Vec<_> = ledger.unfinished().unwrap().into_iter().map(|left| left.notes).collect();
-    assert!(matches!(&notes[..], [why] if why[&0].contains("SetNotAccepted")), "{notes:?}");
+    assert_matches!(&notes[..], [why] if why[&0].contains("SetNotAccepted"), "{notes:?}");
     assert_eq!(chain.executions().await, 2);
 }

@@ -2,6 +2,7 @@
 //! balance of a token, and a dry run of 40 operations. Writes `target/bench/eth_call.json`.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
+use std::assert_matches;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U256, hex};
@@ -28,7 +29,7 @@ fn here(node: &Node, params: &str) -> f64 {
     while began.elapsed() < SPAN {
         let call = Call::read(params).unwrap();
         let outcome = ditto_evm::call(&call, &node.block, node.rules, &node.known, &Limits::default());
-        assert!(matches!(outcome, Outcome::Returned(_)), "{outcome:?}");
+        assert_matches!(outcome, Outcome::Returned(_));
         calls += 1;
     }
     f64::from(calls) / began.elapsed().as_secs_f64()

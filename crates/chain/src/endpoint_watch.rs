@@ -61,6 +61,7 @@ impl Clients {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use std::assert_matches;
     use std::collections::BTreeMap;
     use std::sync::Arc;
 
@@ -159,7 +160,7 @@ mod tests {
             (clients.watch(readiness.check("endpoints"), stop).await, rpc)
         };
         let (refused, rpc) = watch([5, 6]).await;
-        assert!(matches!(refused, Err(RpcConfigError::WrongChain { expected: 1, found: 5, .. })), "{refused:?}");
+        assert_matches!(refused, Err(RpcConfigError::WrongChain { expected: 1, found: 5, .. }));
         let error = rpc.ask(Request::new("eth_getBalance", &json!([]))).await.unwrap_err().to_string();
         assert!(error.contains("it is on chain"), "{error}");
         assert!(watch([5, DOWN]).await.0.is_ok(), "the second one may be right, and come later");

@@ -66,7 +66,7 @@ pub fn client(url: &Url, timeout: Duration) -> Result<Client, NoCertificates> {
 /// Names the proxy that the environment sets for a URL, without its credentials.
 pub(super) fn proxy_of(url: &Url) -> Option<String> {
     let proxy = Matcher::from_env().intercept(&url.origin().ascii_serialization().parse().ok()?)?;
-    let port = proxy.uri().port().map(|port| format!(":{port}")).unwrap_or_default();
+    let port = proxy.uri().port().map_or_default(|port| format!(":{port}"));
     Some(format!(
         "the request went to the proxy {}{port} (`{}_proxy` or `all_proxy`); `no_proxy={}` bypasses it",
         proxy.uri().host()?,
@@ -98,7 +98,7 @@ fn cause(error: reqwest::Error) -> String {
 /// The text of the innermost error, which is another library's and has no public type. Empty if there is none.
 pub(super) fn root_cause(error: &reqwest::Error) -> String {
     let causes = std::iter::successors(error.source(), |&error| error.source());
-    causes.last().map(ToString::to_string).unwrap_or_default()
+    causes.last().map_or_default(ToString::to_string)
 }
 
 /// The cause of a failed request, if it is a known one.

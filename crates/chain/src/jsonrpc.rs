@@ -115,6 +115,8 @@ pub(super) enum Refusal {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use std::assert_matches;
+
     use proptest::prelude::*;
     use serde_json::{Value, json};
 
@@ -174,7 +176,7 @@ mod tests {
         );
         let whole = json!({ "jsonrpc": "2.0", "id": null, "error": { "code": -32005, "message": "slow down" } });
         let refused = replies(whole.to_string().as_bytes(), 10, 2);
-        assert!(matches!(refused, Err(Refusal::Error(error)) if error.code == -32005));
+        assert_matches!(refused, Err(Refusal::Error(error)) if error.code == -32005);
     }
 
     #[test]

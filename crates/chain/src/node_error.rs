@@ -147,6 +147,8 @@ fn reverted(error: &ErrorPayload) -> Option<Bytes> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use std::assert_matches;
+
     use serde_json::json;
 
     use super::*;
@@ -167,7 +169,7 @@ mod tests {
             ] {
                 let error = payload(code, &format!("{preface}{reason}"));
                 for NodeError { kind, code, message } in [NodeError::new(&error), NodeError::for_batch(&error)] {
-                    assert!(matches!(kind, Kind::Reverted(_) | Kind::Execution), "{message}: {kind:?}");
+                    assert_matches!(kind, Kind::Reverted(_) | Kind::Execution, "{message}: {kind:?}");
                     assert!(!is_pruned(code, &message), "{message}");
                 }
             }

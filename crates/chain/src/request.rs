@@ -190,6 +190,8 @@ pub(super) fn is_out_of_gas(error: &str) -> bool {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use std::assert_matches;
+
     use serde_json::json;
 
     use super::*;
@@ -268,7 +270,7 @@ mod tests {
             (-32000, besu("Precompile error")["message"].as_str().unwrap()),
         ] {
             let reply = error(json!({ "code": code, "message": message }));
-            assert!(matches!(reply, RpcError::Node { .. }), "{message}: {reply:?}");
+            assert_matches!(reply, RpcError::Node { .. }, "{message}: {reply:?}");
         }
     }
 

@@ -414,7 +414,7 @@ impl Rpc {
 
     /// What is known about the range limit of the endpoint that is asked first.
     pub(super) fn page_size(&self) -> Learned {
-        next(&self.endpoints(), None, &[]).map(|(endpoint, _)| endpoint.page_size.clone()).unwrap_or_default()
+        next(&self.endpoints(), None, &[]).map_or_default(|(endpoint, _)| endpoint.page_size.clone())
     }
 
     /// Why a request has no answer from any endpoint.

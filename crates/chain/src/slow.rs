@@ -51,7 +51,7 @@ impl Slow {
 /// Identifies a request by its first parameter. The block is in a later one, or is a filter's range.
 fn key(request: &Request) -> B256 {
     let mut params: Value = serde_json::from_str(&request.params).unwrap_or_default();
-    let mut subject = params.get_mut(0).map(Value::take).unwrap_or_default();
+    let mut subject = params.get_mut(0).map_or_default(Value::take);
     if let Some(filter) = subject.as_object_mut() {
         filter.remove("fromBlock");
         filter.remove("toBlock");

@@ -142,11 +142,7 @@ async fn subscribe(rpc: &Rpc, config: ChainConfig, arrived: mpsc::Sender<Announc
     }
 }
 
-async fn listen(
-    url: &RpcUrl,
-    patience: Duration,
-    mut on_block: impl FnMut(&str) -> bool,
-) -> Result<std::convert::Infallible, Ended> {
+async fn listen(url: &RpcUrl, patience: Duration, mut on_block: impl FnMut(&str) -> bool) -> Result<!, Ended> {
     let text = url.expose();
     let text = text.strip_prefix("ws").map_or_else(|| text.to_owned(), |rest| format!("http{rest}"));
     let url = text.parse::<Url>().ok().filter(|url| matches!(url.scheme(), "http" | "https")).ok_or(Ended::Url)?;

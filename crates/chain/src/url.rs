@@ -108,7 +108,7 @@ pub fn optional_list<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Optio
 /// The URLs in a text. Shells remove the quotation marks of a list in brackets.
 fn split(text: &str) -> Vec<String> {
     let text = text.trim();
-    let text = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')).unwrap_or(text);
+    let text = text.strip_circumfix('[', ']').unwrap_or(text);
     let mut urls: Vec<String> = Vec::new();
     for part in text.split(',').map(|part| part.trim().trim_matches(['"', '\''])) {
         match urls.last_mut() {

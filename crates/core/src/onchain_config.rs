@@ -389,7 +389,7 @@ impl Announcement {
         if network.adopt_table(&table) {
             tracing::info!(rules = %json!(table), "adopted the announced rules of the network");
         }
-        let founding = self.announced().map(|layers| layers.names_in("chains")).unwrap_or_default();
+        let founding = self.announced().map_or_default(|layers| layers.names_in("chains"));
         // An empty text announces nothing.
         if !founding.is_empty() {
             adopt_founding_chains(network, founding.iter().filter_map(|id| id.parse().ok()).collect());

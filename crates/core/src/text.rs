@@ -32,7 +32,7 @@ pub fn of(bytes: &[u8]) -> Result<String> {
         [0xfe, 0xff, ..] => u16::from_be_bytes,
         _ => {
             let text = str::from_utf8(bytes).map_err(|_| wrong("it is not UTF-8 text: save it as UTF-8"))?;
-            return Ok(text.strip_prefix('\u{feff}').unwrap_or(text).to_owned());
+            return Ok(text.trim_prefix('\u{feff}').to_owned());
         }
     };
     let units: Vec<u16> = bytes.as_chunks::<2>().0.iter().skip(1).map(|pair| from(*pair)).collect();

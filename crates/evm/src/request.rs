@@ -112,7 +112,7 @@ impl OverrideFields {
         let storage = match (self.state, self.state_diff) {
             (Some(_), Some(_)) => return Err(Elsewhere::Request),
             (Some(state), None) => Storage::Replaced(slots(state)),
-            (None, changed) => Storage::Changed(changed.map(slots).unwrap_or_default()),
+            (None, changed) => Storage::Changed(changed.map_or_default(slots)),
         };
         let nonce = self.nonce.map(|nonce| nonce.to());
         Ok(Override { nonce, balance: self.balance, code: self.code.map(code), storage })

@@ -107,6 +107,7 @@ fn lock(directory: &Path, path: PathBuf) -> Result<File, JournalError> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::fs;
 
     use ditto_testing::stores::assert_reads_released;
@@ -122,14 +123,14 @@ mod tests {
         let backup = fs::read(&path).unwrap();
         open().unwrap().record(B256::ZERO, Verdict::Reject).unwrap();
         let conflict = open().unwrap().record(B256::ZERO, Verdict::Approve);
-        assert!(matches!(conflict, Err(JournalError::Conflict { recorded: Verdict::Reject, .. })));
+        assert_matches!(conflict, Err(JournalError::Conflict { recorded: Verdict::Reject, .. }));
 
         fs::write(&path, backup).unwrap();
-        assert!(matches!(open(), Err(JournalError::Untrusted(_))));
+        assert_matches!(open(), Err(JournalError::Untrusted(_)));
         fs::write(&path, "").unwrap();
-        assert!(matches!(open(), Err(JournalError::Untrusted(_))));
+        assert_matches!(open(), Err(JournalError::Untrusted(_)));
         fs::remove_file(&path).unwrap();
-        assert!(matches!(open(), Err(JournalError::Untrusted(_))));
+        assert_matches!(open(), Err(JournalError::Untrusted(_)));
     }
 
     #[test]

@@ -241,7 +241,7 @@ impl Identity for SubmitterIdentity {
 
     fn sign_binding(&self, digest: [u8; 32]) -> Vec<u8> {
         // Signing with an in-memory key does not fail; peers would refuse an empty signature.
-        self.0.sign_hash_sync(&digest.into()).map(|signature| signature.as_bytes().to_vec()).unwrap_or_default()
+        self.0.sign_hash_sync(&digest.into()).map_or_default(|signature| signature.as_bytes().to_vec())
     }
 }
 

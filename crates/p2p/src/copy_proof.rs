@@ -112,6 +112,7 @@ pub(super) fn message(realm: &Realm, ends: Ends<'_>, challenge: &Challenge) -> V
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::collections::HashSet;
 
     use proptest::prelude::*;
@@ -143,7 +144,7 @@ mod tests {
     #[test]
     fn a_proof_names_only_an_ip_address() {
         let bytes = proof("/dns4/a.example/tcp/1", vec![1; 96]).encode();
-        assert!(matches!(Request::decode(&bytes), Some(Request::Proof { address, .. }) if address.is_empty()));
+        assert_matches!(Request::decode(&bytes), Some(Request::Proof { address, .. }) if address.is_empty());
     }
 
     proptest! {

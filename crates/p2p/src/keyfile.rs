@@ -89,6 +89,8 @@ fn create(directory: &Path, path: &Path) -> Result<Keypair, KeyFileError> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -106,8 +108,8 @@ mod tests {
         assert!(load_or_create(directory.path()).unwrap_err().to_string().contains("chmod 600"));
         fs::set_permissions(&path, fs::Permissions::from_mode(0o600)).unwrap();
         fs::write(&path, b"junk").unwrap();
-        assert!(matches!(load_or_create(directory.path()), Err(KeyFileError::Malformed { .. })));
+        assert_matches!(load_or_create(directory.path()), Err(KeyFileError::Malformed { .. }));
         assert!(known_peer_id(directory.path()).is_err());
-        assert!(matches!(load_or_create(Path::new("/nonexistent")), Err(KeyFileError::Io { .. })));
+        assert_matches!(load_or_create(Path::new("/nonexistent")), Err(KeyFileError::Io { .. }));
     }
 }

@@ -135,6 +135,8 @@ impl Package {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     const PACKAGE: Package = Package {
@@ -172,11 +174,11 @@ mod tests {
     fn refuses_an_edited_or_added_file() {
         let vendor = tempfile::tempdir().unwrap();
         unpack(vendor.path().join("example"), "ko");
-        assert!(matches!(PACKAGE.locate_in_vendor(vendor.path()), Err(Error::Modified { .. })));
+        assert_matches!(PACKAGE.locate_in_vendor(vendor.path()), Err(Error::Modified { .. }));
 
         let root = unpack(vendor.path().join("example"), "ok");
         fs::write(root.join("src/extra.rs"), "").unwrap();
-        assert!(matches!(PACKAGE.locate_in_vendor(vendor.path()), Err(Error::Modified { .. })));
+        assert_matches!(PACKAGE.locate_in_vendor(vendor.path()), Err(Error::Modified { .. }));
     }
 
     #[test]

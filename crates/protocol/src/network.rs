@@ -246,7 +246,7 @@ impl NetworkConfig {
     }
 
     fn announced_editions(&self) -> EditionStarts {
-        self.adopted.table.read().as_ref().map(EditionStarts::configured).unwrap_or_default()
+        self.adopted.table.read().as_ref().map_or_default(EditionStarts::configured)
     }
 
     /// The editions' first slots: the configured ones, or else the announced ones.

@@ -147,7 +147,7 @@ impl UserOperation {
     /// `paymasterAndData`: empty if the account pays.
     #[must_use]
     pub fn paymaster_and_data(&self) -> Bytes {
-        self.paymaster.as_ref().map(Paymaster::encode).unwrap_or_default()
+        self.paymaster.as_ref().map_or_default(Paymaster::encode)
     }
 
     fn account_gas_limits(&self) -> B256 {

@@ -56,7 +56,7 @@ impl Submission {
     /// The hash of its latest transaction; zero before the first.
     #[must_use]
     pub fn last_hash(&self) -> B256 {
-        self.signed.last().map(|signed| signed.hash).unwrap_or_default()
+        self.signed.last().map_or_default(|signed| signed.hash)
     }
 
     /// Whether the nonce is still unused, as far as this node knows.

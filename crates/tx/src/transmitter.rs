@@ -1,6 +1,5 @@
 //! Signs a transaction, stores it, and sends it, in that order.
 
-use std::convert::Infallible;
 use std::fmt::Display;
 
 use ditto_chain::RpcError;
@@ -27,9 +26,9 @@ pub trait Store {
 pub struct InMemory;
 
 impl Store for InMemory {
-    type Error = Infallible;
+    type Error = !;
 
-    async fn save(&self, _: &Submission) -> Result<(), Infallible> {
+    async fn save(&self, _: &Submission) -> Result<(), !> {
         Ok(())
     }
 }

@@ -203,7 +203,7 @@ fn client(config: &Config, url: &Url) -> Result<Client, Error> {
     }
     // The path is not shown: it may be the content, pasted in its place.
     let read = |key, path: &Path| match std::fs::read(path) {
-        Ok(pem) => Ok(pem.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&pem).to_vec()),
+        Ok(pem) => Ok(pem.trim_prefix("\u{feff}".as_bytes()).to_vec()),
         Err(error) => Err(setting(key, format!("cannot read the file: {error}"))),
     };
     let mut builder = http::builder(timeout);

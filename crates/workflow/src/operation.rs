@@ -46,7 +46,7 @@ impl Prices {
         let Draft { sender, nonce, call_data, call_gas, fee_cap, paymaster } = draft;
         let priority = u128::from(self.terms.priority_fee_wei);
         // The transaction contains the call data and the paymaster's data, so the operation pays for both.
-        let published = [&call_data[..], &paymaster.map(Paymaster::encode).unwrap_or_default()].concat();
+        let published = [&call_data[..], &paymaster.map_or_default(Paymaster::encode)].concat();
         // The EntryPoint counts a lane's operations in the nonce's last 64 bits.
         let is_first_of_lane = nonce.as_limbs()[0] == 0;
         UserOperation {

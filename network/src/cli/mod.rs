@@ -132,7 +132,7 @@ async fn found(common: &Common, arguments: args::Found) -> anyhow::Result<()> {
         arguments;
     let delivery = Delivery { key: Some(key), password_file, yes, ..Delivery::default() };
     let key = session::load_key(&delivery)?;
-    let founder = key.as_ref().map(|key| key.address()).unwrap_or_default();
+    let founder = key.as_ref().map_or_default(|key| key.address());
     let url = common.node_url()?;
     let nodes = Arc::new(FirstNodes::open(&directory)?);
     if !common.file().exists() {
@@ -286,7 +286,7 @@ async fn handle_pending(common: &Common, command: Sending<args::Pending>) -> any
     let mut text = if changes.is_empty() { "Nothing is pending." } else { "" }.to_owned();
     for change in &changes {
         let state = if change.due { "due since" } else { "from" };
-        let lapses = change.lapses.map(|time| format!("; lapses unless applied by {}", date(time))).unwrap_or_default();
+        let lapses = change.lapses.map_or_default(|time| format!("; lapses unless applied by {}", date(time)));
         text += &format!("{}: {}\n  {state} {}{lapses}\n", change.name, change.detail, date(change.from));
     }
     common.print(&json!(changes), &text);

@@ -18,7 +18,7 @@ pub fn examine(findings: &mut Findings, config: Option<&OperatorConfig>) {
         cores => findings.ok(SECTION, "cores", cores.to_string()),
     }
 
-    let sandbox = config.map(|config| config.sandbox.clone()).unwrap_or_default();
+    let sandbox = config.map_or_default(|config| config.sandbox.clone());
     let concurrent_runs = (sandbox.workers * sandbox.running_per_worker) as u64;
     let wanted = OWN_MEMORY + concurrent_runs * sandbox.limits.memory_bytes;
     if let Some(memory) = available_memory() {

@@ -40,7 +40,7 @@ fn for_candidate(position: &Position, seat: Option<Seat>) -> String {
     if let Some(Err(no_seat @ NoSeat::Full { .. })) = seat.map(|seat| seat.check()) {
         return format!("wait for a free seat before `stake join`: {no_seat}.");
     }
-    let needs = seat.map(|seat| format!(" A seat needs power {}.", seat.needed)).unwrap_or_default();
+    let needs = seat.map_or_default(|seat| format!(" A seat needs power {}.", seat.needed));
     if position.holdings.iter().all(|holding| holding.shares.is_zero()) {
         return format!("`stake deposit --amount TOKENS`, or find delegators.{needs}");
     }
@@ -83,5 +83,5 @@ fn is_allocated(position: &Position) -> bool {
 fn wait_for_allocation(position: &Position) -> String {
     let rising = position.holdings.iter().filter(|holding| holding.allocation.pending > 0);
     let block = rising.map(|holding| holding.allocation.effectBlock).max();
-    block.map(|block| format!("wait for the allocation to apply in block {block}, then ")).unwrap_or_default()
+    block.map_or_default(|block| format!("wait for the allocation to apply in block {block}, then "))
 }

@@ -72,7 +72,7 @@ pub(super) async fn print(
         let from = (holding.allocation.pending != 0).then_some(holding.allocation.effectBlock);
         let shares = format_units(holding.shares, holding.decimals)?;
         let own = format_units(holding.own_shares, holding.decimals)?;
-        let pending = from.map(|from| format!(", {future}% from block {from}")).unwrap_or_default();
+        let pending = from.map_or_default(|from| format!(", {future}% from block {from}"));
         text += &format!(
             "\n  strategy {}, with power {} for each token\n    {shares} shares, {own} deposited by the controller\n    {now}% allocated{pending}\n",
             holding.strategy, holding.weight

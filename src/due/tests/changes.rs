@@ -1,5 +1,7 @@
 //! Announced changes of the validity and the pin lag lose nothing, and repeat nothing.
 
+use std::assert_matches;
+
 use ditto_protocol::network::{ChainChange, Change};
 
 use super::*;
@@ -46,6 +48,6 @@ async fn an_overlapping_workflow_with_a_limit_serves_a_due_time_once() {
             }
         }
         let spent = bench.chain().spent.clone();
-        assert!(matches!(spent[..], [slot] if slot >= due_slot), "{due_slot}: {spent:?}");
+        assert_matches!(spent[..], [slot] if slot >= due_slot, "{due_slot}: {spent:?}");
     }
 }

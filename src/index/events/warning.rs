@@ -39,7 +39,7 @@ pub(super) fn warning(watches: &Watches, chain: u64, error: Option<&RpcError>) -
     if causes.is_empty() {
         return None;
     }
-    let error = error.map(|error| format!(" ({error})")).unwrap_or_default();
+    let error = error.map_or_default(|error| format!(" ({error})"));
     Some(format!("this operator abstains {}{error}", causes.join(", and ")))
 }
 

@@ -93,7 +93,7 @@ impl Executions {
     ) -> Self {
         let IndexOptions { first_block, store, failures, .. } = options;
         let trailers = Arc::new(Trailers::new(store.clone()));
-        let (records, settled) = store.map(Records::load).unwrap_or_default();
+        let (records, settled) = store.map_or_default(Records::load);
         let records = Arc::new(records);
         let index = watch::Sender::new(Index::new(records.clone(), settled));
         let (pins, followed) = watch::channel(BlockNumHash::default());

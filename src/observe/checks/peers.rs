@@ -100,6 +100,8 @@ fn condition(power: Option<u128>, peers: &[PeerInfo], rule_mismatch: Option<&str
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use ditto_p2p::{Multiaddr, PeerId};
     use ditto_testing::{controller, operator_set, secret};
 
@@ -123,11 +125,9 @@ mod tests {
         let peers =
             [PeerInfo { peer_id: PeerId::random(), role: Role::Aggregator([1; 20]), address: Multiaddr::empty() }];
         assert_eq!(condition(Some(1), &peers, None), Condition::Ready);
-        assert!(matches!(condition(None, &[], None), Condition::Waits(Wait::OperatorSet, _)));
-        assert!(
-            matches!(condition(None, &peers, None), Condition::Fails(text) if text.contains("not in the current operator set"))
-        );
-        assert!(matches!(condition(Some(0), &peers, None), Condition::Fails(text) if text.contains("jailed")));
-        assert!(matches!(condition(Some(1), &[], None), Condition::Fails(text) if text.contains("any other peer")));
+        assert_matches!(condition(None, &[], None), Condition::Waits(Wait::OperatorSet, _));
+        assert_matches!(condition(None, &peers, None), Condition::Fails(text) if text.contains("not in the current operator set"));
+        assert_matches!(condition(Some(0), &peers, None), Condition::Fails(text) if text.contains("jailed"));
+        assert_matches!(condition(Some(1), &[], None), Condition::Fails(text) if text.contains("any other peer"));
     }
 }

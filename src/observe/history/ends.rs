@@ -47,7 +47,7 @@ impl OpenSlots {
     pub fn take(&self, is_over: impl Fn(Slot) -> bool) -> BTreeMap<Slot, Hashes> {
         let mut slots = self.0.lock();
         let open = slots.keys().copied().find(|slot| !is_over(*slot));
-        let rest = open.map(|slot| slots.split_off(&slot)).unwrap_or_default();
+        let rest = open.map_or_default(|slot| slots.split_off(&slot));
         std::mem::replace(&mut *slots, rest)
     }
 }

@@ -1,5 +1,7 @@
 #![allow(clippy::unwrap_used)]
 
+use std::assert_matches;
+
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::verdict::Reason;
 use ditto_testing::stores::assert_reads_released;
@@ -90,16 +92,16 @@ fn one_proposal_per_slot_and_none_below_the_floor() {
 #[test]
 fn a_journal_that_is_missing_replaced_or_older_is_noticed_and_nothing_is_signed() {
     let empty = tempfile::tempdir().unwrap();
-    assert!(matches!(refusal(empty.path()), JournalError::Absent { .. }));
+    assert_matches!(refusal(empty.path()), JournalError::Absent { .. });
     assert!(refusal(empty.path()).to_string().contains("journal init"));
 
     let directory = made();
     let file = Journal::path(directory.path());
     let marks = directory.path().join("journal.redb.marks");
-    assert!(matches!(
+    assert_matches!(
         Journal::init(directory.path(), &identity(), 0),
         Err(JournalError::Store(StoreError::Exists { .. }))
-    ));
+    );
     drop(open(directory.path()));
     let older = std::fs::read(&file).unwrap();
     let older_marks = std::fs::read(&marks).unwrap();
@@ -111,12 +113,12 @@ fn a_journal_that_is_missing_replaced_or_older_is_noticed_and_nothing_is_signed(
 
     // A backup from before those two signatures.
     std::fs::write(&file, &older).unwrap();
-    assert!(matches!(distrust(directory.path()), Distrust::RolledBack { .. }));
+    assert_matches!(distrust(directory.path()), Distrust::RolledBack { .. });
     assert!(refusal(directory.path()).to_string().contains("--replace"));
     // Old marks with the current journal.
     std::fs::write(&file, &good).unwrap();
     std::fs::write(&marks, &older_marks).unwrap();
-    assert!(matches!(distrust(directory.path()), Distrust::MarksRolledBack { .. }));
+    assert_matches!(distrust(directory.path()), Distrust::MarksRolledBack { .. });
     std::fs::remove_file(&marks).unwrap();
     assert_eq!(distrust(directory.path()), Distrust::MarksLost);
     std::fs::write(&marks, &good_marks).unwrap();
@@ -127,7 +129,7 @@ fn a_journal_that_is_missing_replaced_or_older_is_noticed_and_nothing_is_signed(
     std::fs::copy(Journal::path(other.path()), &file).unwrap();
     assert_eq!(distrust(directory.path()), Distrust::Foreign);
     std::fs::remove_file(&file).unwrap();
-    assert!(matches!(distrust(directory.path()), Distrust::Lost { .. }));
+    assert_matches!(distrust(directory.path()), Distrust::Lost { .. });
     assert!(
         Journal::init(directory.path(), &identity(), 0).is_err(),
         "a lost journal is not replaced without `--replace`"
@@ -235,7 +237,7 @@ fn a_journal_in_use_is_not_replaced() {
     let directory = made();
     let journal = open(directory.path());
     let refused = Journal::replace(directory.path(), &identity(), 9, 77).unwrap_err();
-    assert!(matches!(refused, JournalError::Store(StoreError::InUse { .. })), "{refused}");
+    assert_matches!(refused, JournalError::Store(StoreError::InUse { .. }), "{refused}");
     assert!(propose(&journal, 9, B256::repeat_byte(1)));
     drop(journal);
     assert!(!propose(&open(directory.path()), 9, B256::repeat_byte(2)), "the journal is still in place");
@@ -254,13 +256,13 @@ fn a_wrong_key_neither_opens_nor_replaces_the_right_one_s_journal() {
     ];
     for refused in refusals {
         let refused = refused.unwrap_err();
-        assert!(matches!(refused, JournalError::OtherKey { .. }), "{refused}");
+        assert_matches!(refused, JournalError::OtherKey { .. }, "{refused}");
         let advice = format!("`keys.consensus` is probably the wrong key: restore 0x{:.16}…", identity().key);
         assert!(refused.to_string().starts_with(&advice), "{refused}");
     }
     let elsewhere = Journal::identity("another", 31_337, &key);
     let refused = Journal::replace(directory.path(), &elsewhere, 9, 77).unwrap_err();
-    assert!(matches!(refused, JournalError::Store(StoreError::Foreign { .. })), "{refused}");
+    assert_matches!(refused, JournalError::Store(StoreError::Foreign { .. }), "{refused}");
     assert!(!propose(&open(directory.path()), 9, B256::repeat_byte(2)), "the journal is still in place");
 }
 
@@ -270,7 +272,7 @@ fn a_journal_created_while_the_clock_was_ahead_reports_the_fix() {
     Journal::init(directory.path(), &identity(), 1_000_000).unwrap();
     let journal = open_in(7, directory.path());
     let error = journal.update_time(7, 6).unwrap_err();
-    assert!(matches!(error, JournalError::Ahead { first: 1_000_002, now: 7, .. }), "{error}");
+    assert_matches!(error, JournalError::Ahead { first: 1_000_002, now: 7, .. }, "{error}");
     assert!(error.to_string().contains("journal init --replace"), "{error}");
     assert!(!propose(&journal, 100, B256::repeat_byte(1)), "the first open slot never moves back by itself");
     drop(journal);
@@ -320,7 +322,7 @@ fn a_journal_moves_to_another_server_and_marks_never_decrease() {
     assert!(propose(&journal, 9, B256::repeat_byte(5)));
     drop(journal);
     let exported = export(old.path(), true);
-    assert!(matches!(refusal(old.path()), JournalError::Retired { .. }), "a retired journal signs nothing");
+    assert_matches!(refusal(old.path()), JournalError::Retired { .. }, "a retired journal signs nothing");
     let text = serde_json::to_string_pretty(&exported).unwrap();
     let read = interchange::parse(&text).unwrap();
     assert_eq!(read, exported);
@@ -344,7 +346,7 @@ fn a_journal_moves_to_another_server_and_marks_never_decrease() {
     let stranger = Journal::identity("other", 1, &SecretKey::derive(&[1; 32]).unwrap().public());
     let refused =
         interchange::import(tempfile::tempdir().unwrap().path(), &stranger, &read, Elsewhere::Possible).unwrap_err();
-    assert!(matches!(refused, InterchangeError::Foreign { .. }), "{refused}");
+    assert_matches!(refused, InterchangeError::Foreign { .. }, "{refused}");
     for hostile in ["", "{}", "[]", &text.replace("\"3\"", "\"x\""), &text.replace("\"version\": 1", "\"version\": 9")]
     {
         assert!(interchange::parse(hostile).is_err(), "{hostile}");
@@ -403,11 +405,11 @@ fn a_retired_journal_signs_again_only_after_importing_later_signatures() {
     let (old, new) = (made(), tempfile::tempdir().unwrap());
     drop(open(old.path()));
     let first = export(old.path(), true);
-    assert!(matches!(Journal::replace(old.path(), &identity(), 9, 77), Err(JournalError::Retired { .. })));
+    assert_matches!(Journal::replace(old.path(), &identity(), 9, 77), Err(JournalError::Retired { .. }));
     let import = |into: &Path, from, elsewhere| interchange::import(into, &identity(), from, elsewhere);
     let refused = import(old.path(), &first, Elsewhere::Possible).unwrap_err();
-    assert!(matches!(refused, InterchangeError::NothingNew { .. }), "{refused}");
-    assert!(matches!(refusal(old.path()), JournalError::Retired { .. }), "a retired journal signs nothing");
+    assert_matches!(refused, InterchangeError::NothingNew { .. }, "{refused}");
+    assert_matches!(refusal(old.path()), JournalError::Retired { .. }, "a retired journal signs nothing");
     // The key signs elsewhere, and returns from there.
     import(new.path(), &first, Elsewhere::Possible).unwrap();
     let journal = open(new.path());
@@ -460,12 +462,12 @@ fn a_retired_journal_stays_retired_when_it_is_damaged_lost_or_older() {
                 std::fs::remove_file(&marks).unwrap();
             }
         }
-        assert!(matches!(refusal(directory.path()), JournalError::Retired { .. }), "{harm}");
-        assert!(matches!(Journal::init(directory.path(), &identity(), 9), Err(JournalError::Retired { .. })), "{harm}");
+        assert_matches!(refusal(directory.path()), JournalError::Retired { .. }, "{harm}");
+        assert_matches!(Journal::init(directory.path(), &identity(), 9), Err(JournalError::Retired { .. }), "{harm}");
         let replaced = Journal::replace(directory.path(), &identity(), 9, 77);
-        assert!(matches!(replaced, Err(JournalError::Retired { .. })), "{harm}");
+        assert_matches!(replaced, Err(JournalError::Retired { .. }), "{harm}");
         let import = |elsewhere| interchange::import(directory.path(), &identity(), &moved, elsewhere);
-        assert!(matches!(import(Elsewhere::Possible), Err(InterchangeError::NothingNew { .. })), "{harm}");
+        assert_matches!(import(Elsewhere::Possible), Err(InterchangeError::NothingNew { .. }), "{harm}");
         // The other server is lost.
         import(Elsewhere::Nobody).unwrap();
         drop(open(directory.path()));
@@ -504,7 +506,7 @@ fn another_network_neither_replaces_nor_imports_over_a_journal() {
         let marks = || std::fs::read(file.with_extension("redb.marks")).unwrap();
         let before = marks();
         let error = Journal::replace(directory.path(), &other, 9, 77).unwrap_err();
-        assert!(matches!(error, JournalError::Store(StoreError::Foreign { .. })), "{state}: {error}");
+        assert_matches!(error, JournalError::Store(StoreError::Foreign { .. }), "{state}: {error}");
         assert!(Journal::init(directory.path(), &other, 9).is_err(), "{state}");
         assert!(interchange::import(directory.path(), &other, &exported, Elsewhere::Nobody).is_err(), "{state}");
         assert_eq!(marks(), before, "{state}");

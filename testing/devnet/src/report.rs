@@ -193,9 +193,7 @@ impl Report {
         let of_slots = |field: fn(&SlotCounts) -> u64| -> u64 {
             (window.first..=window.last())
                 .filter_map(|slot| {
-                    honest(scraper, nodes, |heard| heard.slots.get(&slot).map(field).unwrap_or_default())
-                        .into_iter()
-                        .max()
+                    honest(scraper, nodes, |heard| heard.slots.get(&slot).map_or_default(field)).into_iter().max()
                 })
                 .sum()
         };
@@ -203,8 +201,7 @@ impl Report {
         let until = if window.open_ended { window.last() } else { u64::MAX };
         let decided: Vec<&SlotCounts> = scraper
             .of(AGGREGATOR)
-            .map(|heard| heard.slots.range(window.first..=until).map(|(_, counts)| counts).collect())
-            .unwrap_or_default();
+            .map_or_default(|heard| heard.slots.range(window.first..=until).map(|(_, counts)| counts).collect());
         let tasks = |field: fn(&SlotCounts) -> u64| decided.iter().map(|counts| field(counts)).sum();
         let mut quorum: Vec<u64> = decided.iter().flat_map(|counts| counts.quorum_ms.iter().copied()).collect();
         quorum.sort_unstable();

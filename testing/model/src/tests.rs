@@ -3,6 +3,8 @@
 mod reverts;
 mod waiting_lists;
 
+use std::assert_matches;
+
 use crate::*;
 
 /// Slot `n` begins at `GENESIS + n`, and sees the block with that time.
@@ -211,7 +213,7 @@ fn an_item_above_the_whole_budget_is_skipped_if_another_works() {
         judge_long(&[], &actions, executions)
     };
     assert_eq!(with(2, &[part(1, 20, &[1, 3], &[2])]), Ok(()));
-    assert!(matches!(with(2, &[part(1, 20, &[1], &[])]), Err(Violation::Lost { .. })));
+    assert_matches!(with(2, &[part(1, 20, &[1], &[])]), Err(Violation::Lost { .. }));
     assert_eq!(with(2, &[part(1, 20, &[1, 2, 3], &[])]), Err(Violation::FailingPayment { slot: 20, payee: 2 }));
     assert_eq!(with(1, &[]), Ok(()));
     assert_eq!(with(1, &[part(1, 20, &[], &[1])]), Err(Violation::SkippedWithoutFault { slot: 20, payee: 1 }));

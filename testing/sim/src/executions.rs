@@ -31,7 +31,7 @@ impl World {
         let (events, items) = match spec.map(|spec| spec.script) {
             Some(Script::List) => (Vec::new(), paid),
             Some(Script::EachEvent | Script::EventItems) => (paid, Vec::new()),
-            _ => (ran.map(|ran| ran.events.clone()).unwrap_or_default(), Vec::new()),
+            _ => (ran.map_or_default(|ran| ran.events.clone()), Vec::new()),
         };
         let effect = match ran.map(|ran| &ran.outcome) {
             _ if !executed.success => Effect::Reverted,

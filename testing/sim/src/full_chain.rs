@@ -189,7 +189,7 @@ fn has_own_payer(id: u64) -> bool {
 pub fn compare(seed: u64) -> anyhow::Result<ExitCode> {
     let program = std::env::current_exe()?;
     let run = |scenario: &Scenario| {
-        let name = scenario.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default();
+        let name = scenario.to_possible_value().map_or_default(|value| value.get_name().to_owned());
         let output = Command::new(&program).args(["--seed", &seed.to_string(), "--scenario", &name]).output()?;
         std::io::Result::Ok((*scenario, name, output))
     };

@@ -153,7 +153,7 @@ fn report(setting: &Setting, first_slot: u64, metrics: &Metrics) -> anyhow::Resu
     if let Ok(path) = std::env::var("SIM_METRICS") {
         std::fs::write(path, metrics.render()).ok();
     }
-    let mut missed = setting.full_chain.map(|scenario| scenario.judge(&world.chain, setting)).unwrap_or_default();
+    let mut missed = setting.full_chain.map_or_default(|scenario| scenario.judge(&world.chain, setting));
     let metrics = metrics.render();
     missed.extend(setting.burst.iter().flat_map(|burst| burst.judge(&world, &metrics)));
     let has_mirrored = metrics.lines().any(|line| line.starts_with("ditto_evm_calls_total") && !line.ends_with(" 0"));

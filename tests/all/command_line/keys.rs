@@ -186,7 +186,7 @@ fn wait_for(output: &mut impl Read, until: &str) -> String {
             break;
         }
     }
-    String::from_utf8_lossy(&received).into_owned()
+    String::from_utf8_lossy_owned(received)
 }
 
 #[test]

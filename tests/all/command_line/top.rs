@@ -188,11 +188,11 @@ fn an_operator_reports_waiting_for_its_chain_and_shows_no_secret() {
 
     // The most detailed log, everything that it serves, its arguments and its limits.
     let proc = |name: &str| fs::read(format!("/proc/{}/{name}", operator.0.id())).unwrap();
-    let arguments = String::from_utf8_lossy(&proc("cmdline")).into_owned();
+    let arguments = String::from_utf8_lossy_owned(proc("cmdline"));
     for text in [&log, &status.to_string(), &frame.1, &metrics, &arguments] {
         assert!(!text.contains(KEY) && !text.contains("hunter2"), "a secret shows in {text}");
     }
-    let limits = String::from_utf8_lossy(&proc("limits")).into_owned();
+    let limits = String::from_utf8_lossy_owned(proc("limits"));
     let core = limits.lines().find(|line| line.starts_with("Max core file size")).unwrap();
     assert_eq!(core.split_whitespace().skip(4).take(2).collect::<Vec<_>>(), ["0", "0"], "{core}");
 }

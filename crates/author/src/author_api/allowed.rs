@@ -52,7 +52,7 @@ impl Allowed {
         if let Some([sold, bought]) = self.swapped(rule) {
             let recipients = self.position(rule, "recipient").map(|word| fixed(rule, word));
             let others = recipients.filter(|recipients| *recipients != [self.account]);
-            let proceeds = others.map(|others| format!(" that goes to {}", self.parties(others))).unwrap_or_default();
+            let proceeds = others.map_or_default(|others| format!(" that goes to {}", self.parties(others)));
             return format!("swap {} for {}{proceeds}", self.token(sold), self.token(bought));
         }
         if rule.target.is_zero() {

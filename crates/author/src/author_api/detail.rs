@@ -212,7 +212,7 @@ fn render_exact_limits(found: &Found, allowed: &Allowed) -> Html {
     let permissions = &allowed.permissions;
     let mut rules = permissions.in_words();
     if rules.is_empty() {
-        let policy = found.policy.as_ref().map(crate::model::restored::policy).unwrap_or_default();
+        let policy = found.policy.as_ref().map_or_default(crate::model::restored::policy);
         rules.extend(policy.allow.iter().map(|allow| (permits::allowed(allow, &permissions.decoder), Vec::new())));
     }
     let shown = rules.iter().map(|(call, conditions)| {

@@ -99,6 +99,8 @@ impl Reported {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -111,9 +113,7 @@ mod tests {
         (changes.pending.hook, changes.pending.power_source) =
             (Some((Address::repeat_byte(1), 9_000)), Address::repeat_byte(2));
         let messages = reported.update(&changes);
-        assert!(
-            matches!(&messages[..], [hook, source] if hook.text.contains("hook") && source.text.contains("power source"))
-        );
+        assert_matches!(&messages[..], [hook, source] if hook.text.contains("hook") && source.text.contains("power source"));
         (changes.pending.quorum, changes.pending.notice) = (Some(9_000), Some((60, 9_000)));
         assert_eq!(reported.update(&changes).len(), 2);
         changes.noticed.push(Noticed { kind: "fees", detail: "operations pay more".into(), from: 9_000 });

@@ -243,6 +243,8 @@ async fn at_time(rpc: &Rpc, seconds: u64) -> anyhow::Result<Block> {
 mod tests {
     #![allow(clippy::unwrap_used)]
 
+    use std::assert_matches;
+
     use super::*;
     use crate::fixtures::{GOOD, load};
 
@@ -275,7 +277,7 @@ mod tests {
         assert_eq!("latest".parse::<BlockFlag>().unwrap().at, At::Latest);
         let flag: BlockFlag = "10=77".parse().unwrap();
         assert_eq!((flag.chain, flag.at), (Some(10), At::Number(77)));
-        assert!(matches!(B256::ZERO.to_string().parse::<BlockFlag>().unwrap().at, At::Hash(_)));
+        assert_matches!(B256::ZERO.to_string().parse::<BlockFlag>().unwrap().at, At::Hash(_));
         for wrong in ["", "newest", "0x12", "x=1", "-1"] {
             assert!(wrong.parse::<BlockFlag>().is_err(), "{wrong}");
         }

@@ -75,10 +75,8 @@ pub(crate) async fn keep(
         let topics = [SessionLimited::SIGNATURE_HASH, session.account.into_word(), session.session_key.into_word()];
         let filter = json!({ "address": contracts.validator_module, "topics": topics });
         // If the search fails, the counters stay unexplained, which causes the warning.
-        let found = logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS)
-            .await
-            .map(|found| found.logs)
-            .unwrap_or_default();
+        let found =
+            logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS).await.map_or_default(|found| found.logs);
         for event in found.iter().rev().filter_map(|log| SessionLimited::decode_log(&log.inner).ok()) {
             for (index, counter) in counters.iter_mut().enumerate().filter(|(_, counter)| is_orphan(counter)) {
                 counter.subject = subject(&event.limits, index);

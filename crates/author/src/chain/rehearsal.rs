@@ -142,7 +142,7 @@ pub(crate) async fn simulate(
     let step = json!({ "blockOverrides": { "time": format!("0x{seconds:x}") }, "calls": calls });
     let asked = json!([{ "blockStateCalls": [step], "traceTransfers": true, "validation": false }, at(block)]);
     let blocks: Vec<Block> = rpc.ask_for(Request::new("eth_simulateV1", &asked)).await?;
-    let results = blocks.into_iter().next().map(|block| block.calls).unwrap_or_default();
+    let results = blocks.into_iter().next().map_or_default(|block| block.calls);
     if results.len() == count {
         return Ok(results);
     }

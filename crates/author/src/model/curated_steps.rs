@@ -47,7 +47,7 @@ pub(crate) fn script(manifest: &Manifest) -> Result<Option<String>, ManifestErro
 /// # Errors
 /// Names the step's field.
 pub(crate) fn calls_for(manifest: &Manifest, account: Address) -> Result<Vec<Call>, ManifestError> {
-    Ok(declared_for(manifest, account)?.map(|declared| declared.calls).unwrap_or_default())
+    Ok(declared_for(manifest, account)?.map_or_default(|declared| declared.calls))
 }
 
 fn call(one: &Call, other: &Call) -> String {

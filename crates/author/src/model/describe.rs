@@ -87,7 +87,7 @@ pub(crate) fn crossing(table: &TriggerTable) -> String {
 }
 
 fn once_per_crossing(level: Option<String>) -> String {
-    format!(", once per crossing{}", level.map(|level| format!(" (re-armed at {level})")).unwrap_or_default())
+    format!(", once per crossing{}", level.map_or_default(|level| format!(" (re-armed at {level})")))
 }
 
 /// Describes the triggers of a published workflow.
@@ -198,7 +198,7 @@ fn condition_call(params: &Value) -> String {
     let target = text(params.get("target"));
     let chain = text(params.get("chainId"));
     let result = params.get("result").filter(|result| !result.is_null());
-    let result = result.map(|result| format!("result {} of ", text(Some(result)))).unwrap_or_default();
+    let result = result.map_or_default(|result| format!("result {} of ", text(Some(result))));
     format!("{result}{}({}) of {target} on chain {chain}", name(params, "abi"), list(params.get("args")))
 }
 
@@ -234,7 +234,7 @@ fn name(params: &Value, key: &str) -> String {
 }
 
 fn list(value: Option<&Value>) -> String {
-    let items = value.and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
+    let items = value.and_then(Value::as_array).map_or_default(Vec::as_slice);
     let mut shown: Vec<String> = items.iter().take(LISTED).map(|item| text(Some(item))).collect();
     if items.len() > LISTED {
         shown.push(format!("… {} in all", items.len()));

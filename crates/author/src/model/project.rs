@@ -202,7 +202,7 @@ pub(crate) fn source_of(path: &Path) -> anyhow::Result<Bundle> {
 
 /// Removes Windows line endings and a byte order mark, which change a script's hash but not its meaning.
 pub(crate) fn plain(text: &str) -> String {
-    text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n")
+    text.trim_prefix('\u{feff}').replace("\r\n", "\n")
 }
 
 /// Adds advice to an error in the manifest, for the most common mistakes.

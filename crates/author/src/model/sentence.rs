@@ -161,7 +161,7 @@ fn with_conditions(
         (_, Some(payments)) => format!("Pays {payments}"),
         (Some([call]), None) => {
             let name = call.data.first_chunk().and_then(|selector| decoder.name(*selector));
-            format!("Calls {}{}", name.map(|name| format!("{name} of ")).unwrap_or_default(), short(call.to.into()))
+            format!("Calls {}{}", name.map_or_default(|name| format!("{name} of ")), short(call.to.into()))
         }
         (Some(calls), None) => format!("Makes {}", counted(calls.len(), "call")),
         (None, None) => "Runs a script".to_owned(),

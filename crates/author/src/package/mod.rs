@@ -102,7 +102,7 @@ fn read<T: DeserializeOwned>(prefix: &str, value: &Value) -> Result<T, ManifestE
     serde_path_to_error::deserialize(value).map_err(|error| {
         let path = error.path().to_string();
         let problem = error.inner().to_string();
-        let missing = problem.strip_prefix("missing field `").and_then(|rest| rest.strip_suffix('`'));
+        let missing = problem.strip_circumfix("missing field `", '`');
         let parts = [prefix, &path, missing.unwrap_or_default()].into_iter().filter(|part| !["", "."].contains(part));
         ManifestError::new(Vec::from_iter(parts).join("."), &problem)
     })

@@ -75,9 +75,7 @@ impl Closing {
                 "Its session ends by itself at {}, so that such an operation can still use it; nothing else does.",
                 date(*end)
             ),
-            Self::Used(_) | Self::Unknown(_) => {
-                self.stays_open(flags).map(|open| format!("{open}.")).unwrap_or_default()
-            }
+            Self::Used(_) | Self::Unknown(_) => self.stays_open(flags).map_or_default(|open| format!("{open}.")),
         }
     }
 

@@ -35,7 +35,7 @@ impl Retries {
             REVERTS
         };
         let in_budget = limits.and_then(SessionLimits::attempts);
-        let mut budgets = limits.map(SessionLimits::attempts_in_words).unwrap_or_default();
+        let mut budgets = limits.map_or_default(SessionLimits::attempts_in_words);
         let consequence = in_budget.map(|attempts| match attempts {
             1 => "a revert spends the budget too, so ONE revert can stop the workflow until 00:00 UTC",
             _ if is_paced(manifest) => "a revert spends the budget too; it renews at 00:00 UTC",

@@ -21,7 +21,7 @@ pub(crate) fn run(program: &Path, arguments: &[String], dir: &Path, input: &str)
     Ok(Output {
         success: output.status.success(),
         stdout: String::from_utf8(output.stdout).map_err(Error::other)?,
-        stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
+        stderr: String::from_utf8_lossy_owned(output.stderr),
     })
 }
 

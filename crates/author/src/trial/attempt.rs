@@ -243,7 +243,7 @@ pub(crate) fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::
     {
         table.once_per_crossing = Some(true);
     }
-    manifest.policy = found.policy.as_ref().map(policy).unwrap_or_default();
+    manifest.policy = found.policy.as_ref().map_or_default(policy);
     manifest.paymaster = found.options().paymaster;
     let (text, declared) = text_or_calls(code)?;
     Ok(Project {

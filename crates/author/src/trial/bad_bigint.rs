@@ -134,7 +134,7 @@ fn is_valid_bigint(text: &str) -> bool {
     let other = [("0x", 16), ("0X", 16), ("0o", 8), ("0O", 8), ("0b", 2), ("0B", 2)];
     match other.into_iter().find_map(|(prefix, radix)| Some((text.strip_prefix(prefix)?, radix))) {
         Some((digits, radix)) => all(digits, radix),
-        None => text.is_empty() || all(text.strip_prefix(['-', '+']).unwrap_or(text), 10),
+        None => text.is_empty() || all(text.trim_prefix(['-', '+']), 10),
     }
 }
 

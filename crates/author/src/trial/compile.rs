@@ -47,7 +47,7 @@ pub(crate) fn build(project: &Project) -> anyhow::Result<Built> {
             };
             let Some(explanation) = explain(&outcome, &facts) else { bail!("the code does not compile") };
             let shown = |line| project.excerpt(line, explanation.columns.clone());
-            let location = explanation.line.map(shown).unwrap_or_default();
+            let location = explanation.line.map_or_default(shown);
             bail!("{}\n{location}{}", explanation.headline, explanation.advice);
         }
     };

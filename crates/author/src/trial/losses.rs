@@ -306,7 +306,7 @@ impl Losses {
             let Some(list) = &loss.list else { continue };
             let named = list.items(network, &chains, nodes).await;
             loss.text += &naming_note(&named);
-            loss.items = named.map(|open| open.keys).unwrap_or_default();
+            loss.items = named.map_or_default(|open| open.keys);
         }
     }
 

@@ -72,7 +72,7 @@ pub(crate) fn limit_breaches(manifest: &Manifest, calls: &[Call], decoder: &Deco
     // Errors in the limits are reported where the policy is read.
     let limits = limits::explicit(manifest).ok().flatten();
     let limits = limits.map(|limits| limits.in_units(&decoder.units.all_here()));
-    limits.map(|limits| limits.breaches(calls)).unwrap_or_default()
+    limits.map_or_default(|limits| limits.breaches(calls))
 }
 
 /// Checks the policy's caps on gas and fee, once those are known.

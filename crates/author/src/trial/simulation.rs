@@ -382,7 +382,7 @@ async fn learn_units(
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
 ) {
-    let limited = limits::explicit(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+    let limited = limits::explicit(manifest).ok().flatten().map_or_default(|limits| limits.tokens());
     let called: Vec<Address> = match &recorded.report.outcome {
         Outcome::Calls(calls) => calls.iter().map(|call| call.to.into()).collect(),
         _ => Vec::new(),
@@ -505,7 +505,7 @@ fn describe_run<R: Runner>(
 /// The limits that the chain enforces, as text.
 fn session_limits(manifest: &Manifest, decoder: &Decoder) -> Vec<String> {
     let limits = limits::explicit(manifest).ok().flatten();
-    limits.map(|limits| limits.in_units(&decoder.units.all_here()).in_words()).unwrap_or_default()
+    limits.map_or_default(|limits| limits.in_units(&decoder.units.all_here()).in_words())
 }
 
 #[cfg(test)]

@@ -220,6 +220,7 @@ impl Layouts {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::collections::BTreeSet;
 
     use super::*;
@@ -298,7 +299,7 @@ mod tests {
             let slot = entry(&mut hashes, account, U256::ZERO);
             layouts.learn([(CONTRACT, slot)].into_iter(), &hashes, &named);
         }
-        assert!(matches!(senders(9..10).guess(&layouts)[..], [StateKey::Slot(CONTRACT, _)]));
+        assert_matches!(senders(9..10).guess(&layouts)[..], [StateKey::Slot(CONTRACT, _)]);
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! Endpoints that are down, lag, or follow another fork or another chain.
 
+use std::assert_matches;
+
 use alloy::primitives::{Address, B256};
 use ditto_chain::{Batcher, Heads, Rpc, RpcConfigError, RpcError};
 use ditto_core::telemetry::measured;
@@ -119,7 +121,7 @@ async fn without_a_vote_another_fork_still_gives_no_answers() {
     assert!(answer.get().contains(&ours.block("0x0").await.hash.to_string()));
     let alone = rpc(&config(&[&first]));
     assert_eq!(alone.ask(by_number).await.unwrap_err(), RpcError::NoBlock { chain: 31_337, block: pin.hash });
-    assert!(matches!(alone.ask(number_at(CONTRACT, pin.hash)).await, Err(RpcError::Node { .. })));
+    assert_matches!(alone.ask(number_at(CONTRACT, pin.hash)).await, Err(RpcError::Node { .. }));
 }
 
 #[tokio::test]
@@ -135,7 +137,7 @@ async fn an_endpoint_may_come_up_later() {
     config.rpc = vec![format!("http://{endpoint}").as_str().into()];
     let rpc = rpc(&config);
     rpc.check_chain_ids().await.unwrap();
-    assert!(matches!(rpc.ask(number_at(CONTRACT, B256::ZERO)).await, Err(RpcError::Transport { .. })));
+    assert_matches!(rpc.ask(number_at(CONTRACT, B256::ZERO)).await, Err(RpcError::Transport { .. }));
     assert!(up() < 0.5 && failures() > 0.5, "{} up, {} failures", up(), failures());
     let (stopping, _guard) = stop();
     let mut heads = Heads::follow(rpc, std::time::Duration::from_millis(10), stopping);

@@ -1,5 +1,7 @@
 //! Answers that are late, wrong, too long, or missing.
 
+use std::assert_matches;
+
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::{Anchor, Batcher, Heads, Request, RpcError, at};
 use serde_json::json;
@@ -106,7 +108,7 @@ async fn a_node_error_is_final_for_unanchored_requests() {
     first.be(Mischief::Refuses("eth_sendRawTransaction", -32000, "nonce too low"));
     let sent = Request::new("eth_sendRawTransaction", &json!(["0x00"]));
     let answer = rpc(&config(&[&first, &second])).ask(sent).await;
-    assert!(matches!(answer, Err(RpcError::Node { code: -32000, .. })), "{answer:?}");
+    assert_matches!(answer, Err(RpcError::Node { code: -32000, .. }));
     assert_eq!(second.asked("eth_sendRawTransaction"), 0);
 }
 

@@ -1,5 +1,7 @@
 //! Limits that protect endpoints: batch size, concurrency, rate.
 
+use std::assert_matches;
+
 use alloy::primitives::Address;
 use ditto_chain::{Batcher, Heads, Rpc, RpcConfigError, RpcError};
 use ditto_core::telemetry::measured;
@@ -89,7 +91,7 @@ async fn a_rate_limit_is_waited_for() {
         config.limits.retries = 2;
         proxy.forget();
         let answer = rpc(&config).ask(balance(1)).await;
-        assert!(matches!(answer, Err(RpcError::Transport { .. })), "{mischief:?} {answer:?}");
+        assert_matches!(answer, Err(RpcError::Transport { .. }), "{mischief:?} {answer:?}");
         assert_eq!(proxy.asked("eth_getBalance"), 3, "{mischief:?}: the pause is at most as long as configured");
     }
 }
@@ -166,5 +168,5 @@ fn a_limit_that_is_too_small_is_named_in_the_error() {
     assert_eq!(refused(&none), "limits.backoff_max_ms");
     let mut none = config();
     none.rpc.clear();
-    assert!(matches!(Rpc::new(CHAIN, &none), Err(RpcConfigError::NoEndpoint { .. })));
+    assert_matches!(Rpc::new(CHAIN, &none), Err(RpcConfigError::NoEndpoint { .. }));
 }

@@ -1,5 +1,7 @@
 //! Logs of a range of blocks, from a real chain.
 
+use std::assert_matches;
+
 use alloy::primitives::{B256, b256};
 use ditto_chain::{Batcher, Heads, LogFilter, RpcError};
 use tokio_util::sync::CancellationToken;
@@ -51,7 +53,7 @@ async fn a_node_that_refuses_single_blocks_is_given_up_soon() {
     let proxy = Proxy::start(&anvil).await;
     proxy.be(Mischief::Refuses("eth_getLogs", -32601, "method not found"));
     let node = Batcher::start(rpc(&config(&[&proxy])), 100);
-    assert!(matches!(node.logs(pin, &filter(1, 11)).await, Err(RpcError::Node { .. })));
+    assert_matches!(node.logs(pin, &filter(1, 11)).await, Err(RpcError::Node { .. }));
     assert!(proxy.asked("eth_getLogs") <= 5, "{}", proxy.asked("eth_getLogs"));
 }
 

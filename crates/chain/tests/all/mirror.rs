@@ -1,5 +1,6 @@
 //! The mirror reports exactly the queries whose inputs changed; a real anvil is the reference.
 
+use std::assert_matches;
 use std::sync::{Arc, OnceLock};
 
 use alloy::eips::BlockNumHash;
@@ -140,9 +141,7 @@ async fn only_the_readers_of_changed_state_become_stale() {
             chain.send(0, 9_999, value).await;
             assert_eq!(chain.step().await, (vec![3, 702], false));
             let ran = chain.run(call(3, 0, 3)).await;
-            assert!(
-                matches!(ran, Ran::Answered { returned: Ok(data), is_volatile: false, .. } if data[..] == word(value)[..])
-            );
+            assert_matches!(ran, Ran::Answered { returned: Ok(data), is_volatile: false, .. } if data[..] == word(value)[..]);
         }
         (0..600).for_each(|id| chain.mirror.forget(id));
         chain.send(1, 0, 0).await;

@@ -1,5 +1,7 @@
 //! An idle node's routine reads share one call, and its searches one request.
 
+use std::assert_matches;
+
 use alloy::eips::BlockNumHash;
 use alloy::primitives::address;
 use ditto_chain::{Answer, Batcher, ContractCall, LogFilter, RpcError, routine_reads};
@@ -79,7 +81,7 @@ async fn a_call_without_gas_is_no_revert_and_fails_no_other() {
     let rpc = rpc(&config(&[&Proxy::start(&anvil).await]));
     let calls = [calls(), vec![(ENDLESS, Bytes::new())]].concat();
     let answers = texts(routine_reads(&rpc, calls.clone(), block).await);
-    assert!(matches!(answers.last(), Some(Err(RpcError::Node { .. }))), "{answers:?}");
+    assert_matches!(answers.last(), Some(Err(RpcError::Node { .. })), "{answers:?}");
     assert_eq!(answers, separately(&rpc, &calls, block).await);
 }
 

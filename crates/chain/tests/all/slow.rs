@@ -1,5 +1,6 @@
 //! A call that takes the endpoint a long time, sent together with others.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, U256, bytes};
@@ -34,7 +35,7 @@ async fn a_slow_call_delays_no_other_and_is_isolated_next_time() {
         if first {
             // Nobody releases it: the call is too much for the endpoint, and gets no answer.
             let costly = tokio::time::timeout(LONG, costly).await.unwrap().unwrap();
-            assert!(matches!(costly, Err(RpcError::Transport { .. })), "{costly:?}");
+            assert_matches!(costly, Err(RpcError::Transport { .. }));
             continue;
         }
         let arrived = async {

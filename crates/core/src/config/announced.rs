@@ -110,7 +110,7 @@ impl Layers {
 
     /// The names directly below a table.
     pub(crate) fn names_in(&self, table: &str) -> Vec<String> {
-        self.get(table).and_then(Value::as_object).map(|table| table.keys().cloned().collect()).unwrap_or_default()
+        self.get(table).and_then(Value::as_object).map_or_default(|table| table.keys().cloned().collect())
     }
 
     fn values(&self) -> impl Iterator<Item = (&String, &Value)> {

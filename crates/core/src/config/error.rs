@@ -56,7 +56,7 @@ pub enum ConfigError {
     /// The file is not valid TOML. Neither the line itself nor the parser's error, which quotes it, is shown: the
     /// line may hold a URL with a password.
     #[error("{} is not valid TOML: line {line}, column {column}{}: {message}", path.display(),
-        excerpt.as_ref().map(|excerpt| format!(" (`{excerpt}`)")).unwrap_or_default())]
+        excerpt.as_ref().map_or_default(|excerpt| format!(" (`{excerpt}`)")))]
     Syntax {
         path: PathBuf,
         /// The line, from 1.
@@ -90,7 +90,7 @@ pub enum ConfigError {
     },
     /// An unknown key.
     #[error("unknown key `{key}` ({origin}){}; known here: {known}",
-        meant.as_ref().map(|meant| format!("; {meant}")).unwrap_or_default())]
+        meant.as_ref().map_or_default(|meant| format!("; {meant}")))]
     UnknownKey {
         /// The key.
         key: String,
@@ -101,7 +101,7 @@ pub enum ConfigError {
         known: String,
     },
     /// A key without default is not set.
-    #[error("`{key}` is not set, and has no default{}", hint.map(|hint| format!("; {hint}")).unwrap_or_default())]
+    #[error("`{key}` is not set, and has no default{}", hint.map_or_default(|hint| format!("; {hint}")))]
     Missing {
         key: String,
         /// How to fix it.

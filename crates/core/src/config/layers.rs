@@ -240,7 +240,7 @@ fn syntax_error(path: &Path, text: &str, error: &toml::de::Error) -> ConfigError
     let before = text.get(..at).unwrap_or_default();
     let (line, column) = position(before);
     let written = text.lines().nth(line - 1);
-    let remedy = written.and_then(remedy::for_line).map(|remedy| format!("; {remedy}")).unwrap_or_default();
+    let remedy = written.and_then(remedy::for_line).map_or_default(|remedy| format!("; {remedy}"));
     ConfigError::Syntax {
         path: path.to_owned(),
         line,

@@ -152,7 +152,7 @@ impl Layers {
             let name = name.as_str().ok_or_else(|| wrong(format!("write a name, or a list of names: {}", all())))?;
             let preset = Preset::named(name).ok_or_else(|| {
                 let near = super::distance::nearest(name, CHAINS.map(|chain| chain.name));
-                let near = near.map(|near| format!("; did you mean `{near}`?")).unwrap_or_default();
+                let near = near.map_or_default(|near| format!("; did you mean `{near}`?"));
                 wrong(format!("there is no preset {:?}{near}; there are: {}", super::redacted(name), all()))
             })?;
             for (key, value) in preset.values((index == 0).then_some(submission)) {

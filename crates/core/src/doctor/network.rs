@@ -150,7 +150,7 @@ impl<'a> Shared<'a> {
     }
 
     fn beyond_defaults(self) -> Vec<Difference> {
-        self.target().map(|target| beyond_defaults(self.network, target)).unwrap_or_default()
+        self.target().map_or_default(|target| beyond_defaults(self.network, target))
     }
 
     fn target(self) -> Option<&'a ChainConfig> {
@@ -158,7 +158,7 @@ impl<'a> Shared<'a> {
     }
 
     fn realm(self) -> String {
-        self.target().map(|target| self.network.realm(target)).unwrap_or_default()
+        self.target().map_or_default(|target| self.network.realm(target))
     }
 }
 

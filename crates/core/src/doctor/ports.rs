@@ -139,7 +139,7 @@ fn check_port(
                 io::ErrorKind::PermissionDenied => "Ports below 1024 need privileges: choose a higher one.",
                 _ => "Choose another address.",
             };
-            let by = holder.map(|Holder { pid, name, .. }| format!("; {name} (pid {pid}) uses it")).unwrap_or_default();
+            let by = holder.map_or_default(|Holder { pid, name, .. }| format!("; {name} (pid {pid}) uses it"));
             findings.fail(SECTION, what, format!("{name} {at} cannot be listened on: {error}{by}"), fix);
         }
     }

@@ -246,7 +246,7 @@ fn prompt_for_key() -> Result<Secret, CommandError> {
     let digits = typed.trim();
     let mut bytes = Zeroizing::new([0; 32]);
     // The decoder's error would quote the typed text.
-    hex::decode_to_slice(digits.strip_prefix("0x").unwrap_or(digits), bytes.as_mut_slice())
+    hex::decode_to_slice(digits.trim_prefix("0x"), bytes.as_mut_slice())
         .map_err(|_quoting| CommandError::NotHexadecimal)?;
     Ok(Secret::new(*bytes))
 }

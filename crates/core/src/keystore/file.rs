@@ -70,6 +70,8 @@ fn aside(path: &Path, content: &[u8], install: impl FnOnce(&Path) -> io::Result<
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use std::os::unix::fs::PermissionsExt;
 
@@ -80,12 +82,12 @@ mod tests {
         write_new(&path, b"first").unwrap();
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         assert_eq!(fs::metadata(path.parent().unwrap()).unwrap().permissions().mode() & 0o777, 0o700);
-        assert!(matches!(write_new(&path, b"second"), Err(FileError::Exists(_))));
+        assert_matches!(write_new(&path, b"second"), Err(FileError::Exists(_)));
         assert_eq!(fs::read(&path).unwrap(), b"first");
         replace(&path, b"third").unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"third");
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         assert_eq!(fs::read_dir(path.parent().unwrap()).unwrap().count(), 1, "no temporary file remains");
-        assert!(matches!(write_new(Path::new("/proc/nowhere/x"), b""), Err(FileError::Write { .. })));
+        assert_matches!(write_new(Path::new("/proc/nowhere/x"), b""), Err(FileError::Write { .. }));
     }
 }

@@ -336,7 +336,7 @@ pub(crate) fn decode_hex_key(field: &str, origin: &str, text: &str) -> Result<Se
     // `ditto-workflow` has always accepted quotation marks, which the `echo` of Windows keeps.
     #[cfg(target_family = "wasm")]
     let text = text.trim_matches(['"', '\'']).trim_start_matches("0X");
-    let digits = text.strip_prefix("0x").unwrap_or(text);
+    let digits = text.trim_prefix("0x");
     match digits.len() {
         0 => return Err(not_a_key("is empty")),
         1..64 => return Err(not_a_key("is shorter")),

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use alloy::primitives::hex;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -108,13 +110,13 @@ fn excessive_kdf_parameters_are_refused_before_derivation() {
         ("/crypto/cipher", json!("none")),
     ] {
         let error = open(&changed(WEB3_SCRYPT, path, value.clone()), &password).unwrap_err();
-        assert!(matches!(error, KeystoreError::Unsupported(_)), "{path} {value}: {error:?}");
+        assert_matches!(error, KeystoreError::Unsupported(_), "{path} {value}: {error:?}");
     }
     for value in [0, u64::from(u32::MAX), 1 << 33] {
         let error = open(&changed(WEB3_PBKDF2, "/crypto/kdfparams/c", json!(value)), &password).unwrap_err();
-        assert!(matches!(error, KeystoreError::Unsupported(_)), "{value}: {error:?}");
+        assert_matches!(error, KeystoreError::Unsupported(_), "{value}: {error:?}");
     }
-    assert!(matches!(open(&" ".repeat(MAX_BYTES + 1), &password), Err(KeystoreError::Malformed(_))));
+    assert_matches!(open(&" ".repeat(MAX_BYTES + 1), &password), Err(KeystoreError::Malformed(_)));
     for (text, version) in [("{\"version\":1}", 1), ("{\"version\":5}", 5)] {
         assert_eq!(open(text, &password).unwrap_err(), KeystoreError::Version(version));
     }
@@ -126,7 +128,7 @@ fn a_key_that_does_not_match_the_stated_one_is_refused() {
     for (kind, path, length) in [(KeyKind::Ecdsa, "/address", 40), (KeyKind::Bls, "/pubkey", 192)] {
         let json = seal(kind, &generate(kind).unwrap(), &password, Cost::Light).unwrap();
         let error = open(&changed(&json, path, json!("7".repeat(length))), &password).unwrap_err();
-        assert!(matches!(error, KeystoreError::OtherKey { .. }), "{error:?}");
+        assert_matches!(error, KeystoreError::OtherKey { .. });
     }
     let zero = Secret::new([0; 32]);
     for kind in [KeyKind::Ecdsa, KeyKind::Bls] {

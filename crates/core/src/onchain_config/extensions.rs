@@ -92,7 +92,7 @@ impl Extensions {
     pub(super) fn unknown(text: &str) -> Vec<String> {
         let unknown = Layers::extensions(Address::ZERO, text, |key| !is_known(key));
         let loaded = unknown.and_then(Layers::load::<Value>);
-        loaded.map(|loaded| loaded.origins.into_keys().collect()).unwrap_or_default()
+        loaded.map_or_default(|loaded| loaded.origins.into_keys().collect())
     }
 }
 

@@ -41,7 +41,7 @@ pub struct ContractFlags {
     has_placeholders: AtomicBool,
 }
 
-fn url(text: &str) -> Result<RpcUrl, std::convert::Infallible> {
+fn url(text: &str) -> Result<RpcUrl, !> {
     Ok(text.into())
 }
 

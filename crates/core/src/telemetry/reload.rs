@@ -174,7 +174,7 @@ impl InForce {
             Some(_) | None => "none".to_owned(),
         };
         // Some errors begin with the key.
-        let why = why.strip_prefix(&format!("`{key}`: ")).unwrap_or(why);
+        let why = why.trim_prefix(&format!("`{key}`: "));
         // URLs have lost their credentials already, more precisely than here.
         let value = if value.contains("://") { value } else { redacted(&value) };
         format!("`{key}`: {why}; {value} is in force")

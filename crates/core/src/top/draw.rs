@@ -120,7 +120,7 @@ fn node_state(status: &Status) -> Vec<String> {
         None => "before slot 0".to_owned(),
     };
     if let Some(role) = &status.role {
-        let rank = role.rank.map(|rank| format!(" of rank {rank}")).unwrap_or_default();
+        let rank = role.rank.map_or_default(|rank| format!(" of rank {rank}"));
         slot += &format!("   {BOLD}{}{rank}{BOLD:#}", sanitize(&role.name));
     }
     if let Some(turn) = &status.next_turn {
@@ -233,7 +233,7 @@ fn stake(stake: &StakeStatus) -> String {
 }
 
 pub(super) fn format_action(done: &Done) -> String {
-    let slot = done.slot.map(|slot| format!("slot {slot}, ")).unwrap_or_default();
+    let slot = done.slot.map_or_default(|slot| format!("slot {slot}, "));
     format!("{slot}{}, {} ago", sanitize(&done.outcome), format_duration(done.age_seconds))
 }
 

@@ -113,7 +113,7 @@ impl Fault {
     /// The fault in a failed trial of these calls.
     pub(super) fn from_outcome(outcome: &Outcome, calls: &[Call], gas: u64) -> Self {
         let call = calls.get(outcome.call.saturating_to::<usize>());
-        let token = call.map(|call| Address::from(call.to)).unwrap_or_default();
+        let token = call.map_or_default(|call| Address::from(call.to));
         let sends_ether = call.is_some_and(|call| call.value != [0; 32]);
         let (refusal, failure) = if outcome.returnedFalse {
             (Refusal::ReturnsFalse { token }, Failure::ReturnedFalse)

@@ -42,7 +42,7 @@ pub(super) struct Listed {
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// An operation without calls that consumes nothing.
     pub(super) fn empty_work(&self) -> Work {
-        Work { spent: self.progress().map(|progress| progress.spent.clone()).unwrap_or_default(), ..Work::default() }
+        Work { spent: self.progress().map_or_default(|progress| progress.spent.clone()), ..Work::default() }
     }
 
     /// The share and the trailer of an operation.
@@ -81,7 +81,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             previous: progress.previous,
             spent: work.spent.clone(),
             left: left as u64,
-            executed: work.list.as_ref().map(|list| list.executed.clone()).unwrap_or_default(),
+            executed: work.list.as_ref().map_or_default(|list| list.executed.clone()),
             skipped: work.skipped.clone(),
             narrowing: if leaves_work { self.narrowing_after(work) } else { None },
         };

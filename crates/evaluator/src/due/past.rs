@@ -184,7 +184,7 @@ impl<H: History> AtSlot<'_, H> {
             return Ok(Vec::new());
         }
         let trailer = self.history.trailer(workflow.account, last).await?;
-        Ok(trailer.part.as_ref().map(|part| part.executed.clone()).unwrap_or_default())
+        Ok(trailer.part.as_ref().map_or_default(|part| part.executed.clone()))
     }
 
     /// Adds the items that the last success and the operations before it have handled.

@@ -147,7 +147,7 @@ fn choose(tally: &Tally<'_>, rules: &Rules, only: Option<Verdict>) -> anyhow::Re
     }
     let mut allowed = verdicts.into_iter().filter(|verdict| only.is_none_or(|only| only == *verdict));
     let Some(certificate) = allowed.find_map(|verdict| tally.quorum(verdict)) else {
-        let wanted = only.map(|verdict| format!(" to {verdict}")).unwrap_or_default();
+        let wanted = only.map_or_default(|verdict| format!(" to {verdict}"));
         bail!("there is no quorum{wanted}, so nothing was sent: collect more valid votes");
     };
     let ids: Vec<_> = certificate.votes.keys().map(U256::to_string).collect();

@@ -56,7 +56,7 @@ impl PrivateKey {
     pub(super) fn load(file: &Path, password_file: Option<&Path>) -> anyhow::Result<Self> {
         let source = SecretSource { password_file: password_file.map(Path::to_owned), ..SecretSource::file(file) };
         let content = source.load_text("--key")?;
-        let written = content.strip_prefix("0x").unwrap_or(&content);
+        let written = content.trim_prefix("0x");
         let digits = Zeroizing::new(if written.len() == 64 && written.bytes().all(|byte| byte.is_ascii_hexdigit()) {
             written.to_owned()
         } else {

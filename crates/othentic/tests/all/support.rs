@@ -1,5 +1,6 @@
 //! Runs the real binary in a temporary home directory.
 
+use std::assert_matches;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Output, Stdio};
@@ -39,7 +40,7 @@ impl Home {
     pub fn fails(&self, arguments: &str, message: &str) -> String {
         let output = self.command(arguments).output().unwrap();
         let printed = printed(&output);
-        assert!(matches!(output.status.code(), Some(1 | 2)), "{arguments}: {printed}");
+        assert_matches!(output.status.code(), Some(1 | 2), "{arguments}: {printed}");
         assert_contains(&printed, message);
         printed
     }

@@ -1,5 +1,6 @@
 //! How much memory one peer can make a node use.
 
+use std::assert_matches;
 use std::pin::Pin;
 use std::task::Poll;
 
@@ -76,7 +77,7 @@ async fn a_connection_with_too_many_streams_is_ended() {
             && let Poll::Ready(Ok(mut stream)) = connection.poll_outbound_unpin(context)
         {
             // The length of a line that never arrives: the protocol is not negotiated yet.
-            assert!(matches!(Pin::new(&mut stream).poll_write(context, &[19]), Poll::Ready(Ok(1))));
+            assert_matches!(Pin::new(&mut stream).poll_write(context, &[19]), Poll::Ready(Ok(1)));
             streams.push(stream);
         }
         connection.poll_unpin(context).map(|event| event.map(|_| ()))

@@ -1,5 +1,6 @@
 //! Whole nodes over loopback in one process: discovery, gossip, votes, bans, lost and restored connections.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::Path;
 use std::sync::{Arc, Mutex};
@@ -346,7 +347,7 @@ async fn votes_go_straight_to_the_aggregator() {
     assert_eq!(one.network.send_vote_to([9; 20], b"yes".to_vec()).await, Err(SendError::NotConnected));
     let large = vec![0; MAX_VOTE_BYTES + 1];
     assert_eq!(one.network.send_vote(large.clone()).await, Err(SendError::TooLarge { size: large.len() }));
-    assert!(matches!(one.network.publish(Topic::Votes, large).await, Err(PublishError::TooLarge { .. })));
+    assert_matches!(one.network.publish(Topic::Votes, large).await, Err(PublishError::TooLarge { .. }));
     let largest = vec![7; MAX_VOTE_BYTES];
     assert_eq!(one.network.send_vote(largest.clone()).await, Ok(VoteReceipt::Accepted));
     assert_eq!(collected.recv().await.unwrap().0, largest);

@@ -1,5 +1,7 @@
 //! Messages survive the wire, stay within their bounds, and cannot be changed on the way.
 
+use std::assert_matches;
+
 use alloy_core::primitives::{Address, B256, U256};
 use proptest::prelude::*;
 
@@ -180,7 +182,7 @@ fn a_time_beyond_48_bits_is_refused() {
     let mut batch = sample_batch();
     batch.tasks[0].terms.valid_until = 1 << 48;
     let bytes = encode_batch(&batch).unwrap();
-    assert!(matches!(decode_batch(&bytes), Err(WireError::Range { .. })));
+    assert_matches!(decode_batch(&bytes), Err(WireError::Range { .. }));
 }
 
 #[test]

@@ -399,6 +399,8 @@ impl Meter {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+    use std::assert_matches;
+
     use parking_lot::Mutex;
     use std::io;
     use std::sync::atomic::{AtomicBool, Ordering};
@@ -475,7 +477,7 @@ mod tests {
 
         disk.1.store(true, Ordering::SeqCst);
         let error = put(&writer, 2).unwrap_err();
-        assert!(matches!(&error, StoreError::Commit { cause, .. } if cause.contains("no space left")), "{error}");
+        assert_matches!(&error, StoreError::Commit { cause, .. } if cause.contains("no space left"), "{error}");
         assert!(!disk.1.load(Ordering::SeqCst), "the disk works again");
         assert!(put(&writer, 3).is_err(), "the database does not try the disk again");
         assert!(writer.failed().is_cancelled());

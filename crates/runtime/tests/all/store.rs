@@ -1,5 +1,6 @@
 //! Attacks on `ditto_runtime::store`: crashes, foreign files, damage, and confirmations that come too early.
 
+use std::assert_matches;
 use std::fs;
 use std::num::NonZeroUsize;
 use std::path::Path;
@@ -129,7 +130,7 @@ async fn a_crash_at_rest_keeps_everything_and_an_uncommitted_change_is_gone() {
         tx.open_table(VERDICTS)?.insert(99, &b"approve"[..])?;
         Err(ditto_runtime::store::redb::Error::Corrupted("the caller changed its mind".into()))
     });
-    assert!(matches!(refused, Err(StoreError::Failed { .. })));
+    assert_matches!(refused, Err(StoreError::Failed { .. }));
     assert_eq!(verdict(store, 99), None);
 }
 
@@ -217,7 +218,7 @@ fn a_foreign_store_is_refused_with_both_identities() {
         let mut other = identity();
         change(&mut other);
         let error = Store::open(&path, &other).unwrap_err();
-        assert!(matches!(error, StoreError::Foreign { .. }), "{error}");
+        assert_matches!(error, StoreError::Foreign { .. }, "{error}");
         let text = error.to_string();
         let own = identity().to_string();
         assert!(text.contains(&path.display().to_string()) && text.contains(name) && text.contains(&own), "{text}");
@@ -225,7 +226,7 @@ fn a_foreign_store_is_refused_with_both_identities() {
     let newer = Store::open(&path, &StoreIdentity { schema: 1, ..identity() }).unwrap_err();
     assert!(matches!(newer, StoreError::Newer { .. }) && newer.to_string().contains("upgrade"), "{newer}");
     let older = Store::open(&path, &StoreIdentity { schema: 3, ..identity() }).unwrap_err();
-    assert!(matches!(older, StoreError::Older { .. }), "{older}");
+    assert_matches!(older, StoreError::Older { .. }, "{older}");
     assert_eq!(fs::read(&path).unwrap().len(), before.len());
     open(&path).unwrap();
 }
@@ -236,7 +237,7 @@ fn one_process_at_a_time() {
     let path = dir.path().join("journal.redb");
     let first = open(&path).unwrap();
     let error = open(&path).unwrap_err();
-    assert!(matches!(error, StoreError::InUse { .. }), "{error}");
+    assert_matches!(error, StoreError::InUse { .. }, "{error}");
     drop(first);
     open(&path).unwrap();
 }
@@ -246,16 +247,16 @@ fn foreign_databases_and_other_files_are_refused() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("foreign.redb");
     drop(ditto_runtime::store::redb::Database::create(&path).unwrap());
-    assert!(matches!(open(&path), Err(StoreError::NotOurs { .. })));
+    assert_matches!(open(&path), Err(StoreError::NotOurs { .. }));
     for content in [&b""[..], b"#!/bin/sh\n", &[0; 4096], &[0xff; 100_000]] {
         fs::write(&path, content).unwrap();
         let error = open(&path).unwrap_err();
-        assert!(matches!(error, StoreError::Damaged { .. }), "{error:?}");
+        assert_matches!(error, StoreError::Damaged { .. });
         assert!(error.to_string().contains("foreign.redb"));
         assert_eq!(fs::read(&path).unwrap(), content, "the file is unchanged");
     }
     let error = open(dir.path()).unwrap_err();
-    assert!(matches!(error, StoreError::File { .. }), "{error:?}");
+    assert_matches!(error, StoreError::File { .. });
 }
 
 const VERDICT: &[u8] = b"approve with a verdict vector that takes some room";

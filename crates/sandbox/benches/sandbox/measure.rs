@@ -1,5 +1,6 @@
 //! Measures runs of the sandbox: how many per second, how much memory, how long after a deadline.
 
+use std::assert_matches;
 use std::{
     path::Path,
     sync::{Arc, Mutex, mpsc},
@@ -100,7 +101,7 @@ fn speed(
     };
     let one = || {
         let report = receiver.recv().unwrap();
-        assert!(matches!(report.outcome, Outcome::Calls(_)), "{report:?}");
+        assert_matches!(report.outcome, Outcome::Calls(_), "{report:?}");
         report.cpu
     };
     (0..AHEAD * workers).for_each(|_| submit());

@@ -144,6 +144,8 @@ fn text_of(source: &str, span: Span) -> String {
 #[cfg(test)]
 #[allow(clippy::unwrap_used, clippy::expect_used)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -167,7 +169,7 @@ mod tests {
         assert_eq!(forbidden("export * from './other.ts';"), "./other.ts");
         assert_eq!(forbidden("import 'https://x.y/z.js';"), "https://x.y/z.js");
         assert_eq!(forbidden("const x = await import('viem');"), "viem");
-        assert!(matches!(compile("let = ;", 64), Err(Outcome::Threw { line: Some(1), .. })));
+        assert_matches!(compile("let = ;", 64), Err(Outcome::Threw { line: Some(1), .. }));
     }
 
     #[test]

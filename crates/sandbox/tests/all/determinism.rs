@@ -4,6 +4,7 @@
 //!
 //! `DITTO_DETERMINISM_RUNS=1000` sets the number of runs of each script.
 
+use std::assert_matches;
 use std::{
     path::{Path, PathBuf},
     sync::{
@@ -189,7 +190,7 @@ fn examples_give_the_same_bytes() {
         for path in &examples {
             let first = bench.check(path, ARGS, runs());
             // An example that throws tests nothing: add its arguments to corpus/determinism/args.json.
-            assert!(matches!(first.outcome, Outcome::Calls(_)), "{additions:?}, {}: {first:?}", path.display());
+            assert_matches!(first.outcome, Outcome::Calls(_), "{additions:?}, {}: {first:?}", path.display());
         }
     }
 }

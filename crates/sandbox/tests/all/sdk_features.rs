@@ -1,5 +1,6 @@
 //! Features of the SDK: the events that triggered the run, reads with exact options, prices.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use alloy::{
@@ -276,5 +277,5 @@ fn a_minimum_comes_from_a_feed_or_an_average() {
 fn only_the_word_discard_gives_a_result_without_calls() {
     assert_eq!(run("return 'discard';").outcome, Outcome::Calls(Vec::new()));
     assert_eq!(run("return [];").outcome, Outcome::NothingToDo);
-    assert!(matches!(run("return 'drop';").outcome, Outcome::BadOutput { .. }));
+    assert_matches!(run("return 'drop';").outcome, Outcome::BadOutput { .. });
 }

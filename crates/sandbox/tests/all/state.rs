@@ -1,5 +1,6 @@
 //! State between runs.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes};
@@ -83,10 +84,8 @@ fn mistakes_name_their_field() {
         ("return { calls: [{ to: 1 }], state: 1 };", "calls[0].to"),
     ] {
         let outcome = run(code, "").outcome;
-        assert!(
-            matches!(&outcome, Outcome::BadOutput { message } if message.contains(expected)),
-            "{code}: {outcome:?}"
-        );
+        assert_matches!(&outcome, Outcome::BadOutput { message } if message.contains(expected),
+            "{code}: {outcome:?}");
     }
     assert_eq!(threw(&run("ctx.state.a = 2;", r#"{"a":1}"#)).1, Some(3), "the state is frozen");
     assert!(threw(&run("", "{")).0.contains("--reset-state"));

@@ -40,7 +40,7 @@ const TYPES: &str = include_str!("../../../../workflows/sdk/viem.d.ts");
 
 /// The names that viem.js lists.
 fn names() -> Vec<&'static str> {
-    VIEM.lines().filter_map(|line| line.strip_prefix("  ")?.strip_suffix(',')).collect()
+    VIEM.lines().filter_map(|line| line.strip_circumfix("  ", ',')).collect()
 }
 
 #[test]

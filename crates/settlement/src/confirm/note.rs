@@ -38,6 +38,8 @@ pub(super) fn encoded(notes: impl IntoIterator<Item = (u16, Note)>) -> BTreeMap<
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -54,6 +56,6 @@ mod tests {
     #[test]
     fn a_contracts_text_cannot_change_the_kind() {
         let stored = Note::Refused("not_submitted: no funds".into()).encode();
-        assert!(matches!(Note::decode(&stored), Note::Refused(_)));
+        assert_matches!(Note::decode(&stored), Note::Refused(_));
     }
 }

@@ -54,6 +54,6 @@ fn unreadable(tx: &WriteTransaction) -> Result<Vec<(PartId, String)>, redb::Erro
 
 fn reason(version: u8, record: &BatchRecord) -> String {
     let last = record.submission.as_ref().and_then(|submission| submission.signed.last());
-    let sent = last.map(|signed| format!("; transaction {} may have executed it", signed.hash)).unwrap_or_default();
+    let sent = last.map_or_default(|signed| format!("; transaction {} may have executed it", signed.hash));
     format!("other_release: its batch has wire version {version}, and this release speaks {}{sent}", wire::VERSION)
 }

@@ -1,4 +1,5 @@
 #![allow(clippy::unwrap_used)]
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::*;
@@ -250,7 +251,7 @@ async fn another_network_is_refused() {
     drop(open(dir.path()));
     assert_eq!(list(dir.path(), &identity("test", &domain(), Address::ZERO)).unwrap(), []);
     let other = identity("other", &domain(), Address::ZERO);
-    assert!(matches!(list(dir.path(), &other), Err(LedgerError::Store(StoreError::Foreign { .. }))));
+    assert_matches!(list(dir.path(), &other), Err(LedgerError::Store(StoreError::Foreign { .. })));
 }
 
 #[tokio::test]

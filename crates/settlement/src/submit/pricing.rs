@@ -10,7 +10,6 @@
 //! fee. A batch above that cap is still offered once, because a node may allow more. After a refusal, such batches wait
 //! until fees fall.
 
-use std::convert::Infallible;
 use std::sync::atomic::Ordering;
 
 use alloy::primitives::U256;
@@ -121,7 +120,7 @@ impl Submit {
     pub(super) async fn suggested_tip(&self) -> u64 {
         let request = async {
             let answer = self.rpc.ask_for(Request::new("eth_maxPriorityFeePerGas", &json!([]))).await;
-            Ok::<U256, Infallible>(answer.unwrap_or_default())
+            Ok::<U256, !>(answer.unwrap_or_default())
         };
         let Ok(tip) = self.offered.get(self.head(), request).await;
         tip.saturating_to()

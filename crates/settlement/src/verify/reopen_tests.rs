@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used)]
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
@@ -138,7 +139,7 @@ async fn a_certificate_that_lost_its_power_is_rebuilt_in_parts() {
     sim.run(&[0, 1, 2, 3, 4, 5, 6]);
     let made = sim.certificates.remove(0);
     let first = sim.certified(&made);
-    assert!(matches!(ledger.certify(&first).await.unwrap(), Recorded::First(tasks) if tasks.len() == 2));
+    assert_matches!(ledger.certify(&first).await.unwrap(), Recorded::First(tasks) if tasks.len() == 2);
 
     // Three of five remain who approve both tasks, and four for each task alone.
     ledger.lost_power(&first).await.unwrap();

@@ -133,7 +133,7 @@ async fn until_sent(rig: &Rig, certified: &Certified) {
 }
 
 fn notes(rig: &Rig, certified: &Certified) -> String {
-    rig.unfinished(certified).map(|left| left.notes.into_values().collect::<Vec<_>>().join("; ")).unwrap_or_default()
+    rig.unfinished(certified).map_or_default(|left| left.notes.into_values().collect::<Vec<_>>().join("; "))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -173,7 +173,7 @@ async fn a_stuck_transaction_pays_more_up_to_the_ceiling(fixture: &mut Fixture) 
     let certificate = fixture.certificate();
     rig.submit(&certificate).await;
     let fees = || -> Vec<u64> {
-        rig.submission(&certificate).map(|s| s.signed.iter().map(|signed| signed.max_fee).collect()).unwrap_or_default()
+        rig.submission(&certificate).map_or_default(|s| s.signed.iter().map(|signed| signed.max_fee).collect())
     };
     rig.until("it is rebroadcast for longer than `stuck_ms`", || node.refused() >= 6).await;
     assert_eq!(fees().len(), 1, "no block has left it out");

@@ -1,5 +1,6 @@
 //! The last two stages of the aggregator on a real chain, with real certificates.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -175,7 +176,7 @@ impl Rig {
     /// Records a certificate as the earlier stages do, without passing it on.
     pub async fn record(&self, certified: &Arc<Certified>) {
         assert!(self.ledger.propose(&certified.batch, 0).await.unwrap());
-        assert!(matches!(self.ledger.certify(certified).await.unwrap(), Recorded::First(_)));
+        assert_matches!(self.ledger.certify(certified).await.unwrap(), Recorded::First(_));
     }
 
     pub async fn submit(&self, certified: &Arc<Certified>) {

@@ -1,4 +1,5 @@
 #![allow(clippy::unwrap_used)]
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use alloy::primitives::{B256, keccak256};
@@ -212,7 +213,7 @@ fn a_live_network_voids_a_rescue_with_a_set() {
     let (l1, mut chain) = states(&[plain(1)], 9, false);
     chain.rescue = Some(Rescue { hash: B256::repeat_byte(3), from: 77 });
     let messages = plan(&l1, &chain, VALID_UNTIL);
-    assert!(matches!(&messages[..], [Message::Set(set)] if set.controllers.len() == 1), "{messages:?}");
+    assert_matches!(&messages[..], [Message::Set(set)] if set.controllers.len() == 1, "{messages:?}");
     assert_eq!(plan(&l1, &apply(&chain, &messages), VALID_UNTIL), []);
 }
 

@@ -8,6 +8,8 @@ mod node;
 mod rewards;
 mod stakers;
 
+use std::assert_matches;
+
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Head, SetReader};
@@ -96,7 +98,7 @@ async fn a_quorum_forms_without_an_operator_on_another_fork() {
     let astray = Message::Set(InternalTaskHandler::NextSet { l1BlockHash: B256::ZERO, ..next.clone() });
     let astray = Round::new(set.clone(), vec![astray], &network.domain()).sign(&network.operators[3].secret);
     let mut round = Round::new(set, messages, &network.domain());
-    assert!(matches!(round.count(&astray[0]), Err(VoteError::Unknown(_))));
+    assert_matches!(round.count(&astray[0]), Err(VoteError::Unknown(_)));
     for operator in &network.operators[..2] {
         round.sign(&operator.secret);
     }
@@ -174,7 +176,7 @@ async fn the_round_names_the_block() {
         l1.pass(12).await;
     }
     let (_, now) = l1.latest().await;
-    assert!(matches!(finalized_at(&l1.rpc, now).await, Err(ReadError::NotFinal { .. })));
+    assert_matches!(finalized_at(&l1.rpc, now).await, Err(ReadError::NotFinal { .. }));
     l1.pass(1_000).await;
     l1.mine(4).await;
     for back in 0..200 {

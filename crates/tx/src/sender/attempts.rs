@@ -3,7 +3,6 @@
 //! Most endpoints do not list their pool, but return a pending transaction for its hash. The record only supplies the
 //! hashes. If it is lost or damaged, the transaction counts as somebody else's, and is not replaced without asking.
 
-use std::convert::Infallible;
 use std::io;
 use std::path::PathBuf;
 
@@ -87,10 +86,10 @@ pub(super) struct Recorder<'a> {
 }
 
 impl Store for Recorder<'_> {
-    type Error = Infallible;
+    type Error = !;
 
     /// A command also works without a writable home directory.
-    async fn save(&self, submission: &Submission) -> Result<(), Infallible> {
+    async fn save(&self, submission: &Submission) -> Result<(), !> {
         let record = Record { purpose: self.attempts.purpose(self.intent), hashes: submission.hashes() };
         if let Err(error) = self.attempts.write(&record) {
             tracing::debug!(%error, "cannot record a pending transaction");

@@ -1,6 +1,8 @@
 //! Tests on anvil, with other users of the key and an imperfect endpoint.
 #![allow(clippy::unwrap_used)]
 
+use std::assert_matches;
+
 use alloy::consensus::{Transaction, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
 
@@ -200,7 +202,7 @@ async fn a_fee_below_the_nodes_minimum_is_raised() {
     node.faults().below_minimum = 1;
     send(&sender(&node).await, mine_when_pending(&node, 1)).await.unwrap();
     let offers = offers(&node);
-    assert!(matches!(offers[..], [(0, first), (0, second)] if second > first), "{offers:?}");
+    assert_matches!(offers[..], [(0, first), (0, second)] if second > first, "{offers:?}");
 }
 
 #[tokio::test]

@@ -1,5 +1,7 @@
 #![allow(clippy::unwrap_used)]
 
+use std::assert_matches;
+
 use alloy::primitives::{B256, U256, uint};
 use ditto_testing::web3signer::MockWeb3Signer;
 
@@ -24,7 +26,7 @@ async fn signatures_equal_those_of_a_local_key_even_with_a_high_s() {
     let high = Signature::new(expected.r(), CURVE_ORDER - expected.s(), !expected.v());
     mock.force(Some((200, &format!("{high}\n"))));
     assert_eq!(remote.sign(b"any").await.unwrap(), expected);
-    assert!(matches!(remote.sign(b"another").await, Err(Error::WrongSignature(_))));
+    assert_matches!(remote.sign(b"another").await, Err(Error::WrongSignature(_)));
 }
 
 #[tokio::test]
@@ -60,7 +62,7 @@ fn wrong_settings_are_refused_without_connecting() {
         (Config { ca_file: empty(), ..tls.clone() }, "ca_file"),
         (Config { identity_file: empty(), ..tls }, "identity_file"),
     ] {
-        assert!(matches!(Web3Signer::new(&wrong), Err(Error::Setting { key, .. }) if key == expected), "{wrong:?}");
+        assert_matches!(Web3Signer::new(&wrong), Err(Error::Setting { key, .. }) if key == expected, "{wrong:?}");
     }
 }
 

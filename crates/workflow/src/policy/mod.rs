@@ -176,6 +176,8 @@ impl Policy {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use proptest::prelude::*;
 
@@ -200,17 +202,19 @@ mod tests {
     fn only_listed_calls_pass() {
         let check = |calls: &[Call]| policy().check(calls, &[ACCOUNT]);
         assert_eq!(check(&[call(TOKEN, 0, &[1, 2, 3, 4, 9]), call(TOKEN, 10, &[])]), Ok(()));
-        assert!(matches!(check(&[call(TOKEN, 0, &[1, 2, 3, 5])]), Err(Breach::NotAllowed { .. })));
-        assert!(
-            matches!(check(&[call(TOKEN, 0, &[1, 2])]), Err(Breach::NotAllowed { .. })),
+        assert_matches!(check(&[call(TOKEN, 0, &[1, 2, 3, 5])]), Err(Breach::NotAllowed { .. }));
+        assert_matches!(
+            check(&[call(TOKEN, 0, &[1, 2])]),
+            Err(Breach::NotAllowed { .. }),
             "data shorter than a selector is not a plain transfer"
         );
-        assert!(
-            matches!(check(&[call(TOKEN, 0, &[0, 0, 0, 0, 9])]), Err(Breach::NotAllowed { .. })),
+        assert_matches!(
+            check(&[call(TOKEN, 0, &[0, 0, 0, 0, 9])]),
+            Err(Breach::NotAllowed { .. }),
             "a selector of zeros is not a plain transfer"
         );
-        assert!(matches!(check(&[call(TOKEN, 1, &[1, 2, 3, 4])]), Err(Breach::Value { .. })));
-        assert!(matches!(check(&[call(TOKEN, 8, &[]), call(TOKEN, 8, &[])]), Err(Breach::Total { .. })));
+        assert_matches!(check(&[call(TOKEN, 1, &[1, 2, 3, 4])]), Err(Breach::Value { .. }));
+        assert_matches!(check(&[call(TOKEN, 8, &[]), call(TOKEN, 8, &[])]), Err(Breach::Total { .. }));
     }
 
     #[test]
@@ -246,7 +250,7 @@ mod tests {
             let mut open = policy();
             open.rules.push(Rule { target, selector: FixedBytes([1, 2, 3, 4]), maxValue: U256::MAX });
             let calls = [call(target, 0, &[1, 2, 3, 4])];
-            assert!(matches!(open.check(&calls, &[ACCOUNT]), Err(Breach::Privileged { .. })), "{target}");
+            assert_matches!(open.check(&calls, &[ACCOUNT]), Err(Breach::Privileged { .. }), "{target}");
         }
     }
 

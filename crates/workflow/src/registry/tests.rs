@@ -1,4 +1,5 @@
 #![allow(clippy::unwrap_used)]
+use std::assert_matches;
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -308,11 +309,11 @@ async fn a_node_that_lags_or_is_on_another_fork_is_not_believed() {
     node.sync(&mut registry, 90).await.unwrap();
     node.chain().published = vec![(105, 1)];
     let error = node.sync(&mut registry, 110).await.unwrap_err();
-    assert!(matches!(error, RpcError::NoBlock { .. }), "{error}");
+    assert_matches!(error, RpcError::NoBlock { .. }, "{error}");
     let mut other = node.chain().pin(95);
     other.hash = B256::ZERO;
     let error = registry.sync(&node.batcher, other, |_| ()).await.unwrap_err();
-    assert!(matches!(error, RpcError::NoBlock { block: B256::ZERO, .. }), "{error}");
+    assert_matches!(error, RpcError::NoBlock { block: B256::ZERO, .. }, "{error}");
     node.chain().head = 120;
     node.chain().asked.clear();
     let (workflows, asked) = node.sync(&mut registry, 110).await.unwrap();
@@ -455,7 +456,7 @@ async fn unavailable_code_does_not_fail_other_code() {
     let (good, bad, pin) = (keccak256(b"code"), keccak256(b"lost"), node.chain().pin(10).hash);
     let codes = registry.codes.fetch(&node.batcher, HashSet::from([good, bad]), pin, Deadline::none()).await;
     assert_eq!(codes[&good].as_ref().unwrap().as_ref(), b"code");
-    assert!(matches!(codes[&bad], Err(CodeError::Hash { .. })));
+    assert_matches!(codes[&bad], Err(CodeError::Hash { .. }));
     let late = Deadline::after(Duration::ZERO);
     let codes = registry.codes.fetch(&node.batcher, HashSet::from([good, bad]), pin, late).await;
     assert!(codes[&good].is_ok() && matches!(codes[&bad], Err(CodeError::Late)), "known code needs no request");

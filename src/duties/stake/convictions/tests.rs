@@ -61,7 +61,7 @@ impl Script for Chain {
             return Ok(json!({ "number": "0x0", "hash": B256::ZERO, "parentHash": B256::ZERO, "timestamp": "0x1" }));
         }
         let data: Bytes = serde_json::from_value(params[0]["data"].clone()).unwrap();
-        let word = data.get(4..36).map(U256::from_be_slice).unwrap_or_default();
+        let word = data.get(4..36).map_or_default(U256::from_be_slice);
         let encoded = match *data.first_chunk::<4>().unwrap() {
             challengesCall::SELECTOR => self.manager.unwrap_or(MANAGER).abi_encode(),
             clearSlashedCall::SELECTOR => Vec::new(),

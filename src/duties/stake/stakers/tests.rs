@@ -57,7 +57,7 @@ struct Chains {
 
 impl Chains {
     fn call(self, data: &Bytes) -> Vec<u8> {
-        let word = data.get(4..36).map(U256::from_be_slice).unwrap_or_default();
+        let word = data.get(4..36).map_or_default(U256::from_be_slice);
         match *data.first_chunk::<4>().unwrap() {
             stakerPaymentsCall::SELECTOR if self.due == 0 => Address::ZERO.abi_encode(),
             stakerPaymentsCall::SELECTOR => PAYMENTS.abi_encode(),

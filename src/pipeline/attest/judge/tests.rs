@@ -1,6 +1,7 @@
 //! Which proposals the judge accepts and refuses: performers that were not elected, early ones, other pins, other
 //! engines, duplicates, forgeries.
 
+use std::assert_matches;
 use std::sync::Mutex;
 
 use alloy::primitives::{Address, U256};
@@ -447,9 +448,7 @@ async fn the_proposer_is_notified_of_proposed_tasks_before_they_are_judged() {
     drop(bench.judge);
     bench.pipeline.shutdown().await;
     let notifications = std::mem::take(&mut *notifications.lock().unwrap());
-    assert!(
-        matches!(&notifications[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if *covered == [(task(1).occurrence, seen)])
-    );
+    assert_matches!(&notifications[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if *covered == [(task(1).occurrence, seen)]);
 }
 
 #[tokio::test]

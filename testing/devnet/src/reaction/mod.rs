@@ -188,8 +188,8 @@ fn report(options: &Options, mut delays: Vec<(&'static str, Vec<u64>)>) -> anyho
         println!("| {name} | {} | {median} | {most} | {seconds:.1} | {most_seconds:.1} | {shown} |", blocks.len());
         if KINDS[..3].contains(name) {
             let note = "the median number of blocks from a change to its execution; lower is better";
-            let distance = options.endpoint_ms.map(|ms| format!("_endpoint_{ms}_ms")).unwrap_or_default();
-            let late = options.block_delay_ms.map(|ms| format!("_late_{ms}_ms")).unwrap_or_default();
+            let distance = options.endpoint_ms.map_or_default(|ms| format!("_endpoint_{ms}_ms"));
+            let late = options.block_delay_ms.map_or_default(|ms| format!("_late_{ms}_ms"));
             let name = format!("reaction_{name}_{block_ms}_ms{distance}{late}");
             rows.push(json!({ "name": name, "value": median, "unit": "blocks", "peer": KEEPER, "peer_value": peer, "ratio": ratio, "note": note }));
         }

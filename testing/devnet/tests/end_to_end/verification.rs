@@ -21,7 +21,7 @@ fn workflow(arguments: &[&str]) -> Command {
 }
 
 fn text(output: &Output) -> String {
-    String::from_utf8_lossy(&[&output.stdout[..], &output.stderr].concat()).into_owned()
+    String::from_utf8_lossy_owned([&output.stdout[..], &output.stderr].concat())
 }
 
 #[tokio::test]

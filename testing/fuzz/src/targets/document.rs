@@ -60,8 +60,8 @@ fn bomb(code: &[u8]) -> Vec<u8> {
 pub(super) fn examples() -> Vec<Vec<u8>> {
     let document = example();
     let job = document::import(&document, &options()).ok().and_then(|import| import.jobs.into_iter().next());
-    let code = job.as_ref().map(|job| job.code.clone()).unwrap_or_default();
-    let rules = job.map(|job| job.rules).unwrap_or_default();
+    let code = job.as_ref().map_or_default(|job| job.code.clone());
+    let rules = job.map_or_default(|job| job.rules);
     let policy = policy::Policy { rules, maxValuePerOp: U256::from(9), maxCallGas: 1, maxFeePerGas: 2 };
     let seed = |kind: u8, bytes: &[u8]| [&[kind][..], bytes].concat();
     vec![seed(0, &document), seed(1, &code), seed(2, &policy.abi_encode())]

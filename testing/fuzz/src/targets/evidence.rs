@@ -1,4 +1,6 @@
 //! Reads the evidence file of a fault, as a verifier receives it.
+use std::assert_matches;
+
 use ditto_settlement::evidence::{Record, Unproven};
 
 /// All kinds of fault, well-formed but unproven: they hold no valid signature.
@@ -41,8 +43,9 @@ pub(super) fn examples() -> Vec<Vec<u8>> {
 pub(super) fn run(data: &[u8]) {
     let Ok(evidence) = serde_json::from_slice::<Record>(data) else { return };
     let proven = evidence.verify();
-    assert!(
-        matches!(proven, Err(Unproven::Malformed | Unproven::Signature)),
+    assert_matches!(
+        proven,
+        Err(Unproven::Malformed | Unproven::Signature),
         "evidence without a valid signature was accepted"
     );
     let again = serde_json::to_vec(&evidence).expect("plain data");

@@ -3,6 +3,7 @@
 
 mod quorum;
 
+use std::assert_matches;
 use std::process::Command;
 
 fn sim(arguments: &[&str]) -> String {
@@ -30,11 +31,11 @@ fn executions(log: &str, name: u64) -> Vec<(u64, &str)> {
 fn nodes_wait_for_their_edition_then_pay_what_is_owed_and_stop_at_the_next() {
     let log = pass("between-editions", &["--log"]);
     let [list, events, once, every_slot] = [10_000, 10_001, 10_002, 10_003].map(|name| executions(&log, name));
-    assert!(matches!(list[..], [(1_012, _), (_, last)] if last.ends_with(" 15]")), "{list:?}");
+    assert_matches!(list[..], [(1_012, _), (_, last)] if last.ends_with(" 15]"), "{list:?}");
     // Two more events come after the edition's end.
-    assert!(matches!(events[..], [(1_012, text)] if text.matches("with events").count() == 1), "{events:?}");
-    assert!(matches!(once[..], [(1_012, _)]), "{once:?}");
-    assert!(matches!(every_slot[..], [(1_012, _), .., (1_040 | 1_041, _)]), "{every_slot:?}");
+    assert_matches!(events[..], [(1_012, text)] if text.matches("with events").count() == 1, "{events:?}");
+    assert_matches!(once[..], [(1_012, _)], "{once:?}");
+    assert_matches!(every_slot[..], [(1_012, _), .., (1_040 | 1_041, _)], "{every_slot:?}");
 }
 
 /// In this case, few of a job's events work, so its attempts take long to find a witness among them.

@@ -160,7 +160,7 @@ impl Run {
 impl Item {
     /// Why it was skipped; empty if it was not.
     pub(crate) fn reason(&self, decoder: &Decoder) -> String {
-        self.skipped.as_ref().map(|skipped| reason(skipped, decoder)).unwrap_or_default()
+        self.skipped.as_ref().map_or_default(|skipped| reason(skipped, decoder))
     }
 }
 

@@ -171,7 +171,7 @@ fn reserve(record: &Path, earliest: u64, covered: u64, period: u64) -> anyhow::R
 fn select(json: &str, pointer: &str) -> Option<String> {
     use serde_json::value::RawValue;
     let mut part: &RawValue = serde_json::from_str(json).ok()?;
-    for key in pointer.strip_prefix('/').unwrap_or(pointer).split('/') {
+    for key in pointer.trim_prefix('/').split('/') {
         part = match serde_json::from_str::<std::collections::HashMap<String, &RawValue>>(part.get()) {
             Ok(object) => *object.get(&key.replace("~1", "/").replace("~0", "~"))?,
             Err(_) => *serde_json::from_str::<Vec<&RawValue>>(part.get()).ok()?.get(key.parse::<usize>().ok()?)?,

@@ -231,7 +231,7 @@ fn import_document(
         }
     };
     report.owner = imports.first().map(|(_, import)| import.owner);
-    let jobs = parsed["workflow"]["jobs"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let jobs = parsed["workflow"]["jobs"].as_array().map_or_default(Vec::as_slice);
     let job_index = |id: &str| jobs.iter().position(|job| job["id"] == id).unwrap_or_default();
     let stem = file.file_stem().and_then(|stem| stem.to_str()).unwrap_or("workflow");
     for (chain, import) in &imports {

@@ -140,7 +140,7 @@ fn overview(list: &List) -> String {
     let width = rows.iter().map(|row| row.amount.len()).max().unwrap_or_default();
     let mut lines = vec![summary.to_string(), format!("  columns  {}", hanging(&list.columns.to_string(), INDENT))];
     for row in rows {
-        let id = row.id.as_ref().map(|id| format!("  id {id:?}")).unwrap_or_default();
+        let id = row.id.as_ref().map_or_default(|id| format!("  id {id:?}"));
         lines.push(format!("  line {:<3} {}  {:>width$}{id}", row.line, row.address, row.amount));
     }
     lines.push(format!("  total    {total} in {}", counted(rows.len(), "row")));

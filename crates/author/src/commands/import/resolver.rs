@@ -75,14 +75,14 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
         ("RESOLVER", resolver.to_string()),
         ("CHECKERDATA", checker_data.to_string()),
         ("CALLED", target.to_string()),
-        ("PROXY", proxy.map(|proxy| format!("proxy = \"{proxy}\"\n")).unwrap_or_default()),
+        ("PROXY", proxy.map_or_default(|proxy| format!("proxy = \"{proxy}\"\n"))),
         ("ENTRY", entry),
     ];
     let script = SCRIPT.replace("\"@FUNCTION@\"", &json!(format!("function {called}")).to_string());
     let directory = destination.directory(&format!("resolver-{}", hex::encode(&resolver[..4])));
     scaffold::make(&directory, &network, destination.account, &script, TABLE, &values)?;
     keep_if_valid(&directory)?;
-    let through = proxy.map(|proxy| format!(" through {proxy}")).unwrap_or_default();
+    let through = proxy.map_or_default(|proxy| format!(" through {proxy}"));
     let does = format!("it asks {resolver}, and calls {called} of {target}{through} when that says so");
     let fields = json!({ "resolver": resolver, "target": target, "proxy": proxy, "notes": [NO_GAS_PRICE] });
     destination.report(&directory, &does, fields, &warnings);

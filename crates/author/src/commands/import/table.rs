@@ -99,7 +99,7 @@ fn write(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
 fn triggers(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
     let together = if source.imported.any_event { "one of the events, and all else" } else { "all of them" };
     writeln!(out, "\n# When it runs. Several triggers: {together} must be due at once.")?;
-    let list = source.workflow["triggers"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let list = source.workflow["triggers"].as_array().map_or_default(Vec::as_slice);
     if list.is_empty() {
         // Such documents run as soon as they are valid.
         writeln!(out, "[[triggers]]")?;
@@ -140,7 +140,7 @@ fn triggers(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
 
 fn steps(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
     writeln!(out, "\n# What it does, in this order; all of it or nothing.")?;
-    for step in source.job["steps"].as_array().map(Vec::as_slice).unwrap_or_default() {
+    for step in source.job["steps"].as_array().map_or_default(Vec::as_slice) {
         writeln!(out, "[[steps]]")?;
         for key in ["target", "abi", "args", "value"] {
             let value = &step[key];
@@ -173,7 +173,7 @@ fn policy(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
         "that its calls may burn; `workflow run` says what they do",
     )?;
     write_with_note(out, "max_fee_per_gas = \"100 gwei\"", "leave it room: below the chain's fee nothing is sent")?;
-    let steps = source.job["steps"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let steps = source.job["steps"].as_array().map_or_default(Vec::as_slice);
     for rule in &source.imported.rules {
         writeln!(out, "\n[[policy.allow]]\ntarget = \"{}\"", rule.target)?;
         if rule.selector != FixedBytes::ZERO {
@@ -200,7 +200,7 @@ fn chains(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
     if let Some(network) = source.network {
         return write!(out, "{}", network.tables);
     }
-    let triggers = source.workflow["triggers"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let triggers = source.workflow["triggers"].as_array().map_or_default(Vec::as_slice);
     let mut read: Vec<u64> = triggers.iter().filter_map(|trigger| number(&trigger["params"]["chainId"])).collect();
     read.push(source.chain);
     read.sort_unstable();

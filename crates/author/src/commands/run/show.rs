@@ -206,7 +206,7 @@ fn show_read(read: &ReadReport) {
             format!("eth_call {} {}", text(target.and_then(|call| call.get("to"))), hex(&data))
         }
         (None, method) => {
-            let params = read.params.as_array().map(Vec::as_slice).unwrap_or_default();
+            let params = read.params.as_array().map_or_default(Vec::as_slice);
             let params: Vec<String> = params.iter().map(|param| text(Some(param))).collect();
             format!("{method} {}", params.join(" ")).trim_end().to_owned()
         }

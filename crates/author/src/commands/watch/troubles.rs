@@ -69,7 +69,7 @@ fn missed(status: &WorkflowStatus, assessment: &Assessment) -> Option<String> {
         None => assessment.overdue.as_ref()?.after_name().to_string(),
     };
     let exhausted = status.grant.as_ref().filter(|grant| grant.state == GrantState::Exhausted);
-    Some(text + &exhausted.map(|grant| format!(". Its grant: {}", grant.in_words)).unwrap_or_default())
+    Some(text + &exhausted.map_or_default(|grant| format!(". Its grant: {}", grant.in_words)))
 }
 
 fn low_funds(

@@ -171,7 +171,7 @@ impl Names {
         let globals: BTreeSet<&str> = modules.iter().flat_map(|module| &module.globals).map(String::as_str).collect();
         let mut taken = BTreeSet::new();
         for key in order {
-            let users = users.get(&key).map(Vec::as_slice).unwrap_or_default();
+            let users = users.get(&key).map_or_default(Vec::as_slice);
             let (wanted, stem) = match &key {
                 Key::Own(index, name) if name == "default" => {
                     (format!("{}_default", modules[*index].stem()), String::new())

@@ -139,7 +139,7 @@ mod tests {
         let list = list.iter().map(|schedule| json!({ "type": "cron", "schedule": schedule })).collect();
         let read = triggers(Value::Array(list));
         let text = |trigger: &Value| trigger["params"]["schedule"].as_str().unwrap_or_default().to_owned();
-        read.as_array().map(|list| list.iter().map(text).collect()).unwrap_or_default()
+        read.as_array().map_or_default(|list| list.iter().map(text).collect())
     }
 
     #[test]

@@ -219,7 +219,7 @@ pub(crate) fn parse(document: &[u8]) -> Result<Value, ImportError> {
         return Err(ImportError::new("", problem));
     }
     // Windows editors write a byte order mark.
-    let document = document.strip_prefix("\u{feff}".as_bytes()).unwrap_or(document);
+    let document = document.trim_prefix("\u{feff}".as_bytes());
     // The parser limits the depth.
     serde_json::from_slice(document)
         .map(forms::normalize)

@@ -60,7 +60,7 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
             maxValue: entry.max_value,
             arguments,
             recipientArgument: list.map_or(0, |bound| bound.argument.word),
-            recipients: list.map(addresses).unwrap_or_default(),
+            recipients: list.map_or_default(addresses),
             // Budgets are numbered from 1 to 8.
             budget: budget.map_or(0, |_| budgets.len() as u8),
             amountArgument: budget.map_or(0, |budget| budget.amount.as_ref().map_or(ETHER, |argument| argument.word)),

@@ -26,7 +26,7 @@ pub(crate) fn sentences(
     let grant = manifest.granted();
     let granted = grant.iter().map(|grant| {
         let period = sentence::period(grant);
-        let until = grant.expiry().map(|end| format!(", until {}", date(end))).unwrap_or_default();
+        let until = grant.expiry().map_or_default(|end| format!(", until {}", date(end)));
         format!(
             "Operators may move {} from your wallet to your account {}: at most {} {period}{until}.",
             grant.token.map_or_else(|| "ether".to_owned(), |token| name(token, units)),
@@ -36,8 +36,8 @@ pub(crate) fn sentences(
     });
     let entries = entries(&manifest.allowed_by_author())?;
     let own = entries.iter().filter(|entry| grant.is_none() || entry.target != MANAGER);
-    let daily = policy.max_fees_per_day.map(|most| format!(", and at most {most} a day")).unwrap_or_default();
-    let tip = manifest.tip.map(|tip| format!(" That includes a tip of {tip} in every run.")).unwrap_or_default();
+    let daily = policy.max_fees_per_day.map_or_default(|most| format!(", and at most {most} a day"));
+    let tip = manifest.tip.map_or_default(|tip| format!(" That includes a tip of {tip} in every run."));
     let gas = match manifest.paymaster {
         Some(_) => "A paymaster pays for the gas.".to_owned(),
         None => format!("The account pays for the gas: at most {} a unit{daily}.{tip}", policy.max_fee_per_gas),

@@ -23,7 +23,7 @@ fn fingerprint(path: &Path) -> String {
     let parts = [
         Vec::from_iter(triggers.into_iter().flat_map(|trigger| [vec![trigger.kind], trigger.data].concat())),
         publication::policy(&manifest).unwrap().abi_encode(),
-        limits::explicit(&manifest).unwrap().map(|limits| limits.encoded.abi_encode()).unwrap_or_default(),
+        limits::explicit(&manifest).unwrap().map_or_default(|limits| limits.encoded.abi_encode()),
         publication::published_args(&manifest, Beside::default()).unwrap().into_bytes(),
     ];
     hex::encode(&keccak256(parts.concat())[..8])

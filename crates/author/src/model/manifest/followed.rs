@@ -42,7 +42,7 @@ impl FollowedPolicy {
         // To check the follower's limits alone, apply them to a curator's policy that allows exactly these calls.
         let rule = |call: &Call| Rule {
             target: call.to.into(),
-            selector: call.data.first_chunk::<4>().map(Into::into).unwrap_or_default(),
+            selector: call.data.first_chunk::<4>().map_or_default(Into::into),
             maxValue: U256::MAX,
         };
         let rules = demand.calls.iter().map(rule).collect();

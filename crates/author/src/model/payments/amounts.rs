@@ -152,7 +152,7 @@ fn without_currency(text: &str) -> (Option<&'static str>, &str) {
 
 /// Accountants write the sign last, or parentheses instead.
 fn is_negative(number: &str) -> bool {
-    let in_parentheses = number.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
+    let in_parentheses = number.strip_circumfix('(', ')');
     let unsigned = number.strip_prefix(MINUS).or_else(|| number.strip_suffix(MINUS)).or(in_parentheses);
     unsigned.is_some_and(|unsigned| is_plain(without_currency(unsigned.trim()).1))
 }

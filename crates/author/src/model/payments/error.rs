@@ -23,7 +23,7 @@ const SHOWN_CELLS: usize = 20;
 
 /// A mistake in a file.
 #[derive(Debug, thiserror::Error)]
-#[error("{}{}: {}", file.display(), mistake.line.map(|line| format!(", line {line}")).unwrap_or_default(), mistake.cause)]
+#[error("{}{}: {}", file.display(), mistake.line.map_or_default(|line| format!(", line {line}")), mistake.cause)]
 pub(crate) struct ListError {
     pub(super) file: PathBuf,
     pub(super) mistake: Mistake,

@@ -123,7 +123,7 @@ fn decode(bytes: &[u8]) -> Result<String, Cause> {
         [1..=255, 0, ..] => ditto_core::text::of(&[&[0xff, 0xfe], bytes].concat()),
         [0, 1..=255, ..] => ditto_core::text::of(&[&[0xfe, 0xff], bytes].concat()),
         _ => ditto_core::text::of(bytes).or_else(|_| {
-            let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+            let bytes = bytes.trim_prefix("\u{feff}".as_bytes());
             Ok(bytes.iter().copied().map(windows_1252).collect())
         }),
     };
@@ -179,7 +179,7 @@ fn records(text: &str, separator: u8) -> impl Iterator<Item = Record> {
 /// Removes whitespace and invisible characters. Spreadsheets also mark a cell as text with a leading apostrophe.
 fn trimmed(cell: &str) -> &str {
     let cell = cell.trim_matches(|c: char| c.is_whitespace() || INVISIBLE.contains(&c));
-    cell.strip_prefix('\'').unwrap_or(cell)
+    cell.trim_prefix('\'')
 }
 
 /// Whether a cell has an address after a line break. Then its recipient would silently go unpaid.

@@ -165,7 +165,7 @@ fn drops_most(id: WorkflowId, recipients: &BTreeSet<Address>, removed: &BTreeSet
 }
 
 fn expires(id: WorkflowId, until: Option<u64>) -> Diagnostic {
-    let late = until.map(|until| format!("after {}, or ", date(until))).unwrap_or_default();
+    let late = until.map_or_default(|until| format!("after {}, or ", date(until)));
     let message = format!(
         "this edit reverts {late}once workflow {id} executes again, because it could then repeat or drop a payment"
     );

@@ -113,7 +113,7 @@ pub(crate) fn wanted(
         policy_hash,
         policy,
         session_key,
-        limits: limits::explicit(manifest)?.map(|limits| limits.in_words()).unwrap_or_default(),
+        limits: limits::explicit(manifest)?.map_or_default(|limits| limits.in_words()),
         workflow,
         follows: followed.map(|(_, following)| following),
         wallet,

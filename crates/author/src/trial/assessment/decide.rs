@@ -143,6 +143,8 @@ fn script_not_run(due: Option<&Due>) -> Diagnostic {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::model::outcome::Attempt;
     use crate::trial::assessment::script::Attempted;
@@ -297,7 +299,7 @@ mod tests {
     #[test]
     fn a_script_that_was_not_run_is_owed_only_once_it_has_begun() {
         let untried = decide(&[], scripted(due(Ok(true)), ScriptCheck::NotRun));
-        assert!(matches!(&untried.verdict, Verdict::Unknown { reason } if reason.code == Code::ScriptNotRun));
+        assert_matches!(&untried.verdict, Verdict::Unknown { reason } if reason.code == Code::ScriptNotRun);
         assert!(untried.overdue.is_none() && untried.failed_read.is_none());
 
         let begun = scripted(Due { has_begun: true, ..due(Ok(true)) }, ScriptCheck::NotRun);

@@ -226,7 +226,7 @@ async fn evaluate(
         skips_failures: workflow.skips_failures(),
         has_begun: subject.has_begun(),
         limits: limits.clone(),
-        spent: owed.progress.as_ref().map(|progress| progress.spent.clone()).unwrap_or_default(),
+        spent: owed.progress.as_ref().map_or_default(|progress| progress.spent.clone()),
     }))
 }
 

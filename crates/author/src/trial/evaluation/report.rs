@@ -100,8 +100,7 @@ async fn add_whole_list(checked: &mut CheckedCalls, check: &ListCheck<'_>, decod
     }
     if !tries_all {
         // The dry run has the changes of the first operation only.
-        let sums =
-            Payments::from_calls(executed.as_ref().unwrap_or(&calls)).map(|payments| payments.sums).unwrap_or_default();
+        let sums = Payments::from_calls(executed.as_ref().unwrap_or(&calls)).map_or_default(|payments| payments.sums);
         checked.changes.retain_mut(|change| {
             let sum = sums.get(&change.token).and_then(|sum| I256::try_from(*sum).ok());
             change.change = sum.map_or(change.change, |sum| -sum);

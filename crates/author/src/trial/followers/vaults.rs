@@ -98,7 +98,7 @@ pub(super) async fn try_update(
         follower.outcome = if present.is_some() { Outcome::Stops } else { Outcome::Failing };
         return Ok(true);
     }
-    let calls = declared.map(|declared| declared.calls).unwrap_or_default();
+    let calls = declared.map_or_default(|declared| declared.calls);
     follower.problems.extend(first_revert(network, vault, calls).await?);
     follower.outcome = match present {
         _ if follower.problems.is_empty() => Outcome::Works,

@@ -172,7 +172,7 @@ fn is_precompiled(address: Address) -> bool {
 
 /// Finds budgets that are written in `ether` for a token that does not have 18 decimals.
 async fn budget_units(manifest: &Manifest, written: &Value, rpc: &Rpc, block: &Block) -> Vec<String> {
-    let tokens = limits::explicit(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+    let tokens = limits::explicit(manifest).ok().flatten().map_or_default(|limits| limits.tokens());
     let mut warnings = Vec::new();
     for (key, token, amount) in
         written::budgets_in_ether(written).into_iter().filter(|(_, token, _)| tokens.contains(token))

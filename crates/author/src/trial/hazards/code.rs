@@ -212,6 +212,8 @@ fn hazard_at(code: &str, span: Span, severity: Severity, problem: String) -> Haz
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -260,10 +262,8 @@ mod tests {
             "const options = { timeZone: 'Europe/Berlin' }; new Date()?.toLocaleTimeString(undefined, options);",
         ] {
             let found = find(code);
-            assert!(
-                matches!(&found[..], [one] if one.severity == Severity::Error && one.problem.contains("`timeZone`")),
-                "{found:?}"
-            );
+            assert_matches!(&found[..], [one] if one.severity == Severity::Error && one.problem.contains("`timeZone`"),
+                "{found:?}");
         }
         assert_eq!(find("(1.5).toLocaleString('de', { minimumFractionDigits: 2 });")[0].severity, Severity::Warning);
         assert_eq!(find("new Date().toLocaleString();"), []);

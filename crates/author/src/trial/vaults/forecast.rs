@@ -374,9 +374,8 @@ mod tests {
 
     #[test]
     fn vault_errors_are_explained() {
-        let result_of = |reason: Vec<u8>| {
-            explain_revert(&reason, &Decoder::standard()).map(|found| found.to_string()).unwrap_or_default()
-        };
+        let result_of =
+            |reason: Vec<u8>| explain_revert(&reason, &Decoder::standard()).map_or_default(|found| found.to_string());
         let wei = U256::from(5);
         assert_eq!(result_of(NotDue { workflowId: wei }.abi_encode()), "", "it waits");
         assert_eq!(missing_prefund(&PrefundFailed { amount: wei }.abi_encode()), Some(wei));

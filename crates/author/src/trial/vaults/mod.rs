@@ -251,7 +251,7 @@ impl VaultRegistry {
                     };
                     if is_active {
                         workflow.next = next::read(self, *vault, id).await?;
-                        let doubts = workflow.next.as_ref().map(Next::doubts).unwrap_or_default();
+                        let doubts = workflow.next.as_ref().map_or_default(Next::doubts);
                         for found in
                             Code::ManifestMistake.warnings(doubts).into_iter().chain(place.and_then(not_followed))
                         {

@@ -90,7 +90,7 @@ impl Recorder<'_> {
             }
             Query::Code(address) => {
                 let code = self.code(account(address)?.code_hash);
-                (Ok(code.map(|code| Bytes::copy_from_slice(code.bytes())).unwrap_or_default()), READ_GAS)
+                (Ok(code.map_or_default(|code| Bytes::copy_from_slice(code.bytes()))), READ_GAS)
             }
             Query::Call { from, to, data } => {
                 let call = Call { from: *from, to: Some(*to), data: data.clone(), gas: Some(limit), ..Call::default() };

@@ -1,4 +1,5 @@
 #![allow(clippy::unwrap_used)]
+use std::assert_matches;
 use std::sync::Arc;
 
 use alloy::consensus::Header as Inner;
@@ -234,8 +235,8 @@ async fn a_lagging_backend_costs_a_retry() {
     call().await.unwrap();
     assert_eq!(node.asked("eth_call"), 3);
     node.habits.lock().lagging_batches = usize::MAX;
-    assert!(matches!(call().await, Err(RpcError::Node { .. })), "the retries end");
-    assert!(matches!(search(&rpc, anchor).await, Err(RpcError::NoBlock { .. })));
+    assert_matches!(call().await, Err(RpcError::Node { .. }), "the retries end");
+    assert_matches!(search(&rpc, anchor).await, Err(RpcError::NoBlock { .. }));
 }
 
 #[tokio::test(start_paused = true)]

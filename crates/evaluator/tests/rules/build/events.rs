@@ -1,5 +1,6 @@
 //! How many events an operation takes, if the script returns plain calls.
 
+use std::assert_matches;
 use std::ops::Range;
 
 use alloy::primitives::{Bytes, U256};
@@ -80,7 +81,7 @@ fn calls_that_exceed_the_call_data_lead_to_95_percent_of_the_events_that_would_f
 #[test]
 fn the_search_bisects_between_events_with_nothing_to_do_and_a_failure() {
     let run = sparse(16, &[(10, forbidden())]);
-    assert!(matches!(run.refusal(), Refusal::At { key, .. } if key.to_string() == "1:5:10"));
+    assert_matches!(run.refusal(), Refusal::At { key, .. } if key.to_string() == "1:5:10");
     assert_eq!(counts(&run), [16, 8, 12, 10, 11]);
 }
 
@@ -168,7 +169,7 @@ fn any_other_failure_of_the_script_ends_the_search() {
     let run = failing_on(1, Outcome::CodeTooLarge).with_events(2).skipping();
     assert_eq!((run.refusal(), counts(&run)), (Refusal::Script("code_too_large"), vec![2]));
     let script = |events: Range<u64>| if events.end == 2 { Outcome::TooManyReads } else { Outcome::TimedOut };
-    assert!(matches!(Run::of_script(script).with_events(2).evaluate(), Evaluation::Trouble("timed_out")));
+    assert_matches!(Run::of_script(script).with_events(2).evaluate(), Evaluation::Trouble("timed_out"));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Whose fault a failure is, and whether it is skipped.
 
+use std::assert_matches;
+
 use alloy::primitives::Address;
 use ditto_evaluator::{Failure, Key, Refusal, may_return_false};
 use ditto_protocol::task::Share;
@@ -150,9 +152,7 @@ fn another_call_is_skipped_only_if_an_item_works_and_no_other_fails_at_its_contr
 fn a_forbidden_or_oversized_item_is_skipped_only_if_any_other_works() {
     for (bad, failure) in [(forbidden(), Failure::NotAllowed), (oversized(600_000), Failure::TooLarge)] {
         for (run, prefix) in both(each([bad.clone()])) {
-            assert!(
-                matches!(run.skipping().refusal(), Refusal::At { key, .. } if key == Key::new(&format!("{prefix}0")))
-            );
+            assert_matches!(run.skipping().refusal(), Refusal::At { key, .. } if key == Key::new(&format!("{prefix}0")));
         }
         for (run, prefix) in both(each([bad, pay(person(0), 1)])) {
             assert_skips(&run.skipping().built(), &[(&format!("{prefix}0"), failure)]);
@@ -164,7 +164,7 @@ fn a_forbidden_or_oversized_item_is_skipped_only_if_any_other_works() {
 fn the_calls_before_the_items_are_never_skipped_and_prove_nothing() {
     let mut run = Run::of_calls(list(vec![pay(TREASURY, 1)], each(payments(0..1)))).skipping();
     run.ledger.blocked.insert(TREASURY);
-    assert!(matches!(run.refusal(), Refusal::At { key, .. } if key.is_opening()));
+    assert_matches!(run.refusal(), Refusal::At { key, .. } if key.is_opening());
     let run = Run::of_calls(list(vec![work(1)], each([reverting(VAULT)]))).skipping();
     assert_eq!(run.refusal(), at("0", reverts(&[0xee; 120], OPERATION_GAS)));
 }

@@ -1,5 +1,7 @@
 //! An operation's gas limits, and its dry runs.
 
+use std::assert_matches;
+
 use alloy::primitives::Address;
 use ditto_chain::StoragePrice;
 use ditto_evaluator::Refusal;
@@ -73,7 +75,7 @@ fn an_operation_that_fits_no_batch_is_refused_for_that_before_a_revert() {
         let mut run = Run::of_calls(vec![call(VAULT, 100_000, behaviour)]);
         // Too little even if the calls get no gas.
         run.network.batch_gas = OPERATION_GAS;
-        assert!(matches!(run.refusal(), Refusal::Transaction { most: OPERATION_GAS, .. }));
+        assert_matches!(run.refusal(), Refusal::Transaction { most: OPERATION_GAS, .. });
     }
 }
 
@@ -151,7 +153,7 @@ fn the_surcharge_has_to_fit_the_transaction() {
     let mut run = Run::of_calls(vec![work(11_850_000)]);
     run.ledger.policy.maxCallGas = u128::MAX;
     run.network.batch_gas = NetworkConfig::TRANSACTION_GAS;
-    assert!(matches!(run.refusal(), Refusal::Transaction { .. }));
+    assert_matches!(run.refusal(), Refusal::Transaction { .. });
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Failing items and events neither stop nor suspend a workflow that skips.
 
+use std::assert_matches;
+
 use ditto_evaluator::{Failure, Narrowing, Refusal};
 use ditto_sandbox_api::Call;
 
@@ -28,7 +30,7 @@ fn play(run: &mut Run, bad: &[Call]) -> Totals {
         }
         let tried = run.built();
         if tried.calls.iter().any(|call| bad.contains(call)) {
-            run.progress.reverted_items = tried.trailer.part.map(|part| part.executed).unwrap_or_default();
+            run.progress.reverted_items = tried.trailer.part.map_or_default(|part| part.executed);
             totals.reverts += 1;
             run.progress.reverts += 1;
             assert!(run.progress.reverts < 5, "it is suspended");
@@ -69,7 +71,7 @@ fn a_paused_contract_skips_nobody() {
         Run::of_events(customers(40, 0)),
         Run::of_calls(list(vec![work(1)], customers(100, 0))),
     ] {
-        assert!(matches!(run.skipping().refusal().cause(), Refusal::Reverts { .. }));
+        assert_matches!(run.skipping().refusal().cause(), Refusal::Reverts { .. });
     }
 }
 

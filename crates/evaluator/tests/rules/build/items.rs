@@ -1,5 +1,7 @@
 //! How many items an operation takes.
 
+use std::assert_matches;
+
 use ditto_evaluator::{Evaluation, Failure, Refusal, read_call_data};
 use ditto_protocol::network::{NetworkConfig, gas_excess};
 use ditto_protocol::userop::UserOperation;
@@ -43,7 +45,7 @@ fn a_first_item_is_taken_if_its_own_gas_fits_with_the_margin_or_it_works_with_al
     assert_eq!(taken(each([work(552_000), work(1)])), "0");
     assert_eq!(taken(each([work(552_001), work(1)])), "0");
     let too_large = Run::of_items(each([oversized(552_001), work(1)]));
-    assert!(matches!(too_large.refusal().cause(), Refusal::Policy(Breach::Gas { cap: 700_000, .. })));
+    assert_matches!(too_large.refusal().cause(), Refusal::Policy(Breach::Gas { cap: 700_000, .. }));
     let built = too_large.skipping().built();
     assert_eq!(executed(&built), "1");
     assert_skips(&built, &[("0", Failure::TooLarge)]);
@@ -59,7 +61,7 @@ fn the_candidates_are_the_first_items_whose_calls_fit_the_call_data_and_always_t
     assert_skips(&with_last(33_024), &[("1", Failure::NotAllowed)]);
     assert_skips(&with_last(33_025), &[]);
     let refusal = Run::of_items(each([padded(work(1), 70_000), work(1)])).refusal();
-    assert!(matches!(refusal.cause(), Refusal::CallData { .. }), "{refusal}");
+    assert_matches!(refusal.cause(), Refusal::CallData { .. }, "{refusal}");
 }
 
 #[test]
@@ -76,7 +78,7 @@ fn the_candidates_end_where_the_outcomes_do() {
     run.ledger.most_outcomes = 2;
     assert_eq!(executed(&run.built()), "0 1");
     run.ledger.most_outcomes = 0;
-    assert!(matches!(run.evaluate(), Evaluation::Trouble("read_failed")));
+    assert_matches!(run.evaluate(), Evaluation::Trouble("read_failed"));
 }
 
 #[test]

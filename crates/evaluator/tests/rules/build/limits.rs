@@ -1,5 +1,7 @@
 //! The session's limits, and the totals of a run.
 
+use std::assert_matches;
+
 use alloy::primitives::U256;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, Budget, CallRule, Limits};
 use ditto_evaluator::{Failure, Key, Refusal, amounts};
@@ -118,7 +120,7 @@ fn a_list_waits_at_an_item_above_the_whole_limit_although_the_next_run_is_due() 
     let mut run = with_budget(Run::of_items(each([pay(person(0), 1), pay(person(1), 11), pay(person(2), 1)])));
     assert_eq!(executed(&run.step()), "0");
     run.progress.has_successor = true;
-    assert!(matches!(run.refusal().cause(), Refusal::RunLimit { fits_new_run: false, .. }));
+    assert_matches!(run.refusal().cause(), Refusal::RunLimit { fits_new_run: false, .. });
 }
 
 #[test]
@@ -132,7 +134,7 @@ fn an_item_above_one_whole_budget_is_oversized_although_it_also_exceeds_the_rest
     let mut waiting = with_two_budgets(Run::of_items(calls()));
     assert_eq!(executed(&waiting.step()), "0");
     waiting.progress.has_successor = true;
-    assert!(matches!(waiting.refusal().cause(), Refusal::RunLimit { budget: Some(2), fits_new_run: false, .. }));
+    assert_matches!(waiting.refusal().cause(), Refusal::RunLimit { budget: Some(2), fits_new_run: false, .. });
 
     let skipping = with_two_budgets(Run::of_items(calls()).skipping()).built();
     assert_eq!(executed(&skipping), "0 2");
@@ -216,7 +218,7 @@ fn a_new_run_does_not_redeem_for_a_list_without_open_items_or_whose_first_is_ref
     assert_eq!(continued_list(1).built().calls, []);
     let mut run = continued_list(3);
     run.ledger.blocked.insert(person(1));
-    assert!(matches!(run.refusal(), Refusal::At { key, .. } if key == Key::new("1")));
+    assert_matches!(run.refusal(), Refusal::At { key, .. } if key == Key::new("1"));
 }
 
 #[test]

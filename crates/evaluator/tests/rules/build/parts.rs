@@ -1,5 +1,7 @@
 //! What an operation records of its run, and when an empty one is made.
 
+use std::assert_matches;
+
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolValue;
 use ditto_evaluator::{Evaluation, Owed, Part, Refusal, read_call_data, without_script};
@@ -109,7 +111,7 @@ fn discard_consumes_the_events() {
 #[test]
 fn a_scripts_failure_is_refused_unless_the_machine_may_have_caused_it() {
     assert_eq!(Run::of_outcome(threw()).refusal(), Refusal::Script("threw"));
-    assert!(matches!(Run::of_outcome(Outcome::TimedOut).evaluate(), Evaluation::Trouble("timed_out")));
+    assert_matches!(Run::of_outcome(Outcome::TimedOut).evaluate(), Evaluation::Trouble("timed_out"));
 }
 
 #[test]
@@ -117,7 +119,7 @@ fn declared_calls_and_rearming_need_no_script() {
     let prefix = b"\0ditto/calls/1\0\0";
     let code = [&prefix[..], &vec![(TREASURY, U256::from(3), Bytes::new())].abi_encode()].concat();
     assert_eq!(without_script(&code, &Owed::default()), Some(Outcome::Calls(vec![send(3)])));
-    assert!(matches!(without_script(prefix, &Owed::default()), Some(Outcome::BadOutput { .. })));
+    assert_matches!(without_script(prefix, &Owed::default()), Some(Outcome::BadOutput { .. }));
     assert_eq!(without_script(b"export default {}", &Owed::default()), None);
     assert_eq!(without_script(&code, &Owed { rearms: true, ..Owed::default() }), Some(Outcome::Calls(Vec::new())));
 }

@@ -1,5 +1,7 @@
 //! The session, its policy, and the fields that follow from them.
 
+use std::assert_matches;
+
 use alloy::primitives::aliases::U48;
 use alloy::primitives::{Address, U256};
 use ditto_evaluator::Refusal;
@@ -60,7 +62,7 @@ fn the_fee_is_twice_the_base_fee_and_the_tip_within_a_cap_that_covers_both_once(
 #[test]
 fn every_call_needs_a_rule() {
     let refusal = Run::of_calls(vec![work(1), forbidden()]).refusal();
-    assert!(matches!(refusal, Refusal::Policy(Breach::NotAllowed { index: 1, .. })), "{refusal}");
+    assert_matches!(refusal, Refusal::Policy(Breach::NotAllowed { index: 1, .. }), "{refusal}");
 }
 
 #[test]
@@ -75,7 +77,7 @@ fn no_rule_allows_a_call_that_could_change_who_controls_the_account() {
 #[test]
 fn only_the_last_call_may_save_state() {
     let run = Run::of_calls(vec![save_state(), work(1)]);
-    assert!(matches!(run.refusal(), Refusal::SavesState(_)));
+    assert_matches!(run.refusal(), Refusal::SavesState(_));
 }
 
 #[test]

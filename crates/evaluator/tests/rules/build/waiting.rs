@@ -1,5 +1,6 @@
 //! A list skips an item only on evidence against it, and pays nothing while it waits.
 
+use std::assert_matches;
 use std::ops::Range;
 
 use ditto_evaluator::{Failure, Item, Key, List, Refusal};
@@ -20,7 +21,7 @@ fn elsewhere() -> Call {
 
 #[track_caller]
 fn assert_waits_at(run: &Run, expected: &str) {
-    assert!(matches!(run.refusal(), Refusal::At { key, .. } if key == Key::new(expected)));
+    assert_matches!(run.refusal(), Refusal::At { key, .. } if key == Key::new(expected));
 }
 
 /// The rest of a list for two events. Each later event is an order too.

@@ -1,5 +1,7 @@
 //! The steps that planning and verifiers take without a script.
 
+use std::assert_matches;
+
 use ditto_evaluator::{Built, Evaluation, Refusal};
 use futures::executor::block_on;
 
@@ -26,7 +28,7 @@ fn each_operation_of_a_list_is_rebuilt_from_its_calls_and_trailer() {
 fn claimed_calls_must_pass_the_policy() {
     let run = Run::of_items(each(payments(0..2)));
     let claimed = Built { calls: vec![forbidden()], ..run.built() };
-    assert!(matches!(rebuild(&run, claimed), Evaluation::Refused(Refusal::Policy(_))));
+    assert_matches!(rebuild(&run, claimed), Evaluation::Refused(Refusal::Policy(_)));
 }
 
 #[test]

@@ -292,7 +292,7 @@ impl History for &Scenario {
 
     async fn answer(&self, _: &Condition, block: Pin) -> Result<Bytes, Unknown> {
         let price = self.prices.range(..=block.number).next_back();
-        self.answers_conditions.then(|| price.map(|(_, price)| word(*price).into()).unwrap_or_default()).ok_or(Unknown)
+        self.answers_conditions.then(|| price.map_or_default(|(_, price)| word(*price).into())).ok_or(Unknown)
     }
 
     async fn is_final(&self, chain: u64, number: u64) -> bool {

@@ -1,5 +1,6 @@
 //! Shutdown with items in flight.
 
+use std::assert_matches;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Barrier};
 use std::time::Duration;
@@ -61,7 +62,7 @@ async fn a_stage_that_hangs_is_named_and_its_items_are_counted() {
     let drained = tokio::time::timeout(Duration::from_millis(110), pipeline.shutdown()).await.unwrap();
     assert_eq!(drained.left_behind, [LeftBehind { stage: "hangs", items: 5 }]);
     eventually("the held items are counted", || drops("hangs", "abandoned") > 4.5).await;
-    assert!(matches!(feedback.send(6, Deadline::none()).await, Err(Refused::Closed(6))));
+    assert_matches!(feedback.send(6, Deadline::none()).await, Err(Refused::Closed(6)));
     assert_conserved("hangs");
 }
 
@@ -146,8 +147,8 @@ async fn a_task_that_ends_early_is_named_and_an_ended_stage_refuses_items() {
     });
     assert_eq!(pipeline.first_to_end().await, "broken");
     assert!(pipeline.shutdown().await.is_clean());
-    assert!(matches!(feedback.send(1, Deadline::none()).await, Err(Refused::Closed(1))));
-    assert!(matches!(feedback.try_send(2, Deadline::none()), Err(Refused::Closed(2))));
+    assert_matches!(feedback.send(1, Deadline::none()).await, Err(Refused::Closed(1)));
+    assert_matches!(feedback.try_send(2, Deadline::none()), Err(Refused::Closed(2)));
     assert!((drops("early", "closed") - 2.0).abs() < 0.5);
     assert_conserved("early");
 }
@@ -166,5 +167,5 @@ async fn a_pipeline_drains_despite_a_stuck_source_and_an_external_outbox() {
     });
     let drained = pipeline.shutdown().await;
     assert!(drained.is_clean(), "{drained:?}");
-    assert!(matches!(outside.send(1, Deadline::none()).await, Err(Refused::Closed(1))));
+    assert_matches!(outside.send(1, Deadline::none()).await, Err(Refused::Closed(1)));
 }

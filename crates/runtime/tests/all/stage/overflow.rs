@@ -1,5 +1,6 @@
 //! Full queues and missed deadlines.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
@@ -121,8 +122,8 @@ async fn a_sender_waits_until_the_deadline_and_no_longer() {
     assert!(matches!(sent, Ok(Err(Refused::Expired(2)))) && deadline.expired());
     let blocking = outbox.clone();
     let refused = tokio::task::spawn_blocking(move || blocking.send_blocking(3, soon())).await.unwrap();
-    assert!(matches!(refused, Err(Refused::Expired(3))));
-    assert!(matches!(outbox.try_send(4, Deadline::none()), Err(Refused::Full(4))));
+    assert_matches!(refused, Err(Refused::Expired(3)));
+    assert_matches!(outbox.try_send(4, Deadline::none()), Err(Refused::Full(4)));
     assert!((drops("late", "deadline") - 2.0).abs() < 0.5);
     // Capacity that becomes free in time is used, by tasks and threads alike.
     let blocking = outbox.clone();
@@ -151,7 +152,7 @@ async fn an_expired_item_is_not_handled() {
     }
     outbox.send(4, Deadline::none()).await.unwrap();
     tokio::time::sleep(Duration::from_millis(80)).await;
-    assert!(matches!(outbox.send(5, Deadline::at(Instant::now())).await, Err(Refused::Expired(5))));
+    assert_matches!(outbox.send(5, Deadline::at(Instant::now())).await, Err(Refused::Expired(5)));
     gate.add_permits(10);
     drop(outbox);
     assert!(pipeline.shutdown().await.is_clean());

@@ -74,7 +74,7 @@ proptest! {
         }
 
         let prove = |found: Dispute| found.prove(&operator_set(&powers), &domain(), Penalties { dissent, rejected }, 1);
-        let records = dispute(&powers, &verdicts, &forged).map(prove).unwrap_or_default();
+        let records = dispute(&powers, &verdicts, &forged).map_or_default(prove);
         prop_assert_eq!(accused(&records), expected.clone());
         prop_assert_eq!(records.len(), expected.len());
         for record in records {

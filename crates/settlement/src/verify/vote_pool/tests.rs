@@ -1,4 +1,5 @@
 #![allow(clippy::unwrap_used)]
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use ditto_p2p::PeerId;
@@ -31,11 +32,12 @@ fn a_group_is_ready_when_all_have_voted_or_its_timer_expires() {
     let (set, batch) = (Arc::new(electorate(&operator_set(&[1; 4]))), batch(0, 2));
     let mut pool = VotePool::default();
     for attester in 0..3 {
-        assert!(matches!(pool.add(screened(&batch, attester, &[0, 0], true), &set), Effect::Waits));
+        assert_matches!(pool.add(screened(&batch, attester, &[0, 0], true), &set), Effect::Waits);
     }
     assert!(due(&mut pool, &set, Duration::from_secs(60)).is_empty());
-    assert!(
-        matches!(pool.add(screened(&batch, 3, &[0, 3], true), &set), Effect::Waits),
+    assert_matches!(
+        pool.add(screened(&batch, 3, &[0, 3], true), &set),
+        Effect::Waits,
         "the vote is in a group of its own, which is small"
     );
     let ready = due(&mut pool, &set, Duration::ZERO);
@@ -47,7 +49,7 @@ fn a_group_is_ready_when_all_have_voted_or_its_timer_expires() {
     for attester in 0..3 {
         pool.add(screened(&other, attester, &[0, 0, 0], true), &set);
     }
-    assert!(matches!(pool.add(screened(&other, 3, &[0, 0, 0], true), &set), Effect::Ready(_)));
+    assert_matches!(pool.add(screened(&other, 3, &[0, 0, 0], true), &set), Effect::Ready(_));
 }
 
 #[test]
@@ -73,7 +75,7 @@ fn votes_are_late_after_a_certificate_but_not_after_a_failure() {
         bisections: 0,
     };
     assert_eq!(pool.finish_check(batch.id, &ready.verdicts, BTreeMap::new(), &good, &set), Some(0));
-    assert!(matches!(pool.add(screened(&batch, 1, &[0], true), &set), Effect::Late));
+    assert_matches!(pool.add(screened(&batch, 1, &[0], true), &set), Effect::Late);
 }
 
 #[test]
@@ -82,7 +84,7 @@ fn a_gossiped_vote_counts_only_after_verification() {
     let mut pool = VotePool::default();
     for attester in 0..4 {
         let added = pool.add(screened(&batch, attester, &[0], attester == 0), &set);
-        assert!(matches!(added, Effect::Waits));
+        assert_matches!(added, Effect::Waits);
     }
     assert!(due(&mut pool, &set, Duration::ZERO).is_empty(), "direct votes get their time first");
     assert_eq!(pool.tally(batch.id, 0, Some(&set)).unwrap().approve, 1);
@@ -92,8 +94,9 @@ fn a_gossiped_vote_counts_only_after_verification() {
     let (votes, one) = (unverified.votes.clone(), unverified.votes[2]);
     assert_eq!(votes.iter().map(|(attester, _)| *attester).collect::<Vec<_>>(), [1, 2, 3]);
     let sorted = Sorted { sound: votes[..2].to_vec(), bad: 0, open: vec![one], checks: 1 };
-    assert!(
-        matches!(pool.add_verified(*unverified, sorted, &set), Effect::Waits),
+    assert_matches!(
+        pool.add_verified(*unverified, sorted, &set),
+        Effect::Waits,
         "three of four votes are there, and the last may still come"
     );
     assert_eq!(pool.tally(batch.id, 0, Some(&set)).unwrap().approve, 3);
@@ -107,10 +110,10 @@ fn tasks_certified_before_a_restart_are_not_decided_again() {
     let mut pool = VotePool::default();
     pool.certified(&batch, 1, &ditto_protocol::verdict::VerdictVector::from_bytes(&[0, 255]).unwrap());
     for attester in 0..4 {
-        assert!(matches!(pool.add(screened(&batch, attester, &[0, 255], true), &set), Effect::Late));
+        assert_matches!(pool.add(screened(&batch, attester, &[0, 255], true), &set), Effect::Late);
         let added = pool.add(screened(&batch, attester, &[0, 0], true), &set);
         if attester < 3 {
-            assert!(matches!(added, Effect::Waits), "the whole batch can no longer be certified");
+            assert_matches!(added, Effect::Waits, "the whole batch can no longer be certified");
             continue;
         }
         let Effect::Contested(contested) = added else { panic!("the rest is asked for") };

@@ -1,4 +1,6 @@
 #![allow(clippy::unwrap_used)]
+use std::assert_matches;
+
 use super::*;
 use alloy::primitives::Bytes;
 use proptest::prelude::*;
@@ -78,7 +80,7 @@ fn the_registrys_logs_are_read() {
     let cancelled = WorkflowRegistry::WorkflowCancelled { id: 7 };
     let mut log = Log::default();
     log.inner.data = cancelled.encode_log_data();
-    assert!(matches!(Change::read(&log, 5), Some(Change::Cancelled(7))));
+    assert_matches!(Change::read(&log, 5), Some(Change::Cancelled(7)));
     log.inner.data.data = Bytes::new();
     log.inner.data.set_topics_unchecked(vec![B256::ZERO]);
     assert!(Change::read(&log, 5).is_none(), "another event is ignored");
