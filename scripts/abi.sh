@@ -26,7 +26,7 @@ const contracts = [
   "DittoEntryPoint", "ProtocolFees", "OblsRestaking", "RecurringVault", "AccountWorkflows", "CuratedCalls", "CuratedVault",
   "DittoAccount", "DittoAccountFactory", "CallEach", "CallMeter", "CallSequence", "ItemMeter", "DryRun", "SubmitProbe", "RunMeter", "RegistryScan",
   "OccurrenceCounter", "DemoToken", "DemoOracle", "DemoVault", "DemoPool", "DemoUpkeep", "Mischief",
-  "AvsGovernance", "InternalTaskHandler", "Rewards", "ChallengeManager", "Slasher", "MessageHandler", "StakePowers", "StakerPayments",
+  "AvsGovernance", "InternalTaskHandler", "Rewards", "ChallengeManager", "Slasher", "StakePowers", "StakerPayments",
   "DevnetAllocationManager", "DevnetDelegationManager", "DevnetAVSDirectory", "DevnetStrategy", "DevnetRewardsCoordinator",
   "DevnetOthentic", "NetworkDeployer", "ContractCreator", "AnnouncementGuard", "StateGuard",
 ];

@@ -16,7 +16,7 @@ import {hasLapsed, noticeFor} from "./Notice.sol";
 import {SignedTypes} from "./SignedTypes.sol";
 import {TargetPin} from "./TargetPin.sol";
 import {VerdictVector} from "./VerdictVector.sol";
-import {Proposal, Batch, Certificate, TaskDefinition, GasTerms, SCHEME_BLS12_381} from "./Protocol.sol";
+import {Proposal, Batch, Certificate, TaskDefinition, GasTerms} from "./Protocol.sol";
 
 /// @title Verifies certificates, and executes the approved operations.
 /// @notice The caller cannot change what was signed. The proposal's digest covers set, slot, quorum rule and
@@ -120,35 +120,6 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Governable, Reent
         Batch calldata batch,
         Certificate calldata certificate
     ) external nonReentrant {
-        _submit(proposal, performerSignature, batch, certificate);
-    }
-
-    /// @inheritdoc IAttestationCenter
-    function submitWithScheme(
-        Proposal calldata proposal,
-        bytes calldata performerSignature,
-        Batch calldata batch,
-        uint8 scheme,
-        bytes calldata certificate
-    ) external nonReentrant {
-        require(scheme == SCHEME_BLS12_381, SchemeUnknown(scheme));
-        // A certificate has five words: the offset of the signers, and the signature.
-        require(
-            certificate.length >= 0xc0 && bytes32(certificate[:32]) == bytes32(uint256(0x20)), SchemeUnknown(scheme)
-        );
-        Certificate calldata decoded;
-        assembly ("memory-safe") {
-            decoded := add(certificate.offset, 0x20)
-        }
-        _submit(proposal, performerSignature, batch, decoded);
-    }
-
-    function _submit(
-        Proposal calldata proposal,
-        bytes calldata performerSignature,
-        Batch calldata batch,
-        Certificate calldata certificate
-    ) private {
         bytes32 digest = _checkProposal(proposal, performerSignature);
         VerdictVector.Vector memory vector = VerdictVector.read(batch, entryPoint);
         _checkTasks(proposal.tasks, batch.batchHashes, batch.index, vector.batchHash);

@@ -8,7 +8,6 @@ import {Bls} from "./Bls.sol";
 import {OperatorSets} from "./OperatorSets.sol";
 import {IOBLS, Set, Member} from "./interfaces/IOBLS.sol";
 import {IStakeSource} from "./interfaces/IStakeSource.sol";
-import {SCHEME_BLS12_381} from "./Protocol.sol";
 
 /// @title Operators, and their snapshots as operator sets.
 /// @notice Registration and voting power change at any time. A certificate is verified against a set, which never
@@ -39,8 +38,6 @@ contract OBLS is IOBLS, OperatorSets, Governable {
     mapping(bytes32 keyHash => address controller) public controllerOfKey;
     /// @inheritdoc IOBLS
     mapping(address signer => address controller) public controllerOf;
-    /// @inheritdoc IOBLS
-    mapping(address controller => mapping(address signer => uint256)) public signerReleasedAt;
 
     /// @param owner_ governance
     /// @param graceSeconds_ how long a superseded set stays accepted; must be shorter than the unbonding period
@@ -57,27 +54,6 @@ contract OBLS is IOBLS, OperatorSets, Governable {
 
     /// @inheritdoc IOBLS
     function register(bytes calldata key, bytes32[4] calldata possession, address signer) external {
-        _register(key, possession, signer);
-    }
-
-    /// @inheritdoc IOBLS
-    function registerWithScheme(uint8 scheme, bytes calldata key, bytes calldata possession, address signer) external {
-        require(scheme == SCHEME_BLS12_381, SchemeUnknown(scheme));
-        require(possession.length == 128, PossessionInvalid());
-        bytes32[4] calldata point;
-        assembly ("memory-safe") {
-            point := possession.offset
-        }
-        _register(key, point, signer);
-    }
-
-    /// @inheritdoc IOBLS
-    function schemeOf(uint32 setId) external view returns (uint8) {
-        require(setId != 0 && setId <= _state.currentSetId, SetUnknown(setId));
-        return SCHEME_BLS12_381;
-    }
-
-    function _register(bytes calldata key, bytes32[4] calldata possession, address signer) private {
         Operator storage operator = _operators[msg.sender];
         require(operator.signer == address(0), AlreadyRegistered(msg.sender));
         if (operator.key == address(0)) {
@@ -107,7 +83,7 @@ contract OBLS is IOBLS, OperatorSets, Governable {
     /// @inheritdoc IOBLS
     function deregister() external {
         Operator storage operator = _registered(msg.sender);
-        _releaseSigner(operator.signer);
+        delete controllerOf[operator.signer];
         // The stake behind its power may be withdrawn now: the power must be set again.
         _setPower(operator, msg.sender, 0);
         operator.signer = address(0);
@@ -117,7 +93,7 @@ contract OBLS is IOBLS, OperatorSets, Governable {
     /// @inheritdoc IOBLS
     function setSigner(address signer) external {
         Operator storage operator = _registered(msg.sender);
-        _releaseSigner(operator.signer);
+        delete controllerOf[operator.signer];
         _takeSigner(signer);
         operator.signer = signer;
         emit SignerChanged(msg.sender, signer);
@@ -219,11 +195,6 @@ contract OBLS is IOBLS, OperatorSets, Governable {
             _empowered.pop();
         }
         operator.power = power;
-    }
-
-    function _releaseSigner(address signer) private {
-        delete controllerOf[signer];
-        signerReleasedAt[msg.sender][signer] = block.timestamp;
     }
 
     function _takeSigner(address signer) private {

@@ -110,9 +110,5 @@ struct GasTerms {
     uint32 base;
 }
 
-// The signature scheme of operators. Currently BLS12-381, signatures in G1 (128 bytes), keys in G2 (256 bytes),
-// EIP-2537 encoding. Later contracts may add schemes with other numbers to the same functions.
-uint8 constant SCHEME_BLS12_381 = 0;
-
 uint8 constant VERDICT_APPROVED = 0;
 uint8 constant VERDICT_ABSTAINED = 255;

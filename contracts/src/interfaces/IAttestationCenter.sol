@@ -48,7 +48,6 @@ interface IAttestationCenter {
     ///         OperationFailed.
     error NothingExecuted(bytes32 consent, bytes reason);
     error GasTermsOutOfBounds();
-    error SchemeUnknown(uint8 scheme);
     error TaskDefinitionNotDue(uint16 id, uint256 from);
 
     /// @notice Executes a certified batch: verifies the certificate, hands the approved operations over, and
@@ -62,16 +61,6 @@ interface IAttestationCenter {
         bytes calldata performerSignature,
         Batch calldata batch,
         Certificate calldata certificate
-    ) external;
-
-    /// @notice The same with a certificate that names its signature scheme.
-    /// @param certificate for SCHEME_BLS12_381 (0): abi.encode(Certificate)
-    function submitWithScheme(
-        Proposal calldata proposal,
-        bytes calldata performerSignature,
-        Batch calldata batch,
-        uint8 scheme,
-        bytes calldata certificate
     ) external;
 
     /// @notice Sets a quorum rule. Only the owner. An active rule takes effect when applyTaskDefinition is called

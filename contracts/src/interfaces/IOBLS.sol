@@ -79,7 +79,6 @@ interface IOBLS {
     error SignersNotEntitled(uint256 signers, uint256 entitled);
     error TooManySeats(uint256 seats, uint256 limit);
     error NoRandomness(uint32 setId);
-    error SchemeUnknown(uint8 scheme);
     error SetNotSettled(uint32 setId, uint256 countsFrom);
     error SetCounts(uint32 setId);
     error SetsOutliveStake();
@@ -93,13 +92,6 @@ interface IOBLS {
     /// @param possession signature by that key over possessionMessage(caller, key)
     /// @param signer delegated signer (ECDSA)
     function register(bytes calldata key, bytes32[4] calldata possession, address signer) external;
-
-    /// @notice Like register, with a signature scheme for the key.
-    /// @param possession for SCHEME_BLS12_381 (0): 128 bytes
-    function registerWithScheme(uint8 scheme, bytes calldata key, bytes calldata possession, address signer) external;
-
-    /// @notice The signature scheme of a set's keys, and so of its certificates.
-    function schemeOf(uint32 setId) external view returns (uint8 scheme);
 
     /// @notice Removes the caller's operator from future sets. Until the next set it is a member, and it can still
     ///         be jailed afterwards.
@@ -194,9 +186,6 @@ interface IOBLS {
 
     /// @notice The controller with this delegated signer; zero if there is none.
     function controllerOf(address signer) external view returns (address);
-
-    /// @notice The unix second at which a controller last gave up this signer; 0 if it never did.
-    function signerReleasedAt(address controller, address signer) external view returns (uint256);
 
     /// @notice The controller that registered the key with this hash (of its 256 bytes), also after leaving; zero if
     ///         nobody did.

@@ -288,14 +288,6 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Slashings, AnnouncedCall
         if (_isNew(operator, evidence)) _take(operator, _raiseLoss(operator, block.timestamp, wad), evidence);
     }
 
-    /// @inheritdoc IAvsGovernance
-    function slash(address operator, uint256 wad, string calldata evidence) external onlySlasher {
-        if (!_isNew(operator, evidence)) return;
-        _setStanding(operator, Standing.Barred);
-        if (block.timestamp <= provenUntil[operator]) return;
-        _take(operator, _raiseProvenLoss(operator, block.timestamp, wad), evidence);
-    }
-
     /// A new slasher does not know which evidence the previous one has used.
     function _isNew(address operator, string calldata evidence) private returns (bool isNew) {
         bytes32 case_ = keccak256(abi.encode(operator, evidence));

@@ -32,7 +32,7 @@ contract ChallengeManager is Convictions {
         uint64 refusableFor_,
         uint64 wad_,
         uint96 bounty_
-    ) payable Convictions(owner_, center_, handler_, challengeableFor_, refusableFor_, wad_) {
+    ) Convictions(owner_, center_, handler_, challengeableFor_, refusableFor_, wad_) {
         bounty_;
     }
 

@@ -45,8 +45,6 @@ abstract contract Convictions is IChallengeManager, Governable {
     /// @inheritdoc IChallengeManager
     uint64 public immutable wad;
     /// @inheritdoc IChallengeManager
-    uint96 public constant bounty = 0;
-    /// @inheritdoc IChallengeManager
     mapping(address operator => uint64) public lastConvictionOf;
 
     Conviction[] private _convictions;
@@ -65,10 +63,6 @@ abstract contract Convictions is IChallengeManager, Governable {
         require(uint256(challengeableFor_) + refusableFor_ <= MAX_PERIODS, PeriodsTooLong(MAX_PERIODS));
         (_center, _handler, _obls) = (center_, handler_, IOBLS(center_.obls()));
         (challengeableFor, refusableFor, wad) = (challengeableFor_, refusableFor_, wad_);
-    }
-
-    receive() external payable {
-        emit Funded(msg.sender, msg.value);
     }
 
     /// Call this only with a proof.
@@ -143,26 +137,6 @@ abstract contract Convictions is IChallengeManager, Governable {
         uint64 from = uint64(block.timestamp) + STAKE_NOTICE;
         _penalties[fault] = Penalty(wad_, from);
         emit PenaltySet(fault, wad_, from);
-    }
-
-    // ---------------------------------------------------------------- money
-
-    /// @inheritdoc IChallengeManager
-    function payBounty(uint64 conviction) external pure {
-        revert NothingToPay(conviction);
-    }
-
-    /// @inheritdoc IChallengeManager
-    function withdraw(address payable to) external onlyOwner {
-        emit Withdrawn(to, free());
-        // slither-disable-next-line arbitrary-send-eth
-        (bool paid,) = to.call{value: free()}("");
-        require(paid, PaymentRefused(to));
-    }
-
-    /// @inheritdoc IChallengeManager
-    function free() public view returns (uint256) {
-        return address(this).balance;
     }
 
     // ---------------------------------------------------------------- reading

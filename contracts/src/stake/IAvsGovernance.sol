@@ -99,10 +99,6 @@ interface IAvsGovernance is IAVSRegistrar {
     ///         counts once, even under another slasher.
     function penalize(address operator, uint64 wad, string calldata evidence) external;
 
-    /// @notice For slashers of earlier releases: slashProven for a fault at this time, without a bounty. It takes nothing
-    ///         for covered faults and for known evidence.
-    function slash(address operator, uint256 wad, string calldata evidence) external;
-
     /// @notice Sets the bounty in wei. Only the owner. It must be worth less than an operator with `minimumPower` loses.
     function setBounty(uint96 amount) external;
 

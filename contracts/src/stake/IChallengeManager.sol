@@ -55,7 +55,7 @@ struct SignedProposal {
 /// @param finalFrom unix second from which governance can refuse it no more, and operators certify an optional penalty
 /// @param refused whether governance refused it
 /// @param challenger the sender of the proof
-/// @param bounty 0; in earlier deployments, the amount still owed to the challenger
+/// @param bounty always 0; it stays so that nodes decode the convictions of every release alike
 struct Conviction {
     address operator;
     bytes32 keyHash;
@@ -79,9 +79,6 @@ interface IChallengeManager {
     event ProofLogged(uint64 indexed conviction, bytes proof);
     event PenaltySet(Fault fault, uint64 wad, uint64 from);
     event Refused(uint64 indexed conviction, address indexed operator);
-    event BountyPaid(uint64 indexed conviction, address indexed challenger, uint256 amount);
-    event Funded(address indexed from, uint256 amount);
-    event Withdrawn(address indexed to, uint256 amount);
 
     /// @notice Both have the same content, or are about different slots or occurrences.
     error NoContradiction();
@@ -99,9 +96,6 @@ interface IChallengeManager {
     error AlreadyConvicted(uint64 conviction);
     error ConvictionUnknown(uint64 conviction);
     error ConvictionFinal(uint64 conviction);
-    error ConvictionNotFinal(uint64 conviction);
-    error NothingToPay(uint64 conviction);
-    error PaymentRefused(address to);
     error WadOutOfBounds(uint64 wad);
     error PeriodsTooLong(uint256 maxSeconds);
     error PenaltyFixed(Fault fault);
@@ -146,12 +140,6 @@ interface IChallengeManager {
     ///         signatures until now are forgiven on this chain, but not on L1.
     function refuse(uint64 conviction) external;
 
-    /// @notice Always reverts: AvsGovernance pays the bounty when it takes stake.
-    function payBounty(uint64 conviction) external;
-
-    /// @notice Withdraws ether that was sent here. Only the owner.
-    function withdraw(address payable to) external;
-
     /// @notice Number of convictions. They are numbered from 1.
     function convictionCount() external view returns (uint64);
     function convictionOf(uint64 conviction) external view returns (Conviction memory);
@@ -174,11 +162,6 @@ interface IChallengeManager {
     /// @notice The part that a fault in a slot costs; 0: it is not punished.
     function penaltyOf(Fault fault, uint64 slot) external view returns (uint64);
 
-    /// @notice 0: see AvsGovernance.bounty.
-    function bounty() external view returns (uint96);
-
-    /// @notice The contract's balance.
-    function free() external view returns (uint256);
     function attestationCenter() external view returns (address);
     function handler() external view returns (address);
 }

@@ -34,14 +34,6 @@ struct JailList {
     address[] controllers;
 }
 
-/// @notice Earlier deployments accept this refusal of a rescue.
-/// @param rescue keccak256(abi.encode(controllers, powers)) of the proposal
-/// @param from unix second from which the rescue could be applied
-struct RescueRefusal {
-    bytes32 rescue;
-    uint64 from;
-}
-
 /// @notice Operators' earnings up to an epoch's end.
 /// @param rewards the contract that pays them
 /// @param epoch the last epoch that counts; later than the last certified one
@@ -78,7 +70,6 @@ interface IInternalTaskHandler {
     error OnlyGovernance(address caller);
     error OnlyChallenges(address caller);
     error NotConvicted(address controller);
-    error OnlySetVoidsRescue();
     error RescueUnknown(bytes32 rescue);
     error SetsOutliveStake();
     error RescueLapsed(uint64 from);
@@ -126,9 +117,6 @@ interface IInternalTaskHandler {
     ///         applied after rescueDelay, unless a quorum commits a set in the meantime. Only the rescuer.
     function proposeRescue(address[] calldata controllers, uint96[] calldata powers) external;
 
-    /// @notice Always reverts: operators refuse a rescue by certifying the next set.
-    function refuseRescue(RescueRefusal calldata refusal, Certificate calldata certificate) external;
-
     /// @notice Commits the proposed set after its delay. Anybody may send it.
     function applyRescue(address[] calldata controllers, uint96[] calldata powers) external returns (uint32 setId);
 
@@ -172,5 +160,4 @@ interface IInternalTaskHandler {
     function nextSetDigest(NextSet calldata next) external view returns (bytes32);
     function jailListDigest(JailList calldata list) external view returns (bytes32);
     function rewardsRootDigest(RewardsRoot calldata next) external view returns (bytes32);
-    function refusalDigest(RescueRefusal calldata refusal) external view returns (bytes32);
 }

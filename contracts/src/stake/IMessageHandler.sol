@@ -4,11 +4,11 @@ pragma solidity 0.8.37;
 import {Certificate} from "../Protocol.sol";
 
 /// @notice A call that operators make on L1 together. Signed as an EIP-712 struct in the domain (name "Ditto", version
-///         "1", L1's chainId, verifyingContract = MessageHandler).
-/// @param id identifies the message; each id is delivered once. For a slashing: ChallengeManager.messageId
+///         "1", L1's chainId, verifyingContract = the Slasher).
+/// @param id identifies the message; each id is delivered once. For a penalty: ChallengeManager.messageId
 /// @param to the contract that is called
-/// @param data the call. For a slashing: AvsGovernance.slash(operator, wad, evidence), with L1's
-///        OBLS.controllerOfKey(keyHash) as the operator, and the id as 0x and 64 lower case digits as the evidence
+/// @param data the call. For a penalty: PENALTY_SELECTOR and its arguments, with L1's OBLS.controllerOfKey(keyHash) as
+///        the operator, and the id as 0x and 64 lower case digits as the evidence
 struct Message {
     bytes32 id;
     address to;
@@ -16,6 +16,9 @@ struct Message {
 }
 
 bytes32 constant MESSAGE_TYPEHASH = keccak256("Message(bytes32 id,address to,bytes data)");
+
+// A penalty's encoding: operator, wad and evidence. No contract has this function; the Slasher calls `penalize` for it.
+bytes4 constant PENALTY_SELECTOR = bytes4(keccak256("slash(address,uint256,string)"));
 
 /// @title Executes on L1 the calls that operators certify about other chains.
 /// @notice Messages need no order and no balance, and anybody may send them. If the call fails, the transaction
@@ -26,8 +29,6 @@ interface IMessageHandler {
     error AlreadyDelivered(bytes32 id);
     error SetNotAccepted(uint32 setId);
     error QuorumNotReached(uint256 signedPower, uint256 totalPower);
-    /// @notice A new set of L1's OBLS would count before stake could leave.
-    error SetsSettleTooFast(uint64 settleSeconds, uint64 notice);
 
     /// @notice Makes the call. More than two thirds of the power of an accepted set must have signed it.
     /// @param setId a set of L1's OBLS that it accepts now

@@ -27,13 +27,11 @@ interface IRewards {
     event EpochCertified(uint64 indexed epoch, uint64 lastBlock, bytes32 root, Earned[] earned);
     event Claimed(address indexed account, address to, uint256 amount);
     event Lapsed(address indexed account, uint256 amount);
-    event Exposed(bytes32 indexed proposal, uint16 index, address witness, bytes runs);
     event Funded(address indexed from, uint256 amount);
     event WithdrawalAnnounced(uint256 amount, uint64 from, uint64 until);
     event Withdrawn(address to, uint256 amount);
 
     error AboveCeiling();
-    error AttentionNeeded(uint16 attention);
     error AttentionRetired();
     error EpochZero();
     error OnlyHandler(address caller);
@@ -72,9 +70,6 @@ interface IRewards {
     /// @param lastBlock the epoch's last block on this chain; the next epoch begins after it
     /// @param earned every account that ever earned anything, ascending
     function certify(uint64 epoch, uint64 lastBlock, bytes32 root, Earned[] calldata earned) external;
-
-    /// @notice Retired with the attention test: emits an event that has no effect on earnings.
-    function expose(bytes32 proposal, uint16 index, bytes calldata runs) external;
 
     /// @notice Sets a task definition's rates, from the epoch after the next one on. Only the owner, within the
     ///         ceilings. Records the definition's cap on attesters, so call it again after a change of the cap.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Fault, SignedProposal, SignedVote} from "./IChallengeManager.sol";
+import {Fault, SignedVote} from "./IChallengeManager.sol";
 import {IMessageHandler} from "./IMessageHandler.sol";
 
 /// @notice A deployment on a target chain: the domain of its signatures, and its slot clock.
@@ -13,13 +13,12 @@ struct Target {
 }
 
 /// @title The only way to lose stake.
-/// @notice `deliver` accepts two messages: StakerPayments.pay, and AvsGovernance.slash up to `penaltyCap`.
+/// @notice `deliver` accepts two messages: StakerPayments.pay, and a penalty up to `penaltyCap`.
 interface ISlasher is IMessageHandler {
     event DoubleSigningProven(address indexed operator, uint256 indexed chainId, uint64 slot, Fault fault);
     event TargetAdded(Target target, uint256 from);
 
     error OnlyGovernance(address caller);
-    error OnlyVotesAreSlashed();
     error TermsInvalid();
     error TargetUnknown(uint256 chainId, address attestationCenter);
     error NoContradiction();
@@ -43,14 +42,6 @@ interface ISlasher is IMessageHandler {
         bytes calldata key,
         SignedVote calldata first,
         SignedVote calldata second
-    ) external;
-
-    /// @notice Always reverts. Two proposals cannot cause a second execution, so they only jail, on the target chain.
-    function slashProposals(
-        address attestationCenter,
-        bytes calldata key,
-        SignedProposal calldata first,
-        SignedProposal calldata second
     ) external;
 
     /// @notice Adds a target, for its slots from `notice` on. Only the owner of AvsGovernance.

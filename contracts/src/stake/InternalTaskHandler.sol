@@ -8,7 +8,7 @@ import {IStakeSource} from "../interfaces/IStakeSource.sol";
 import {STAKE_NOTICE, UNBONDING, hasLapsed} from "../Notice.sol";
 import {Certificate} from "../Protocol.sol";
 import {ExecutorVerdicts} from "./ExecutorVerdicts.sol";
-import {IInternalTaskHandler, JailList, NextSet, RescueRefusal, RewardsRoot} from "./IInternalTaskHandler.sol";
+import {IInternalTaskHandler, JailList, NextSet, RewardsRoot} from "./IInternalTaskHandler.sol";
 import {Earned, IRewards} from "./IRewards.sol";
 import {PerformerRests} from "./PerformerRests.sol";
 
@@ -19,7 +19,6 @@ bytes32 constant JAIL_LIST_TYPEHASH =
     keccak256("JailList(uint64 l1Block,bytes32 l1BlockHash,uint64 validUntil,address[] controllers)");
 bytes32 constant REWARDS_ROOT_TYPEHASH =
     keccak256("RewardsRoot(address rewards,uint64 epoch,uint64 lastBlock,bytes32 root,uint64 validUntil)");
-bytes32 constant RESCUE_REFUSAL_TYPEHASH = keccak256("RescueRefusal(bytes32 rescue,uint64 from)");
 
 /// @title Gives operators the power that their stake on L1 has, without trusting a bridge.
 /// @notice The operators themselves read L1 and sign the resulting set. So each set is certified by the one before
@@ -142,12 +141,6 @@ contract InternalTaskHandler is IInternalTaskHandler, IStakeSource, ExecutorVerd
         require(msg.sender == rescuer, OnlyRescuer(msg.sender));
         _rescue = Rescue(keccak256(abi.encode(controllers, powers)), uint64(block.timestamp) + rescueDelay);
         emit RescueProposed(_rescue.hash, _rescue.from, controllers, powers);
-    }
-
-    /// @inheritdoc IInternalTaskHandler
-    function refuseRescue(RescueRefusal calldata refusal, Certificate calldata certificate) external pure {
-        (refusal, certificate); // The released ABI has their names.
-        revert OnlySetVoidsRescue();
     }
 
     function _voidRescue() private {
@@ -374,10 +367,5 @@ contract InternalTaskHandler is IInternalTaskHandler, IStakeSource, ExecutorVerd
     /// @inheritdoc IInternalTaskHandler
     function rewardsRootDigest(RewardsRoot calldata next) public view returns (bytes32) {
         return _hashTypedDataV4(keccak256(abi.encode(REWARDS_ROOT_TYPEHASH, next)));
-    }
-
-    /// @inheritdoc IInternalTaskHandler
-    function refusalDigest(RescueRefusal calldata refusal) public view returns (bytes32) {
-        return _hashTypedDataV4(keccak256(abi.encode(RESCUE_REFUSAL_TYPEHASH, refusal)));
     }
 }

@@ -103,11 +103,6 @@ contract Rewards is RewardRates {
         }
     }
 
-    /// @inheritdoc IRewards
-    function expose(bytes32 proposal, uint16 index, bytes calldata runs) external {
-        emit Exposed(proposal, index, msg.sender, runs);
-    }
-
     // ---------------------------------------------------------------- claiming
 
     /// @inheritdoc IRewards

@@ -11,8 +11,8 @@ import {UNBONDING} from "../Notice.sol";
 import {Certificate} from "../Protocol.sol";
 import {Contradictions} from "./Contradictions.sol";
 import {IAvsGovernance} from "./IAvsGovernance.sol";
-import {Fault, SignedProposal, SignedVote} from "./IChallengeManager.sol";
-import {IMessageHandler, Message, MESSAGE_TYPEHASH} from "./IMessageHandler.sol";
+import {Fault, SignedVote} from "./IChallengeManager.sol";
+import {IMessageHandler, Message, MESSAGE_TYPEHASH, PENALTY_SELECTOR} from "./IMessageHandler.sol";
 import {ISlasher, Target} from "./ISlasher.sol";
 import {IStakerPayments} from "./IStakerPayments.sol";
 import {TargetSignatures} from "./TargetSignatures.sol";
@@ -99,17 +99,6 @@ contract Slasher is ISlasher, EIP712 {
         _avs.slashProven(operator, uint64(start), wad, evidence, msg.sender);
     }
 
-    /// @inheritdoc ISlasher
-    function slashProposals(
-        address attestationCenter,
-        bytes calldata key,
-        SignedProposal calldata first,
-        SignedProposal calldata second
-    ) external pure {
-        (attestationCenter, key, first, second); // The released ABI has their names.
-        revert OnlyVotesAreSlashed();
-    }
-
     /// A key stays with its operator after it has left.
     function _operatorOf(bytes calldata key) private view returns (address operator) {
         operator = _obls.controllerOfKey(keccak256(key));
@@ -152,7 +141,7 @@ contract Slasher is ISlasher, EIP712 {
             return;
         }
         require(
-            penaltyCap != 0 && message.to == address(_avs) && selector == IAvsGovernance.slash.selector,
+            penaltyCap != 0 && message.to == address(_avs) && selector == PENALTY_SELECTOR,
             MessageRefused(message.to, selector)
         );
         (address operator, uint256 penalty) = abi.decode(message.data[4:], (address, uint256));

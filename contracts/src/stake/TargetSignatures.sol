@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/MessageHashUtils.sol";
 import {Bls} from "../Bls.sol";
 import {Proposal} from "../Protocol.sol";
@@ -11,7 +10,7 @@ import {
     USEROP_REJECTION_TYPEHASH,
     VERDICT_BATCH_TYPEHASH
 } from "../TypeHashes.sol";
-import {SignedProposal, SignedVote} from "./IChallengeManager.sol";
+import {SignedVote} from "./IChallengeManager.sol";
 
 /// @title Verifies signatures that were made for another chain's AttestationCenter.
 library TargetSignatures {
@@ -20,11 +19,6 @@ library TargetSignatures {
 
     function domainOf(uint256 chainId, address attestationCenter) internal pure returns (bytes32) {
         return keccak256(abi.encode(DOMAIN_TYPEHASH, keccak256("Ditto"), keccak256("1"), chainId, attestationCenter));
-    }
-
-    /// @return signer zero if the signature is malformed
-    function signerOf(bytes32 domain, SignedProposal calldata signed) internal pure returns (address signer) {
-        (signer,,) = ECDSA.tryRecoverCalldata(_digest(domain, signed.proposal), signed.signature);
     }
 
     /// @param key a registered key, so it has 256 bytes and is not the point at infinity
