@@ -126,11 +126,11 @@ mod tests {
         assert_matches!(conflict, Err(JournalError::Conflict { recorded: Verdict::Reject, .. }));
 
         fs::write(&path, backup).unwrap();
-        assert_matches!(open(), Err(JournalError::Untrusted(_)));
+        assert!(matches!(open(), Err(JournalError::Untrusted(_))));
         fs::write(&path, "").unwrap();
-        assert_matches!(open(), Err(JournalError::Untrusted(_)));
+        assert!(matches!(open(), Err(JournalError::Untrusted(_))));
         fs::remove_file(&path).unwrap();
-        assert_matches!(open(), Err(JournalError::Untrusted(_)));
+        assert!(matches!(open(), Err(JournalError::Untrusted(_))));
     }
 
     #[test]

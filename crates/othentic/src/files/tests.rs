@@ -114,12 +114,12 @@ fn a_binary_or_oversized_vote_file_is_skipped_but_a_missing_one_is_an_error() {
     let files = [saved(b"\xff\x80"), saved(" ".repeat(MAX_FILE_BYTES as usize + 1)), saved(good.to_string())];
     let votes: Vec<_> = read_votes(&files).unwrap().into_iter().map(|entry| entry.vote).collect();
     assert_matches!(votes[..], [Err(FormatError::Encoding(_)), Err(FormatError::TooLarge), Ok(_)], "{votes:?}");
-    assert_matches!(read_votes(&["missing.json"]), Err(FileError::Read { .. }));
+    assert!(matches!(read_votes(&["missing.json"]), Err(FileError::Read { .. })));
 }
 
 #[test]
 fn oversized_input_is_refused() {
     assert_matches!(read_task(Path::new("/dev/zero")), Err(FileError::Format { cause: FormatError::TooLarge, .. }));
-    assert_matches!(read_votes(&[saved("{}".repeat(MAX_VOTES + 1))]), Err(FileError::TooManyVotes { .. }));
+    assert!(matches!(read_votes(&[saved("{}".repeat(MAX_VOTES + 1))]), Err(FileError::TooManyVotes { .. })));
     assert!(parse_task(&"[".repeat(1 << 20)).is_err());
 }

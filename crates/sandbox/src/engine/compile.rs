@@ -144,7 +144,6 @@ fn text_of(source: &str, span: Span) -> String {
 #[cfg(test)]
 #[allow(clippy::unwrap_used, clippy::expect_used)]
 mod tests {
-    use std::assert_matches;
 
     use super::*;
 
@@ -169,7 +168,7 @@ mod tests {
         assert_eq!(forbidden("export * from './other.ts';"), "./other.ts");
         assert_eq!(forbidden("import 'https://x.y/z.js';"), "https://x.y/z.js");
         assert_eq!(forbidden("const x = await import('viem');"), "viem");
-        assert_matches!(compile("let = ;", 64), Err(Outcome::Threw { line: Some(1), .. }));
+        assert!(matches!(compile("let = ;", 64), Err(Outcome::Threw { line: Some(1), .. })));
     }
 
     #[test]

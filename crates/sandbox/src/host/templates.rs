@@ -225,7 +225,6 @@ impl Templates {
 #[cfg(test)]
 #[allow(clippy::unwrap_used, clippy::expect_used)]
 mod tests {
-    use std::assert_matches;
     use std::time::Duration;
 
     use rustix::net::{AddressFamily, SocketFlags, SocketType, socketpair};
@@ -244,16 +243,16 @@ mod tests {
     #[test]
     fn the_second_run_makes_a_template_and_a_failed_one_is_not_made_again() {
         let mut templates = Templates::new(64 << 20);
-        assert_matches!(templates.lookup(&code("a"), 256), Lookup::None);
-        assert_matches!(templates.lookup(&code("a"), 256), Lookup::Wanted { evaluates: true });
+        assert!(matches!(templates.lookup(&code("a"), 256), Lookup::None));
+        assert!(matches!(templates.lookup(&code("a"), 256), Lookup::Wanted { evaluates: true }));
         // Another nesting limit needs another template, because the limit applies during compilation.
-        assert_matches!(templates.lookup(&code("a"), 16), Lookup::None);
+        assert!(matches!(templates.lookup(&code("a"), 16), Lookup::None));
         insert(&mut templates, 1, "a");
         // While it compiles, runs compile for themselves.
-        assert_matches!(templates.lookup(&code("a"), 256), Lookup::None);
-        assert_matches!(templates.lose(1), Lost::Template);
-        assert_matches!(templates.lose(1), Lost::Nothing);
-        assert_matches!(templates.lookup(&code("a"), 256), Lookup::None);
+        assert!(matches!(templates.lookup(&code("a"), 256), Lookup::None));
+        assert!(matches!(templates.lose(1), Lost::Template));
+        assert!(matches!(templates.lose(1), Lost::Nothing));
+        assert!(matches!(templates.lookup(&code("a"), 256), Lookup::None));
         assert_eq!(templates.by_token.len(), 0);
     }
 
@@ -272,7 +271,7 @@ mod tests {
         templates.get_mut(4).unwrap().bytes = 100 * ASSUMED_BYTES;
         templates.evict(4);
         assert_eq!(templates.size(), (1, 100 * ASSUMED_BYTES));
-        assert_matches!(Templates::new(0).lookup(&code("a"), 256), Lookup::None);
+        assert!(matches!(Templates::new(0).lookup(&code("a"), 256), Lookup::None));
     }
 
     #[test]

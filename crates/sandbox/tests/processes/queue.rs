@@ -1,6 +1,5 @@
 //! A queue that is full, and configurations that do not work.
 
-use std::assert_matches;
 use std::sync::{
     Arc,
     atomic::{AtomicUsize, Ordering},
@@ -43,6 +42,6 @@ fn a_full_queue_returns_busy_and_a_bad_config_names_its_field() {
     let error = Sandbox::start(SandboxConfig { queue: 0, ..config(1) }).err().unwrap();
     assert_eq!(error.to_string(), "sandbox.queue must be at least 1, is 0");
     let wrong = SandboxConfig { program: Some("/bin/true".into()), ..config(1) };
-    assert_matches!(Sandbox::start(wrong), Err(SandboxError::Zygote { .. }));
+    assert!(matches!(Sandbox::start(wrong), Err(SandboxError::Zygote { .. })));
     assert_ne!(ditto_sandbox::engine_id(&Limits::default()), [0; 32]);
 }

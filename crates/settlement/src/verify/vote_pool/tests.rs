@@ -1,5 +1,4 @@
 #![allow(clippy::unwrap_used)]
-use std::assert_matches;
 use std::collections::BTreeMap;
 
 use ditto_p2p::PeerId;
@@ -32,14 +31,14 @@ fn a_group_is_ready_when_all_have_voted_or_its_timer_expires() {
     let (set, batch) = (Arc::new(electorate(&operator_set(&[1; 4]))), batch(0, 2));
     let mut pool = VotePool::default();
     for attester in 0..3 {
-        assert_matches!(pool.add(screened(&batch, attester, &[0, 0], true), &set), Effect::Waits);
+        assert!(matches!(pool.add(screened(&batch, attester, &[0, 0], true), &set), Effect::Waits));
     }
     assert!(due(&mut pool, &set, Duration::from_secs(60)).is_empty());
-    assert_matches!(
+    assert!(matches!(
         pool.add(screened(&batch, 3, &[0, 3], true), &set),
         Effect::Waits,
         "the vote is in a group of its own, which is small"
-    );
+    ));
     let ready = due(&mut pool, &set, Duration::ZERO);
     assert_eq!(ready.len(), 1);
     assert_eq!(ready[0].candidates.len(), 3);
@@ -49,7 +48,7 @@ fn a_group_is_ready_when_all_have_voted_or_its_timer_expires() {
     for attester in 0..3 {
         pool.add(screened(&other, attester, &[0, 0, 0], true), &set);
     }
-    assert_matches!(pool.add(screened(&other, 3, &[0, 0, 0], true), &set), Effect::Ready(_));
+    assert!(matches!(pool.add(screened(&other, 3, &[0, 0, 0], true), &set), Effect::Ready(_)));
 }
 
 #[test]
@@ -75,7 +74,7 @@ fn votes_are_late_after_a_certificate_but_not_after_a_failure() {
         bisections: 0,
     };
     assert_eq!(pool.finish_check(batch.id, &ready.verdicts, BTreeMap::new(), &good, &set), Some(0));
-    assert_matches!(pool.add(screened(&batch, 1, &[0], true), &set), Effect::Late);
+    assert!(matches!(pool.add(screened(&batch, 1, &[0], true), &set), Effect::Late));
 }
 
 #[test]
@@ -84,7 +83,7 @@ fn a_gossiped_vote_counts_only_after_verification() {
     let mut pool = VotePool::default();
     for attester in 0..4 {
         let added = pool.add(screened(&batch, attester, &[0], attester == 0), &set);
-        assert_matches!(added, Effect::Waits);
+        assert!(matches!(added, Effect::Waits));
     }
     assert!(due(&mut pool, &set, Duration::ZERO).is_empty(), "direct votes get their time first");
     assert_eq!(pool.tally(batch.id, 0, Some(&set)).unwrap().approve, 1);
@@ -94,11 +93,11 @@ fn a_gossiped_vote_counts_only_after_verification() {
     let (votes, one) = (unverified.votes.clone(), unverified.votes[2]);
     assert_eq!(votes.iter().map(|(attester, _)| *attester).collect::<Vec<_>>(), [1, 2, 3]);
     let sorted = Sorted { sound: votes[..2].to_vec(), bad: 0, open: vec![one], checks: 1 };
-    assert_matches!(
+    assert!(matches!(
         pool.add_verified(*unverified, sorted, &set),
         Effect::Waits,
         "three of four votes are there, and the last may still come"
-    );
+    ));
     assert_eq!(pool.tally(batch.id, 0, Some(&set)).unwrap().approve, 3);
     let ready = due(&mut pool, &set, Duration::ZERO).remove(0);
     assert!(ready.candidates[&0][0].1.is_some() && ready.candidates[&1][0].1.is_none());
@@ -110,10 +109,10 @@ fn tasks_certified_before_a_restart_are_not_decided_again() {
     let mut pool = VotePool::default();
     pool.certified(&batch, 1, &ditto_protocol::verdict::VerdictVector::from_bytes(&[0, 255]).unwrap());
     for attester in 0..4 {
-        assert_matches!(pool.add(screened(&batch, attester, &[0, 255], true), &set), Effect::Late);
+        assert!(matches!(pool.add(screened(&batch, attester, &[0, 255], true), &set), Effect::Late));
         let added = pool.add(screened(&batch, attester, &[0, 0], true), &set);
         if attester < 3 {
-            assert_matches!(added, Effect::Waits, "the whole batch can no longer be certified");
+            assert!(matches!(added, Effect::Waits, "the whole batch can no longer be certified"));
             continue;
         }
         let Effect::Contested(contested) = added else { panic!("the rest is asked for") };
