@@ -34,11 +34,10 @@ fn a_group_is_ready_when_all_have_voted_or_its_timer_expires() {
         assert!(matches!(pool.add(screened(&batch, attester, &[0, 0], true), &set), Effect::Waits));
     }
     assert!(due(&mut pool, &set, Duration::from_secs(60)).is_empty());
-    assert!(matches!(
-        pool.add(screened(&batch, 3, &[0, 3], true), &set),
-        Effect::Waits,
+    assert!(
+        matches!(pool.add(screened(&batch, 3, &[0, 3], true), &set), Effect::Waits),
         "the vote is in a group of its own, which is small"
-    ));
+    );
     let ready = due(&mut pool, &set, Duration::ZERO);
     assert_eq!(ready.len(), 1);
     assert_eq!(ready[0].candidates.len(), 3);
@@ -93,11 +92,10 @@ fn a_gossiped_vote_counts_only_after_verification() {
     let (votes, one) = (unverified.votes.clone(), unverified.votes[2]);
     assert_eq!(votes.iter().map(|(attester, _)| *attester).collect::<Vec<_>>(), [1, 2, 3]);
     let sorted = Sorted { sound: votes[..2].to_vec(), bad: 0, open: vec![one], checks: 1 };
-    assert!(matches!(
-        pool.add_verified(*unverified, sorted, &set),
-        Effect::Waits,
+    assert!(
+        matches!(pool.add_verified(*unverified, sorted, &set), Effect::Waits),
         "three of four votes are there, and the last may still come"
-    ));
+    );
     assert_eq!(pool.tally(batch.id, 0, Some(&set)).unwrap().approve, 3);
     let ready = due(&mut pool, &set, Duration::ZERO).remove(0);
     assert!(ready.candidates[&0][0].1.is_some() && ready.candidates[&1][0].1.is_none());
@@ -112,7 +110,7 @@ fn tasks_certified_before_a_restart_are_not_decided_again() {
         assert!(matches!(pool.add(screened(&batch, attester, &[0, 255], true), &set), Effect::Late));
         let added = pool.add(screened(&batch, attester, &[0, 0], true), &set);
         if attester < 3 {
-            assert!(matches!(added, Effect::Waits, "the whole batch can no longer be certified"));
+            assert!(matches!(added, Effect::Waits), "the whole batch can no longer be certified");
             continue;
         }
         let Effect::Contested(contested) = added else { panic!("the rest is asked for") };
