@@ -1,7 +1,7 @@
 //! Time zones: the compiled-in database, and rules that a workflow declares in place of it.
 //!
 //! The database never changes, because operators must agree on what is due. When a country changes its rules, the author
-//! publishes them as a POSIX `TZ` string after the zone's name: `America/Havana=CDT4`.
+//! publishes them as a POSIX `TZ` string after the zone's name: `Europe/Paris=CET-1`.
 
 use std::collections::BTreeMap;
 use std::sync::{LazyLock, OnceLock};
