@@ -98,6 +98,9 @@ interface IAllocationManager {
 interface IStrategyManager {
     /// @notice Burns a slashing's tokens, or sends them to the set's recipient. Does nothing if they are gone.
     function clearBurnOrRedistributableShares(OperatorSet calldata operatorSet, uint256 slashId) external;
+
+    /// @notice The RewardsCoordinator refuses a submission that names any other strategy, except BEACON_ETHER.
+    function strategyIsWhitelistedForDeposit(address strategy) external view returns (bool);
 }
 
 interface IDelegationManager {
@@ -127,6 +130,12 @@ interface IRewardsCoordinator {
 
     /// @notice Sets the address that claims for the caller.
     function setClaimerFor(address claimer) external;
+
+    /// @notice Sets whether EigenLayer keeps its fee out of the submissions that this address sends. Later than v1.9.
+    function setOptInForProtocolFee(address submitter, bool optInForProtocolFee) external;
+    function isOptedInForProtocolFee(address submitter) external view returns (bool);
+
+    function strategyManager() external view returns (IStrategyManager);
 
     /// @notice The contract that decides which other addresses may submit for an AVS.
     function permissionController() external view returns (IPermissionController);

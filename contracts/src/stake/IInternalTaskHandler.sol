@@ -100,8 +100,12 @@ interface IInternalTaskHandler {
     ///         no certified set follows stake. Any other is after 18 days.
     function setChallenges(address challenges) external;
 
-    /// @notice Jails a convicted operator, at once and in all sets. Only the ChallengeManager.
+    /// @notice Jails a convicted operator, at once and in all sets. Only the ChallengeManager. Until
+    ///         OBLS.powerSourceNoticeEnds, it only records the conviction.
     function convict(address controller) external;
+
+    /// @notice Jails an operator that was convicted before OBLS.powerSourceNoticeEnds. Anybody, from that time on.
+    function jailConvicted(address controller) external;
 
     /// @notice Releases an operator whose conviction was refused, unless L1 bars it. Only the ChallengeManager.
     function acquit(address controller) external;

@@ -31,6 +31,11 @@ interface IStakerPayments {
     /// @notice Changes the rate, also for earnings that are not paid yet. Only the owner of AvsGovernance.
     function setRate(uint96 perEther) external;
 
+    /// @notice Opts in to EigenLayer's protocol fee, or out of it. Only the owner of AvsGovernance. EigenLayer takes the fee
+    ///         out of each payment, so the payer gives the same, and operators and stakers get less.
+    function setProtocolFee(bool optIn) external;
+    function paysProtocolFee() external view returns (bool);
+
     /// @notice Unix second from which the next payment is due. Sums up to an earlier one are refused.
     function dueFrom(bytes32 source) external view returns (uint64);
 

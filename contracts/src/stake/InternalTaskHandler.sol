@@ -172,9 +172,14 @@ contract InternalTaskHandler is IInternalTaskHandler, IStakeSource, ExecutorVerd
     function convict(address controller) external onlyChallenges {
         // As long as L1's bar lasts at least. Until then no jail list releases it, however old that is.
         convictedUntil[controller] = block.timestamp + STAKE_NOTICE;
-        // The conviction must stand even while OBLS refuses to jail, because operators relay its proof to L1. Their jail
-        // list then follows L1's bar.
+        // The conviction must stand even while OBLS refuses to jail, because operators relay its proof to L1.
         if (block.timestamp >= _obls.powerSourceNoticeEnds()) _obls.setJailed(controller, true);
+    }
+
+    /// @inheritdoc IInternalTaskHandler
+    function jailConvicted(address controller) external {
+        require(isConvicted(controller), NotConvicted(controller));
+        _obls.setJailed(controller, true);
     }
 
     /// @inheritdoc IInternalTaskHandler

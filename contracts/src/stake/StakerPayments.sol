@@ -10,6 +10,7 @@ import {
     IAVSRegistrations,
     IRewardsCoordinator,
     IStrategy,
+    IStrategyManager,
     OperatorDirectedRewardsSubmission,
     OperatorReward,
     OperatorSet,
@@ -147,14 +148,16 @@ contract StakerPayments is IStakerPayments {
     }
 
     /// How much a share of each strategy counts among an operator's stakers: as much as in its power. Strategies that give no
-    /// power are left out.
+    /// power are left out, and so are those for which EigenLayer would refuse the whole payment.
     function _multipliers() private view returns (StrategyAndMultiplier[] memory multipliers) {
         Weight[] memory weights = _avs.weights();
+        IStrategyManager manager = coordinator.strategyManager();
         uint256[] memory worths = new uint256[](weights.length);
         (uint256 most, uint256 found) = (0, 0);
         for (uint256 i = 0; i < worths.length; ++i) {
             Weight memory weight = weights[i];
             if (weight.perToken == 0) continue;
+            if (weight.strategy != BEACON_ETHER && !manager.strategyIsWhitelistedForDeposit(weight.strategy)) continue;
             uint256 tokens = weight.strategy == BEACON_ETHER
                 ? MANY_SHARES
                 : IStrategy(weight.strategy).sharesToUnderlyingView(MANY_SHARES);
@@ -174,14 +177,29 @@ contract StakerPayments is IStakerPayments {
 
     // ---------------------------------------------------------------- governance
 
-    /// @inheritdoc IStakerPayments
-    function setRate(uint96 perEther_) external {
+    modifier onlyGovernance() {
         require(msg.sender == Ownable(address(_avs)).owner(), OnlyGovernance(msg.sender));
+        _;
+    }
+
+    /// @inheritdoc IStakerPayments
+    function setRate(uint96 perEther_) external onlyGovernance {
         perEther = perEther_;
         emit RateSet(perEther_);
     }
 
+    /// @inheritdoc IStakerPayments
+    /// @dev EigenLayer charges by a submission's sender, which is this contract and not AvsGovernance.
+    function setProtocolFee(bool optIn) external onlyGovernance {
+        coordinator.setOptInForProtocolFee(address(this), optIn);
+    }
+
     // ---------------------------------------------------------------- reading
+
+    /// @inheritdoc IStakerPayments
+    function paysProtocolFee() external view returns (bool) {
+        return coordinator.isOptedInForProtocolFee(address(this));
+    }
 
     /// @inheritdoc IStakerPayments
     function dueFrom(bytes32 source) public view returns (uint64) {

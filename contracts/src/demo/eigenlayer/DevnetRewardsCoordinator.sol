@@ -7,21 +7,23 @@ import {
     BEACON_ETHER,
     IPermissionController,
     IRewardsCoordinator,
+    IStrategyManager,
     OperatorDirectedRewardsSubmission,
     OperatorReward,
     OperatorSet
 } from "../../stake/EigenLayer.sol";
 import {DevnetAllocationManager} from "./DevnetAllocationManager.sol";
-import {DevnetDelegationManager} from "./DevnetDelegationManager.sol";
 
 /// @title Stands in for EigenLayer's RewardsCoordinator on devnets.
 /// @notice Has EigenLayer's signatures, and its checks of an AVS's submissions. Its intervals can be short. It has no
-///         pausing, no protocol fee and no claims: on a real chain, EigenLayer's own server divides the tokens. It also
+///         pausing and no claims: on a real chain, EigenLayer's own server divides the tokens. It also
 ///         keeps the appointees for its own functions, and forwards the StrategyManager's functions for the whitelist.
 contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController {
     using SafeERC20 for IERC20;
 
     uint256 private constant MAX_REWARDS_AMOUNT = 1e38 - 1;
+    uint256 private constant PROTOCOL_FEE_BIPS = 2_000;
+    address public constant feeRecipient = address(0xfee);
     uint16 public constant defaultOperatorSplitBips = 1_000;
     uint32 public constant activationDelay = 7 days;
 
@@ -39,10 +41,12 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
 
     mapping(address avs => uint256) public submissionNonce;
     mapping(address earner => address) public claimerFor;
+    mapping(address submitter => bool) public isOptedInForProtocolFee;
     mapping(address account => mapping(address appointee => mapping(bytes32 call_ => bool))) private _appointed;
     mapping(bytes32 operatorInSet => Split) private _splits;
 
     event ClaimerForSet(address indexed earner, address indexed oldClaimer, address indexed claimer);
+    event OptInForProtocolFeeSet(address indexed submitter, bool indexed oldValue, bool indexed newValue);
     event OperatorDirectedAVSRewardsSubmissionCreated(
         address indexed caller,
         address indexed avs,
@@ -84,20 +88,20 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
         (MAX_REWARDS_DURATION, MAX_RETROACTIVE_LENGTH) = (duration, retroactive);
     }
 
-    function strategyManager() public view returns (DevnetDelegationManager) {
-        return allocationManager.delegation();
+    function strategyManager() external view returns (IStrategyManager) {
+        return IStrategyManager(address(allocationManager.delegation()));
     }
 
     function addStrategiesToDepositWhitelist(address[] calldata strategies) external {
-        strategyManager().addStrategiesToDepositWhitelist(strategies);
+        allocationManager.delegation().addStrategiesToDepositWhitelist(strategies);
     }
 
     function removeStrategiesFromDepositWhitelist(address[] calldata strategies) external {
-        strategyManager().removeStrategiesFromDepositWhitelist(strategies);
+        allocationManager.delegation().removeStrategiesFromDepositWhitelist(strategies);
     }
 
     function strategyIsWhitelistedForDeposit(address strategy) public view returns (bool) {
-        return strategyManager().strategyIsWhitelistedForDeposit(strategy);
+        return allocationManager.delegation().strategyIsWhitelistedForDeposit(strategy);
     }
 
     function permissionController() external view returns (IPermissionController) {
@@ -124,6 +128,12 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
         claimerFor[msg.sender] = claimer;
     }
 
+    function setOptInForProtocolFee(address submitter, bool optIn) external {
+        require(canCall(submitter, msg.sender, address(this), msg.sig), InvalidPermissions());
+        emit OptInForProtocolFeeSet(submitter, isOptedInForProtocolFee[submitter], optIn);
+        isOptedInForProtocolFee[submitter] = optIn;
+    }
+
     function setOperatorSetSplit(address operator, OperatorSet calldata operatorSet, uint16 split) external {
         require(canCall(operator, msg.sender, address(this), msg.sig), InvalidPermissions());
         require(allocationManager.isOperatorSet(operatorSet), InvalidOperatorSet());
@@ -146,10 +156,9 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
         require(canCall(operatorSet.avs, msg.sender, address(this), msg.sig), UnauthorizedCaller());
         require(allocationManager.isOperatorSet(operatorSet), InvalidOperatorSet());
         for (uint256 i = 0; i < submissions.length; ++i) {
-            (uint256 nonce, bytes32 hash) = _take(operatorSet.avs, submissions[i]);
-            emit OperatorDirectedOperatorSetRewardsSubmissionCreated(
-                msg.sender, hash, operatorSet, nonce, submissions[i]
-            );
+            OperatorDirectedRewardsSubmission memory submission = submissions[i];
+            (uint256 nonce, bytes32 hash) = _take(operatorSet.avs, submission);
+            emit OperatorDirectedOperatorSetRewardsSubmissionCreated(msg.sender, hash, operatorSet, nonce, submission);
         }
     }
 
@@ -159,21 +168,33 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
     ) external {
         require(canCall(avs, msg.sender, address(this), msg.sig), UnauthorizedCaller());
         for (uint256 i = 0; i < submissions.length; ++i) {
-            (uint256 nonce, bytes32 hash) = _take(avs, submissions[i]);
-            emit OperatorDirectedAVSRewardsSubmissionCreated(msg.sender, avs, hash, nonce, submissions[i]);
+            OperatorDirectedRewardsSubmission memory submission = submissions[i];
+            (uint256 nonce, bytes32 hash) = _take(avs, submission);
+            emit OperatorDirectedAVSRewardsSubmissionCreated(msg.sender, avs, hash, nonce, submission);
         }
     }
 
-    function _take(address avs, OperatorDirectedRewardsSubmission calldata submission)
+    /// Leaves the amounts without the fee in the submission, as its event reports them.
+    function _take(address avs, OperatorDirectedRewardsSubmission memory submission)
         private
         returns (uint256 nonce, bytes32 hash)
     {
         _checkTimes(submission.startTimestamp, submission.duration);
         _checkStrategies(submission);
         uint256 total = _total(submission.operatorRewards);
+        uint256 fee = isOptedInForProtocolFee[msg.sender] ? _deductFee(submission.operatorRewards) : 0;
         nonce = submissionNonce[avs]++;
         hash = keccak256(abi.encode(avs, nonce, submission));
         IERC20(submission.token).safeTransferFrom(msg.sender, address(this), total);
+        if (fee != 0) IERC20(submission.token).safeTransfer(feeRecipient, fee);
+    }
+
+    function _deductFee(OperatorReward[] memory rewards) private pure returns (uint256 total) {
+        for (uint256 i = 0; i < rewards.length; ++i) {
+            uint256 fee = rewards[i].amount * PROTOCOL_FEE_BIPS / 10_000;
+            rewards[i].amount -= fee;
+            total += fee;
+        }
     }
 
     function _checkTimes(uint32 start, uint32 duration) private view {
@@ -185,7 +206,7 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
         require(start + duration < block.timestamp, SubmissionNotRetroactive());
     }
 
-    function _checkStrategies(OperatorDirectedRewardsSubmission calldata submission) private view {
+    function _checkStrategies(OperatorDirectedRewardsSubmission memory submission) private view {
         require(submission.strategiesAndMultipliers.length > 0, InputArrayLengthZero());
         address last;
         for (uint256 i = 0; i < submission.strategiesAndMultipliers.length; ++i) {
@@ -196,7 +217,7 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
         }
     }
 
-    function _total(OperatorReward[] calldata rewards) private pure returns (uint256 total) {
+    function _total(OperatorReward[] memory rewards) private pure returns (uint256 total) {
         require(rewards.length > 0, InputArrayLengthZero());
         address last;
         for (uint256 i = 0; i < rewards.length; ++i) {
