@@ -1,17 +1,29 @@
-//! An operation's call data: the account's `execute` with the run's calls, followed by the trailer.
+//! An operation's call data: the account's `execute` with the run's calls and the charge of its daily budgets, followed by
+//! the trailer.
 
-use alloy::primitives::Bytes;
+use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolCall, SolValue};
+use ditto_chain::bindings::daily_budgets::DailyBudgets::chargeBudgetsCall;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account::{self, Execution, executeCall};
 
-pub(crate) fn call_data(calls: &[Call], trailer: &Bytes, is_kernel: bool) -> Bytes {
-    let needs_selector = is_kernel || !trailer.is_empty();
-    let execute = if calls.is_empty() && needs_selector { account::empty_batch() } else { account::execute(calls) };
+/// The call that charges an operation's daily budgets. It comes last, so that a revert undoes it with the payments.
+pub(crate) fn charge(target: Address, session_nonce: U256) -> Call {
+    let data = chargeBudgetsCall { sessionNonce: session_nonce }.abi_encode();
+    Call { to: target.into(), value: [0; 32], data }
+}
+
+/// An operation without calls takes nothing from a budget, and gets no `charge`.
+pub(crate) fn call_data(calls: &[Call], charge: Option<Call>, trailer: &Bytes, is_kernel: bool) -> Bytes {
+    let execute = match (calls, charge) {
+        ([], _) if is_kernel || !trailer.is_empty() => account::empty_batch(),
+        ([], _) | (_, None) => account::execute(calls),
+        (_, Some(charge)) => account::execute(&[calls, &[charge]].concat()),
+    };
     if trailer.is_empty() { execute } else { [&execute[..], trailer].concat().into() }
 }
 
-/// The calls and the trailer in an operation's call data; `None` if it has another form.
+/// The run's own calls and the trailer in an operation's call data; `None` if it has another form.
 #[must_use]
 pub fn read_call_data(call_data: &[u8]) -> Option<(Vec<Call>, &[u8])> {
     if call_data.is_empty() {
@@ -27,7 +39,9 @@ pub fn read_call_data(call_data: &[u8]) -> Option<(Vec<Call>, &[u8])> {
     }
     let call =
         |one: Execution| Call { to: one.target.into(), value: one.value.to_be_bytes(), data: one.callData.into() };
-    Some((Vec::<Execution>::abi_decode(packed).ok()?.into_iter().map(call).collect(), trailer))
+    let mut calls: Vec<Call> = Vec::<Execution>::abi_decode(packed).ok()?.into_iter().map(call).collect();
+    calls.pop_if(|last| last.data.starts_with(&chargeBudgetsCall::SELECTOR));
+    Some((calls, trailer))
 }
 
 #[cfg(test)]
@@ -42,9 +56,11 @@ mod tests {
             calls in prop::collection::vec(any::<([u8; 20], [u8; 32], Vec<u8>)>(), 0..4),
             trailer: Vec<u8>,
             is_kernel: bool,
+            session_nonce: Option<u64>,
         ) {
             let calls: Vec<Call> = calls.into_iter().map(|(to, value, data)| Call { to, value, data }).collect();
-            let encoded = call_data(&calls, &trailer.clone().into(), is_kernel);
+            let charge = session_nonce.map(|number| charge(Address::repeat_byte(1), U256::from(number)));
+            let encoded = call_data(&calls, charge, &trailer.clone().into(), is_kernel);
             prop_assert_eq!(read_call_data(&encoded), Some((calls, &trailer[..])));
         }
     }

@@ -20,6 +20,8 @@ pub struct History {
     pub period: u64,
     /// The seconds after which a block is final.
     pub finality: u64,
+    /// Whether daily budgets count payments that revert, as the module of release 1.0.0-rc.3 does.
+    pub charges_reverts: bool,
     pub curator: Curator,
     pub workflows: Vec<Workflow>,
 }

@@ -52,7 +52,9 @@ impl History {
                 return Err(Violation::RetriedEarly { slot });
             }
             self.check(workflow, execution, &run, &ledger)?;
-            *ledger.charged.entry(self.pin_time(slot) / DAY).or_default() += run.paid_by(execution).len() as u64;
+            if execution.effect != Effect::Reverted || self.charges_reverts {
+                *ledger.charged.entry(self.pin_time(slot) / DAY).or_default() += run.paid_by(execution).len() as u64;
+            }
             if execution.effect == Effect::Reverted {
                 if workflow.has_foreseeable_reverts {
                     return Err(Violation::ForeseeableRevert { slot });

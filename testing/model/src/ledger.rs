@@ -38,7 +38,7 @@ pub(crate) struct Ledger {
     pub saves: u64,
     /// The payments since a grant was last redeemed, while the work for which it was redeemed is unfinished.
     pub paid_from_grant: Option<u64>,
-    /// The payments of each UTC day, including those that reverted.
+    /// The payments that count against the budget of each UTC day.
     pub charged: BTreeMap<u64, u64>,
 }
 

@@ -264,6 +264,20 @@ fn a_daily_budget_holds_across_runs_and_skips_nobody() {
 }
 
 #[test]
+fn a_revert_spends_a_daily_budget_only_on_the_earlier_module() {
+    let actions = [publish(1, 1, Version { per_day: 1, payments: Payments::PerEvent, ..on(&[]) })];
+    let reverted = Execution { effect: Effect::Reverted, ..paid(1, 2, &[2]) };
+    let retried = [reverted, paid(1, 6, &[2])];
+    assert_eq!(judge_long(&[2], &actions, &retried), Ok(()));
+    assert_matches!(judge_long(&[2], &actions, &retried[..1]), Err(Violation::Lost { events: 1, .. }));
+
+    let earlier = History { charges_reverts: true, ..long_history(&[2]) };
+    let judge = |executions| earlier.judge(&workflow(&actions, executions), &PATIENCE);
+    assert_eq!(judge(&retried), Err(Violation::OverBudget { slot: 6, spent: 2 }));
+    assert_eq!(judge(&retried[..1]), Ok(()));
+}
+
+#[test]
 fn a_run_takes_its_grants_amount_once() {
     let actions = payroll(&Version { has_grant: true, ..Version::default() });
     let with = |first, second| {

@@ -35,6 +35,7 @@ const CASES: &[(&str, &str)] = cases![
     "10100753",
     "10100968",
     "between-editions",
+    "revert-under-budget",
 ];
 
 pub fn names() -> impl Iterator<Item = &'static str> {

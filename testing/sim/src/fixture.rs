@@ -130,6 +130,7 @@ pub struct Fixture {
     mirrors: bool,
     /// As [`Terms::early_calls`].
     early_calls: &'static [[u8; 4]],
+    has_earlier_module: bool,
     /// The keys by node. The aggregator's consensus key is not used.
     keys: Vec<(SecretKey, PrivateKeySigner)>,
 }
@@ -205,6 +206,7 @@ impl Fixture {
             abstainer: setting.abstainer.map(|(at, name)| (at, workflows::account(name))),
             mirrors: !setting.is_under_load() && !setting.counts_round_trips,
             early_calls: early_calls(setting),
+            has_earlier_module: setting.has_earlier_module,
             keys,
         })
     }
@@ -321,6 +323,7 @@ impl Fixture {
             pin_lag,
             finality,
             early_calls: self.early_calls,
+            has_earlier_module: self.has_earlier_module,
         };
         let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
         let block_gas = if self.is_burst { burst::BLOCK_GAS } else { chain.market.block_gas };

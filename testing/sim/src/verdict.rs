@@ -169,6 +169,7 @@ impl World {
             added: added_chains(network),
             period: network.attempt_every(),
             finality: self.chain.terms.finality,
+            charges_reverts: self.chain.terms.has_earlier_module,
             curator: Curator {
                 chain: TARGET,
                 releases: self.chain.latest().state.releases.iter().map(|(release, _)| *release).collect(),

@@ -20,7 +20,7 @@ use super::part::Work;
 use super::session::Session;
 use super::simulator::{Payers, Script, Simulator};
 use super::{Built, Evaluator, Failed, Pricing};
-use crate::call_data::call_data;
+use crate::call_data::{call_data, charge};
 use crate::cursor::VALIDATION_GAS;
 use crate::refusal::Refusal;
 use crate::trailer::Trailer;
@@ -113,17 +113,18 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         trailer: Trailer,
     ) -> Result<Built, Failed> {
         let Work { calls, is_divisible, reads, .. } = work;
-        let encoded = trailer.encode();
-        let call_data = call_data(&calls, &encoded, session.is_kernel);
-        if call_data.len() > MAX_CALL_DATA {
-            return Err(Refusal::CallData { bytes: call_data.len() }.into());
-        }
         let terms = ConsentTerms {
             session_key: self.run.workflow.session_key,
             valid_after: self.pricing.timestamp,
             valid_until: self.network.valid_until(self.pricing.slot),
             share,
         };
+        let encoded = trailer.encode();
+        let charge = session.charge_target.map(|target| charge(target, terms.number(self.run.occurrence)));
+        let call_data = call_data(&calls, charge, &encoded, session.is_kernel);
+        if call_data.len() > MAX_CALL_DATA {
+            return Err(Refusal::CallData { bytes: call_data.len() }.into());
+        }
         let logging = if encoded.is_empty() { 0 } else { VALIDATION_GAS };
         let outline = Outline { session, call_data, terms, logging };
         let skipped = trailer.part.as_ref().map_or(0, |part| part.skipped.len());

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::U256;
+use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{RpcError, StoragePrice};
 use ditto_protocol::userop::kernel_key;
@@ -17,6 +17,8 @@ pub(super) struct Session {
     pub policy: Arc<Policy>,
     /// Empty if the session has no limits, or if they were not read.
     pub limits: Limits,
+    /// The contract at which its operations charge their daily budgets. Without one, validation charges any that it has.
+    pub charge_target: Option<Address>,
     /// The most gas of an operation's calls.
     pub gas: u64,
     /// The run's payers, as far as its calls are known.
@@ -83,6 +85,7 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
         Ok(Session {
             policy,
             limits,
+            charge_target: Some(standing.chargeTarget).filter(|target| !target.is_zero()),
             gas,
             payers: Payers::Unknown,
             nonce: standing.nonce,

@@ -257,7 +257,13 @@ impl Chain {
                         validUntil: U48::ZERO,
                         policyHash: (self.terms.policy)(question.sessionKey),
                     };
-                    DryRun::Standing { known: true, session, nonce: (key << 64) | U256::from(next) }
+                    let charges = !self.terms.has_earlier_module && state.payer(question.account).has_daily_budget();
+                    DryRun::Standing {
+                        known: true,
+                        session,
+                        nonce: (key << 64) | U256::from(next),
+                        chargeTarget: if charges { operation::BUDGETS } else { Address::ZERO },
+                    }
                 };
                 DryRun::standingCall::abi_encode_returns(&call.questions.iter().map(standing).collect())
             }
@@ -276,7 +282,7 @@ impl Chain {
                         signature: certified.op.signature.clone(),
                     };
                     let reason = refused(state, &op, block.time).map(dry_run_reason);
-                    let validation = state.payer(op.sender).validation_gas(&operation::read(&op.callData).0);
+                    let validation = state.payer(op.sender).validation_gas(&operation::read(&op.callData).calls);
                     DryRun::Tried {
                         ok: reason.is_none(),
                         gasUsed: U256::from(market::OPERATION_GAS + validation),
@@ -288,7 +294,7 @@ impl Chain {
             CallMeter::meterCall::SELECTOR => {
                 let call = decoded::<CallMeter::meterCall>(data)?;
                 let tried = |execution: &CallMeter::Execution| {
-                    let (calls, _) = operation::read(&execution.callData);
+                    let calls = operation::read(&execution.callData).calls;
                     let is_starved = exchange::is_starved(&calls, execution.gasCap.saturating_to());
                     let gas = U256::from(token::call_gas(&calls) / if is_starved { 2 } else { 1 });
                     let ok = gas <= execution.gasCap && !state.payer(execution.account).reverts(&calls, None);

@@ -75,6 +75,8 @@ pub struct Terms {
     pub finality: u64,
     /// The functions that endpoints answer from the block after the requested one, as a node may while it imports that.
     pub early_calls: &'static [[u8; 4]],
+    /// Whether the module is that of release 1.0.0-rc.3, which has no `DailyBudgets`.
+    pub has_earlier_module: bool,
 }
 
 /// A member of an operator set.

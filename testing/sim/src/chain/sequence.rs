@@ -10,7 +10,7 @@ pub(super) fn run(state: &State, call: &CallSequence::runCall) -> Bytes {
     let mut exchange = state.exchange;
     let mut results = Vec::new();
     for step in &call.steps {
-        let (calls, _) = operation::read(&step.callData);
+        let calls = operation::read(&step.callData).calls;
         let has_gas = calls.is_empty() || step.callGas >= U256::from(token::call_gas(&calls));
         let result = if state.next_sequence(step.account, step.nonce >> 64) > step.nonce.as_limbs()[0] {
             StepResult::NonceUsed

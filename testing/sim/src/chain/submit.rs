@@ -13,6 +13,7 @@ use ditto_protocol::consent::{Proposal, UserOpConsent, UserOpRejection, VerdictB
 use ditto_protocol::proposal::{hash_batches, recover};
 use ditto_workflow::policy::account::empty_batch;
 
+use crate::chain::operation::Content;
 use crate::chain::state::{Executed, Quorum, Set};
 use crate::chain::watched::{REFUSER, SELECTIVE, SPONSOR};
 use crate::chain::{Chain, State, exchange, market, operation, token};
@@ -69,14 +70,15 @@ pub(super) fn refused(state: &State, op: &Center::PackedUserOperation, time: u64
     let sequence: u64 = (op.nonce & U256::from(u64::MAX)).to();
     let next = state.next_sequence(op.sender, op.nonce >> 64);
     let paymaster = op.paymasterAndData.get(..20).map(Address::from_slice);
-    let (calls, _) = operation::read(&op.callData);
+    let Content { calls, charge, .. } = operation::read(&op.callData);
     let payer = state.payer(op.sender);
+    let lacks_rule = charge.is_some_and(|number| number != occurrence);
     // The operation that measures validation has no price.
     if paymaster.is_none() && !op.gasFees.is_zero() && state.deposit(op.sender).is_zero() {
         Some("AA21 didn't pay prefund")
     } else if sequence != next {
         Some("AA25 invalid account nonce")
-    } else if state.spent.contains(&(op.sender, occurrence)) || payer.exceeds_budget(&calls) {
+    } else if state.spent.contains(&(op.sender, occurrence)) || lacks_rule || payer.exceeds_budget(&calls) {
         Some("AA23 reverted")
     } else if U256::from_be_slice(&op.accountGasLimits[..16]) < U256::from(payer.validation_gas(&calls)) {
         Some("AA26 over verificationGasLimit")
@@ -296,7 +298,7 @@ impl Chain {
         let (mut written, mut failed) = (Vec::new(), None);
         for (position, op, hash, consent, occurrence) in operations {
             let Some(reason) = refused(state, op, time) else {
-                let (calls, trailer) = operation::read(&op.callData);
+                let Content { calls, charge, trailer } = operation::read(&op.callData);
                 if !trailer.is_empty() {
                     let event =
                         CursorRecorded { account: op.sender, sessionNonce: *occurrence, cursor: trailer.clone() };
@@ -313,7 +315,10 @@ impl Chain {
                 state.saved.extend(saved.filter(|_| success).map(|call| (op.sender, call.state)));
                 state.use_nonce(op.sender, op.nonce >> 64);
                 state.spent.insert((op.sender, *occurrence));
-                state.payers.entry(op.sender).and_modify(|payer| payer.charge(&calls));
+                // Without a charging call, validation has charged the budget, which a revert does not undo.
+                if success || charge.is_none() {
+                    state.payers.entry(op.sender).and_modify(|payer| payer.charge(&calls));
+                }
                 state.executed.push(Executed {
                     occurrence: *occurrence,
                     sender: op.sender,

@@ -90,7 +90,7 @@ pub struct Payer {
     pub(super) list: Arc<[u64]>,
     per_run: u64,
     per_day: u64,
-    /// The units that the module has validated. A simulation ends on the day on which it begins.
+    /// The units that the daily budget has been charged. A simulation ends on the day on which it begins.
     charged: u64,
 }
 
@@ -169,7 +169,10 @@ impl Payer {
         (self.per_run != 0 && total > self.per_run) || (self.per_day != 0 && self.charged + total > self.per_day)
     }
 
-    /// The module charges the daily budget during validation, so calls that revert count too.
+    pub(super) fn has_daily_budget(&self) -> bool {
+        self.per_day != 0
+    }
+
     pub(super) fn charge(&mut self, calls: &[Call]) {
         self.charged += amounts(calls).sum::<u64>();
     }

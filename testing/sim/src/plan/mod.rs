@@ -174,6 +174,8 @@ pub struct Setting {
     pub age: Age,
     /// The slots with this release's edition.
     pub edition: EditionSpan,
+    /// Whether the module is that of release 1.0.0-rc.3, which charges daily budgets for operations that revert.
+    pub has_earlier_module: bool,
     /// The number of slots with faults.
     pub slots: u64,
     /// Length of a slot, in seconds.
@@ -260,6 +262,7 @@ impl Setting {
         setting.add_speeds(&mut Random::new(seed, 70));
         setting.add_owed_work(&mut Random::new(seed, 71));
         setting.add_postponement(&mut Random::new(seed, 61));
+        setting.has_earlier_module = Random::new(seed, 80).happens(250);
         setting
     }
 
@@ -357,6 +360,7 @@ impl Setting {
             triggers: Triggers::default(),
             age: Age::default(),
             edition: EditionSpan::default(),
+            has_earlier_module: false,
             slots: 8,
             slot_seconds: 2,
             block_seconds: 1,
@@ -503,6 +507,7 @@ mod tests {
             ("old workflows", some(|setting| setting.age.seconds > 0)),
             ("remote endpoints", some(|setting| setting.distance.round_trip_ms > 0)),
             ("upgrades behind a provider", some(|setting| setting.provider.is_some())),
+            ("the earlier module", some(|setting| setting.has_earlier_module)),
             ("healthy networks", some(|setting| setting.is_healthy)),
             ("slow finality", some(|setting| setting.finality > FINALITY)),
             ("outages of the second chain", some(is_cut_off)),

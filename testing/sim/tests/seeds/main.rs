@@ -38,6 +38,14 @@ fn nodes_wait_for_their_edition_then_pay_what_is_owed_and_stop_at_the_next() {
     assert_matches!(every_slot[..], [(1_012, _), .., (1_040 | 1_041, _)], "{every_slot:?}");
 }
 
+/// The day's budget is the list's total, and the token refuses one payee in blocks for a while.
+#[test]
+fn a_list_is_paid_after_reverts_within_a_budget_of_its_total() {
+    let log = pass("revert-under-budget", &["--log"]);
+    let list = executions(&log, 10_000);
+    assert_matches!(list[..], [(_, first), .., (_, last)] if first.starts_with("Reverted") && last.starts_with("Paid"));
+}
+
 /// In this case, few of a job's events work, so its attempts take long to find a witness among them.
 #[test]
 fn a_job_finds_a_witness_in_a_sample_of_its_events() {

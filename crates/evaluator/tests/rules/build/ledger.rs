@@ -159,7 +159,7 @@ pub fn failed_op(reason: &str) -> Bytes {
 impl Default for Ledger {
     /// The account has an open session without limits, and no funds.
     fn default() -> Self {
-        let mut standing = Standing::abi_decode(&[0; 6 * 32]).unwrap();
+        let mut standing = Standing::abi_decode(&[0; 7 * 32]).unwrap();
         standing.known = true;
         standing.session.sessionKey = SESSION_KEY;
         let allowed = [

@@ -4,6 +4,8 @@ use std::assert_matches;
 
 use alloy::primitives::aliases::U48;
 use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::daily_budgets::DailyBudgets::chargeBudgetsCall;
 use ditto_evaluator::Refusal;
 use ditto_protocol::userop::kernel_key;
 use ditto_sandbox_api::Call;
@@ -26,6 +28,18 @@ fn an_operation_has_the_accounts_nonce_and_is_valid_from_the_pin_for_validity_sl
     assert_eq!((task.op.sender, task.op.nonce), (ACCOUNT, U256::from(41)));
     assert_eq!(task.op.call_data, account::execute(&payments(0..1)));
     assert_eq!((task.terms.session_key, task.terms.valid_after, task.terms.valid_until), (SESSION_KEY, 90, 120));
+}
+
+#[test]
+fn the_last_call_charges_the_daily_budgets_with_the_operations_number_and_needs_no_rule() {
+    let mut run = payment();
+    let budgets = Address::repeat_byte(0xdb);
+    run.ledger.standing.chargeTarget = budgets;
+    let built = run.built();
+    let charge = chargeBudgetsCall { sessionNonce: built.task.terms.number(built.task.occurrence) };
+    let charge = Call { to: budgets.into(), value: [0; 32], data: charge.abi_encode() };
+    assert_eq!(built.task.op.call_data, account::execute(&[payments(0..1), vec![charge]].concat()));
+    assert_eq!(built.calls, payments(0..1));
 }
 
 #[test]
