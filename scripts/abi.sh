@@ -103,14 +103,21 @@ const write = (name, text) => {
 };
 for (const [name, artifact] of artifacts) write(`abi/${name}.json`, JSON.stringify(artifact, null, 1) + "\n");
 
+// Rewrites the lines of `next` in a list of known code, and keeps those of earlier releases.
+const writeNext = (file, names, fieldsOf) => {
+  const earlier = fs.readFileSync(path.join(root, file), "utf8").split("\n").filter((line) => line && !line.startsWith("next "));
+  const next = names.map((name) => ["next", name, ...fieldsOf(artifacts.get(name))].join(" "));
+  write(file, [...earlier, ...next].join("\n") + "\n");
+};
+const recorded = ["WorkflowRegistry", "Slasher", "InternalTaskHandler", "ChallengeManager"];
+writeNext("abi/creation.txt", recorded, ({ bytecode }) => [keccak256(bytecode)]);
+
 // The code that an announcement may name. The compiler leaves a PUSH32 of zero for each use of an immutable.
-const known = fs.readFileSync(path.join(folder, "code.txt"), "utf8").split("\n").filter((line) => line && !line.startsWith("next "));
-for (const name of ["WorkflowRegistry", "DittoAccountFactory", "DittoAccount", "AvsGovernance", "Slasher", "InternalTaskHandler", "ChallengeManager"]) {
-  const code = artifacts.get(name).deployedBytecode;
+const named = ["WorkflowRegistry", "DittoAccountFactory", "DittoAccount", "AvsGovernance", "Slasher", "InternalTaskHandler", "ChallengeManager"];
+writeNext("abi/code.txt", named, ({ deployedBytecode: code }) => {
   const immutables = [...code.matchAll(/7f0{64}/g)].filter(({ index }) => index % 2 === 0).map(({ index }) => index / 2);
-  known.push(["next", name, keccak256(code), ...immutables].join(" "));
-}
-write("abi/code.txt", known.join("\n") + "\n");
+  return [keccak256(code), ...immutables];
+});
 for (const file of fs.readdirSync(folder)) {
   if (file.endsWith(".json") && !artifacts.has(file.slice(0, -5))) wrong.push(`abi/${file} (built by nothing)`);
 }
