@@ -9,7 +9,6 @@ use serde_json::Value;
 use crate::author_api::html::Text;
 use crate::author_api::layout::{capitalised, prose};
 use crate::chain::permissions::Permissions;
-use crate::model::limits::onchain;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 use crate::trial::summary::Summary;
@@ -43,20 +42,9 @@ pub(crate) fn spent_budget(found: &[Diagnostic], summary: &Summary, permissions:
         return None;
     }
     let calls = summary.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-    let refusal_after = |spent: &[U256]| {
-        onchain::refused_in_units(
-            &permissions.limits,
-            spent,
-            |rule, amount| permissions.spending(rule, amount),
-            calls.clone(),
-        )
-    };
-    let message = refusal_after(&permissions.today)?;
     // Calls that an unspent budget would refuse too have another problem.
-    if refusal_after(&[]).is_some() {
-        return None;
-    }
-    Some(Code::BudgetSpent.warning(message))
+    let spent = permissions.refusal(calls, None).today.filter(|refusal| refusal.code == Code::BudgetSpent)?;
+    Some(spent.with_severity(Severity::Warning))
 }
 
 fn is_uncertain(found: &Diagnostic) -> bool {

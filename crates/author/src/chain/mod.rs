@@ -10,6 +10,7 @@ pub(crate) mod cache;
 pub(crate) mod chosen;
 pub(crate) mod cost;
 pub(crate) mod curators;
+pub(crate) mod daily_budgets;
 pub(crate) mod executions;
 pub(crate) mod factory;
 pub(crate) mod feed_client;

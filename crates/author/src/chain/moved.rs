@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256, Bytes, I256, U256};
 use alloy::rpc::types::Log;
-use alloy::sol_types::{SolCall, SolEvent, SolValue};
+use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_evaluator::read_call_data;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Call;
-use ditto_workflow::policy::account::{self, executeCall};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -176,19 +176,8 @@ fn calls(operation: &[u8]) -> Option<Vec<Call>> {
     let number = |bytes: &[u8]| usize::try_from(U256::from_be_bytes(*bytes.first_chunk::<32>()?)).ok();
     // The fourth field is the offset of the call data.
     let field = operation.get(number(operation.get(96..)?)?..)?;
-    let executeCall { mode, executionCalldata: data } =
-        executeCall::abi_decode(field.get(32..)?.get(..number(field)?)?).ok()?;
-    if mode.is_zero() {
-        let (to, rest) = data.split_first_chunk()?;
-        let (value, data) = rest.split_first_chunk()?;
-        return Some(vec![Call { to: *to, value: *value, data: data.to_vec() }]);
-    }
-    let batch = Vec::<account::Execution>::abi_decode(&data).ok()?.into_iter();
-    Some(
-        batch
-            .map(|one| Call { to: one.target.into(), value: one.value.to_be_bytes(), data: one.callData.into() })
-            .collect(),
-    )
+    let (calls, _) = read_call_data(field.get(32..)?.get(..number(field)?)?)?;
+    Some(calls)
 }
 
 fn changes(account: Address, calls: &[Call], logs: &[Log]) -> Changes {
@@ -227,6 +216,8 @@ fn changes(account: Address, calls: &[Call], logs: &[Log]) -> Changes {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use alloy::sol_types::SolValue;
+    use ditto_workflow::policy::account;
 
     #[test]
     fn only_the_accounts_transfers_and_wrapping_count() {

@@ -3,10 +3,12 @@
 use alloy::primitives::{Address, U256};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits, limitsOfCall};
+use ditto_evaluator::{Code, Diagnostic};
 
 use crate::chain::network::Network;
-use crate::chain::numbering;
+use crate::chain::reverts::SpentLimit;
 use crate::chain::session_id::SessionId;
+use crate::chain::{daily_budgets, numbering};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::limits::ETHER;
@@ -20,6 +22,8 @@ pub(crate) struct Permissions {
     pub limits: Limits,
     /// Each budget's spending since midnight (UTC).
     pub today: Vec<U256>,
+    /// Whether that includes the calls of operations that reverted.
+    charges_reverts: bool,
     /// With the units of the tokens that the rules name.
     pub decoder: Decoder,
 }
@@ -28,7 +32,7 @@ pub(crate) struct Permissions {
 #[derive(Default)]
 pub(crate) struct Refusal {
     /// After the spending since midnight (UTC).
-    pub today: Option<String>,
+    pub today: Option<Diagnostic>,
     /// Even with unspent budgets.
     pub on_any_day: Option<String>,
 }
@@ -39,7 +43,11 @@ impl Permissions {
         let module = network.contracts.validator_module;
         let request = limitsOfCall { account: session.account, sessionKey: session.session_key };
         let limits = rpc.call(module, &request, block.hash).await?;
-        let today = numbering::spent_today(rpc, module, block, session, limits.budgets.len()).await?;
+        let charges_reverts = async {
+            Ok(onchain::has_daily_budget(&limits) && daily_budgets::contract(rpc, module, block.hash).await?.is_none())
+        };
+        let today = numbering::spent_today(rpc, module, block, session, limits.budgets.len());
+        let (today, charges_reverts) = futures::try_join!(today, charges_reverts)?;
         let mut tokens: Vec<Address> = Vec::new();
         for rule in &limits.rules {
             let words = rule.arguments.iter().map(|argument| argument.number).chain([rule.amountArgument]);
@@ -47,7 +55,7 @@ impl Permissions {
         }
         decoder.units = Units::on(rpc.chain());
         decoder.units.learn(rpc, block.hash, tokens).await;
-        Ok(Self { limits, today, decoder })
+        Ok(Self { limits, today, charges_reverts, decoder })
     }
 
     /// Why the module would refuse an operation with these calls and this prefund.
@@ -56,11 +64,18 @@ impl Permissions {
         calls: impl Iterator<Item = (Address, U256, &'a [u8])> + Clone,
         fee: Option<U256>,
     ) -> Refusal {
+        let budget = if self.charges_reverts { SpentLimit::BudgetWithReverts } else { SpentLimit::Budget };
         let after = |spent: &[U256]| {
             onchain::refused_in_units(&self.limits, spent, |rule, amount| self.spending(rule, amount), calls.clone())
-                .or_else(|| onchain::refused_fee(&self.limits, spent, fee?))
+                .map(|message| (budget, message))
+                .or_else(|| Some((SpentLimit::Fees, onchain::refused_fee(&self.limits, spent, fee?)?)))
         };
-        Refusal { today: after(&self.today), on_any_day: after(&[]) }
+        let on_any_day = after(&[]).map(|(_, message)| message);
+        let today = after(&self.today).map(|(limit, message)| match on_any_day {
+            Some(_) => Code::OutOfLimits.error(message),
+            None => limit.diagnostic(message),
+        });
+        Refusal { today, on_any_day }
     }
 
     /// For each rule, the call and its conditions.
@@ -188,7 +203,12 @@ mod tests {
         let manifest = load(&GOOD.replace("\"transfer(address to, uint256 amount)\"", entry)).unwrap();
         let conditions = |code| {
             let limits = crate::model::limits::from_policy(&manifest).unwrap().encoded;
-            let permissions = Permissions { limits, today: Vec::new(), decoder: Decoder::gather(&manifest, code) };
+            let permissions = Permissions {
+                limits,
+                today: Vec::new(),
+                charges_reverts: false,
+                decoder: Decoder::gather(&manifest, code),
+            };
             permissions.in_words().remove(1).1
         };
         assert_eq!(conditions(""), ["`value` is 0", "`data` is a call of function 0x30f3f0db"]);

@@ -17,6 +17,24 @@ pub(crate) struct Reverts {
     pub pause_end: Option<u64>,
 }
 
+/// A daily limit that has too little left for a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SpentLimit {
+    /// A budget that only executed calls have spent.
+    Budget,
+    /// A budget on a module that charges reverted calls too.
+    BudgetWithReverts,
+    /// `max_fees_per_day`, which every operation spends.
+    Fees,
+}
+
+impl SpentLimit {
+    pub(crate) fn diagnostic(self, message: String) -> Diagnostic {
+        let limit = if self == Self::Fees { "fees" } else { "budget" };
+        Code::BudgetSpent.error(message).with("limit", limit).with("counts_reverts", self != Self::Budget)
+    }
+}
+
 /// When a workflow that pauses is tried again, if the last of this many reverts has slot `last`.
 pub(super) fn pause_end(network: &Network, in_a_row: usize, last: Slot) -> Option<u64> {
     let schedule = network.schedule?;
@@ -36,22 +54,30 @@ impl Reverts {
         Some(Code::RevertPause.error(message).with("until", end).with("reverts", self.in_a_row))
     }
 
-    /// Adds today's reverts to the report of a spent budget. Other diagnostics stay as they are.
+    /// Adds the next attempt to the report of a spent limit, and today's reverts if they have spent it. Other diagnostics stay
+    /// as they are.
     #[must_use]
     pub(crate) fn explain(&self, mut found: Diagnostic, now: u64) -> Diagnostic {
-        if found.code != Code::BudgetSpent || self.today == 0 {
+        if found.code != Code::BudgetSpent {
             return found;
         }
         let next = ((now / DAY + 1) * DAY).max(self.pause_end.unwrap_or_default());
-        found.message = format!(
-            "{} reverted today. A revert moves nothing, but the chain counts it against the daily limits: {}. The next \
-             attempt comes after {}, if the run is still due",
-            counted(self.today, "operation"),
-            found.message,
-            date(next)
-        );
-        let remedy = "To retry sooner, raise that limit (`attempts` for [payments]), and publish again";
-        found.with("reverts", self.today).with("next_attempt", next).remedy(Join::Sentence, remedy)
+        found = found.with("next_attempt", next);
+        found.message += &format!(". Such a run waits until {}", date(next));
+        if self.today == 0 || found.values.get("counts_reverts").is_none_or(|counts| counts == false) {
+            return found;
+        }
+        let reverted = counted(self.today, "operation");
+        found.message = if found.values.get("limit").is_some_and(|limit| limit == "fees") {
+            format!("{reverted} reverted today, and a revert pays fees too: {}", found.message)
+        } else {
+            format!(
+                "{reverted} reverted today. A revert moves nothing, but this network's module counts it against the daily \
+                 budget: {}. The module of a successor network does not charge reverted runs",
+                found.message
+            )
+        };
+        found.with("reverts", self.today).remedy(Join::Sentence, "To retry sooner, raise that limit, and publish again")
     }
 }
 
@@ -66,14 +92,31 @@ mod tests {
         assert_eq!(reverts.pause(120), None);
     }
 
+    const ONCE: Reverts = Reverts { in_a_row: 1, today: 1, pause_end: None };
+
+    fn explained(reverts: Reverts, limit: SpentLimit) -> Diagnostic {
+        reverts.explain(limit.diagnostic("it is used up".into()), 5)
+    }
+
     #[test]
-    fn a_spent_budget_names_todays_reverts_and_the_next_attempt() {
-        let spent = || Code::BudgetSpent.error("it is used up");
-        let once = Reverts { today: 1, ..Reverts::default() };
-        assert!(once.explain(spent(), 5).message.starts_with("1 operation reverted today"));
-        assert_eq!(once.explain(spent(), 5).values["next_attempt"], DAY);
-        assert_eq!(Reverts { pause_end: Some(DAY + 9), ..once }.explain(spent(), 5).values["next_attempt"], DAY + 9);
-        assert_eq!(Reverts::default().explain(spent(), 5), spent());
-        assert_eq!(once.explain(Code::Policy.error(""), 5), Code::Policy.error(""));
+    fn a_spent_limit_names_the_next_attempt() {
+        for limit in [SpentLimit::Budget, SpentLimit::BudgetWithReverts, SpentLimit::Fees] {
+            let spent = explained(Reverts::default(), limit);
+            assert!(spent.message.starts_with("it is used up. Such a run waits until 1970-01-02 00:00:00 UTC"));
+            assert_eq!(spent.values["next_attempt"], DAY);
+            assert_eq!(explained(Reverts { pause_end: Some(DAY + 9), ..ONCE }, limit).values["next_attempt"], DAY + 9);
+        }
+        assert_eq!(ONCE.explain(Code::Policy.error(""), 5), Code::Policy.error(""));
+    }
+
+    #[test]
+    fn reverts_are_blamed_only_for_a_limit_that_they_spend() {
+        let mentions = |limit| {
+            let message = explained(ONCE, limit).message;
+            ["1 operation reverted today", "successor"].map(|words| message.contains(words))
+        };
+        assert_eq!(mentions(SpentLimit::BudgetWithReverts), [true, true]);
+        assert_eq!(mentions(SpentLimit::Fees), [true, false]);
+        assert_eq!(mentions(SpentLimit::Budget), [false, false]);
     }
 }

@@ -18,20 +18,25 @@ use ditto_protocol::task::Task;
 use ditto_protocol::userop::lane_key;
 use ditto_workflow::policy::{Breach, Policy};
 use ditto_workflow::{Metered, Trial};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
 use crate::chain::block::Block;
+use crate::chain::daily_budgets;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{self, Maker, Wallet};
+use crate::model::limits::onchain::has_daily_budget;
 
-/// The storage slots of the frozen module's mappings `_grants`, `_limits` and `_spendings`.
+/// The storage slots of the frozen module's mappings `_grants` and `_limits`.
 const GRANTS: u8 = 3;
 const LIMITS: u8 = 8;
-const SPENDINGS: u8 = 9;
+/// The slot of `_spendings`: in `DailyBudgets`, and in a module that lacks that contract.
+const SPENDINGS: u8 = 0;
+const SPENDINGS_IN_MODULE: u8 = 9;
 /// The bits of a `Grant`'s first word.
 const ENABLED: usize = 96;
 const LIMITED: usize = 104;
 const OF_SAFE: usize = 160;
+const HAS_DAILY_BUDGET: usize = 200;
 /// Holds the session's limits as its code. Nobody has its key.
 const LIMITS_STORE: Address = address!("000000000000000000000000000000000000bEEF");
 /// Receives the fees. Nobody has its key, so it never has code.
@@ -58,10 +63,12 @@ pub(crate) async fn open_session(
 ) -> anyhow::Result<Option<Value>> {
     let SessionId { account, session_key: key } = session;
     let installed = isInitializedCall { account };
-    let (is_installed, wallet, is_detached) = futures::join!(
+    let records_spending = limits.budgets.iter().any(|budget| !budget.maxPerDay.is_zero());
+    let (is_installed, wallet, is_detached, budgets) = futures::join!(
         rpc.call(module, &installed, block),
         Wallet::read(rpc, account, block),
         wallet::is_detached(rpc, module, account, block),
+        async { if records_spending { daily_budgets::contract(rpc, module, block).await } else { Ok(None) } },
     );
     if !is_installed? || is_detached? {
         return Ok(None);
@@ -74,22 +81,25 @@ pub(crate) async fn open_session(
     grant.set_bit(ENABLED, true);
     grant.set_bit(LIMITED, !limits.rules.is_empty());
     grant.set_bit(OF_SAFE, wallet?.maker == Maker::Safe);
-    let mut storage = Map::new();
-    storage.insert(entry(GRANTS, key.into_word()), json!(B256::from(grant)));
-    storage.insert(entry(LIMITS, key.into_word()), json!(LIMITS_STORE.into_word()));
-    for budget in 1..=limits.budgets.len() {
-        let id: U256 = (U256::from_be_slice(key.as_slice()) << 8) | U256::from(budget);
-        storage.insert(entry(SPENDINGS, id.into()), json!(B256::ZERO));
-    }
+    grant.set_bit(HAS_DAILY_BUDGET, has_daily_budget(limits));
     // `CodeStore` begins with a STOP.
     let stored = Bytes::from([vec![0], limits.abi_encode()].concat());
-    Ok(Some(json!({
-        module.to_string(): { "stateDiff": storage },
+    let mut overrides = json!({
+        module.to_string(): { "stateDiff": {
+            entry(GRANTS, key.into_word()): B256::from(grant),
+            entry(LIMITS, key.into_word()): LIMITS_STORE.into_word(),
+        } },
         LIMITS_STORE.to_string(): { "code": stored },
         // Creating its account would count as the operation's gas.
         BENEFICIARY.to_string(): { "balance": U256::ONE },
         account.to_string(): { "balance": U256::from(u128::MAX) },
-    })))
+    });
+    let (keeper, spendings) = budgets?.map_or((module, SPENDINGS_IN_MODULE), |budgets| (budgets, SPENDINGS));
+    for (_, number) in limits.budgets.iter().zip(1_u8..).filter(|(budget, _)| !budget.maxPerDay.is_zero()) {
+        let id: U256 = (U256::from_be_slice(key.as_slice()) << 8) | U256::from(number);
+        overrides[keeper.to_string()]["stateDiff"][entry(spendings, id.into())] = json!(B256::ZERO);
+    }
+    Ok(Some(overrides))
 }
 
 impl Assumed<'_> {
@@ -120,7 +130,9 @@ impl Simulator for Assumed<'_> {
         let ContractsConfig { entry_point, validator_module: module, hook, .. } = self.contracts;
         let question = DryRun::Question { account, sessionKey: key, nonceKey: lane_key(module, lane).to() };
         let call = DryRun::standingCall { entryPoint: entry_point, module, questions: vec![question] };
-        let mut standing = self.only(self.call(hook, &DryRun::DEPLOYED_BYTECODE, &call, json!({})).await?)?;
+        // The assumed limits decide whether operations end with a call that charges the budgets.
+        let session = self.session.clone().unwrap_or_else(|| json!({}));
+        let mut standing = self.only(self.call(hook, &DryRun::DEPLOYED_BYTECODE, &call, session).await?)?;
         standing.known = true;
         standing.session.sessionKey = key;
         standing.session.validAfter = Default::default();

@@ -35,6 +35,8 @@ pub(crate) struct PermitInputs<'a> {
     pub block: &'a Block,
     /// Whether operators retry a run that reverts.
     pub repeats: bool,
+    /// Whether the network's module charges the daily budgets for a run that reverts.
+    pub charges_reverts: bool,
     pub enforced: &'a Enforced,
     pub decoder: &'a Decoder,
 }
@@ -84,7 +86,18 @@ pub(crate) struct Permits {
 impl Permits {
     #[must_use]
     pub(crate) fn new(inputs: PermitInputs<'_>) -> Self {
-        let PermitInputs { manifest, account, until, found, expected, block, repeats, enforced, decoder } = inputs;
+        let PermitInputs {
+            manifest,
+            account,
+            until,
+            found,
+            expected,
+            block,
+            repeats,
+            charges_reverts,
+            enforced,
+            decoder,
+        } = inputs;
         let session_limits = limits::explicit(manifest).ok().flatten().map(|limits| limits.in_units(&expected.units));
         let in_words = session_limits.as_ref().map(|limits| limits.in_words());
         let on_chain = enforced.limits().map(|limits| {
@@ -134,7 +147,7 @@ impl Permits {
             run_wei: expected.run_wei,
             busy_wei: cost::in_full_batch(&tipped, expected.run_wei),
             most_wei: expected.most_wei,
-            retries: Retries::new(manifest, session_limits.as_ref(), repeats, expected.most_wei),
+            retries: Retries::new(manifest, session_limits.as_ref(), repeats, charges_reverts, expected.most_wei),
             tip: manifest.tip,
             tip_wei: tip.0.saturating_mul(U256::from(expected.charged_gas(&tipped))),
             full_prefund,
@@ -194,7 +207,7 @@ impl Permits {
             lines.push(("", format!("its calls get {spare} spare gas; it pays for a tenth of what they do not use")));
         }
         lines.push(("", self.retries.in_words()));
-        lines.extend(self.retries.budgets.iter().map(|line| ("attempts", line.clone())));
+        lines.extend(self.retries.budgets.iter().map(|line| ("budget", line.clone())));
         lines.extend(self.day().map(|day| ("a day", day)));
         let runs = match u64::try_from(self.runs) {
             Ok(runs) if runs < 1_000_000 => grouped(runs),
@@ -294,6 +307,10 @@ mod tests {
     const TOKEN: Address = address!("0000000000000000000000000000000000000002");
 
     fn permits(text: &str, until: u64) -> Permits {
+        permits_on_module(text, until, false)
+    }
+
+    fn permits_on_module(text: &str, until: u64, charges_reverts: bool) -> Permits {
         let manifest = load(text).unwrap();
         let found = OnChain {
             now: 1_000,
@@ -337,6 +354,7 @@ mod tests {
             expected: &expected,
             block: &block,
             repeats: true,
+            charges_reverts,
             enforced: &enforced,
             decoder: &Decoder::standard(),
         })
@@ -375,13 +393,27 @@ mod tests {
         }
     }
 
+    fn with_daily_budget(day: &str) -> String {
+        let budget = format!("budget = {{ amount = 'amount', per_run = '10 ether', per_day = '{day}' }}\n[network]");
+        GOOD.replace("[network]", &budget)
+    }
+
     #[test]
-    fn the_summary_states_the_attempts_and_what_a_quorum_could_take() {
-        let summary = |day: &str| {
-            let budget =
-                format!("budget = {{ amount = 'amount', per_run = '10 ether', per_day = '{day}' }}\n[network]");
-            summary_of(&permits(&GOOD.replace("[network]", &budget), 0))
-        };
+    fn the_summary_states_what_a_quorum_could_take_and_that_attempts_has_no_effect() {
+        let tight = summary_of(&permits(&with_daily_budget("10 ether"), 0));
+        assert!(
+            tight.contains("1 run a day, each spending up to 10 DEMO. A dishonest quorum could take 10 DEMO"),
+            "{tight}"
+        );
+        assert!(tight.contains("a revert does not spend the budget") && !tight.contains("attempt"), "{tight}");
+
+        let stored = summary_of(&permits(&format!("attempts = 3\n{}", with_daily_budget("30 ether")), 0));
+        assert!(stored.contains("could take 30 DEMO") && stored.contains("`attempts` has no effect"), "{stored}");
+    }
+
+    #[test]
+    fn the_summary_states_the_attempts_on_a_module_that_charges_reverts() {
+        let summary = |day| summary_of(&permits_on_module(&with_daily_budget(day), 0, true));
         let roomy = summary("35 ether");
         assert!(
             roomy.contains("3 attempts a day, each spending up to 10 DEMO. A dishonest quorum could take 35 DEMO"),

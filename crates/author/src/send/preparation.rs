@@ -20,12 +20,12 @@ use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::chain::open_grants::{self, OpenGrant};
 use crate::chain::wallet::{self, Wallet};
-use crate::chain::{following, pruning, rehearsal, support};
+use crate::chain::{daily_budgets, following, pruning, rehearsal, support};
 use crate::model::decoder::Decoder;
-use crate::model::limits;
 use crate::model::manifest::{Form, Manifest};
 use crate::model::project::Project;
 use crate::model::tokens::Units;
+use crate::model::{attempts, limits};
 use crate::send::checks::{self, Existing};
 use crate::send::edit::Sending;
 use crate::send::onchain::OnChain;
@@ -107,7 +107,6 @@ impl Prepared {
     pub(crate) async fn read(options: &PublishOptions) -> anyhow::Result<Self> {
         let mut project = open_project(options).await?;
         let contracts = nodes::contracts(&project.manifest)?;
-        let mut with_all_chains = project.clone();
         let owner = owner::load_if_needed(options.dry_run, options.key.as_ref(), &options.signing)?;
         let payer_key = options
             .payer_key
@@ -118,9 +117,11 @@ impl Prepared {
         let mut network = network(&project, &rpc, contracts, block);
         support::require(&network).await?;
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
-        if followed.is_some() {
-            with_all_chains = project.clone();
+        let charges_reverts = daily_budgets::contract(&rpc, contracts.validator_module, block.hash).await?.is_none();
+        if charges_reverts {
+            attempts::leave_room(&mut project.manifest);
         }
+        let with_all_chains = project.clone();
         let first_block =
             ditto_chain::first_block(&rpc, &contracts, network.first_block, (block.number, block.hash).into());
         // If the search fails, logs are read from the manifest's first block.
@@ -191,13 +192,18 @@ impl Prepared {
             twins: review.twins,
         };
         if !prepared.steps.all.is_empty() {
-            prepared.try_run(&with_all_chains, options).await?;
+            prepared.try_run(&with_all_chains, options, charges_reverts).await?;
         }
         Ok(prepared)
     }
 
     /// Makes a dry run on all of its chains, and compares the session's permissions with the result.
-    async fn try_run(&mut self, with_all_chains: &Project, options: &PublishOptions) -> anyhow::Result<()> {
+    async fn try_run(
+        &mut self,
+        with_all_chains: &Project,
+        options: &PublishOptions,
+        charges_reverts: bool,
+    ) -> anyhow::Result<()> {
         let Self { project, network, found, plan, steps, decoder, warnings, .. } = self;
         let Network { rpc, block, .. } = &*network;
         let mut expected =
@@ -220,6 +226,7 @@ impl Prepared {
             expected: &expected,
             block,
             repeats,
+            charges_reverts,
             enforced: &plan.enforced,
             decoder,
         });

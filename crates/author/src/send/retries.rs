@@ -14,7 +14,7 @@ pub(super) struct Retries {
     pub attempts: usize,
     /// Their maximum cost.
     pub most_wei: U256,
-    /// The attempts that a day's budgets allow, if there are any.
+    /// The attempts that a day's budgets allow, if reverts spend any.
     pub in_budget: Option<u32>,
     /// The same as text, with the risk.
     pub budgets: Vec<String>,
@@ -24,7 +24,13 @@ pub(super) struct Retries {
 
 impl Retries {
     /// `repeats`: whether operators retry a run. `most_wei`: the maximum cost of one attempt.
-    pub(super) fn new(manifest: &Manifest, limits: Option<&SessionLimits>, repeats: bool, most_wei: U256) -> Self {
+    pub(super) fn new(
+        manifest: &Manifest,
+        limits: Option<&SessionLimits>,
+        repeats: bool,
+        charges_reverts: bool,
+        most_wei: U256,
+    ) -> Self {
         let pausing_within =
             if manifest.after_reverts == AfterReverts::Pause { manifest.policy.max_fees_per_day } else { None };
         let attempts = if !repeats {
@@ -34,14 +40,8 @@ impl Retries {
         } else {
             REVERTS
         };
-        let in_budget = limits.and_then(SessionLimits::attempts);
-        let mut budgets = limits.map_or_default(SessionLimits::attempts_in_words);
-        let consequence = in_budget.map(|attempts| match attempts {
-            1 => "a revert spends the budget too, so ONE revert can stop the workflow until 00:00 UTC",
-            _ if is_paced(manifest) => "a revert spends the budget too; it renews at 00:00 UTC",
-            _ => "reverts and successful runs share the budget; it renews at 00:00 UTC",
-        });
-        budgets.extend(consequence.map(str::to_owned));
+        let in_budget = limits.and_then(SessionLimits::runs_in_a_day).filter(|_| charges_reverts);
+        let budgets = limits.map_or_default(|limits| budgets_in_words(manifest, limits, charges_reverts));
         Self { attempts, most_wei: most_wei.saturating_mul(U256::from(attempts)), in_budget, budgets, pausing_within }
     }
 
@@ -60,4 +60,23 @@ impl Retries {
         };
         format!("if its calls revert on the chain, it costs gas, too, and {then}")
     }
+}
+
+/// What each daily budget allows, and what a revert means for them.
+fn budgets_in_words(manifest: &Manifest, limits: &SessionLimits, charges_reverts: bool) -> Vec<String> {
+    let Some(runs) = limits.runs_in_a_day() else { return Vec::new() };
+    let mut lines = limits.days_in_words(if charges_reverts { "attempt" } else { "run" });
+    let consequence = match runs {
+        _ if !charges_reverts => "a revert does not spend the budget; it renews at 00:00 UTC",
+        1 => "on this network a revert spends the budget too, so ONE revert can stop the workflow until 00:00 UTC",
+        _ if is_paced(manifest) => "on this network a revert spends the budget too; it renews at 00:00 UTC",
+        _ => "on this network reverts and successful runs share the budget; it renews at 00:00 UTC",
+    };
+    lines.push(consequence.to_owned());
+    if !charges_reverts && manifest.attempts.is_some() {
+        lines.push(
+            "`attempts` has no effect on this network: remove it, and any room for retries in a `per_day`".to_owned(),
+        );
+    }
+    lines
 }

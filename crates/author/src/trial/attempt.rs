@@ -151,8 +151,7 @@ pub(super) async fn dry_run_with_policy(
         check_session(network, found, &project.code, &report, operation.as_deref()).await?
     };
     let renews = report.good() && refused.today.is_some() && refused.on_any_day.is_none();
-    let code = if refused.on_any_day.is_some() { Code::OutOfLimits } else { Code::BudgetSpent };
-    problems.extend(refused.today.map(|message| code.error(message)));
+    problems.extend(refused.today);
     let target = report.blocks.iter().find(|pin| pin.chain == network.rpc.chain());
     let attempt = Attempt {
         block: target.map_or(0, |pin| pin.block.number),

@@ -13,7 +13,6 @@ use crate::commands::import::destination::{Destination, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
-use crate::model::attempts::is_daily_at_most;
 use crate::model::checksum::checked_address;
 use crate::model::payments::expansion::{MAX_LISTED, budget_entry};
 use crate::model::payments::list::List;
@@ -27,8 +26,6 @@ const TABLE: &str = include_str!("../template/payroll.toml");
 const COPY: &str = "payroll.csv";
 /// The width of a line's label.
 const INDENT: usize = 11;
-/// As many as operators make before they suspend a workflow.
-const ATTEMPTS: u8 = ditto_workflow::registry::REVERTS as u8;
 
 #[derive(Args)]
 pub(crate) struct PayrollFlags {
@@ -84,16 +81,13 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         Ok(token) => warnings.extend(token.check(&flags.file, &list.stated)?),
         Err(error) => warnings.push(format!("only `publish` can compare the file with the token: {error:#}")),
     }
-    // With a more frequent schedule, room for retries would pay the list again.
-    let attempts = if is_daily_at_most(&flags.cron) { ATTEMPTS } else { 1 };
-    let mut entry =
-        "# The chain allows only transfers to the file's addresses: its total in a run, and `attempts` totals in a day.\n\
+    let mut entry = "# The chain allows only transfers to the file's addresses, and the file's total in a day.\n\
                      # An entry [[policy.allow]] for the token's `transfer` would replace these limits."
-            .to_owned();
+        .to_owned();
     if summary.recipients > MAX_LISTED {
         let reason =
             format!("the chain can store only {MAX_LISTED} recipients, so it limits the total but not who gets it");
-        entry = format!("# Change the budget with the list: {reason}.\n{}", budget_entry(&summary, attempts));
+        entry = format!("# Change the budget with the list: {reason}.\n{}", budget_entry(&summary));
         warnings.push(format!("{reason}. To limit both, split the list between several workflows"));
     }
     let zone = match &flags.time_zone {
@@ -111,7 +105,6 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
     let values = [
         ("CRON", quoted(&flags.cron)),
         ("ZONE", zone),
-        ("ATTEMPTS", attempts.to_string()),
         ("FILE", quoted(COPY)),
         ("TOKEN", flags.token.to_string()),
         ("DECIMALS", decimals.to_string()),

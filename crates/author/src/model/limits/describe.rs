@@ -25,19 +25,19 @@ impl SessionLimits {
 
     /// How often the daily budgets allow a run that spends all of `per_run`; `None` without such a budget.
     #[must_use]
-    pub(crate) fn attempts(&self) -> Option<u32> {
-        self.entries.iter().filter_map(|entry| entry.budget.as_ref()?.attempts()).min()
+    pub(crate) fn runs_in_a_day(&self) -> Option<u32> {
+        self.entries.iter().filter_map(|entry| entry.budget.as_ref()?.runs_in_a_day()).min()
     }
 
-    /// One line for each daily budget: its attempts, and what it leaves to a dishonest quorum.
+    /// One line for each daily budget: how many runs or attempts (`noun`) it allows, and what it leaves to a dishonest quorum.
     #[must_use]
-    pub(crate) fn attempts_in_words(&self) -> Vec<String> {
+    pub(crate) fn days_in_words(&self, noun: &str) -> Vec<String> {
         let words = |entry: &Entry| {
             let budget = entry.budget.as_ref()?;
             Some(format!(
                 "{}: {} a day, each spending up to {}. A dishonest quorum could take {} a day through this call",
                 entry.called(),
-                counted(budget.attempts()? as usize, "attempt"),
+                counted(budget.runs_in_a_day()? as usize, noun),
                 entry.amount(budget, budget.per_run),
                 entry.amount(budget, budget.per_day?)
             ))
@@ -93,7 +93,7 @@ impl SessionLimits {
 }
 
 impl Budget {
-    fn attempts(&self) -> Option<u32> {
+    fn runs_in_a_day(&self) -> Option<u32> {
         Some(self.per_day?.checked_div(self.per_run)?.saturating_to())
     }
 }

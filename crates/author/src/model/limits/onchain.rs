@@ -67,6 +67,14 @@ pub(crate) fn refused_fee(limits: &Limits, today: &[U256], fee: U256) -> Option<
     (fee > left).then(|| format!("a run offers {} for gas, and the session's fee limit leaves {} today: set a higher `policy.max_fees_per_day`", Amount(fee).rounded(), Amount(left).rounded()))
 }
 
+/// Whether a call, as opposed to the fee, can take from a daily budget.
+#[must_use]
+pub(crate) fn has_daily_budget(limits: &Limits) -> bool {
+    let of_calls = limits.rules.iter().filter(|rule| !rule.target.is_zero());
+    let mut budgets = of_calls.filter_map(|rule| limits.budgets.get(usize::from(rule.budget).checked_sub(1)?));
+    budgets.any(|budget| !budget.maxPerDay.is_zero())
+}
+
 fn fits(rule: &CallRule, to: Address, value: U256, data: &[u8]) -> bool {
     let selector = data.first_chunk::<4>().map_or(FixedBytes::ZERO, FixedBytes::from);
     let within = |number, least: U256, most: U256| word(data, number).is_some_and(|word| least <= word && word <= most);
@@ -121,6 +129,15 @@ mod tests {
             ),
             None
         );
+    }
+
+    #[test]
+    fn a_daily_limit_on_fees_is_no_budget_of_a_call() {
+        let has_one =
+            |text: String| has_daily_budget(&limits::explicit(&load(&text).unwrap()).unwrap().unwrap().encoded);
+        assert!(has_one(GOOD.replace("[network]", "budget = { amount = 'amount', per_day = 9 }\n[network]")));
+        assert!(!has_one(GOOD.replace("[network]", "budget = { amount = 'amount', per_run = 9 }\n[network]")));
+        assert!(!has_one(GOOD.replace("[policy]", "[policy]\nmax_fees_per_day = '1 ether'")));
     }
 
     #[test]

@@ -107,8 +107,8 @@ pub struct Manifest {
     /// Whether an item or event whose calls fail is skipped, or makes the run wait. Default: `wait`.
     #[serde(default, skip_serializing_if = "OnFailure::is_default")]
     pub on_failure: OnFailure,
-    /// The attempts at a run for which each daily budget must have room, because a revert spends the budget too. It
-    /// sizes the budget of `[payments]`. A written `per_day` is only checked against it. Default: 1.
+    /// Only for a network whose validator module is from 1.0.0-rc.3 or earlier, where a revert spends the daily budget too:
+    /// how many totals a day the budget of `[payments]` allows there. Default: 5.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "attempts")]
     pub attempts: Option<std::num::NonZero<u8>>,
     /// The tip for each unit of gas, such as `3 gwei`. Every run of a new publication pays it. Default: the network's.

@@ -70,6 +70,9 @@ pub struct BudgetTable {
     /// Maximum amount that the runs of one day (UTC) may spend.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_day: Option<Amount>,
+    /// Whether it belongs to `[payments]`, and `per_day` follows from `per_run`.
+    #[serde(skip)]
+    pub(crate) is_generated: bool,
 }
 
 /// The name of an argument, or its index as a number.

@@ -41,9 +41,9 @@ pub(crate) enum PaymentsError {
         "`payments`: the chain can store {MAX_LISTED} recipients of a session, and the list has {}. Split it between \
          several workflows, or add this entry, with which the chain limits only the total:\n{}",
         .summary.recipients,
-        budget_entry(.summary, .attempts.to_owned())
+        budget_entry(.summary)
     )]
-    TooManyRecipients { summary: Summary, attempts: u8 },
+    TooManyRecipients { summary: Summary },
 }
 
 /// Reads the list in `dir`, completes the policy, and returns the script; `None` without `[payments]`.
@@ -71,34 +71,47 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
     table.stated = list.stated.clone();
     let code = script::generate(&list, table.packed, max_code)?;
     let is_own = |allow: &AllowTable| allow.target == token && selector(allow) == Ok(transferCall::SELECTOR.into());
-    if !manifest.policy.allow.iter().any(is_own) {
-        let attempts = attempts::generated(manifest);
-        if summary.recipients > MAX_LISTED {
-            return Err(PaymentsError::TooManyRecipients { summary, attempts });
+    if manifest.policy.allow.iter().any(is_own) {
+        // The import writes a budget for a long list. That of 1.0.0-rc.3 had room for the manifest's `attempts`.
+        let may_be_imported = summary.recipients > MAX_LISTED || manifest.attempts.is_some();
+        if may_be_imported && attempts::is_paced(manifest) {
+            let attempts = manifest.attempts.map_or(1, u8::from);
+            let own = manifest.policy.allow.iter_mut().filter(|allow| is_own(allow));
+            own.filter_map(|allow| allow.budget.as_mut()).for_each(|budget| adopt(budget, attempts));
         }
-        manifest.policy.allow.push(entry(&list, attempts));
+    } else if summary.recipients > MAX_LISTED {
+        return Err(PaymentsError::TooManyRecipients { summary });
+    } else {
+        manifest.policy.allow.push(entry(&list));
     }
     Ok(Some(code))
 }
 
-fn entry(list: &List, attempts: u8) -> AllowTable {
+/// Treats a written budget as generated, if a day allows exactly this many attempts at a run.
+fn adopt(budget: &mut BudgetTable, attempts: u8) {
+    let Some(run) = budget.per_run else { return };
+    if budget.per_day == Some(Amount(run.0.saturating_mul(U256::from(attempts)))) {
+        budget.per_day = Some(run);
+        budget.is_generated = true;
+    }
+}
+
+fn entry(list: &List) -> AllowTable {
     let recipients: Value = list.payments.rows.iter().map(|row| row.recipient.to_string()).collect();
-    let total = list.summary().total;
-    let per_day = Some(Amount(total.saturating_mul(U256::from(attempts))));
+    let total = Some(Amount(list.summary().total));
     AllowTable {
         target: list.payments.token,
         call: Some(TRANSFER.into()),
         max_value: Amount::default(),
         bounds: [("to".to_owned(), recipients)].into_iter().collect(),
-        budget: Some(BudgetTable { amount: Some("amount".into()), per_run: Some(Amount(total)), per_day }),
+        budget: Some(BudgetTable { amount: Some("amount".into()), per_run: total, per_day: total, is_generated: true }),
     }
 }
 
 /// The entry that limits the total but not the recipients, as TOML.
-pub(crate) fn budget_entry(Summary { token, total, .. }: &Summary, attempts: u8) -> String {
-    let per_day = total.saturating_mul(U256::from(attempts));
+pub(crate) fn budget_entry(Summary { token, total, .. }: &Summary) -> String {
     format!(
         "[[policy.allow]]\ntarget = \"{token}\"\ncall = \"{TRANSFER}\"\n\
-         budget = {{ amount = \"amount\", per_run = \"{total}\", per_day = \"{per_day}\" }}"
+         budget = {{ amount = \"amount\", per_run = \"{total}\", per_day = \"{total}\" }}"
     )
 }

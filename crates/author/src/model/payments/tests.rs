@@ -8,7 +8,9 @@ use proptest::prelude::*;
 
 use super::expansion::{MAX_LISTED, budget_entry};
 use super::list::List;
+use crate::model::attempts;
 use crate::model::limits::enforced::Enforced;
+use crate::model::manifest::Manifest;
 use crate::model::project::{MANIFEST, MAX_UPLOAD, Project};
 use crate::model::{limits, publication};
 
@@ -372,17 +374,46 @@ fn the_chain_limits_the_recipients_and_the_total() {
     assert!(limits.rules[1].target.is_zero(), "the limit on fees still has room");
 }
 
-#[test]
-fn attempts_raise_the_daily_budget_unless_it_sets_the_pace() {
-    let totals_in_a_day = |top: &str, cron: &str| {
-        let manifest = open(3, "1", top, &format!("[[triggers]]\ncron = '{cron}'")).unwrap().manifest;
-        let budget = limits::explicit(&manifest).unwrap().unwrap().encoded.budgets.remove(0);
-        assert_eq!(budget.maxPerOperation, U256::from(3 * 10_u64.pow(18)));
+/// The runs that a day's budget allows: on today's module, and on one that charges reverted runs.
+fn runs_in_a_day(recipients: usize, top: &str, cron: &str, entry: &str) -> [u8; 2] {
+    let runs = |manifest: &Manifest| {
+        let budget = limits::explicit(manifest).unwrap().unwrap().encoded.budgets.remove(0);
+        assert_eq!(budget.maxPerOperation, U256::from(recipients) * U256::from(10_u64.pow(18)));
         (budget.maxPerDay / budget.maxPerOperation).to::<u8>()
     };
-    assert_eq!(totals_in_a_day("attempts = 5", "0 9 L * *"), 5);
-    assert_eq!(totals_in_a_day("attempts = 5", "* 9 L * *"), 1);
-    assert_eq!(totals_in_a_day("", "0 9 L * *"), 1);
+    let mut manifest = open(recipients, "1", top, &format!("[[triggers]]\ncron = '{cron}'\n{entry}")).unwrap().manifest;
+    let usual = runs(&manifest);
+    attempts::leave_room(&mut manifest);
+    [usual, runs(&manifest)]
+}
+
+#[test]
+fn only_a_module_that_charges_reverts_gets_room_for_retries() {
+    assert_eq!(runs_in_a_day(3, "", "@monthly", ""), [1, 5]);
+    assert_eq!(runs_in_a_day(3, "attempts = 5", "@monthly", ""), [1, 5]);
+    assert_eq!(runs_in_a_day(3, "attempts = 1", "@monthly", ""), [1, 1]);
+    assert_eq!(runs_in_a_day(3, "attempts = 5", "* 9 L * *", ""), [1, 1], "room would pay the list again");
+}
+
+#[test]
+fn a_written_budget_follows_the_module_only_in_the_form_that_an_import_writes() {
+    let runs = |recipients: usize, top, cron, totals: usize| {
+        let entry = format!(
+            "[[policy.allow]]\ntarget = '{TOKEN}'\ncall = 'transfer(address to, uint256 amount)'\n\
+             budget = {{ amount = 'amount', per_run = '{recipients} ether', per_day = '{} ether' }}",
+            recipients * totals
+        );
+        runs_in_a_day(recipients, top, cron, &entry)
+    };
+    let long = MAX_LISTED + 1;
+    assert_eq!(runs(long, "", "@monthly", 1), [1, 5]);
+    assert_eq!(runs(long, "attempts = 5", "@monthly", 5), [1, 5], "as 1.0.0-rc.3 imported it");
+    assert_eq!(runs(3, "attempts = 5", "@monthly", 5), [1, 5], "the same, with a list that has become shorter");
+
+    assert_eq!(runs(3, "", "@monthly", 1), [1, 1]);
+    assert_eq!(runs(long, "", "@monthly", 2), [2, 2]);
+    assert_eq!(runs(long, "attempts = 5", "@monthly", 1), [1, 1]);
+    assert_eq!(runs(long, "attempts = 2", "0 9,17 * * *", 2), [2, 2]);
 }
 
 #[test]
@@ -390,7 +421,7 @@ fn a_longer_list_needs_an_entry_of_its_own() {
     let refusal = open(MAX_LISTED + 1, "1", "", "").unwrap_err();
     let entry = &refusal[refusal.find("[[policy.allow]]").unwrap()..];
     let manifest = open(MAX_LISTED + 1, "1", "", entry).unwrap().manifest;
-    assert_eq!(entry, budget_entry(&manifest.payments.as_ref().unwrap().summary.unwrap(), 1));
+    assert_eq!(entry, budget_entry(&manifest.payments.as_ref().unwrap().summary.unwrap()));
     let limits = limits::explicit(&manifest).unwrap().unwrap().encoded;
     assert!(limits.rules.len() == 1 && limits.rules[0].recipients.is_empty() && limits.budgets.len() == 1);
 }

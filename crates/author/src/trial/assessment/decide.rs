@@ -59,7 +59,11 @@ fn verdict(facts: &Facts, diagnostics: &[&Diagnostic]) -> Verdict {
         return Verdict::Refused { reason: done.clone() };
     }
     if let Some(&refusal) = diagnostics.iter().find(|found| is_refusal(found)) {
-        return Verdict::Refused { reason: refusal.clone() };
+        // A reverted run is repeated, unless a spent limit holds it.
+        let holds_retry =
+            |found: &&Diagnostic| found.code == Code::BudgetSpent && refusal.code == Code::LastRunReverted;
+        let reason = diagnostics.iter().copied().find(holds_retry).unwrap_or(refusal);
+        return Verdict::Refused { reason: reason.clone() };
     }
     if let Some(reason) = facts.unsupported.clone() {
         return Verdict::Unknown { reason };
@@ -258,6 +262,18 @@ mod tests {
         assert_eq!(reason(&[], &background, &steps), refused(&background[0]));
         assert_eq!(reason(&[], &[], &steps), refused(&steps[0]));
         assert_eq!(reason(&[Code::Overdue.error("late")], &[], &[]), refused(&predicted));
+    }
+
+    #[test]
+    fn a_spent_budget_precedes_only_the_revert_whose_retry_it_holds() {
+        let spent = Code::BudgetSpent.error("spent");
+        let reason = |earlier: &Diagnostic| {
+            let mut facts = Facts { background: vec![earlier.clone()], ..declared(due(Ok(false))) };
+            facts.steps.findings = vec![spent.clone()];
+            decide(&[], facts).verdict
+        };
+        assert_eq!(reason(&Code::LastRunReverted.error("reverted")), refused(&spent));
+        assert_eq!(reason(&Code::NoGasFunds.error("too little")), refused(&Code::NoGasFunds.error("too little")));
     }
 
     #[test]

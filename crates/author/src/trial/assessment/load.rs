@@ -8,7 +8,7 @@ use super::failed_read::{FailedRead, check_head};
 use super::memory::{CachedRun, Memory};
 use super::outlook::Outlook;
 use super::script::{Attempted, ScriptRun, Work};
-use super::steps::Steps;
+use super::steps::{Depth, Steps};
 use super::{Scope, funds};
 use crate::chain::executions::Ended;
 use crate::chain::grant::GrantState;
@@ -89,10 +89,16 @@ impl<'a> Loader<'a> {
         let Self { scope, status, .. } = *self;
         let Some(policy) = &status.found.policy else { return Ok(StepsCheck::default()) };
         let outlook = self.facts.outlook;
-        let simulates = outlook.is_expected && self.is_granted() && !self.is_refused() && summary.shortfall.is_none();
+        let depth = if !outlook.is_expected {
+            Depth::Lasting
+        } else if !self.is_granted() || self.is_refused() || summary.shortfall.is_some() {
+            Depth::Today
+        } else {
+            Depth::Simulated
+        };
         let calls = if summary.is_certain { &summary.calls[..] } else { &[] };
         let steps = Steps { network: scope.network, found: &status.found, policy, calls, decoder: &summary.decoder };
-        let judged = Box::pin(steps.judge(simulates)).await?;
+        let judged = Box::pin(steps.judge(depth)).await?;
         let lasting = judged.problems.into_iter().find(|problem| !outlook.may_pass(problem, calls));
         let mut findings = Vec::from_iter(lasting.map(|problem| self.explain(problem)));
         if let Some(shortfall) = &summary.shortfall {

@@ -33,6 +33,17 @@ pub(super) struct Steps<'a> {
     pub decoder: &'a Decoder,
 }
 
+/// How much is checked. Each includes the one before it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Depth {
+    /// What prevents a run in any state of the chain.
+    Lasting,
+    /// Today's spending.
+    Today,
+    /// The calls' simulation.
+    Simulated,
+}
+
 #[derive(Default)]
 pub(super) struct Judged {
     /// The most important one first.
@@ -43,8 +54,7 @@ pub(super) struct Judged {
 }
 
 impl Steps<'_> {
-    /// Unless it `simulates` the calls, this finds only what prevents a run in any state of the chain.
-    pub(super) async fn judge(&self, simulates: bool) -> Result<Judged, FailedRead> {
+    pub(super) async fn judge(&self, depth: Depth) -> Result<Judged, FailedRead> {
         let Self { network, found, policy, calls, decoder } = *self;
         let Network { rpc, block, .. } = network;
         let single =
@@ -56,9 +66,15 @@ impl Steps<'_> {
         let permissions = Permissions::read(network, session, decoder.clone()).await?;
         let session_calls = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
         let least_prefund = found.prefund(block, cost::LEAST_CALL_GAS, &[]);
-        let lasting = permissions.refusal(session_calls.clone(), Some(least_prefund)).on_any_day;
-        if lasting.is_some() || !simulates || calls.is_empty() {
-            return single(lasting.map(|message| Code::OutOfLimits.error(message)));
+        let at_least = permissions.refusal(session_calls.clone(), Some(least_prefund));
+        if let Some(message) = at_least.on_any_day {
+            return single(Some(Code::OutOfLimits.error(message)));
+        }
+        if calls.is_empty() || depth == Depth::Lasting {
+            return single(None);
+        }
+        if depth == Depth::Today {
+            return single(at_least.today);
         }
 
         let pin = Pin { chain_id: rpc.chain(), number: block.number, hash: block.hash };
@@ -90,8 +106,8 @@ impl Steps<'_> {
         let built = evaluated.operation();
         let prefund = built.map_or(least_prefund, cost::lone_prefund);
         let exceeded = permissions.refusal(session_calls, Some(prefund));
-        let mut problems = Vec::from_iter(exceeded.on_any_day.map(|message| Code::OutOfLimits.error(message)));
-        problems.extend(exceeded.today.map(|message| Code::BudgetSpent.error(message)));
+        let lasting = exceeded.on_any_day.map(|message| Code::OutOfLimits.error(message));
+        let mut problems = Vec::from_iter(lasting.or(exceeded.today));
         let Tried { trial, code, failed_request, .. } = self.rehearse(built.map(|built| built.call_gas_used)).await;
         let excess = trial.gas.map(with_margin).filter(|gas| u128::from(*gas) > policy.maxCallGas);
         problems.extend(match (evaluated.refusal(), excess) {

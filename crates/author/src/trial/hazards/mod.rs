@@ -26,7 +26,6 @@ use std::ops::Range;
 pub(crate) use ditto_evaluator::Severity;
 use ditto_evaluator::{Code, Diagnostic};
 
-use crate::model::attempts;
 use crate::model::bundle::check_nesting;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{AllowTable, periods};
@@ -71,8 +70,6 @@ pub(crate) fn find(project: &Project) -> Vec<Hazard> {
 pub(crate) fn find_with_written(project: &Project, written: &serde_json::Value) -> Vec<Hazard> {
     let mut found = written::check(&project.manifest, written);
     found.extend(repeats::check(&project.manifest));
-    let shortfalls = attempts::shortfalls(&project.manifest).into_iter();
-    found.extend(shortfalls.map(|problem| Hazard::new(Severity::Warning, Code::ManifestMistake, problem)));
     found.extend(payments::publicity(&project.manifest));
     found.extend(payments::doubtful_rows(&project.manifest));
     let rounded = periods::rounded(&project.manifest).into_iter();
