@@ -14,6 +14,7 @@ use crate::contracts::{Contract, Kind};
 use crate::deployment::{Deployment, LINKS, read_address};
 use crate::error::{Error, Result};
 use crate::layout::ENTRY_POINT;
+use crate::origin::Origin;
 use crate::planner::Planner;
 use crate::timing::{self, Timing};
 use crate::units::{date, duration};
@@ -49,17 +50,20 @@ pub fn run(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Finding
 fn check_code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     for contract in deployment.all() {
         let Contract { kind, chain, address } = contract;
+        let origin = deployment.origin(planner, contract)?;
         if kind == Kind::Registry && is_inherited(planner, deployment, contract)? {
             findings.ok("code", kind.name(), format!("{address} is unmodified, and serves the preceding network too"));
-        } else if deployment.is_earlier_entry_point(planner, contract)? {
-            let detail =
-                format!("{address} is of release 0.4: under Glamsterdam, a vault can revert an executor's transaction");
-            findings.warn("code", kind.name(), detail, "deploy the revision with `revised_entry_point = true`");
+        } else if let Some(origin @ Origin { earlier: Some(earlier), .. }) = &origin {
+            let found = format!("{address} = {} is of release {}", decode::creation(origin), earlier.release);
+            match &earlier.fault {
+                Some(fault) => findings.warn("code", kind.name(), format!("{found}: {}", fault.detail), fault.fix),
+                None => findings.ok("code", kind.name(), found),
+            }
         } else if !matches_template(&planner.fork(chain)?.code(address)?, &kind.artifact().deployed_bytecode) {
             let fix = "run `check` of the release that deployed it; if that fails too, do not use this network";
             findings.fail("code", kind.name(), format!("{address} does not have this release's code"), fix);
-        } else if let Some(arguments) = deployment.origin(planner, contract)? {
-            findings.ok("code", kind.name(), format!("{address} = {}", decode::creation(kind, &arguments)));
+        } else if let Some(origin) = &origin {
+            findings.ok("code", kind.name(), format!("{address} = {}", decode::creation(origin)));
         } else {
             let detail = format!("{address} has this release's code, but an unknown constructor wrote its storage");
             findings.fail("code", kind.name(), detail, "verify its creation transaction in an explorer");

@@ -59,6 +59,7 @@ kinds! {
         Obls = "OBLS",
         Hook = "DittoHook",
         Module = "DittoValidatorModule",
+        Budgets = "DailyBudgets",
         Registry = "WorkflowRegistry",
         AccountFactory = "DittoAccountFactory",
         Account = "DittoAccount",

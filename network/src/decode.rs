@@ -5,6 +5,7 @@ use alloy::hex;
 use ditto_stake::explain_revert;
 
 use crate::contracts::Kind;
+use crate::origin::Origin;
 
 /// Longer strings and byte arrays are shown by their length.
 const MAX_SHOWN_BYTES: usize = 64;
@@ -36,6 +37,9 @@ fn advice(error: &str) -> &'static str {
     match error {
         "NotRegistered" => "name the controller of an operator that has run `ditto-operator register`",
         "SetNotSettled" => "wait for the previous set, or cancel it with `ditto-network pending --withdraw`",
+        "PowerSourceUnderNotice" => {
+            "a new power source cannot jail during its notice; `ditto-network pending` shows the end"
+        }
         "EmptySet" => "give power to at least one active operator that is not jailed",
         "AboveCeiling" => "keep `vaults.terms` within `vaults.ceilings`, and `rewards.rates` within `rewards.ceilings`",
         "GraceTooLong" => "set `sets.grace_seconds` to at most 14 days",
@@ -69,8 +73,6 @@ pub fn value(value: &DynSolValue) -> String {
 }
 
 /// Describes a constructor call.
-pub fn creation(kind: Kind, arguments: &[u8]) -> String {
-    let artifact = kind.artifact();
-    let values = artifact.abi.constructor().and_then(|constructor| constructor.abi_decode_input(arguments).ok());
-    format!("new {}({})", artifact.contract_name, list(&values.unwrap_or_default()))
+pub fn creation(origin: &Origin) -> String {
+    format!("new {}({})", origin.kind.artifact().contract_name, list(&origin.values().unwrap_or_default()))
 }

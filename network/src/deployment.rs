@@ -2,21 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::{Address, B256, b256, keccak256};
+use alloy::primitives::{Address, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_core::onchain_config::{Announced, validate};
 use ditto_protocol::clock::SlotSchedule;
 
-use crate::bindings::NetworkDeployer::{recordOfCall, recordOfReturn};
 use crate::bindings::{AttestationCenter, OBLS};
 use crate::contracts::{Contract, Kind};
 use crate::error::{Error, Result, require};
 use crate::layout::Layout;
+use crate::origin::Origin;
 use crate::planner::Planner;
 use crate::spec::Spec;
-
-/// The hash of the DittoEntryPoint's creation code in release 0.4.
-const EARLIER_ENTRY_POINT: B256 = b256!("0x7492a03e317e5ec7c24c05ad2a635c1c562c005c2d292a0c894067f0b36e3218");
 
 /// The contracts of which a network can have several revisions.
 const REVISED: [Kind; 5] = [Kind::DittoEntryPoint, Kind::Handler, Kind::Rewards, Kind::Challenges, Kind::Slasher];
@@ -28,6 +25,7 @@ pub const LINKS: &[(Kind, &str, Kind)] = &[
     (Kind::Hook, "attestationCenter", Kind::Center),
     (Kind::Hook, "module", Kind::Module),
     (Kind::Module, "hook", Kind::Hook),
+    (Kind::Module, "dailyBudgets", Kind::Budgets),
     (Kind::AccountFactory, "implementation", Kind::Account),
     (Kind::DittoEntryPoint, "protocolFees", Kind::Fees),
     (Kind::DittoEntryPoint, "avsDirectory", Kind::Restaking),
@@ -145,8 +143,8 @@ impl Deployment {
                 contracts.insert(kind, Contract { kind, address, ..from });
             }
         }
-        // The deployers, and contracts that are not in service yet.
-        for &kind in Kind::ALL {
+        // The deployers, and contracts that are not in service yet. An earlier module has other code at its budgets' address.
+        for &kind in Kind::ALL.iter().filter(|kind| **kind != Kind::Budgets) {
             // If L1 is the target chain, there is only one deployer.
             let is_new = !contracts.contains_key(&kind) && (kind != Kind::L1Deployer || l1 != Some(chain));
             if is_new
@@ -208,28 +206,9 @@ impl Deployment {
         Ok(if follows_stake { None } else { Some(source) })
     }
 
-    /// The constructor's arguments, if the contract was provably created from this release's code.
-    pub(crate) fn origin(&self, planner: &mut Planner, contract: Contract) -> Result<Option<Vec<u8>>> {
-        let kind = contract.kind;
-        let Some(layout) = self.layout else { return Ok(None) };
-        // A CREATE2 address commits to the code. The factory passes its argument on to the account.
-        if let Some((_, arguments)) = layout.create2(if kind == Kind::Account { Kind::AccountFactory } else { kind }) {
-            let is_derived = layout.address(kind) == contract.address;
-            return Ok((is_derived && planner.exists(contract)?).then_some(arguments));
-        }
-        let record = read_record(planner, layout, contract)?;
-        Ok(record
-            .filter(|record| record.codeHash == keccak256(&kind.artifact().bytecode))
-            .map(|record| record.arguments.into()))
-    }
-
-    /// Whether the network has deployed this contract with the code that the DittoEntryPoint had in release 0.4.
-    pub(crate) fn is_earlier_entry_point(&self, planner: &mut Planner, contract: Contract) -> Result<bool> {
-        if contract.kind != Kind::DittoEntryPoint {
-            return Ok(false);
-        }
-        let Some(layout) = self.layout else { return Ok(false) };
-        Ok(read_record(planner, layout, contract)?.is_some_and(|record| record.codeHash == EARLIER_ENTRY_POINT))
+    /// `None` unless the contract was provably created from code that this release knows.
+    pub(crate) fn origin(&self, planner: &mut Planner, contract: Contract) -> Result<Option<Origin>> {
+        self.layout.map_or(Ok(None), |layout| Origin::read(planner, layout, contract))
     }
 }
 
@@ -243,11 +222,6 @@ pub(crate) fn revisions(planner: &mut Planner, layout: Layout, kind: Kind) -> Re
         deployed.push(contract);
     }
     Ok(deployed)
-}
-
-fn read_record(planner: &mut Planner, layout: Layout, contract: Contract) -> Result<Option<recordOfReturn>> {
-    let deployer = Contract { chain: contract.chain, ..layout.contract(Kind::Deployer) };
-    planner.try_read(deployer, recordOfCall { deployed: contract.address })
 }
 
 /// The power source, if it is an InternalTaskHandler and not a key or a Safe.

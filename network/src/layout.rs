@@ -75,6 +75,7 @@ impl Layout {
         }
         match kind {
             Kind::Account => self.address(Kind::AccountFactory).create(1),
+            Kind::Budgets => self.address(Kind::Module).create(1),
             _ => self.created(&self.deployed_name(kind)),
         }
     }

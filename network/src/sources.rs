@@ -53,7 +53,7 @@ pub fn write(planner: &mut Planner, deployment: &Deployment, root: &Path, out: &
         |name: &str, json: Value| fs::write(out.join(name), format!("{json:#}\n")).map_err(Error::file(out.join(name)));
     let mut index = Vec::new();
     for contract in deployment.all() {
-        let Some(arguments) = deployment.origin(planner, contract)? else {
+        let Some(origin) = deployment.origin(planner, contract)?.filter(|origin| origin.earlier.is_none()) else {
             planner.note(format!("{} is skipped, because this release did not deploy it", contract.kind.name()));
             continue;
         };
@@ -70,7 +70,7 @@ pub fn write(planner: &mut Planner, deployment: &Deployment, root: &Path, out: &
         index.push(json!({
             "name": contract.kind.name(), "chainId": contract.chain, "address": contract.address, "input": file,
             "contractIdentifier": format!("{path}:{name}"), "compilerVersion": COMPILER,
-            "constructorArguments": alloy::hex::encode(arguments),
+            "constructorArguments": alloy::hex::encode(origin.arguments),
         }));
     }
     save("contracts.json", json!(index))?;

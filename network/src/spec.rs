@@ -184,6 +184,10 @@ tables! {
         pub challengeable_seconds: u32,
         pub refusable_seconds: u32,
         pub slash_bps: u16,
+        /// The most of an operator's stake that any slasher can take in 18 days. Only a successor network can change it.
+        /// The default is 2,000. Contracts up to release 1.0.0-rc.3 have no cap.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub max_slash_bps: Option<u16>,
         pub bounty_wei: u64,
         #[serde(default)]
         pub penalty_cap_bps: u16,

@@ -85,13 +85,6 @@ pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     require!(is_same, KEY, "keep its slots, editions, pin lags and changes, as `init --succeeds` writes them now");
     let owner = planner.owner(spec.layout().contract(Kind::Center))?;
     let old_module = deployment.address(Kind::Module)?;
-    let spent = DittoValidatorModule::spentOfCall { account: Address::ZERO, sessionKey: Address::ZERO, budget: 1 };
-    if planner.try_read(deployment.require(Kind::Module)?, spent)?.is_none() {
-        planner.note(
-            "the preceding module is that of release 0.1, so this network cannot open sessions with daily budgets. Found a \
-             second successor on top of this one, and run nodes only for that (docs/operator/upgrading.md)",
-        );
-    }
     planner.call_as(
         Some(owner),
         "name the predecessor",

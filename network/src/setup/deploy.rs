@@ -1,15 +1,16 @@
 //! Deploys a contract unless it exists, and checks the constructor arguments of one that does.
 
-use alloy::dyn_abi::{DynSolValue, JsonAbiExt};
-use alloy::primitives::{Address, B256, keccak256};
+use alloy::dyn_abi::DynSolValue;
+use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolCall;
 
 use crate::bindings::NetworkDeployer;
 use crate::contracts::{Contract, Kind};
 use crate::decode;
-use crate::error::{Error, Result, require};
+use crate::error::{Result, require};
 use crate::fork::Message;
 use crate::layout::{CREATE2_PROXY, Layout};
+use crate::origin::Origin;
 use crate::planner::Planner;
 use crate::revisions::Revisions;
 use crate::spec::Spec;
@@ -32,28 +33,30 @@ impl Setup<'_> {
         let contract = self.layout.contract(kind);
         let deployer = self.layout.contract(kind.deployer());
         let name = kind.name();
-        let code = kind.artifact().bytecode.clone();
+        let wanted = Origin::current(kind, arguments);
         if !self.planner.exists(contract)? {
-            let shown = decode::creation(kind, &arguments);
-            let deployed_name = self.layout.deployed_name(kind);
-            let data = NetworkDeployer::deployCall { name: deployed_name, code, arguments: arguments.into() }
-                .abi_encode()
-                .into();
+            let shown = decode::creation(&wanted);
+            let code = kind.artifact().bytecode.clone();
+            let call = NetworkDeployer::deployCall {
+                name: self.layout.deployed_name(kind),
+                code,
+                arguments: wanted.arguments,
+            };
+            let data = call.abi_encode().into();
             let message = Message { from: self.governance(kind)?, to: deployer.address, data, ..Message::default() };
             require!(!message.from.is_zero(), name, "cannot deploy it, because the NetworkDeployer has no owner");
             self.planner.transact(&format!("deploy {name} at {}", contract.address), contract.chain, shown, message)?;
             return Ok(contract);
         }
-        let record = self.planner.read(deployer, NetworkDeployer::recordOfCall { deployed: contract.address })?;
-        if record.codeHash != keccak256(&code) {
-            self.planner.note(format!("{name} does not have this release's code, so its fixed keys were not compared"));
+        let Some(origin) = Origin::read(self.planner, self.layout, contract)? else {
+            self.planner.note(format!("{name} has unknown code, so its fixed keys were not compared"));
             return Ok(contract);
-        }
+        };
         let replace =
             Revisions::default().get(kind).map(|(key, _)| format!(", or raise `{key}` to replace the contract"));
         for (parameter, key) in fixed {
-            let deployed = argument(kind, &record.arguments, parameter)?;
-            let unchanged = deployed == argument(kind, &arguments, parameter)?;
+            let deployed = origin.argument(parameter)?;
+            let unchanged = deployed == wanted.argument(parameter)?;
             require!(
                 unchanged,
                 *key,
@@ -65,14 +68,10 @@ impl Setup<'_> {
         Ok(contract)
     }
 
-    /// A constructor argument of a deployed contract; `None` if it does not have this release's code.
+    /// A constructor argument of a deployed contract; `None` if its code is unknown.
     pub fn deployed_argument(&mut self, kind: Kind, parameter: &str) -> Result<Option<DynSolValue>> {
-        let getter = NetworkDeployer::recordOfCall { deployed: self.layout.address(kind) };
-        let record = self.planner.read(self.layout.contract(kind.deployer()), getter)?;
-        if record.codeHash != keccak256(&kind.artifact().bytecode) {
-            return Ok(None);
-        }
-        argument(kind, &record.arguments, parameter).map(Some)
+        let origin = Origin::read(self.planner, self.layout, self.layout.contract(kind))?;
+        origin.map(|origin| origin.argument(parameter)).transpose()
     }
 
     /// Deploys a contract that has a [`Layout::create2`] address.
@@ -82,7 +81,12 @@ impl Setup<'_> {
             Some((salt, arguments)) if !self.planner.exists(contract)? => {
                 let message = create2(salt, &[&kind.artifact().bytecode[..], &arguments].concat());
                 let what = format!("deploy {} at {}", kind.name(), contract.address);
-                self.planner.transact(&what, contract.chain, decode::creation(kind, &arguments), message)
+                self.planner.transact(
+                    &what,
+                    contract.chain,
+                    decode::creation(&Origin::current(kind, arguments)),
+                    message,
+                )
             }
             _ => Ok(()),
         }
@@ -102,12 +106,4 @@ impl Setup<'_> {
 
 pub fn create2(salt: B256, code: &[u8]) -> Message {
     Message { to: CREATE2_PROXY, data: [&salt[..], code].concat().into(), ..Message::default() }
-}
-
-fn argument(kind: Kind, arguments: &[u8], parameter: &str) -> Result<DynSolValue> {
-    let found = kind.artifact().abi.constructor().and_then(|constructor| {
-        let index = constructor.inputs.iter().position(|input| input.name.trim_matches('_') == parameter)?;
-        constructor.abi_decode_input(arguments).ok()?.into_iter().nth(index)
-    });
-    found.ok_or_else(|| Error::Simulation(format!("{} has no constructor argument {parameter}", kind.name())))
 }

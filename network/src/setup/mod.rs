@@ -6,6 +6,7 @@ mod deploy;
 mod incentives;
 mod prerequisites;
 mod replace;
+mod slash_cap;
 mod stake;
 mod vaults;
 

@@ -6,6 +6,7 @@ use alloy::sol_types::SolValue;
 
 use super::deploy::Setup;
 use super::incentives::wad;
+use super::slash_cap;
 use crate::bindings::{AvsGovernance, InternalTaskHandler, OBLS, Slasher, StakePowers};
 use crate::contracts::{Contract, Kind};
 use crate::error::{Result, require};
@@ -24,6 +25,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
         );
         return Ok(());
     };
+    let slash_cap = slash_cap::check(setup, challenges)?;
     setup.deploy_shared(Kind::L1Deployer)?;
     let owner = setup.governance(Kind::Avs)?;
     let obls = setup.deploy(Kind::L1Obls, (owner, setup.spec.sets.grace_seconds).abi_encode_params(), &[])?;
@@ -46,6 +48,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
             uri,
             stake.slashed_to,
             terms.clone(),
+            slash_cap,
         )
             .abi_encode_params(),
         &[
@@ -195,7 +198,7 @@ pub fn activate(setup: &mut Setup) -> Result<()> {
     if crate::deployment::revisions(planner, setup.layout, Kind::Handler)?.iter().any(|old| old.address == source) {
         planner.call("replace the handler", obls, appoint)?;
         let notice = crate::govern::notice(planner, obls)?;
-        planner.note(format!("the new handler's first operator set waits for {}", duration(notice)));
+        planner.note(format!("the new handler's first operator set, and any jailing, wait for {}", duration(notice)));
         return Ok(());
     }
     let operators = planner.read(avs, AvsGovernance::operatorsCall {})?;

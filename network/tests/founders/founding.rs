@@ -68,7 +68,7 @@ fn a_safe_founds_a_network_whose_sources_compile_to_its_code() {
 
     succeed(founder.command("sources --from").arg(format!("{REPOSITORY}/contracts")));
     let index = read_json(founder.path("sources/contracts.json"));
-    assert_eq!(index.as_array().unwrap().len(), 13);
+    assert_eq!(index.as_array().unwrap().len(), 14);
     // Through the IR, solc's output can depend on unrelated files in its input, so each contract needs the check.
     for identifier in column(&index, "contractIdentifier") {
         let (path, name) = identifier.split_once(':').unwrap();

@@ -29,6 +29,7 @@ fn a_safe_takes_over_and_governs() {
     assert!(founder.pending().contains(&"NetworkDeployer.owner".to_owned()));
     safe.execute(founder.path("accept.json"));
     assert_eq!(founder.pending(), ["AttestationCenter.power_source"]);
+    founder.refused(&format!("jail {bob} --safe-file batch.json"), "cannot jail during its notice");
     chain.skip_days(7);
     let report = founder.run("check");
     assert!(

@@ -17,6 +17,7 @@ alloy::sol! {
     function deploy(string name, bytes code, bytes arguments);
     function challenges() returns (address);
     function rewards() returns (address);
+    function slashCap() returns (uint64);
     function owner() returns (address);
 }
 
@@ -36,11 +37,28 @@ fn pending(founder: &Founder, name: &str) -> String {
 }
 
 #[test]
+fn the_cap_on_slashing_is_chosen_before_the_deployment() {
+    let founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    enable_stake(&founder, &founder.chain);
+    founder.edit("slash_bps = 1000", "slash_bps = 3000");
+    founder.refuses_edit("max_slash_bps = 2000", "", "2000, which you can raise before the first `apply`");
+    founder.refuses_edit("max_slash_bps = 2000", "max_slash_bps = 10001", "use 1 to 10000");
+    founder.edit("max_slash_bps = 2000", "max_slash_bps = 3000");
+    founder.send("apply");
+    founder.assert_converged();
+    assert_eq!(founder.chain.read(founder.contract("L1.AvsGovernance"), slashCapCall {}), 3 * 10_u64.pow(17));
+    founder.refuses_edit("max_slash_bps = 3000", "", "it cannot change; restore 3000");
+}
+
+#[test]
 fn a_slasher_and_a_manager_with_other_terms_wait_and_are_reported() {
     let founder = staked();
     let handler = founder.contract("InternalTaskHandler");
     let old = founder.contract("ChallengeManager");
     founder.refuses_edit("slash_bps = 1000", "slash_bps = 2000", "`revisions.slasher`");
+    founder.refuses_edit("slash_bps = 1000", "slash_bps = 2001", "2000, which only a successor can raise");
+    founder.refuses_edit("max_slash_bps = 2000", "max_slash_bps = 3000", "it cannot change; restore 2000");
     founder.refuses_edit("slasher = 1", "slasher = 3", "write 1 to keep it, or 2 to replace it");
     founder.refuses_edit("slasher = 1", "hook = 2", "`revisions.hook`");
     founder.edit("slash_bps = 1000", "slash_bps = 2000");

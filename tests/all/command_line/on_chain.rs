@@ -80,7 +80,7 @@ impl Network {
         let strategy = self.deploy("DevnetStrategy", token.abi_encode()).await;
         let obls = self.deploy("OBLS", (owner, 600_u64).abi_encode_params()).await;
         let terms = (1_u64, 1_000_000_u64, seats, 0_u16, true);
-        let arguments = (owner, manager, delegation, directory, obls, "", Address::ZERO, terms);
+        let arguments = (owner, manager, delegation, directory, obls, "", Address::ZERO, terms, 10_u64.pow(18));
         let governance = self.deploy("AvsGovernance", arguments.abi_encode_params()).await;
         self.send(governance, setWeightCall { strategy, perToken: U88::from(1_000) }).await;
         self.announce(&format!(
