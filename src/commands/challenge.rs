@@ -3,9 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use alloy::primitives::utils::format_ether;
-use alloy::primitives::{Address, U256};
-use alloy::sol_types::SolCall;
+use alloy::primitives::Address;
 use anstream::println;
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
@@ -13,9 +11,7 @@ use ditto_chain::{ContractsConfig, Request, Rpc};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_settlement::evidence::{Kind, Record, RecordFile, export, paths_in, record_paths};
 use ditto_settlement::{Answer, Challenger, Reason, SlasherClient};
-use ditto_stake::bindings::challenges::ChallengeManager::{
-    ChallengeManagerErrors as Refusal, bountyCall, convictionOfCall, freeCall, payBountyCall,
-};
+use ditto_stake::bindings::challenges::ChallengeManager::{ChallengeManagerErrors as Refusal, convictionOfCall};
 use ditto_stake::convictions::ProofStatus;
 use serde_json::{Value, json};
 
@@ -24,6 +20,7 @@ use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_
 use ditto_core::terminal::{BOLD, DIM};
 
 const HONEST: &str = "which an honest operator with a faulty endpoint can cause too";
+const BOUNTY: &str = "L1 pays any bounty for contradictory votes to the first who sends them with `--l1`.";
 const PENALTY_STEPS: &str =
     "unless governance refuses the conviction in time, the operators take its penalty on L1, without a bounty";
 
@@ -133,14 +130,6 @@ async fn submit(flags: &SendFlags, view: &ContractView, config: &OperatorConfig,
     carry_out(flags, view, &Caller { address: key.address(), key: Some(key), role: "signer" }, call).await
 }
 
-/// Tells the user how a bounty is paid. Governance can name a manager that pays one on the target chain.
-fn bounty_hint(bounty: U256) -> String {
-    if bounty.is_zero() {
-        return "L1 pays any bounty for contradictory votes to the first who sends them with `--l1`.".to_owned();
-    }
-    format!("When the conviction is final, the same command has its challenger paid {} ether.", format_ether(bounty))
-}
-
 async fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Arc<Rpc>, ContractsConfig)> {
     let target = config.network.target_chain;
     let contracts = config.contracts().context("the target chain names no contracts")?;
@@ -156,6 +145,10 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
     if matches!(record.kind(), Kind::Dissent | Kind::Rejected) {
         bail!("L1 cannot verify {}: send it without `--l1`, and the operators take the penalty to L1", file.name);
     }
+    if record.kind() == Kind::DoubleProposal {
+        let text = "L1 takes no stake for these two proposals; without `--l1`, they jail the operator";
+        return already(flags, text, &json!({ "slashes": false }));
+    }
     let stake = config.stake.as_ref().context("`--l1` needs an endpoint of L1: add `--set stake.rpc=URL`")?;
     let l1 = Arc::new(Rpc::new(stake.chain, &stake.l1(&config.chains).context("`stake.rpc` is missing")?)?);
     l1.check_chain_ids().await?;
@@ -166,12 +159,7 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
     match proof.status {
         ProofStatus::Unsupported => bail!("this network has no Slasher on L1; run the command without `--l1`"),
         ProofStatus::Spent => {
-            let text = match record.kind() {
-                Kind::DoubleProposal => {
-                    "L1 takes no stake for these two proposals; without `--l1`, they jail the operator"
-                }
-                _ => "the fault is slashed already, older than 14 days, or by a key that L1 does not know",
-            };
+            let text = "the fault is slashed already, older than 14 days, or by a key that L1 does not know";
             already(flags, text, &json!({ "slashes": false }))
         }
         ProofStatus::Slashes | ProofStatus::Blocked => {
@@ -234,13 +222,6 @@ impl ChallengeClient {
         None
     }
 
-    /// The challenger's bounty for the next conviction.
-    async fn bounty(&self) -> anyhow::Result<U256> {
-        let bounty = self.view.ask(&bountyCall {}).await?;
-        let free = self.view.ask(&freeCall {}).await?;
-        Ok(free.min(U256::from(bounty)))
-    }
-
     /// A file's state in the JSON, and in words.
     async fn state(&self, file: &RecordFile) -> anyhow::Result<(&'static str, String)> {
         let (answer, description) = self.simulate(proven_record(file)?).await?;
@@ -267,7 +248,6 @@ impl ChallengeClient {
     }
 
     async fn list(&self, files: &[PathBuf], as_json: bool, directory: &Path) -> anyhow::Result<()> {
-        let bounty = self.bounty().await?;
         let mut rows = Vec::new();
         for path in files {
             rows.push(self.row(path).await);
@@ -281,7 +261,7 @@ impl ChallengeClient {
                 })
             };
             let report = json!({
-                "challenge_manager": self.challenger.manager, "bounty_wei": bounty.to_string(),
+                "challenge_manager": self.challenger.manager,
                 "records": rows.iter().map(to_json).collect::<Vec<Value>>(),
             });
             println!("{}", serde_json::to_string_pretty(&report)?);
@@ -309,12 +289,12 @@ impl ChallengeClient {
             println!(
                 "\nNext: `ditto-operator challenge FILE` shows the transaction, `--send` sends it. It takes no bond."
             );
-            println!("{}", bounty_hint(bounty));
+            println!("{BOUNTY}");
         }
         Ok(())
     }
 
-    /// Shows or sends a record's next transaction: the proof, or the bounty's payment.
+    /// Shows or sends a record's proof, unless it has convicted already.
     async fn prove(&self, path: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
         let file = RecordFile::read(path);
         let record = proven_record(&file)?;
@@ -328,46 +308,34 @@ impl ChallengeClient {
                     _ => format!("prove that {operator} contradicted itself"),
                 };
                 let next = if record.kind().is_double_signing() {
-                    format!("Next: the operator is jailed. {}", bounty_hint(self.bounty().await?))
+                    format!("Next: the operator is jailed, unless the power source is under notice. {BOUNTY}")
                 } else {
                     format!("Next: {PENALTY_STEPS}.")
                 };
                 let call = Call { what: &what, name: "ChallengeManager.challenge", data, next: &next };
                 submit(flags, &self.view, config, call).await
             }
-            Answer::Convicted(conviction) => self.collect(record, operator, conviction, flags, config).await,
+            Answer::Convicted(conviction) => self.report(record, operator, conviction, flags).await,
             Answer::Never(_) => bail!("{} convicts nobody: {description}", file.name),
         }
     }
 
-    /// Reports a conviction, or has its bounty paid where the manager owes one to this signer.
-    async fn collect(
+    /// Reports a conviction, and what follows from it.
+    async fn report(
         &self,
         record: &Record,
         operator: Address,
         conviction: u64,
         flags: &SendFlags,
-        config: &OperatorConfig,
     ) -> anyhow::Result<()> {
         let stored = self.view.ask(&convictionOfCall { conviction }).await?;
-        let is_payable = !stored.bounty.is_zero() && stored.finalFrom <= self.view.time();
-        if !is_payable || stored.challenger != config.keys.open_signer()?.address() {
-            let next = match record.kind() {
-                _ if stored.refused => "governance has refused that",
-                Kind::Dissent | Kind::Rejected => PENALTY_STEPS,
-                Kind::DoubleProposal => "it is jailed",
-                _ => "`--l1` shows whether L1 would slash it",
-            };
-            let report = json!({ "conviction": conviction, "final_from": stored.finalFrom, "refused": stored.refused });
-            return already(flags, &format!("{operator} is convicted ({conviction}); {next}"), &report);
-        }
-        let ether = format_ether(U256::from(stored.bounty));
-        let call = Call {
-            what: &format!("have {ether} ether paid for conviction {conviction}"),
-            name: "ChallengeManager.payBounty",
-            data: payBountyCall { conviction }.abi_encode(),
-            next: "Next: the signer has it.",
+        let next = match record.kind() {
+            _ if stored.refused => "governance has refused that",
+            Kind::Dissent | Kind::Rejected => PENALTY_STEPS,
+            Kind::DoubleProposal => "L1 takes no stake for that",
+            _ => "`--l1` shows whether L1 would slash it",
         };
-        submit(flags, &self.view, config, call).await
+        let report = json!({ "conviction": conviction, "final_from": stored.finalFrom, "refused": stored.refused });
+        already(flags, &format!("{operator} is convicted ({conviction}); {next}"), &report)
     }
 }

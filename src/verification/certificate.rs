@@ -6,9 +6,9 @@ use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolStruct, SolValue};
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::attestation_center::AttestationCenter::{
-    self as Center, BatchCertified, Certificate, PackedUserOperation, submitCall, submitWithSchemeCall,
+    self as Center, BatchCertified, Certificate, PackedUserOperation, submitCall,
 };
-use ditto_chain::{Head, Request, Rpc, SetReader, task_rule};
+use ditto_chain::{Head, Request, Rpc, SetReader, decode_submission, is_submission, task_rule};
 use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Electorate;
@@ -150,19 +150,12 @@ impl Certificates {
 
 /// The submissions in a transaction's data.
 fn submissions(input: &[u8]) -> impl Iterator<Item = (Proposal, Center::Batch, Certificate)> {
-    let selectors = [submitCall::SELECTOR, submitWithSchemeCall::SELECTOR];
-    let starts = (0..input.len()).map(|start| &input[start..]);
-    let calls = starts.filter(move |data| selectors.iter().any(|selector| data.starts_with(selector)));
-    calls.take(MAX_CALLS).filter_map(decode_submission)
-}
-
-fn decode_submission(data: &[u8]) -> Option<(Proposal, Center::Batch, Certificate)> {
-    let (batch, certificate) = match submitWithSchemeCall::abi_decode(data) {
-        Ok(call) => (call.batch, Certificate::abi_decode(&call.certificate).ok()?),
-        Err(_) => submitCall::abi_decode(data).map(|call| (call.batch, call.certificate)).ok()?,
-    };
-    let proposal = Proposal::abi_decode(&data[submitCall::SELECTOR.len()..]).ok()?;
-    Some((proposal, batch, certificate))
+    let calls = (0..input.len()).map(|start| &input[start..]).filter(|data| is_submission(data));
+    calls.take(MAX_CALLS).filter_map(|data| {
+        let call = decode_submission(data)?;
+        let proposal = Proposal::abi_decode(&data[submitCall::SELECTOR.len()..]).ok()?;
+        Some((proposal, call.batch, call.certificate))
+    })
 }
 
 /// EIP-2537 pads each coordinate from 48 bytes to 64.

@@ -61,6 +61,14 @@ pub mod validator_module {
     );
 }
 
+pub mod daily_budgets {
+    alloy::sol!(
+        #[derive(Debug, PartialEq, Eq)]
+        DailyBudgets,
+        "../../abi/DailyBudgets.json"
+    );
+}
+
 pub mod registry {
     with_client!(
         #[derive(Debug, PartialEq, Eq)]

@@ -35,6 +35,7 @@ mod refused;
 mod request;
 mod spent_words;
 pub mod storage_price;
+mod submission;
 mod url;
 
 pub use ditto_protocol::contracts::ContractsConfig;
@@ -57,6 +58,7 @@ pub use refusals::{refusal_in_words, refusal_of_module};
 pub use request::{Anchor, Answer, CALL_GAS, Request, RpcError, at};
 pub use spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
 pub use storage_price::StoragePrice;
+pub use submission::{decode_submission, is_submission};
 pub use url::{RpcUrl, list as urls, optional_list as optional_urls};
 
 cfg_select! {

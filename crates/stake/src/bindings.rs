@@ -38,20 +38,18 @@ pub mod challenges {
     );
 }
 
-pub mod messages {
-    alloy::sol!(
-        #[sol(rpc)]
-        #[derive(Debug, PartialEq, Eq)]
-        MessageHandler,
-        "../../abi/MessageHandler.json"
-    );
-}
-
 pub mod slasher {
     alloy::sol!(
         #[derive(Debug, PartialEq, Eq)]
         Slasher,
         "../../abi/Slasher.json"
+    );
+}
+
+/// The encoding of a penalty in a message to the `Slasher`, which calls `AvsGovernance.penalize` for it.
+pub mod penalty {
+    alloy::sol!(
+        function slash(address operator, uint256 wad, string evidence);
     );
 }
 

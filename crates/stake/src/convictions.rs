@@ -11,11 +11,13 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Request, Rpc, RpcError};
 
 use crate::bindings::challenges::ChallengeManager::{convictionCountCall, convictionOfCall};
-use crate::bindings::governance::AvsGovernance::{clearSlashedCall, slashCall, slasherCall};
+use crate::bindings::governance::AvsGovernance::{clearSlashedCall, slasherCall};
 use crate::bindings::handler::InternalTaskHandler::challengesCall;
-use crate::bindings::messages::MessageHandler::{Message as L1Message, isDeliveredCall, oblsCall};
+use crate::bindings::penalty::slashCall;
 use crate::bindings::powers::StakePowers::isStaleCall;
-use crate::bindings::slasher::Slasher::{SlasherErrors as Refusal, penaltyCapCall};
+use crate::bindings::slasher::Slasher::{
+    Message as L1Message, SlasherErrors as Refusal, isDeliveredCall, oblsCall, penaltyCapCall,
+};
 use crate::proofs::VerifiedFault;
 use crate::reads::none_if_reverted;
 use crate::{Certified, Domain, L1Block, Message};
@@ -167,7 +169,10 @@ impl L1Contracts {
     ) -> Result<Step, RpcError> {
         let slasher = self.domain.handler;
         let block = self.block.hash;
-        if let VerifiedFault::DoubleSigning(data) = fault {
+        if fault == VerifiedFault::DoubleProposal {
+            return Ok(Step::Done);
+        }
+        if let VerifiedFault::DoubleVote(data) = fault {
             return Ok(match proof_status(l1, slasher, &data, block).await? {
                 ProofStatus::Slashes => {
                     let message = Message::Unsigned { name: "proof of double signing", data };
@@ -268,12 +273,7 @@ pub async fn proof_status(l1: &Rpc, slasher: Address, call: &[u8], block: B256) 
     match l1.ask(Request::call(slasher, call, block)).await {
         Ok(_) => Ok(ProofStatus::Slashes),
         Err(RpcError::Reverted(reason)) => Ok(match Refusal::abi_decode(&reason) {
-            Ok(
-                Refusal::AlreadySlashed(_)
-                | Refusal::TooOld(_)
-                | Refusal::OperatorUnknown(_)
-                | Refusal::OnlyVotesAreSlashed(_),
-            ) => ProofStatus::Spent,
+            Ok(Refusal::AlreadySlashed(_) | Refusal::TooOld(_) | Refusal::OperatorUnknown(_)) => ProofStatus::Spent,
             _ => ProofStatus::Blocked,
         }),
         Err(error) => Err(error),

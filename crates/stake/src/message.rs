@@ -10,11 +10,11 @@ use crate::bindings::handler::InternalTaskHandler::{
     IdleExecutor, JailList, NextSet, PerformerRest, certifyIdleCall, certifyRestCall, certifyRewardsCall,
     commitSetCall, jailedCall, oblsCall, replaceSetCall, restingCall, setJailedCall, wasIdleCall,
 };
-use crate::bindings::messages::MessageHandler::{
-    Certificate as L1Certificate, Message as L1Message, deliverCall, isDeliveredCall,
-};
 use crate::bindings::payments::StakerPayments::payCall;
 use crate::bindings::powers::StakePowers::{isStaleCall, syncCall};
+use crate::bindings::slasher::Slasher::{
+    Certificate as L1Certificate, Message as L1Message, deliverCall, isDeliveredCall,
+};
 use crate::bindings::treasury::Rewards::lastCertifiedCall;
 use crate::reads::none_if_reverted;
 use crate::rewards::Certifiable;

@@ -28,7 +28,9 @@ pub fn follows(l1: &L1State, chain: &ChainState) -> bool {
 
 fn jail_list(l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<JailList> {
     let barred = l1.barred.iter().filter_map(|key| chain.registrations.get(key));
-    let wanted: BTreeSet<Address> = barred.map(|registration| registration.controller).collect();
+    // A list that OBLS refuses would release nobody either, and would hold up earnings, which wait for a round without one.
+    let jailable = barred.filter(|registration| registration.jailed || !chain.refuses_jailing);
+    let wanted: BTreeSet<Address> = jailable.map(|registration| registration.controller).collect();
     let changed = wanted != chain.jailed.iter().copied().collect();
     let (_, last_list_block) = chain.last_blocks;
     if !changed || l1.block.number <= last_list_block {

@@ -19,7 +19,7 @@ use crate::bindings::challenges::ChallengeManager::{
     SignedVote, UserOpConsent, UserOpRejection, challengeDissentCall, challengeProposalsCall, challengeRejectedCall,
     challengeVotesCall,
 };
-use crate::bindings::slasher::Slasher::{slashProposalsCall, slashVotesCall};
+use crate::bindings::slasher::Slasher::slashVotesCall;
 use crate::reads::{Transaction, none_if_reverted};
 use crate::{ReadError, finalized_at};
 
@@ -38,25 +38,20 @@ const SELECTORS: [[u8; 4]; 4] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum VerifiedFault {
     /// With the call that proves it to L1's `Slasher`.
-    DoubleSigning(Bytes),
+    DoubleVote(Bytes),
+    /// It only jails, because two proposals cannot cause a second execution.
+    DoubleProposal,
     /// Dissent or a rejected proposal. Its proof relies on the target chain's operator set.
     Disagreement,
 }
 
 /// Converts a `ChallengeManager` call against the operator with this key (256 bytes) into the `Slasher`'s call; `None`
-/// if it is not about double signing.
+/// if it is not about contradictory votes.
 #[must_use]
 pub fn slasher_call(challenge: &[u8], center: Address, key: Bytes) -> Option<Bytes> {
-    let (selector, arguments) = match Challenge::abi_decode(challenge).ok()? {
-        Challenge::challengeVotes(call) => {
-            (slashVotesCall::SELECTOR, (center, key, call.first, call.second).abi_encode_params())
-        }
-        Challenge::challengeProposals(call) => {
-            (slashProposalsCall::SELECTOR, (center, key, call.first, call.second).abi_encode_params())
-        }
-        _ => return None,
-    };
-    Some([&selector[..], &arguments].concat().into())
+    let call = challengeVotesCall::abi_decode(challenge).ok()?;
+    let arguments = (center, key, call.first, call.second).abi_encode_params();
+    Some([&slashVotesCall::SELECTOR[..], &arguments].concat().into())
 }
 
 /// Reads proofs from a target chain.
@@ -139,8 +134,9 @@ impl ProofReader {
         }
         Ok(match claim.quorum {
             Some(quorum) => self.is_quorum(quorum, block).await?.then_some(VerifiedFault::Disagreement),
+            None if matches!(challenge, Challenge::challengeProposals(_)) => Some(VerifiedFault::DoubleProposal),
             None => {
-                slasher_call(data, self.domain.attestation_center, member.key.clone()).map(VerifiedFault::DoubleSigning)
+                slasher_call(data, self.domain.attestation_center, member.key.clone()).map(VerifiedFault::DoubleVote)
             }
         })
     }

@@ -15,8 +15,8 @@ use futures::future::try_join_all;
 
 use crate::ReadError;
 use crate::bindings::governance::AvsGovernance::stakerPaymentsCall;
-use crate::bindings::messages::MessageHandler::Message as L1Message;
 use crate::bindings::payments::StakerPayments::{Work, costOfCall, dueFromCall, fundsForCall, payCall};
+use crate::bindings::slasher::Slasher::Message as L1Message;
 use crate::bindings::treasury::Rewards::lastCertifiedCall;
 use crate::convictions::L1Contracts;
 use crate::rewards::{Earned, RewardsReader};

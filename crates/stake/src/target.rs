@@ -3,8 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256, keccak256};
+use alloy::sol_types::{SolCall, SolError};
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Rpc, RpcError};
+use ditto_chain::{Anchor, Request, Rpc, RpcError, at};
+use serde_json::json;
 
 use crate::L1State;
 use crate::bindings::handler::InternalTaskHandler::{
@@ -58,6 +60,8 @@ pub struct ChainState {
     pub last_blocks: (u64, u64),
     /// The last jail list.
     pub jailed: Vec<Address>,
+    /// A barred operator cannot be jailed yet, because the handler is a new power source under notice.
+    pub refuses_jailing: bool,
     pub rescue: Option<Rescue>,
 }
 
@@ -83,17 +87,41 @@ impl ChainState {
         let last = chain.call(obls, &OBLS::currentSetIdCall {}, block).await?;
         let counts_from = chain.call(obls, &OBLS::countsFromCall { setId: last }, block).await?;
         let keys = l1.stakes.iter().map(|stake| stake.key).chain(l1.barred.iter().copied()).collect();
+        let registrations = read_registrations(chain, obls, keys, block).await?;
+        let mut barred = l1.barred.iter().filter_map(|key| registrations.get(key));
+        let refuses_jailing = match barred.find(|registration| !registration.jailed) {
+            Some(free) => refuses_to_jail(chain, obls, handler, free.controller, block).await?,
+            None => false,
+        };
         Ok(Self {
             in_force,
             next_set: last.saturating_add(1),
             // A withdrawn set never takes effect.
             waits: counts_from > timestamp && counts_from != u64::MAX,
             members: seats(chain, obls, in_force, block).await?,
-            registrations: read_registrations(chain, obls, keys, block).await?,
+            registrations,
             last_blocks: (last_blocks.ofSet, last_blocks.ofJailList),
             jailed,
+            refuses_jailing,
             rescue: (rescue.from != 0).then_some(Rescue { hash: rescue.rescue, from: rescue.from }),
         })
+    }
+}
+
+/// Simulates the handler's call. The notice's end does not tell, because up to release 1.0.0-rc.3, OBLS jails before it.
+async fn refuses_to_jail(
+    chain: &Rpc,
+    obls: Address,
+    handler: Address,
+    controller: Address,
+    block: B256,
+) -> Result<bool, RpcError> {
+    let data = alloy::hex::encode_prefixed(OBLS::setJailedCall { controller, jailed: true }.abi_encode());
+    let request = Request::new("eth_call", &json!([{ "from": handler, "to": obls, "data": data }, at(block)]));
+    match chain.ask(request.anchored(Anchor::Hash(block))).await {
+        Ok(_) => Ok(false),
+        Err(RpcError::Reverted(reason)) if reason.starts_with(&OBLS::PowerSourceUnderNotice::SELECTOR) => Ok(true),
+        Err(error) => Err(error),
     }
 }
 

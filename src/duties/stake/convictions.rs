@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::Rpc;
-use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
+use ditto_stake::bindings::slasher::Slasher::Message as L1Message;
 use ditto_stake::convictions::{Conviction, L1Contracts, Progress, Step, challenges, convictions, message_id};
 use ditto_stake::proofs::{PROOF_LIFETIME, ProofReader};
 use ditto_stake::{Certified, L1Block, L1State, ReadError};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use alloy::primitives::Address;
 use ditto_chain::{Rpc, SetReader};
-use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
+use ditto_stake::bindings::slasher::Slasher::Message as L1Message;
 use ditto_stake::convictions::L1Contracts;
 use ditto_stake::{Certified, L1Block, Message, ReadError, RemoteMessages};
 

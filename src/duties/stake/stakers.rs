@@ -5,7 +5,7 @@ use std::sync::Arc;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::Address;
 use ditto_chain::Rpc;
-use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
+use ditto_stake::bindings::slasher::Slasher::Message as L1Message;
 use ditto_stake::convictions::L1Contracts;
 use ditto_stake::rewards::RewardsReader;
 use ditto_stake::stakers::{Funds, StakerPay};

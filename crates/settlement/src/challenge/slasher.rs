@@ -29,7 +29,7 @@ pub struct L1Proof {
 }
 
 impl SlasherClient {
-    /// Simulates the record's proof at L1's latest block; `None` if it is not about double signing in this network.
+    /// Simulates the record's proof at L1's latest block; `None` if it is not about contradictory votes in this network.
     ///
     /// # Errors
     /// When there is no answer.

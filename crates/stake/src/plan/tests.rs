@@ -77,6 +77,7 @@ fn states(operators: &[Operator], most: usize, waits: bool) -> (L1State, ChainSt
             .filter(|(_, operator)| operator.registered && operator.jailed)
             .map(|(index, _)| controller(index))
             .collect(),
+        refuses_jailing: false,
         rescue: None,
     };
     (l1, chain)
@@ -192,6 +193,18 @@ fn an_older_block_of_l1_changes_nothing() {
     assert_eq!(plan(&l1, &chain, VALID_UNTIL).len(), 2);
     chain.last_blocks = (NOW, NOW);
     assert_eq!(plan(&l1, &chain, VALID_UNTIL), []);
+}
+
+#[test]
+fn under_notice_a_jail_list_only_releases() {
+    let jailed = Operator { jailed: true, ..plain(1) };
+    let operators = [Operator { barred: true, ..plain(1) }, Operator { barred: true, ..jailed }, jailed];
+    let (mut l1, chain) = states(&operators, 9, true);
+    let chain = ChainState { refuses_jailing: true, ..chain };
+    let messages = plan(&l1, &chain, VALID_UNTIL);
+    assert_matches!(&messages[..], [Message::Jail(list)] if list.controllers == [controller(1)], "{messages:?}");
+    l1.block.number += 1;
+    assert_eq!(plan(&l1, &apply(&chain, &messages), VALID_UNTIL), []);
 }
 
 #[test]

@@ -1,9 +1,9 @@
 //! Certificates, as the chain shows them: the event of the AttestationCenter, and the call data behind it.
 
 use alloy::primitives::{Address, Bytes, LogData};
-use alloy::sol_types::{SolCall, SolEvent, SolValue};
-use ditto_chain::LogEntry;
-use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, submitCall, submitWithSchemeCall};
+use alloy::sol_types::{SolEvent, SolValue};
+use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+use ditto_chain::{LogEntry, is_submission};
 use ditto_protocol::consent::{Proposal, SigningDomain};
 
 use crate::reads::Transaction;
@@ -43,9 +43,7 @@ impl Certified {
         relayed: Option<Proposal>,
     ) -> Option<Self> {
         let Transaction { from, input } = transaction;
-        let calls = input.windows(4 + PROPOSAL_BYTES).filter(|call| {
-            call.starts_with(&submitCall::SELECTOR) || call.starts_with(&submitWithSchemeCall::SELECTOR)
-        });
+        let calls = input.windows(4 + PROPOSAL_BYTES).filter(|call| is_submission(call));
         let mut proposals = relayed.into_iter().chain(calls.filter_map(|call| Proposal::abi_decode(&call[4..]).ok()));
         let proposal = proposals.find(|proposal| domain.proposal_digest(proposal) == event.proposal)?;
         let executed = event.handedOver.count_ones().try_into().unwrap_or_default();

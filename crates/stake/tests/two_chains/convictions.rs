@@ -14,7 +14,7 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::challenges::ChallengeManager::{self, Proposal, SignedVote, UserOpConsent};
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler::setChallengesCall;
-use ditto_stake::bindings::messages::MessageHandler::oblsCall;
+use ditto_stake::bindings::slasher::Slasher::oblsCall;
 use ditto_stake::convictions::{Conviction, L1Contracts, Step, convictions, message_id};
 use ditto_stake::proofs::{ProofReader, VerifiedFault};
 use ditto_stake::{Message, RemoteMessages, finalized_at};

@@ -18,7 +18,7 @@ use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler;
 use ditto_stake::{Message, ReadError, Round, VoteError, finalized_at};
 
-use network::{JUDGE, Network, OWNER};
+use network::{Network, OWNER};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn power_follows_stake() {
@@ -59,10 +59,7 @@ async fn a_slashed_operator_is_jailed_at_once() {
     let network = Network::start().await;
     assert_eq!(network.round(&[0, 1, 2, 3]).await, 1);
     let guilty = &network.operators[2];
-    network.l1.fund(JUDGE).await;
-    let wad = U256::from(10).pow(U256::from(17));
-    let slash = AvsGovernance::slashCall { operator: guilty.account, wad, evidence: "two verdicts".into() };
-    network.l1.send(JUDGE, network.governance, slash).await;
+    network.slash(guilty.account).await;
     // Leaving does not free it.
     network.leave(guilty.account).await;
 
@@ -81,6 +78,27 @@ async fn a_slashed_operator_is_jailed_at_once() {
     assert_eq!(network.round(&[0, 1, 3]).await, 1);
     let jailed = network.target.read(network.handler, InternalTaskHandler::jailedCall {}).await;
     assert!(jailed.is_empty(), "released");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn under_a_new_handlers_notice_sets_follow_stake_and_jailing_waits() {
+    let network = Network::start().await;
+    for source in [OWNER, network.handler] {
+        network.target.send(OWNER, network.obls, OBLS::setPowerSourceCall { powerSource_: source }).await;
+    }
+    let guilty = &network.operators[2];
+    let is_jailed =
+        async || network.target.read(network.obls, OBLS::operatorOfCall { controller: guilty.controller }).await.jailed;
+    network.slash(guilty.account).await;
+    assert_eq!(network.round(&[0, 1, 3]).await, 1, "a set, and no jail list");
+    assert_eq!(network.powers().await, [100, 100, 0, 100]);
+    assert_eq!(network.round(&[0, 1, 3]).await, 0, "nothing that the contracts would refuse");
+    assert!(!is_jailed().await);
+
+    network.target.pass(7 * 86_400).await;
+    network.target.mine(2).await;
+    assert_eq!(network.round(&[0, 1, 3]).await, 1, "the jail list");
+    assert!(is_jailed().await);
 }
 
 /// Operators sign the bytes that the contract checks; signatures of other bytes do not count.

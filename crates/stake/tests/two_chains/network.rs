@@ -94,7 +94,8 @@ impl Network {
         let strategy = l1.create(OWNER, strategy, (token,).abi_encode_params()).await;
         let keys = l1.create(OWNER, &OBLS::BYTECODE, (OWNER, 600u64).abi_encode_params()).await;
         let terms = (U96::from(GWEI), U96::from(1_000 * GWEI), 16u16, 5_000u16, true);
-        let arguments = (OWNER, allocations, delegation, directory, keys, "ipfs://ditto", Address::ZERO, terms);
+        let arguments =
+            (OWNER, allocations, delegation, directory, keys, "ipfs://ditto", Address::ZERO, terms, WHOLE / 5);
         let governance = l1.create(OWNER, &AvsGovernance::BYTECODE, arguments.abi_encode_params()).await;
         l1.send(OWNER, governance, AvsGovernance::setWeightCall { strategy, perToken: U88::from(GWEI) }).await;
         l1.send(OWNER, governance, AvsGovernance::proposeSlasherCall { slasher_: JUDGE }).await;
@@ -212,6 +213,15 @@ impl Network {
         let members = self.target.read(self.obls, OBLS::membersOfCall { setId: 1 }).await;
         let controller = self.operators[operator].controller;
         members.iter().position(|member| member.controller == controller).unwrap().try_into().unwrap()
+    }
+
+    /// Takes a tenth of an operator's stake, and bars it.
+    pub async fn slash(&self, operator: Address) {
+        self.l1.fund(JUDGE).await;
+        let (_, time) = self.l1.latest().await;
+        let evidence = "two verdicts".into();
+        let slash = AvsGovernance::slashProvenCall { operator, time, wad: WHOLE / 10, evidence, challenger: JUDGE };
+        self.l1.send(JUDGE, self.governance, slash).await;
     }
 
     pub async fn leave(&self, operator: Address) {

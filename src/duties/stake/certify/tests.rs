@@ -8,7 +8,7 @@ use ditto_p2p::{PeerId, SendError, VoteReceipt};
 use ditto_protocol::operators::Member;
 use ditto_runtime::stage::Pipeline;
 use ditto_stake::bindings::handler::InternalTaskHandler::{IdleExecutor, JailList};
-use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
+use ditto_stake::bindings::slasher::Slasher::Message as L1Message;
 use futures::future::BoxFuture;
 
 use super::*;

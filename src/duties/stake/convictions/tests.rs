@@ -8,10 +8,11 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_core::telemetry::measured;
 use ditto_protocol::bls::SecretKey;
 use ditto_stake::bindings::challenges::ChallengeManager::{convictionCountCall, convictionOfCall};
-use ditto_stake::bindings::governance::AvsGovernance::{clearSlashedCall, slashCall, slasherCall};
+use ditto_stake::bindings::governance::AvsGovernance::{clearSlashedCall, slasherCall};
 use ditto_stake::bindings::handler::InternalTaskHandler::challengesCall;
-use ditto_stake::bindings::messages::MessageHandler::{isDeliveredCall, oblsCall};
+use ditto_stake::bindings::penalty::slashCall;
 use ditto_stake::bindings::powers::StakePowers::isStaleCall;
+use ditto_stake::bindings::slasher::Slasher::{isDeliveredCall, oblsCall};
 use ditto_stake::{L1Block, Message};
 use serde_json::{Value, json};
 

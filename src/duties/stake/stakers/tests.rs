@@ -11,10 +11,10 @@ use ditto_core::telemetry::measured;
 use ditto_protocol::clock::SlotSchedule;
 use ditto_stake::BEACON_ETHER;
 use ditto_stake::bindings::governance::AvsGovernance::{Weight, slasherCall, stakerPaymentsCall, weightsCall};
-use ditto_stake::bindings::messages::MessageHandler::oblsCall;
 use ditto_stake::bindings::payments::StakerPayments::{
     coordinatorCall, costOfCall, dueFromCall, fundsForCall, payCall,
 };
+use ditto_stake::bindings::slasher::Slasher::oblsCall;
 use ditto_stake::bindings::treasury::Rewards;
 use ditto_stake::rewards::{Earned, Tree};
 use serde_json::{Value, json};

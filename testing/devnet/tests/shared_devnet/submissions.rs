@@ -5,7 +5,7 @@ use alloy::network::TransactionResponse;
 use alloy::providers::Provider;
 use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_chain::bindings::attestation_center::AttestationCenter::{TaskRejected, submitCall, submitWithSchemeCall};
+use ditto_chain::bindings::attestation_center::AttestationCenter::{TaskRejected, submitCall};
 use ditto_chain::bindings::hook::DittoHook::OperationFailed;
 use ditto_devnet::setup::Network;
 
@@ -37,8 +37,7 @@ pub async fn wasted(network: &Network) -> Vec<String> {
         let full = provider.get_block_by_number(block.into()).full().await.unwrap().unwrap();
         for transaction in full.transactions.into_transactions().filter(|sent| sent.to() == Some(center)) {
             // Governance's transactions go to this contract too.
-            let selectors = [submitCall::SELECTOR, submitWithSchemeCall::SELECTOR];
-            if !selectors.iter().any(|selector| transaction.input().starts_with(selector)) {
+            if !transaction.input().starts_with(&submitCall::SELECTOR) {
                 continue;
             }
             let receipt = provider.get_transaction_receipt(transaction.tx_hash()).await.unwrap().unwrap();
