@@ -104,11 +104,9 @@ contract BountyTest is TwoChains {
     }
 
     function test_the_target_chain_pays_nothing() public {
-        vm.deal(address(challenges), 1 ether);
-        uint64 id = convict(0);
-        elapse(REFUSABLE);
-        vm.expectRevert(abi.encodeWithSelector(IChallengeManager.NothingToPay.selector, id));
-        challenges.payBounty(id);
-        check(challenges.convictionOf(id).bounty == 0 && challenges.free() == 1 ether, "nothing is promised");
+        eq(challenges.convictionOf(convict(0)).bounty, 0, "nothing is promised");
+        vm.deal(address(this), 1 ether);
+        (bool accepted,) = address(challenges).call{value: 1 ether}("");
+        check(!accepted, "ether would be locked in it");
     }
 }

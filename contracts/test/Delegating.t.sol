@@ -126,7 +126,7 @@ contract DelegatingTest is Restaking {
         Withdrawal memory withdrawal = undelegate(STAKER);
         uint256 state = vm.snapshotState();
         vm.roll(block.number + LEAVING);
-        avs.slash(ALICE, WHOLE / 10, "evidence");
+        slash(ALICE, WHOLE / 10, "evidence");
         vm.roll(block.number + 1);
         complete(withdrawal, true);
         eq(token.balanceOf(STAKER), 100 ether - 100 ether * part / WHOLE / 10, "a tenth of the allocated part");
@@ -134,7 +134,7 @@ contract DelegatingTest is Restaking {
 
         vm.revertToState(state);
         vm.roll(block.number + LEAVING + 1);
-        avs.slash(ALICE, WHOLE, "evidence");
+        slash(ALICE, WHOLE, "evidence");
         complete(withdrawal, true);
         eq(token.balanceOf(STAKER), 100 ether, "a block later nothing is lost");
     }
@@ -156,7 +156,7 @@ contract DelegatingTest is Restaking {
     }
 
     function test_a_part_leaves_and_goes_to_another_operator() public {
-        avs.slash(ALICE, WHOLE, "evidence");
+        slash(ALICE, WHOLE, "evidence");
         (uint256[] memory worth, uint256[] memory deposited) = stakers.getWithdrawableShares(STAKER, only(strategy));
         check(worth[0] == 50 ether && deposited[0] == 100 ether, "half is lost");
         QueuedWithdrawalParams[] memory params = new QueuedWithdrawalParams[](1);
@@ -211,7 +211,8 @@ contract DelegatingTest is Restaking {
                 vm.prank(staker);
                 try stakers.undelegate(staker) {} catch {}
             } else if (kind == 3) {
-                avs.slash(ALICE, 1 + dice.roll(WHOLE / 2), vm.toString(step));
+                vm.warp(block.timestamp + 19 days);
+                slash(ALICE, 1 + dice.roll(WHOLE / 2), vm.toString(step));
             } else {
                 vm.roll(block.number + dice.roll(2 * LEAVING));
                 (Withdrawal[] memory waiting,) = stakers.getQueuedWithdrawals(staker);

@@ -104,8 +104,8 @@ contract GovernanceTest is Restaking {
         vm.roll(block.number + LEAVING - 1);
         uint256 state = vm.snapshotState();
         vm.startPrank(JUDGE);
-        avs.slash(ALICE, WHOLE, "evidence");
-        avs.slash(BOB, WHOLE / 2, "evidence");
+        slash(ALICE, WHOLE, "evidence");
+        slash(BOB, WHOLE / 2, "evidence");
         vm.stopPrank();
         eq(sharesOf(ALICE, ether_), 0, "what is leaving can be slashed");
         eq(sharesOf(BOB, ether_), 50 ether, "so can who left");
@@ -113,9 +113,9 @@ contract GovernanceTest is Restaking {
         vm.revertToState(state);
         vm.roll(block.number + 1);
         vm.startPrank(JUDGE);
-        avs.slash(ALICE, WHOLE, "evidence");
+        slash(ALICE, WHOLE, "evidence");
         eq(sharesOf(ALICE, ether_), 16 ether, "what has left is safe");
-        avs.slash(BOB, WHOLE, "evidence");
+        slash(BOB, WHOLE, "evidence");
         vm.stopPrank();
         eq(sharesOf(BOB, ether_), 100 ether, "and who left long ago");
         check(avs.standingOf(BOB) == Standing.Barred, "but cannot come back");
@@ -131,18 +131,18 @@ contract GovernanceTest is Restaking {
         join(ALICE);
         check(avs.slasher() == address(0), "nobody at first");
         vm.expectRevert(abi.encodeWithSelector(IAvsGovernance.OnlySlasher.selector, address(this)));
-        avs.slash(ALICE, 1, "");
+        slash(ALICE, 1, "");
         avs.proposeSlasher(JUDGE);
         vm.roll(block.number + SLASHER_WAITS - 1);
         vm.prank(JUDGE);
         vm.expectRevert(abi.encodeWithSelector(IAvsGovernance.OnlySlasher.selector, JUDGE));
-        avs.slash(ALICE, 1, "");
+        slash(ALICE, 1, "");
         vm.roll(block.number + 1);
         check(avs.slasher() == JUDGE, "after the wait");
         avs.proposeSlasher(address(0));
         check(avs.slasher() == JUDGE, "the old one stays until the next may");
         vm.prank(JUDGE);
-        avs.slash(ALICE, WHOLE / 4, "evidence");
+        slash(ALICE, WHOLE / 4, "evidence");
 
         eq(sharesOf(ALICE, ether_), 24 ether, "a quarter");
         eq(powerOf(ALICE), 0, "without power");
@@ -216,7 +216,7 @@ contract GovernanceTest is Restaking {
         nameJudge();
         uint256 state = vm.snapshotState();
         vm.prank(JUDGE);
-        avs.slash(operator, WHOLE, "evidence");
+        slash(operator, WHOLE, "evidence");
         check(powerOf(operator) == 0 && sharesOf(operator, ether_) == 64 ether, "it loses its power only");
         vm.revertToState(state);
 
@@ -291,7 +291,7 @@ contract GovernanceTest is Restaking {
         eq(avs.getOperatorRestakedStrategies(BOB).length, 0, "of nobody");
         nameJudge();
         vm.prank(JUDGE);
-        avs.slash(ALICE, WHOLE, "evidence");
+        slash(ALICE, WHOLE, "evidence");
         eq(sharesOf(ALICE, ether_), 0, "all");
     }
 }

@@ -512,34 +512,4 @@ contract GuardsTest is Network {
         );
         eq(counter.total(), 1, "only the new center executed");
     }
-
-    // ---------------------------------------------------------------- schemes
-
-    function test_certificates_and_keys_name_their_scheme() public {
-        PackedUserOperation[] memory ops = new PackedUserOperation[](1);
-        ops[0] = recordOperation(0);
-        Submission memory s = submissionOf(ops, approvals(1), firstOf(4));
-        bytes memory encoded = abi.encode(s.certificate);
-        vm.startPrank(AGGREGATOR);
-        vm.expectRevert(abi.encodeWithSelector(IAttestationCenter.SchemeUnknown.selector, 1));
-        center.submitWithScheme(s.proposal, s.performerSignature, s.batch, 1, encoded);
-        vm.expectRevert();
-        center.submitWithScheme(s.proposal, s.performerSignature, s.batch, 0, hex"00");
-        center.submitWithScheme(s.proposal, s.performerSignature, s.batch, 0, encoded);
-        vm.stopPrank();
-        eq(recorded(0), 1, "executed");
-
-        address controller = address(0xc1);
-        bytes memory key = Signing.publicKey(42);
-        bytes memory possession = abi.encode(Signing.possession(42, obls.possessionMessage(controller, key)));
-        vm.startPrank(controller);
-        vm.expectRevert(abi.encodeWithSelector(IOBLS.SchemeUnknown.selector, 1));
-        obls.registerWithScheme(1, key, possession, controller);
-        vm.expectRevert(IOBLS.PossessionInvalid.selector);
-        obls.registerWithScheme(0, key, new bytes(127), controller);
-        obls.registerWithScheme(0, key, possession, controller);
-        vm.stopPrank();
-        eq(obls.controllerOf(controller), controller, "registered");
-        eq(obls.schemeOf(1), 0, "BLS12-381");
-    }
 }

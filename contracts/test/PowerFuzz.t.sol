@@ -92,7 +92,7 @@ contract PowerFuzzTest is Restaking {
         if (dice.oneIn(2)) leave(ALICE);
         vm.roll(block.number + 1 + dice.roll(LEAVING));
         vm.prank(JUDGE);
-        avs.slash(ALICE, WHOLE, "evidence");
+        slash(ALICE, WHOLE, "evidence");
         for (uint256 i = 0; i < 3; ++i) {
             Holding memory h = holdings[i];
             uint256 free = h.shares - h.shares * h.magnitude / WHOLE;

@@ -106,10 +106,14 @@ contract PowersTest is TwoChains {
         countsAfter(3, 7 days);
     }
 
-    /// Immediate, even during the notice of a new power source.
+    /// Immediate, once the notice of the power source has ended.
     function test_OBLS_setJailed() public {
         obls.setPowerSource(address(this));
-        use(address(obls), abi.encodeCall(obls.setJailed, (operators[0].controller, true)));
+        pass(7 days - 1);
+        bytes memory jail = abi.encodeCall(obls.setJailed, (operators[0].controller, true));
+        tooEarly(address(obls), jail, IOBLS.PowerSourceUnderNotice.selector);
+        pass(1);
+        use(address(obls), jail);
         check(!obls.isMember(1, operators[0].signer), "immediate");
     }
 
@@ -262,12 +266,6 @@ contract PowersTest is TwoChains {
         eq(challenges.penaltyOf(Fault.Dissent, slotNow()), 1e15, "later slots");
         challenges.setPenalty(Fault.Dissent, 0);
         eq(challenges.penaltyOf(Fault.Dissent, slotNow()), 0, "ending it is immediate");
-    }
-
-    function test_ChallengeManager_withdraw() public {
-        vm.deal(address(challenges), 1 ether);
-        use(address(challenges), abi.encodeCall(challenges.withdraw, (PAYEE)));
-        eq(PAYEE.balance, 1 ether, "immediate");
     }
 
     function test_ChallengeManager_renounceOwnership() public {
@@ -437,6 +435,12 @@ contract PowersTest is TwoChains {
         IStakerPayments payments = stakerPayments();
         use(address(payments), abi.encodeCall(payments.setRate, (5)));
         eq(payments.perEther(), 5, "immediate");
+    }
+
+    function test_StakerPayments_setProtocolFee() public {
+        IStakerPayments payments = stakerPayments();
+        use(address(payments), abi.encodeCall(payments.setProtocolFee, (true)));
+        check(payments.paysProtocolFee(), "immediate");
     }
 
     // ---------------------------------------------------------------- NetworkDeployer

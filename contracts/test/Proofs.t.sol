@@ -84,7 +84,6 @@ contract ProofsTest is TwoChains {
         uint256 key = operators[5].signerKey;
         challenges.challengeProposals(1, 5, propose(key, proposalIn(SLOT, 1)), propose(key, proposalIn(SLOT, 2)));
         check(isJailed(5) && challenges.convictionOf(1).wad == 0, "jailed, without a penalty");
-        eq(attempt(address(slasher), twoProposals(5, 5, SLOT)), ISlasher.OnlyVotesAreSlashed.selector, "L1");
         check(stakeOf(5) == STAKE && avs.barred().length == 0, "untouched");
     }
 

@@ -50,10 +50,6 @@ contract RescueTest is StakedNetwork {
 
     /// Members whose stake has left would sign these.
     function test_other_certificates_do_not_void_the_rescue() public {
-        RescueRefusal memory refusal = RescueRefusal(id, from);
-        Certificate memory certificate = certifyNow(handler.refusalDigest(refusal), firstOf(4));
-        vm.expectRevert(IInternalTaskHandler.OnlySetVoidsRescue.selector);
-        handler.refuseRescue(refusal, certificate);
         JailList memory list = jailList(11, 0);
         handler.setJailed(list, certifyNow(handler.jailListDigest(list), firstOf(4)));
         pass(7 days);

@@ -89,13 +89,27 @@ abstract contract Restaking is Artifacts {
         avs = IAvsGovernance(
             deployArtifact(
                 "AvsGovernance.sol:AvsGovernance",
-                abi.encode(address(this), allocations, delegation, directory, keys, "ipfs://ditto", address(0), terms)
+                abi.encode(this, allocations, delegation, directory, keys, "ipfs://ditto", address(0), terms, slashCap())
             )
         );
         ether_ = strategyOf(18);
         dollars = strategyOf(6);
         avs.setWeight(ether_, GWEI);
         avs.setWeight(dollars, GWEI / 4_000);
+    }
+
+    function slashCap() internal pure virtual returns (uint64) {
+        return WHOLE;
+    }
+
+    /// Slashes for a fault at this time. The caller must be the slasher.
+    function slash(address operator, uint256 wad, string memory evidence) internal {
+        avs.slashProven(operator, uint64(block.timestamp), uint64(wad), evidence, address(0));
+    }
+
+    /// The data of a message that asks for a penalty, as nodes encode it.
+    function penaltyCall(address operator, uint256 wad, string memory evidence) internal pure returns (bytes memory) {
+        return abi.encodeWithSignature("slash(address,uint256,string)", operator, wad, evidence);
     }
 
     function strategyOf(uint8 decimals) internal returns (address) {

@@ -145,6 +145,11 @@ contract SlasherTest is TwoChains {
 
     function test_constructors_refuse_unsafe_terms() public {
         refused("Slasher", abi.encode(avs, keys, slasher.targets(), WAD, CAP + 1), ISlasher.TermsInvalid.selector);
+        uint64[2] memory caps = [0, WHOLE + 1];
+        for (uint256 i = 0; i < caps.length; ++i) {
+            bytes memory terms = abi.encode(this, allocations, delegation, directory, keys, "", 0, openTerms(), caps[i]);
+            refused("AvsGovernance", terms, IAvsGovernance.TermsInvalid.selector);
+        }
         bytes memory arguments = abi.encode(this, center, handler, 10 days, 3 days, WAD, 0);
         refused("ChallengeManager", arguments, IChallengeManager.PeriodsTooLong.selector);
         obls.setPowerSource(address(this));
@@ -155,7 +160,7 @@ contract SlasherTest is TwoChains {
     }
 
     function test_a_recipient_excludes_native_ether() public {
-        bytes memory arguments = abi.encode(this, allocations, delegation, directory, keys, "", this, openTerms());
+        bytes memory arguments = abi.encode(this, allocations, delegation, directory, keys, "", this, openTerms(), WHOLE);
         IAvsGovernance other = IAvsGovernance(vm.deployCode("AvsGovernance.sol:AvsGovernance", arguments));
         vm.expectRevert(abi.encodeWithSignature("InvalidStrategy()"));
         other.setWeight(BEACON_ETHER, 1);

@@ -4,36 +4,31 @@ pragma solidity 0.8.37;
 import {Certificate} from "../src/Protocol.sol";
 import {Member} from "../src/interfaces/IOBLS.sol";
 import {IMessageHandler, Message} from "../src/stake/IMessageHandler.sol";
+import {ISlasher, Target} from "../src/stake/ISlasher.sol";
 import {IStakePowers} from "../src/stake/IStakePowers.sol";
+import {IStakerPayments, Work} from "../src/stake/IStakerPayments.sol";
 import "./Dice.sol";
 import "./Restaking.sol";
 
-/// A contract that may not be ready for its message yet.
-contract Moody {
-    bool ready;
-    uint256 public heard;
+/// Counts the payments for each source, unless it is out of funds.
+contract PaymentCounter {
+    bool funded = true;
+    mapping(bytes32 source => uint256) public counts;
 
-    function recover() external {
-        ready = true;
+    function setFunded(bool funded_) external {
+        funded = funded_;
     }
 
-    function hear(uint256 what) external {
-        require(ready, "not ready");
-        heard = what;
-    }
-}
-
-contract Counter {
-    mapping(uint256 id => uint256) public counts;
-
-    function count(uint256 id) external {
-        ++counts[id];
+    function pay(bytes32 source, uint64, Work[] calldata) external {
+        require(funded, "no funds");
+        ++counts[source];
     }
 }
 
-/// L1's own set, whose powers follow stake, and the retired MessageHandler.
+/// L1's own set, whose powers follow stake, and the messages that it signs for the Slasher.
 contract SlashingTest is Restaking {
     uint64 constant SETTLE = 18 days;
+    uint64 constant PENALTY = 0.01e18;
     address constant ALICE = address(0xa11ce);
     address constant BOB = address(0xb0b);
     address constant CAROL = address(0xca901);
@@ -64,7 +59,9 @@ contract SlashingTest is Restaking {
     }
 
     function handlerOf(IOBLS obls) internal returns (IMessageHandler) {
-        return IMessageHandler(vm.deployCode("MessageHandler.sol:MessageHandler", abi.encode(obls, SETTLE)));
+        Target[] memory targets = new Target[](1);
+        targets[0] = Target(1, address(0xce27e7), 1, 12);
+        return IMessageHandler(vm.deployCode("Slasher.sol:Slasher", abi.encode(avs, obls, targets, WHOLE / 2, PENALTY)));
     }
 
     function secretOf(address operator) internal pure returns (uint256) {
@@ -94,7 +91,11 @@ contract SlashingTest is Restaking {
     }
 
     function slashing(uint256 id, address operator) internal view returns (Message memory) {
-        return Message(bytes32(id), address(avs), abi.encodeCall(avs.slash, (operator, WHOLE / 2, "0x01")));
+        return Message(bytes32(id), address(avs), penaltyCall(operator, PENALTY, "0x01"));
+    }
+
+    function payment(uint256 source) internal pure returns (bytes memory) {
+        return abi.encodeCall(IStakerPayments.pay, (bytes32(source), 0, new Work[](0)));
     }
 
     function deliverReverts(Message memory message, uint32 setId, Certificate memory certificate, bytes memory reason)
@@ -110,7 +111,7 @@ contract SlashingTest is Restaking {
         Message memory message = slashing(1, DAVE);
         Certificate memory certificate = certify(message, 1, list(ALICE, BOB, CAROL));
         messages.deliver(message, 1, certificate);
-        check(sharesOf(DAVE, ether_) == 25 ether && powerOf(DAVE) == 0, "slashed and barred");
+        check(sharesOf(DAVE, ether_) == 49.5 ether && avs.barred().length == 0, "slashed, and not barred");
         check(messages.isDelivered(bytes32(uint256(1))), "delivered");
         deliverReverts(
             message, 1, certificate, abi.encodeWithSelector(IMessageHandler.AlreadyDelivered.selector, message.id)
@@ -124,19 +125,20 @@ contract SlashingTest is Restaking {
     }
 
     function test_any_order_and_again_after_a_failure() public {
-        Moody moody = new Moody();
-        Message memory first = Message(bytes32(uint256(1)), address(moody), abi.encodeCall(Moody.hear, (5)));
+        PaymentCounter counter = new PaymentCounter();
+        counter.setFunded(false);
+        Message memory first = Message(bytes32(uint256(1)), address(counter), payment(5));
         Message memory second = slashing(2, DAVE);
         Certificate memory ofFirst = certify(first, 1, list(ALICE, BOB, CAROL));
-        deliverReverts(first, 1, ofFirst, abi.encodeWithSignature("Error(string)", "not ready"));
+        deliverReverts(first, 1, ofFirst, abi.encodeWithSignature("Error(string)", "no funds"));
         check(!messages.isDelivered(first.id), "not delivered");
         messages.deliver(second, 1, certify(second, 1, list(ALICE, BOB, CAROL)));
-        moody.recover();
+        counter.setFunded(true);
         vm.prank(address(0x5742a));
         messages.deliver(first, 1, ofFirst);
-        eq(moody.heard(), 5, "the second attempt, by a stranger");
+        eq(counter.counts(bytes32(uint256(5))), 1, "the second attempt, by a stranger");
         // Calls to nowhere are no success either.
-        first = Message(bytes32(uint256(3)), address(0xdead), hex"01020304");
+        first = Message(bytes32(uint256(3)), address(0xdead), payment(5));
         deliverReverts(
             first,
             1,
@@ -169,7 +171,13 @@ contract SlashingTest is Restaking {
         vm.expectRevert(invalid);
         other.deliver(message, 1, certificate);
         vm.expectRevert(abi.encodeWithSignature("OnlySlasher(address)", address(this)));
-        avs.slash(DAVE, WHOLE, "");
+        avs.penalize(DAVE, WHOLE, "");
+    }
+
+    function test_a_quorum_makes_no_other_call() public {
+        Message memory message = Message(0, address(avs), abi.encodeCall(avs.penalize, (DAVE, WHOLE, "")));
+        bytes memory refusal = abi.encodeWithSelector(ISlasher.MessageRefused.selector, avs, avs.penalize.selector);
+        deliverReverts(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)), refusal);
     }
 
     /// Any signers, sets, repetitions and changes: a call is made once, and only if more than two thirds signed exactly it.
@@ -177,13 +185,13 @@ contract SlashingTest is Restaking {
         Dice memory dice = Dice(seed);
         address[4] memory all = [ALICE, BOB, CAROL, DAVE];
         uint88[4] memory power = [100 * GWEI, 100 * GWEI, 100 * GWEI, 50 * GWEI];
-        Counter counter = new Counter();
+        PaymentCounter counter = new PaymentCounter();
         powers.sync();
         bool[4] memory done;
         for (uint256 step = 0; step < 12; ++step) {
             if (dice.oneIn(4)) vm.warp(block.timestamp + dice.roll(SETTLE));
             uint256 id = dice.roll(4);
-            Message memory message = Message(bytes32(id), address(counter), abi.encodeCall(Counter.count, (id)));
+            Message memory message = Message(bytes32(id), address(counter), payment(id));
             (uint256 signed, uint256 size) = (0, 0);
             address[] memory signers = new address[](4);
             for (uint256 i = 0; i < 4; ++i) {
@@ -196,14 +204,14 @@ contract SlashingTest is Restaking {
             uint32 setId = uint32(1 + dice.roll(2));
             Certificate memory certificate = certify(message, setId, signers);
             bool forged = dice.oneIn(4);
-            if (forged) message.data = abi.encodeCall(Counter.count, ((id + 1) % 4));
+            if (forged) message.data = payment((id + 1) % 4);
             bool expected = !forged && !done[id] && signed * 3 > 350 * uint256(GWEI) * 2 && keys.isAccepted(setId);
             (bool ok,) = address(messages).call(abi.encodeCall(messages.deliver, (message, setId, certificate)));
             check(ok == expected, ok ? "a call was made" : "a call was refused");
             if (ok) done[id] = true;
         }
         for (uint256 id = 0; id < 4; ++id) {
-            eq(counter.counts(id), done[id] ? 1 : 0, "calls");
+            eq(counter.counts(bytes32(id)), done[id] ? 1 : 0, "calls");
             check(messages.isDelivered(bytes32(id)) == done[id], "delivered");
         }
     }
@@ -231,33 +239,33 @@ contract SlashingTest is Restaking {
         avs.proposeSlasher(address(messages));
         vm.roll(block.number + SLASHER_WAITS);
         messages.deliver(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)));
-        eq(sharesOf(DAVE, ether_), 25 ether, "once");
-        message.data = abi.encodeCall(avs.slash, (DAVE, WHOLE / 2, "0x02"));
-        message.id = bytes32(uint256(2));
+        eq(sharesOf(DAVE, ether_), 49.5 ether, "once");
+        message = slashing(2, DAVE);
         messages.deliver(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)));
-        eq(sharesOf(DAVE, ether_), 25 ether, "covered");
-        vm.warp(avs.provenUntil(DAVE) + 1);
+        eq(sharesOf(DAVE, ether_), 49.5 ether, "covered");
+        vm.warp(block.timestamp + 18 days + 1);
+        messages = handlerOf(keys);
+        avs.proposeSlasher(address(messages));
+        vm.roll(block.number + SLASHER_WAITS);
+        messages.deliver(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)));
+        eq(sharesOf(DAVE, ether_), 49.5 ether, "the same evidence after the cover");
         message = slashing(3, DAVE);
         messages.deliver(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)));
-        eq(sharesOf(DAVE, ether_), 25 ether, "the same evidence after the cover");
-        message.data = abi.encodeCall(avs.slash, (DAVE, WHOLE / 2, "0x03"));
-        message.id = bytes32(uint256(4));
-        messages.deliver(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)));
-        eq(sharesOf(DAVE, ether_), 12.5 ether, "another conviction");
+        eq(sharesOf(DAVE, ether_), 49.005 ether, "another conviction");
     }
 
-    /// Its stake cannot be slashed any more: it is barred, and the message is not tried for ever.
+    /// Its stake cannot be slashed any more, and the message is not tried for ever.
     function test_an_operator_that_left_long_ago() public {
         leave(DAVE);
         vm.roll(block.number + LEAVING + 1);
         Message memory message = slashing(1, DAVE);
         messages.deliver(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)));
         eq(sharesOf(DAVE, ether_), 50 ether, "too late");
-        eq(avs.barred().length, 1, "barred");
+        check(messages.isDelivered(message.id), "delivered");
     }
 
-    /// Governance bars everybody but its own operator, which then is L1's whole set, and could take everybody's stake. Stake needs 14 days
-    /// to leave.
+    /// Governance bars everybody but its own operator, which then is L1's whole set, and can sign penalties. Stake needs 14 days to
+    /// leave.
     function test_stake_can_leave_before_a_set_that_governance_wanted() public {
         avs.setStanding(ALICE, Standing.Barred);
         avs.setStanding(BOB, Standing.Barred);
@@ -275,20 +283,6 @@ contract SlashingTest is Restaking {
         deliverReverts(message, 2, certificate, abi.encodeWithSelector(IMessageHandler.SetNotAccepted.selector, 2));
         vm.warp(block.timestamp + 1);
         messages.deliver(message, 2, certificate);
-    }
-
-    /// Neither can it have sets that count earlier.
-    function test_sets_that_would_count_too_early_take_nothing() public {
-        Message memory message = slashing(1, DAVE);
-        Certificate memory certificate = certify(message, 1, list(ALICE, BOB, CAROL));
-        keys.setSettleSeconds(1 hours);
-        uint256 state = vm.snapshotState();
-        messages.deliver(message, 1, certificate);
-        vm.revertToState(state);
-        vm.warp(block.timestamp + SETTLE);
-        deliverReverts(
-            message, 1, certificate, abi.encodeWithSelector(IMessageHandler.SetsSettleTooFast.selector, 1 hours, SETTLE)
-        );
     }
 
     // ---------------------------------------------------------------- powers

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {StrategyAndMultiplier} from "../src/stake/EigenLayer.sol";
+import {BEACON_ETHER, StrategyAndMultiplier} from "../src/stake/EigenLayer.sol";
 import "./Dice.sol";
 import "./StakerPaying.sol";
 
@@ -98,18 +98,55 @@ contract StakerPayTest is StakerPaying {
         eq(counted[second].multiplier, 1e18, "dollars");
         eq(counted[first].multiplier, 6_000 * 1e6, "ether");
 
-        // One weighted strategy that leaves EigenLayer's whitelist stops all pay.
-        coordinator.removeStrategiesFromDepositWhitelist(only(dollars));
+        // A strategy that gives no power earns nothing.
         vm.warp(block.timestamp + DAY);
-        vm.expectRevert(abi.encodeWithSignature("StrategyNotWhitelisted()"));
-        pay.pay(SOURCE, uint64(block.timestamp), sums(7 ether, 7 ether));
-
-        // A strategy that gives no power earns nothing, and EigenLayer need not know it any more.
         avs.setWeight(dollars, 0);
         vm.recordLogs();
         pay.pay(SOURCE, uint64(block.timestamp), sums(7 ether, 7 ether));
         counted = submitted(OF_SET)[0].strategiesAndMultipliers;
         check(counted.length == 1 && counted[0].strategy == ether_ && counted[0].multiplier == 1e18, "ether alone");
+    }
+
+    function test_a_strategy_off_the_whitelist_is_left_out() public {
+        avs.setWeight(BEACON_ETHER, GWEI);
+        fund(100 ether);
+        begin();
+        coordinator.removeStrategiesFromDepositWhitelist(only(dollars));
+        pay.pay(SOURCE, uint64(block.timestamp), sums(6 ether, 7 ether));
+        StrategyAndMultiplier[] memory counted = submitted(OF_SET)[0].strategiesAndMultipliers;
+        eq(counted.length, 2, "the listed token, and native ether, which needs no listing");
+        for (uint256 i = 0; i < counted.length; ++i) {
+            check(counted[i].strategy != dollars && counted[i].multiplier == 1e18, "the largest of those that remain");
+        }
+        eq(token.balanceOf(address(coordinator)), 2 ether, "paid in full");
+    }
+
+    function test_pay_waits_while_no_strategy_is_listed() public {
+        fund(100 ether);
+        begin();
+        coordinator.removeStrategiesFromDepositWhitelist(avs.getRestakeableStrategies());
+        vm.expectRevert(abi.encodeWithSignature("InputArrayLengthZero()"));
+        pay.pay(SOURCE, uint64(block.timestamp), sums(6 ether, 7 ether));
+        coordinator.addStrategiesToDepositWhitelist(only(dollars));
+        pay.pay(SOURCE, uint64(block.timestamp), sums(6 ether, 7 ether));
+        eq(token.balanceOf(address(coordinator)), 2 ether, "nothing is lost");
+    }
+
+    function test_the_protocol_fee_comes_out_of_the_payment() public {
+        fund(100 ether);
+        begin();
+        check(!pay.paysProtocolFee(), "off at first");
+        pay.setProtocolFee(true);
+        check(pay.paysProtocolFee(), "on");
+        pay.pay(SOURCE, uint64(block.timestamp), sums(10 ether, 7 ether));
+        eq(submitted(OF_SET)[0].operatorRewards[0].amount, 8 ether, "for Alice and her stakers");
+        eq(token.balanceOf(PAYER), 90 ether, "the payer gives no more");
+        eq(token.balanceOf(coordinator.feeRecipient()), 2 ether, "a fifth");
+
+        pay.setProtocolFee(false);
+        vm.warp(block.timestamp + DAY);
+        pay.pay(SOURCE, uint64(block.timestamp), sums(15 ether, 7 ether));
+        eq(token.balanceOf(address(coordinator)), 18 ether, "without a fee again");
     }
 
     /// For any tokens, rates and weights, two strategies' shares are in the same proportion as in the power.

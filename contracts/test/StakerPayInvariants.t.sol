@@ -5,7 +5,8 @@ import "./Dice.sol";
 import "./StakerPaying.sol";
 
 /// Pay for stakers under any sequence of work, messages (new, old, repeated, with operators left out), funds that run
-/// out, and governance that pauses it. EigenLayer's receipts for each operator are compared with a plain model.
+/// out, a strategy that leaves the whitelist, and governance that pauses it or opts in to the protocol fee. EigenLayer's
+/// receipts for each operator are compared with a plain model.
 contract StakerPayInvariantTest is StakerPaying {
     uint256 constant OPERATORS = 5;
 
@@ -19,6 +20,8 @@ contract StakerPayInvariantTest is StakerPaying {
     uint96[OPERATORS] earned;
     Sums[] history;
     bool on;
+    bool paysFee;
+    uint256 fees;
     /// Whether the first sums are noted.
     bool begun;
     uint64 paidUntil;
@@ -49,7 +52,8 @@ contract StakerPayInvariantTest is StakerPaying {
             total += given[i];
         }
         eq(token.balanceOf(address(coordinator)), total, "what EigenLayer has");
-        eq(token.balanceOf(address(avs)), 0, "what stays here");
+        eq(token.balanceOf(coordinator.feeRecipient()), fees, "its fees");
+        eq(token.balanceOf(address(pay)) + token.balanceOf(address(avs)), 0, "what stays here");
     }
 
     function operator(uint256 i) internal pure returns (address) {
@@ -58,6 +62,12 @@ contract StakerPayInvariantTest is StakerPaying {
 
     function diceOf(uint256 seed) internal returns (Dice memory) {
         return Dice(uint256(keccak256(abi.encode(seed, ++steps))));
+    }
+
+    function expectPayment(uint256 i, uint256 amount) internal {
+        uint256 fee = paysFee ? amount / 5 : 0;
+        expected[i] += amount - fee;
+        fees += fee;
     }
 
     // ---------------------------------------------------------------- called by forge
@@ -78,6 +88,16 @@ contract StakerPayInvariantTest is StakerPaying {
     function govern(uint256 seed) public {
         on = !diceOf(seed).oneIn(4);
         avs.setStakerPayments(on ? address(pay) : address(0));
+    }
+
+    function chooseFee(bool optIn) public {
+        paysFee = optIn;
+        pay.setProtocolFee(optIn);
+    }
+
+    function listDollars(bool listed) public {
+        if (listed) coordinator.addStrategiesToDepositWhitelist(only(dollars));
+        else coordinator.removeStrategiesFromDepositWhitelist(only(dollars));
     }
 
     /// Any message of the past, most often the newest.
@@ -105,7 +125,7 @@ contract StakerPayInvariantTest is StakerPaying {
         if (!ok) return;
         for (uint256 j = 0; j < size; ++j) {
             uint256 i = uint160(list[j].operator) - 0xacc0000;
-            if (begun && list[j].earned > settled[i]) expected[i] += list[j].earned - settled[i];
+            if (begun && list[j].earned > settled[i]) expectPayment(i, list[j].earned - settled[i]);
             if (!begun || list[j].earned > settled[i]) settled[i] = list[j].earned;
         }
         (begun, paidUntil) = (true, sums.until);

@@ -15,6 +15,7 @@ interface IDevnetCoordinator {
     function addStrategiesToDepositWhitelist(address[] calldata strategies) external;
     function removeStrategiesFromDepositWhitelist(address[] calldata strategies) external;
     function claimerFor(address earner) external view returns (address);
+    function feeRecipient() external view returns (address);
 }
 
 /// L1 with a token for stakers. This contract is governance, and the slasher, who also brings the sums.

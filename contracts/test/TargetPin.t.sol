@@ -52,39 +52,31 @@ contract TargetPinTest is Network {
         seal(s, firstOf(4));
     }
 
-    /// The calls of `submit` and `submitWithScheme`.
-    function callsOf(bytes32 pins) internal view returns (bytes[2] memory calls) {
+    function callOf(bytes32 pins) internal view returns (bytes memory) {
         Submission memory s = pinned(pins);
-        calls[0] = abi.encodeCall(center.submit, (s.proposal, s.performerSignature, s.batch, s.certificate));
-        calls[1] = abi.encodeCall(
-            center.submitWithScheme, (s.proposal, s.performerSignature, s.batch, 0, abi.encode(s.certificate))
-        );
+        return abi.encodeCall(center.submit, (s.proposal, s.performerSignature, s.batch, s.certificate));
     }
 
-    /// @return used the gas of both calls, without their calldata
-    function accepted(bytes32 pins) internal returns (uint256[2] memory used) {
-        bytes[2] memory calls = callsOf(pins);
-        for (uint256 i = 0; i < 2; ++i) {
-            uint256 state = vm.snapshotState();
-            vm.prank(AGGREGATOR, AGGREGATOR);
-            (bool ok,) = address(center).call(calls[i]);
-            used[i] = vm.lastCallGas().gasTotalUsed;
-            check(ok && recorded(0) == 1, "executed");
-            for (uint256 j = 0; j < calls[i].length; ++j) {
-                used[i] -= calls[i][j] == 0 ? 4 : 16;
-            }
-            vm.revertToState(state);
+    /// @return used the call's gas, without its calldata
+    function accepted(bytes32 pins) internal returns (uint256 used) {
+        bytes memory data = callOf(pins);
+        uint256 state = vm.snapshotState();
+        vm.prank(AGGREGATOR, AGGREGATOR);
+        (bool ok,) = address(center).call(data);
+        used = vm.lastCallGas().gasTotalUsed;
+        check(ok && recorded(0) == 1, "executed");
+        for (uint256 i = 0; i < data.length; ++i) {
+            used -= data[i] == 0 ? 4 : 16;
         }
+        vm.revertToState(state);
     }
 
     function refused(bytes32 pins, uint256 height) internal {
-        bytes[2] memory calls = callsOf(pins);
+        bytes memory data = callOf(pins);
         bytes memory expected = abi.encodeWithSelector(IAttestationCenter.PinNotOnChain.selector, height);
-        for (uint256 i = 0; i < 2; ++i) {
-            vm.prank(AGGREGATOR, AGGREGATOR);
-            (bool ok, bytes memory reason) = address(center).call(calls[i]);
-            check(!ok && keccak256(reason) == keccak256(expected), "PinNotOnChain");
-        }
+        vm.prank(AGGREGATOR, AGGREGATOR);
+        (bool ok, bytes memory reason) = address(center).call(data);
+        check(!ok && keccak256(reason) == keccak256(expected), "PinNotOnChain");
     }
 
     function test_the_vector() public {
@@ -166,15 +158,13 @@ contract TargetPinTest is Network {
 
     function test_gas_of_the_check() public {
         mine(HASH, 1);
-        uint256[2] memory none = accepted(keccak256("pins"));
-        uint256[2] memory recent = accepted(PIN);
+        uint256 none = accepted(keccak256("pins"));
+        uint256 recent = accepted(PIN);
         mine(HASH, 257);
         keepHistory(HASH);
-        uint256[2] memory old = accepted(PIN);
-        for (uint256 i = 0; i < 2; ++i) {
-            (uint256 byOpcode, uint256 byHistory) = (recent[i] - none[i], old[i] - none[i]);
-            print(string.concat("pin by BLOCKHASH: ", vm.toString(byOpcode), ", by EIP-2935: ", vm.toString(byHistory)));
-            check(byOpcode <= 5_000 && byHistory <= 5_000, "above the budget");
-        }
+        uint256 old = accepted(PIN);
+        (uint256 byOpcode, uint256 byHistory) = (recent - none, old - none);
+        print(string.concat("pin by BLOCKHASH: ", vm.toString(byOpcode), ", by EIP-2935: ", vm.toString(byHistory)));
+        check(byOpcode <= 5_000 && byHistory <= 5_000, "above the budget");
     }
 }

@@ -2,7 +2,7 @@
 pragma solidity 0.8.37;
 
 import {Member} from "../src/interfaces/IOBLS.sol";
-import {IInternalTaskHandler, JailList, NextSet, RescueRefusal} from "../src/stake/IInternalTaskHandler.sol";
+import {IInternalTaskHandler, JailList, NextSet} from "../src/stake/IInternalTaskHandler.sol";
 import "./Network.sol";
 
 /// A network whose power source is the InternalTaskHandler. Operator i registered as controller 0xc0000 + i, so

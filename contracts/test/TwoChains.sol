@@ -74,16 +74,10 @@ abstract contract TwoChains is ChallengedNetwork, Restaking {
         return votesCall(accused, approve(signer, proposalIn(slot, 1), 7, 1), approve(signer, proposalIn(slot, 2), 7, 2));
     }
 
-    function twoProposals(uint256 signer, uint256 accused, uint64 slot) internal view returns (bytes memory) {
-        SignedProposal memory first = propose(operators[signer].signerKey, proposalIn(slot, 1));
-        SignedProposal memory second = propose(operators[signer].signerKey, proposalIn(slot, 2));
-        return abi.encodeCall(ISlasher.slashProposals, (address(center), keyOf(accused), first, second));
-    }
-
     /// A message that slashes, signed by those of the operators `from .. to` that are in L1's newest set.
     function penalty(uint256 from, uint256 to, uint256 accused, uint256 wad) internal view returns (bytes memory) {
-        bytes memory slash = abi.encodeCall(avs.slash, (onL1(accused), wad, vm.toString(block.timestamp)));
-        Message memory message = Message(keccak256(slash), address(avs), slash);
+        bytes memory data = penaltyCall(onL1(accused), wad, vm.toString(block.timestamp));
+        Message memory message = Message(keccak256(data), address(avs), data);
         Member[] memory members = keys.membersOf(keys.currentSetId());
         Certificate memory certificate;
         certificate.signers = new bytes(1);

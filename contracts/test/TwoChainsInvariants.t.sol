@@ -7,6 +7,19 @@ import {EarningsProofs} from "./EarningsProofs.sol";
 import "./Dice.sol";
 import "./TwoChains.sol";
 
+struct RescueRefusal {
+    bytes32 rescue;
+    uint64 from;
+}
+
+/// Functions that only earlier releases have.
+interface IEarlierRelease {
+    function slashProposals(address center, bytes calldata key, SignedProposal calldata first, SignedProposal calldata second)
+        external;
+    function refusalDigest(RescueRefusal calldata refusal) external view returns (bytes32);
+    function refuseRescue(RescueRefusal calldata refusal, Certificate calldata certificate) external;
+}
+
 /// Both governance keys, the rescuer and a third of the operators (0 and 1) act together against the others. Operator 0
 /// belongs to governance. forge calls the public functions in any order.
 abstract contract Adversary is TwoChains {
@@ -28,6 +41,7 @@ abstract contract Adversary is TwoChains {
     bool slashedTwice;
     bool slashedBySigner;
     bool seized;
+    bool jailedWithoutNotice;
 
     function setUp() public {
         deployTwoChains();
@@ -85,7 +99,7 @@ abstract contract Adversary is TwoChains {
     function governTarget(uint256 seed) public {
         takeStep();
         Dice memory dice = Dice(seed);
-        uint256 action = dice.roll(12);
+        uint256 action = dice.roll(13);
         if (action == 0) installSet(obls, operators[0].controller);
         if (action == 1) handler.setChallenges(dice.oneIn(2) ? address(0) : address(this));
         if (action == 2) attempt(address(handler), abi.encodeCall(handler.convict, (operators[5].controller)));
@@ -98,6 +112,7 @@ abstract contract Adversary is TwoChains {
         if (action == 9) proposeRescue(nextSet(four(1, 0, 0, 0), 0));
         if (action == 10) center.setTaskDefinition(TASK, oneSeat());
         if (action == 11) attempt(address(handler), abi.encodeCall(handler.release, (operators[0].controller)));
+        if (action == 12) jailByHand(CORRUPT + dice.roll(SIZE - CORRUPT));
     }
 
     /// Applies whatever is due.
@@ -143,11 +158,9 @@ abstract contract Adversary is TwoChains {
     /// Tries every way to an honest operator's stake.
     function frame(uint256 seed) public {
         uint256 victim = CORRUPT + seed % (SIZE - CORRUPT);
-        attempt(address(avs), abi.encodeCall(avs.slash, (onL1(victim), WHOLE, "")));
         attempt(address(avs), abi.encodeCall(avs.penalize, (onL1(victim), WHOLE, "")));
         attempt(address(avs), abi.encodeCall(avs.slashProven, (onL1(victim), uint64(block.timestamp), WHOLE, "", AGGREGATOR)));
         attempt(address(slasher), penalty(0, CORRUPT, victim, WHOLE));
-        attempt(address(slasher), twoProposals(0, victim, slotNow()));
         SignedVote memory honest = approve(victim, proposalIn(slotNow(), 1), 7, 1);
         attempt(address(slasher), votesCall(victim, honest, approve(0, proposalIn(slotNow(), 2), 7, 2)));
     }
@@ -158,7 +171,7 @@ abstract contract Adversary is TwoChains {
         SignedProposal memory first = propose(operators[5].signerKey, proposalIn(slotNow(), 1));
         SignedProposal memory second = propose(operators[5].signerKey, proposalIn(slotNow(), 2));
         attempt(address(challenges), abi.encodeCall(challenges.challengeProposals, (1, 5, first, second)));
-        attempt(address(slasher), twoProposals(5, 5, slotNow()));
+        attempt(address(slasher), abi.encodeCall(IEarlierRelease.slashProposals, (address(center), keyOf(5), first, second)));
         if (stakeOf(5) != stake) slashedBySigner = true;
     }
 
@@ -256,6 +269,15 @@ abstract contract Adversary is TwoChains {
         attempt(address(sets), abi.encodeCall(sets.commitSet, ()));
     }
 
+    /// Governance makes itself the power source, jails an honest operator, and restores the handler.
+    function jailByHand(uint256 victim) internal {
+        bool wasJailed = isJailed(victim);
+        obls.setPowerSource(address(this));
+        attempt(address(obls), abi.encodeCall(obls.setJailed, (operators[victim].controller, true)));
+        attempt(address(obls), abi.encodeCall(obls.setPowerSource, (address(handler))));
+        if (!wasJailed && isJailed(victim) && block.timestamp < firstStepAt + 7 days) jailedWithoutNotice = true;
+    }
+
     /// Bars or removes everybody but operator 0.
     function expelOthers(bool bars) internal {
         for (uint256 i = 1; i < SIZE; ++i) {
@@ -305,11 +327,13 @@ abstract contract Adversary is TwoChains {
     function signAllButSets() internal {
         RescueRefusal memory refusal;
         (refusal.rescue, refusal.from) = handler.pendingRescue();
-        Certificate memory certificate = certifyNow(handler.refusalDigest(refusal), willing(false));
-        attempt(address(handler), abi.encodeCall(handler.refuseRescue, (refusal, certificate)));
+        IEarlierRelease earlier = IEarlierRelease(address(handler));
+        try earlier.refusalDigest(refusal) returns (bytes32 digest) {
+            attempt(address(handler), abi.encodeCall(earlier.refuseRescue, (refusal, certifyNow(digest, willing(false)))));
+        } catch {}
         JailList memory list = jailList(++l1Block, 0);
         list.controllers = handler.jailed();
-        certificate = certifyNow(handler.jailListDigest(list), willing(false));
+        Certificate memory certificate = certifyNow(handler.jailListDigest(list), willing(false));
         attempt(address(handler), abi.encodeCall(handler.setJailed, (list, certificate)));
     }
 
@@ -459,6 +483,7 @@ contract TwoChainsInvariantTest is Adversary {
         check(!slashedTwice, "one accident cost two penalties");
         check(!slashedBySigner, "a signer key alone cost stake");
         check(!seized, "governance had its own quorum within seven days");
+        check(!jailedWithoutNotice, "governance jailed an operator within seven days");
     }
 
     /// The invariant's runs leave the first week after a few calls. This one spends all its moves there.
@@ -487,17 +512,6 @@ contract TwoChainsInvariantTest is Adversary {
             check(!broken[i], string.concat("attack ", vm.toString(i)));
         }
     }
-
-    /// With that release's slasher and Rewards.
-    function test_eb6ccadc_breaks_the_first_three_properties() public {
-        avs.proposeSlasher(released("eb6ccadc", "MessageHandler", abi.encode(keys, 18 days)));
-        advance(18 days);
-        startPaying(released("eb6ccadc", "Rewards", rewardsArguments()));
-        attackAsOnEb6ccadc();
-        check(!honestStakeIsSafe(), "stake");
-        check(escaped, "double signing");
-        check(!honestPayIsSafe(), "pay");
-    }
 }
 
 /// The same adversary against the contracts of release 9e081520.
@@ -508,6 +522,23 @@ contract Release9e081520Test is Adversary {
             name = bytes.concat(name, bytes(artifact)[i]);
         }
         return released("9e081520", string(name), arguments);
+    }
+
+    function test_9e081520_lets_governance_jail_without_notice() public {
+        takeStep();
+        jailByHand(5);
+        check(jailedWithoutNotice, "jailed");
+    }
+
+    /// With eb6ccadc's slasher and Rewards. That slasher needs `AvsGovernance.slash`.
+    function test_eb6ccadc_breaks_the_first_three_properties() public {
+        avs.proposeSlasher(released("eb6ccadc", "MessageHandler", abi.encode(keys, 18 days)));
+        advance(18 days);
+        startPaying(released("eb6ccadc", "Rewards", rewardsArguments()));
+        attackAsOnEb6ccadc();
+        check(!honestStakeIsSafe(), "stake");
+        check(escaped, "double signing");
+        check(!honestPayIsSafe(), "pay");
     }
 
     function test_9e081520_breaks_the_other_five_properties() public {

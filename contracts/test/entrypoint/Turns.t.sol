@@ -79,6 +79,29 @@ contract TurnsTest is Setting {
         check(taker != address(0), "the next turn is open");
     }
 
+    /// With any gas, the turn is used exactly if the workflow has run.
+    function test_a_call_with_too_little_gas_leaves_the_turn_open() public {
+        uint256 last = block.number + SLOT - 1;
+        address own = dep.executorAt(block.number);
+        (address taker, address absent) = dep.takeoverAt(last);
+        bytes memory data = abi.encodeCall(dep.runMultipleWorkflows, (only(address(vault))));
+        uint256 balance = address(vault).balance;
+        uint256 skipped;
+        for (uint256 gas_ = 400_000; gas_ < 1_000_000; gas_ += 5_000) {
+            uint256 state = vm.snapshotState();
+            vm.prank(own);
+            (bool ok,) = address(dep).call{gas: gas_}(data);
+            bool hasRun = vault.runs() == 1;
+            check(ok && hasRun == (address(vault).balance < balance), "the vault pays only for a run");
+            vm.roll(last);
+            check(takes(taker, absent) != hasRun, "the turn is open until a workflow has run");
+            if (hasRun) break;
+            ++skipped;
+            vm.revertToState(state);
+        }
+        check(skipped > 20 && vault.runs() == 1, "the gas ranged from too little to enough");
+    }
+
     function test_an_empty_list_is_no_run() public {
         address own = dep.executorAt(block.number);
         vm.prank(own);
