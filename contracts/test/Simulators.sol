@@ -22,6 +22,7 @@ interface IDryRun {
         bool known;
         Session session;
         uint256 nonce;
+        address chargeTarget;
     }
 
     struct Funds {
