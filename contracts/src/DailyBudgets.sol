@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {Hashes} from "@openzeppelin/contracts/utils/cryptography/Hashes.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 import {IDittoValidatorModule} from "./interfaces/IDittoValidatorModule.sol";
 
@@ -53,15 +54,15 @@ contract DailyBudgets {
         onlyModule
         returns (uint256 day)
     {
-        Spending memory spending = _spendings[claimed.budget][account];
-        if (claimed.day > spending.day) (spending.day, spending.amount) = (SafeCast.toUint24(claimed.day), 0);
-        spending.amount = _sum(claimed.budget, spending.amount, claimed.amount, claimed.most) - uint224(claimed.reserved);
+        Spending storage spending = _spendings[claimed.budget][account];
+        (uint24 lastDay, uint8 writes, uint224 spent) = (spending.day, spending.writes, spending.amount);
+        if (claimed.day > lastDay) (lastDay, spent) = (SafeCast.toUint24(claimed.day), 0);
+        spent = _sum(claimed.budget, spent, claimed.amount, claimed.most) - uint224(claimed.reserved);
         unchecked {
-            ++spending.writes;
+            (spending.day, spending.writes, spending.amount) = (lastDay, writes + 1, spent);
         }
-        _spendings[claimed.budget][account] = spending;
         if (claimed.reserved != 0) _reserve(_reservationsOf(account, sessionNonce), claimed);
-        return spending.day;
+        return lastDay;
     }
 
     /// @notice Charges what the validation of the caller's operation has reserved, and does nothing without a reservation.
@@ -69,10 +70,13 @@ contract DailyBudgets {
     function chargeBudgets(uint256 sessionNonce) external {
         uint256 first = _reservationsOf(msg.sender, sessionNonce);
         uint256 words = _load(first);
-        for (uint256 word = 0; word < words; word += RESERVATION_WORDS) {
-            bytes32 budget = bytes32(_load(first + word + 1));
-            Spending storage spending = _spendings[budget][msg.sender];
-            spending.amount = _sum(budget, spending.amount, _load(first + word + 2), _load(first + word + 3));
+        // Slots may wrap around.
+        unchecked {
+            for (uint256 word = 0; word < words; word += RESERVATION_WORDS) {
+                bytes32 budget = bytes32(_load(first + word + 1));
+                Spending storage spending = _spendings[budget][msg.sender];
+                spending.amount = _sum(budget, spending.amount, _load(first + word + 2), _load(first + word + 3));
+            }
         }
     }
 
@@ -90,24 +94,26 @@ contract DailyBudgets {
 
     /// Reverts above `most`, which the module has limited to 224 bits.
     function _sum(bytes32 budget, uint256 spent, uint256 amount, uint256 most) private pure returns (uint224) {
-        if (amount > most || spent > most - amount) {
-            revert IDittoValidatorModule.BudgetExceeded(uint8(uint256(budget)), spent + amount, most);
-        }
-        return uint224(spent + amount);
+        uint256 sum = spent + amount;
+        if (sum > most) revert IDittoValidatorModule.BudgetExceeded(uint8(uint256(budget)), sum, most);
+        return uint224(sum);
     }
 
     /// The transient slot with the number of words that an operation's reservations take. They follow it. An account spends
     /// a number only once, so no other operation finds them.
     function _reservationsOf(address account, uint256 sessionNonce) private pure returns (uint256) {
-        return uint256(keccak256(abi.encode(account, sessionNonce)));
+        return uint256(Hashes.efficientKeccak256(bytes32(uint256(uint160(account))), bytes32(sessionNonce)));
     }
 
     function _reserve(uint256 first, Claim calldata claimed) private {
         uint256 words = _load(first);
-        _store(first, words + RESERVATION_WORDS);
-        _store(first + words + 1, uint256(claimed.budget));
-        _store(first + words + 2, claimed.reserved);
-        _store(first + words + 3, claimed.most);
+        // Slots may wrap around.
+        unchecked {
+            _store(first, words + RESERVATION_WORDS);
+            _store(first + words + 1, uint256(claimed.budget));
+            _store(first + words + 2, claimed.reserved);
+            _store(first + words + 3, claimed.most);
+        }
     }
 
     function _load(uint256 slot) private view returns (uint256 value) {

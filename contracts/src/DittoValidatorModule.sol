@@ -45,7 +45,11 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     bytes4 private constant ERC1271_INVALID = 0xffffffff;
     /// How long after midnight an operation of the previous day may still execute.
     uint256 private constant DAY_OVERRUN = 15 minutes;
-    /// The bits of `limited`, `revision` and `hasDailyBudget` in a Grant's first slot.
+    /// The bits of `enabled`, `limited` and `ofSafe` in a Grant's first slot.
+    uint256 private constant ENABLED = 0xff << 96;
+    uint256 private constant LIMITED = 0xff << 104;
+    uint256 private constant OF_SAFE = 0xff << 160;
+    /// The bits of `limited`, `revision` and `hasDailyBudget` there.
     uint256 private constant OUTLIVES_SESSION = 0xff << 104 | 0xffffffff << 168 | 0xff << 200;
 
     /// @param hasDailyBudget whether its limits let a call take from a daily budget
@@ -118,7 +122,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         external
         returns (uint256 validationData)
     {
-        if (msg.sender != userOp.sender) revert OnlySender(msg.sender, userOp.sender);
+        address sender = userOp.sender;
+        if (msg.sender != sender) revert OnlySender(msg.sender, sender);
         (bytes calldata callData, bytes calldata data) = _bytesOf(userOp);
         require(data.length == 64, SignatureLength(data.length));
 
@@ -137,13 +142,20 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         assembly ("memory-safe") {
             packed := sload(grant.slot)
         }
-        require(packed >> 96 & 0xff != 0, SessionUnknown(msg.sender, sessionKey));
+        if (packed & ENABLED == 0) revert SessionUnknown(msg.sender, sessionKey);
 
         uint256 approval = _approvalOf(userOpHash, sessionKey, sessionNonce, validAfter, validUntil);
         if (approval == 0) return SIG_VALIDATION_FAILED;
-        _checkTargets(callData, approval);
-        if (packed >> 160 & 0xff != 0) _checkTargetsOfSafe(callData);
-        if (packed >> 104 & 0xff != 0) validUntil = _spend(sessionKey, sessionNonce, userOp, validAfter, validUntil);
+        if (packed & (LIMITED | OF_SAFE) == 0) {
+            _checkTargets(callData, approval);
+        } else {
+            CallReader.Call[] memory calls = CallReader.read(callData);
+            bool charges = _removeCharge(calls, sessionNonce);
+            _checkTargets(calls, approval, packed & OF_SAFE != 0);
+            if (packed & LIMITED != 0) {
+                validUntil = _spend(sessionKey, sessionNonce, userOp, calls, charges, validAfter, validUntil);
+            }
+        }
 
         if (!_spent.add(msg.sender, sessionNonce)) revert OccurrenceAlreadySpent(msg.sender, sessionNonce);
         _recordCursor(callData, sessionNonce);
@@ -208,8 +220,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         }
     }
 
-    /// Refuses targets that give full control of the account, beyond any policy: its modules, its deposit at the
-    /// EntryPoint, and the account itself.
+    /// Reads only the targets, which costs less than reading the calls.
     function _checkTargets(bytes calldata callData, uint256 approval) private view {
         (bool single, address target) = CallReader.readSingle(callData);
         if (single) return _checkTarget(target, approval);
@@ -223,6 +234,19 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         }
     }
 
+    function _checkTargets(CallReader.Call[] memory calls, uint256 approval, bool ofSafe) private view {
+        address last;
+        for (uint256 i = 0; i < calls.length; ++i) {
+            address target = calls[i].target;
+            if (target == last && i != 0) continue;
+            _checkTarget(target, approval);
+            if (ofSafe) _checkTargetOfSafe(target);
+            last = target;
+        }
+    }
+
+    /// Refuses targets that give full control of the account, beyond any policy: its modules, its deposit at the
+    /// EntryPoint, and the account itself.
     function _checkTarget(address target, uint256 approval) private view {
         bool refused;
         assembly ("memory-safe") {
@@ -234,7 +258,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
                 or(iszero(shl(96, xor(target, approval))), iszero(shl(160, xor(target, shr(160, approval)))))
             )
         }
-        if (refused || isModule(target)) revert TargetRefused(target);
+        if (refused) revert TargetRefused(target);
+        if (isModule(target)) revert TargetRefused(target);
     }
 
     /// Whether the caller is a Safe: it answers isModuleEnabled, or it is Safe's proxy, which answers masterCopy
@@ -246,12 +271,9 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
 
     /// A Safe's own modules control it, too. One of them is the adapter that makes it an ERC-7579 account, which
     /// trusts the sender that the Safe reports.
-    function _checkTargetsOfSafe(bytes calldata callData) private view {
-        CallReader.Call[] memory calls = CallReader.read(callData);
-        for (uint256 i = 0; i < calls.length; ++i) {
-            (bool told, uint256 answer) = _ask(msg.sender, ISafe.isModuleEnabled.selector, calls[i].target);
-            require(told && answer == 0, TargetRefused(calls[i].target));
-        }
+    function _checkTargetOfSafe(address target) private view {
+        (bool told, uint256 answer) = _ask(msg.sender, ISafe.isModuleEnabled.selector, target);
+        if (!told || answer != 0) revert TargetRefused(target);
     }
 
     function _ask(address asked, bytes4 question, address about) private view returns (bool told, uint256 answer) {
@@ -265,7 +287,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     }
 
     /// Checks the calls and the fee against the session's limits, and claims their amounts from its daily budgets. If the
-    /// last call charges the budgets, the calls' amounts are only reserved for it. The fee is always charged here.
+    /// operation `charges` them itself, the calls' amounts are only reserved for that. The fee is always charged here.
     /// @dev The day is that of validAfter, because ERC-7562 forbids TIMESTAMP here. The quorum chooses that
     ///      time, so the operation expires with the day that it is charged to.
     /// @return until validUntil, cut to that day
@@ -273,33 +295,32 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         address sessionKey,
         uint256 sessionNonce,
         PackedUserOperation calldata userOp,
+        CallReader.Call[] memory calls,
+        bool charges,
         uint256 validAfter,
         uint256 validUntil
     ) private returns (uint256 until) {
         until = validUntil;
-        (bytes calldata callData,) = _bytesOf(userOp);
-        CallReader.Call[] memory calls = CallReader.read(callData);
-        bool charges = _removeCharge(calls, sessionNonce);
-        Limits memory limits = abi.decode(CodeStore.read(_limits[sessionKey][msg.sender]), (Limits));
+        Limits memory limits = abi.decode(_limits[sessionKey][msg.sender].code, (Limits));
         uint256[] memory amounts = SessionLimits.amountsOf(limits, calls);
         (uint256 feeBudget, uint256 fee) = SessionLimits.addFee(limits, userOp, amounts);
         for (uint256 i = 0; i < amounts.length; ++i) {
-            uint256 most = limits.budgets[i].maxPerDay;
-            if (most == 0 || amounts[i] == 0) continue;
+            (uint256 amount, uint256 most) = (amounts[i], limits.budgets[i].maxPerDay);
+            if (most == 0 || amount == 0) continue;
             require(validUntil != 0 && validUntil <= validAfter + 1 days, WindowTooLong(validAfter, validUntil));
-            uint256 ofCalls = i + 1 == feeBudget ? amounts[i] - fee : amounts[i];
-            DailyBudgets.Claim memory claim = DailyBudgets.Claim(
-                _budgetId(sessionKey, i + 1), validAfter / 1 days, amounts[i], charges ? ofCalls : 0, most
-            );
+            uint256 budget = i + 1;
+            uint256 ofCalls = budget == feeBudget ? amount - fee : amount;
+            DailyBudgets.Claim memory claim =
+                DailyBudgets.Claim(_budgetId(sessionKey, budget), validAfter / 1 days, amount, charges ? ofCalls : 0, most);
             uint256 dayEnd = (_budgets.claim(msg.sender, sessionNonce, claim) + 1) * 1 days + DAY_OVERRUN;
             if (dayEnd < until) until = dayEnd;
         }
     }
 
-    /// Removes the last call if it charges this operation's budgets. That call needs no rule.
+    /// Removes the last call if it follows others, and charges this operation's budgets. That call needs no rule.
     /// @dev An account executes all calls or none, because CallReader accepts no other mode.
     function _removeCharge(CallReader.Call[] memory calls, uint256 sessionNonce) private view returns (bool charges) {
-        if (calls.length == 0) return false;
+        if (calls.length < 2) return false;
         CallReader.Call memory last = calls[calls.length - 1];
         if (last.target != address(_budgets) || last.value != 0 || last.length != 36) return false;
         (uint256 at, bytes4 selector) = (last.at, DailyBudgets.chargeBudgets.selector);
@@ -369,7 +390,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         Grant storage grant = _grants[session.sessionKey][msg.sender];
         (grant.limited, grant.hasDailyBudget) = (true, SessionLimits.hasDailyBudget(limits));
         bytes memory encoded = abi.encode(limits);
-        _limits[session.sessionKey][msg.sender] = CodeStore.write(encoded, 0, encoded.length);
+        // The encoding begins with a zero byte, and so does all stored code. So the code is the encoding.
+        _limits[session.sessionKey][msg.sender] = CodeStore.write(encoded, 1, encoded.length - 1);
         if (address(predecessor) != address(0)) _inheritSpending(session.sessionKey, limits.budgets.length);
         emit SessionLimited(msg.sender, session.sessionKey, limits);
     }
@@ -430,7 +452,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     /// @inheritdoc IDittoValidatorModule
     function limitsOf(address account, address sessionKey) external view returns (Limits memory limits) {
         if (!_grants[sessionKey][account].limited) return limits;
-        return abi.decode(CodeStore.read(_limits[sessionKey][account]), (Limits));
+        return abi.decode(_limits[sessionKey][account].code, (Limits));
     }
 
     /// @inheritdoc IDittoValidatorModule

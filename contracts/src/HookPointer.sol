@@ -24,7 +24,7 @@ abstract contract HookPointer is IDittoValidatorModule {
     }
 
     modifier onlyHook() {
-        require(msg.sender == hook, OnlyHook(msg.sender));
+        if (msg.sender != hook) revert OnlyHook(msg.sender);
         _;
     }
 

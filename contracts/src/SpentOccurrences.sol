@@ -28,20 +28,22 @@ library SpentOccurrences {
     /// @return added false if the number was spent before
     function add(Set storage set, address account, uint256 number) internal returns (bool added) {
         (uint256 span, uint256 entry) = (number >> BITS, number & MASK);
-        uint256 head = set.heads[span][account];
+        mapping(address account => uint256) storage heads = set.heads[span];
+        uint256 head = heads[account];
         // Entries and lengths have at most BITS bits.
         unchecked {
             if (head == 0 || entry >= (head & MASK) + GAP) {
                 uint256 length = (head >> LENGTH_AT) + 1;
                 head = length << LENGTH_AT | (head << BITS | entry) & ((1 << LENGTH_AT) - 1);
-                set.heads[span][account] = head;
+                heads[account] = head;
                 if (length % PAGE == 0) set.pages[span << BITS | (length / PAGE - 1)][account] = head;
                 return true;
             }
         }
-        (uint256 bits, uint256 bit) = (set.bitmap[number >> 8][account], 1 << (number & 0xff));
+        mapping(address account => uint256) storage bitmaps = set.bitmap[number >> 8];
+        (uint256 bits, uint256 bit) = (bitmaps[account], 1 << (number & 0xff));
         if (bits & bit != 0 || (entry <= head & MASK && _isListed(set, account, number, head))) return false;
-        set.bitmap[number >> 8][account] = bits | bit;
+        bitmaps[account] = bits | bit;
         return true;
     }
 
