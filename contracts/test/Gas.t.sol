@@ -2,8 +2,7 @@
 pragma solidity 0.8.37;
 
 import {IAccount, PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
-import {ArgumentRule, CallRule, Limits} from "../src/interfaces/IDittoValidatorModule.sol";
-import "./Network.sol";
+import "./Budgeting.sol";
 
 /// Replaces the EntryPoint and does nothing, so that only the cost of verification remains.
 contract IdleEntryPoint {
@@ -49,7 +48,7 @@ contract ValidatingEntryPoint {
 
 /// The gas budget: at 4 operators and batches of 24, verification at most 15,000 per operation (base and frames of
 /// AttestationCenter, OBLS and hook, without handleOps and calldata) and validation at most 40,000 per operation.
-contract GasTest is Network {
+contract GasTest is Budgeting {
     uint256 constant BATCH = 24;
     uint256 constant BASE = 21_000;
 
@@ -124,17 +123,8 @@ contract GasTest is Network {
         }
         transfers(token, 0);
         uint256 plain = tenDays("a daily transfer", token, 1);
-        // The limits that `publish` sets by default for a step: its call with both arguments, and the fee.
-        Limits memory limits;
-        limits.rules = new CallRule[](2);
-        (limits.rules[0].target, limits.rules[0].selector) = (token, bytes4(keccak256("transfer(address,uint256)")));
-        limits.rules[0].arguments = new ArgumentRule[](2);
-        limits.rules[0].arguments[1] = ArgumentRule(1, 1, 1);
-        limits.rules[1].maxValue = 1 ether;
         for (uint256 i = 0; i < BATCH; ++i) {
-            limits.rules[0].arguments[0] = ArgumentRule(0, 0xf000 + i, 0xf000 + i);
-            vm.prank(accounts[i]);
-            module.enableSessionWithLimits(Session(SESSION_KEY, 0, 0, 0), limits);
+            setLimits(accounts[i], stepLimits(token, address(uint160(0xf000 + i))));
         }
         uint256 limited = tenDays("with default limits it", token, 11);
         (, bytes memory left) = token.call(abi.encodeWithSignature("balanceOf(address)", accounts[BATCH - 1]));

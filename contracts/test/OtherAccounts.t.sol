@@ -3,6 +3,7 @@ pragma solidity 0.8.37;
 
 import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
 import {Execution} from "@openzeppelin/contracts/interfaces/draft-IERC7579.sol";
+import "./Budgeting.sol";
 import "./OtherMakers.sol";
 import "./Simulators.sol";
 
@@ -25,7 +26,7 @@ contract OpenDoor {
 
 /// The module in the accounts of other makers, built and tried as operators do it: each account's own layout of the nonce, single calls and
 /// batches, and what no session may call.
-contract OtherAccountsTest is OtherMakers {
+contract OtherAccountsTest is OtherMakers, Budgeting {
     bytes32 constant BATCH = bytes32(uint256(1) << 248);
     uint32 constant LANE = 0x01020304;
 
@@ -41,14 +42,14 @@ contract OtherAccountsTest is OtherMakers {
         }
     }
 
-    /// The account's next operation for an occurrence, with the nonce that operators read.
+    /// The account's next operation for an occurrence, in its workflow's lane, with the nonce that operators read.
     function built(address account, uint256 workflow, bytes memory callData)
         private
         returns (PackedUserOperation memory op)
     {
         op = operationTo(account, workflow, address(counter), "");
         IDryRun.Question[] memory questions = new IDryRun.Question[](1);
-        questions[0] = IDryRun.Question(account, SESSION_KEY, (uint192(uint160(address(module))) << 32) | LANE);
+        questions[0] = IDryRun.Question(account, SESSION_KEY, (uint192(uint160(address(module))) << 32) | (LANE + uint32(workflow)));
         uint256 state = asDryRun();
         IDryRun.Standing memory standing = IDryRun(address(hook)).standing(ENTRY_POINT, address(module), questions)[0];
         vm.revertToState(state);
@@ -102,6 +103,42 @@ contract OtherAccountsTest is OtherMakers {
                 eq(counter.count(account, n), 1, IModules(account).accountId());
             }
             eq(counter.count(account, 7), 1, "the batch's first call");
+        }
+    }
+
+    /// A plain wallet that delegates to DittoAccount (EIP-7702).
+    function createDelegatingWallet() private returns (address wallet) {
+        wallet = vm.addr(0x7702);
+        vm.etch(wallet, abi.encodePacked(hex"ef0100", vm.deployCode("DittoAccount.sol:DittoAccount", abi.encode(ENTRY_POINT))));
+        string memory initialize = "initialize(address,address,(address,uint48,uint48,bytes32)[])";
+        vm.prank(wallet);
+        (bool ok,) = wallet.call(abi.encodeWithSignature(initialize, wallet, module, new Session[](0)));
+        check(ok, "initialized");
+    }
+
+    /// One batch of `count` payments in a row, for the workflows from `first` on.
+    function payInOneBatch(address account, Execution memory payment, uint256 first, uint256 count) private {
+        PackedUserOperation[] memory ops = new PackedUserOperation[](count);
+        for (uint256 i = 0; i < count; ++i) {
+            ops[i] = built(account, first + i, builtCallData(account, occurrence(first + i), listOf(payment)));
+        }
+        submit(submissionOf(ops, approvals(count), firstOf(4)));
+        check(module.isSpent(account, occurrence(first + count - 1)), "all passed validation");
+    }
+
+    /// Each kind of account must undo the payment when the charge reverts, and be the caller of the charge.
+    function test_daily_budgets_are_charged_on_success() public {
+        address[4] memory all = [makers[0], makers[1], createKernel(address(new OpenDoor())), createDelegatingWallet()];
+        for (uint256 i = 0; i < all.length; ++i) {
+            IDemoToken token = deployToken();
+            IEntryPointDeposits(ENTRY_POINT).depositTo{value: 1 ether}(all[i]);
+            setLimits(all[i], budgetedStepLimits(address(token), address(0xf1)));
+            Execution memory payment = transferOf(address(token), address(0xf1), 1);
+            // The account has no tokens yet.
+            payInOneBatch(all[i], payment, 1, 1);
+            token.mint(all[i], 10);
+            payInOneBatch(all[i], payment, 2, 2);
+            eq(token.balanceOf(address(0xf1)), 1, IModules(all[i]).accountId());
         }
     }
 

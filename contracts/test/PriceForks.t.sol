@@ -2,9 +2,8 @@
 pragma solidity 0.8.37;
 
 import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
-import {ArgumentRule, CallRule, Limits} from "../src/interfaces/IDittoValidatorModule.sol";
+import "./Budgeting.sol";
 import "./ForkFiles.sol";
-import "./Network.sol";
 
 /// Takes the service fee as `Rewards` does.
 contract FeeRecipient {
@@ -16,15 +15,15 @@ contract FeeRecipient {
 }
 
 /// Writes batches of 1 to 32 daily transfers for `contracts/forks`, which compares their price with their gas.
-contract PriceForksTest is Network {
+contract PriceForksTest is Budgeting {
     uint256 constant LARGEST = 32;
     /// The replay puts the protocol's amounts in place of these two.
     uint16 constant SERVICE_GAS = 1_000;
     uint256 constant PRE_VERIFICATION_GAS = 50_000;
     uint256 constant VERIFICATION_GAS = 400_000;
-    /// The limit that operators give these calls.
-    uint256 constant CALL_GAS = 40_000;
 
+    /// The limit that operators give the calls.
+    uint256 callGas = 40_000;
     /// Without one, the accounts send ether.
     address token;
 
@@ -41,38 +40,16 @@ contract PriceForksTest is Network {
         }
     }
 
-    function payee(uint256 i) internal pure returns (address) {
-        return address(uint160(uint256(keccak256(abi.encode("payee", i)))));
-    }
-
-    /// The limits that `publish` sets by default for a step: its call with both arguments, and the fee.
-    function setDefaultLimits() internal {
-        Limits memory limits;
-        limits.rules = new CallRule[](2);
-        limits.rules[0].target = token;
-        limits.rules[0].selector = bytes4(keccak256("transfer(address,uint256)"));
-        limits.rules[0].arguments = new ArgumentRule[](2);
-        limits.rules[0].arguments[1] = ArgumentRule(1, 1, 1);
-        limits.rules[1].maxValue = 1 ether;
-        for (uint256 i = 0; i < LARGEST; ++i) {
-            limits.rules[0].arguments[0] = ArgumentRule(0, uint160(payee(i)), uint160(payee(i)));
-            vm.prank(accounts[i]);
-            module.enableSessionWithLimits(Session(SESSION_KEY, 0, 0, 0), limits);
-        }
-    }
-
     /// The call of `submit` for the first `count` accounts' transfers on a day.
     function batch(uint256 count, uint256 day) external returns (bytes memory) {
         PackedUserOperation[] memory ops = new PackedUserOperation[](count);
         for (uint256 i = 0; i < count; ++i) {
-            bytes memory transfer = abi.encodeWithSignature("transfer(address,uint256)", payee(i), 1);
-            ops[i] = operationTo(accounts[i], i + 1, token, transfer);
-            if (token == address(0)) {
-                ops[i].callData = abi.encodeCall(IExecute.execute, (bytes32(0), abi.encodePacked(payee(i), uint256(1))));
-            }
-            ops[i].accountGasLimits = bytes32((VERIFICATION_GAS << 128) | (token == address(0) ? 30_000 : CALL_GAS));
-            ops[i].preVerificationGas = PRE_VERIFICATION_GAS;
             uint256 number = occurrence(i + 1) + day * 1 days / SLOT_SECONDS;
+            Execution memory transfer = token == address(0) ? Execution(payee(i), 1, "") : transferOf(token, payee(i), 1);
+            ops[i] = operationTo(accounts[i], i + 1, token, "");
+            ops[i].callData = builtCallData(accounts[i], number, listOf(transfer));
+            ops[i].accountGasLimits = bytes32((VERIFICATION_GAS << 128) | callGas);
+            ops[i].preVerificationGas = PRE_VERIFICATION_GAS;
             ops[i].signature = sessionData(SESSION_KEY, number, uint48(block.timestamp - 1), uint48(block.timestamp + 9));
         }
         Submission memory s = submissionOf(ops, approvals(count), firstOf(4));
@@ -99,6 +76,7 @@ contract PriceForksTest is Network {
 
     function test_write_ether_transfers() public {
         setUpNetwork(false);
+        callGas = 30_000;
         write("price-ether");
     }
 
@@ -109,7 +87,21 @@ contract PriceForksTest is Network {
 
     function test_write_limited_transfers() public {
         setUpNetwork(true);
-        setDefaultLimits();
+        for (uint256 i = 0; i < LARGEST; ++i) {
+            setLimits(accounts[i], stepLimits(token, payee(i)));
+        }
         write("price-limited");
+    }
+
+    function test_write_budgeted_transfers() public {
+        setUpNetwork(true);
+        callGas = 50_000;
+        for (uint256 i = 0; i < LARGEST; ++i) {
+            Limits memory limits = budgetedStepLimits(token, payee(i));
+            // Both days' batches have the same time.
+            limits.budgets[0].maxPerDay = 2;
+            setLimits(accounts[i], limits);
+        }
+        write("price-budget");
     }
 }

@@ -15,7 +15,8 @@ use revm::primitives::{U256, keccak256};
 const WRITTEN_GAS: u64 = 50_000;
 const MEMBERS: usize = 4;
 /// The written chains, each with the bytes of an operation's call data.
-const TRANSFERS: [(&str, usize); 3] = [("price-ether", 164), ("price-token", 228), ("price-limited", 228)];
+const TRANSFERS: [(&str, usize); 4] =
+    [("price-ether", 164), ("price-token", 228), ("price-limited", 228), ("price-budget", 644)];
 
 /// Every size up to the largest with a surcharge. From there on, the margin changes slowly and in one direction.
 const SIZES: [u64; 11] = [1, 2, 3, 4, 5, 6, 7, 8, 16, 24, 32];
