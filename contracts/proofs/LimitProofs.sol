@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Execution} from "@openzeppelin/contracts/interfaces/draft-IERC7579.sol";
-import {Budget, CallRule, Limits} from "../src/interfaces/IDittoValidatorModule.sol";
-import "./Harness.sol";
+import "./LimitHarness.sol";
 
 /// A call with two arguments.
 struct Call {
@@ -15,17 +13,7 @@ struct Call {
 }
 
 /// A session's limits hold for operations that a quorum has approved.
-contract LimitProofs is Harness {
-    address private constant TOKEN = address(0xb001);
-    address private constant PAYEE = address(0xb002);
-    bytes4 private constant TRANSFER = bytes4(keccak256("transfer(address,uint256)"));
-    bytes32 private constant BATCH = hex"01";
-
-    function setUp() public override {
-        super.setUp();
-        install();
-    }
-
+contract LimitProofs is LimitHarness {
     /// @custom:bound one transfer rule with any budget; any call with two arguments
     function check_limits_bind_a_call(Budget memory budget, Call memory call) public {
         limit(transferRule(), budget);
@@ -39,11 +27,9 @@ contract LimitProofs is Harness {
     /// @custom:bound one transfer rule, 100 per operation; a canonical batch of any two calls with two arguments
     function check_limits_bind_a_batch(Call memory first, Call memory second) public {
         limit(transferRule(), Budget(100, 0));
-        Execution[] memory calls = new Execution[](2);
-        calls[0] = Execution(first.target, first.value, dataOf(first));
-        calls[1] = Execution(second.target, second.value, dataOf(second));
-        PackedUserOperation memory operation;
-        operation.callData = abi.encodeCall(IERC7579Execution.execute, (BATCH, abi.encode(calls)));
+        PackedUserOperation memory operation = twoCalls(
+            Execution(first.target, first.value, dataOf(first)), Execution(second.target, second.value, dataOf(second))
+        );
         vm.assume(approveAndValidate(consentFor(1), operation).valid);
         assertPaysPayee(first);
         assertPaysPayee(second);
@@ -117,27 +103,6 @@ contract LimitProofs is Harness {
             vm.assume(approveAndValidate(consentFor(i), payment(amounts[i])).valid);
             total += amounts[i];
         }
-    }
-
-    function limit(CallRule memory rule, Budget memory budget) private {
-        Limits memory limits = Limits(new CallRule[](1), new Budget[](1));
-        limits.rules[0] = rule;
-        limits.budgets[0] = budget;
-        vm.prank(ACCOUNT);
-        module.enableSessionWithLimits(Session(SESSION_KEY, 0, 0, 0), limits);
-    }
-
-    function transferRule() private pure returns (CallRule memory rule) {
-        rule.target = TOKEN;
-        rule.selector = TRANSFER;
-        rule.recipients = new address[](1);
-        rule.recipients[0] = PAYEE;
-        rule.budget = 1;
-        rule.amountArgument = 1;
-    }
-
-    function payment(uint256 amount) private pure returns (PackedUserOperation memory) {
-        return singleCall(TOKEN, 0, abi.encodeWithSelector(TRANSFER, PAYEE, amount));
     }
 
     function dataOf(Call memory call) private pure returns (bytes memory) {
