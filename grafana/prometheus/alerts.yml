@@ -942,14 +942,14 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "No staker is paid while {{ $labels.strategy }} is off EigenLayer's whitelist{{ with $labels.target_chain }} (chain {{ . }}){{ end }}"
+          summary: "Stakers of {{ $labels.strategy }} are not paid while it is off EigenLayer's whitelist{{ with $labels.target_chain }} (chain {{ . }}){{ end }}"
           runbook: "{{ $externalLabels.runbooks }}docs/reference/runbook.md#dittostrategyunlisted"
           description: >-
-            EigenLayer has taken one of the network's strategies off its deposit whitelist. It refuses every payment to stakers
-            while that strategy has a weight. The payments are delayed, not lost.
+            EigenLayer has taken one of the network's strategies off its deposit whitelist. Payments leave its stakers out. With the
+            `StakerPayments` of release 1.0.0-rc.3 or earlier, all payments wait while that strategy has a weight.
           action: |
-            Ask governance to remove the strategy from `stake.weights`, and to run `ditto-network apply`. After the timelock, the
-            other stakers are paid again, and stake in that strategy gives no voting power.
+            Ask governance to remove the strategy from `stake.weights`, and to run `ditto-network apply`. After the timelock, stake
+            in that strategy gives no voting power, and any payments that waited are made.
 
       # In whole coins of the chain. Set it to the cost of some submissions. Only a standby operator pays for them, and only
       # it has a metric of open batches.

@@ -1570,7 +1570,7 @@ tests:
               network: example
               strategy: "0x57"
             exp_annotations:
-              summary: "No staker is paid while 0x57 is off EigenLayer's whitelist (chain 1)"
+              summary: "Stakers of 0x57 are not paid while it is off EigenLayer's whitelist (chain 1)"
               runbook: docs/reference/runbook.md#dittostrategyunlisted
       - eval_time: 90m
         alertname: DittoStrategyUnlisted

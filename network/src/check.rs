@@ -294,7 +294,7 @@ fn check_eigenlayer(planner: &mut Planner, deployment: &Deployment, findings: &m
     }
     let remote = planner.fork(avs.chain)?.remote();
     for strategy in Handle::current().block_on(unlisted_strategies(&remote.rpc, avs.address, remote.head.hash))? {
-        let detail = format!("{strategy} is off the deposit whitelist, which stops all payments to stakers");
+        let detail = format!("{strategy} is off the deposit whitelist, so its stakers are not paid");
         findings.warn(
             EIGENLAYER,
             "whitelist",

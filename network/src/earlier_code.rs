@@ -92,7 +92,7 @@ const EARLIER_CODE: &[EarlierCode] = &[
         hash: b256!("0xe8efed2a8956c275c26a99c1d11f6cca1b8fa3fb8704fc6672e4a72ecf1ea12e"),
         release: LAST_RELEASE,
         fault: Some(Fault {
-            detail: "a strategy off EigenLayer's whitelist stops all payments to stakers",
+            detail: "a strategy off EigenLayer's whitelist stops all payments to stakers, and it cannot opt in to EigenLayer's fee",
             fix: SUCCESSOR,
         }),
     },

@@ -206,6 +206,9 @@ tables! {
         pub payer: Address,
         #[schemars(with = "Whole")]
         pub units_per_ether: U96,
+        /// Opts in to EigenLayer's protocol fee, which it takes out of each payment.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub protocol_fee: bool,
     }
 }
 

@@ -44,7 +44,7 @@ const ERRORS: &[(&str, &str)] = &[
     ("InvalidPermissions()", NOT_PERMITTED),
     (
         "StrategyNotWhitelisted()",
-        "a strategy is off EigenLayer's deposit whitelist, so it takes no deposits, and no staker is paid while it has a weight",
+        "a strategy is off EigenLayer's deposit whitelist, so it takes no deposits, and no payment to stakers may name it",
     ),
     ("MaxPerDepositExceedsMax()", "the amount is above the strategy's limit for one deposit"),
     ("BalanceExceedsMaxTotalDeposits()", "the strategy is full"),
@@ -103,8 +103,8 @@ pub fn explain_error(error: &RpcError) -> String {
 
 /// The weighted strategies that are off EigenLayer's deposit whitelist; none where stakers are not paid.
 ///
-/// `StakerPayments` names every weighted strategy in each payment, and EigenLayer refuses a payment that names one of
-/// these. So no staker is paid until governance sets their weights to zero.
+/// EigenLayer refuses a payment that names one of these, so `StakerPayments` leaves them out. Up to release 1.0.0-rc.3 it
+/// names them, and no staker is paid until governance sets their weights to zero.
 ///
 /// # Errors
 /// When there is no answer.

@@ -8,7 +8,7 @@ use ditto_chain::{Request, Rpc, RpcError};
 use crate::Certificate;
 use crate::bindings::handler::InternalTaskHandler::{
     IdleExecutor, JailList, NextSet, PerformerRest, certifyIdleCall, certifyRestCall, certifyRewardsCall,
-    commitSetCall, jailedCall, oblsCall, replaceSetCall, restingCall, setJailedCall, wasIdleCall,
+    commitSetCall, jailConvictedCall, jailedCall, oblsCall, replaceSetCall, restingCall, setJailedCall, wasIdleCall,
 };
 use crate::bindings::payments::StakerPayments::payCall;
 use crate::bindings::powers::StakePowers::{isStaleCall, syncCall};
@@ -52,6 +52,8 @@ pub enum Message {
     Unsigned { name: &'static str, data: Bytes },
     /// Replaces a waiting set whose stake has left.
     Replace(NextSet),
+    /// Jails a convicted operator that OBLS refused to jail. The call is permissionless, so it is not signed.
+    JailConvicted(Address),
 }
 
 impl Message {
@@ -68,6 +70,7 @@ impl Message {
             Self::Idle(_) => "verdict on an idle executor",
             Self::Rest(_) => "suspension of a performer",
             Self::Unsigned { name, .. } => name,
+            Self::JailConvicted(_) => "jailing of a convicted operator",
         }
     }
 
@@ -93,7 +96,7 @@ impl Message {
             Self::Set(next) | Self::Replace(next) => next.eip712_signing_hash(&domain),
             Self::Rewards(next) => next.root.eip712_signing_hash(&domain),
             Self::OnL1 { call, .. } => call.eip712_signing_hash(&domain),
-            Self::Sync | Self::Unsigned { .. } => B256::ZERO,
+            Self::Sync | Self::Unsigned { .. } | Self::JailConvicted(_) => B256::ZERO,
             Self::Idle(idle) => idle.eip712_signing_hash(&domain),
             Self::Rest(rest) => rest.eip712_signing_hash(&domain),
         }
@@ -116,6 +119,7 @@ impl Message {
                 deliverCall { message: call, setId: set, certificate }.abi_encode()
             }
             Self::Unsigned { data, .. } => return data,
+            Self::JailConvicted(controller) => jailConvictedCall { controller }.abi_encode(),
             Self::Sync => syncCall {}.abi_encode(),
             Self::Idle(idle) => certifyIdleCall { idle, certificate }.abi_encode(),
             Self::Rest(rest) => certifyRestCall { rest, certificate }.abi_encode(),
@@ -142,6 +146,10 @@ impl Message {
             Self::OnL1 { call, .. } => chain.call(handler, &isDeliveredCall { id: call.id }, block).await?,
             Self::Unsigned { data, .. } => {
                 none_if_reverted(chain.ask(Request::call(handler, data, block)).await)?.is_none()
+            }
+            Self::JailConvicted(controller) => {
+                let obls = chain.call(handler, &oblsCall {}, block).await?;
+                chain.call(obls, &OBLS::operatorOfCall { controller: *controller }, block).await?.jailed
             }
             Self::Sync => !chain.call(handler, &isStaleCall {}, block).await?,
             Self::Idle(IdleExecutor { entryPoint, epoch, operator, .. }) => {

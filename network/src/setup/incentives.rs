@@ -9,7 +9,7 @@ use crate::bindings::{
     Rewards, StakerPayments,
 };
 use crate::contracts::{Contract, Kind};
-use crate::error::Result;
+use crate::error::{Result, require};
 use crate::pending;
 use crate::planner::Planner;
 use crate::spec::Rates;
@@ -136,6 +136,16 @@ pub fn stakers(setup: &mut Setup) -> Result<()> {
         payments,
         StakerPayments::setRateCall { perEther_: spec.units_per_ether },
     )?;
+    let pays_fee = planner.try_read(payments, StakerPayments::paysProtocolFeeCall {})?;
+    if pays_fee.unwrap_or(false) != spec.protocol_fee {
+        require!(
+            pays_fee.is_some(),
+            "stakers.protocol_fee",
+            "the StakerPayments of an earlier release cannot opt in, nor can any with EigenLayer up to v1.9; remove the key"
+        );
+        let setter = StakerPayments::setProtocolFeeCall { optIn: spec.protocol_fee };
+        planner.call_as(Some(owner), "set `stakers.protocol_fee`", payments, setter)?;
+    }
     if planner.read(avs, AvsGovernance::stakerPaymentsCall {})? != payments.address {
         planner.call("set `stakers`", avs, AvsGovernance::setStakerPaymentsCall { payments: payments.address })?;
         planner.note("the payer must allow payments to stakers; run `ditto-network fund stakers UNITS`");

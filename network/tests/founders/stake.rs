@@ -9,6 +9,7 @@ use crate::founder::{Founder, REPOSITORY, column};
 use crate::safe::Safe;
 
 alloy::sol! {
+    function isOptedInForProtocolFee(address submitter) returns (bool);
     function removeStrategiesFromDepositWhitelist(address[] strategies);
 }
 
@@ -53,6 +54,15 @@ fn stake_can_be_on_the_target_chain() {
     founder.edit(native_ether, "");
     assert_eq!(column(&founder.send("apply")["steps"], "what"), ["set `stake.weights`", "remove from `stake.weights`"]);
     founder.assert_converged();
+
+    let [.., coordinator, _] = addresses.map(|address| address.parse().unwrap());
+    let is_opted_in = isOptedInForProtocolFeeCall { submitter: founder.contract("L1.StakerPayments") };
+    for wanted in [true, false] {
+        founder.edit(&format!("protocol_fee = {}", !wanted), &format!("protocol_fee = {wanted}"));
+        assert_eq!(column(&founder.send("apply")["steps"], "what"), ["set `stakers.protocol_fee`"]);
+        assert_eq!(founder.chain.read(coordinator, is_opted_in.clone()), wanted);
+        founder.assert_converged();
+    }
 }
 
 #[test]

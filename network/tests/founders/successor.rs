@@ -75,8 +75,7 @@ fn is_refused_and_succeeded(release: &str) {
     });
     assert_eq!(network.editions(), expected);
     founder.refuses_edit("edition_3_from = 20", "edition_3_from = 10", "keep its slots, editions");
-    let needs_second_successor = founder.send("apply").to_string().contains("second successor");
-    assert_eq!(needs_second_successor, release == "7162939");
+    founder.send("apply");
     founder.assert_converged();
     assert_eq!(chain.read(founder.contract("DittoValidatorModule"), predecessorCall {}), old.module);
     assert!(founder.run("check").to_string().contains("serves the preceding network too"));

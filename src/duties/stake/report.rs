@@ -52,7 +52,7 @@ pub fn describe() {
     );
     describe_gauge!(
         UNLISTED,
-        "1 while this weighted strategy is off EigenLayer's deposit whitelist, which stops all payments to stakers."
+        "1 while this weighted strategy is off EigenLayer's deposit whitelist, so its stakers are not paid."
     );
 }
 
@@ -147,7 +147,7 @@ impl Report {
             gauge!(UNLISTED, "strategy" => strategy.to_string()).set(1.0);
             tracing::warn!(
                 %strategy,
-                "a strategy is off EigenLayer's deposit whitelist, and no staker is paid until governance sets its weight to 0"
+                "a strategy is off EigenLayer's deposit whitelist, so its stakers are not paid"
             );
         }
         state.unlisted = strategies;

@@ -13,7 +13,8 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
 use ditto_stake::{
-    Backing, ChainState, Domain, L1Block, ReadError, add_barred, finalized_at, follows, jailable_keys, read_registered,
+    Backing, ChainState, Domain, L1Block, ReadError, add_barred, finalized_at, follows, jailable_keys, late_jailings,
+    read_registered,
 };
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
@@ -184,7 +185,13 @@ impl Reader {
             OnL1::default()
         });
         let OnL1 { messages: on_l1, ready } = on_l1;
-        Ok(Planned { round, domain, set, messages, on_l1, ready: proofs.into_iter().chain(ready).collect() })
+        let jailings = late_jailings(&self.target, domain, self.obls, &chain, (pin.hash, pin.timestamp)).await;
+        let jailings = jailings.unwrap_or_else(|why| {
+            tracing::debug!(round, %why, "convicted operators are jailed in a later round");
+            Vec::new()
+        });
+        let ready = proofs.into_iter().chain(ready).chain(jailings).collect();
+        Ok(Planned { round, domain, set, messages, on_l1, ready })
     }
 
     /// The time of the block of L1 that the last certified set names; `None` when no set was certified yet.

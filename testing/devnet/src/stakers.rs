@@ -61,7 +61,13 @@ impl StakerFund {
         send(provider, GOVERNANCE, coordinator, &call).await?;
         let token = deploy(provider, &DemoToken::BYTECODE, ("Pay", "PAY").abi_encode_params()).await?;
         send(provider, GOVERNANCE, token, &DemoToken::mintCall { to: payer, amount: U256::from(ETHER) }).await?;
-        Ok(Stakers { rewards_coordinator: coordinator, token, payer, units_per_ether: Uint::from(ETHER) })
+        Ok(Stakers {
+            rewards_coordinator: coordinator,
+            token,
+            payer,
+            units_per_ether: Uint::from(ETHER),
+            protocol_fee: false,
+        })
     }
 
     /// Waits until L1 has paid for everything that was certified up to `now` on the target chain, and returns the tokens for each

@@ -119,7 +119,7 @@ impl Deployer {
     /// # Errors
     /// When the endpoint does not answer.
     pub async fn slasher(self, l1: &Rpc, governance: Address, at: Address, block: B256) -> Result<Review, RpcError> {
-        const RISK: &str = "may take all stake without a proof";
+        const RISK: &str = "may take stake without a proof";
         if at.is_zero() {
             return Ok(Review::verified("nobody slashes".to_owned()));
         }

@@ -121,6 +121,7 @@ fn apply(chain: &ChainState, messages: &[Message]) -> ChainState {
             | Message::Rest(_)
             | Message::OnL1 { .. }
             | Message::Sync
+            | Message::JailConvicted(_)
             | Message::Unsigned { .. } => {}
         }
     }

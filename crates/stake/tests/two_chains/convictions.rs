@@ -5,7 +5,6 @@ use alloy::primitives::{Address, B256, Bytes, U256, bytes, keccak256};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::hook::DittoHook;
-use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{Batcher, SetReader};
 use ditto_protocol::bls::{Purpose, SecretKey};
@@ -17,7 +16,7 @@ use ditto_stake::bindings::handler::InternalTaskHandler::setChallengesCall;
 use ditto_stake::bindings::slasher::Slasher::oblsCall;
 use ditto_stake::convictions::{Conviction, L1Contracts, Step, convictions, message_id};
 use ditto_stake::proofs::{ProofReader, VerifiedFault};
-use ditto_stake::{Message, RemoteMessages, finalized_at};
+use ditto_stake::{ChainState, Message, RemoteMessages, finalized_at, late_jailings, read_registered};
 use serde_json::json;
 
 use crate::network::{Network, OWNER};
@@ -110,8 +109,7 @@ impl Fixture {
     async fn convict(&self) -> (Conviction, VerifiedFault) {
         let target = &self.network.target;
         target.send(OWNER, self.manager, self.challenge(GUILTY, [1, 2]).await).await;
-        let call = OBLS::operatorOfCall { controller: self.network.operators[GUILTY].controller };
-        assert!(target.read(self.network.obls, call).await.jailed);
+        assert!(self.network.is_jailed(GUILTY).await);
         let (_, conviction) =
             convictions(&target.rpc, self.manager, 1, target.latest().await.0).await.unwrap().remove(0);
         let fault = self.verify(self.manager, &conviction).await.unwrap();
@@ -251,4 +249,28 @@ async fn a_manager_that_checks_nothing_is_not_believed() {
         };
         assert_eq!(verify(dissent.abi_encode(), GUILTY).await, expected);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_conviction_under_notice_jails_once_the_notice_ends() {
+    let fixture = Fixture::start().await;
+    let (network, target) = (&fixture.network, &fixture.network.target);
+    let block = finalized_at(&network.l1.rpc, network.finalize().await).await.unwrap();
+    let l1 = read_registered(&network.l1.rpc, network.governance, block).await.unwrap();
+    let due = async || {
+        let (hash, timestamp) = target.latest().await;
+        let chain = ChainState::read(&target.rpc, network.handler, &l1, hash, timestamp).await.unwrap();
+        late_jailings(&target.rpc, network.domain(), network.obls, &chain, (hash, timestamp)).await.unwrap()
+    };
+    network.reappoint_handler().await;
+    target.send(OWNER, fixture.manager, fixture.challenge(GUILTY, [1, 2]).await).await;
+    assert!(!network.is_jailed(GUILTY).await && due().await.is_empty());
+
+    target.pass(7 * 86_400).await;
+    let [jailing] = &due().await[..] else { panic!("one operator is convicted") };
+    let is_done =
+        async || jailing.message.is_done(&target.rpc, &jailing.domain, target.latest().await.0).await.unwrap();
+    assert!(!is_done().await);
+    assert!(target.try_send(OWNER, jailing.domain.handler, jailing.call()).await);
+    assert!(network.is_jailed(GUILTY).await && is_done().await && due().await.is_empty());
 }

@@ -83,22 +83,17 @@ async fn a_slashed_operator_is_jailed_at_once() {
 #[tokio::test(flavor = "multi_thread")]
 async fn under_a_new_handlers_notice_sets_follow_stake_and_jailing_waits() {
     let network = Network::start().await;
-    for source in [OWNER, network.handler] {
-        network.target.send(OWNER, network.obls, OBLS::setPowerSourceCall { powerSource_: source }).await;
-    }
-    let guilty = &network.operators[2];
-    let is_jailed =
-        async || network.target.read(network.obls, OBLS::operatorOfCall { controller: guilty.controller }).await.jailed;
-    network.slash(guilty.account).await;
+    network.reappoint_handler().await;
+    network.slash(network.operators[2].account).await;
     assert_eq!(network.round(&[0, 1, 3]).await, 1, "a set, and no jail list");
     assert_eq!(network.powers().await, [100, 100, 0, 100]);
     assert_eq!(network.round(&[0, 1, 3]).await, 0, "nothing that the contracts would refuse");
-    assert!(!is_jailed().await);
+    assert!(!network.is_jailed(2).await);
 
     network.target.pass(7 * 86_400).await;
     network.target.mine(2).await;
     assert_eq!(network.round(&[0, 1, 3]).await, 1, "the jail list");
-    assert!(is_jailed().await);
+    assert!(network.is_jailed(2).await);
 }
 
 /// Operators sign the bytes that the contract checks; signatures of other bytes do not count.

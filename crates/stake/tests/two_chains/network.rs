@@ -224,6 +224,18 @@ impl Network {
         self.l1.send(JUDGE, self.governance, slash).await;
     }
 
+    /// Appoints the handler again, so that it is under notice for seven days.
+    pub async fn reappoint_handler(&self) {
+        for source in [OWNER, self.handler] {
+            self.target.send(OWNER, self.obls, OBLS::setPowerSourceCall { powerSource_: source }).await;
+        }
+    }
+
+    pub async fn is_jailed(&self, operator: usize) -> bool {
+        let controller = self.operators[operator].controller;
+        self.target.read(self.obls, OBLS::operatorOfCall { controller }).await.jailed
+    }
+
     pub async fn leave(&self, operator: Address) {
         let params = Allocations::DeregisterParams { operator, avs: self.governance, operatorSetIds: vec![0] };
         self.l1.send(operator, self.allocations, Allocations::deregisterFromOperatorSetsCall { params }).await;
