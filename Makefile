@@ -279,7 +279,8 @@ chaos:
 	cargo build --workspace --bins
 	$(PYTHON) -m scenarios.chaos --seed $(SEED) --minutes $(MINUTES)
 
-# The hard fork from 0.4 and from the last release, and successors of the contracts of 0.1 to 0.3. It builds both releases.
+# The hard fork from 0.4 and from the last release, and successors of the contracts of 0.1 to 0.3 and of 1.0.0-rc.3.
+# It builds both releases.
 LAST_RELEASE = $$(scripts/earlier-release.sh 7fdf426e)
 .PHONY: upgrades
 upgrades: setup-scenarios programs
@@ -289,6 +290,7 @@ upgrades: setup-scenarios programs
 	$(PYTHON) -m scenarios.upgrades.successor "$(LAST_RELEASE)" 7162939
 	$(PYTHON) -m scenarios.upgrades.successor "$(LAST_RELEASE)" eb6ccadc
 	$(PYTHON) -m scenarios.upgrades.successor "$(LAST_RELEASE)" 9e081520
+	$(PYTHON) -m scenarios.upgrades.revision "$$(scripts/earlier-release.sh 7fdf426e)"
 
 .PHONY: client
 client: setup-geth programs

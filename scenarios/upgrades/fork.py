@@ -157,9 +157,7 @@ class Fork:
         chain = self.net.chain
 
         def pending() -> str | None:
-            batches = chain.ask("txpool_content")["pending"]
-            own = [sent for sender, sent in batches.items() if sender.lower() == self.deployment.submitter]
-            return next((str(transaction["hash"]) for sent in own for transaction in sent.values()), None)
+            return self.net.pending_transaction(self.deployment.submitter)
 
         while True:
             self.net.wait_for("a batch in the pool", pending)

@@ -16,6 +16,7 @@ SLOT_SECONDS = 2
 # An unlocked address that deploys and funds.
 DEPLOYER = "0x" + "60" * 20
 OWNER_KEY = "owner.key"
+ANY_TRANSFER = 'call = "transfer(address,uint256)"'
 # What the scripts of these scenarios begin with.
 PRELUDE = """
     import { encodeFunctionData, parseAbi } from "viem";
@@ -74,6 +75,12 @@ class UpgradedNetwork(Network):
             raise Failure(f"a transaction reverted: {receipt}")
         return str(receipt["contractAddress"])
 
+    def pending_transaction(self, sender: str) -> str | None:
+        """The hash of one of this sender's transactions in the pool."""
+        pool = self.chain.ask("txpool_content")["pending"]
+        own = [sent for other, sent in pool.items() if other.lower() == sender]
+        return next((str(transaction["hash"]) for sent in own for transaction in sent.values()), None)
+
     def create(self, bytecode: str, types: str = "", *arguments: object) -> str:
         return self.send("--create", bytecode, f"constructor({types})", *arguments)
 
@@ -106,8 +113,8 @@ class UpgradedNetwork(Network):
         _, heading, tables = (template / "workflow.toml").read_text().partition("# The chains")
         self.connection = heading + tables
 
-    def publish(self, name: str, settings: str, run: str, token: str | None = None) -> None:
-        """`run` is a script's function. It can `pay` in the token, and to `numbered` addresses."""
+    def publish(self, name: str, settings: str, run: str, token: str | None = None, rule: str = ANY_TRANSFER) -> None:
+        """`run` is a script's function. It can `pay` in the token as `rule` allows, and to `numbered` addresses."""
         token = token or self.token
         folder = self.directory / name
         folder.mkdir()
@@ -119,7 +126,7 @@ class UpgradedNetwork(Network):
             {settings}
             policy.max_call_gas = 1000000
             policy.max_fee_per_gas = "100 gwei"
-            policy.allow = [{{ target = "{token}", call = "transfer(address,uint256)" }}]
+            policy.allow = [{{ target = "{token}", {rule} }}]
             {self.connection}
         """)
         self.workflow("publish", name, "--beside")

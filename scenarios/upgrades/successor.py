@@ -13,8 +13,7 @@ from scenarios.deployment import Deployment
 from scenarios.processes import ROOT, Failure
 from scenarios.upgrades.network import DEPLOYER, OWNER_KEY, SLOT_SECONDS, UpgradedNetwork, parser
 
-FIRST_RELEASE = "7162939"
-RELEASES = (FIRST_RELEASE, "eb6ccadc", "9e081520")
+RELEASES = ("7162939", "eb6ccadc", "9e081520")
 CREATE2 = json.loads((ROOT / "abi/EntryPoint.json").read_text())["create2"]
 ENTRY_POINT = CREATE2["address"]
 PAYEE, EMPLOYEE, CUSTOMER, INBOX, LANDLORD = (address(0x7700 + index) for index in range(5))
@@ -34,7 +33,6 @@ def bytecodes(release: str) -> dict[str, str]:
 class Move:
     def __init__(self, net: UpgradedNetwork, release: str) -> None:
         self.net = net
-        self.release = release
         self.code = bytecodes(release)
         self.old = Deployment(net, "released")
 
@@ -124,10 +122,7 @@ class Move:
 
     def move(self) -> None:
         net = self.net
-        # The direct successor of the first release's module cannot open sessions with budgets.
-        names = ("between", "next") if self.release == FIRST_RELEASE else ("next",)
-        successors = [self.found_successor(name) for name in names]
-        successor = successors[-1]
+        successor = self.found_successor("next")
         successor.give_power({successor.add_operator(f"next.{name}", keys=name): 100 for name in OPERATORS})
         successor.manage("check")
         successor.add_aggregator()
@@ -140,9 +135,7 @@ class Move:
         net.mint(INBOX, 1)
         net.expect("the old network runs beside its successor", lambda: net.paid(CUSTOMER) == 1 and net.paid(EMPLOYEE) > 0)
         net.mint(INBOX, 1)
-        for deployment in successors:
-            net.variables |= deployment.variables
-            net.workflow("account", "prepare", "--account", net.account)
+        net.workflow("account", "prepare", "--account", net.account)
         if net.paid(EMPLOYEE) == SALARIES:
             raise Failure("the salaries ended before the move")
         net.mint(INBOX, 1)
