@@ -63,12 +63,11 @@ pub(crate) async fn open_session(
 ) -> anyhow::Result<Option<Value>> {
     let SessionId { account, session_key: key } = session;
     let installed = isInitializedCall { account };
-    let records_spending = limits.budgets.iter().any(|budget| !budget.maxPerDay.is_zero());
     let (is_installed, wallet, is_detached, budgets) = futures::join!(
         rpc.call(module, &installed, block),
         Wallet::read(rpc, account, block),
         wallet::is_detached(rpc, module, account, block),
-        async { if records_spending { daily_budgets::contract(rpc, module, block).await } else { Ok(None) } },
+        daily_budgets::contract(rpc, module, block),
     );
     if !is_installed? || is_detached? {
         return Ok(None);
@@ -82,19 +81,21 @@ pub(crate) async fn open_session(
     grant.set_bit(LIMITED, !limits.rules.is_empty());
     grant.set_bit(OF_SAFE, wallet?.maker == Maker::Safe);
     grant.set_bit(HAS_DAILY_BUDGET, has_daily_budget(limits));
-    // `CodeStore` begins with a STOP.
-    let stored = Bytes::from([vec![0], limits.abi_encode()].concat());
+    let (keeper, spendings, stored) = match budgets? {
+        Some(budgets) => (budgets, SPENDINGS, limits.abi_encode()),
+        // An earlier module puts a STOP before the limits.
+        None => (module, SPENDINGS_IN_MODULE, [vec![0], limits.abi_encode()].concat()),
+    };
     let mut overrides = json!({
         module.to_string(): { "stateDiff": {
             entry(GRANTS, key.into_word()): B256::from(grant),
             entry(LIMITS, key.into_word()): LIMITS_STORE.into_word(),
         } },
-        LIMITS_STORE.to_string(): { "code": stored },
+        LIMITS_STORE.to_string(): { "code": Bytes::from(stored) },
         // Creating its account would count as the operation's gas.
         BENEFICIARY.to_string(): { "balance": U256::ONE },
         account.to_string(): { "balance": U256::from(u128::MAX) },
     });
-    let (keeper, spendings) = budgets?.map_or((module, SPENDINGS_IN_MODULE), |budgets| (budgets, SPENDINGS));
     for (_, number) in limits.budgets.iter().zip(1_u8..).filter(|(budget, _)| !budget.maxPerDay.is_zero()) {
         let id: U256 = (U256::from_be_slice(key.as_slice()) << 8) | U256::from(number);
         overrides[keeper.to_string()]["stateDiff"][entry(spendings, id.into())] = json!(B256::ZERO);

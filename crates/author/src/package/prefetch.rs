@@ -8,7 +8,8 @@ use alloy::sol_types::SolCall;
 use ditto_chain::Request;
 use ditto_chain::bindings::registry::WorkflowRegistry::{codeOfCall, isCancelledCall, policyOfCall, workflowOfCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
-    MAX_SESSIONSCall, isInitializedCall, limitsOfCall, revisionOfCall, sessionKeysOfCall, sessionOfCall,
+    MAX_SESSIONSCall, dailyBudgetsCall, isInitializedCall, limitsOfCall, revisionOfCall, sessionKeysOfCall,
+    sessionOfCall,
 };
 use ditto_protocol::task::WorkflowId;
 use futures::FutureExt;
@@ -80,6 +81,7 @@ pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, lookup:
         limitsOfCall { account, sessionKey: session_key }.abi_encode(),
         sessionKeysOfCall { account }.abi_encode(),
         MAX_SESSIONSCall {}.abi_encode(),
+        dailyBudgetsCall {}.abi_encode(),
     ];
     reads.push(calls(network, module, &sessions));
     reads.extend([contracts.registry, module, contracts.entry_point].map(|at| read(wallet::code(rpc, at, block.hash))));

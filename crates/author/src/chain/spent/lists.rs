@@ -16,10 +16,11 @@ use crate::chain::network::Network;
 use crate::chain::read_error::ReadError;
 use crate::chain::{residence, wallet};
 
-/// The code hashes of the modules with this layout: that of 0.3, and the current one.
-const MODULES: [B256; 2] = [
+/// The code hashes of the modules with this layout: those of 0.3 and 0.4, and the current one. See [`compiled_hash`].
+const MODULES: [B256; 3] = [
     b256!("35d5f0901c5ad8e996e5cb1daf66673282b2089b5c0d9de2efc809c44cab64b3"),
     b256!("9fef3e0964c4112158f0c707fa000ec558543bbb564d5f1d314af5556cf0f55e"),
+    b256!("de7fb9da8933a453f8ec3f0d662ab267d910417dc02c756c29bbc80edbc91731"),
 ];
 /// The storage slots of `_spent.heads` and `_spent.pages`.
 const HEADS: u64 = 6;
@@ -86,11 +87,20 @@ impl Bitmap<'_> {
 async fn check_layout(network: &Network, modules: &[Address]) -> Result<(), ReadError> {
     for module in modules {
         let code = wallet::code(&network.rpc, *module, network.block.hash).await?;
-        if !MODULES.contains(&keccak256(code)) {
+        if !MODULES.contains(&compiled_hash(*module, code.to_vec())) {
             return Err(ReadError::UnknownLayout);
         }
     }
     Ok(())
+}
+
+/// The hash of a module's code without the address of its `DailyBudgets`, which its constructor has created and filled in.
+fn compiled_hash(module: Address, mut code: Vec<u8>) -> B256 {
+    let budgets = module.create(1);
+    while let Some(at) = code.windows(Address::len_bytes()).position(|window| window == budgets.as_slice()) {
+        code[at..at + Address::len_bytes()].fill(0);
+    }
+    keccak256(code)
 }
 
 /// The length of the list when the page was written.
@@ -125,6 +135,14 @@ mod tests {
     #[test]
     fn the_current_module_is_recognised() {
         assert!(MODULES.contains(&keccak256(&DEPLOYED_BYTECODE)), "check its storage layout, and add its hash");
+    }
+
+    #[test]
+    fn only_the_address_of_the_modules_own_budgets_is_left_out() {
+        let module = Address::repeat_byte(7);
+        let code = |address: Address| [&[0x7f][..], address.into_word().as_slice(), &[0x16]].concat().repeat(2);
+        assert_eq!(compiled_hash(module, code(module.create(1))), keccak256(code(Address::ZERO)));
+        assert_eq!(compiled_hash(module, code(module.create(2))), keccak256(code(module.create(2))));
     }
 
     #[test]
