@@ -43,6 +43,17 @@ struct Transaction {
     input: Bytes,
 }
 
+impl Transaction {
+    /// Whether it is this call, or has a wallet such as a Safe make it. A wallet's input contains the data, and the value as a word.
+    fn makes(&self, call: &Intent) -> bool {
+        if self.input == call.data {
+            return self.value == call.value;
+        }
+        let contains = |part: &[u8]| self.input.windows(part.len()).any(|window| window == part);
+        contains(&call.data) && contains(&call.value.to_be_bytes::<32>())
+    }
+}
+
 /// A deposit for the account's gas. The EntryPoint ignores the appended `purpose`, which distinguishes equal deposits
 /// of different commands.
 pub(crate) fn deposit(entry_point: Address, account: Address, amount: Amount, purpose: Address) -> Intent {
@@ -70,8 +81,7 @@ pub(crate) async fn earlier_deposit(
                 operations(network, account, &window).await?.iter().map(|log| log.transaction_hash).collect();
             deposits.retain(|log| !operations.contains(&log.transaction_hash));
         }
-        find(network, &deposits, |transaction| transaction.value == intent.value && transaction.input == intent.data)
-            .await
+        find(network, &deposits, |transaction| transaction.makes(intent)).await
     };
     search.await.context(UNKNOWN)
 }
@@ -138,4 +148,34 @@ async fn find(network: &Network, logs: &[Log], matches: impl Fn(&Transaction) ->
         }
     }
     Ok(None)
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy::sol_types::SolValue;
+
+    use super::*;
+
+    fn deposit_of(wei: u64, purpose: u8) -> Intent {
+        deposit(
+            Address::repeat_byte(1),
+            Address::repeat_byte(2),
+            Amount(U256::from(wei)),
+            Address::repeat_byte(purpose),
+        )
+    }
+
+    #[test]
+    fn a_deposit_is_recognised_whether_a_key_or_a_safe_has_made_it() {
+        let made = deposit_of(7_000, 3);
+        let Intent { to, value, data, .. } = made.clone();
+        let as_arguments = (to, value, data.clone()).abi_encode_params();
+        let in_batch = (to, value, U256::from(data.len()), data.clone()).abi_encode_packed();
+        for (value, input) in [(value, data), (U256::ZERO, as_arguments.into()), (U256::ZERO, in_batch.into())] {
+            let transaction = Transaction { hash: B256::ZERO, value, input };
+            assert!(transaction.makes(&made));
+            assert!(!transaction.makes(&deposit_of(7_001, 3)));
+            assert!(!transaction.makes(&deposit_of(7_000, 4)));
+        }
+    }
 }

@@ -19,7 +19,7 @@ use crate::chain::{open_grants, revision};
 use crate::model::amount::Amount;
 use crate::model::manifest::ManifestError;
 use crate::model::units::date;
-use crate::send::closing::Closing;
+use crate::send::closing::{self, Closing};
 use crate::send::{onchain, stopping};
 
 #[derive(Deserialize)]
@@ -144,11 +144,23 @@ pub(super) async fn resume(network: &Network, parameters: WorkflowParameters) ->
 pub(super) async fn cancel(network: &Network, parameters: WorkflowParameters) -> anyhow::Result<Planned> {
     let WorkflowParameters { id, end_grants, .. } = parameters;
     let found = find(network, id, true).await?;
-    let closing = Closing::of(network, &found).await;
+    let closing = closing_of(network, &found).await;
     let calls = stopping::cancel(network, &found, &closing).await?;
     let permit = format!("Workflow {id} ends. A run that has begun may still execute.");
     let plan = Planned::for_calls(network, found.workflow.account, &calls, permit).await?;
     Ok(with_grants(network, plan, Some(id), end_grants, closing.stays_open("")).await)
+}
+
+/// What becomes of a cancelled workflow's session. That depends on the past of any others that share it, and their past on the
+/// editions. The workflow is cancelled even if those cannot be read.
+async fn closing_of(network: &Network, found: &Found) -> Closing {
+    if !closing::sharing(network, found).await.is_ok_and(|others| !others.is_empty()) {
+        return Closing::of(network, found).await;
+    }
+    match network.clone().with_announced_editions().await {
+        Ok(network) => Closing::of(&network, found).await,
+        Err(error) => Closing::Unknown(format!("{error:#}")),
+    }
 }
 
 /// Reads a workflow for a plan. `ends`: the plan cancels it. Any error but the endpoint's blames the key `id`.

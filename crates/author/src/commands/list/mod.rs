@@ -228,8 +228,9 @@ fn show(entry: &Entry) {
     for loss in entry.losses() {
         println!("         {}", hanging(&format!("{WARNING}{loss}{WARNING:#}"), 9));
     }
-    for capped in diagnostics.iter().filter(|found| found.code == Code::TransactionFeeCap) {
-        println!("         {}", hanging(&format!("{WARNING}{capped}{WARNING:#}"), 9));
+    for warning in diagnostics.iter().filter(|found| matches!(found.code, Code::TransactionFeeCap | Code::NeedsEdition))
+    {
+        println!("         {}", hanging(&format!("{WARNING}{warning}{WARNING:#}"), 9));
     }
     for note in diagnostics
         .iter()

@@ -251,9 +251,11 @@ impl<'a> Watcher<'a> {
             open.keep(&watched);
         }
         messages.extend(self.check_vaults(&sources, &vaults, open).await?);
+        let known = reported.pending.clone();
         let changes = pending.iter().flat_map(|pending| reported.update(pending));
         messages.extend(with_codes(changes, &[Code::GovernanceChange]));
-        self.updates.extend(reported.pending.iter().cloned());
+        // A new change has its own message.
+        self.updates.extend(known.into_iter().filter(|change| reported.pending.contains(change)));
         self.has_checked = true;
         Ok(())
     }
