@@ -120,6 +120,8 @@ pub struct Version {
     /// Whether it declares its calls. They execute once for all waiting events.
     pub has_steps: bool,
     pub payments: Payments,
+    /// With [`Payments::Once`], the payee to whom its calls transfer the token. 0: they do something else.
+    pub payee: u64,
     /// Whether its script returns its payments as items, after the call that takes the grant's amount.
     pub has_items: bool,
     /// The multiples of this number are paid at a second contract, which never fails. 0: none is.
@@ -134,7 +136,7 @@ pub struct Version {
     pub notice: Option<u64>,
     /// The most wei that a run may send. Unless this is 0, each payment sends one.
     pub max_value: u64,
-    /// The most payments of a UTC day, including those that revert. 0: no limit.
+    /// The most payments of a UTC day. 0: no limit.
     pub per_day: u64,
     /// The most payments of a run. 0: no limit. The same holds for `count`, `interval` and `valid_until`.
     pub per_run: u64,

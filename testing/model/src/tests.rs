@@ -207,6 +207,25 @@ fn only_an_items_own_failure_is_skipped() {
 }
 
 #[test]
+fn a_scheduled_list_in_which_no_item_works_sends_nothing() {
+    let mut actions = payroll(&Version { skips_failures: true, ..Version::default() });
+    actions.push((GENESIS + 2, Action::Refuses(1)));
+    assert_eq!(judge_long(&[], &actions, &[]), Ok(()));
+    let skips_all = part(1, 20, &[], &[1, 2, 3]);
+    assert_eq!(judge_long(&[], &actions, &[skips_all]), Err(Violation::PaidForWaiting { slot: 20 }));
+}
+
+#[test]
+fn a_single_transfer_waits_while_the_token_refuses_it() {
+    let schedule = Some(Schedule::Every { slots: 1_000, phase: 20 });
+    let version = Version { schedule, payee: 7, late_hours: 24, ..Version::default() };
+    let actions = [publish(1, 1, version), (GENESIS + 2, Action::Refuses(7)), (GENESIS + 40, Action::Refuses(0))];
+    assert_eq!(judge_long(&[], &actions, &[paid(1, 42, &[])]), Ok(()));
+    assert_eq!(judge_long(&[], &actions, &[paid(1, 20, &[])]), Err(Violation::FailingPayment { slot: 20, payee: 7 }));
+    assert_matches!(judge_long(&[], &actions, &[]), Err(Violation::Lost { .. }));
+}
+
+#[test]
 fn an_item_above_the_whole_budget_is_skipped_if_another_works() {
     let with = |oversized, executions: &[Execution]| {
         let actions = payroll(&Version { per_run: 5, oversized, skips_failures: true, ..Version::default() });

@@ -176,7 +176,7 @@ impl Teller<'_> {
         let how = self.random.pick(&kinds);
         let is_late = how == Refusal::Reverts && self.random.happens(600);
         let second = if is_late { self.second_after(EARLY, 5) } else { EARLY };
-        let every = self.random.pick(&[3, 7, 11]);
+        let every = self.random.pick(&[1, 3, 7, 11]);
         self.change(second, Change::Refuse(Some((every, how))));
         if self.random.happens(400) {
             let ends = self.second_after(second, 10);

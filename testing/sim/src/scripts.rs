@@ -119,6 +119,7 @@ impl Run {
             }
             Script::EventItems => Outcome::Calls(items(&events, &self.handled(), opening, pay)),
             Script::List => Outcome::Calls(items(&self.payees().await?, &self.handled(), opening, pay)),
+            Script::Transfers => Outcome::Calls(pay(self.spec.version.payee)),
             Script::Sells => Outcome::Calls(vec![exchange::sale()]),
             Script::Swaps => Outcome::Calls(vec![exchange::swap()]),
             Script::Loops => Outcome::Calls(vec![exchange::settlement()]),

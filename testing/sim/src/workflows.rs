@@ -94,6 +94,8 @@ pub enum Script {
     EventItems,
     /// Returns an item for each payee that the token lists for its account.
     List,
+    /// Returns one transfer of the token, to its version's payee.
+    Transfers,
     /// Competes with others for the exchange.
     Sells,
     /// Reverts in every block, unless it has spare gas.
@@ -108,7 +110,8 @@ impl Script {
     /// Whether its calls depend on the balance that it reads.
     #[must_use]
     pub fn uses_balance(self) -> bool {
-        self.payments() == Payments::Once && !matches!(self, Self::Sells | Self::Swaps | Self::Loops | Self::Large)
+        self.payments() == Payments::Once
+            && !matches!(self, Self::Transfers | Self::Sells | Self::Swaps | Self::Loops | Self::Large)
     }
 
     #[must_use]

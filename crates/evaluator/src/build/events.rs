@@ -7,11 +7,11 @@ use alloy::primitives::B256;
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
 
-use super::failures::{Blame, Fault, estimated_limit};
+use super::failures::{Blame, Fault, estimated_limit, returning_false, up_to_last_token};
 use super::items::reduced_count;
 use super::part::Work;
 use super::session::Session;
-use super::simulator::{Script, Simulator, may_return_false, redeems_grant};
+use super::simulator::{Script, Simulator, redeems_grant};
 use super::{Built, Evaluator, Failed, Ran, outcome_failure};
 use crate::list::{Key, List};
 use crate::refusal::Refusal;
@@ -263,11 +263,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let is_divisible = count > 1;
         let work = Work { calls: calls.to_vec(), events, skipped, spent, is_divisible, reads, ..self.empty_work() };
         let may_divide = count > 1 || self.skips_failures();
-        let up_to_last_token = own.iter().rposition(may_return_false).map_or(0, |last| last + 1);
-        let needs_trials = may_divide || up_to_last_token > 0;
-        let each: Vec<&[Call]> = if needs_trials { own.iter().map(std::slice::from_ref).collect() } else { Vec::new() };
+        let tokens = up_to_last_token(own);
+        let needs_trials = may_divide || !tokens.is_empty();
+        let each: Vec<&[Call]> = if needs_trials { own.chunks(1).collect() } else { Vec::new() };
         // If the operation works, the trials only have to find a token's `false`. So a swap after its approval is not repeated.
-        let first = if may_divide { &each[..] } else { &each[..up_to_last_token] };
+        let first = if may_divide { &each } else { &tokens };
         let (built, outcomes) = futures::join!(self.build(session, work), self.try_items(session, first));
         let mut outcomes = outcomes?;
         let may_blame_call = matches!(&built, Err(Failed::Refused(refusal)) if refusal.depends_on_calls());
@@ -283,7 +283,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let failed = outcomes.iter().position(|outcome| !outcome.ok);
         let fault_at = |index: usize| Fault::from_outcome(&outcomes[index], each[index], session.gas);
         Ok(match (built, failed) {
-            (Ok(_), Some(index)) if outcomes[index].returnedFalse => Err((fault_at(index), Some(index))),
+            (Ok(_), _) if let Some(index) = returning_false(&outcomes) => Err((fault_at(index), Some(index))),
             // `ItemMeter` lacks the account's own code, so the real dry run decides about a revert.
             (Ok(built), _) => Ok(built),
             (Err(Failed::Refused(refusal)), _) if !refusal.depends_on_calls() => {

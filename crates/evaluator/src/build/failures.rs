@@ -13,7 +13,7 @@ use ditto_workflow::{Trial, with_margin};
 
 use super::Evaluator;
 use super::session::Session;
-use super::simulator::{Script, Simulator, item_meter_call, payer_of, redeems_grant};
+use super::simulator::{Script, Simulator, item_meter_call, may_return_false, payer_of, redeems_grant};
 use crate::limits::totals_after;
 use crate::list::Key;
 use crate::refusal::Refusal;
@@ -34,6 +34,17 @@ const RECORDED_CALL_BYTES: usize = 2_048;
 #[must_use]
 pub fn lacks_funds(outcome: &Outcome) -> bool {
     outcome.cause == FUNDS
+}
+
+/// The calls that must be tried to notice a token's `false`, each as an item. An account's `execute` hides what they return.
+pub(super) fn up_to_last_token(calls: &[Call]) -> Vec<&[Call]> {
+    let count = calls.iter().rposition(may_return_false).map_or(0, |last| last + 1);
+    calls[..count].chunks(1).collect()
+}
+
+/// The first of such calls that fails, if it returns `false`. After another failure, the later outcomes prove nothing.
+pub(super) fn returning_false(outcomes: &[Outcome]) -> Option<usize> {
+    outcomes.iter().position(|outcome| !outcome.ok).filter(|index| outcomes[*index].returnedFalse)
 }
 
 /// Why calls cannot execute.
@@ -70,6 +81,14 @@ impl Fault {
 
     pub(super) fn unproven(refusal: Refusal, failure: Failure) -> Self {
         Self { refusal, blame: Blame::Unproven { failure, contract: None } }
+    }
+
+    /// The same fault, for which an item is skipped only if another one works.
+    pub(super) fn needing_witness(self) -> Self {
+        match self.blame {
+            Blame::Item(failure) => Self::unproven(self.refusal, failure),
+            Blame::Unproven { .. } | Blame::Run => self,
+        }
     }
 
     /// The contract that may be paused.

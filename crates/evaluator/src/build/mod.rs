@@ -43,6 +43,7 @@ use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::registry::{Workflow, declared_calls};
 use ditto_workflow::state::Store;
 
+use self::failures::{Fault, returning_false, up_to_last_token};
 use self::part::Work;
 use self::simulator::{Script, Simulator};
 use crate::list::List;
@@ -223,11 +224,18 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         self.atomic(calls, ran.reads).await
     }
 
-    /// The operation with all of these calls, for all events.
+    /// The operation with all of these calls, for all events, unless a token returns `false` for one.
     async fn atomic(&self, calls: Vec<Call>, reads: B256) -> Result<Built, Failed> {
         let session = self.session(false).await?;
-        let work = Work { calls, events: self.run.owed.logs.len(), reads, ..self.empty_work() };
-        self.build(&session, work).await
+        let tokens = up_to_last_token(&calls);
+        let work = Work { calls: calls.clone(), events: self.run.owed.logs.len(), reads, ..self.empty_work() };
+        let (built, outcomes) = futures::join!(self.build(&session, work), self.try_items(&session, &tokens));
+        let built = built?;
+        let outcomes = outcomes?;
+        match returning_false(&outcomes) {
+            Some(index) => Err(Fault::from_outcome(&outcomes[index], tokens[index], session.gas).refusal.into()),
+            None => Ok(built),
+        }
     }
 
     /// Fails if plain calls would follow items of the same list.

@@ -1,10 +1,11 @@
-//! Adds further options to a seed's jobs: `max_value`, grants, daily budgets, a curator, an operator's abstain list, and
-//! a workflow with `overlap`.
+//! Adds further options to a seed's jobs: `max_value`, grants, daily budgets, a curator, an operator's abstain list, a
+//! workflow with `overlap`, and a single transfer that the token refuses.
 
 use ditto_model::{Condition, Filter, Schedule, Version};
 
 use super::{FaultEvent, Setting};
 use crate::chain::TARGET;
+use crate::chain::token::{Change, Refusal};
 use crate::random::Random;
 use crate::sessions;
 use crate::story::{Act, EARLY, FIRST_NAME, Step};
@@ -12,6 +13,8 @@ use crate::workflows::{LEAST, Script, Spec};
 
 /// The name of the workflow with `overlap`. Jobs and twins have the ones before it.
 const OVERLAPPING: u64 = FIRST_NAME + 4;
+/// The name of the workflow with a single transfer.
+const TRANSFERRING: u64 = FIRST_NAME + 40;
 /// Limits on both sides of the twelve payments that fit an operation.
 const LIMITS: [u64; 5] = [7, 14, 17, 26, 60];
 
@@ -42,7 +45,25 @@ impl Setting {
         if random.happens(400) {
             self.add_abstainer(random);
         }
+        if random.happens(300) {
+            self.add_refused_transfer(random);
+        }
         self.story.sort_by_key(|step| step.second);
+    }
+
+    /// Adds a scheduled transfer, for which the token returns `false` or reverts during the first slots.
+    fn add_refused_transfer(&mut self, random: &mut Random) {
+        let mut spec = Spec { script: Script::Transfers, ..Spec::new(TRANSFERRING) };
+        spec.version.payee = 7;
+        spec.version.schedule = Some(Schedule::Every { slots: random.pick(&[4, 6]), phase: 0 });
+        spec.version.count = random.within(1, 2);
+        let how = random.pick(&[Refusal::ReturnsFalse, Refusal::ReturnsFalse, Refusal::Reverts]);
+        let ends = random.within(7, self.slots - 1) * self.slot_seconds;
+        self.story.extend([
+            Step { second: EARLY, act: Act::Token(TRANSFERRING, Change::Refuse(Some((spec.version.payee, how)))) },
+            Step { second: EARLY, act: Act::Publish(TRANSFERRING, spec.into()) },
+            Step { second: ends.cast_signed(), act: Act::Token(TRANSFERRING, Change::Refuse(None)) },
+        ]);
     }
 
     /// Lets the curator announce two releases while the jobs run. Some are withdrawn, before or after their notice.
@@ -133,6 +154,7 @@ mod tests {
             ("oversized payments", publishes(|version| version.oversized > 0 && version.skips_failures)),
             ("followers", publishes(|version| version.notice.is_some())),
             ("overlap", publishes(|version| version.overlap)),
+            ("refused single transfers", publishes(|version| version.payee != 0)),
             ("abstain lists", some(&|of| of.abstainer.is_some())),
             ("silent pruning", some(&|of| of.has_traffic && of.happenings.iter().any(|(_, fault)| is_silent(fault)))),
         ] {

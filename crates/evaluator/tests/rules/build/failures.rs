@@ -35,8 +35,9 @@ fn by_default_the_earlier_payments_execute_and_the_run_waits_at_the_failure() {
 }
 
 #[test]
-fn a_transfer_that_reverts_or_returns_false_is_skipped_even_if_no_other_works() {
-    for (run, prefix) in both(each(payments(0..2))) {
+fn failing_transfers_alone_are_skipped_to_pass_their_events_or_to_finish_a_list() {
+    let [(items, _), events] = both(each(payments(0..2)));
+    for (run, prefix) in [(items.begun(), ""), events] {
         let mut run = run.skipping();
         run.ledger.blocked.insert(person(0));
         run.ledger.declined.insert(person(1));
@@ -48,14 +49,42 @@ fn a_transfer_that_reverts_or_returns_false_is_skipped_even_if_no_other_works() 
 }
 
 #[test]
-fn a_returned_false_fails_items_and_events_but_not_scheduled_calls() {
+fn a_scheduled_list_in_which_no_item_works_sends_nothing() {
+    for count in [1, 2, 200] {
+        let mut run = Run::of_items(each(payments(0..count))).skipping();
+        run.ledger.blocked.extend((0..count).map(person));
+        assert_eq!(run.refusal(), at("0", reverts(b"blocked", OPERATION_GAS)));
+    }
+}
+
+#[test]
+fn a_scheduled_list_skips_its_way_to_the_only_item_that_works() {
+    let mut run = Run::of_items(each(payments(0..200))).skipping();
+    run.ledger.blocked.extend((0..199).map(person));
+    run.finish();
+    assert_eq!((run.ledger.balance(person(199)), run.skipped.len()), (1, 199));
+}
+
+#[test]
+fn a_returned_false_fails_every_kind_of_run() {
     for (mut run, prefix) in both(each(payments(0..1))) {
         run.ledger.declined.insert(person(0));
         assert_eq!(run.refusal(), at(&format!("{prefix}0"), Refusal::ReturnsFalse { token: TOKEN }));
     }
-    let mut run = Run::of_calls(payments(0..1));
-    run.ledger.declined.insert(person(0));
-    assert!(run.is_built());
+    for is_declared in [false, true] {
+        let mut run = Run { is_declared, ..Run::of_calls(payments(0..3)) };
+        run.ledger.declined.insert(person(1));
+        assert_eq!(run.refusal(), Refusal::ReturnsFalse { token: TOKEN });
+    }
+}
+
+#[test]
+fn plain_calls_are_tried_alone_only_up_to_the_last_token_call() {
+    for (calls, tried) in [(vec![work(1)], vec![]), (vec![work(1), pay(person(0), 1), work(1)], vec![2])] {
+        let run = Run::of_calls(calls);
+        assert!(run.is_built());
+        assert_eq!(*run.ledger.item_trials.borrow(), tried);
+    }
 }
 
 #[test]
@@ -114,7 +143,7 @@ fn the_customer_who_cannot_pay_is_skipped_in_any_position() {
 
 #[test]
 fn the_only_customer_is_skipped_if_the_tokens_go_to_the_account() {
-    let built = Run::of_items(each([charge(person(0), ACCOUNT, 1)])).skipping().built();
+    let built = Run::of_items(each([charge(person(0), ACCOUNT, 1)])).skipping().begun().built();
     assert_skips(&built, &[("0", Failure::Reverted)]);
 }
 
