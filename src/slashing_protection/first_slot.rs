@@ -1,4 +1,4 @@
-//! Computes the first slot for which a journal may sign, from its last signature and the current time.
+//! Computes the first slot for which a journal may sign, from the current time.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -8,9 +8,6 @@ use ditto_protocol::clock::Slot;
 /// How many slots after the current one a new or paused journal starts to sign: nobody proposes further ahead than
 /// one slot.
 pub(super) const PAUSE_SLOTS: Slot = 2;
-
-/// If the last signature is at most this many slots old, a start counts as a mere restart, which costs no vote.
-pub(super) const RESTART_SLOTS: Slot = 1;
 
 /// Largest accepted difference between clock and latest block: some chains rarely make blocks, and one or two may
 /// be missing.
@@ -22,10 +19,7 @@ pub(super) struct FirstSlot(Arc<State>);
 
 #[derive(Debug)]
 struct State {
-    /// Zero after a mere restart: no slot is closed.
     first: AtomicU64,
-    /// The slot of the last signature before the journal was opened.
-    last_signed: Slot,
     /// Whether a block has been compared with the clock.
     has_seen_block: AtomicBool,
     /// The highest slot that the clock has shown.
@@ -35,15 +29,10 @@ struct State {
 }
 
 impl FirstSlot {
-    /// For a journal that is opened in slot `now`, with its last signature in slot `last`.
-    pub fn new(last: Slot, now: Slot) -> Self {
-        let first = if last.saturating_add(RESTART_SLOTS) >= now { 0 } else { now.saturating_add(PAUSE_SLOTS) };
-        if first > 0 {
-            tracing::info!(last, from = first, "no recent signature: signing resumes in a few slots");
-        }
+    /// For a journal that is opened in slot `now`.
+    pub fn new(now: Slot) -> Self {
         Self(Arc::new(State {
-            first: AtomicU64::new(first),
-            last_signed: last,
+            first: AtomicU64::new(now.saturating_add(PAUSE_SLOTS)),
             has_seen_block: AtomicBool::new(false),
             highest_clock: AtomicU64::new(now),
             highest_block: AtomicU64::new(0),
@@ -70,12 +59,8 @@ impl FirstSlot {
     /// When the clock is behind.
     pub fn update_time(&self, clock: Slot, block: Slot) -> Result<(), ClockBehind> {
         let is_first_block = !self.0.has_seen_block.swap(true, Ordering::SeqCst);
-        if is_first_block {
-            // A block's time may be rounded up. Tolerate that after a mere restart, so that the restart costs no vote.
-            let tolerance = if self.first() == 0 { RESTART_SLOTS } else { 0 };
-            if block > clock.saturating_add(tolerance) && block > self.0.last_signed.saturating_add(RESTART_SLOTS) {
-                self.pause(block);
-            }
+        if is_first_block && block > clock {
+            self.pause(block);
         }
         let was_set_back = self.0.highest_clock.fetch_max(clock, Ordering::SeqCst) > clock;
         let previous_block = self.0.highest_block.fetch_max(block, Ordering::SeqCst);

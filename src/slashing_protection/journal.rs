@@ -313,7 +313,9 @@ impl Journal {
     /// When it cannot be read.
     pub fn over(writer: Writer, now: Slot) -> Result<Self, StoreError> {
         let high = writer.store().get(MARKS, HIGH, |high| high)?.unwrap_or_default();
-        Ok(Self { writer, first_slot: FirstSlot::new(high, now), locations: Arc::default() })
+        let first_slot = FirstSlot::new(now);
+        tracing::info!(last = high, from = first_slot.first(), "signing resumes in a few slots");
+        Ok(Self { writer, first_slot, locations: Arc::default() })
     }
 
     /// Fails if the journal or its marks have left their path, and then cancels [`Self::failed`].
@@ -332,12 +334,6 @@ impl Journal {
     /// Pauses until slot `now` plus [`PAUSE_SLOTS`], because another process with its own journal may be signing.
     pub fn pause(&self, now: Slot) {
         self.first_slot.pause(now);
-    }
-
-    /// Whether it may have forgotten signatures, so that it paused when it was opened.
-    #[must_use]
-    pub fn has_paused(&self) -> bool {
-        self.first_slot.first() > 0
     }
 
     /// Signs nothing for slots before this one.

@@ -1,8 +1,8 @@
 //! Rollback protection by time: decides from which slot on a journal may sign.
 //!
 //! If a snapshot of the whole directory is restored, journal and marks agree, and newer signatures are forgotten.
-//! Only the time reveals that. So, unless its last signature is as recent as after a restart, a journal signs for
-//! no slot for which the key could have signed before the journal was opened.
+//! Nothing reveals that. So a journal signs for no slot for which the key could have signed before the journal was
+//! opened.
 //!
 //! The opening time comes from the local clock, which is least reliable right after boot. So the time is checked
 //! repeatedly, by the clock and by the chain's latest block:
@@ -71,11 +71,11 @@ fn late_clock_warning(clock: Slot, block: Slot) -> Option<String> {
     })
 }
 
-/// The reason why nothing is signed for the present slot, if the journal was opened after a pause.
+/// The reason why nothing is signed for the present slot, if it is before the first open one.
 fn pause_reason(journal: &Journal, now: Slot) -> Option<String> {
     let first = journal.opens().ok().filter(|first| *first > now)?;
     Some(format!(
-        "{SIGNS_SOON} {first}, and it is slot {now}: earlier signatures may have been lost in a pause. Nothing to do"
+        "{SIGNS_SOON} {first}, and it is slot {now}: it skips the slots that it may have signed for before it started. Nothing to do"
     ))
 }
 
@@ -87,24 +87,22 @@ mod tests {
 
     #[test]
     fn a_clock_that_was_ahead_is_compensated_and_a_correct_one_changes_nothing() {
-        let since = FirstSlot::new(90, 1_000_000);
+        let since = FirstSlot::new(1_000_000);
         assert_eq!((since.update_time(100, 98), since.first()), (Ok(()), 100 + MAX_CLOCK_GAP));
         assert_eq!(
             (since.update_time(101, 99), since.first()),
             (Ok(()), 100 + MAX_CLOCK_GAP),
             "the first open slot does not move on"
         );
-        let right = FirstSlot::new(90, 100);
+        let right = FirstSlot::new(100);
         for slot in 100..200 {
             assert_eq!((right.update_time(slot, slot - 6), right.first()), (Ok(()), 100 + PAUSE_SLOTS));
         }
-        let restarted = FirstSlot::new(99, 100);
-        assert_eq!((restarted.update_time(100, 94), restarted.first()), (Ok(()), 0), "a restart costs no vote");
     }
 
     #[test]
     fn only_a_new_block_of_the_same_slot_confirms_a_corrected_clock() {
-        let since = FirstSlot::new(90, 1_000);
+        let since = FirstSlot::new(1_000);
         let first = |(clock, block)| since.update_time(clock, block).map(|()| since.first());
         let times = [(100, 100), (100, 100), (102, 101), (102, 102), (103, 103), (95, 94), (95, 95)];
         assert_eq!(times.map(first), [116, 116, 116, 105, 105, 105, 105].map(Ok));
@@ -113,7 +111,7 @@ mod tests {
     /// Opened in slot 100 with a restored journal: signatures up to slot 101 are forgotten.
     #[test]
     fn a_clock_that_is_set_back_opens_no_slot_that_may_have_been_signed_for() {
-        let since = FirstSlot::new(50, 100);
+        let since = FirstSlot::new(100);
         for clock in (0..100).rev() {
             // The chain continues, with blocks several slots apart.
             since.update_time(clock, 94).ok();
@@ -125,28 +123,19 @@ mod tests {
     /// The key has signed up to slot 369, and the clock shows 354.
     #[test]
     fn the_first_block_reveals_a_clock_that_is_slightly_behind() {
-        let lost = FirstSlot::new(0, 354);
+        let lost = FirstSlot::new(354);
         assert_eq!((lost.update_time(354, 369), lost.first()), (Ok(()), 369 + PAUSE_SLOTS));
         assert_eq!(
             (lost.update_time(355, 370), lost.first()),
             (Ok(()), 369 + PAUSE_SLOTS),
             "later blocks change nothing"
         );
-        let from_a_backup = FirstSlot::new(353, 354);
-        assert_eq!((from_a_backup.update_time(354, 369), from_a_backup.first()), (Ok(()), 369 + PAUSE_SLOTS));
-        let restarted = FirstSlot::new(353, 354);
-        assert_eq!(
-            (restarted.update_time(354, 355), restarted.first()),
-            (Ok(()), 0),
-            "this block's time is rounded up"
-        );
         assert!(late_clock_warning(354, 369).is_some() && late_clock_warning(354, 355).is_none());
     }
 
     #[test]
-    fn a_start_with_a_clock_that_is_behind_is_no_restart() {
-        let since = FirstSlot::new(50, 51);
-        assert_eq!(since.first(), 0);
+    fn a_start_with_a_clock_that_is_behind_waits_for_the_chains_time() {
+        let since = FirstSlot::new(51);
         assert_eq!(since.update_time(51, 100), Err(ClockBehind { clock: 51, block: 100 }));
         assert_eq!(since.first(), 100 + PAUSE_SLOTS);
         assert_eq!((since.update_time(101, 100), since.first()), (Ok(()), 100 + PAUSE_SLOTS));

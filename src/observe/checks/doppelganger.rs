@@ -37,8 +37,8 @@ pub async fn watch(
     check: Check,
     stop: CancellationToken,
 ) {
-    // After a pause, the first peer starts the wait for a copy's proof. A mere restart skips it, and costs no vote.
-    let mut awaits_first_peer = journal.has_paused();
+    // The first peer starts the wait for a copy's proof.
+    let mut awaits_first_peer = true;
     let mut remote_copy: Option<String> = None;
     loop {
         let connected = peers.borrow().clone();
@@ -121,7 +121,7 @@ mod tests {
 
     /// Otherwise an operator that starts from an old copy could contradict the one that still runs.
     #[tokio::test]
-    async fn after_a_pause_an_operator_connects_to_peers_before_it_signs() {
+    async fn an_operator_connects_to_peers_before_it_signs() {
         let directory = tempfile::tempdir().unwrap();
         let identity = Journal::identity("test", 1, &key(1));
         Journal::init(directory.path(), &identity, 0).unwrap();
@@ -130,7 +130,7 @@ mod tests {
         // Three seconds after the first peer, it is slot 102.
         assert_eq!(opens(open(100)).await, 103);
         assert!(open(1).propose(99, B256::ZERO).await.unwrap());
-        assert_eq!(opens(open(100)).await, 2, "a restart costs no vote");
+        assert_eq!(opens(open(100)).await, 103, "a recent signature changes nothing");
     }
 
     /// The common peer may only have restarted.
@@ -141,8 +141,8 @@ mod tests {
         let identity = Journal::identity("test", 1, &own);
         Journal::init(directory.path(), &identity, 0).unwrap();
         let journal = Journal::open(directory.path(), &identity, &WriterConfig::default(), 1).unwrap();
-        let time = ditto_testing::ManualClock::at(ditto_testing::middle_of(100) + 1_000);
-        let clock = SlotClock::new(ditto_testing::network().schedule(), time);
+        let time = ditto_testing::ManualClock::at(ditto_testing::middle_of(90));
+        let clock = SlotClock::new(ditto_testing::network().schedule(), time.clone());
         let sets = AcceptedSets::new();
         sets.replace(vec![Arc::new(ditto_testing::operator_set(&[1, 1]))]);
         let readiness = ditto_core::telemetry::Readiness::new();
@@ -150,7 +150,7 @@ mod tests {
         let copy = peer(Role::Operator(ditto_testing::controller(0).into_array()));
         let other = peer(Role::Operator(ditto_testing::controller(1).into_array()));
         let (_here, neighbour) = watch::channel(Neighbour::None);
-        let (connected, peers) = watch::channel(Arc::from([]));
+        let (connected, peers) = watch::channel(Arc::from([aggregator.clone()]));
         let check = readiness.check("alone");
         tokio::spawn(super::watch(
             (neighbour, peers),
@@ -161,6 +161,8 @@ mod tests {
             check,
             CancellationToken::new(),
         ));
+        tokio::time::sleep(2 * CHECK_INTERVAL).await;
+        time.set(ditto_testing::middle_of(100) + 1_000);
 
         for (peers, is_alone, opens) in
             [(vec![aggregator.clone(), copy], false, 102), (vec![other], false, 102), (vec![aggregator], true, 103)]

@@ -12,7 +12,6 @@ use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Reason;
 
 use super::*;
-use crate::slashing_protection::first_slot::RESTART_SLOTS;
 use crate::test_disk::{Contents, Disk, Power, Rng};
 
 /// Everything signed that ever left the process, across all crashes.
@@ -60,9 +59,8 @@ const SNAPSHOT_EVERY: u64 = 40;
 /// Default of `DITTO_CRASHES`: 66 at each write, and some hundred restored snapshots.
 const CRASHES: u64 = 4_000;
 
-/// A snapshot of the whole disk, with its slot.
+/// A snapshot of the whole disk.
 struct Snapshot {
-    taken: Slot,
     store: Vec<u8>,
     marks: Vec<u8>,
 }
@@ -106,14 +104,11 @@ fn thousands_of_crashes_and_no_conflicting_pair_is_ever_signed() {
             match (rng.below(SNAPSHOT_EVERY), &snapshot) {
                 (0, _) if signed_so_far.statements > 0 => {
                     let [store, marks] = [&store, &marks].map(|contents| contents.lock().unwrap().platter.clone());
-                    snapshot = Some(Snapshot { taken: slot, store, marks });
+                    snapshot = Some(Snapshot { store, marks });
                 }
-                (1, Some(Snapshot { taken, store: old, marks: old_marks })) => {
+                (1, Some(Snapshot { store: old, marks: old_marks })) => {
                     store.lock().unwrap().put_back(old);
                     marks.lock().unwrap().put_back(old_marks);
-                    // An earlier restore would look like a restart. The last signature may be for the slot after
-                    // the current one.
-                    slot = slot.max(taken + 1 + RESTART_SLOTS + 1);
                     restored += 1;
                 }
                 _ => {}
@@ -146,7 +141,7 @@ fn live(store: Store, rng: &mut Rng, signed_so_far: &mut Signed, slot: &mut Slot
     for clock in [by_clock, *slot] {
         journal.update_time(clock, *slot).ok();
     }
-    // After a pause it signs only from a later slot on, which some runs do not reach.
+    // It signs only from a later slot on, which some runs do not reach.
     if rng.below(2) == 0 {
         *slot = (*slot).max(journal.first_slot.first());
     }

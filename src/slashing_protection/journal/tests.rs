@@ -158,9 +158,9 @@ fn a_restored_directory_contradicts_no_later_signature() {
     assert!(propose(&journal, 9, digest(1)));
     drop(journal);
     let snapshot = files.each_ref().map(|file| std::fs::read(file).unwrap());
-    // A restart costs no vote.
     let journal = open_in(10, directory.path());
-    assert!(propose(&journal, 10, digest(1)));
+    assert!(!propose(&journal, 11, digest(1)), "a restart looks like a restore, however recent the last signature is");
+    assert!(propose(&journal, 12, digest(1)));
     assert!(propose(&journal, 21, digest(1)), "the current slot is 20; this proposal is for the next one");
     drop(journal);
 
@@ -168,14 +168,14 @@ fn a_restored_directory_contradicts_no_later_signature() {
         std::fs::write(file, bytes).unwrap();
     }
     let journal = open_in(20, directory.path());
-    for slot in [9, 10, 20, 21] {
+    for slot in [9, 12, 20, 21] {
         assert!(!propose(&journal, slot, digest(2)), "slot {slot} may have been signed for");
         let entry = Entry { occurrence: OCCURRENCE, operation: digest(2), verdict: Verdict::Approve };
         assert_eq!(journal.record(slot, vec![entry]).unwrap().0, [Verdict::Abstain]);
     }
     assert!(propose(&journal, 22, digest(2)));
     drop(journal);
-    let journal = open_in(22, directory.path());
+    let journal = open(directory.path());
     assert!(!propose(&journal, 21, digest(2)), "slot 21 stays closed after another restart");
     drop(journal);
     let exported = export(directory.path(), false);
@@ -208,7 +208,7 @@ fn signing_resumes_when_the_clock_is_corrected() {
 fn a_journal_restored_while_the_clock_is_behind_contradicts_nothing() {
     let directory = made();
     assert!(propose(&open(directory.path()), 9, B256::repeat_byte(1)));
-    // It is slot 40, and the clock was set back together with the journal: it looks like a restart.
+    // It is slot 40, and the clock was set back together with the journal.
     let journal = open_in(10, directory.path());
     let error = journal.update_time(10, 40).unwrap_err();
     assert!(error.to_string().contains("clock is behind"), "{error}");
