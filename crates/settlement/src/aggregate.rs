@@ -76,9 +76,7 @@ impl Aggregate {
                 tracing::info!(batch = %certified.id(), signed, total, "batch certified again with other signers: those of the first certificate lost their power");
                 self.report.decided(&certified, &transitions);
                 self.end_rejected(&certified).await;
-                if certified.approves() {
-                    // Submitted even if the claim fails, because the replaced certificate may still hold it.
-                    self.claims.claim(&certified, self.clock.now_ms());
+                if self.claims.take_over(&certified, self.clock.now_ms()) == Claim::New {
                     self.send_to_submit(certified).await;
                 }
                 return "made_anew";

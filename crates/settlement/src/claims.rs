@@ -6,9 +6,9 @@
 //! them is in flight, another with nothing else to submit waits; it is submitted if the first one fails.
 
 use std::collections::HashMap;
-use std::collections::hash_map::Entry;
 use std::sync::Arc;
 
+use ditto_protocol::bls::Signature;
 use ditto_protocol::verdict::Verdict;
 use parking_lot::Mutex;
 
@@ -16,7 +16,20 @@ use crate::batch::{AccountNonce, Certified, PartId};
 
 /// The claims by nonce, with the time at which each expires. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub struct Claims(Arc<Mutex<HashMap<AccountNonce, (PartId, u64)>>>);
+pub struct Claims(Arc<Mutex<HashMap<AccountNonce, (Holder, u64)>>>);
+
+/// A certificate. One that replaces another can have the same id.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Holder {
+    id: PartId,
+    signature: Signature,
+}
+
+impl From<&Certified> for Holder {
+    fn from(certified: &Certified) -> Self {
+        Self { id: certified.id(), signature: certified.signature }
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Claim {
@@ -37,30 +50,40 @@ impl Claims {
 
     /// As [`Self::claim`]. If two stages find the same waiting certificate, only one gets [`Claim::New`].
     pub(crate) fn try_claim(&self, certified: &Certified, now_ms: u64) -> Claim {
+        self.claim_with(certified, now_ms, |_| false)
+    }
+
+    /// As [`Self::try_claim`], for a certificate that replaces others of its batch. It takes over their claims.
+    pub(crate) fn take_over(&self, certified: &Certified, now_ms: u64) -> Claim {
+        self.claim_with(certified, now_ms, |holder| holder.id.batch == certified.batch.id)
+    }
+
+    fn claim_with(&self, certified: &Certified, now_ms: u64, is_replaced: impl Fn(&Holder) -> bool) -> Claim {
         let mut claims = self.0.lock();
         claims.retain(|_, (_, until)| until.saturating_mul(1000) > now_ms);
-        let id = certified.id();
+        let own = Holder::from(certified);
         let until = certified.batch.valid_until();
         let approved = certified.batch.nonces().zip(&certified.verdicts.0);
         let mut claim = Claim::Refused;
         for (nonce, _) in approved.filter(|(_, verdict)| **verdict == Verdict::Approve) {
-            match claims.entry(nonce) {
-                Entry::Vacant(free) => {
-                    free.insert((id, until));
+            match claims.get(&nonce) {
+                Some((holder, _)) if *holder == own => claim = Claim::Held,
+                Some((holder, _)) if !is_replaced(holder) => {}
+                _ => {
+                    claims.insert(nonce, (own, until));
                     if claim == Claim::Refused {
                         claim = Claim::New;
                     }
                 }
-                Entry::Occupied(taken) if taken.get().0 == id => claim = Claim::Held,
-                Entry::Occupied(_) => {}
             }
         }
         claim
     }
 
     /// Releases the claims of a certificate that failed or must wait: others may carry its operations.
-    pub fn release(&self, id: PartId) {
-        self.0.lock().retain(|_, (holder, _)| *holder != id);
+    pub fn release(&self, certified: &Certified) {
+        let own = Holder::from(certified);
+        self.0.lock().retain(|_, (holder, _)| *holder != own);
     }
 }
 
@@ -111,9 +134,25 @@ mod tests {
         let short = certified(batch(0, 1), &[0]);
         let long = certified(batch(1, 2), &[0, 0]);
         assert_eq!([&short, &long].map(|one| claims.try_claim(one, now_ms())), [Claim::New; 2]);
-        claims.release(short.id());
+        claims.release(&short);
         assert_eq!(claims.try_claim(&long, now_ms()), Claim::Held);
         assert_eq!(claims.try_claim(&short, now_ms()), Claim::Refused);
+    }
+
+    #[test]
+    fn a_replacement_takes_over_the_claim_and_is_new_only_once() {
+        let claims = Claims::default();
+        let powerless = certified(batch(0, 1), &[0]);
+        let replacement = Certified { signature: secret(1).sign(&[0; 32], Purpose::Vote), ..powerless.clone() };
+        assert!(claims.claim(&powerless, now_ms()));
+        assert_eq!(claims.try_claim(&replacement, now_ms()), Claim::Refused);
+        assert_eq!(claims.take_over(&replacement, now_ms()), Claim::New);
+        assert!(!claims.claim(&powerless, now_ms()));
+        claims.release(&powerless);
+        assert_eq!(claims.take_over(&replacement, now_ms()), Claim::Held);
+
+        let of_another_batch = certified(batch(1, 1), &[0]);
+        assert_eq!(claims.take_over(&of_another_batch, now_ms()), Claim::Refused);
     }
 
     #[test]
@@ -132,9 +171,9 @@ mod tests {
             "the same batch may be claimed again"
         );
         assert!(!claims.claim(&second, now_ms()));
-        claims.release(second.id());
+        claims.release(&second);
         assert!(!claims.claim(&second, now_ms()), "a batch that holds no claim releases none");
-        claims.release(first.id());
+        claims.release(&first);
         assert!(claims.claim(&second, now_ms()) && !claims.claim(&first, now_ms()));
     }
 }

@@ -29,7 +29,7 @@ impl Confirm {
     /// it: those with the same operations, or with others for the same nonces. It leaves out those that are too late,
     /// because two of them would schedule each other until their tasks end.
     pub(super) fn release_and_resume_twins(&mut self, failed: &Certified) -> Result<(), LedgerError> {
-        self.claims.release(failed.id());
+        self.claims.release(failed);
         let in_flight_ids: HashSet<PartId> =
             self.watched.flights.iter().filter_map(|flight| flight.in_flight.batch()).collect();
         let now_ms = self.clock.now_ms();
@@ -92,14 +92,14 @@ impl Confirm {
         }
         if matches!(cause, SubmitError::NotYet(_) | SubmitError::Small { .. }) {
             // A newer certificate may carry these operations together with others in the meantime.
-            self.claims.release(id);
+            self.claims.release(&certified);
             self.watched.waiting.schedule(certified, attempt, cause, &self.config, head);
             return Ok(());
         }
         let is_full = matches!(cause, SubmitError::ChainFull { .. });
         if is_full || matches!(cause, SubmitError::FeeLimit { .. }) {
             // A newer certificate for the same nonces has more time, and current fee limits.
-            self.claims.release(id);
+            self.claims.release(&certified);
         }
         let is_same =
             |stored: &Arc<Certified>| stored.signers == certified.signers && stored.verdicts == certified.verdicts;
