@@ -246,8 +246,8 @@ fn returns_false(call: &Call, returned: &[u8]) -> bool {
 
 fn returned_false(index: usize, call: &Call) -> Tried {
     let explanation = format!(
-        "call {index} returns false, so token {} does nothing. Operators would still execute the run: it would cost gas, and count as \
-             a success. Check the account's balance and allowance",
+        "call {index} returns false, so token {} does nothing. Operators send nothing until that changes. \
+         Check the account's balance and allowance",
         Address::from(call.to)
     );
     Tried { code: Code::ReturnsFalse, ..Tried::without_effects(Some(false), None, explanation) }
