@@ -5,7 +5,6 @@ use alloy::hex;
 use ditto_stake::explain_revert;
 
 use crate::contracts::Kind;
-use crate::origin::Origin;
 
 /// Longer strings and byte arrays are shown by their length.
 const MAX_SHOWN_BYTES: usize = 64;
@@ -53,7 +52,7 @@ fn advice(error: &str) -> &'static str {
     }
 }
 
-fn list(values: &[DynSolValue]) -> String {
+pub fn list(values: &[DynSolValue]) -> String {
     values.iter().map(value).collect::<Vec<_>>().join(", ")
 }
 
@@ -70,9 +69,4 @@ pub fn value(value: &DynSolValue) -> String {
             (None, bytes) => format!("<{} bytes>", bytes.len()),
         },
     }
-}
-
-/// Describes a constructor call.
-pub fn creation(origin: &Origin) -> String {
-    format!("new {}({})", origin.kind.artifact().contract_name, list(&origin.values().unwrap_or_default()))
 }

@@ -6,6 +6,7 @@ use alloy::primitives::{Bytes, keccak256};
 
 use crate::bindings::NetworkDeployer::recordOfCall;
 use crate::contracts::{Contract, Kind};
+use crate::decode;
 use crate::earlier_code::EarlierCode;
 use crate::error::{Error, Result};
 use crate::layout::Layout;
@@ -58,6 +59,11 @@ impl Origin {
     /// The decoded arguments; `None` without a constructor, or if they do not fit it.
     pub fn values(&self) -> Option<Vec<DynSolValue>> {
         self.constructor()?.abi_decode_input(&self.arguments).ok()
+    }
+
+    /// Describes the constructor's call.
+    pub fn creation(&self) -> String {
+        format!("new {}({})", self.kind.artifact().contract_name, decode::list(&self.values().unwrap_or_default()))
     }
 
     pub fn argument(&self, parameter: &str) -> Result<DynSolValue> {

@@ -35,7 +35,7 @@ impl Setup<'_> {
         let name = kind.name();
         let wanted = Origin::current(kind, arguments);
         if !self.planner.exists(contract)? {
-            let shown = decode::creation(&wanted);
+            let shown = wanted.creation();
             let code = kind.artifact().bytecode.clone();
             let call = NetworkDeployer::deployCall {
                 name: self.layout.deployed_name(kind),
@@ -81,12 +81,7 @@ impl Setup<'_> {
             Some((salt, arguments)) if !self.planner.exists(contract)? => {
                 let message = create2(salt, &[&kind.artifact().bytecode[..], &arguments].concat());
                 let what = format!("deploy {} at {}", kind.name(), contract.address);
-                self.planner.transact(
-                    &what,
-                    contract.chain,
-                    decode::creation(&Origin::current(kind, arguments)),
-                    message,
-                )
+                self.planner.transact(&what, contract.chain, Origin::current(kind, arguments).creation(), message)
             }
             _ => Ok(()),
         }
