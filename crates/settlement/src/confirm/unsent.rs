@@ -32,7 +32,6 @@ impl Confirm {
         self.claims.release(failed);
         let in_flight_ids: HashSet<PartId> =
             self.watched.flights.iter().filter_map(|flight| flight.in_flight.batch()).collect();
-        let now_ms = self.clock.now_ms();
         for id in self.ledger.twins(&failed.batch) {
             // The batch's other parts have other operations, and continue independently.
             let is_under_way =
@@ -40,18 +39,25 @@ impl Confirm {
             if is_under_way || id.batch == failed.batch.id {
                 continue;
             }
-            let Some(other) = self.ledger.batch(id)? else { continue };
-            if let Some(certified) = other.certified
-                && certified.approves()
-                && other.submission.is_none()
-                && !is_too_late(&self.rpc, &self.heads, now_ms, certified.batch.valid_until())
-                && self.claims.try_claim(&certified, now_ms) == Claim::New
-            {
-                tracing::info!(batch = %id, instead_of = %failed.id(), "submitting a certificate that waited for another one");
-                self.watched.waiting.at_once(certified, 1);
+            if let Some(other) = self.ledger.batch(id)? {
+                self.resume(other, failed);
             }
         }
         Ok(())
+    }
+
+    /// Schedules a stored certificate that has waited for the `failed` one, unless a stage is at work on it.
+    fn resume(&mut self, stored: Unfinished, failed: &Certified) {
+        let now_ms = self.clock.now_ms();
+        if let Some(certified) = stored.certified
+            && certified.approves()
+            && stored.submission.is_none()
+            && !is_too_late(&self.rpc, &self.heads, now_ms, certified.batch.valid_until())
+            && self.claims.try_claim(&certified, now_ms) == Claim::New
+        {
+            tracing::info!(batch = %certified.id(), instead_of = %failed.id(), "submitting a certificate that waited for another one");
+            self.watched.waiting.at_once(certified, 1);
+        }
     }
 
     /// Submits the certificates whose wait is over.
@@ -105,7 +111,16 @@ impl Confirm {
             |stored: &Arc<Certified>| stored.signers == certified.signers && stored.verdicts == certified.verdicts;
         let has_this_certificate = |unfinished: &Unfinished| unfinished.certified.as_ref().is_some_and(is_same);
         // All of its tasks have ended, or another certificate replaced it.
-        let Some(unfinished) = self.ledger.part_of(&certified)?.filter(has_this_certificate) else { return Ok(()) };
+        let unfinished = match self.ledger.part_of(&certified)? {
+            Some(unfinished) if has_this_certificate(&unfinished) => unfinished,
+            replacement => {
+                self.claims.release(&certified);
+                if let Some(replacement) = replacement {
+                    self.resume(replacement, &certified);
+                }
+                return Ok(());
+            }
+        };
         let done = cause.is_done();
         if done {
             tracing::debug!(batch = %id, %cause, "cannot submit a certificate");
