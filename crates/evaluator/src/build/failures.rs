@@ -47,6 +47,11 @@ pub(super) fn returning_false(outcomes: &[Outcome]) -> Option<usize> {
     outcomes.iter().position(|outcome| !outcome.ok).filter(|index| outcomes[*index].returnedFalse)
 }
 
+/// Whether the endpoint's gas ended before all `tokens` were tried, so that a `false` could go unnoticed.
+pub(super) fn leaves_untried(outcomes: &[Outcome], tokens: &[&[Call]]) -> bool {
+    outcomes.len() < tokens.len() && outcomes.iter().all(|outcome| outcome.ok)
+}
+
 /// Why calls cannot execute.
 #[derive(Clone, Debug)]
 pub(super) struct Fault {

@@ -43,7 +43,7 @@ use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::registry::{Workflow, declared_calls};
 use ditto_workflow::state::Store;
 
-use self::failures::{Fault, returning_false, up_to_last_token};
+use self::failures::{Fault, leaves_untried, returning_false, up_to_last_token};
 use self::part::Work;
 use self::simulator::{Script, Simulator};
 use crate::list::List;
@@ -234,6 +234,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let outcomes = outcomes?;
         match returning_false(&outcomes) {
             Some(index) => Err(Fault::from_outcome(&outcomes[index], tokens[index], session.gas).refusal.into()),
+            None if leaves_untried(&outcomes, &tokens) => Err(Failed::Trouble("read_failed")),
             None => Ok(built),
         }
     }

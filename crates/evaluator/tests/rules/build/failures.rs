@@ -3,7 +3,7 @@
 use std::assert_matches;
 
 use alloy::primitives::Address;
-use ditto_evaluator::{Failure, Key, Refusal, may_return_false};
+use ditto_evaluator::{Evaluation, Failure, Key, Refusal, may_return_false};
 use ditto_protocol::task::Share;
 use ditto_protocol::verdict::Reason;
 use ditto_sandbox_api::Call;
@@ -76,6 +76,19 @@ fn a_returned_false_fails_every_kind_of_run() {
         run.ledger.declined.insert(person(1));
         assert_eq!(run.refusal(), Refusal::ReturnsFalse { token: TOKEN });
     }
+}
+
+#[test]
+fn no_operation_has_a_transfer_that_the_endpoint_had_no_gas_to_try() {
+    let mut plain = Run::of_calls(payments(0..4));
+    plain.ledger.most_outcomes = 2;
+    assert_matches!(plain.evaluate(), Evaluation::Trouble("read_failed"));
+
+    let mut events = Run::of_events(each(payments(0..4)));
+    events.ledger.most_outcomes = 2;
+    assert_eq!(events.built().calls, payments(0..2));
+    events.ledger.most_outcomes = 0;
+    assert_matches!(events.evaluate(), Evaluation::Trouble("read_failed"));
 }
 
 #[test]
