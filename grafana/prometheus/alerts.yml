@@ -93,7 +93,7 @@ groups:
             - `alone`: doppelganger detection found another process with this consensus key, at the address shown. Neither process
               signs. Stop the wrong one immediately. It is usually a restored backup, a cloned machine or a stray container.
             - `journal`: the signing journal refuses to sign.
-              - "Nothing is signed before slot …": the operator waits two slots after a pause. If that slot is far ahead, check the
+              - "Nothing is signed before slot …": the operator waits two slots after a start. If that slot is far ahead, check the
                 clock.
               - "This machine's clock is behind": correct the clock. On a test chain, the chain's time may be ahead instead.
               - "It signs for no slot before …": the journal was created while the clock was ahead. Wait for that slot, or replace

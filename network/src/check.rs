@@ -18,7 +18,7 @@ use crate::origin::Origin;
 use crate::planner::Planner;
 use crate::timing::{self, Timing};
 use crate::units::{date, duration};
-use crate::{decode, editions, gas_terms, govern, operators, pending, quorum};
+use crate::{editions, gas_terms, govern, operators, pending, quorum};
 
 const SETTINGS: &str = "settings";
 const EIGENLAYER: &str = "EigenLayer";
@@ -54,7 +54,7 @@ fn check_code(planner: &mut Planner, deployment: &Deployment, findings: &mut Fin
         if kind == Kind::Registry && is_inherited(planner, deployment, contract)? {
             findings.ok("code", kind.name(), format!("{address} is unmodified, and serves the preceding network too"));
         } else if let Some(origin @ Origin { earlier: Some(earlier), .. }) = &origin {
-            let found = format!("{address} = {} is of release {}", decode::creation(origin), earlier.release);
+            let found = format!("{address} = {} is of release {}", origin.creation(), earlier.release);
             match &earlier.fault {
                 Some(fault) => findings.warn("code", kind.name(), format!("{found}: {}", fault.detail), fault.fix),
                 None => findings.ok("code", kind.name(), found),
@@ -63,7 +63,7 @@ fn check_code(planner: &mut Planner, deployment: &Deployment, findings: &mut Fin
             let fix = "run `check` of the release that deployed it; if that fails too, do not use this network";
             findings.fail("code", kind.name(), format!("{address} does not have this release's code"), fix);
         } else if let Some(origin) = &origin {
-            findings.ok("code", kind.name(), format!("{address} = {}", decode::creation(origin)));
+            findings.ok("code", kind.name(), format!("{address} = {}", origin.creation()));
         } else {
             let detail = format!("{address} has this release's code, but an unknown constructor wrote its storage");
             findings.fail("code", kind.name(), detail, "verify its creation transaction in an explorer");
@@ -294,7 +294,9 @@ fn check_eigenlayer(planner: &mut Planner, deployment: &Deployment, findings: &m
     }
     let remote = planner.fork(avs.chain)?.remote();
     for strategy in Handle::current().block_on(unlisted_strategies(&remote.rpc, avs.address, remote.head.hash))? {
-        let detail = format!("{strategy} is off the deposit whitelist, so its stakers are not paid");
+        let detail = format!(
+            "{strategy} is off the deposit whitelist, so its stakers are not paid; with the contracts of 1.0.0-rc.3, nobody's are"
+        );
         findings.warn(
             EIGENLAYER,
             "whitelist",

@@ -75,7 +75,7 @@ fn late_clock_warning(clock: Slot, block: Slot) -> Option<String> {
 fn pause_reason(journal: &Journal, now: Slot) -> Option<String> {
     let first = journal.opens().ok().filter(|first| *first > now)?;
     Some(format!(
-        "{SIGNS_SOON} {first}, and it is slot {now}: it skips the slots that it may have signed for before it started. Nothing to do"
+        "{SIGNS_SOON} {first}, and it is slot {now}: it skips the slots that its key may have signed for. Nothing to do"
     ))
 }
 

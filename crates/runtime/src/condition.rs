@@ -19,6 +19,6 @@ pub enum Condition {
 pub enum Wait {
     /// An operator set that includes this operator.
     OperatorSet,
-    /// The first slot that may be signed after a pause.
+    /// The first slot that may be signed after a start.
     FirstSlot,
 }

@@ -147,7 +147,7 @@ impl Report {
             gauge!(UNLISTED, "strategy" => strategy.to_string()).set(1.0);
             tracing::warn!(
                 %strategy,
-                "a strategy is off EigenLayer's deposit whitelist, so its stakers are not paid"
+                "a strategy is off EigenLayer's deposit whitelist, so its stakers are not paid; with the contracts of 1.0.0-rc.3, nobody's are"
             );
         }
         state.unlisted = strategies;

@@ -118,7 +118,7 @@ pub struct Opener {
     pub set_changed: Arc<Notify>,
     /// This operator's consensus key.
     pub own_key: PublicKey,
-    /// The slashing-protection journal, which signs nothing for some slots after a pause.
+    /// The slashing-protection journal, which signs nothing for some slots after a start.
     pub journal: Journal,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,

@@ -399,7 +399,7 @@ mod tests {
     }
 
     #[test]
-    fn the_summary_states_what_a_quorum_could_take_and_that_attempts_has_no_effect() {
+    fn the_summary_states_what_a_quorum_could_take_and_that_retries_need_no_room() {
         let tight = summary_of(&permits(&with_daily_budget("10 ether"), 0));
         assert!(
             tight.contains("1 run a day, each spending up to 10 DEMO. A dishonest quorum could take 10 DEMO"),
@@ -408,7 +408,7 @@ mod tests {
         assert!(tight.contains("a revert does not spend the budget") && !tight.contains("attempt"), "{tight}");
 
         let stored = summary_of(&permits(&format!("attempts = 3\n{}", with_daily_budget("30 ether")), 0));
-        assert!(stored.contains("could take 30 DEMO") && stored.contains("`attempts` has no effect"), "{stored}");
+        assert!(stored.contains("could take 30 DEMO") && stored.contains("then remove `attempts`"), "{stored}");
     }
 
     #[test]

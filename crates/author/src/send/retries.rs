@@ -75,7 +75,7 @@ fn budgets_in_words(manifest: &Manifest, limits: &SessionLimits, charges_reverts
     lines.push(consequence.to_owned());
     if !charges_reverts && manifest.attempts.is_some() {
         lines.push(
-            "`attempts` has no effect on this network: remove it, and any room for retries in a `per_day`".to_owned(),
+            "retries need no room on this network: lower any `per_day` to what a day's runs spend, and then remove `attempts`".to_owned(),
         );
     }
     lines

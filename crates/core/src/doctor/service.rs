@@ -11,7 +11,7 @@ const SECTION: &str = "ports";
 const START_SECONDS: u64 = 60;
 /// The beginning of the reason why an operator that waits for governance has no peers.
 pub const NOT_IN_THE_SET: &str = "not in the operator set yet";
-/// The beginning of the reason why an operator signs nothing just after a pause.
+/// The beginning of the reason why an operator signs nothing just after its start.
 pub const SIGNS_SOON: &str = "nothing is signed before slot";
 
 /// `node_works`: whether the target chain can be read and has new blocks. If not, the section "chains" has the failure,

@@ -72,12 +72,10 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
     let code = script::generate(&list, table.packed, max_code)?;
     let is_own = |allow: &AllowTable| allow.target == token && selector(allow) == Ok(transferCall::SELECTOR.into());
     if manifest.policy.allow.iter().any(is_own) {
-        // The import writes a budget for a long list. That of 1.0.0-rc.3 had room for the manifest's `attempts`.
-        let may_be_imported = summary.recipients > MAX_LISTED || manifest.attempts.is_some();
-        if may_be_imported && attempts::is_paced(manifest) {
-            let attempts = manifest.attempts.map_or(1, u8::from);
+        // For a long list, the import of 1.0.0-rc.3 wrote a budget with room for the manifest's `attempts`.
+        if let Some(attempts) = manifest.attempts.filter(|_| attempts::is_paced(manifest)) {
             let own = manifest.policy.allow.iter_mut().filter(|allow| is_own(allow));
-            own.filter_map(|allow| allow.budget.as_mut()).for_each(|budget| adopt(budget, attempts));
+            own.filter_map(|allow| allow.budget.as_mut()).for_each(|budget| adopt(budget, attempts.get()));
         }
     } else if summary.recipients > MAX_LISTED {
         return Err(PaymentsError::TooManyRecipients { summary });

@@ -396,7 +396,7 @@ fn only_a_module_that_charges_reverts_gets_room_for_retries() {
 }
 
 #[test]
-fn a_written_budget_follows_the_module_only_in_the_form_that_an_import_writes() {
+fn a_written_budget_follows_the_module_only_if_it_has_room_for_the_stated_attempts() {
     let runs = |recipients: usize, top, cron, totals: usize| {
         let entry = format!(
             "[[policy.allow]]\ntarget = '{TOKEN}'\ncall = 'transfer(address to, uint256 amount)'\n\
@@ -406,11 +406,10 @@ fn a_written_budget_follows_the_module_only_in_the_form_that_an_import_writes() 
         runs_in_a_day(recipients, top, cron, &entry)
     };
     let long = MAX_LISTED + 1;
-    assert_eq!(runs(long, "", "@monthly", 1), [1, 5]);
     assert_eq!(runs(long, "attempts = 5", "@monthly", 5), [1, 5], "as 1.0.0-rc.3 imported it");
     assert_eq!(runs(3, "attempts = 5", "@monthly", 5), [1, 5], "the same, with a list that has become shorter");
 
-    assert_eq!(runs(3, "", "@monthly", 1), [1, 1]);
+    assert_eq!(runs(long, "", "@monthly", 1), [1, 1]);
     assert_eq!(runs(long, "", "@monthly", 2), [2, 2]);
     assert_eq!(runs(long, "attempts = 5", "@monthly", 1), [1, 1]);
     assert_eq!(runs(long, "attempts = 2", "0 9,17 * * *", 2), [2, 2]);

@@ -124,7 +124,7 @@ impl Steps<'_> {
         Ok(Judged { problems, gas: evaluated.run_gas(block, None), incomplete: failed_request.map(FailedRead::from) })
     }
 
-    /// Explains a refusal. For calls that operators accept, it finds a returned `false` or a deadline that is too short.
+    /// Explains a refusal. For calls that operators accept, it finds a deadline that is too short.
     async fn rehearse(&self, measured: Option<u64>) -> Tried {
         let Network { rpc, block, contracts, .. } = self.network;
         let context = TrialContext {
