@@ -2,6 +2,7 @@
 pragma solidity 0.8.37;
 
 import {Hashes} from "@openzeppelin/contracts/utils/cryptography/Hashes.sol";
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 import {IDittoValidatorModule} from "./interfaces/IDittoValidatorModule.sol";
 
@@ -24,7 +25,7 @@ contract DailyBudgets {
     /// @param day days since 1970, UTC
     /// @param amount all that the operation takes
     /// @param reserved the part of `amount` that it takes only if its calls succeed
-    /// @param most the budget for a day
+    /// @param most the budget for a day, which the module has limited to 224 bits
     struct Claim {
         bytes32 budget;
         uint256 day;
@@ -33,8 +34,8 @@ contract DailyBudgets {
         uint256 most;
     }
 
-    /// The transient words of a reservation: the budget, the amount, and the budget for a day.
-    uint256 private constant RESERVATION_WORDS = 3;
+    /// The transient words of a reservation: the budget with its day, and the amount.
+    uint256 private constant RESERVATION_WORDS = 2;
 
     address private immutable _module = msg.sender;
 
@@ -47,7 +48,8 @@ contract DailyBudgets {
         _;
     }
 
-    /// @notice Reverts unless the whole claim fits its budget. Charges it, except for the part that it reserves.
+    /// @notice Reverts unless the whole claim fits its budget, together with the transaction's earlier claims. Charges it,
+    ///         except for the part that it reserves.
     /// @return day the day that is charged: the claim's, or a later one that has begun
     function claim(address account, uint256 sessionNonce, Claim calldata claimed)
         external
@@ -57,26 +59,29 @@ contract DailyBudgets {
         Spending storage spending = _spendings[claimed.budget][account];
         (uint24 lastDay, uint8 writes, uint224 spent) = (spending.day, spending.writes, spending.amount);
         if (claimed.day > lastDay) (lastDay, spent) = (SafeCast.toUint24(claimed.day), 0);
-        spent = _sum(claimed.budget, spent, claimed.amount, claimed.most) - uint224(claimed.reserved);
+        uint256 budgetDay = uint256(claimed.budget) << 24 | lastDay;
+        _project(_slotOf(account, budgetDay), spent, claimed);
+        // The amount is at most the projection, and `writes` may wrap around.
         unchecked {
-            (spending.day, spending.writes, spending.amount) = (lastDay, writes + 1, spent);
+            _write(spending, lastDay, writes + 1, spent + uint224(claimed.amount - claimed.reserved));
         }
-        if (claimed.reserved != 0) _reserve(_reservationsOf(account, sessionNonce), claimed);
+        if (claimed.reserved != 0) _reserve(_reservationsOf(account, sessionNonce), budgetDay, claimed.reserved);
         return lastDay;
     }
 
     /// @notice Charges what the validation of the caller's operation has reserved, and does nothing without a reservation.
-    /// @dev Checks the budgets again, because the EntryPoint validates all operations of a batch before it executes any.
+    /// @dev A later validation may have begun a new day. The reservation's day then gets no more claims, and needs no charge.
     function chargeBudgets(uint256 sessionNonce) external {
-        uint256 first = _reservationsOf(msg.sender, sessionNonce);
-        uint256 words = _load(first);
-        // Slots may wrap around.
-        unchecked {
-            for (uint256 word = 0; word < words; word += RESERVATION_WORDS) {
-                bytes32 budget = bytes32(_load(first + word + 1));
-                Spending storage spending = _spendings[budget][msg.sender];
-                spending.amount = _sum(budget, spending.amount, _load(first + word + 2), _load(first + word + 3));
+        uint256 slot = _reservationsOf(msg.sender, sessionNonce);
+        for (uint256 budgetDay = _load(slot); budgetDay != 0; budgetDay = _load(slot)) {
+            uint224 reserved;
+            // Slots may wrap around.
+            unchecked {
+                reserved = uint224(_load(slot + 1));
+                slot += RESERVATION_WORDS;
             }
+            Spending storage spending = _spendings[bytes32(budgetDay >> 24)][msg.sender];
+            if (spending.day == uint24(budgetDay)) spending.amount += reserved;
         }
     }
 
@@ -92,27 +97,42 @@ contract DailyBudgets {
         return (spending.day, spending.amount);
     }
 
-    /// Reverts above `most`, which the module has limited to 224 bits.
-    function _sum(bytes32 budget, uint256 spent, uint256 amount, uint256 most) private pure returns (uint224) {
-        uint256 sum = spent + amount;
-        if (sum > most) revert IDittoValidatorModule.BudgetExceeded(uint8(uint256(budget)), sum, most);
-        return uint224(sum);
+    /// Adds a claim to the projection: the day's total if all operations succeed that this transaction has validated. The
+    /// EntryPoint validates all operations of a batch before it executes any, so `spent` lacks their reservations.
+    function _project(uint256 slot, uint256 spent, Claim calldata claimed) private {
+        uint256 projected = Math.max(_load(slot), spent) + claimed.amount;
+        if (projected > claimed.most) {
+            revert IDittoValidatorModule.BudgetExceeded(uint8(uint256(claimed.budget)), projected, claimed.most);
+        }
+        _store(slot, projected);
     }
 
-    /// The transient slot with the number of words that an operation's reservations take. They follow it. An account spends
-    /// a number only once, so no other operation finds them.
-    function _reservationsOf(address account, uint256 sessionNonce) private pure returns (uint256) {
-        return uint256(Hashes.efficientKeccak256(bytes32(uint256(uint160(account))), bytes32(sessionNonce)));
-    }
-
-    function _reserve(uint256 first, Claim calldata claimed) private {
-        uint256 words = _load(first);
+    function _reserve(uint256 slot, uint256 budgetDay, uint256 amount) private {
         // Slots may wrap around.
         unchecked {
-            _store(first, words + RESERVATION_WORDS);
-            _store(first + words + 1, uint256(claimed.budget));
-            _store(first + words + 2, claimed.reserved);
-            _store(first + words + 3, claimed.most);
+            while (_load(slot) != 0) slot += RESERVATION_WORDS;
+            _store(slot, budgetDay);
+            _store(slot + 1, amount);
+        }
+    }
+
+    /// The first transient slot of an operation's reservations, which end with a zero. An account spends a number only once,
+    /// so no other operation finds them. Adding one keeps them apart from a projection, whose key a quorum can use as a number.
+    function _reservationsOf(address account, uint256 sessionNonce) private pure returns (uint256) {
+        unchecked {
+            return _slotOf(account, sessionNonce) + 1;
+        }
+    }
+
+    function _slotOf(address account, uint256 key) private pure returns (uint256) {
+        return uint256(Hashes.efficientKeccak256(bytes32(uint256(uint160(account))), bytes32(key)));
+    }
+
+    /// The compiler would write the slot once for each field.
+    function _write(Spending storage spending, uint24 day, uint8 writes, uint224 amount) private {
+        uint256 word = uint256(amount) << 32 | uint256(writes) << 24 | day;
+        assembly ("memory-safe") {
+            sstore(spending.slot, word)
         }
     }
 

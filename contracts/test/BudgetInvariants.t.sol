@@ -16,6 +16,8 @@ contract BudgetInvariantTest is BudgetedSession {
     mapping(uint256 day => uint256) movedOn;
     /// Batches after which the budget was charged less than had moved, or more although all operations had the charging call.
     uint256 mischarged;
+    /// Batches in which an operation passed validation, and then failed although its calls work.
+    uint256 failedAfterValidation;
     /// What the account has paid in ether and fees after a day's overrun.
     mapping(uint256 day => uint256) etherOn;
     uint256 steps;
@@ -42,6 +44,7 @@ contract BudgetInvariantTest is BudgetedSession {
         check(etherOn[today] <= 1 ether, "more ether and fees were paid in a day than its budget");
         check(received() <= allowed, "more tokens moved than the budgets of all days");
         eq(mischarged, 0, "batches whose charge differs from their payments");
+        eq(failedAfterValidation, 0, "batches in which the budget failed a valid operation");
     }
 
     /// A seed that never repeats, because forge likes to repeat its numbers.
@@ -58,6 +61,25 @@ contract BudgetInvariantTest is BudgetedSession {
 
     function submitMixed(uint256 seed) public {
         submitBatch(diceOf(seed), false);
+    }
+
+    /// Only the budget can stop these operations.
+    function submitPayments(uint256 seed) public {
+        Dice memory dice = diceOf(seed);
+        PackedUserOperation[] memory ops = new PackedUserOperation[](2 + dice.roll(3));
+        uint256[] memory amounts = new uint256[](ops.length);
+        for (uint256 i = 0; i < ops.length; ++i) {
+            amounts[i] = 1 + dice.roll(60);
+            ops[i] = charging(payment(amounts[i]));
+            uint256 validAfter = block.timestamp - dice.roll(2 * DAY_OVERRUN);
+            setValidity(ops[i], validAfter, validAfter + 1 days);
+        }
+        uint256 expected = received();
+        deliverAndCount(ops, true);
+        for (uint256 i = 0; i < ops.length; ++i) {
+            if (passedValidation(ops[i])) expected += amounts[i];
+        }
+        if (received() != expected) ++failedAfterValidation;
     }
 
     /// The owner sets the same limits again, at times for a new session.
@@ -99,6 +121,10 @@ contract BudgetInvariantTest is BudgetedSession {
         for (uint256 i = 0; i < ops.length; ++i) {
             ops[i] = operation(dice, allCharge || dice.oneIn(2));
         }
+        deliverAndCount(ops, allCharge);
+    }
+
+    function deliverAndCount(PackedUserOperation[] memory ops, bool allCharge) internal {
         allowDay((block.timestamp - DAY_OVERRUN - 1) / 1 days);
         allowDay(block.timestamp / 1 days);
 
@@ -121,9 +147,5 @@ contract BudgetInvariantTest is BudgetedSession {
 
     function allowDay(uint256 day) internal {
         if (day > lastAllowedDay) (lastAllowedDay, allowed) = (day, allowed + BUDGET);
-    }
-
-    function etherOfAccount() internal view returns (uint256) {
-        return account.balance + IEntryPointDeposits(ENTRY_POINT).balanceOf(account);
     }
 }

@@ -128,6 +128,10 @@ abstract contract BudgetedSession is Budgeting {
         return token.balanceOf(FRIEND);
     }
 
+    function etherOfAccount() internal view returns (uint256) {
+        return account.balance + IEntryPointDeposits(ENTRY_POINT).balanceOf(account);
+    }
+
     function spent(uint8 budget) internal view returns (uint256 amount) {
         (, amount) = module.spentOf(account, SESSION_KEY, budget);
     }

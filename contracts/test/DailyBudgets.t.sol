@@ -75,12 +75,12 @@ contract DailyBudgetsTest is BudgetedSession {
         eq(spent(ETHER_AND_FEES), 2 * 300 * FEE, "charged");
     }
 
-    function test_a_charge_that_exceeds_one_budget_charges_none() public {
+    function test_an_operation_that_exceeds_one_budget_charges_none() public {
         PackedUserOperation[] memory ops = new PackedUserOperation[](2);
         ops[0] = charging(listOf(Execution(FRIEND, 0.6 ether, "")));
         ops[1] = charging(followedBy(payment(BUDGET), Execution(FRIEND, 0.6 ether, "")));
         deliver(ops);
-        check(passedValidation(ops[1]) && FRIEND.balance == 0.6 ether && received() == 0, "the second reverted");
+        check(!passedValidation(ops[1]) && FRIEND.balance == 0.6 ether && received() == 0, "the second was refused");
         hasLeft(BUDGET);
     }
 
@@ -119,11 +119,49 @@ contract DailyBudgetsTest is BudgetedSession {
         }
     }
 
-    function test_a_revert_leaves_the_budget_to_a_later_operation_of_its_batch() public {
+    /// The second offers so high a price that its fee alone would exceed all that the first can pay.
+    function test_an_operation_that_fits_only_alone_pays_nothing_and_keeps_its_occurrence() public {
+        IEntryPointDeposits(ENTRY_POINT).depositTo{value: 10 ether}(account);
+        for (uint256 charges = 0; charges < 4; ++charges) {
+            uint256 state = vm.snapshotState();
+            PackedUserOperation[] memory ops = new PackedUserOperation[](2);
+            ops[0] = operationOf(payment(60), charges & 1 != 0);
+            ops[1] = operationOf(payment(60), charges & 2 != 0);
+            ops[1].gasFees = bytes32(uint256(300 gwei) << 128 | 300 gwei);
+            uint256 before = etherOfAccount();
+            deliver(ops);
+            eq(received(), 60, "only the first");
+            check(before - etherOfAccount() <= FEE, "only the first paid a fee");
+            vm.warp(nextMidnight());
+            setValidity(ops[1], block.timestamp, block.timestamp + 1 hours);
+            vm.warp(block.timestamp + 1);
+            deliver(ops[1]);
+            eq(received(), 120, "the same occurrence on the next day");
+            vm.revertToState(state);
+        }
+    }
+
+    /// The hook tries the second and the third again, each in a `handleOps` of its own.
+    function test_a_charged_reservation_counts_once_in_its_transaction() public {
+        PackedUserOperation[] memory ops = new PackedUserOperation[](3);
+        ops[0] = charging(payment(60));
+        ops[1] = charging(payment(41));
+        ops[2] = charging(payment(40));
+        // The third becomes valid only after the first.
+        ops[2].nonce = ops[0].nonce + 1;
+        deliver(ops);
+        check(!passedValidation(ops[1]), "the second was refused");
+        eq(received(), BUDGET, "the first and the third");
+        hasLeft(0);
+    }
+
+    function test_a_revert_holds_the_budget_only_until_its_transaction_ends() public {
         PackedUserOperation[] memory ops = new PackedUserOperation[](2);
         ops[0] = charging(thenFailure(payment(BUDGET)));
         ops[1] = charging(payment(BUDGET));
         deliver(ops);
+        check(passedValidation(ops[0]) && !passedValidation(ops[1]), "the first reverted, and the second was refused");
+        deliver(ops[1]);
         eq(received(), BUDGET, "the second");
         hasLeft(0);
     }
@@ -165,12 +203,12 @@ contract DailyBudgetsTest is BudgetedSession {
             PackedUserOperation[] memory ops = new PackedUserOperation[](2);
             ops[0] = charging(followedBy(payment(60), throughMischief(account, callDataOf(changeOfLimits(kind)))));
             ops[0].accountGasLimits = bytes32(VERIFICATION_GAS << 128 | 2 * CALL_GAS);
-            ops[1] = charging(payment(60));
+            ops[1] = charging(payment(30));
             deliver(ops);
             check(module.revisionOf(account, SESSION_KEY) > revision && passedValidation(ops[1]), "changed in between");
-            eq(received(), 60, "only the first");
+            eq(received(), 90, "both paid");
             setLimits(account, sessionLimits());
-            hasLeft(40);
+            hasLeft(10);
             vm.revertToState(state);
         }
     }
@@ -186,8 +224,8 @@ contract DailyBudgetsTest is BudgetedSession {
         setValidity(op, validAfter, validAfter + 1 hours);
     }
 
-    /// Yesterday's charge runs after today's validation has begun a new day, so it counts for today.
-    function test_two_days_in_one_batch_share_the_later_days_budget() public {
+    /// Yesterday's operations count for yesterday, until a validation has begun the new day.
+    function test_two_days_in_one_batch_have_a_budget_each() public {
         uint256 midnight = nextMidnight();
         vm.warp(midnight + 5 minutes);
         for (uint256 today = 0; today < 3; ++today) {
@@ -197,8 +235,8 @@ contract DailyBudgetsTest is BudgetedSession {
                 ops[i] = paymentFrom(i == today ? midnight : midnight - 1, 40, true);
             }
             deliver(ops);
-            eq(received(), 80, "two of three");
-            hasLeft(20);
+            eq(received(), today == 0 ? 80 : 120, "at most two for a day");
+            hasLeft(today == 2 ? 60 : 20);
             vm.revertToState(state);
         }
     }
@@ -273,6 +311,20 @@ contract DailyBudgetsTest is BudgetedSession {
         }
     }
 
+    function test_a_repeated_charge_that_a_rule_allows_frees_nothing() public {
+        Limits memory limits = sessionLimits();
+        Execution memory charge = chargeOf(nextNumber());
+        limits.rules[3] = ruleFor(charge.target, bytes4(charge.callData));
+        setLimits(account, limits);
+        PackedUserOperation[] memory ops = new PackedUserOperation[](3);
+        ops[0] = charging(followedBy(payment(50), charge));
+        ops[1] = charging(payment(50));
+        ops[2] = charging(payment(1));
+        deliver(ops);
+        deliver(ops[2]);
+        eq(received(), BUDGET, "the first two");
+    }
+
     /// In this mode of ERC-7579, an account would go on after a charge that reverts.
     function test_the_mode_that_ignores_failures_is_refused() public {
         PackedUserOperation[] memory ops = new PackedUserOperation[](2);
@@ -317,27 +369,53 @@ contract DailyBudgetsTest is BudgetedSession {
 
     // ---------------------------------------------------------------- hooks and strangers
 
-    /// A hook can write any transient slot of the module. Here it also writes those with the reservations' numbers.
-    function test_a_replaced_hook_cannot_exceed_the_budget() public {
-        LawlessHook lawless = new LawlessHook(ENTRY_POINT);
+    function replaceHook() private returns (LawlessHook lawless) {
+        lawless = new LawlessHook(ENTRY_POINT);
         lawless.serve(module);
         module.proposeNextHook(address(lawless));
         vm.warp(block.timestamp + 7 days);
         module.applyNextHook();
-        PackedUserOperation[] memory ops = new PackedUserOperation[](3);
-        bytes32[] memory slots = new bytes32[](5 * ops.length);
-        for (uint256 i = 0; i < ops.length; ++i) {
+    }
+
+    /// The key under which `DailyBudgets` keeps today's total of a transaction.
+    function projectionKey() private view returns (uint256) {
+        return (uint256(uint160(SESSION_KEY)) << 8 | TOKENS) << 24 | block.timestamp / 1 days;
+    }
+
+    /// A hook can write any transient slot of the module. Here it also writes those with the numbers of the projection and
+    /// the reservations.
+    function paysForty(LawlessHook lawless, uint256 times) private returns (bool ok) {
+        PackedUserOperation[] memory ops = new PackedUserOperation[](times);
+        bytes32[] memory slots = new bytes32[](4 * times + 1);
+        for (uint256 i = 0; i < times; ++i) {
             uint256 first = uint256(keccak256(abi.encode(account, nextNumber())));
-            for (uint256 word = 0; word < 4; ++word) {
-                slots[5 * i + word] = bytes32(first + word);
+            for (uint256 word = 1; word < 4; ++word) {
+                slots[4 * i + word] = bytes32(first + word);
             }
             ops[i] = charging(payment(40));
-            slots[5 * i + 4] = center.consentHash(consentOf(ops[i]));
+            slots[4 * i] = center.consentHash(consentOf(ops[i]));
         }
-        lawless.run(ops, slots);
-        check(passedValidation(ops[2]), "all were valid");
-        eq(received(), 80, "two of three");
+        slots[4 * times] = keccak256(abi.encode(account, projectionKey()));
+        (ok,) = address(lawless).call(abi.encodeCall(lawless.run, (ops, slots)));
+    }
+
+    function test_a_replaced_hook_cannot_exceed_the_budget() public {
+        LawlessHook lawless = replaceHook();
+        check(!paysForty(lawless, 3), "three are refused");
+        check(paysForty(lawless, 2), "two are valid");
+        eq(received(), 80, "two payments");
         eq(spent(TOKENS), 80, "charged");
+    }
+
+    function test_a_number_that_equals_the_projections_key_changes_no_charge() public {
+        LawlessHook lawless = replaceHook();
+        PackedUserOperation[] memory ops = new PackedUserOperation[](2);
+        ops[0] = plain(followedBy(payment(60), chargeOf(projectionKey())));
+        ops[0].signature = sessionData(SESSION_KEY, projectionKey(), uint48(block.timestamp - 1), uint48(block.timestamp + 9));
+        ops[1] = charging(payment(40));
+        lawless.run(ops, consentsOf(ops));
+        eq(received(), BUDGET, "both paid");
+        eq(spent(TOKENS), BUDGET, "charged");
     }
 
     function test_only_the_module_claims_and_inherits() public {

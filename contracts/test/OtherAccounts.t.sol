@@ -7,6 +7,10 @@ import "./Budgeting.sol";
 import "./OtherMakers.sol";
 import "./Simulators.sol";
 
+interface IMocks {
+    function mockCallRevert(address callee, bytes calldata data, bytes calldata reason) external;
+}
+
 interface IModules {
     function accountId() external view returns (string memory);
     function installModule(uint256 kind, address module, bytes calldata data) external;
@@ -123,7 +127,7 @@ contract OtherAccountsTest is OtherMakers, Budgeting {
             ops[i] = built(account, first + i, builtCallData(account, occurrence(first + i), listOf(payment)));
         }
         submit(submissionOf(ops, approvals(count), firstOf(4)));
-        check(module.isSpent(account, occurrence(first + count - 1)), "all passed validation");
+        check(module.isSpent(account, occurrence(first)), "the first passed validation");
     }
 
     /// Each kind of account must undo the payment when the charge reverts, and be the caller of the charge.
@@ -137,7 +141,14 @@ contract OtherAccountsTest is OtherMakers, Budgeting {
             // The account has no tokens yet.
             payInOneBatch(all[i], payment, 1, 1);
             token.mint(all[i], 10);
-            payInOneBatch(all[i], payment, 2, 2);
+            // A real charge can run out of gas.
+            IMocks(address(vm)).mockCallRevert(module.dailyBudgets(), chargeOf(occurrence(2)).callData, "");
+            payInOneBatch(all[i], payment, 2, 1);
+            eq(token.balanceOf(address(0xf1)), 0, "undone with its charge");
+            payInOneBatch(all[i], payment, 3, 2);
+            check(!module.isSpent(all[i], occurrence(4)), "one more was refused");
+            (, uint256 spent) = module.spentOf(all[i], SESSION_KEY, 1);
+            eq(spent, 1, "charged");
             eq(token.balanceOf(address(0xf1)), 1, IModules(all[i]).accountId());
         }
     }
