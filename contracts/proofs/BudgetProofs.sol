@@ -13,8 +13,8 @@ struct Transfer {
 }
 
 /// A daily budget is charged for what executes, and binds a quorum and a hook.
-/// @dev Like the EntryPoint, the proofs validate all operations of a batch before they execute any. Like an account, they count
-///      a transfer only if its charging call succeeds.
+/// @dev Like the EntryPoint, the proofs validate all operations of a batch before they execute any. Each proof is one
+///      transaction, and an operation that reverts is one whose charging call does not run.
 contract BudgetProofs is LimitHarness {
     bytes4 private constant CHARGE = bytes4(keccak256("chargeBudgets(uint256)"));
 
@@ -30,30 +30,39 @@ contract BudgetProofs is LimitHarness {
         for (uint256 i = 0; i < transfers.length; ++i) {
             Transfer memory transfer = transfers[i];
             if (transfer.reverts) chargedInVain += transfer.charges ? 0 : transfer.amount;
-            else if (!transfer.charges || charge(i)) moved += transfer.amount;
+            else moved += transfer.amount;
+            if (transfer.charges && !transfer.reverts) assert(charge(i));
         }
         assert(spent() == moved + chargedInVain);
         assert(spent() <= 250);
         reachable(moved == 250 && transfers[0].charges && !transfers[1].charges);
     }
 
-    /// @custom:bound any budget; any amount that reverts, and any amount for the retry
-    function check_a_revert_leaves_the_whole_budget(uint224 budget, uint256 reverted, uint256 retried) public {
+    /// @custom:bound any budget; any amount that reverts
+    function check_a_revert_leaves_the_whole_budget(uint224 budget, uint256 reverted) public {
         vm.assume(budget != 0);
         limit(transferRule(), Budget(budget, budget));
-        vm.assume(approveAndValidate(consentFor(1), charging(reverted, 1)).valid);
+        assert(approveAndValidate(consentFor(1), charging(reverted, 1)).valid == (reverted <= budget));
         assert(spent() == 0);
-        bool executes = approveAndValidate(consentFor(2), charging(retried, 2)).valid && charge(2);
-        assert(executes == (retried <= budget));
-        reachable(executes && reverted == budget && retried == budget);
+        reachable(reverted == budget);
     }
 
-    /// @custom:bound as for the revert, whose retry can take the whole budget
-    function check_false_a_revert_spends_the_budget(uint256 retried) public {
+    /// @custom:bound as for the revert
+    function check_false_a_revert_spends_the_budget(uint256 reverted) public {
         limit(transferRule(), Budget(100, 100));
-        vm.assume(approveAndValidate(consentFor(1), charging(100, 1)).valid);
-        vm.assume(approveAndValidate(consentFor(2), charging(retried, 2)).valid && charge(2));
-        assert(retried == 0);
+        vm.assume(approveAndValidate(consentFor(1), charging(reverted, 1)).valid);
+        assert(spent() == reverted);
+    }
+
+    /// @custom:bound any budget; any two amounts with the charge, of which the first may execute before the second validation
+    function check_validation_accepts_exactly_what_fits(uint224 budget, uint224[2] memory amounts, bool executesFirst) public {
+        vm.assume(budget != 0);
+        limit(transferRule(), Budget(budget, budget));
+        vm.assume(approveAndValidate(consentFor(0), charging(amounts[0], 0)).valid);
+        if (executesFirst) assert(charge(0));
+        bool valid = approveAndValidate(consentFor(1), charging(amounts[1], 1)).valid;
+        assert(valid == (uint256(amounts[0]) + amounts[1] <= budget));
+        reachable(!valid && amounts[1] <= budget && !executesFirst);
     }
 
     /// @custom:bound one transfer; any last call with one argument, which a rule allows, to the budgets or one other address
@@ -88,17 +97,21 @@ contract BudgetProofs is LimitHarness {
         reachable(fee != 0 && amount != 0);
     }
 
-    /// @custom:bound 100 a day; a batch of any two amounts with the charge, of which either one belongs to the next day
-    function check_a_new_day_in_a_batch_frees_no_reservation(uint256[2] memory amounts, bool firstIsLater) public {
+    /// @custom:bound 100 a day; a batch of any two positive amounts with the charge, of which either one belongs to the next day
+    function check_each_day_in_a_batch_keeps_its_budget(uint256[2] memory amounts, bool firstIsLater) public {
+        // An amount of zero claims nothing, so it begins no day.
+        vm.assume(amounts[0] != 0 && amounts[1] != 0);
         limit(transferRule(), Budget(100, 100));
         for (uint256 i = 0; i < amounts.length; ++i) {
             Consent memory consent = consentFor(i);
             if (firstIsLater == (i == 0)) (consent.validAfter, consent.validUntil) = (NOON + 12 hours, NOON + 13 hours);
             vm.assume(approveAndValidate(consent, charging(amounts[i], i)).valid);
         }
-        vm.assume(charge(0) && charge(1));
-        assert(spent() == amounts[0] + amounts[1] && spent() <= 100);
-        reachable(amounts[0] == 60 && amounts[1] == 40);
+        assert(charge(0) && charge(1));
+        // Once the later day has begun, an operation of the earlier day counts for it.
+        assert(spent() == (firstIsLater ? amounts[0] + amounts[1] : amounts[1]));
+        assert(spent() <= 100 && amounts[0] <= 100);
+        reachable(amounts[0] == 100 && amounts[1] == 100);
     }
 
     /// @custom:bound one transfer; before its charge, the hook writes any transient slot, and anybody else calls any charge
