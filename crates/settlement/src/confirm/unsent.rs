@@ -118,7 +118,7 @@ impl Confirm {
                 if let Some(replacement) = replacement {
                     self.resume(replacement, &certified);
                 }
-                return Ok(());
+                return Ok(self.release_and_resume_twins(&certified)?);
             }
         };
         let done = cause.is_done();
