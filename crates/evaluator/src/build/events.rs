@@ -284,12 +284,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let fault_at = |index: usize| Fault::from_outcome(&outcomes[index], each[index], session.gas);
         Ok(match (built, failed) {
             (Ok(_), _) if let Some(index) = returning_false(&outcomes) => Err((fault_at(index), Some(index))),
-            (Ok(_), _) if leaves_untried(&outcomes, &tokens) && count == 1 => {
-                return Err(Failed::Trouble("read_failed"));
-            }
-            (Ok(built), _) if leaves_untried(&outcomes, &tokens) => {
-                Err((Fault::too_large(built.task.op.call_gas, gas), Some(outcomes.len())))
-            }
+            (Ok(_), _) if leaves_untried(&outcomes, &tokens) => return Err(Failed::Trouble("read_failed")),
             // `ItemMeter` lacks the account's own code, so the real dry run decides about a revert.
             (Ok(built), _) => Ok(built),
             (Err(Failed::Refused(refusal)), _) if !refusal.depends_on_calls() => {

@@ -13,7 +13,7 @@ use ditto_workflow::{Trial, with_margin};
 
 use super::Evaluator;
 use super::session::Session;
-use super::simulator::{Script, Simulator, item_meter_call, may_return_false, payer_of, redeems_grant};
+use super::simulator::{Script, Simulator, may_return_false, payer_of, redeems_grant};
 use crate::limits::totals_after;
 use crate::list::Key;
 use crate::refusal::Refusal;
@@ -181,7 +181,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if items.is_empty() {
             return Ok(Vec::new());
         }
-        self.chain.try_items(self.account(), &item_meter_call(items, session.gas, session.payers.common())).await
+        self.chain.try_items(self.account(), &session.item_trial(items, session.gas)).await
     }
 
     /// The gas of calls if the real account makes them alone; `None` if they revert.

@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
+use ditto_chain::bindings::item_meter::ItemMeter::tryItemsCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{RpcError, StoragePrice};
 use ditto_protocol::userop::kernel_key;
+use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 
-use super::simulator::{Payers, Simulator};
+use super::simulator::{Payers, Simulator, item_meter_call};
 use super::{Evaluator, Failed};
 use crate::refusal::Refusal;
 
@@ -29,6 +31,13 @@ pub(super) struct Session {
     /// The tip of its operation, in wei per gas.
     pub tip: u128,
     pub spare_call_gas: u64,
+}
+
+impl Session {
+    /// The call that tries these items with `gas` for all of them, or with as much as `ItemMeter` can give them.
+    pub(super) fn item_trial(&self, items: &[&[Call]], gas: u64) -> tryItemsCall {
+        item_meter_call(items, self.storage.most_item_gas(gas), self.payers.common())
+    }
 }
 
 impl<C: Simulator, S> Evaluator<'_, C, S> {

@@ -17,7 +17,7 @@ use futures::future::try_join_all;
 
 use super::failures::{Fault, estimated_limit};
 use super::session::Session;
-use super::simulator::{Script, Simulator, item_meter_call};
+use super::simulator::{Script, Simulator};
 use super::{Evaluator, Failed, Ran};
 use crate::list::{Item, List};
 use crate::owed::Progress;
@@ -223,8 +223,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if calls.is_empty() {
             return Ok(());
         }
-        let full = item_meter_call(&calls, session.gas, session.payers.common());
-        let reduced = item_meter_call(&calls, search.reduced_gas, session.payers.common());
+        let full = session.item_trial(&calls, session.gas);
+        let reduced = session.item_trial(&calls, search.reduced_gas);
         let (full, reduced) = futures::try_join!(
             self.chain.try_items(self.account(), &full),
             self.chain.try_items(self.account(), &reduced)

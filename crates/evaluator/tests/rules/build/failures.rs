@@ -62,15 +62,10 @@ fn a_returned_false_fails_every_kind_of_run() {
 
 #[test]
 fn no_operation_has_a_transfer_that_the_endpoint_had_no_gas_to_try() {
-    let mut plain = Run::of_calls(payments(0..4));
-    plain.ledger.most_outcomes = 2;
-    assert_matches!(plain.evaluate(), Evaluation::Trouble("read_failed"));
-
-    let mut events = Run::of_events(each(payments(0..4)));
-    events.ledger.most_outcomes = 2;
-    assert_eq!(events.built().calls, payments(0..2));
-    events.ledger.most_outcomes = 0;
-    assert_matches!(events.evaluate(), Evaluation::Trouble("read_failed"));
+    for mut run in [Run::of_calls(payments(0..4)), Run::of_events(each(payments(0..4)))] {
+        run.ledger.most_outcomes = 2;
+        assert_matches!(run.evaluate(), Evaluation::Trouble("read_failed"));
+    }
 }
 
 #[test]
