@@ -108,7 +108,8 @@ pub struct Manifest {
     #[serde(default, skip_serializing_if = "OnFailure::is_default")]
     pub on_failure: OnFailure,
     /// Only for a network whose validator module is from 1.0.0-rc.3 or earlier, where a revert spends the daily budget too:
-    /// how many totals a day the budget of `[payments]` allows there. Default: 5.
+    /// how many totals a day the budget of `[payments]` allows there. Default: 5. On a later module, it lowers a written
+    /// `per_day` of exactly that many totals to one, so lower that `per_day` before you remove this key.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "attempts")]
     pub attempts: Option<std::num::NonZero<u8>>,
     /// The tip for each unit of gas, such as `3 gwei`. Every run of a new publication pays it. Default: the network's.
