@@ -5,7 +5,6 @@ use alloy::primitives::{Address, FixedBytes, U256};
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, Budget, CallRule, Limits};
 
-use crate::model::limits::onchain::has_daily_budget;
 use crate::model::limits::{Allowed, Bound, ETHER, Entry};
 use crate::model::manifest::ManifestError;
 
@@ -131,15 +130,11 @@ fn ranges(bound: &Bound) -> Vec<Vec<ArgumentRule>> {
 /// Gas for validating an operation without limits.
 pub(crate) const GAS_WITHOUT_LIMITS: u64 = 68_000;
 
-/// What the call that charges the daily budgets adds to an operation.
-const CHARGE_GAS: u64 = 17_000;
-
-/// Estimates the gas that validating an operation and charging its budgets take with these limits, for the first operation of a day:
+/// Estimates the gas that validating an operation takes with these limits, for the first operation of a day:
 /// measured with DittoAccount, by number of rules, arguments and listed addresses.
 pub(crate) fn validation_gas(limits: &Limits) -> u64 {
     let sum = |count: fn(&CallRule) -> usize| limits.rules.iter().map(count).sum::<usize>() as u64;
     let daily_budgets = limits.budgets.iter().filter(|budget| !budget.maxPerDay.is_zero()).count() as u64;
     let entries_gas = 800 * sum(|rule| rule.arguments.len()) + 300 * sum(|rule| rule.recipients.len());
-    let charge_gas = if has_daily_budget(limits) { CHARGE_GAS } else { 0 };
-    78_000 + 2_100 * limits.rules.len() as u64 + entries_gas + 25_000 * daily_budgets + charge_gas
+    78_000 + 2_100 * limits.rules.len() as u64 + entries_gas + 25_000 * daily_budgets
 }
