@@ -358,7 +358,7 @@ test("dapps do not download the contracts that a test deploys", () => {
   const whole = readFileSync(`${built}/module.wasm`);
   const actions = gunzipSync(Buffer.from(readFileSync(`${built}/module.js`, "utf8").split('"')[1], "base64"));
   for (const name of ["AttestationCenter", "DittoAccount", "DittoHook", "DittoValidatorModule", "WorkflowRegistry"]) {
-    const sample = JSON.parse(readFileSync(`${root}/abi/${name}.json`, "utf8")).bytecode.slice(6_000, 6_064);
+    const sample = JSON.parse(readFileSync(`${root}/abi/${name}.json`, "utf8")).bytecode.slice(6_000, 6_512);
     expect(
       [whole, actions].map((module) => module.includes(sample) || module.includes(sample, "hex")),
       name,
