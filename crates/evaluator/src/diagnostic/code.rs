@@ -174,6 +174,20 @@ impl Code {
     pub fn name(self) -> &'static str {
         self.into()
     }
+
+    /// Whether the code names a known risk of a wrong payment. Publishing refuses it, unless the author accepts it by name.
+    #[must_use]
+    pub fn is_risk(self) -> bool {
+        matches!(
+            self,
+            Self::Duplicate
+                | Self::EditDropsRecipients
+                | Self::EditDropsWork
+                | Self::EditPaysAgain
+                | Self::Replaces
+                | Self::SwapWithoutMinimum
+        )
+    }
 }
 
 #[cfg(test)]
