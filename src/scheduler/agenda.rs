@@ -20,7 +20,7 @@ use ditto_chain::mirror::QueryId;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
-use ditto_workflow::registry::{Workflow, finality};
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::watching::WATCH_SLOTS;
 
 use super::answer::Answer;
@@ -146,7 +146,8 @@ impl Agenda {
         // A follower runs as a copy with its curator's code, which may change.
         let is_own = Arc::ptr_eq(&entry.workflow, workflow);
         // A workflow that waits for finality must not sleep, because nothing wakes it when a block becomes final.
-        let may_sleep = is_current && is_own && now.rules.is_continuous(workflow) && finality(workflow) == 0;
+        let waits = workflow.waits(self.target.id).any(|wait| wait.seconds > 0);
+        let may_sleep = is_current && is_own && now.rules.is_continuous(workflow) && !waits;
         let is_soon = || now.rules.next_check(workflow, now.slot).is_some_and(|next| next <= now.slot + WATCH_SLOTS);
         match hint {
             Hint::NoEvents if now.rules.follows_events(workflow) => {

@@ -20,7 +20,7 @@ use super::log_reader::Reader;
 use super::priority_queues::{self, Waiting};
 use super::request::is_out_of_gas;
 use super::storage_price::{StoragePrice, measured_price, price_probe};
-use super::{Anchor, Answer, CALL_GAS, Request, Rpc, RpcError};
+use super::{Anchor, Answer, CALL_GAS, DRY_RUN_ORIGIN, Request, Rpc, RpcError};
 
 /// A chain's batcher. Cheap to clone; it ends when its last clone is dropped.
 #[derive(Clone, Debug)]
@@ -167,10 +167,11 @@ pub async fn in_shared_requests<F: Future>(node: &Batcher, future: F) -> F::Outp
     .await
 }
 
-/// The `eth_call` of a contract, optionally with a state override of its code.
+/// The `eth_call` of a contract, optionally with a state override of its code, as in a dry run.
 fn request(to: Address, data: &[u8], block: B256, code_at_to: Option<&Bytes>, gas: &str) -> Request {
+    let from = if code_at_to.is_some() { DRY_RUN_ORIGIN } else { Address::ZERO };
     let mut params = serde_json::json!([
-        { "from": Address::ZERO, "to": to, "data": alloy::hex::encode_prefixed(data), "gas": gas },
+        { "from": from, "to": to, "data": alloy::hex::encode_prefixed(data), "gas": gas },
         super::at(block),
     ]);
     if let (Some(code), Some(list)) = (code_at_to, params.as_array_mut()) {

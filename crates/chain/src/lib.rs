@@ -55,7 +55,7 @@ pub use old_state::call_at;
 pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection};
 pub use pager::{Page, Pager, page_blocks};
 pub use refusals::{refusal_in_words, refusal_of_module};
-pub use request::{Anchor, Answer, CALL_GAS, Request, RpcError, at};
+pub use request::{Anchor, Answer, CALL_GAS, DRY_RUN_ORIGIN, Request, RpcError, at};
 pub use spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
 pub use storage_price::StoragePrice;
 pub use submission::{decode_submission, is_submission};

@@ -5,7 +5,7 @@
 //! of errors that count as data is fixed; a client with other messages makes its operator abstain, never disagree.
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, Bytes};
+use alloy::primitives::{Address, B256, Bytes, address};
 use serde_json::Value;
 use serde_json::value::RawValue;
 
@@ -13,6 +13,10 @@ use crate::node_error::{Kind, NodeError, is_pruned};
 
 /// The gas limit of every call: one block's worth, below the limit of common nodes.
 pub const CALL_GAS: &str = "0x1c9c380";
+
+/// `tx.origin` while a run's calls are tried. On the chain, that is whoever submits them. Nobody has its key, and it is not
+/// zero, because many tokens refuse to pay that address.
+pub const DRY_RUN_ORIGIN: Address = address!("d177000000000000000000000000000000000007");
 
 /// The result of a request, as JSON.
 pub type Answer = Result<Box<RawValue>, RpcError>;

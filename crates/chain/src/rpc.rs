@@ -31,7 +31,7 @@ use crate::logs::cache::BlockLogs;
 use crate::obstacle::Obstacle;
 use crate::page_size::Learned;
 use crate::reading::Reading;
-use crate::{Anchor, Answer, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
+use crate::{Anchor, Answer, ChainConfig, DRY_RUN_ORIGIN, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
 
 /// How long a search of history pauses for due work, and how often at most. So it gets a page every five seconds under any load.
 const YIELD_PAUSE: Duration = Duration::from_millis(50);
@@ -467,7 +467,14 @@ impl Rpc {
         let Some(evm) = &self.evm else { return vec![None; data.len()] };
         let changed = Override { code: Some(evm.override_code(code.clone())), ..Override::default() };
         let overrides = BTreeMap::from([(to, changed)]);
-        let call = |data| Call { to: Some(to), data, gas: Some(gas), overrides: overrides.clone(), ..Call::default() };
+        let call = |data| Call {
+            from: DRY_RUN_ORIGIN,
+            to: Some(to),
+            data,
+            gas: Some(gas),
+            overrides: overrides.clone(),
+            ..Call::default()
+        };
         let calls = data.into_iter().map(call).collect();
         evm.run_each(&self.endpoints(), block, calls, |call| request(&call.data)).await
     }

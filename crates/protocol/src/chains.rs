@@ -14,6 +14,10 @@ pub struct Chain {
     pub mainnet: u64,
     pub block_ms: u64,
     pub final_seconds: u64,
+    /// The age at which its blocks are usually finalized. Triggers of workflows on other chains wait that long by default.
+    pub trigger_wait_seconds: u64,
+    /// Whether full nodes keep the state of a block that long, so that conditions can wait too.
+    pub keeps_finalized_state: bool,
     pub slot_seconds: u64,
     pub pin_lag_seconds: u64,
     /// The slot length and pin lag with which new networks are founded. They rely on the contract's check of the pin.
@@ -70,6 +74,9 @@ const ANVIL: Chain = Chain {
     mainnet: 31_337,
     block_ms: 1_000,
     final_seconds: 0,
+    // It calls a block finalized after 64 others.
+    trigger_wait_seconds: 64,
+    keeps_finalized_state: true,
     slot_seconds: 2,
     pin_lag_seconds: 2,
     founding: (2, 0),
@@ -98,6 +105,7 @@ const ETHEREUM: Chain = Chain {
     mainnet: 1,
     block_ms: 12_000,
     final_seconds: 1_152,
+    trigger_wait_seconds: 1_152,
     slot_seconds: 12,
     pin_lag_seconds: 16,
     // Slots begin a second after blocks, so a slot's last second is the time of the block that executes it.
@@ -120,6 +128,8 @@ const BASE: Chain = Chain {
     mainnet: BASE_ID,
     block_ms: 200,
     final_seconds: 1_200,
+    trigger_wait_seconds: 1_200,
+    keeps_finalized_state: false,
     pin_lag_seconds: 3,
     founding: (1, 1),
     least_validity_seconds: REMOTE_VALIDITY_SECONDS,
@@ -141,6 +151,7 @@ const ARBITRUM: Chain = Chain {
     mainnet: 42_161,
     block_ms: 250,
     final_seconds: 1_200,
+    trigger_wait_seconds: 1_200,
     founding: (1, 1),
     least_validity_seconds: REMOTE_VALIDITY_SECONDS,
     set_settles_blocks: 7_200,
@@ -159,6 +170,8 @@ const OPTIMISM: Chain = Chain {
     mainnet: 10,
     block_ms: 2_000,
     final_seconds: 1_200,
+    trigger_wait_seconds: 1_200,
+    keeps_finalized_state: false,
     pin_lag_seconds: 3,
     // As on Ethereum, slots begin a second after blocks.
     founding: (2, 1),
@@ -176,6 +189,7 @@ const POLYGON: Chain = Chain {
     mainnet: 137,
     block_ms: 1_500,
     final_seconds: 768,
+    trigger_wait_seconds: 30,
     pin_lag_seconds: 4,
     // Blocks come at irregular seconds, so most pins need a successor.
     founding: (2, 4),

@@ -87,7 +87,7 @@ impl Run {
 
     /// Whether it has to wait for funds, for a budget, or for a payment that it may not skip.
     pub(crate) fn is_blocked(&self) -> bool {
-        if self.is_only_payment_refused() {
+        if self.is_only_payment_refused() || self.has_nothing_to_send() {
             return true;
         }
         let Some(&first) = self.payees().first().filter(|_| !self.gives_up && !self.rearms) else { return false };
@@ -105,6 +105,12 @@ impl Run {
     /// Whether its one transfer fails, by a revert or by returning `false`.
     fn is_only_payment_refused(&self) -> bool {
         self.version.payee != 0 && !self.rearms && (self.token.is_stopped || self.fails(self.version.payee))
+    }
+
+    /// Whether it is a list in which no item works, and skipping would pass no event, finish no run and end no reverts.
+    fn has_nothing_to_send(&self) -> bool {
+        let skipping_helps = !self.events.is_empty() || self.open.is_some() || self.gives_up;
+        !self.items.is_empty() && !self.has_working_payee() && !skipping_helps
     }
 
     /// The slots for which it may stay owed, if an ordinary run may for `slots`. The specification promises only that an
@@ -252,6 +258,9 @@ impl Run {
         }
         if let Some(&payee) = skipped.iter().find(|payee| !may_skip(**payee)) {
             return Err(Violation::SkippedWithoutFault { slot, payee });
+        }
+        if self.has_nothing_to_send() && paid.is_empty() {
+            return Err(Violation::PaidForWaiting { slot });
         }
         if self.is_only_payment_refused() {
             return Err(Violation::FailingPayment { slot, payee: self.version.payee });

@@ -207,6 +207,15 @@ fn only_an_items_own_failure_is_skipped() {
 }
 
 #[test]
+fn a_scheduled_list_in_which_no_item_works_sends_nothing() {
+    let mut actions = payroll(&Version { skips_failures: true, ..Version::default() });
+    actions.push((GENESIS + 2, Action::Refuses(1)));
+    assert_eq!(judge_long(&[], &actions, &[]), Ok(()));
+    let skips_all = part(1, 20, &[], &[1, 2, 3]);
+    assert_eq!(judge_long(&[], &actions, &[skips_all]), Err(Violation::PaidForWaiting { slot: 20 }));
+}
+
+#[test]
 fn a_single_transfer_waits_while_the_token_refuses_it() {
     let schedule = Some(Schedule::Every { slots: 1_000, phase: 20 });
     let version = Version { schedule, payee: 7, late_hours: 24, ..Version::default() };

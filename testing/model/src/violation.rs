@@ -51,7 +51,7 @@ pub enum Violation {
         slot: u64,
         payee: u64,
     },
-    /// The operation made only the call before a list's items, although the first item had to wait.
+    /// The list had to wait, but the operation made the call before its items, or skipped although no item works.
     PaidForWaiting {
         slot: u64,
     },

@@ -19,7 +19,7 @@ use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_sandbox_api::Event;
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
-use ditto_workflow::registry::{Publication, REVERTS, Workflow, finality};
+use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 use futures::lock::Mutex;
 use serde_json::json;
 
@@ -321,7 +321,8 @@ impl History for Before<'_> {
         let rpc = self.chains.endpoint(pin.chain_id)?;
         let network = self.chains.network;
         let late = workflow.options.as_ref().map_or(0, |options| options.late_hours * 3_600);
-        let horizon = network.block.timestamp.saturating_sub(late + finality(workflow) + EXPIRED_SECONDS);
+        let wait = workflow.wait(network.rpc.chain(), pin.chain_id).seconds;
+        let horizon = network.block.timestamp.saturating_sub(late + wait + EXPIRED_SECONDS);
         let head = self.chains.head(pin.chain_id)?.number;
         let found = trigger_logs::Search { network, rpc, event, head, horizon }.since(from.block).await;
         if found.from > from.block {

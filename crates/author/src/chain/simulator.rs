@@ -114,7 +114,7 @@ impl Assumed<'_> {
     ) -> Result<C::Return, RpcError> {
         overrides[to.to_string()] = json!({ "code": code });
         let gas = U64::from(self.block.rules.storage.trial_gas());
-        let call = json!({ "from": Address::ZERO, "to": to, "data": Bytes::from(call.abi_encode()), "gas": gas });
+        let call = json!({ "from": ditto_chain::DRY_RUN_ORIGIN, "to": to, "data": Bytes::from(call.abi_encode()), "gas": gas });
         let request = Request::new("eth_call", &json!([call, at(self.block.hash), overrides]));
         let answer: Bytes = self.rpc.ask_for(request.anchored(Anchor::Hash(self.block.hash))).await?;
         C::abi_decode_returns(&answer).map_err(|error| RpcError::shape(self.rpc.chain(), error.to_string()))

@@ -149,7 +149,7 @@ pub(crate) fn interval_end(workflow: &Workflow, last: Option<u64>) -> u64 {
 }
 
 /// The maximum runs per day, assuming that on-chain triggers always hold and no run waits for the previous one. `None`
-/// if the network's slot times are needed but unknown.
+/// if the network's slot times are needed but unknown. This is for the next 24 hours; `daily_runs::most` holds for every day.
 #[must_use]
 pub(crate) fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     let mut clocks = publication::triggers(manifest).ok()?;

@@ -7,6 +7,7 @@ pub(crate) mod calendar;
 pub(crate) mod checksum;
 pub(crate) mod crossing;
 pub(crate) mod curated_steps;
+pub(crate) mod daily_runs;
 mod declared;
 pub(crate) mod decoder;
 pub(crate) mod describe;

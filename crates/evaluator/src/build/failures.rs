@@ -88,6 +88,14 @@ impl Fault {
         Self { refusal, blame: Blame::Unproven { failure, contract: None } }
     }
 
+    /// The same fault, for which an item is skipped only if another one works.
+    pub(super) fn needing_witness(self) -> Self {
+        match self.blame {
+            Blame::Item(failure) => Self::unproven(self.refusal, failure),
+            Blame::Unproven { .. } | Blame::Run => self,
+        }
+    }
+
     /// The contract that may be paused.
     pub(super) fn contract(&self) -> Option<Address> {
         match self.blame {

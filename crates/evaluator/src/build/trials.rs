@@ -104,6 +104,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         futures::future::try_join_all(trials).await
     }
 
+    /// Whether an operation is worth its price if no item works: it passes events, or finishes a list that has begun.
+    /// Otherwise the account would pay for the same skips at every due time.
+    fn may_only_skip(&self) -> bool {
+        !self.run.owed.logs.is_empty() || self.progress().is_some_and(|progress| progress.first.is_some())
+    }
+
     /// Confirms a revert with the real account, on the state of the pin, and after the `opening` that it may need.
     async fn confirm(
         &self,
@@ -119,7 +125,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Ok(outcome) => outcome,
             Err(fault) => return Ok(ItemTrial::Fails(fault)),
         };
-        let fault = Fault::from_outcome(&outcome, &item.calls, session.gas);
+        let mut fault = Fault::from_outcome(&outcome, &item.calls, session.gas);
+        if !self.may_only_skip() {
+            fault = fault.needing_witness();
+        }
         if outcome.returnedFalse || fault.blame == Blame::Run {
             return Ok(ItemTrial::Fails(fault));
         }

@@ -3,9 +3,10 @@
 use alloy::primitives::keccak256;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed};
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::Condition;
-use ditto_workflow::registry::{Workflow, finality};
 
+use super::finality::AgeDraw;
 use super::history::{History, Unknown};
 use super::{AtSlot, Stop};
 
@@ -69,20 +70,22 @@ impl<H: History> AtSlot<'_, H> {
         if workflow.is_scheduled() || workflow.events().next().is_some() {
             return false;
         }
-        let age = finality(workflow);
-        self.conditions(workflow, age).await == Ok(None) && self.rearm_evidence(workflow, age).await == Ok(None)
+        let draw = AgeDraw::USUAL;
+        self.conditions(workflow, draw).await == Ok(None) && self.rearm_evidence(workflow, draw).await == Ok(None)
     }
 
     /// The result of a workflow's conditions.
-    pub(super) async fn conditions(&self, workflow: &Workflow, age: u64) -> Result<Fired, Stop> {
-        let conditions =
-            workflow.conditions().map(|(trigger, condition)| self.holds(condition, trigger, self.slot, age));
+    pub(super) async fn conditions(&self, workflow: &Workflow, draw: AgeDraw) -> Result<Fired, Stop> {
+        let conditions = workflow.conditions().map(|(trigger, condition)| {
+            self.holds(condition, trigger, self.slot, self.age(workflow, condition.chain_id, draw))
+        });
         all_fired(futures::future::join_all(conditions).await).map_err(|Unknown| Stop::Condition)
     }
 
     /// Evidence that the workflow has a crossing whose value is on the side that re-arms it.
-    pub(super) async fn rearm_evidence(&self, workflow: &Workflow, age: u64) -> Result<Fired, Stop> {
+    pub(super) async fn rearm_evidence(&self, workflow: &Workflow, draw: AgeDraw) -> Result<Fired, Stop> {
         let Some(crossing) = workflow.crossing() else { return Ok(None) };
+        let age = self.age(workflow, crossing.rearm.chain_id, draw);
         // Boxed, so that the checks of other workflows stay small.
         let holds = Box::pin(self.holds(&crossing.rearm, crossing.trigger, self.slot, age));
         holds.await.map_err(|Unknown| Stop::Condition)

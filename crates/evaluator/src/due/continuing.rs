@@ -5,10 +5,11 @@
 use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
-use ditto_workflow::registry::{Workflow, events_start, finality};
+use ditto_workflow::registry::{Workflow, events_start};
 
 use super::attempts::{last_chance, last_prompt_slot};
 use super::events::{EventQuery, SEARCHED_RUNS};
+use super::finality::AgeDraw;
 use super::history::History;
 use super::past::Past;
 use super::{AtSlot, Decided, NotDue, Stop, require};
@@ -76,7 +77,7 @@ impl<H: History> AtSlot<'_, H> {
         // it drains them.
         let mut is_triggered_again = true;
         if !part.end.is_empty() {
-            let query = EventQuery { age: finality(workflow), runs: SEARCHED_RUNS, is_continuing: true };
+            let query = EventQuery { draw: AgeDraw::USUAL, runs: SEARCHED_RUNS, is_continuing: true };
             let mut waiting = self.waiting(workflow, past, query).await?;
             is_triggered_again = waiting.cut_at(&part.end) || workflow.is_scheduled() || workflow.drains_events();
             if waiting.logs.is_empty() {
@@ -90,7 +91,7 @@ impl<H: History> AtSlot<'_, H> {
         }
         let has_successor = is_triggered_again && self.may_run_again(workflow, past, part);
         require(self.attempts_rest(workflow, past, due_time), NotDue::BetweenAttempts)?;
-        let Some(evidence) = self.confirm_triggers(workflow, &owed, self.age(workflow, part.due)).await? else {
+        let Some(evidence) = self.confirm_triggers(workflow, &owed, self.age_draw(workflow, part.due)).await? else {
             return self.while_interrupted(workflow, past, due_time).await;
         };
         let progress = Progress {

@@ -10,9 +10,10 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::event::{Event, next_run};
-use ditto_workflow::registry::{Workflow, events_start, finality};
+use ditto_workflow::registry::{Workflow, events_start};
 
 use super::AtSlot;
+use super::finality::AgeDraw;
 use super::history::{History, Unknown};
 use super::past::{Past, version};
 use crate::cursor::{Cursor, Position};
@@ -24,8 +25,8 @@ pub(super) const SEARCHED_RUNS: usize = 20;
 /// Which of a workflow's waiting events to read.
 #[derive(Clone, Copy)]
 pub(super) struct EventQuery {
-    /// The age in seconds that an event's block must have.
-    pub age: u64,
+    /// Decides how old an event's block must be.
+    pub draw: AgeDraw,
     /// At least the events of this many runs are read.
     pub runs: usize,
     /// Whether a run continues, so that its triggers have fired already.
@@ -107,13 +108,13 @@ impl<H: History> AtSlot<'_, H> {
         past: &Past,
         query: EventQuery,
     ) -> Result<Waiting, Unknown> {
-        let EventQuery { age, runs, is_continuing } = query;
+        let EventQuery { draw, runs, is_continuing } = query;
         let Start { first: start, follows_backlog } =
             self.start(workflow, past, |chain| self.expired(workflow, past, chain)).await?;
         // This version's triggers have all fired for its own backlog. An edit may have added one.
         let is_own_backlog = follows_backlog && past.handled.is_some_and(|(last, _)| last.workflow == workflow.id);
         let has_fired = is_continuing || (is_own_backlog && past.part().is_none());
-        let end = Cursor::after(workflow, &self.horizons(workflow, age).await?);
+        let end = Cursor::after(workflow, &self.horizons(workflow, draw).await?);
         let logs = self.logs(workflow, &start, &end, runs, has_fired).await?;
         let end = end.not_before(&start);
         Ok(Waiting { logs, behind: Vec::new(), start, end, follows_backlog })
@@ -124,7 +125,7 @@ impl<H: History> AtSlot<'_, H> {
     /// # Errors
     /// When an endpoint does not answer.
     pub async fn waiting_events(&self, workflow: &Arc<Workflow>, past: &Past) -> Result<Vec<Event>, Unknown> {
-        let query = EventQuery { age: finality(workflow), runs: 1, is_continuing: false };
+        let query = EventQuery { draw: AgeDraw::USUAL, runs: 1, is_continuing: false };
         Ok(self.waiting(workflow, past, query).await?.logs)
     }
 
@@ -181,7 +182,7 @@ impl<H: History> AtSlot<'_, H> {
                 let before = position.block.saturating_sub(1).min(pin.number);
                 let handled = if is_behind { self.history.block_time(pin, before).await? } else { handled };
                 let began = events_start(workflow);
-                let is_far = handled > began + u64::from(u16::MAX) && !super::finality::needs_finalized(workflow);
+                let is_far = handled > began + u64::from(u16::MAX) && !self.needs_finality(workflow);
                 Ok(if is_far { position } else { position.max(self.position_after(pin, began).await?) })
             }
         };
@@ -235,13 +236,14 @@ impl<H: History> AtSlot<'_, H> {
     }
 
     /// The slot whose window contains the last of these events; without any, the present slot. An event counts as
-    /// emitted `age` seconds after its block.
-    pub(super) async fn last_event_slot(&self, logs: &[Event], age: u64) -> Result<Slot, Unknown> {
+    /// emitted once its wait has passed.
+    pub(super) async fn last_event_slot(&self, workflow: &Workflow, logs: &[Event]) -> Result<Slot, Unknown> {
         let mut last = None;
         for pin in self.pins {
             let Some(log) = logs.iter().rev().find(|log| log.chain_id == pin.chain_id) else { continue };
             let time = self.history.block_time(*pin, log.block_number).await?;
-            last = last.max(Some(self.history.pin_times(pin.chain_id).first_showing(time + age)));
+            let seen_from = time + self.wait(workflow, pin.chain_id).seconds;
+            last = last.max(Some(self.history.pin_times(pin.chain_id).first_showing(seen_from)));
         }
         Ok(last.unwrap_or(self.slot).min(self.slot))
     }

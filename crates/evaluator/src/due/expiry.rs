@@ -1,7 +1,7 @@
 //! When waiting events expire.
 
 use ditto_protocol::clock::Slot;
-use ditto_workflow::registry::{Workflow, finality};
+use ditto_workflow::registry::Workflow;
 
 use super::AtSlot;
 use super::history::History;
@@ -37,13 +37,6 @@ fn interval(workflow: &Workflow) -> u64 {
     workflow.limit().map_or(0, |limit| limit.interval_seconds)
 }
 
-/// The seconds for which an event may wait once a run could take it.
-fn lateness(workflow: &Workflow) -> u64 {
-    let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
-    let grace = if workflow.is_scheduled() { SCHEDULED_GRACE_SECONDS } else { GRACE_SECONDS };
-    late + grace + finality(workflow)
-}
-
 impl<H: History> AtSlot<'_, H> {
     /// The Unix time up to which a chain's events have expired, unless the last success is later.
     #[must_use]
@@ -58,7 +51,8 @@ impl<H: History> AtSlot<'_, H> {
         if slot < self.network.editions().long_waits_since() || !waits_long(workflow) {
             return late;
         }
-        let longest = pins.at(slot).saturating_sub(LONGEST_WAIT_DAYS * DAY + finality(workflow)) / DAY * DAY;
+        let wait = self.wait(workflow, chain).seconds;
+        let longest = pins.at(slot).saturating_sub(LONGEST_WAIT_DAYS * DAY + wait) / DAY * DAY;
         let schedule = self.network.schedule();
         let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.last);
         let last_run = success.map_or(0, |success| schedule.start_seconds(success)).max(earlier);
@@ -66,9 +60,9 @@ impl<H: History> AtSlot<'_, H> {
             0
         } else if workflow.is_scheduled() {
             // The events that the last missed due time could have taken.
-            let last = pins.first_showing(late + finality(workflow)).saturating_sub(1);
+            let last = pins.first_showing(late + wait).saturating_sub(1);
             let due = workflow.last_due_time(pins.first_showing(longest), last, &schedule);
-            due.map_or(0, |due| pins.at(due).saturating_sub(finality(workflow)))
+            due.map_or(0, |due| pins.at(due).saturating_sub(wait))
         } else if last_run != 0 && last_run.saturating_add(interval(workflow)) > late {
             0
         } else {
@@ -77,9 +71,16 @@ impl<H: History> AtSlot<'_, H> {
         missed.max(longest).max(self.expired_before_upgrade(workflow, chain)).min(late)
     }
 
+    /// The seconds for which a chain's event may wait until a run takes it.
+    fn lateness(&self, workflow: &Workflow, chain: u64) -> u64 {
+        let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
+        let grace = if workflow.is_scheduled() { SCHEDULED_GRACE_SECONDS } else { GRACE_SECONDS };
+        late + grace + self.wait(workflow, chain).seconds
+    }
+
     /// The expiry time if waiting counts from the event itself.
     fn expired_by_lateness(&self, workflow: &Workflow, chain: u64, slot: u64) -> u64 {
-        let time = self.history.pin_times(chain).at(slot).saturating_sub(lateness(workflow));
+        let time = self.history.pin_times(chain).at(slot).saturating_sub(self.lateness(workflow, chain));
         time / EXPIRY_STEP_SECONDS * EXPIRY_STEP_SECONDS
     }
 
@@ -88,7 +89,7 @@ impl<H: History> AtSlot<'_, H> {
     fn expired_before_upgrade(&self, workflow: &Workflow, chain: u64) -> u64 {
         let since = self.network.editions().long_waits_since();
         let before_edition = if since == 0 { 0 } else { self.expired_by_lateness(workflow, chain, since) };
-        let before_version = workflow.published_at.saturating_sub(lateness(workflow));
+        let before_version = workflow.published_at.saturating_sub(self.lateness(workflow, chain));
         let stated = workflow.unexpired_since().unwrap_or(u64::MAX);
         before_edition.max(before_version.min(stated))
     }

@@ -112,7 +112,7 @@ pub trait History {
     /// Whether the endpoint has finalized a chain's block.
     async fn is_final(&self, chain: u64, number: u64) -> bool;
 
-    /// Whether some slots use a greater age than `finality_seconds`. A caller that looks at a single slot does not want that.
+    /// Whether some slots use a greater age than the wait for finality. A caller that looks at a single slot does not want that.
     fn draws_ages(&self) -> bool {
         true
     }

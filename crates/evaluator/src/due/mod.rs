@@ -29,10 +29,11 @@ use ditto_protocol::evidence::Observation;
 use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
 use ditto_workflow::registry::due_slots::Pace;
-use ditto_workflow::registry::{REVERTS, Workflow, finality};
+use ditto_workflow::registry::{REVERTS, Workflow};
 
 pub use self::conditions::{Fired, all_fired};
 use self::events::EventQuery;
+use self::finality::AgeDraw;
 use self::history::{History, Unknown};
 use self::past::Past;
 use crate::cursor::Cursor;
@@ -145,10 +146,10 @@ impl<H: History> AtSlot<'_, H> {
         let due_slot = due_time.max(delayed).ok_or(NotDue::Served)?;
         // A served due time is not closed for good, because a reorganisation may reopen it.
         require(past.whole < Some(due_slot), NotDue::Served)?;
-        let age = self.age(workflow, due_slot);
-        match self.check_triggers(workflow, past, due_slot, delayed.is_some(), age).await {
+        let draw = self.age_draw(workflow, due_slot);
+        match self.check_triggers(workflow, past, due_slot, delayed.is_some(), draw).await {
             // An older block says nothing about the due time.
-            Err(Stop::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)) if age != finality(workflow) => {
+            Err(Stop::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)) if draw != AgeDraw::USUAL => {
                 Err(NotDue::BetweenAttempts.into())
             }
             decided => decided,
@@ -162,11 +163,11 @@ impl<H: History> AtSlot<'_, H> {
         past: &Past,
         due_slot: Slot,
         is_delayed: bool,
-        age: u64,
+        draw: AgeDraw,
     ) -> Result<Decided, Stop> {
         // `interval` does not delay re-arming.
         if workflow.has_crossing() {
-            match (workflow.is_armed(past.success, past.whole), self.rearm_evidence(workflow, age).await?) {
+            match (workflow.is_armed(past.success, past.whole), self.rearm_evidence(workflow, draw).await?) {
                 (true, None) => {}
                 (false, Some(evidence)) => {
                     self.require_final(workflow, &evidence, &[]).await?;
@@ -184,38 +185,42 @@ impl<H: History> AtSlot<'_, H> {
         }
         let has_events = workflow.events().next().is_some();
         let (owed, listed_until) = if has_events {
-            Box::pin(self.first_events(workflow, past, age)).await?
+            Box::pin(self.first_events(workflow, past, draw)).await?
         } else {
             (Owed::default(), Cursor::default())
         };
         require(!has_events || !owed.logs.is_empty(), NotDue::NoEvents)?;
         // Leftover events are old and need not wait.
         let is_due_by_events = !(workflow.is_scheduled() || owed.part || owed.follows_backlog);
-        let due_slot =
-            if is_due_by_events { self.last_event_slot(&owed.logs, finality(workflow)).await? } else { due_slot };
+        let due_slot = if is_due_by_events { self.last_event_slot(workflow, &owed.logs).await? } else { due_slot };
         let could_act = if is_delayed { self.slot } else { self.could_act(workflow, past, due_slot) };
         if !self.history.is_attempted(workflow, due_slot, could_act, past.last) {
             let is_over = is_due_by_events && self.history.had_nothing_to_do(workflow.id, due_slot);
             return Err(if is_over { NotDue::EventsIgnored } else { NotDue::BetweenAttempts }.into());
         }
-        let evidence = self.confirm_triggers(workflow, &owed, age).await?.ok_or(NotDue::Idle)?;
+        let evidence = self.confirm_triggers(workflow, &owed, draw).await?.ok_or(NotDue::Idle)?;
         let progress = Progress { listed_until, ..self.initial_progress(past, due_slot) };
         Ok(Decided { due_slot, evidence, owed: self.with_progress(workflow, past, owed, progress).await? })
     }
 
     /// The events of a new run, and the end of an unfinished list that they belong to.
-    async fn first_events(&self, workflow: &Arc<Workflow>, past: &Past, age: u64) -> Result<(Owed, Cursor), Unknown> {
+    async fn first_events(
+        &self,
+        workflow: &Arc<Workflow>,
+        past: &Past,
+        draw: AgeDraw,
+    ) -> Result<(Owed, Cursor), Unknown> {
         let keeps_later = workflow.skips_failures();
         let runs = if keeps_later { events::SEARCHED_RUNS } else { 1 };
-        let waiting = self.waiting(workflow, past, EventQuery { age, runs, is_continuing: false }).await?;
+        let waiting = self.waiting(workflow, past, EventQuery { draw, runs, is_continuing: false }).await?;
         let listed_until = past.part().map(|part| &part.listed_until).filter(|until| waiting.is_listed(until));
         let listed_until = listed_until.cloned().unwrap_or_default();
         Ok((waiting.next(&listed_until, keeps_later), listed_until))
     }
 
     /// The evidence for a run with these events, if its conditions hold.
-    async fn confirm_triggers(&self, workflow: &Workflow, owed: &Owed, age: u64) -> Result<Fired, Stop> {
-        let held = self.conditions(workflow, age).await?;
+    async fn confirm_triggers(&self, workflow: &Workflow, owed: &Owed, draw: AgeDraw) -> Result<Fired, Stop> {
+        let held = self.conditions(workflow, draw).await?;
         let Some(evidence) = all_fired([Ok(Some(events::evidence(workflow, &owed.logs))), Ok(held)])? else {
             return Ok(None);
         };
@@ -252,7 +257,7 @@ impl<H: History> AtSlot<'_, H> {
             return due_slot;
         }
         // Any slot may be the first in which a condition holds, or a block is final.
-        if workflow.conditions().next().is_some() || finality::needs_finalized(workflow) {
+        if workflow.conditions().next().is_some() || self.needs_finality(workflow) {
             return self.slot;
         }
         let after_last = past.handled.map(|(last, _)| last.slot + 1);

@@ -14,12 +14,14 @@ pub mod options;
 mod published;
 mod takeover;
 pub mod triggers;
+mod wait;
 
 pub use declared::{DeclaredError, declared_calls};
-pub use published::{Publication, Workflow, finality};
+pub use published::{Publication, Workflow};
 pub use takeover::{events_start, takeover_of_events};
 pub use triggers::calendar::{declared_rules, local_time, zone_correction};
 pub use triggers::{PublishedTrigger, Trigger, TriggerError};
+pub use wait::Wait;
 
 cfg_select! {
     not(target_family = "wasm") => {

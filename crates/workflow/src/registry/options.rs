@@ -68,12 +68,12 @@ pub struct Options {
     /// The feeds that must have a new value for it to be due.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", deserialize_with = "not_empty")]
     pub feed_triggers: BTreeSet<String>,
-    /// Its events and conditions count only in finalized blocks of at least this age.
+    /// Its events and conditions count only in finalized blocks of at least this age. With 0, they do not wait.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
-    pub finality_seconds: Option<NonZero<u16>>,
+    pub finality_seconds: Option<u16>,
     /// Like `finality_seconds`, but the blocks need not be finalized.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
-    pub confirmation_seconds: Option<NonZero<u16>>,
+    pub confirmation_seconds: Option<u16>,
     /// Successes before this slot, and those in `earlier`, do not disarm its crossing.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
     pub armed_from: Option<NonZero<Slot>>,
@@ -200,8 +200,8 @@ impl Options {
         if options.overlap && (options.state || options.crossing.is_some()) {
             return Err(OptionsError::Shape("`state` and `crossing` cannot be combined with `overlap`".to_owned()));
         }
-        if options.overlap && options.finality_seconds.or(options.confirmation_seconds).is_some() {
-            let problem = "`finality_seconds` and `confirmation_seconds` cannot be combined with `overlap`";
+        if options.overlap && options.finality_seconds.max(options.confirmation_seconds) > Some(0) {
+            let problem = "`finality_seconds` and `confirmation_seconds` must be 0 with `overlap`";
             return Err(OptionsError::Shape(problem.to_owned()));
         }
         // A paymaster that cannot be encoded would not be the same for all operators.
@@ -294,8 +294,8 @@ mod tests {
             name: "rent".into(),
             feeds: [("nav".into(), Source::Signer(Address::repeat_byte(8)))].into(),
             feed_triggers: ["nav".into()].into(),
-            finality_seconds: NonZero::new(900),
-            confirmation_seconds: NonZero::new(24),
+            finality_seconds: Some(900),
+            confirmation_seconds: Some(0),
             armed_from: NonZero::new(7),
             skip_failures: true,
             unexpired_since: Some(7),

@@ -66,17 +66,6 @@ pub struct Publication {
     pub has_discards: bool,
 }
 
-/// The age in seconds that a block needs before the workflow's triggers see it; 0 without such an option.
-#[must_use]
-pub fn finality(workflow: &Workflow) -> u64 {
-    workflow
-        .options
-        .as_ref()
-        .ok()
-        .and_then(|options| options.finality_seconds.max(options.confirmation_seconds))
-        .map_or(0, |seconds| seconds.get().into())
-}
-
 impl Workflow {
     /// A workflow without triggers or owner, as a starting point for tests.
     #[must_use]

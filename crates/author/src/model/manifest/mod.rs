@@ -94,10 +94,10 @@ pub struct Manifest {
     pub any_event: bool,
     /// Its events and conditions count only in finalized blocks that are at least this many seconds old.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "finality")]
-    pub finality_seconds: Option<std::num::NonZero<u16>>,
+    pub finality_seconds: Option<u16>,
     /// Its events and conditions count only in blocks that are at least this many seconds old, finalized or not.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "finality")]
-    pub confirmation_seconds: Option<std::num::NonZero<u16>>,
+    pub confirmation_seconds: Option<u16>,
     /// Whether runs can save a value that later runs read as `ctx.state`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub state: bool,
@@ -439,8 +439,8 @@ fn insert_account(bound: &mut serde_json::Value, account: Address) {
     }
 }
 
-fn finality<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::num::NonZero<u16>>, D::Error> {
-    Deserialize::deserialize(value).map_err(|_| serde::de::Error::custom("write 1 to 65535 seconds, or leave it out"))
+fn finality<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<u16>, D::Error> {
+    Deserialize::deserialize(value).map_err(|_| serde::de::Error::custom("write 0 to 65535 seconds, or leave it out"))
 }
 
 fn attempts<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::num::NonZero<u8>>, D::Error> {

@@ -2,8 +2,8 @@
 
 use ditto_evaluator::{Code, Diagnostic, Join, last_chance};
 use ditto_protocol::clock::Slot;
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Takeover;
-use ditto_workflow::registry::{Workflow, finality};
 
 use crate::model::due::DAY;
 use crate::model::units::date;
@@ -21,7 +21,9 @@ impl Previous {
     pub(super) fn without_given_up(&self, new: &Workflow, mut takeover: Takeover) -> anyhow::Result<Takeover> {
         let old = &self.workflow;
         let waits_longer = self.open_slots(new) > self.open_slots(old);
-        if waits_longer || finality(new) > finality(old) || (new.is_scheduled() && !old.is_scheduled()) {
+        let target = self.rules.target_chain;
+        let sees_later = new.chains().any(|chain| new.wait(target, chain).seconds > old.wait(target, chain).seconds);
+        if waits_longer || sees_later || (new.is_scheduled() && !old.is_scheduled()) {
             takeover.events_since = takeover.events_since.map(|since| since.max(self.expired.unwrap_or_default()));
         }
         if !waits_longer {

@@ -45,7 +45,10 @@ pub(crate) async fn check_manifest(network: &Network, manifest: &Manifest) -> Ve
         _ => None,
     });
     let targets = targets.collect();
-    let wait = Wait { confirmation: manifest.confirmation_seconds, finality: manifest.finality_seconds };
+    let wait = Wait {
+        confirmation: manifest.confirmation_seconds.and_then(NonZero::new),
+        finality: manifest.finality_seconds.and_then(NonZero::new),
+    };
     warnings(network, wait, targets).await
 }
 
@@ -54,7 +57,10 @@ pub(crate) async fn check_published(network: &Network, found: &Found) -> Vec<Dia
     let options = found.options();
     let workflow = found.for_operators();
     let targets = workflow.conditions().map(|(_, condition)| (condition.chain_id, condition.target)).collect();
-    let wait = Wait { confirmation: options.confirmation_seconds, finality: options.finality_seconds };
+    let wait = Wait {
+        confirmation: options.confirmation_seconds.and_then(NonZero::new),
+        finality: options.finality_seconds.and_then(NonZero::new),
+    };
     warnings(network, wait, targets).await
 }
 

@@ -35,8 +35,9 @@ fn by_default_the_earlier_payments_execute_and_the_run_waits_at_the_failure() {
 }
 
 #[test]
-fn a_transfer_that_reverts_or_returns_false_is_skipped_even_if_no_other_works() {
-    for (run, prefix) in both(each(payments(0..2))) {
+fn failing_transfers_alone_are_skipped_to_pass_their_events_or_to_finish_a_list() {
+    let [(items, _), events] = both(each(payments(0..2)));
+    for (run, prefix) in [(items.begun(), ""), events] {
         let mut run = run.skipping();
         run.ledger.blocked.insert(person(0));
         run.ledger.declined.insert(person(1));
@@ -45,6 +46,23 @@ fn a_transfer_that_reverts_or_returns_false_is_skipped_even_if_no_other_works() 
         assert_skips(&built, &[(&keys[0], Failure::Reverted), (&keys[1], Failure::ReturnedFalse)]);
         assert_eq!((built.calls.len(), built.task.terms.share), (0, Share::Discarded));
     }
+}
+
+#[test]
+fn a_scheduled_list_in_which_no_item_works_sends_nothing() {
+    for count in [1, 2, 200] {
+        let mut run = Run::of_items(each(payments(0..count))).skipping();
+        run.ledger.blocked.extend((0..count).map(person));
+        assert_eq!(run.refusal(), at("0", reverts(b"blocked", OPERATION_GAS)));
+    }
+}
+
+#[test]
+fn a_scheduled_list_skips_its_way_to_the_only_item_that_works() {
+    let mut run = Run::of_items(each(payments(0..200))).skipping();
+    run.ledger.blocked.extend((0..199).map(person));
+    run.finish();
+    assert_eq!((run.ledger.balance(person(199)), run.skipped.len()), (1, 199));
 }
 
 #[test]
@@ -133,7 +151,7 @@ fn the_customer_who_cannot_pay_is_skipped_in_any_position() {
 
 #[test]
 fn the_only_customer_is_skipped_if_the_tokens_go_to_the_account() {
-    let built = Run::of_items(each([charge(person(0), ACCOUNT, 1)])).skipping().built();
+    let built = Run::of_items(each([charge(person(0), ACCOUNT, 1)])).skipping().begun().built();
     assert_skips(&built, &[("0", Failure::Reverted)]);
 }
 
