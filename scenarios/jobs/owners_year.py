@@ -63,7 +63,8 @@ class OwnersYear(Job):
         self.new_sheet()
         file = self.directory / "staff.csv"
         self.save_sheet(file)
-        self.project = self.import_project(self.safe.address, "payroll", file, "--token", self.token.address, "--cron", "@yearly")
+        options = ("--token", self.token.address, "--total", self.sheet_total(), "--cron", "@yearly")
+        self.project = self.import_project(self.safe.address, "payroll", file, *options)
         self.manifest = (self.project / "workflow.toml").read_text()
         self.edit()
         self.first_version = self.latest
@@ -186,6 +187,9 @@ class OwnersYear(Job):
         staff = sorted(self.random.sample(self.people, STAFF))
         self.sheet = {person: self.random.randrange(100_000, 900_000) * DOLLAR // 100 for person in staff}
 
+    def sheet_total(self) -> str:
+        return f"{Decimal(sum(self.sheet.values())) / DOLLAR:.2f}"
+
     def save_sheet(self, file: Path) -> None:
         file.write_text("address,amount\n" + "".join(f"{who},{Decimal(pay) / DOLLAR}\n" for who, pay in self.sheet.items()))
 
@@ -193,6 +197,7 @@ class OwnersYear(Job):
         self.save_sheet(self.project / "payroll.csv")
         manifest = re.sub(r"(?m)^cron = .*", f"every = {PERIOD_SLOTS}\nphase = {self.slot % PERIOD_SLOTS}", self.manifest)
         manifest = re.sub(r"(?m)^late_hours = .*", f"late_hours = {self.late_hours}", manifest)
+        manifest = re.sub(r"(?m)^total = .*", f'total = "{self.sheet_total()}"', manifest)
         # All paydays share one day's budget.
         (self.project / "workflow.toml").write_text(f"""{manifest}
             [[policy.allow]]

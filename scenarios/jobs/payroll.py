@@ -1,6 +1,7 @@
 """A Safe pays the salaries of a spreadsheet."""
 
 from datetime import datetime
+from decimal import Decimal
 from pathlib import Path
 
 from scenarios.jobs.contracts import Token, addresses
@@ -8,6 +9,8 @@ from scenarios.jobs.job import DOLLAR, MOST_ITEMS, Job, monthly
 from scenarios.jobs.safe import Safe
 
 CENT = DOLLAR // 100
+# The recipients that the chain can store for a session.
+MOST_LISTED = 735
 
 
 class Payroll(Job):
@@ -27,7 +30,9 @@ class Payroll(Job):
 
     def publish(self, due: datetime) -> None:
         self.due = due
-        options = ("--token", self.token.address, "--cron", monthly(due))
+        options = ["--token", self.token.address, "--total", f"{Decimal(self.total) / DOLLAR:.2f}", "--cron", monthly(due)]
+        if self.items > MOST_LISTED:
+            options.append("--any-recipient")
         project = self.import_project(self.safe.address, "payroll", self.save_spreadsheet(), *options)
         self.sign(self.safe, "publish", project, "--payer-key", self.new_key("payer"))
         self.workflows[self.safe.address] = self.only_workflow_of(self.safe.address)

@@ -29,7 +29,8 @@ class Move(Job):
         self.salaries = dict.fromkeys(addresses("employees", ITEMS), SALARY)
         file = self.directory / "salaries.csv"
         file.write_text("address,amount\n" + "".join(f"{person},{SALARY // DOLLAR}\n" for person in self.salaries))
-        options = ("--token", self.token.address, "--cron", monthly(datetime.fromtimestamp(time.time(), UTC)))
+        cron = monthly(datetime.fromtimestamp(time.time(), UTC))
+        options = ("--token", self.token.address, "--total", str(ITEMS * SALARY // DOLLAR), "--cron", cron)
         self.publish_project(self.employer, self.import_project(self.employer.account, "payroll", file, *options))
 
     def run(self) -> None:

@@ -3,6 +3,11 @@
 use std::io::{Error, ErrorKind, Read, Result};
 use std::path::Path;
 
+use encoding_rs::UTF_8;
+
+/// What [`lossy`] puts in place of bytes that are not text.
+pub const UNDECODED: char = char::REPLACEMENT_CHARACTER;
+
 /// Reads a file as text.
 ///
 /// # Errors
@@ -26,17 +31,17 @@ pub fn read_from(mut from: impl Read) -> Result<String> {
 /// # Errors
 /// When the bytes are not text.
 pub fn of(bytes: &[u8]) -> Result<String> {
-    let wrong = |what| Error::new(ErrorKind::InvalidData, what);
-    let from: fn([u8; 2]) -> u16 = match bytes {
-        [0xff, 0xfe, ..] => u16::from_le_bytes,
-        [0xfe, 0xff, ..] => u16::from_be_bytes,
-        _ => {
-            let text = str::from_utf8(bytes).map_err(|_| wrong("it is not UTF-8 text: save it as UTF-8"))?;
-            return Ok(text.trim_prefix('\u{feff}').to_owned());
-        }
-    };
-    let units: Vec<u16> = bytes.as_chunks::<2>().0.iter().skip(1).map(|pair| from(*pair)).collect();
-    String::from_utf16(&units).map_err(|_| wrong("it is broken UTF-16: save it as UTF-8"))
+    let (text, _, is_malformed) = UTF_8.decode(bytes);
+    if is_malformed {
+        return Err(Error::new(ErrorKind::InvalidData, "it is not UTF-8 text: save it as UTF-8"));
+    }
+    Ok(text.into_owned())
+}
+
+/// Like [`of`], for a file of which only some parts are needed. Bytes that are not text become [`UNDECODED`].
+#[must_use]
+pub fn lossy(bytes: &[u8]) -> String {
+    UTF_8.decode(bytes).0.into_owned()
 }
 
 #[cfg(test)]
@@ -59,6 +64,7 @@ mod tests {
             assert_eq!(of(&bytes).unwrap(), text);
         }
         assert!(of(b"Z\xfcrich").unwrap_err().to_string().contains("UTF-8"));
-        assert!(of(&[0xff, 0xfe, 0x00, 0xd8]).unwrap_err().to_string().contains("broken UTF-16"));
+        assert!(of(&[0xff, 0xfe, 0x00, 0xd8]).is_err());
+        assert_eq!(lossy(b"Z\xfcrich;5"), format!("Z{UNDECODED}rich;5"));
     }
 }

@@ -120,7 +120,12 @@ beforeAll(async () => {
   const once = { triggers: [{ every: 1 }], count: 1 };
   const payments = { file: "staff.csv", token, decimals: 18 };
   [salaries, orders, daily, wages, paydays, invoices, moved] = await Promise.all([
-    publish("salaries", parseEther("3000.03"), { ...once, payments }, { "staff.csv": payroll(staff) }),
+    publish(
+      "salaries",
+      parseEther("3000.03"),
+      { ...once, payments: { ...payments, any_recipient: true } },
+      { "staff.csv": payroll(staff) },
+    ),
     publish("orders", 4n, { triggers: [{ event }], on_failure: "skip" }, { "workflow.ts": script }),
     publish("daily", 9n, { triggers: [{ cron }], steps: [{ target: token, abi: TRANSFER, args: [shop, 1] }] }),
     publish("wages", parseEther("1000"), { ...once, payments }, { "staff.csv": payroll(staff.slice(10, 14)) }),
@@ -250,10 +255,8 @@ test("if any request fails, the export stays the same, fails, or says what is un
 test("`check` and `import` refuse a payroll that cannot be published", async () => {
   const { dir } = salaries;
   writeFileSync(`${dir}/staff.csv`, payroll([...staff, ...staff.map((address) => slice(keccak256(address), 12))]));
-  for (const command of [
-    ["check"],
-    ["import", "payroll", "staff.csv", "--token", token, "--cron", "@monthly", "--network", live.file],
-  ]) {
+  const sheet = ["staff.csv", "--token", token, "--total", "4079980", "--any-recipient"];
+  for (const command of [["check"], ["import", "payroll", ...sheet, "--cron", "@monthly", "--network", live.file]]) {
     await expect(workflow(dir, ...command)).rejects.toThrow(/has 4000 recipients.*holds\s+2\d{3}\s/s);
   }
 });

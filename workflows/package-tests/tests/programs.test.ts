@@ -152,6 +152,8 @@ describe.each([
       "import",
       "payroll",
       "staff.csv",
+      "--total",
+      "9.99",
       "--token",
       token,
       "--cron",

@@ -1,5 +1,6 @@
 //! `workflow import payroll FILE`: creates a workflow that pays the list in a CSV file on a schedule.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use alloy::primitives::Address;
@@ -14,7 +15,7 @@ use crate::commands::import::endpoint::Endpoint;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::checksum::checked_address;
-use crate::model::payments::expansion::{MAX_LISTED, budget_entry};
+use crate::model::payments::columns::Choices;
 use crate::model::payments::list::List;
 use crate::model::tokens::decimal;
 use crate::model::units::counted;
@@ -34,6 +35,9 @@ pub(crate) struct PayrollFlags {
     /// The ERC-20 token that is paid
     #[arg(long, value_name = "ADDRESS", value_parser = checked_address)]
     token: Address,
+    /// What one run pays in all, in whole tokens. Take it from your books: a file with another sum is refused
+    #[arg(long, value_name = "AMOUNT")]
+    total: String,
     /// When to pay, such as "0 9 L * *" for nine o'clock on a month's last day
     #[arg(long, value_name = "SCHEDULE")]
     cron: String,
@@ -50,9 +54,25 @@ pub(crate) struct PayrollFlags {
     /// The column that identifies people, so that a change of address does not pay them again. These ids become public
     #[arg(long, value_name = "COLUMN")]
     id_column: Option<String>,
-    /// The sum that you expect, in whole tokens. A file with another sum is refused, also after an edit
-    #[arg(long, value_name = "AMOUNT")]
-    total: Option<String>,
+    /// Pay only the rows that have this value in this column, such as Active=yes. Repeat it for further values or columns
+    #[arg(long, value_name = "COLUMN=VALUE", value_parser = column_and_value)]
+    pay_if: Vec<(String, String)>,
+    /// A column that seems to mark rows as paid or inactive, but does not decide who is paid. Can be repeated
+    #[arg(long, value_name = "COLUMN")]
+    ignore_column: Vec<String>,
+    /// Let the chain limit only the total, and not who gets it. Needed above 735 recipients
+    #[arg(long)]
+    any_recipient: bool,
+}
+
+impl PayrollFlags {
+    fn choices(&self) -> Choices {
+        let mut pay_if = BTreeMap::<String, Vec<String>>::new();
+        for (column, value) in &self.pay_if {
+            pay_if.entry(column.clone()).or_default().push(value.clone());
+        }
+        Choices { id: self.id_column.clone(), pay_if, ignored: self.ignore_column.clone() }
+    }
 }
 
 pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyhow::Result<()> {
@@ -64,10 +84,9 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
             format!("cannot read the token's decimals (check the endpoint, or pass `--decimals`): {error:#}")
         })?,
     };
-    let list = List::read(&flags.file, flags.token, decimals, flags.id_column.as_deref())?;
-    if let Some(total) = &flags.total {
-        list.check_total(total).context("--total")?;
-    }
+    let choices = flags.choices();
+    let list = List::read(&flags.file, flags.token, decimals, &choices)?;
+    list.check_total(&flags.total).context("--total")?;
     let summary = list.summary();
     let directory = destination.directory(flags.name.as_deref().unwrap_or("payroll"));
     let copy = directory.join(COPY);
@@ -81,26 +100,9 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         Ok(token) => warnings.extend(token.check(&flags.file, &list.stated)?),
         Err(error) => warnings.push(format!("only `publish` can compare the file with the token: {error:#}")),
     }
-    let mut entry = "# The chain allows only transfers to the file's addresses, and the file's total in a day.\n\
-                     # An entry [[policy.allow]] for the token's `transfer` would replace these limits."
-        .to_owned();
-    if summary.recipients > MAX_LISTED {
-        let reason =
-            format!("the chain can store only {MAX_LISTED} recipients, so it limits the total but not who gets it");
-        entry = format!("# Change the budget with the list: {reason}.\n{}", budget_entry(&summary));
-        warnings.push(format!("{reason}. To limit both, split the list between several workflows"));
-    }
     let zone = match &flags.time_zone {
         Some(zone) => format!("time_zone = {}", quoted(zone)),
         None => "# time_zone = \"Europe/Berlin\"       # default: UTC".to_owned(),
-    };
-    let ids = match &flags.id_column {
-        Some(column) => format!("id_column = {}", quoted(column)),
-        None => "# id_column = \"id\"                  # identifies a person whose address changes".to_owned(),
-    };
-    let total = match &flags.total {
-        Some(total) => format!("total = {}", quoted(total)),
-        None => "# total = \"8100.50\"                 # refuses a file with another sum".to_owned(),
     };
     let values = [
         ("CRON", quoted(&flags.cron)),
@@ -108,9 +110,8 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         ("FILE", quoted(COPY)),
         ("TOKEN", flags.token.to_string()),
         ("DECIMALS", decimals.to_string()),
-        ("IDS", ids),
-        ("TOTAL", total),
-        ("ENTRY", entry),
+        ("TOTAL", quoted(&flags.total)),
+        ("OPTIONS", optional_keys(choices, flags.any_recipient)),
     ];
     scaffold::make_manifest(&directory, &network, destination.account, TABLE, &values)?;
     // The copy must be writable even if the original is not.
@@ -119,10 +120,29 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
     keep_if_valid(&directory)?;
     let fields = json!({
         "token": flags.token, "decimals": decimals, "recipients": summary.recipients, "total": summary.total.to_string(),
-        "columns": list.columns, "rows": list.review.rows, "ignored_values": list.review.ignored,
+        "columns": list.columns, "rows": list.review.rows, "left_out_lines": list.review.left_out,
+        "ignored_values": list.review.ignored,
     });
     destination.report(&directory, &overview(&list), fields, &warnings);
     Ok(())
+}
+
+/// The last lines of `[payments]`.
+fn optional_keys(choices: Choices, any_recipient: bool) -> String {
+    let mut lines = vec![match &choices.id {
+        Some(column) => format!("id_column = {}", quoted(column)),
+        None => "# id_column = \"id\"                  # identifies a person whose address changes".to_owned(),
+    }];
+    if !choices.pay_if.is_empty() {
+        lines.push(format!("pay_if = {}", toml::Value::from(choices.pay_if)));
+    }
+    if !choices.ignored.is_empty() {
+        lines.push(format!("ignore_columns = {}", toml::Value::from(choices.ignored)));
+    }
+    if any_recipient {
+        lines.push("any_recipient = true                # the chain limits the total, but not who gets it".to_owned());
+    }
+    lines.join("\n")
 }
 
 /// What was read, for comparison with the sheet.
@@ -137,6 +157,10 @@ fn overview(list: &List) -> String {
         lines.push(format!("  line {:<3} {}  {:>width$}{id}", row.line, row.address, row.amount));
     }
     lines.push(format!("  total    {total} in {}", counted(rows.len(), "row")));
+    if !list.review.left_out.is_empty() {
+        let numbers = Vec::from_iter(list.review.left_out.iter().map(|line| format!("line {line}")));
+        lines.push(format!("  left out {}", hanging(&numbers.join(", "), INDENT)));
+    }
     for column in &list.review.ignored {
         lines.push(format!("  ignored  {}", hanging(&column.to_string(), INDENT)));
     }
@@ -147,6 +171,11 @@ async fn read_token(token: Address, network: &Network, destination: &Destination
     let Endpoint(rpc) = Endpoint::new(network, &destination.rpc)?;
     let block = nodes::block(&rpc, At::Latest).await?;
     Ok(Token::read(&rpc, token, block.hash).await?)
+}
+
+fn column_and_value(text: &str) -> Result<(String, String), &'static str> {
+    let (column, value) = text.split_once('=').ok_or("write a column's name and a value, such as Active=yes")?;
+    Ok((column.trim().to_owned(), value.trim().to_owned()))
 }
 
 fn plain_name(text: &str) -> Result<String, &'static str> {

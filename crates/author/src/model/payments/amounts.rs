@@ -1,7 +1,8 @@
-//! Reads amounts as people write them. `4,200` is 4200 in London and 4.2 in Berlin, so one amount must settle that for
-//! the whole file.
+//! Reads amounts as people write them. `4,200` is 4200 in London and 4.2 in Berlin, and one sheet can mix both habits,
+//! so such an amount is refused.
 
 use alloy::primitives::U256;
+use ditto_core::text::UNDECODED;
 
 use crate::model::payments::error::{Cause, Mistake};
 
@@ -13,7 +14,7 @@ const MAX_BITS: usize = 208;
 
 /// The character before the decimals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Mark {
+enum Mark {
     Point,
     Comma,
 }
@@ -69,19 +70,14 @@ impl<'a> Written<'a> {
         }
     }
 
-    /// Whether its one point or comma may separate either thousands or decimals.
-    pub(super) fn is_ambiguous(&self) -> bool {
-        matches!((&self.with_point, &self.with_comma), (Some(point), Some(comma)) if point != comma)
-    }
-
-    /// The amount in the token's smallest unit. `mark` is the file's.
-    pub(super) fn units(&self, mark: Option<Mark>, decimals: u8) -> Result<U256, Cause> {
-        let number = match (&self.with_point, &self.with_comma, mark) {
-            (Some(point), Some(comma), None) if point != comma => {
+    /// The amount in the token's smallest unit.
+    pub(super) fn units(&self, decimals: u8) -> Result<U256, Cause> {
+        let number = match (&self.with_point, &self.with_comma) {
+            (Some(point), Some(comma)) if point != comma => {
                 return Err(Cause::AmbiguousAmount(self.text.into(), point.to_string(), comma.to_string()));
             }
-            (_, Some(number), Some(Mark::Comma)) | (Some(number), ..) | (None, Some(number), _) => number,
-            (None, None, _) => return Err(Cause::NotAnAmount(self.text.into())),
+            (Some(number), _) | (None, Some(number)) => number,
+            (None, None) => return Err(Cause::NotAnAmount(self.text.into())),
         };
         let width = usize::from(decimals);
         if number.fraction.len() > width {
@@ -92,18 +88,18 @@ impl<'a> Written<'a> {
     }
 }
 
-/// Whether a cell is meant as a number, even if it is no valid amount.
+/// Whether a cell is meant as a number, even if it is no valid amount, or its currency's sign did not decode.
 pub(super) fn is_number(cell: &str) -> bool {
-    matches!(Written::parse(cell), Ok(_) | Err(Cause::Negative(_) | Cause::Exponent(_)))
+    matches!(Written::parse(cell.replace(UNDECODED, "").trim()), Ok(_) | Err(Cause::Negative(_) | Cause::Exponent(_)))
 }
 
-/// The decimal mark of these amounts and their lines, if any of them shows it.
-pub(super) fn common_mark<'a>(amounts: impl Iterator<Item = (u64, &'a Written<'a>)>) -> Result<Option<Mark>, Mistake> {
+/// Refuses amounts with different decimal marks, because `4,20` among points may be a mistyped `4,200`. Each comes with its line.
+pub(super) fn check_marks<'a>(amounts: impl Iterator<Item = (u64, &'a Written<'a>)>) -> Result<(), Mistake> {
     let mut marked = amounts.filter(|(_, amount)| amount.mark().is_some());
-    let Some((first_line, first)) = marked.next() else { return Ok(None) };
+    let Some((first_line, first)) = marked.next() else { return Ok(()) };
     match marked.find(|(_, amount)| amount.mark() != first.mark()) {
         Some((line, other)) => Err(Cause::MixedMarks(other.text.into(), first_line).at(line)),
-        None => Ok(first.mark()),
+        None => Ok(()),
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use ditto_core::text::UNDECODED;
 use serde::Serialize;
 
 use crate::model::payments::amounts::{is_digits, is_number};
@@ -56,6 +57,17 @@ const CURRENCY_WORDS: [&str; 12] = [
 /// Columns for free text, where a number is more probably the rest of an amount.
 const TEXT_WORDS: [&str; 8] = ["name", "note", "notes", "memo", "comment", "comments", "description", "remarks"];
 
+/// What the author says about a file's columns, by their names.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Choices {
+    /// The column with the rows' keys.
+    pub id: Option<String>,
+    /// A row is paid only if each of these columns has one of its values.
+    pub pay_if: BTreeMap<String, Vec<String>>,
+    /// Columns that do not decide who is paid, although they may seem to.
+    pub ignored: Vec<String>,
+}
+
 /// The rows with payments, and their columns.
 pub(super) struct Layout<'a> {
     pub titles: &'a [Record],
@@ -66,6 +78,8 @@ pub(super) struct Layout<'a> {
     pub id: Option<usize>,
     /// The columns that say what is paid.
     pub checked: BTreeMap<usize, Role>,
+    /// The columns that say who is paid, with the values to pay.
+    pub pay_if: BTreeMap<usize, &'a [String]>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -84,13 +98,15 @@ pub(crate) struct Columns {
     address: String,
     amount: String,
     id: Option<String>,
+    pay_if: Vec<String>,
     checked: Vec<String>,
     ignored: Vec<String>,
 }
 
 impl<'a> Layout<'a> {
-    /// Finds the header and the columns. `id` names the column with the rows' keys.
-    pub(super) fn detect(records: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
+    /// Finds the header and the columns.
+    pub(super) fn detect(records: &'a [Record], choices: &'a Choices) -> Result<Self, Mistake> {
+        let id = choices.id.as_deref();
         // A row with an address is never skipped as a title.
         let leading = &records[..records.iter().position(Record::has_address).unwrap_or(records.len())];
         let names = |record: &Record, words| record.filled().any(|cell| has_word(cell, words));
@@ -99,22 +115,33 @@ impl<'a> Layout<'a> {
         let names_both_columns =
             |record: &Record| names(record, &ADDRESS_WORDS[..]) && names(record, &AMOUNT_WORDS[..]);
         let recognized = leading.iter().position(|record| is_wide(record) && names_both_columns(record));
-        match recognized.or_else(|| leading.iter().position(is_header)) {
-            Some(at) => Ok(Self { titles: &records[..at], ..Self::with_header(&records[at], &records[at + 1..], id)? }),
-            None => Self::without_header(records, id),
+        let mut layout = match recognized.or_else(|| leading.iter().position(is_header)) {
+            Some(at) => Self { titles: &records[..at], ..Self::with_header(&records[at], &records[at + 1..], id)? },
+            None => Self::without_header(records, id)?,
+        };
+        layout.checked = layout.others().filter_map(|at| Some((at, layout.role(at)?))).collect();
+        for (name, values) in &choices.pay_if {
+            layout.pay_if.insert(layout.status_column(name)?, values);
         }
+        Ok(layout)
+    }
+
+    fn new(rows: &'a [Record], address: usize, amount: usize) -> Self {
+        let checked = BTreeMap::new();
+        Self { titles: &[], header: None, rows, address, amount, id: None, checked, pay_if: BTreeMap::new() }
     }
 
     fn with_header(header: &'a Record, rows: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
         if rows.is_empty() {
             return Err(Cause::Empty.into());
         }
-        let in_header = |cause: Cause| cause.at(header.line);
+        // A name that did not decode is the likeliest reason why a column is not found.
+        let undecoded = || (0..header.cells.len()).find_map(|at| header.needed(at).err());
+        let in_header = |cause: Cause| undecoded().unwrap_or(cause).at(header.line);
         let id = id.map(|name| id_column(header, name)).transpose().map_err(in_header)?;
         let address = address_column(header, rows).map_err(in_header)?;
         let amount = amount_column(header, rows, id).map_err(in_header)?;
-        let layout = Self { titles: &[], header: Some(header), rows, address, amount, id, checked: BTreeMap::new() };
-        Ok(layout.with_roles())
+        Ok(Self { header: Some(header), id, ..Self::new(rows, address, amount) })
     }
 
     fn without_header(rows: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
@@ -134,11 +161,17 @@ impl<'a> Layout<'a> {
         if may_be_ids && rows.iter().all(|row| row.cells.iter().skip(address + 1).any(may_be_amount)) {
             return Err(Cause::NoHeader(Column::Amount).at(first.line));
         }
-        Ok(Self { titles: &[], header: None, rows, address, amount, id: None, checked: BTreeMap::new() }.with_roles())
+        Ok(Self::new(rows, address, amount))
     }
 
-    fn with_roles(self) -> Self {
-        Self { checked: self.others().filter_map(|at| Some((at, self.role(at)?))).collect(), ..self }
+    fn status_column(&self, name: &str) -> Result<usize, Cause> {
+        match Vec::from_iter(self.others().filter(|at| is_same(&self.name(*at), name)))[..] {
+            [only] => Ok(only),
+            _ => {
+                let names = Vec::from_iter(self.others().map(|at| self.name(at)));
+                Err(Cause::NoStatusColumn(name.into(), names.iter().map(String::as_str).collect()))
+            }
+        }
     }
 
     /// The columns besides the address, the amount and the id.
@@ -157,7 +190,8 @@ impl<'a> Layout<'a> {
         let is_code = |cell: &str| !(cell.contains(char::is_lowercase) && cell.contains(char::is_uppercase));
         let is_symbol =
             |cell: &str| (2..=6).contains(&cell.len()) && cell.bytes().all(|byte| byte.is_ascii_uppercase());
-        let currencies = cells.iter().filter(|cell| is_code(cell) && currency::is_known(cell)).count();
+        let is_currency = |cell: &str| (is_code(cell) && currency::is_known(cell)) || currency::may_be_sign(cell);
+        let currencies = cells.iter().filter(|cell| is_currency(cell)).count();
         Some(match words(name).concat().as_str() {
             "tokenaddress" => Role::TokenAddress,
             "tokentype" => Role::TokenType,
@@ -176,7 +210,7 @@ impl<'a> Layout<'a> {
 
     /// The columns that have no effect on the payments.
     pub(super) fn ignored(&self) -> impl Iterator<Item = usize> {
-        self.others().filter(|at| !self.checked.contains_key(at))
+        self.others().filter(|at| !self.checked.contains_key(at) && !self.pay_if.contains_key(at))
     }
 
     pub(super) fn name(&self, column: usize) -> String {
@@ -192,6 +226,7 @@ impl<'a> Layout<'a> {
             address: name(self.address),
             amount: name(self.amount),
             id: self.id.map(name),
+            pay_if: self.pay_if.keys().copied().map(name).collect(),
             checked: self.checked.keys().copied().map(name).collect(),
             ignored: self.ignored().map(name).collect(),
         }
@@ -209,6 +244,7 @@ impl fmt::Display for Columns {
             ("addresses from", std::slice::from_ref(&self.address)),
             ("; amounts from", std::slice::from_ref(&self.amount)),
             ("; ids from", self.id.as_slice()),
+            ("; rows selected by", &self.pay_if[..]),
             ("; checked", &self.checked[..]),
             ("; ignored", &self.ignored[..]),
         ];
@@ -220,7 +256,7 @@ impl fmt::Display for Columns {
 }
 
 fn id_column(header: &Record, name: &str) -> Result<usize, Cause> {
-    match columns_named(header, |cell| cell.to_lowercase() == name.trim().to_lowercase())[..] {
+    match columns_named(header, |cell| is_same(cell, name))[..] {
         [only] => Ok(only),
         _ => Err(Cause::NoIdColumn(name.into(), header.filled().collect())),
     }
@@ -297,12 +333,21 @@ fn columns_with(rows: &[Record], fits: fn(&str) -> bool) -> BTreeSet<usize> {
 }
 
 pub(super) fn has_word(name: &str, wanted: &[&str]) -> bool {
-    words(name).iter().any(|word| wanted.contains(&word.as_str()))
+    words(name).iter().any(|word| wanted.iter().any(|wanted| is_same(word, wanted)))
+}
+
+/// Whether text from the file is this name, in any case. A character that did not decode may be any accented letter.
+pub(super) fn is_same(text: &str, name: &str) -> bool {
+    let mut found = text.chars().flat_map(char::to_lowercase);
+    let mut wanted = name.trim().chars().flat_map(char::to_lowercase);
+    let matches = |found: char, wanted: char| found == wanted || (found == UNDECODED && !wanted.is_ascii());
+    wanted.all(|wanted| found.next().is_some_and(|found| matches(found, wanted))) && found.next().is_none()
 }
 
 /// The words of a name such as `Wallet address`, `wallet_address` or `walletAddress`, in lower case.
-fn words(name: &str) -> Vec<String> {
-    spaced(name).split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+pub(super) fn words(name: &str) -> Vec<String> {
+    let is_separator = |c: char| !c.is_alphanumeric() && c != UNDECODED;
+    spaced(name).split(is_separator).filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }
 
 /// Separates the words of a name such as `walletAddress`.

@@ -1,5 +1,7 @@
 //! Recognises the names of currencies and tokens, and compares them with a token's symbol.
 
+use ditto_core::text::UNDECODED;
+
 /// Codes of ISO 4217 in which salaries are common.
 const FIAT: [&str; 48] = [
     "AED", "ARS", "AUD", "BDT", "BGN", "BRL", "CAD", "CHF", "CLP", "CNY", "COP", "CZK", "DKK", "EGP", "EUR", "GBP",
@@ -52,6 +54,11 @@ fn code(name: &str) -> String {
 pub(super) fn is_known(word: &str) -> bool {
     let code = code(word);
     FIAT.iter().chain(&TOKENS).chain(&DOLLARS).chain(&AMBIGUOUS).any(|known| *known == code)
+}
+
+/// Whether a word is one character that did not decode, as `€` and `£` are in a file of Windows-1252.
+pub(super) fn may_be_sign(word: &str) -> bool {
+    word.chars().eq([UNDECODED])
 }
 
 /// The currencies in a title or in a column's name, as words or signs.

@@ -35,8 +35,8 @@ pub(crate) enum TotalError {
     #[error("the expected total cannot be read: {0}")]
     Unreadable(String),
     #[error(
-        "the rows add up to {actual}, and the expected total is {expected}. Look for a misread amount, or a row that \
-         should not be paid"
+        "the rows to pay add up to {actual}, and the expected total is {expected}. Look for a wrong amount, or a row \
+         that is missing or should not be paid"
     )]
     Differs { actual: String, expected: String },
 }
@@ -62,12 +62,24 @@ pub(super) enum Cause {
     TooManyCells,
     #[error("it is a spreadsheet's own file, such as .xlsx: save it as CSV")]
     Spreadsheet,
-    #[error("it is not text: save it as CSV")]
+    #[error("it is not text: save the file as CSV UTF-8")]
     NotText,
+    #[error("{0} has a character of another encoding: save the file as CSV UTF-8")]
+    Undecoded(Cell),
     #[error("a quotation mark is not closed, so later rows are part of this one")]
     OpenQuote,
     #[error("it has no payments: each row needs an address and an amount above 0")]
     Empty,
+    #[error("`pay_if` selects no row with an amount: compare its values with the file's")]
+    NothingSelected,
+    #[error("`pay_if` needs one column that is called {0}. Besides the address, the amount and the id, there are: {1}")]
+    NoStatusColumn(Cell, Cells),
+    #[error(
+        "the column {column} has {cell} here, so it may mark rows that must not be paid. Its values are {values}. Name \
+         those to pay, with `--pay-if COLUMN=VALUE` or `pay_if` in [payments]. If it does not decide who is paid, say so \
+         with `--ignore-column COLUMN` or `ignore_columns`"
+    )]
+    UnexplainedStatus { column: Cell, cell: Cell, values: Cells },
     #[error("no column is named for the {0}: call one \"{0}\". The columns are {1}")]
     MissingColumn(Column, Cells),
     #[error("the {0} could be in several columns, {1}: keep that name for one, and rename or remove the others")]
@@ -116,8 +128,7 @@ pub(super) enum Cause {
     #[error("the amount {0} has an exponent, so the spreadsheet may have dropped digits: format the column as numbers")]
     Exponent(Cell),
     #[error(
-        "{0} could mean {1} or {2}, and no other amount shows which: write it without a thousands separator, and with \
-         two or four decimals"
+        "the amount {0} could mean {1} or {2}: write it without a thousands separator, or with two or four decimals"
     )]
     AmbiguousAmount(Cell, String, String),
     #[error("{0} and the amount in line {1} use points and commas differently: write all amounts in one way")]

@@ -2,22 +2,22 @@
 
 use std::path::Path;
 
-use alloy::primitives::U256;
+use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use serde_json::Value;
 
 use crate::model::amount::Amount;
 use crate::model::attempts;
 use crate::model::erc20::transferCall;
-use crate::model::manifest::{AllowTable, BudgetTable, Manifest, selector};
+use crate::model::manifest::{AllowTable, BudgetTable, Manifest, function, selector};
 use crate::model::payments::error::{ListError, TotalError};
 use crate::model::payments::list::List;
-use crate::model::payments::{Summary, script};
+use crate::model::payments::script;
 
 /// The name of the generated script in messages.
 pub(crate) const SCRIPT: &str = "payments.ts";
 /// The addresses that fit the module's storage for a session, besides the budget and a limit on fees.
-pub(crate) const MAX_LISTED: usize = 735;
+pub(super) const MAX_LISTED: usize = 735;
 const TRANSFER: &str = "transfer(address to, uint256 amount)";
 
 #[derive(Debug, thiserror::Error)]
@@ -31,6 +31,8 @@ pub(crate) enum PaymentsError {
     NoToken,
     #[error("`payments.decimals` is missing: write the token's decimals, such as 6 for USDC")]
     NoDecimals,
+    #[error("`payments.total` is missing: with `pay_if`, it reveals a row that a mistyped value leaves out")]
+    NoTotal,
     #[error(transparent)]
     List(#[from] ListError),
     #[error("`payments.total`: {0}")]
@@ -38,12 +40,11 @@ pub(crate) enum PaymentsError {
     #[error(transparent)]
     TooLong(#[from] script::TooLong),
     #[error(
-        "`payments`: the chain can store {MAX_LISTED} recipients of a session, and the list has {}. Split it between \
-         several workflows, or add this entry, with which the chain limits only the total:\n{}",
-        .summary.recipients,
-        budget_entry(.summary)
+        "`payments`: the chain can store {MAX_LISTED} recipients of a session, and the list has {0}. Split it between \
+         several workflows, or let the chain limit only the total, with `--any-recipient` in the import or \
+         `any_recipient = true` in [payments]"
     )]
-    TooManyRecipients { summary: Summary },
+    TooManyRecipients(usize),
 }
 
 /// Reads the list in `dir`, completes the policy, and returns the script; `None` without `[payments]`.
@@ -61,28 +62,68 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
     let token = table.token.ok_or(PaymentsError::NoToken)?;
     let decimals = table.decimals.ok_or(PaymentsError::NoDecimals)?;
     let file = dir.join(&table.file);
-    let list = List::read(file.strip_prefix(".").unwrap_or(&file), token, decimals, table.id_column.as_deref())?;
-    if let Some(total) = &table.total {
-        list.check_total(total).map_err(PaymentsError::Total)?;
+    let list = List::read(file.strip_prefix(".").unwrap_or(&file), token, decimals, &table.choices())?;
+    match &table.total {
+        Some(total) => list.check_total(total).map_err(PaymentsError::Total)?,
+        None if table.pay_if.is_empty() => {}
+        None => return Err(PaymentsError::NoTotal),
     }
     table.warnings.clone_from(&list.review.warnings);
-    let summary = list.summary();
-    table.summary = Some(summary);
+    table.summary = Some(list.summary());
     table.stated = list.stated.clone();
     let code = script::generate(&list, table.packed, max_code)?;
-    let is_own = |allow: &AllowTable| allow.target == token && selector(allow) == Ok(transferCall::SELECTOR.into());
-    if manifest.policy.allow.iter().any(is_own) {
-        // For a long list, the import of 1.0.0-rc.3 wrote a budget with room for the manifest's `attempts`.
-        if let Some(attempts) = manifest.attempts.filter(|_| attempts::is_paced(manifest)) {
-            let own = manifest.policy.allow.iter_mut().filter(|allow| is_own(allow));
-            own.filter_map(|allow| allow.budget.as_mut()).for_each(|budget| adopt(budget, attempts.get()));
-        }
-    } else if summary.recipients > MAX_LISTED {
-        return Err(PaymentsError::TooManyRecipients { summary });
-    } else {
-        manifest.policy.allow.push(entry(&list));
-    }
+    let any_recipient = table.any_recipient;
+    complete_policy(manifest, &list, any_recipient)?;
     Ok(Some(code))
+}
+
+/// Allows the token's transfers. The author's own entries for them get the recipients and the budget that they lack.
+fn complete_policy(manifest: &mut Manifest, list: &List, any_recipient: bool) -> Result<(), PaymentsError> {
+    let summary = list.summary();
+    let is_transfer =
+        |allow: &AllowTable| allow.target == summary.token && selector(allow) == Ok(transferCall::SELECTOR.into());
+    if !manifest.policy.allow.iter().any(is_transfer) {
+        manifest.policy.allow.push(bare_entry(summary.token));
+    }
+    let is_paced = attempts::is_paced(manifest);
+    for allow in manifest.policy.allow.iter_mut().filter(|allow| is_transfer(allow)) {
+        let [to, amount] = argument_names(allow);
+        if !any_recipient && !allow.bounds.contains_key(&to) && !allow.bounds.contains_key("0") {
+            if summary.recipients > MAX_LISTED {
+                return Err(PaymentsError::TooManyRecipients(summary.recipients));
+            }
+            let recipients: Value = list.payments.rows.iter().map(|row| row.recipient.to_string()).collect();
+            allow.bounds.insert(to, recipients);
+        }
+        if let Some(budget) = &mut allow.budget {
+            // For a long list, the import of 1.0.0-rc.3 wrote a budget with room for the manifest's `attempts`.
+            if is_paced && let Some(attempts) = manifest.attempts {
+                adopt(budget, attempts.get());
+            }
+        } else {
+            let total = Some(Amount(summary.total));
+            allow.budget =
+                Some(BudgetTable { amount: Some(amount), per_run: total, per_day: total, is_generated: true });
+        }
+    }
+    Ok(())
+}
+
+fn bare_entry(token: Address) -> AllowTable {
+    let bounds = serde_json::Map::new();
+    AllowTable { target: token, call: Some(TRANSFER.into()), max_value: Amount::default(), bounds, budget: None }
+}
+
+/// How an entry refers to the two arguments of `transfer`. One with only the selector gets the signature.
+fn argument_names(allow: &mut AllowTable) -> [String; 2] {
+    if allow.call.as_deref().and_then(function).is_none() {
+        allow.call = Some(TRANSFER.into());
+    }
+    let inputs = allow.call.as_deref().and_then(function).map_or_default(|function| function.inputs);
+    [0, 1].map(|at| match inputs.get(at) {
+        Some(input) if !input.name.is_empty() => input.name.clone(),
+        _ => at.to_string(),
+    })
 }
 
 /// Treats a written budget as generated, if a day allows exactly this many attempts at a run.
@@ -92,24 +133,4 @@ fn adopt(budget: &mut BudgetTable, attempts: u8) {
         budget.per_day = Some(run);
         budget.is_generated = true;
     }
-}
-
-fn entry(list: &List) -> AllowTable {
-    let recipients: Value = list.payments.rows.iter().map(|row| row.recipient.to_string()).collect();
-    let total = Some(Amount(list.summary().total));
-    AllowTable {
-        target: list.payments.token,
-        call: Some(TRANSFER.into()),
-        max_value: Amount::default(),
-        bounds: [("to".to_owned(), recipients)].into_iter().collect(),
-        budget: Some(BudgetTable { amount: Some("amount".into()), per_run: total, per_day: total, is_generated: true }),
-    }
-}
-
-/// The entry that limits the total but not the recipients, as TOML.
-pub(crate) fn budget_entry(Summary { token, total, .. }: &Summary) -> String {
-    format!(
-        "[[policy.allow]]\ntarget = \"{token}\"\ncall = \"{TRANSFER}\"\n\
-         budget = {{ amount = \"amount\", per_run = \"{total}\", per_day = \"{total}\" }}"
-    )
 }

@@ -5,14 +5,14 @@ use std::path::Path;
 
 use alloy::primitives::Address;
 
-use crate::model::payments::Summary;
-use crate::model::payments::amounts::{self, Mark, Written, is_digits};
-use crate::model::payments::columns::{Columns, Layout, Role};
-use crate::model::payments::error::{Cause, Cell, ListError, MAX_ID_BYTES, MAX_ROWS, Mistake, TotalError};
+use crate::model::payments::amounts::{self, Written, is_digits};
+use crate::model::payments::columns::{Choices, Columns, Layout};
+use crate::model::payments::error::{Cause, ListError, MAX_ID_BYTES, MAX_ROWS, Mistake, TotalError};
 use crate::model::payments::records::{self, Record};
 use crate::model::payments::review::{PaidRow, Review};
 use crate::model::payments::rows::{Row, Rows};
 use crate::model::payments::stated::Stated;
+use crate::model::payments::{Summary, status};
 use crate::model::tokens::decimal;
 
 /// Payments of one token.
@@ -34,64 +34,60 @@ struct Payment<'a> {
 }
 
 impl List {
-    pub(crate) fn read(file: &Path, token: Address, decimals: u8, id_column: Option<&str>) -> Result<Self, ListError> {
-        let list = records::read(file)
-            .map_err(Mistake::from)
-            .and_then(|bytes| Self::parse(&bytes, token, decimals, id_column));
+    pub(crate) fn read(file: &Path, token: Address, decimals: u8, choices: &Choices) -> Result<Self, ListError> {
+        let list =
+            records::read(file).map_err(Mistake::from).and_then(|bytes| Self::parse(&bytes, token, decimals, choices));
         list.map_err(|mistake| ListError { file: file.to_owned(), mistake })
     }
 
-    pub(super) fn parse(bytes: &[u8], token: Address, decimals: u8, id_column: Option<&str>) -> Result<Self, Mistake> {
+    pub(super) fn parse(bytes: &[u8], token: Address, decimals: u8, choices: &Choices) -> Result<Self, Mistake> {
         let sheet = records::parse(bytes)?;
-        let layout = Layout::detect(&sheet.records, id_column)?;
+        let layout = Layout::detect(&sheet.records, choices)?;
         if layout.rows.len() > MAX_ROWS {
             return Err(Cause::TooManyRows.into());
         }
         let mut payments = Vec::new();
-        let mut lines = BTreeMap::new();
+        let mut left_out = Vec::new();
         let mut stated = Stated::from_headings(&layout)?;
         for row in layout.rows {
             check_cells(row, &layout, sheet.separator).map_err(|cause| cause.at(row.line))?;
+            if !status::is_selected(row, &layout).map_err(|cause| cause.at(row.line))? {
+                left_out.push(row.line);
+                continue;
+            }
             let Some(payment) = payment(row, &layout, token).map_err(|cause| cause.at(row.line))? else { continue };
             stated.add_row(row, &layout, token, decimals)?;
             if let Some(currency) = payment.amount.currency {
                 stated.add_currency(currency, row.line)?;
             }
-            if let Some(first) = lines.insert(payment.recipient, row.line) {
-                return Err(Cause::Duplicate { address: payment.recipient, first }.at(row.line));
-            }
             payments.push(payment);
         }
         if payments.is_empty() {
-            return Err(Cause::Empty.into());
+            return Err(if left_out.is_empty() { Cause::Empty } else { Cause::NothingSelected }.into());
         }
+        let paid = Vec::from_iter(payments.iter().map(|payment| payment.row));
+        status::check(&paid, &layout, &choices.ignored)?;
+        check_addresses(&payments)?;
         if let Some(column) = layout.id {
             check_ids(&payments, column)?;
         }
-        // Disperse and CSV Airdrop know only the decimal point.
-        let is_airdrop = sheet.separator == b',' && layout.checked.values().any(|role| *role == Role::TokenAddress);
-        let has_commas = payments.iter().any(|payment| payment.row.cell(layout.amount).contains(','));
-        let default_mark = ((is_airdrop || sheet.separator == b' ') && !has_commas).then_some(Mark::Point);
-        let mark =
-            amounts::common_mark(payments.iter().map(|payment| (payment.row.line, &payment.amount)))?.or(default_mark);
+        amounts::check_marks(payments.iter().map(|payment| (payment.row.line, &payment.amount)))?;
         let mut rows = Vec::new();
         let mut shown = Vec::new();
         for Payment { row, recipient, amount } in &payments {
-            let units = amount.units(mark, decimals).map_err(|cause| cause.at(row.line))?;
+            let units = amount.units(decimals).map_err(|cause| cause.at(row.line))?;
             let id = layout.id.map(|column| row.cell(column));
-            let ambiguous = amount.is_ambiguous().then(|| Cell::from(row.cell(layout.amount)));
             rows.push(Row::new(id, *recipient, units));
-            shown.push(PaidRow::new(row.line, id, *recipient, decimal(units, decimals), ambiguous));
+            shown.push(PaidRow::new(row.line, id, *recipient, decimal(units, decimals)));
         }
         rows.sort_unstable_by_key(|row| row.recipient);
-        let review = Review::new(&layout, &Vec::from_iter(payments.iter().map(|payment| payment.row)), shown);
+        let review = Review::new(&layout, &paid, shown, left_out);
         Ok(Self { payments: Rows { token, rows }, decimals, stated, columns: layout.columns(), review })
     }
 
     /// Refuses the list unless it pays this total, which its owner has written in whole tokens.
     pub(crate) fn check_total(&self, expected: &str) -> Result<(), TotalError> {
-        // The file's decimal mark must not apply, because a total that is misread like the rows would match them.
-        let units = Written::parse(expected.trim()).and_then(|amount| amount.units(None, self.decimals));
+        let units = Written::parse(expected.trim()).and_then(|amount| amount.units(self.decimals));
         let units = units.map_err(|cause| TotalError::Unreadable(cause.to_string()))?;
         let total = self.summary().total;
         if total != units {
@@ -130,11 +126,11 @@ fn check_cells(row: &Record, layout: &Layout<'_>, separator: u8) -> Result<(), C
 
 /// `None` for a row that pays nothing.
 fn payment<'a>(row: &'a Record, layout: &Layout<'_>, token: Address) -> Result<Option<Payment<'a>>, Cause> {
-    let amount = Written::parse(row.cell(layout.amount));
+    let amount = Written::parse(row.needed(layout.amount)?);
     if amount.as_ref().is_ok_and(Written::is_zero) {
         return Ok(None);
     }
-    let recipient = match row.cell(layout.address) {
+    let recipient = match row.needed(layout.address)? {
         "" => return Err(Cause::NoAddress(row.filled().collect())),
         cell => address(cell)?,
     };
@@ -159,10 +155,20 @@ fn address(cell: &str) -> Result<Address, Cause> {
     Ok(address)
 }
 
+fn check_addresses(payments: &[Payment<'_>]) -> Result<(), Mistake> {
+    let mut lines = BTreeMap::new();
+    for Payment { row, recipient, .. } in payments {
+        if let Some(first) = lines.insert(recipient, row.line) {
+            return Err(Cause::Duplicate { address: *recipient, first }.at(row.line));
+        }
+    }
+    Ok(())
+}
+
 fn check_ids(payments: &[Payment<'_>], column: usize) -> Result<(), Mistake> {
     let mut lines = BTreeMap::new();
     for Payment { row, .. } in payments {
-        let id = row.cell(column);
+        let id = row.needed(column).map_err(|cause| cause.at(row.line))?;
         if !(1..=MAX_ID_BYTES).contains(&id.len()) || id.contains(char::is_control) {
             return Err(Cause::InvalidId(id.into()).at(row.line));
         }

@@ -1,7 +1,8 @@
 //! `[payments]`: a workflow without a script, which pays the recipients in a CSV file.
 //!
-//! Commas, semicolons or tabs separate the columns, and the encoding is UTF-8, UTF-16 or Windows-1252. A file needs no
-//! header if only one column has addresses and only one has numbers. Three formats of other tools are read:
+//! Commas, semicolons or tabs separate the columns. The encoding is UTF-8, or UTF-16 with its byte order mark. A file in
+//! another one is read too, unless a cell that a payment needs does not decode. A file needs no header if only one column
+//! has addresses and only one has numbers. Three formats of other tools are read:
 //!
 //! | Tool | Format | Refused |
 //! |---|---|---|
@@ -14,7 +15,7 @@
 //! ether transfers to several recipients.
 
 mod amounts;
-mod columns;
+pub(crate) mod columns;
 mod currency;
 mod error;
 pub(crate) mod expansion;
@@ -24,9 +25,11 @@ pub(crate) mod review;
 pub(crate) mod rows;
 pub(crate) mod script;
 pub(crate) mod stated;
+mod status;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use alloy::primitives::{Address, U256};
@@ -49,9 +52,18 @@ pub struct PaymentsTable {
     /// Default: a row's address identifies it.
     #[serde(default)]
     pub(crate) id_column: Option<String>,
-    /// The expected sum of the amounts, in whole tokens and as text, such as `"8100.50"`. A file with another sum is refused.
+    /// The rows to pay, by the values in their columns, such as `{ Active = ["yes"] }`. Needs `total`. Default: all rows.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) pay_if: BTreeMap<String, Vec<String>>,
+    /// Columns that seem to mark rows as paid or inactive, but do not decide who is paid.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) ignore_columns: Vec<String>,
+    /// The expected sum of the payments, in whole tokens and as text, such as `"8100.50"`. A file with another sum is refused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) total: Option<String>,
+    /// Whether the chain allows transfers to any address, and limits only their total. Needed above 735 recipients.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) any_recipient: bool,
     /// Whether to publish the rows in base 64, which is a third smaller. People cannot read them on the chain.
     #[serde(default)]
     pub(crate) packed: bool,
@@ -63,6 +75,16 @@ pub struct PaymentsTable {
     /// About the file's cells that may mean something else.
     #[serde(skip)]
     pub(crate) warnings: Vec<String>,
+}
+
+impl PaymentsTable {
+    fn choices(&self) -> columns::Choices {
+        columns::Choices {
+            id: self.id_column.clone(),
+            pay_if: self.pay_if.clone(),
+            ignored: self.ignore_columns.clone(),
+        }
+    }
 }
 
 /// What a run pays.

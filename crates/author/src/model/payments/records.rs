@@ -1,6 +1,8 @@
-//! Splits a CSV file into rows and cells, whatever its encoding, line ends and separator.
+//! Splits a CSV file into rows and cells, whatever its line ends and separator.
 
 use std::path::Path;
+
+use ditto_core::text::{self, UNDECODED};
 
 use crate::model::payments::amounts::is_number;
 use crate::model::payments::error::{Cause, MAX_BYTES, MAX_CELLS, MAX_ROWS, Mistake};
@@ -27,6 +29,12 @@ impl Record {
     /// A short row's missing cells are empty.
     pub(super) fn cell(&self, column: usize) -> &str {
         self.cells.get(column).map_or("", String::as_str)
+    }
+
+    /// A cell that a payment needs. Others, such as names, may be in any encoding.
+    pub(super) fn needed(&self, column: usize) -> Result<&str, Cause> {
+        let cell = self.cell(column);
+        if cell.contains(UNDECODED) { Err(Cause::Undecoded(cell.into())) } else { Ok(cell) }
     }
 
     pub(super) fn filled(&self) -> impl Iterator<Item = &str> {
@@ -65,7 +73,10 @@ pub(super) fn parse(bytes: &[u8]) -> Result<Sheet, Mistake> {
     if bytes.len() as u64 > MAX_BYTES {
         return Err(Cause::TooLarge.into());
     }
-    let text = decode(bytes)?.replace("\r\n", "\n").replace('\r', "\n");
+    let text = text::lossy(bytes).replace("\r\n", "\n").replace('\r', "\n");
+    if text.contains('\0') {
+        return Err(Cause::NotText.into());
+    }
     if text.lines().any(is_disperse_line) {
         return parse_disperse(&text);
     }
@@ -114,30 +125,6 @@ fn parse_disperse(text: &str) -> Result<Sheet, Mistake> {
         records.push(Record { line, cells: vec![address.to_owned(), amount.to_owned()] });
     }
     Ok(Sheet { separator: b' ', records })
-}
-
-fn decode(bytes: &[u8]) -> Result<String, Cause> {
-    let text = match bytes {
-        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => ditto_core::text::of(bytes),
-        // UTF-16 without its byte order mark.
-        [1..=255, 0, ..] => ditto_core::text::of(&[&[0xff, 0xfe], bytes].concat()),
-        [0, 1..=255, ..] => ditto_core::text::of(&[&[0xfe, 0xff], bytes].concat()),
-        _ => ditto_core::text::of(bytes).or_else(|_| {
-            let bytes = bytes.trim_prefix("\u{feff}".as_bytes());
-            Ok(bytes.iter().copied().map(windows_1252).collect())
-        }),
-    };
-    text.ok().filter(|text| !text.contains('\0')).ok_or(Cause::NotText)
-}
-
-/// Decodes a byte of Windows-1252. It differs from Latin-1 in more characters, but only these occur in amounts.
-fn windows_1252(byte: u8) -> char {
-    match byte {
-        0x80 => '€',
-        0x92 => '’',
-        0x96 => '–',
-        _ => char::from(byte),
-    }
 }
 
 /// Reads Excel's first line `sep=;`. The rest keeps that line's end, so that lines keep their numbers.

@@ -1,4 +1,4 @@
-//! What an owner compares with the sheet before publishing it: the rows as they were read, and the cells that may mean
+//! What an owner compares with the sheet before publishing it: the rows as they were read, and the ids that may mean
 //! something else. Nothing here changes a payment.
 
 use std::collections::BTreeMap;
@@ -15,13 +15,15 @@ use crate::model::units::counted;
 
 /// A column with more different values holds names or notes, and no status.
 const FEW_VALUES: usize = 8;
-/// Warnings of one kind that name their row, so that they fit a screen.
+/// Warnings that name their row, so that they fit a screen.
 const NAMED_ROWS: usize = 20;
 
 #[derive(Debug)]
 pub(crate) struct Review {
     /// In the file's order.
     pub rows: Vec<PaidRow>,
+    /// The lines that `pay_if` does not select.
+    pub left_out: Vec<u64>,
     pub ignored: Vec<IgnoredColumn>,
     pub warnings: Vec<String>,
 }
@@ -33,12 +35,9 @@ pub(crate) struct PaidRow {
     pub address: String,
     /// In whole tokens, with a decimal point.
     pub amount: String,
-    /// The amount's cell, if its point or comma could have the other meaning.
-    #[serde(skip)]
-    ambiguous: Option<Cell>,
 }
 
-/// An ignored column with few values, which may mark rows that should not be paid.
+/// An ignored column with few values.
 #[derive(Debug, Serialize)]
 pub(crate) struct IgnoredColumn {
     column: String,
@@ -48,35 +47,21 @@ pub(crate) struct IgnoredColumn {
 
 impl Review {
     /// `records` are the lines of the file from which the `rows` were read.
-    pub(super) fn new(layout: &Layout<'_>, records: &[&Record], rows: Vec<PaidRow>) -> Self {
+    pub(super) fn new(layout: &Layout<'_>, records: &[&Record], rows: Vec<PaidRow>, left_out: Vec<u64>) -> Self {
         let ignored = layout.ignored().filter_map(|column| IgnoredColumn::count(layout, records, column)).collect();
-        let mut warnings = first_warnings(rows.iter().filter_map(PaidRow::amount_warning), "amount");
-        warnings.extend(first_warnings(rows.iter().filter_map(PaidRow::id_warning), "id"));
-        Self { rows, ignored, warnings }
+        let mut doubts = rows.iter().filter_map(PaidRow::id_warning);
+        let mut warnings = Vec::from_iter(doubts.by_ref().take(NAMED_ROWS));
+        let further = doubts.count();
+        if further > 0 {
+            warnings.push(format!("the same applies to the id in {}", counted(further, "later row")));
+        }
+        Self { rows, left_out, ignored, warnings }
     }
-}
-
-fn first_warnings(mut all: impl Iterator<Item = String>, subject: &str) -> Vec<String> {
-    let mut warnings = Vec::from_iter(all.by_ref().take(NAMED_ROWS));
-    let further = all.count();
-    if further > 0 {
-        warnings.push(format!("the same applies to the {subject} in {}", counted(further, "later row")));
-    }
-    warnings
 }
 
 impl PaidRow {
-    pub(super) fn new(line: u64, id: Option<&str>, address: Address, amount: String, ambiguous: Option<Cell>) -> Self {
-        Self { line, id: id.map(str::to_owned), address: address.to_string(), amount, ambiguous }
-    }
-
-    fn amount_warning(&self) -> Option<String> {
-        let written = self.ambiguous.as_ref()?;
-        Some(format!(
-            "line {}: {written} may or may not have a thousands separator, and is paid as {}. To be sure, write it with two \
-             or four decimals",
-            self.line, self.amount
-        ))
+    pub(super) fn new(line: u64, id: Option<&str>, address: Address, amount: String) -> Self {
+        Self { line, id: id.map(str::to_owned), address: address.to_string(), amount }
     }
 
     fn id_warning(&self) -> Option<String> {

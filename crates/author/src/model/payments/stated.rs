@@ -4,7 +4,7 @@ use std::path::Path;
 
 use alloy::primitives::Address;
 
-use crate::model::payments::columns::{Layout, Role, has_word, spaced};
+use crate::model::payments::columns::{Layout, Role, has_word, spaced, words};
 use crate::model::payments::currency::{self, is_paid_by};
 use crate::model::payments::error::{Cause, Cell, ListError, Mistake};
 use crate::model::payments::records::{Record, resembles_address};
@@ -50,6 +50,9 @@ impl Stated {
             if let Some(scaled) = title.filled().find(|cell| has_word(cell, &SCALES)) {
                 return Err(Cause::OtherUnit(scaled.into()).at(title.line));
             }
+            if let Some(cell) = title.filled().find(|cell| words(cell).iter().any(|word| currency::may_be_sign(word))) {
+                return Err(Cause::Undecoded(cell.into()).at(title.line));
+            }
             // "Ron" and "try" are no currencies.
             let is_meant = |name: &&str| name.len() > 3 || !name.is_ascii() || !name.contains(char::is_lowercase);
             for name in title.filled().flat_map(currency::named_in).filter(is_meant) {
@@ -73,7 +76,7 @@ impl Stated {
         decimals: u8,
     ) -> Result<(), Mistake> {
         for (column, role) in &layout.checked {
-            let cell = row.cell(*column);
+            let cell = row.needed(*column).map_err(|cause| cause.at(row.line))?;
             let cause = match role {
                 // CSV Airdrop sends ether for a row without a token.
                 Role::TokenAddress if cell.is_empty() => Some(Cause::NoToken),

@@ -6,7 +6,8 @@ use alloy::primitives::{Address, U256, keccak256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use proptest::prelude::*;
 
-use super::expansion::{MAX_LISTED, budget_entry};
+use super::columns::Choices;
+use super::expansion::MAX_LISTED;
 use super::list::List;
 use crate::model::attempts;
 use crate::model::limits::enforced::Enforced;
@@ -25,7 +26,11 @@ fn file(text: &str) -> String {
 
 /// The amounts in hundredths, or the line and cause of the refusal.
 fn read(bytes: &[u8]) -> Result<BTreeMap<Address, U256>, String> {
-    let list = List::parse(bytes, TOKEN, 2, None);
+    read_with(bytes, &Choices::default())
+}
+
+fn read_with(bytes: &[u8], choices: &Choices) -> Result<BTreeMap<Address, U256>, String> {
+    let list = List::parse(bytes, TOKEN, 2, choices);
     list.map(|list| list.payments.rows.iter().map(|row| (row.recipient, row.amount)).collect())
         .map_err(|mistake| format!("{}: {}", mistake.line.unwrap_or(0), mistake.cause))
 }
@@ -43,7 +48,7 @@ fn layouts_are_recognised() {
         "sep=;\nName;Recipient;Net pay (USDC)\nDoe, Ann;@A;4.200,50\nBob;@B;7",
         "Payroll, December,,\n,,\nname,wallet,pay\n\"Doe,\nAnn\",@A,\"$4,200.50\"\n\nBob,@B,$7",
         "name, walletAddress, amount\nAnn, \u{a0}@A , \"4,200.50\"\nBob, @B, 7",
-        "Recipient,Email address,Wallet,Pay date,Amount\nAnn,a@b.c,@A,31.12.2026,4200.5\nBob,,@B,2026-12-31,7.000",
+        "Recipient,Email address,Wallet,Pay date,Amount\nAnn,a@b.c,@A,31.12.2026,4200.5\nBob,,@B,2026-12-31,7.0000",
         "token_type,token_address,receiver,amount,id\nerc20,@T,@A,4200.5,0\nerc20,@T,@B,7,1",
         "token_address,receiver,value,decimals\n@T,@A,4200.5,2\n@T,@B,7,",
         "@A 4200.50\n@B,7",
@@ -60,53 +65,138 @@ fn layouts_are_recognised() {
 }
 
 #[test]
-fn encodings_are_recognised() {
+fn utf_16_is_read_by_its_byte_order_mark() {
     let text = file("name;address;amount\r\nZoë;@A;4\u{a0}200,50 €\r\nJürgen;@B;7 €\r\n");
-    let marked = format!("\u{feff}{text}");
-    let windows = text.chars().map(|c| if c == '€' { 0x80 } else { c as u8 });
-    let files: [Vec<u8>; 4] = [
-        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-        text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        windows.collect(),
-    ];
-    for bytes in files {
+    for unit in [u16::to_le_bytes, u16::to_be_bytes] {
+        let bytes = Vec::from_iter(format!("\u{feff}{text}").encode_utf16().flat_map(unit));
         assert_eq!(read(&bytes), paid(420_050, 700));
+        assert!(read(&bytes[2..]).unwrap_err().ends_with("save the file as CSV UTF-8"));
     }
 }
 
+fn in_windows_1252(text: &str) -> Vec<u8> {
+    file(text).chars().map(|c| if c == '€' { 0x80 } else { c as u8 }).collect()
+}
+
 #[test]
-fn one_amount_settles_the_others() {
-    for (ann, bob, expected) in [
-        ("4,200", "7.50", paid(420_000, 750)),
-        ("4,200", "7,50", paid(420, 750)),
-        ("4.200", "1.000.000", paid(420_000, 100_000_000)),
-        ("4.200", "0.500", paid(420, 50)),
-        ("4 200", "CHF 1'000", paid(420_000, 100_000)),
+fn another_encoding_matters_only_in_a_cell_that_a_payment_needs() {
+    let names = "Gehälter März\nEmpfänger;Adresse;Betrag;Büro\nZoë;@A;4.200,50;Köln\nJürgen;@B;7;Zürich";
+    assert_eq!(read(&in_windows_1252(names)), paid(420_050, 700));
+    for (text, line) in [
+        ("to;amount\n@A;5\n@B;7 €", 3),
+        ("Zoë;@A;4\u{a0}200", 1),
+        ("to;amount\n@A\u{a0};5", 2),
+        ("to;amount (€)\n@A;5", 1),
+        ("All amounts in £\nto;amount\n@A;5", 1),
+        ("to;amount;Währung\n@A;5;€", 2),
+        ("@A;5;€", 1),
     ] {
-        assert_eq!(read(file(&format!("address;amount\n@A;{ann}\n@B;{bob}")).as_bytes()), expected, "{ann} {bob}");
+        let refusal = read(&in_windows_1252(text)).unwrap_err();
+        assert!(refusal.starts_with(&format!("{line}: ")) && refusal.ends_with("as CSV UTF-8"), "{text}: {refusal}");
     }
+    let refusal = |text, choices| read_with(&in_windows_1252(text), &choices).unwrap_err();
+    assert!(refusal("id;to;amount\nZoë;@A;5", ids("id")).ends_with("as CSV UTF-8"));
+    assert!(refusal("to;amount;Statut\n@A;5;dû", pay_if("Statut", &["dû"])).ends_with("as CSV UTF-8"));
+    assert!(refusal("to;amount;Payé\n@A;5;oui", Choices::default()).contains("may mark rows"));
+    assert!(refusal("to;Gross pay;Take-home\n@A;5;4 €", Choices::default()).contains("several columns"));
+}
+
+#[test]
+fn an_amount_with_one_reading_needs_no_other_row() {
+    for (written, hundredths) in [
+        ("4.20", 420),
+        ("4,2000", 420),
+        ("0.200", 20),
+        ("4,200.00", 420_000),
+        ("4 200", 420_000),
+        ("CHF 1'000", 100_000),
+        ("1234.560", 123_456),
+        ("1.000.000", 100_000_000),
+    ] {
+        assert_eq!(
+            read(file(&format!("to;amount\n@A;{written}\n@B;7")).as_bytes()),
+            paid(hundredths, 700),
+            "{written}"
+        );
+    }
+}
+
+fn ids(column: &str) -> Choices {
+    Choices { id: Some(column.to_owned()), ..Choices::default() }
 }
 
 fn with_ids(text: &str) -> List {
-    List::parse(file(text).as_bytes(), TOKEN, 6, Some("id")).unwrap()
+    List::parse(file(text).as_bytes(), TOKEN, 6, &ids("id")).unwrap()
+}
+
+fn pay_if(column: &str, values: &[&str]) -> Choices {
+    let values = values.iter().copied().map(str::to_owned).collect();
+    Choices { pay_if: [(column.to_owned(), values)].into(), ..Choices::default() }
+}
+
+/// A sheet in which Ann and Bob have these values in a third column.
+fn with_column(name: &str, ann: &str, bob: &str) -> Vec<u8> {
+    file(&format!("to,amount,{name}\n@A,5.00,{ann}\n@B,7.00,{bob}")).into_bytes()
 }
 
 #[test]
-fn an_amount_that_may_have_a_thousands_separator_gets_a_warning() {
-    for (written, other, paid) in [("4.200", "950.50", "4.2"), ("4,200", "950,50", "4.2"), ("4,200", "950.50", "4200")]
-    {
-        let review = with_ids(&format!("id;to;amount\na;@A;{other}\nb;@B;{written}")).review;
-        assert_eq!(review.rows[1].amount, paid);
-        assert_eq!(review.warnings.len(), 1);
-        assert!(review.warnings[0].starts_with(&format!("line 3: \"{written}\"")), "{:?}", review.warnings);
-        assert!(review.warnings[0].contains(&format!("paid as {paid}.")), "{:?}", review.warnings);
+fn a_column_that_may_mark_rows_is_refused_until_it_is_explained() {
+    for (name, ann, bob, line) in [
+        ("Active", "yes", "no", 3),
+        ("Active", "no", "no", 2),
+        ("isActive", "1", "0", 3),
+        ("Active", "x", "", 3),
+        ("Status", "PAID", "due", 2),
+        ("Status", "PAID", "PAID", 2),
+        ("Status", "approved", "pending", 3),
+        ("Status", "klaar", "klaar", 2),
+        ("Paid", "yes", "yes", 2),
+        ("Paid on", "", "2027-01-03", 3),
+        ("Tx hash", "0xabc", "", 2),
+        ("End date", "", "2026-11-30", 3),
+        ("On payroll?", "TRUE", "FALSE", 3),
+        ("Notes", "", "already paid in cash", 3),
+        ("", "", "inactive", 3),
+    ] {
+        let sheet = with_column(name, ann, bob);
+        let refusal = read(&sheet).unwrap_err();
+        assert!(refusal.starts_with(&format!("{line}: the column")), "{name} {ann} {bob}: {refusal}");
+        let name = if name.is_empty() { "column 3" } else { name };
+        let ignored = Choices { ignored: vec![name.to_lowercase()], ..Choices::default() };
+        assert_eq!(read_with(&sheet, &ignored), paid(500, 700), "{name}");
+        assert_eq!(read_with(&sheet, &pay_if(name, &[ann, bob])), paid(500, 700), "{name}");
     }
-    for clear in ["4.20", "4.2000", "0.200", "4,200.00", "4 200", "1234.567", "1,000,000"] {
-        assert!(with_ids(&format!("id;to;amount\na;@A;950.50\nb;@B;{clear}")).review.warnings.is_empty(), "{clear}");
+}
+
+#[test]
+fn a_column_that_speaks_against_no_row_needs_no_explanation() {
+    for (name, ann, bob) in [
+        ("Active", "yes", "Yes"),
+        ("Status", "due", "due"),
+        ("Status", "", ""),
+        ("Paid", "no", ""),
+        ("Period end", "2027-01-31", "2027-01-31"),
+        ("Team", "Sales", "Legal"),
+        ("State", "CA", "NY"),
+        ("Notes", "includes unpaid leave", ""),
+    ] {
+        assert_eq!(read(&with_column(name, ann, bob)), paid(500, 700), "{name}");
     }
-    let disperse = List::parse(file("@A 4.200\n@B 7").as_bytes(), TOKEN, 6, None).unwrap();
-    assert!(disperse.review.warnings[0].starts_with("line 1: "));
+    let zero = file("to,amount,Active\n@A,5,yes\n@B,7,yes\n@T,0,no");
+    assert_eq!(read(zero.as_bytes()), paid(500, 700));
+}
+
+#[test]
+fn only_the_selected_rows_are_paid() {
+    let text = file("to,amount,Status\n@A,9,PAID\n@A,5,Due\n,n/a,left\n@B,7,");
+    let list = List::parse(text.as_bytes(), TOKEN, 2, &pay_if("status", &["due", ""])).unwrap();
+    assert_eq!((list.summary().total, list.review.left_out), (U256::from(1_200), vec![2, 4]));
+    assert!(read_with(text.as_bytes(), &pay_if("Status", &["open"])).unwrap_err().contains("selects no row"));
+    assert!(read_with(text.as_bytes(), &pay_if("State", &["due"])).unwrap_err().contains("there are: \"Status\""));
+    let two = file("to,amount,Status,Active\n@A,5,due,yes\n@B,7,due,no");
+    assert!(
+        read_with(two.as_bytes(), &pay_if("Status", &["due"])).unwrap_err().starts_with("3: the column \"Active\"")
+    );
 }
 
 #[test]
@@ -131,13 +221,13 @@ fn many_doubtful_rows_are_counted() {
 #[test]
 fn an_ignored_column_with_few_values_is_counted() {
     let row = |number: usize| {
-        let active = ["no", ""].get(number).unwrap_or(&"yes");
-        format!("{number},Person {number},{},5,{active},\n", recipient(number))
+        let team = ["Legal", ""].get(number).unwrap_or(&"Sales");
+        format!("{number},Person {number},{},5,{team},\n", recipient(number))
     };
     let rows = Vec::from_iter((0..12).map(row)).concat();
-    let review = with_ids(&format!("id,name,to,amount,Active,Comment\n{rows}99,Gone,@A,0,left,")).review;
+    let review = with_ids(&format!("id,name,to,amount,Team,Comment\n{rows}99,Gone,@A,0,left,")).review;
     let shown = Vec::from_iter(review.ignored.iter().map(ToString::to_string));
-    assert_eq!(shown, [r#""Active" is "" in 1 row, "no" in 1 row, "yes" in 10 rows"#]);
+    assert_eq!(shown, [r#""Team" is "" in 1 row, "Legal" in 1 row, "Sales" in 10 rows"#]);
 }
 
 #[test]
@@ -146,11 +236,10 @@ fn the_expected_total_must_match() {
     for total in ["5150.5", "5,150.50", "5.150,50", " 5 150.50 "] {
         list.check_total(total).unwrap();
     }
-    let refusal = |list: &List, total| list.check_total(total).unwrap_err().to_string();
-    assert!(refusal(&list, "5150.51").contains("add up to 5150.5, and the expected total is 5150.51"));
-    assert!(refusal(&list, "5k").contains("not an amount"));
-    let misread = List::parse(file("@A 4.200\n@B 3.100").as_bytes(), TOKEN, 6, None).unwrap();
-    assert!(refusal(&misread, "7.300").contains("could mean 7.3 or 7300"));
+    let refusal = |total| list.check_total(total).unwrap_err().to_string();
+    assert!(refusal("5150.51").contains("add up to 5150.5, and the expected total is 5150.51"));
+    assert!(refusal("5k").contains("not an amount"));
+    assert!(refusal("5.150").contains("could mean 5.15 or 5150"));
 }
 
 #[test]
@@ -214,6 +303,8 @@ fn a_doubtful_file_is_refused() {
         ("receiver,amount,decimals\n@A,1,18", "2: it names \"18\" decimals"),
         ("to,amount,network\n@A,1,Base\n@B,1,Polygon", "3: its chain"),
         ("@A 4,200\n@B 7.5", "1: Disperse would read"),
+        ("@A 4.200\n@B=7", "1: the amount \"4.200\" could mean"),
+        ("token_address,receiver,amount\n@T,@A,4.200", "2: the amount \"4.200\" could mean"),
         ("@A 4\n@B 7 ETH", "2: \"7 ETH\" is not an amount"),
         ("1,@A,5", "no header"),
         ("1001;Ann;@A;420,50 zł", "no header"),
@@ -235,16 +326,13 @@ fn a_doubtful_file_is_refused() {
 }
 
 #[test]
-fn the_formats_of_other_tools_have_a_decimal_point() {
-    for text in ["@A 4.200\n@B=7", "token_address,receiver,amount\n@T,@A,4.200\n@T,@B,7"] {
-        assert_eq!(read(file(text).as_bytes()), paid(420, 700), "{text}");
-    }
-}
-
-#[test]
 fn a_sheet_is_paid_only_in_its_currency_and_on_its_chain() {
     let check = |text: &str, symbol, chain| {
-        List::parse(file(text).as_bytes(), TOKEN, 2, None).unwrap().stated.check("a.csv".as_ref(), symbol, chain)
+        List::parse(file(text).as_bytes(), TOKEN, 2, &Choices::default()).unwrap().stated.check(
+            "a.csv".as_ref(),
+            symbol,
+            chain,
+        )
     };
     let request = "Wallet Address,Amount,Denomination Currency,Payment Chain,Payment Currency\n@A,4,USD,Ethereum,USDC";
     for (text, right, wrong) in [
@@ -275,7 +363,7 @@ fn a_sheet_is_paid_only_in_its_currency_and_on_its_chain() {
 fn published_rows_are_read_back() {
     let text = file("Staff,to,amount\n007,@A,4200.50\n\"`${a}\"\";\\@ROWS@\",@B,7");
     for id_column in [None, Some("staff")] {
-        let list = List::parse(text.as_bytes(), TOKEN, 6, id_column).unwrap();
+        let list = List::parse(text.as_bytes(), TOKEN, 6, &id_column.map_or_default(ids)).unwrap();
         assert_eq!(list.payments.rows[1].key.to_string(), id_column.map_or(ANN, |_| "007").to_lowercase());
         for packs in [false, true] {
             let code = super::script::generate(&list, packs, MAX_UPLOAD).unwrap();
@@ -293,7 +381,7 @@ fn ids_are_present_and_distinct() {
         ("id,to,amount\n,@A,1", "1 to 66 bytes"),
         ("id,to,amount\na,@A,1\nA,@B,1", "in line 2 too"),
     ] {
-        let refusal = List::parse(file(text).as_bytes(), TOKEN, 2, Some("id")).unwrap_err().cause.to_string();
+        let refusal = List::parse(file(text).as_bytes(), TOKEN, 2, &ids("id")).unwrap_err().cause.to_string();
         assert!(refusal.contains(cause), "{refusal}");
     }
 }
@@ -334,7 +422,7 @@ proptest! {
     }
 
     #[test]
-    fn one_separator_before_three_digits_is_never_guessed(amount in "[1-9][0-9]{0,2}[.,][0-9]{3}", other in 1..100_000) {
+    fn one_separator_before_three_digits_is_never_guessed(amount in "[1-9][0-9]{0,2}[.,][0-9]{3}", other in "[1-9][0-9]{0,4}([.,]50)?") {
         let refusal = read(file(&format!("address;amount\n@A;{amount}\n@B;{other}")).as_bytes()).unwrap_err();
         prop_assert!(refusal.contains("could mean"), "{}", refusal);
     }
@@ -347,14 +435,14 @@ proptest! {
     }
 }
 
-/// Opens a workflow that pays this amount to so many recipients, with further text before and after its tables.
+/// Opens a workflow that pays this amount to so many recipients, with further text before its tables and in `[payments]`.
 fn open(recipients: usize, amount: &str, top: &str, end: &str) -> Result<Project, String> {
     let directory = tempfile::tempdir().unwrap();
     let rows = Vec::from_iter((0..recipients).map(|number| format!("Secret,{},{amount}\n", recipient(number))));
     std::fs::write(directory.path().join("list.csv"), format!("name,address,amount\n{}", rows.concat())).unwrap();
     let manifest = format!(
-        "name = 'pay'\ntarget_chain = 1\n{top}\n[payments]\nfile = 'list.csv'\ntoken = '{TOKEN}'\ndecimals = 18\n\
-         [policy]\nmax_fee_per_gas = '1 gwei'\n{end}"
+        "name = 'pay'\ntarget_chain = 1\n{top}\n[policy]\nmax_fee_per_gas = '1 gwei'\n\
+         [payments]\nfile = 'list.csv'\ntoken = '{TOKEN}'\ndecimals = 18\n{end}"
     );
     std::fs::write(directory.path().join(MANIFEST), manifest).unwrap();
     Project::open(directory.path(), &[]).map_err(|error| format!("{error:#}"))
@@ -381,7 +469,8 @@ fn runs_in_a_day(recipients: usize, top: &str, cron: &str, entry: &str) -> [u8; 
         assert_eq!(budget.maxPerOperation, U256::from(recipients) * U256::from(10_u64.pow(18)));
         (budget.maxPerDay / budget.maxPerOperation).to::<u8>()
     };
-    let mut manifest = open(recipients, "1", top, &format!("[[triggers]]\ncron = '{cron}'\n{entry}")).unwrap().manifest;
+    let end = format!("any_recipient = {}\n[[triggers]]\ncron = '{cron}'\n{entry}", recipients > MAX_LISTED);
+    let mut manifest = open(recipients, "1", top, &end).unwrap().manifest;
     let usual = runs(&manifest);
     attempts::leave_room(&mut manifest);
     [usual, runs(&manifest)]
@@ -415,33 +504,64 @@ fn a_written_budget_follows_the_module_only_if_it_has_room_for_the_stated_attemp
     assert_eq!(runs(long, "attempts = 2", "0 9,17 * * *", 2), [2, 2]);
 }
 
+fn own_entry(call: &str, rest: &str) -> String {
+    format!("[[policy.allow]]\ntarget = '{TOKEN}'\ncall = '{call}'\n{rest}")
+}
+
+fn limits_of(recipients: usize, end: &str) -> Limits {
+    let manifest = open(recipients, "1", "", &format!("{end}\n[[triggers]]\ncron = '@monthly'")).unwrap().manifest;
+    limits::explicit(&manifest).unwrap().unwrap().encoded
+}
+
 #[test]
-fn a_longer_list_needs_an_entry_of_its_own() {
-    let refusal = open(MAX_LISTED + 1, "1", "", "").unwrap_err();
-    let entry = &refusal[refusal.find("[[policy.allow]]").unwrap()..];
-    let manifest = open(MAX_LISTED + 1, "1", "", entry).unwrap().manifest;
-    assert_eq!(entry, budget_entry(&manifest.payments.as_ref().unwrap().summary.unwrap()));
-    let limits = limits::explicit(&manifest).unwrap().unwrap().encoded;
-    assert!(limits.rules.len() == 1 && limits.rules[0].recipients.is_empty() && limits.budgets.len() == 1);
+fn an_own_entry_keeps_the_recipients_and_the_budget_that_it_does_not_state() {
+    let generated = limits_of(3, "");
+    for call in ["transfer(address dst, uint256 wad)", "transfer(address,uint256)", "0xa9059cbb"] {
+        assert_eq!(limits_of(3, &own_entry(call, "")), generated, "{call}");
+    }
+    let own = |rest: &str| limits_of(3, &own_entry("transfer(address to, uint256 amount)", rest));
+    let larger = own("budget = { amount = 'amount', per_day = '9 ether' }");
+    assert_eq!(larger.rules[0].recipients, generated.rules[0].recipients);
+    assert_eq!(larger.budgets[0].maxPerDay, generated.budgets[0].maxPerDay * U256::from(3));
+    for argument in ["to", "0"] {
+        assert_eq!(own(&format!("where.{argument} = ['{ANN}', '{BOB}']")).rules[0].recipients.len(), 2);
+    }
+}
+
+#[test]
+fn a_longer_list_must_give_up_the_limit_on_recipients_by_name() {
+    for entry in [String::new(), own_entry("transfer(address to, uint256 amount)", "")] {
+        assert!(open(MAX_LISTED + 1, "1", "", &entry).unwrap_err().contains("`any_recipient = true`"));
+    }
+    let limits = limits_of(MAX_LISTED + 1, "any_recipient = true");
+    assert!(limits.rules[0].recipients.is_empty());
+    assert_eq!(limits.budgets[0].maxPerDay, U256::from(MAX_LISTED + 1) * U256::from(10_u64.pow(18)));
+}
+
+#[test]
+fn a_selection_needs_the_total() {
+    let selection = "pay_if = { name = ['Secret'] }";
+    assert!(open(2, "1", "", selection).unwrap_err().contains("`payments.total` is missing"));
+    open(2, "1", "", &format!("{selection}\ntotal = '2'")).unwrap();
 }
 
 #[test]
 fn a_list_that_cannot_be_published_is_refused_with_the_size_that_can() {
-    let entry = format!("[[policy.allow]]\ntarget = '{TOKEN}'\ncall = 'transfer(address to, uint256 amount)'");
+    let end = "any_recipient = true";
     for (amount, least) in [("1", 2_400), ("99999.123456", 2_000), ("9999.123456789012345678", 1_700)] {
-        let refusal = open(3_000, amount, "", &entry).unwrap_err();
+        let refusal = open(3_000, amount, "", end).unwrap_err();
         let fitting: usize = refusal.split_once("holds ").unwrap().1.split(' ').next().unwrap().parse().unwrap();
         assert!(fitting >= least, "{refusal}");
-        let code = open(fitting, amount, "", &entry).unwrap().code;
+        let code = open(fitting, amount, "", end).unwrap().code;
         assert!(code.len() <= MAX_UPLOAD && super::script::is_generated(code.as_bytes()));
-        assert!(open(fitting + 2, amount, "", &entry).is_err());
+        assert!(open(fitting + 2, amount, "", end).is_err());
     }
 }
 
 #[test]
 fn a_list_is_packed_on_request() {
     let rows = Vec::from_iter((0..MAX_LISTED).map(|number| format!("{},9999.123456789012345678\n", recipient(number))));
-    let list = List::parse(rows.concat().as_bytes(), TOKEN, 18, None).ok().unwrap();
+    let list = List::parse(rows.concat().as_bytes(), TOKEN, 18, &Choices::default()).ok().unwrap();
     let size = |packs| super::script::generate(&list, packs, MAX_UPLOAD).unwrap().len();
     // Under Glamsterdam, a block of 60 million gas stores this many bytes.
     let room = 37_000;

@@ -27,7 +27,7 @@ pub(crate) fn publicity(manifest: &Manifest) -> Option<Hazard> {
     Some(Hazard::new(Severity::Warning, Code::ListIsPublic, problem))
 }
 
-/// Names the rows whose amount or id may mean something else.
+/// Names the rows whose id may mean something else.
 pub(crate) fn doubtful_rows(manifest: &Manifest) -> Vec<Hazard> {
     let Some(table) = &manifest.payments else { return Vec::new() };
     let file = table.file.display();
