@@ -294,9 +294,9 @@ upgrades: setup-scenarios programs
 
 .PHONY: client
 client: setup-geth programs
-	tests/client/scenario.py target/debug
+	tests/client/scenario.py --access-lists target/debug
 
-# geth lacks `eth_getBlockAccessList`. This builds ethrex, and waits five minutes for the fork.
+# A second client's `eth_getBlockAccessList`. This builds ethrex, and waits five minutes for the fork.
 .PHONY: access-lists
 access-lists: programs
 	@scripts/setup.sh ethrex

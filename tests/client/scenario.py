@@ -18,7 +18,6 @@ import http.client
 import json
 import re
 import shutil
-import subprocess
 import tomllib
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -340,7 +339,7 @@ def exercise(net: Client, changes: str | None) -> None:
 
 
 def history(net: Client, healthy_since: int) -> str:
-    """Returns the records that judge.rs reads, and checks the amounts, which the model does not know."""
+    """Returns the records that `ditto-judge` reads, and checks the amounts, which the model does not know."""
     file = net.settings("first.network.toml")
     genesis, slot_seconds = file["network"]["genesis_seconds"], file["network"]["slot_seconds"]
     pin_lag = file["chains"]["1"]["pin_lag_seconds"]
@@ -383,17 +382,7 @@ def history(net: Client, healthy_since: int) -> str:
     return text
 
 
-def build_judge(directory: Path) -> Path:
-    rustc = ["rustc", "--edition=2024", "--deny=warnings", f"--out-dir={directory}"]
-    subprocess.run([*rustc, "--crate-type=lib", "--crate-name=ditto_model", "testing/model/src/lib.rs"], cwd=ROOT, check=True)
-    subprocess.run(
-        [*rustc, f"--extern=ditto_model={directory}/libditto_model.rlib", "tests/client/judge.rs"], cwd=ROOT, check=True
-    )
-    return directory / "judge"
-
-
 def serve(net: Client, node: list[str], crosses_fork: bool, has_access_lists: bool = False) -> None:
-    judge = build_judge(net.directory)
     start_node(net, node)
     found(net)
     settled = int(net.block()["number"], 16) + net.settings("first.network.toml")["network"]["set_settles_blocks"]
@@ -408,7 +397,7 @@ def serve(net: Client, node: list[str], crosses_fork: bool, has_access_lists: bo
         net.wait_for("the fork", net.has_forked)
     exercise(net, "access_lists" if has_access_lists else None)
     (net.directory / "history.log").write_text(history(net, healthy_since))
-    print(net.run(judge, "history.log"))
+    print(net.run("ditto-judge", "history.log"))
     found_another(net)
 
 

@@ -1,4 +1,4 @@
-//! Reads the history that `scenario.py` observed, one record in each line, and lets the reference model judge it.
+//! Reads the history that `tests/client/scenario.py` observed, one record in each line, and lets the model judge it.
 
 use std::error::Error;
 
@@ -68,7 +68,7 @@ fn add(history: &mut History, patience: &mut Option<Patience>, line: &str) -> Op
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let path = std::env::args().nth(1).ok_or("usage: judge HISTORY")?;
+    let path = std::env::args().nth(1).ok_or("usage: ditto-judge HISTORY")?;
     let (mut history, mut patience) = (History::default(), None);
     for line in std::fs::read_to_string(path)?.lines() {
         add(&mut history, &mut patience, line).ok_or_else(|| format!("invalid record: {line}"))?;
