@@ -33,6 +33,8 @@ pub(crate) struct Permissions {
 pub(crate) struct Refusal {
     /// After the spending since midnight (UTC).
     pub today: Option<Diagnostic>,
+    /// The limit behind `today`, if only today's spending prevents the run.
+    pub spent: Option<SpentLimit>,
     /// Even with unspent budgets.
     pub on_any_day: Option<String>,
 }
@@ -71,11 +73,11 @@ impl Permissions {
                 .or_else(|| Some((SpentLimit::Fees, onchain::refused_fee(&self.limits, spent, fee?)?)))
         };
         let on_any_day = after(&[]).map(|(_, message)| message);
-        let today = after(&self.today).map(|(limit, message)| match on_any_day {
-            Some(_) => Code::OutOfLimits.error(message),
-            None => limit.diagnostic(message),
-        });
-        Refusal { today, on_any_day }
+        let Some((limit, message)) = after(&self.today) else { return Refusal { on_any_day, ..Refusal::default() } };
+        if on_any_day.is_some() {
+            return Refusal { today: Some(Code::OutOfLimits.error(message)), spent: None, on_any_day };
+        }
+        Refusal { today: Some(limit.diagnostic(message)), spent: Some(limit), on_any_day }
     }
 
     /// For each rule, the call and its conditions.

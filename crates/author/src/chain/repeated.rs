@@ -49,7 +49,7 @@ impl Transaction {
         if self.input == call.data {
             return self.value == call.value;
         }
-        let contains = |part: &[u8]| self.input.windows(part.len()).any(|window| window == part);
+        let contains = |part: &[u8]| part.is_empty() || self.input.windows(part.len()).any(|window| window == part);
         contains(&call.data) && contains(&call.value.to_be_bytes::<32>())
     }
 }
@@ -177,5 +177,15 @@ mod tests {
             assert!(!transaction.makes(&deposit_of(7_001, 3)));
             assert!(!transaction.makes(&deposit_of(7_000, 4)));
         }
+    }
+
+    #[test]
+    fn a_call_without_data_is_recognised_by_its_value() {
+        let plain = |wei| Intent { data: Bytes::new(), ..deposit_of(wei, 3) };
+        let Intent { to, value, data, .. } = plain(7_000);
+        let input = (to, value, data).abi_encode_params().into();
+        let by_safe = Transaction { hash: B256::ZERO, value: U256::ZERO, input };
+        assert!(by_safe.makes(&plain(7_000)));
+        assert!(!by_safe.makes(&plain(7_001)));
     }
 }

@@ -31,7 +31,7 @@ pub(crate) enum SpentLimit {
 impl SpentLimit {
     pub(crate) fn diagnostic(self, message: String) -> Diagnostic {
         let limit = if self == Self::Fees { "fees" } else { "budget" };
-        Code::BudgetSpent.error(message).with("limit", limit).with("counts_reverts", self != Self::Budget)
+        Code::BudgetSpent.error(message).with("limit", limit)
     }
 }
 
@@ -54,21 +54,19 @@ impl Reverts {
         Some(Code::RevertPause.error(message).with("until", end).with("reverts", self.in_a_row))
     }
 
-    /// Adds the next attempt to the report of a spent limit, and today's reverts if they have spent it. Other diagnostics stay
+    /// Adds the next attempt to the report of the `spent` limit, and today's reverts if they have spent it. Other diagnostics stay
     /// as they are.
     #[must_use]
-    pub(crate) fn explain(&self, mut found: Diagnostic, now: u64) -> Diagnostic {
-        if found.code != Code::BudgetSpent {
-            return found;
-        }
+    pub(crate) fn explain(&self, mut found: Diagnostic, spent: Option<SpentLimit>, now: u64) -> Diagnostic {
+        let (Code::BudgetSpent, Some(limit)) = (found.code, spent) else { return found };
         let next = ((now / DAY + 1) * DAY).max(self.pause_end.unwrap_or_default());
         found = found.with("next_attempt", next);
         found.message += &format!(". Such a run waits until {}", date(next));
-        if self.today == 0 || found.values.get("counts_reverts").is_none_or(|counts| counts == false) {
+        if self.today == 0 || limit == SpentLimit::Budget {
             return found;
         }
         let reverted = counted(self.today, "operation");
-        found.message = if found.values.get("limit").is_some_and(|limit| limit == "fees") {
+        found.message = if limit == SpentLimit::Fees {
             format!("{reverted} reverted today, and a revert pays fees too: {}", found.message)
         } else {
             format!(
@@ -95,7 +93,7 @@ mod tests {
     const ONCE: Reverts = Reverts { in_a_row: 1, today: 1, pause_end: None };
 
     fn explained(reverts: Reverts, limit: SpentLimit) -> Diagnostic {
-        reverts.explain(limit.diagnostic("it is used up".into()), 5)
+        reverts.explain(limit.diagnostic("it is used up".into()), Some(limit), 5)
     }
 
     #[test]
@@ -106,7 +104,7 @@ mod tests {
             assert_eq!(spent.values["next_attempt"], DAY);
             assert_eq!(explained(Reverts { pause_end: Some(DAY + 9), ..ONCE }, limit).values["next_attempt"], DAY + 9);
         }
-        assert_eq!(ONCE.explain(Code::Policy.error(""), 5), Code::Policy.error(""));
+        assert_eq!(ONCE.explain(Code::Policy.error(""), Some(SpentLimit::Fees), 5), Code::Policy.error(""));
     }
 
     #[test]

@@ -151,6 +151,7 @@ pub(super) async fn dry_run_with_policy(
         check_session(network, found, &project.code, &report, operation.as_deref()).await?
     };
     let renews = report.good() && refused.today.is_some() && refused.on_any_day.is_none();
+    let spent = refused.spent;
     problems.extend(refused.today);
     let target = report.blocks.iter().find(|pin| pin.chain == network.rpc.chain());
     let attempt = Attempt {
@@ -168,7 +169,7 @@ pub(super) async fn dry_run_with_policy(
     let run_wei = report.cost.map(|cost| cost.run_wei);
     let drops_events = has_events && (report.discards || has_more_events);
     let is_empty = report.outcome == Outcome::NothingToDo.kind() && !drops_events;
-    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei, gas, is_incomplete, is_empty })
+    Ok(Attempted { attempt, problems, warnings, renews, spent, keys, has_begun, run_wei, gas, is_incomplete, is_empty })
 }
 
 /// The published terms of a workflow that follows a curator, as a manifest's table.

@@ -185,6 +185,7 @@ mod tests {
             problems,
             warnings: Vec::new(),
             renews: false,
+            spent: None,
             keys: Vec::new(),
             has_begun: false,
             run_wei: None,

@@ -15,6 +15,7 @@ use crate::chain::grant::GrantState;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::published;
 use crate::chain::read_error::rpc_cause;
+use crate::chain::reverts::SpentLimit;
 use crate::chain::support::Unsupported;
 use crate::model::state::State;
 use crate::trial::first_attempt::closed_note;
@@ -100,7 +101,7 @@ impl<'a> Loader<'a> {
         let steps = Steps { network: scope.network, found: &status.found, policy, calls, decoder: &summary.decoder };
         let judged = Box::pin(steps.judge(depth)).await?;
         let lasting = judged.problems.into_iter().find(|problem| !outlook.may_pass(problem, calls));
-        let mut findings = Vec::from_iter(lasting.map(|problem| self.explain(problem)));
+        let mut findings = Vec::from_iter(lasting.map(|problem| self.explain(problem, judged.spent)));
         if let Some(shortfall) = &summary.shortfall {
             // A script may pay less than before, or wait for funds.
             let report = if summary.is_certain { Code::error } else { Code::warning };
@@ -155,7 +156,8 @@ impl<'a> Loader<'a> {
 
     /// Works out whether a dry run's problems apply to the next run.
     fn predict(&self, mut attempted: Attempted, outlook: Outlook, owed: Option<Due>) -> ScriptCheck {
-        attempted.problems = attempted.problems.into_iter().map(|problem| self.explain(problem)).collect();
+        let spent = attempted.spent;
+        attempted.problems = attempted.problems.into_iter().map(|problem| self.explain(problem, spent)).collect();
         attempted.attempt.problems = rendered(&attempted.problems);
         // An inactive grant has its own report, and may renew before the next run.
         let persists = self.is_granted() && attempted.problems.iter().any(|problem| !outlook.may_pass(problem, &[]));
@@ -178,7 +180,7 @@ impl<'a> Loader<'a> {
     }
 
     /// Adds what the workflow's past and its options contribute to a problem.
-    fn explain(&self, problem: Diagnostic) -> Diagnostic {
+    fn explain(&self, problem: Diagnostic, spent: Option<SpentLimit>) -> Diagnostic {
         let block = &self.scope.network.block;
         let workflow = self.status.found.for_operators();
         let needs_event = !workflow.is_scheduled() && workflow.events().next().is_some() && !workflow.drains_events();
@@ -186,7 +188,7 @@ impl<'a> Loader<'a> {
             let remedy = "The other events wait until a later one begins the next run. With `drain_events = true`, they begin it themselves";
             return problem.remedy(Join::Sentence, remedy);
         }
-        self.status.reverts.explain(problem, block.timestamp)
+        self.status.reverts.explain(problem, spent, block.timestamp)
     }
 
     fn is_granted(&self) -> bool {

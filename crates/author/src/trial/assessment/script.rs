@@ -13,6 +13,7 @@ use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found};
 use crate::chain::read_error::rpc_cause;
+use crate::chain::reverts::SpentLimit;
 use crate::chain::run_gas::RunGas;
 use crate::model::outcome::Attempt;
 use crate::trial::first_attempt::{Attempts, EarlierRun, FirstAttempt, first_attempt};
@@ -41,6 +42,8 @@ pub(crate) struct Attempted {
     pub warnings: Vec<Diagnostic>,
     /// Whether only today's spending prevents the run.
     pub renews: bool,
+    /// The daily limit that one of the problems reports.
+    pub spent: Option<SpentLimit>,
     /// The keys of the open items, if the script returned a list.
     pub keys: Vec<String>,
     /// Whether it continues a run in progress.

@@ -14,6 +14,7 @@ use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
 use crate::chain::published::{self, Found};
 use crate::chain::read_error::rpc_cause;
+use crate::chain::reverts::SpentLimit;
 use crate::chain::run_gas::RunGas;
 use crate::chain::session_id::SessionId;
 use crate::model::decoder::Decoder;
@@ -48,6 +49,8 @@ pub(super) enum Depth {
 pub(super) struct Judged {
     /// The most important one first.
     pub problems: Vec<Diagnostic>,
+    /// The daily limit that one of them reports.
+    pub spent: Option<SpentLimit>,
     pub gas: Option<RunGas>,
     /// A failed request that may hide further problems.
     pub incomplete: Option<FailedRead>,
@@ -74,7 +77,7 @@ impl Steps<'_> {
             return single(None);
         }
         if depth == Depth::Today {
-            return single(at_least.today);
+            return Ok(Judged { problems: Vec::from_iter(at_least.today), spent: at_least.spent, ..Judged::default() });
         }
 
         let pin = Pin { chain_id: rpc.chain(), number: block.number, hash: block.hash };
@@ -98,8 +101,8 @@ impl Steps<'_> {
                 let revert = (trial.works == Some(false)).then(|| code.error(trial.explanation));
                 return Ok(Judged {
                     problems: Vec::from_iter(revert),
-                    gas: None,
                     incomplete: Some(FailedRead::Request(cause)),
+                    ..Judged::default()
                 });
             }
         };
@@ -121,7 +124,12 @@ impl Steps<'_> {
         });
         let too_large = built.and_then(|built| size::above_limit(rpc.chain(), &built.task.op.call_data));
         problems.extend(too_large.map(|warning| warning.with_severity(Severity::Error)));
-        Ok(Judged { problems, gas: evaluated.run_gas(block, None), incomplete: failed_request.map(FailedRead::from) })
+        Ok(Judged {
+            problems,
+            spent: exceeded.spent,
+            gas: evaluated.run_gas(block, None),
+            incomplete: failed_request.map(FailedRead::from),
+        })
     }
 
     /// Explains a refusal. For calls that operators accept, it finds a deadline that is too short.

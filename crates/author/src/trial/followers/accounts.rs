@@ -138,6 +138,7 @@ mod tests {
             problems: codes.iter().map(|code| code.error("")).collect(),
             warnings: Vec::new(),
             renews: false,
+            spent: None,
             keys: Vec::new(),
             has_begun: false,
             run_wei: None,
