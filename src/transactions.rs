@@ -182,7 +182,7 @@ pub(crate) async fn carry_out(
     carry_out_claim(flags, view, caller, call, None).await
 }
 
-/// As [`carry_out`], with a warning if the gas may cost more than the `claimed` wei.
+/// As [`carry_out`], but refuses to send if the gas may cost more than the `claimed` wei.
 pub(crate) async fn carry_out_claim(
     flags: &SendFlags,
     view: &ContractView,
@@ -209,11 +209,15 @@ pub(crate) async fn carry_out_claim(
     let price = sender.as_ref().map_or(base_fee.saturating_mul(2), |sender| sender.fees().max.into());
     let cost = U256::from(gas).saturating_mul(U256::from(price));
     if claimed.is_some_and(|claimed| cost > claimed) {
-        eprintln!(
-            "warning: the gas may cost {} ether, which is more than the claim pays. Earnings add up, so a later claim \
-             collects these too",
+        let loss = format!(
+            "the gas may cost {} ether, which is more than the claim pays. Earnings add up, so claim later, or add \
+             `--accept-loss`",
             format_ether(cost)
         );
+        if flags.send {
+            bail!("nothing was sent: {loss}");
+        }
+        eprintln!("warning: {loss}");
     }
     let balance: U256 = rpc.ask_for(Request::new("eth_getBalance", &json!([caller.address, "latest"]))).await?;
     let mut report = json!({

@@ -33,7 +33,7 @@ class Employer:
         self.sheet = job.directory / f"{account}.csv"
         self.write(STAFF)
         options = ("--token", self.token.address, "--cron", cron, "--account", account, "--name", account, *flags)
-        job.command("import", "payroll", self.sheet, "--out", job.directory, *options)
+        job.command("import", "payroll", self.sheet, "--total", str(len(STAFF) * SALARY), "--out", job.directory, *options)
         self.project = job.directory / account
         self.sheet = self.project / "payroll.csv"
         self.file = self.project / "publish.json"
@@ -49,7 +49,7 @@ class Employer:
         return self.job.command("publish", self.project, "--safe-file", self.file, *flags)
 
     def publish(self, *flags: str) -> None:
-        self.prepare("--strict", *flags)
+        self.prepare(*flags)
         self.safe.execute(self.file)
 
     def expect_refusal(self, cause: str, *flags: str) -> None:
@@ -81,18 +81,19 @@ class Edits(Job):
         self.by_address = Employer(self, cron, 1)
         self.by_address.expect_refusal("the token has 6", "--set", "payments.decimals=8")
         self.by_address.write({"contractor": ANN_NEW})
-        self.by_address.expect_refusal("STOPS PAYING 3 of its 3", "--strict")
+        self.by_address.expect_refusal("the expected total is 3000")
+        self.by_address.expect_refusal("STOPS PAYING 3 of its 3", "--set", f"payments.total={SALARY}")
         self.by_address.write(MOVED)
-        self.by_address.prepare("--strict")
+        self.by_address.prepare()
 
         self.by_id = Employer(self, cron, 1, "--id-column", "id")
         self.by_id.write(MOVED)
-        self.by_id.prepare("--strict")
+        self.by_id.prepare()
 
         self.rescheduled = Employer(self, cron, 0)
         manifest = self.rescheduled.project / "workflow.toml"
         manifest.write_text(manifest.read_text().replace("# time_zone", "time_zone"))
-        self.rescheduled.prepare("--strict")
+        self.rescheduled.prepare()
 
         self.impatient = Employer(self, cron, 9)
         self.impatient.publish("--set", "late_hours=1")
@@ -127,11 +128,11 @@ class Edits(Job):
     def edit_open_run(self, employer: Employer) -> None:
         employer.expect_paid(ANN)
         employer.expect_revert()
-        employer.expect_refusal("PAID AGAIN", "--strict")
+        employer.expect_refusal("PAID AGAIN")
         employer.expect_refusal("keys cannot switch", "--set", "payments.id_column=id")
         # Bob's new address is harmless only until he is paid.
         employer.write(STAFF | {"bob": ANN_NEW})
-        rows = json.loads(employer.prepare("--json"))["rows"]
+        rows = json.loads(employer.prepare("--json", "--accept", "edit_drops_work"))["rows"]
         if rows["paid"] != [ANN] or [row["key"] for row in rows["removed"] + rows["added"]] != [BOB, ANN_NEW]:
             raise Failure(f"`publish` shows other rows: {rows}")
         employer.fund(1)

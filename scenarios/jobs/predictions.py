@@ -211,7 +211,8 @@ class Predictions(Job):
         is_clean = self.run_is_clean(project)
         safe_file = self.directory / f"{index}.json"
         signing = ("--safe-file", safe_file, "--payer-key", key, "--yes") if safe else ("--key", key)
-        result = self.network.workflow("publish", project, *signing, "--json")
+        # A case that exceeds `per_run` is published too, to see that it does stop.
+        result = self.network.workflow("publish", project, *signing, "--json", "--accept", "run_limit")
         report = json.loads(result.stdout or "{}")
         if safe and not result.returncode:
             safe.execute(safe_file)
@@ -233,7 +234,9 @@ class Predictions(Job):
         event = f'event = {{ chainId = {self.network.chain_id}, contractAddress = "{shop}", signature = "{order}" }}'
         shorts = {"per_run": case.per_run_short, "per_day": case.per_day_short}
         amounts = [f'{key} = "{case.count - short}"' for key, short in shorts.items() if short is not None]
-        budget = f'budget = {{ amount = "amount", {", ".join(amounts)} }}' if amounts else ""
+        if case.per_day_short is None:
+            amounts.append('per_day = "unlimited"')
+        budget = f'budget = {{ amount = "amount", {", ".join(amounts)} }}'
         later = datetime.now(UTC) + timedelta(days=2)
         schedule = f'cron = "{monthly(later)}"' if case.is_later else "every = 1"
         return f"""name = "case"
@@ -254,6 +257,7 @@ form = "{case.form}"
 [policy]
 max_call_gas = {case.max_call_gas}
 max_fee_per_gas = "{case.max_fee}"
+max_fees_per_day = "unlimited"
 
 [[policy.allow]]
 target = "{self.token.address}"

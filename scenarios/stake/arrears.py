@@ -50,7 +50,7 @@ def main(binaries: Path) -> None:
         chain.fund(rewards, chain.balance(rewards) + ETHER)
         head = chain.block().number
         network.wait_for("the arrears", lambda: earnings()["last_block"] >= head)
-        network.run("ditto-operator", "rewards", "--config", config, "claim", "--send", "--yes")
+        network.run("ditto-operator", "rewards", "--config", config, "claim", "--send", "--yes", "--accept-loss")
         paid = chain.balance(controller) - before
         if paid != int(earnings()["claimed_wei"]) or paid <= int(owed["earned_wei"]):
             raise Failure(f"the operator received {paid} wei, and its earnings are {earnings()}")

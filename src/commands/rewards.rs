@@ -11,6 +11,7 @@ use chrono::DateTime;
 use clap::{Args, Subcommand};
 use ditto_chain::bindings::obls::OBLS::powerSourceCall;
 use ditto_chain::{Batcher, ContractsConfig, Rpc, SetReader};
+use ditto_core::address::parse_address;
 use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::bindings::treasury::Rewards::{claimCall, freeCall, settledOfCall};
@@ -25,10 +26,10 @@ use ditto_core::terminal::{BOLD, DIM};
 #[derive(Args)]
 pub struct RewardsOptions {
     /// The account: an operator's controller, or an aggregator. Default: the controller of the configured signer.
-    #[arg(long, global = true, value_name = "ADDRESS")]
+    #[arg(long, global = true, value_name = "ADDRESS", value_parser = parse_address)]
     account: Option<Address>,
     /// The contract that pays operators. Default: the one that the network names.
-    #[arg(long, global = true, value_name = "ADDRESS")]
+    #[arg(long, global = true, value_name = "ADDRESS", value_parser = parse_address)]
     rewards: Option<Address>,
     /// Print JSON.
     #[arg(long)]
@@ -41,7 +42,13 @@ pub struct RewardsOptions {
 enum RewardsCommand {
     /// Claim all unpaid earnings for the account that earned them. Prints the transaction; `--send`
     /// submits it with the delegated signer's key
-    Claim(SendFlags),
+    Claim {
+        #[command(flatten)]
+        flags: SendFlags,
+        /// Claim although the gas may cost more than the claim pays
+        #[arg(long)]
+        accept_loss: bool,
+    },
 }
 
 /// An account's earnings at one block.
@@ -67,7 +74,7 @@ pub fn act(options: &RewardsOptions, config: &OperatorConfig) -> anyhow::Result<
         let account = Account::read(options, config).await?;
         match &options.what {
             None => account.show(options.json),
-            Some(RewardsCommand::Claim(flags)) => account.claim(flags, config).await,
+            Some(RewardsCommand::Claim { flags, accept_loss }) => account.claim(flags, *accept_loss, config).await,
         }
     })
 }
@@ -108,7 +115,7 @@ impl Account {
         let books = books(config, &contracts, rpc.clone(), rewards);
         let standing = books.standing().await?;
         let epochs = books.epochs().await?;
-        let complete = books.complete_epoch(&standing, epochs).await?;
+        let complete = standing.complete_epoch(books.chain.rpc(), epochs).await?;
         let view = ContractView::latest(rpc, rewards, "Rewards").await?;
         let settled = view.ask(&settledOfCall { account: address }).await?;
         let free = view.ask(&freeCall {}).await?;
@@ -190,7 +197,7 @@ impl Account {
         end.map_or_else(|| "at an unknown time".to_owned(), |end| end.format("%Y-%m-%d %H:%M:%S UTC").to_string())
     }
 
-    async fn claim(&self, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
+    async fn claim(&self, flags: &SendFlags, accepts_loss: bool, config: &OperatorConfig) -> anyhow::Result<()> {
         if self.claimable().is_zero() {
             return already(flags, "everything certified was claimed", &self.as_json());
         }
@@ -207,7 +214,7 @@ impl Account {
             data: claimCall { earned: self.earned.into(), proof }.abi_encode(),
             next: "Next: the account has it. Later earnings can be claimed when their epoch is certified.",
         };
-        carry_out_claim(flags, &self.view, &signer, call, Some(self.claimable())).await
+        carry_out_claim(flags, &self.view, &signer, call, (!accepts_loss).then(|| self.claimable())).await
     }
 }
 

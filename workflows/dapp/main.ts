@@ -45,7 +45,9 @@ async function setUp() {
   const payment = { name: newName(period), token, to, amount, period, start: parseStart(field("day").value) };
   const text = `${number(amount, decimals)} ${field("token").value}`;
 
-  const parameters = { network, after: creation, deposit: parseEther(DEPOSIT), endGrants: true };
+  // The dialogs below ask the user about a second payment to the same recipient.
+  const accept = ["duplicate"];
+  const parameters = { network, after: creation, deposit: parseEther(DEPOSIT), endGrants: true, accept };
   const preview = await ditto.preparePublish(client, {
     ...parameters,
     manifest: manifestOf(payment, account),

@@ -159,8 +159,9 @@ async fn an_operator_sees_and_claims_its_earnings() {
     let seen = output_text(&chain.operator(&["rewards", "claim"]).await);
     assert!(seen.contains("nothing was sent") && seen.contains(&rewards.to_string()), "{seen}");
     assert!(seen.contains("more than the claim pays"), "321 wei are not worth their gas: {seen}");
+    assert!(!chain.operator(&["rewards", "claim", "--send", "--yes"]).await.status.success());
     assert_eq!(chain.balance(CONTROLLER).await, before);
-    let sent = chain.printed(&["rewards", "claim", "--send", "--yes", "--json"]).await;
+    let sent = chain.printed(&["rewards", "claim", "--send", "--yes", "--json", "--accept-loss"]).await;
     assert!(sent["transaction"].is_string(), "{sent}");
     assert_eq!(
         chain.balance(CONTROLLER).await - before,

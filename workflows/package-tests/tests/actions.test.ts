@@ -13,6 +13,8 @@ const script = "export default { run() {} };\n";
 const transfer = { target: token, call: "transfer(address to, uint256 amount)" };
 const daily = (target: string) => ({ ...transfer, target, budget: { amount: "amount", per_day: 100 } });
 const policy = (allow: object[], more = {}) => ({ policy: { max_fee_per_gas: "100 gwei", allow, ...more } });
+/** One account publishes and edits many similar workflows. */
+const accept = ["duplicate", "edit_drops_work", "edit_pays_again", "schedule_too_often"];
 const event = {
   signature: "Sent(address indexed from, string indexed memo, int8 indexed kind, uint value)",
   contractAddress: token,
@@ -76,6 +78,7 @@ async function publish(fields: object, { client } = user, flag?: "--keep-state" 
     network,
     manifest,
     code,
+    accept,
     keepState: flag === "--keep-state",
     resetState: flag === "--reset-state",
   };
@@ -83,7 +86,8 @@ async function publish(fields: object, { client } = user, flag?: "--keep-state" 
     await actions.preparePublish(client, parameters),
     dir,
     "publish",
-    "--beside",
+    "--accept",
+    accept.join(),
     ...(flag ? [flag] : []),
   );
   return actions.publishWorkflow(client, parameters);
@@ -246,6 +250,19 @@ test("edits keep budgets and pauses, and take over the same runs", async () => {
   await change("cancel", (await publish({ name })).id);
 });
 
+test("a cancellation ends the session, and a new order does not inherit a count silently", async () => {
+  const order = { name: "order", count: 5, earlier: { count: 3, last: 1_700_000_000 } };
+  const { id } = await publish(order);
+  expect(await actions.prepareCancel(user.client, { network, id })).toMatchObject({ waitSeconds: 0 });
+  await change("cancel", id);
+  const again = { network, manifest: manifestOf(order), code: script, accept };
+  await expect(actions.preparePublish(user.client, again)).rejects.toMatchObject({
+    diagnostics: [{ code: "inherits_count" }],
+  });
+  const { permits } = await actions.preparePublish(user.client, { ...again, keepState: true });
+  expect(permits.join()).toContain("2 runs left");
+});
+
 test("budgets for one token stay with their recipients", async () => {
   for (const recipients of [
     [payee, other],
@@ -391,6 +408,7 @@ test("the eighteenth version names sixteen earlier ones", async () => {
       network,
       manifest: manifestOf({ name: "often", args: { n } }),
       code: script,
+      accept,
     });
   await publish({ name: "often" });
 });
@@ -550,13 +568,26 @@ test("both refuse an empty script", async () => {
   ).rejects.toThrow("workflow.ts has no code");
 });
 
-// Release 0.2's command line accepted such manifests. The package never did.
-test("the package refuses an unnamed result, and the command line warns of it", async () => {
-  const manifest = manifestOf({ triggers: [onchain("f() returns (uint80 round, int answer)", "LESS_THAN", 5)] });
-  const field = "triggers[0].onchain.result";
-  await expect(actions.preparePublish(user.client, { network, manifest, code: script })).rejects.toMatchObject({
-    field,
+test("both refuse a risk until it is accepted by its own code", async () => {
+  const { account } = await devnet.user("risks");
+  const manifest = manifestOf({
+    account,
+    triggers: [onchain("f() returns (uint80 round, int answer)", "LESS_THAN", 5)],
   });
+  const prepare = (...accept: string[]) =>
+    actions.preparePublish(user.client, { network, manifest, code: script, accept });
+  await expect(prepare()).rejects.toBeInstanceOf(actions.RefusalError);
+  await expect(prepare("duplicate")).rejects.toMatchObject({ diagnostics: [{ code: "unnamed_result" }] });
+  await expect(prepare("repeats")).rejects.toMatchObject({ field: "accept" });
+  expect((await prepare("unnamed_result")).warnings.join()).toContain("it compares the first result");
   const files = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
-  expect(await workflow(files, "publish", "--dry-run")).toContain(`\`${field}\`: it compares the first result`);
+  await expect(workflow(files, "publish", "--dry-run")).rejects.toThrow("--accept unnamed_result");
+  expect(await workflow(files, "publish", "--dry-run", "--accept", "unnamed_result")).toContain("nothing was sent");
+});
+
+test("the package refuses a definite mistake in a script", async () => {
+  const code = "export default { run: (ctx) => [{ to: ctx.account, value: 10000000000000000001 }] };";
+  await expect(
+    actions.preparePublish(user.client, { network, manifest: manifestOf({ name: "mistake" }), code, accept }),
+  ).rejects.toMatchObject({ name: "RefusalError", message: expect.stringContaining("beyond 2^53") });
 });

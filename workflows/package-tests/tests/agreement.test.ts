@@ -106,6 +106,17 @@ const MISTAKES = {
   state: /`ctx.state` is always undefined/,
   feed: /reads a feed/,
 };
+const RISKS = [
+  "chain_not_followed",
+  "no_contract",
+  "schedule_too_often",
+  "swap_without_minimum",
+  "triggers_itself",
+  "wrong_unit",
+];
+const REFUSED = ["minutes", "days", "itself", "chain", "empty", "minimum", "decimals"];
+/** Some accounts have several workflows with the same payment. */
+const accept = ["duplicate"];
 const found = (warnings: string[]) =>
   Object.keys(MISTAKES).filter((name) => MISTAKES[name].test(warnings.join(" ").replace(/\s+/g, " ")));
 
@@ -177,11 +188,12 @@ test.each([
   ["feed", { steps: undefined }, 'if (!ctx) ctx.feed("nav")'],
 ] as [string, object, string?][])("both warn of %j (%#)", async (mistake, fields, body = "") => {
   const [manifest, code] = [manifestOf(fields), `export default { run(ctx: any) { ${body} } };\n`];
-  const plan = await actions.preparePublish(user.client, {
-    network: devnet.network,
-    manifest,
-    code: manifest.steps ? undefined : code,
-  });
+  const parameters = { network: devnet.network, manifest, code: manifest.steps ? undefined : code };
+  const plan = await actions.preparePublish(user.client, { ...parameters, accept: RISKS });
+  const outcome = await actions.preparePublish(user.client, parameters).catch((error) => error);
+  // An emitter without code only keeps the trigger from firing.
+  const isEmitter = mistake === "empty" && "triggers" in fields;
+  expect(outcome instanceof actions.RefusalError).toBe(REFUSED.includes(mistake) && !isEmitter);
   // The dry run also fails for a low fee cap, and for a daily fee limit below one operation.
   expect(found(plan.warnings)).toEqual(
     ["cheap", "daily"].includes(mistake) ? ["refused", mistake] : [mistake].filter(Boolean),
@@ -195,6 +207,8 @@ test.each([
     directory({ "workflow.toml": stringify({ ...manifest, chains }), "workflow.ts": code }),
     "publish",
     "--dry-run",
+    "--accept",
+    RISKS.join(),
   );
   expect(found(warnings)).toEqual(found(plan.warnings));
 });
@@ -236,6 +250,7 @@ test("both find the same hindrances", async () => {
     await actions.publishWorkflow(user.client, {
       network,
       manifest: manifestOf({ name: `health ${index}`, ...fields }),
+      accept,
     });
   expect(await hindrances()).toEqual(["", "funds", "", "fee", "budget", "daily", "policy", "policy"]);
   for (const { id, failing } of await actions.listWorkflows(user.client, { network, account: user.account })) {
@@ -264,7 +279,7 @@ test("both find the same hindrances", async () => {
     expect((await hindrances())[0]).toBe(expected);
   }
   const warnings = async (deposit?: string) =>
-    (await actions.preparePublish(user.client, { network, manifest: manifestOf({}), deposit })).warnings.join();
+    (await actions.preparePublish(user.client, { network, manifest: manifestOf({}), deposit, accept })).warnings.join();
   expect([await warnings(), await warnings("1 ether")]).toEqual([
     expect.stringContaining("cannot pay for gas"),
     expect.not.stringContaining("cannot pay for gas"),
@@ -393,6 +408,7 @@ test("`watch` asks for gas only for the runs that are left, and no view for a fe
     const { id } = await actions.publishWorkflow(client, {
       network: devnet.network,
       manifest: manifestOf({ account, name: `gas ${index}`, ...fields }),
+      accept,
     });
     expect(
       await workflow(".", "watch", "--once", "--low", "1000000000", `${id}`, "--network", devnet.file).then(
@@ -409,7 +425,7 @@ test("`watch` asks for gas only for the runs that are left, and no view for a fe
     triggers: [{ feed: "nav" }],
     feeds: { nav: { signer: other } },
   });
-  await actions.publishWorkflow(client, { network: devnet.network, manifest });
+  await actions.publishWorkflow(client, { network: devnet.network, manifest, accept });
   expect((await actions.listWorkflows(client, { network: devnet.network, account })).at(-1)).toMatchObject({
     name: "feed",
     failing: false,

@@ -56,8 +56,10 @@ const manifestOf = (fields: object = {}) =>
     },
     ...fields,
   }) as actions.Manifest;
+/** The tests share an account, and their endpoints hide what its workflows still owe. */
+const accept = ["duplicate", "edit_drops_work", "schedule_too_often", "triggers_itself"];
 const prepare = (fields: object, client: Parameters<typeof actions.preparePublish>[0] = user.client) =>
-  actions.preparePublish(client, { network, manifest: manifestOf(fields) });
+  actions.preparePublish(client, { network, manifest: manifestOf(fields), accept });
 const through = (request: (request: { method: string; params: never[] }) => Promise<unknown>) =>
   createWalletClient({ transport: custom({ request }, { retryCount: 0 }) });
 
@@ -197,7 +199,7 @@ test("the network file of an earlier release gives the same transactions, whatev
   expect([accountFactory, preVerificationGas, priorityFeeWei, chains]).not.toContain(undefined);
   const manifest = manifestOf({ state: true, steps: undefined });
   const plan = (network: actions.Network) =>
-    actions.preparePublish(user.client, { network, manifest, code: "export default { run() {} };" });
+    actions.preparePublish(user.client, { network, manifest, code: "export default { run() {} };", accept });
   const { transactions } = await plan(network);
   for (const editions of [{ edition: 2 }, { edition: 3, protocolEdition: 4, newestEdition: 5, sixthEditionSince: 9 }])
     expect((await plan({ ...required, ...editions })).transactions).toEqual(transactions);
@@ -280,7 +282,7 @@ test("a new project's copy of the package plans the same, in the command line", 
   await workflow(dir, "new", "project");
   removeBuiltEngine(`${dir}/project`);
   const copied: typeof actions = await import(`${dir}/project/sdk/actions/index.js`);
-  const parameters = { network, manifest: manifestOf({ name: "copied", triggers: [{ cron: "* 9 * * *" }] }) };
+  const parameters = { network, manifest: manifestOf({ name: "copied", triggers: [{ cron: "* 9 * * *" }] }), accept };
   expect(await copied.preparePublish(user.client, parameters)).toEqual(
     await actions.preparePublish(user.client, parameters),
   );

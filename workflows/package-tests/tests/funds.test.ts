@@ -135,7 +135,10 @@ test("replacing and cancelling end a grant with its last user", async () => {
   await publish({ grant: { ...old, amount: 10n ** 20n } });
   const edit = await actions.publishWorkflow(client, { ...publication({ grant: shared }), endGrants: true });
   expect(edit.warnings.join()).not.toMatch(/another recipient|redeemDelegations/);
-  const other = await publish({ name: "other", grant: shared });
+  const other = await actions.publishWorkflow(client, {
+    ...publication({ name: "other", grant: shared }),
+    accept: ["duplicate"],
+  });
   await actions.cancelWorkflow(client, { network, id: edit.id, endGrants: true });
   expect([await redeem(account, old), await redeem(account, shared)]).toEqual([false, true]);
   await actions.cancelWorkflow(client, { network, id: other.id, endGrants: true });

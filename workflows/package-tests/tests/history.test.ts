@@ -67,7 +67,7 @@ async function published(name: string, triggers: object[]) {
   }
 
   const edit = (through, changes: object) =>
-    actions.preparePublish(through, { network, manifest: { ...manifest, ...changes } });
+    actions.preparePublish(through, { network, manifest: { ...manifest, ...changes }, accept: ["edit_drops_work"] });
   return { id, account, client, endpoint, spend, wait, list, edit };
 }
 

@@ -1,6 +1,7 @@
 // What the commands report about work that was skipped or given up. Runs begin on the network, and expire on a copy of its chain.
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { listWorkflows } from "@ditto/workflow/actions";
 import { stringify } from "smol-toml";
 import { type Address, keccak256, parseEther, slice, toHex, zeroAddress } from "viem";
 import { afterAll, beforeAll, expect, inject, onTestFinished, test } from "vitest";
@@ -171,6 +172,28 @@ test("a run in progress counts all of its events, and every view has its skipped
   }
 });
 
+test("rows whose transfers the token does not log are unconfirmed, and `retry` does not repeat them", async () => {
+  const silent = slice(keccak256(toHex("silent token")), 12);
+  // Every call returns 10^9, which is a balance and no `false`.
+  await bank.setCode({ address: silent, bytecode: "0x633b9aca005f5260205ff3" });
+  const job = await publish(
+    "silent",
+    0n,
+    {
+      triggers: [{ every: 1 }],
+      count: 1,
+      policy: { max_fee_per_gas: "100 gwei", max_call_gas: 500_000 },
+      payments: { file: "staff.csv", token: silent, decimals: 2 },
+    },
+    { "staff.csv": payroll(staff.slice(40, 42)) },
+  );
+  await expect.poll(() => outcomes(job, live.file), { timeout: 120_000 }).toEqual(["unconfirmed", "unconfirmed"]);
+  expect(await output(live.file, "retry", job.id, "--key", job.key, "--yes")).toContain("nothing to do");
+  expect(await listWorkflows(bank, { network: live.network, account: job.account })).toMatchObject([
+    { successes: 0, history: [{ outcome: "unconfirmed", payments: [] }] },
+  ]);
+});
+
 test("a payroll of 2,000 names the people whom it gave up", async () => {
   expect(await Promise.all(staff.slice(0, 4).map(balanceOf))).toEqual(
     ["1000", "1000.01", "1000.02", "0"].map((amount) => parseEther(amount)),
@@ -187,8 +210,10 @@ test("expired events are named apart from the items that were paid", async () =>
   expect(new Set(keys("expired")).size).toBe(100);
 });
 
-test("missed due times are reported", async () => {
-  expect((await reported(daily, "2 due times passed without a run")).keys("missed")).toHaveLength(2);
+test("missed due times are reported, and not also as given up", async () => {
+  const { status, keys } = await reported(daily, "2 due times passed without a run");
+  expect(keys("missed")).toHaveLength(2);
+  expect(status).not.toContain("given up");
 });
 
 test("given-up rows are paid or settled once, and only when their deadline is finalized", async () => {

@@ -171,7 +171,8 @@ test.for(titled(SAME))("the same workflow: %s", async ([, fields], { onTestFinis
   const snapshot = await client.snapshot();
   onTestFinished(() => client.revert({ id: snapshot }));
   const { id } = await released.publishWorkflow(client, onReleased(parametersOf(fields)));
-  const plan = await actions.preparePublish(client, parametersOf(fields));
+  const accept = ["chain_not_followed", "schedule_too_often"];
+  const plan = await actions.preparePublish(client, { ...parametersOf(fields), accept });
   expect([plan.id, plan.uploads.length]).toEqual([id, 0]);
 });
 

@@ -101,7 +101,7 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
       return [];
     }
     const planned: Record<string, () => Promise<actions.Plan>> = {
-      publish: () => actions.preparePublish(client, { network, manifest, code: script }),
+      publish: () => actions.preparePublish(client, { network, manifest, code: script, accept: ["no_contract"] }),
       pause: () => actions.preparePause(client, { network, id, until }),
       resume: () => actions.prepareResume(client, { network, id }),
       cancel: () => actions.prepareCancel(client, { network, id }),
@@ -109,7 +109,7 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
     };
     const dir = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
     const words: Record<string, string[]> = {
-      publish: ["publish"],
+      publish: ["publish", "--accept", "no_contract"],
       revoke: ["revoke"],
       send: ["account", "send", "--to", payee, "--amount", "1 gwei"],
     };

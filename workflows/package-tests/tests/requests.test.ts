@@ -157,7 +157,10 @@ test("an endpoint with small pages finds an old publication and its run", async 
         : client.request({ method, params: [{ ...first, toBlock: real(first.toBlock) }] });
     });
     const [{ history }] = await actions.listWorkflows(endpoint, { network, account });
-    const { calls } = await actions.preparePublish(endpoint, paying(0xe1, { count: 9 }));
+    const { calls } = await actions.preparePublish(endpoint, {
+      ...paying(0xe1, { count: 9 }),
+      accept: ["edit_drops_work"],
+    });
     expect(history).toMatchObject([{ outcome: "succeeded" }]);
     expect(searches).toBeLessThan(maxSearches);
     return calls;

@@ -22,7 +22,7 @@ pub(super) fn not_valid(chains: &Chains<'_>) -> Diagnostic {
 pub(super) fn not_due(version: Version<'_>, stop: Stop, next_time: Option<u64>) -> Diagnostic {
     let Version { chains, past, .. } = version;
     let Stop::NotDue(why) = stop else {
-        return Code::NotDue.note("its triggers wait for a finalized block (`finality_seconds`)");
+        return Code::NotDue.note("its triggers wait for a finalized block");
     };
     match why {
         NotDue::Ended if past.is_used_up(&chains.workflow) => Code::Done.note("it has run as often as `count` allows"),
@@ -96,7 +96,8 @@ pub(super) async fn missing_contracts(chains: &Chains<'_>) -> anyhow::Result<Vec
     for on_chain in watched.chunk_by(|one, other| one.0 == other.0) {
         let rpc = chains.endpoint(on_chain[0].0)?;
         let block = nodes::block(rpc, At::Latest).await?;
-        warnings.extend(hazards::chain::check_targets(rpc, &block, on_chain.iter().map(|(_, address)| *address)).await);
+        let addresses = on_chain.iter().map(|(_, address)| *address);
+        warnings.extend(hazards::chain::check_targets(rpc, &block, Code::InvalidTrigger, addresses).await);
     }
     Ok(warnings)
 }

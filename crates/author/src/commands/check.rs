@@ -12,6 +12,7 @@ use ditto_sandbox_api::outcome::Outcome;
 use serde::Serialize;
 
 use crate::model::decoder::Decoder;
+use crate::model::limits::daily;
 use crate::model::project::{Declared, MAX_UPLOAD, Project};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, due, limits, publication, schedule};
@@ -111,8 +112,15 @@ pub(crate) fn run(options: &CheckOptions) -> anyhow::Result<bool> {
         }
     }
     let name = &project.manifest.name;
+    let is_found = |risk: &&str| findings.iter().any(|finding| finding.code == Some(*risk));
+    let risks = Vec::from_iter(Code::risks().map(Code::name).filter(is_found));
     if !good {
         println!("\n{BAD}{name} needs corrections{BAD:#}");
+    } else if is_found(&Code::SessionLimits.name()) {
+        println!("\n{WARNING}{name} needs limits before a new version can be published{WARNING:#}");
+    } else if !risks.is_empty() {
+        let risks = risks.join(",");
+        println!("\n{WARNING}{name} risks a wrong payment{WARNING:#}: correct it, or publish with `--accept {risks}`");
     } else if project.manifest.account.is_none() {
         println!("\n{GOOD}{name} is good{GOOD:#}; set `account` to publish it");
     } else {
@@ -135,9 +143,10 @@ fn check(project: &Project) -> Vec<CodedFinding> {
         triggers.coded(triggers_code),
         policy(project).coded(Code::Policy),
     ];
+    findings.extend(missing_limits(project).map(|finding| finding.coded(Code::SessionLimits)));
     let interval = hazards::interval::warning(&project.manifest, due::now());
-    for message in schedule::warnings(&project.manifest).into_iter().chain(interval) {
-        findings.push(Finding::new("triggers", Status::Warning, message).coded(Code::Schedule));
+    for warning in schedule::warnings(&project.manifest).into_iter().chain(Code::Schedule.warnings(interval)) {
+        findings.push(Finding::new("triggers", Status::Warning, warning.to_string()).coded(warning.code));
     }
     for Hazard { severity, code, problem, line, columns } in hazards::find(project) {
         let status = if severity == Severity::Error { Status::Failed } else { Status::Warning };
@@ -245,6 +254,16 @@ fn policy(project: &Project) -> Finding {
             Finding::new("policy", Status::Ok, lines.join("\n"))
         }
     }
+}
+
+/// The daily limits that a new publication lacks. It is only a warning, because a published workflow keeps running without them.
+fn missing_limits(project: &Project) -> Option<Finding> {
+    // `policy` reports what is invalid.
+    publication::policy(&project.manifest).ok()?;
+    let mut manifest = project.manifest.clone();
+    let missing =
+        daily::derive(&mut manifest, false, |_, limit| limit).and_then(|()| daily::require(&manifest)).err()?;
+    Some(Finding::new("limits", Status::Warning, missing.to_string()))
 }
 
 /// The declared calls as text, and whether the policy allows them. For a script, only a run shows this.

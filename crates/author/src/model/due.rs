@@ -17,6 +17,8 @@ use crate::model::publication;
 
 /// Seconds of a day.
 pub(crate) const DAY: u64 = 86_400;
+/// The length of the day on which clocks go forward.
+pub(crate) const SHORTEST_DAY: u64 = 23 * 3_600;
 
 /// The first and last second in which a workflow is valid. Zero is unbounded.
 #[derive(Clone, Copy, Debug, Default)]

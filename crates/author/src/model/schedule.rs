@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_workflow::registry::triggers::{KIND_CRON, Trigger, crons_have_a_common_minute};
 
 use crate::model::document;
@@ -114,13 +115,14 @@ impl Interval {
 
 /// Schedules that may not mean what the author expects.
 #[must_use]
-pub(crate) fn warnings(manifest: &Manifest) -> Vec<String> {
+pub(crate) fn warnings(manifest: &Manifest) -> Vec<Diagnostic> {
+    let offsets = manifest.triggers.iter().filter_map(|table| inverted_offset(table.time_zone.as_deref()?));
     let schedules = manifest.triggers.iter().filter_map(|table| table.cron.as_deref());
     // Invalid schedules are rejected elsewhere.
     schedules
         .filter(|schedule| Trigger::parse(KIND_CRON, format!("{schedule}@UTC").as_bytes()).is_ok())
         .flat_map(cron_warnings)
-        .chain(manifest.triggers.iter().filter_map(|table| inverted_offset(table.time_zone.as_deref()?)))
+        .chain(Code::Schedule.warnings(offsets))
         .collect()
 }
 
@@ -157,35 +159,39 @@ fn missing_days(days: &str, months: &str) -> Option<String> {
     })
 }
 
-fn cron_warnings(schedule: &str) -> Vec<String> {
+fn cron_warnings(schedule: &str) -> Vec<Diagnostic> {
     let fields: Vec<&str> = schedule.split_whitespace().collect();
     let [.., days, months, weekdays] = fields.as_slice() else { return Vec::new() };
-    let mut found: Vec<String> = every_minute(&fields).into_iter().collect();
+    // A range, such as the working hours, suggests a keeper that is meant to check in every minute.
+    let code = if schedule.contains('-') { Code::Schedule } else { Code::ScheduleTooOften };
+    let mut found = code.warnings(every_minute(&fields));
     for (field, (name, size)) in fields.iter().zip(FIELDS) {
         for part in field.split(',') {
             let step = part.split_once('/').and_then(|(_, step)| step.parse::<u64>().ok());
             if let Some(step) = step.filter(|step| *step >= size) {
-                found.push(format!(
+                let code = if step > size { Code::ScheduleTooOften } else { Code::Schedule };
+                found.push(code.warning(format!(
                     "{part} names the first {name} and no other, as a step of {step} leads out of the field: a step restarts \
                      with each larger unit. For longer pauses write `interval`, in seconds"
-                ));
+                )));
             } else if let Some(step) =
                 step.filter(|step| part.starts_with('*') && size > 7 && !size.is_multiple_of(*step))
             {
-                found.push(format!(
+                found.push(Code::Schedule.warning(format!(
                     "{part} is not every {step} of them: the {name} restarts, so the last pause of each round is shorter"
-                ));
+                )));
             }
         }
     }
     if *weekdays == "*" && !days.contains(['*', 'L', 'l']) {
-        found.extend(missing_days(days, months));
+        found.extend(Code::Schedule.warnings(missing_days(days, months)));
     }
     if *days != "*" && *weekdays != "*" {
-        found.push(format!(
-            "either day suffices: it is due on days {days} of the month, and on {} as well",
+        found.push(Code::ScheduleTooOften.warning(format!(
+            "either day suffices: it is due on days {days} of the month, and on {} as well. If both must match, write two \
+             triggers, each with `*` in one of these fields",
             weekdays_in_words(weekdays)
-        ));
+        )));
     }
     found
 }
@@ -271,12 +277,19 @@ mod tests {
     #[test]
     fn invalid_schedules_get_no_warning() {
         let result_of = |cron: &str| warnings(&load(&GOOD.replace("0 * * * *", cron)).unwrap());
-        assert_eq!(result_of("every 5 minutes"), Vec::<String>::new());
+        assert_eq!(result_of("every 5 minutes"), []);
         assert_eq!(result_of("*/25 * * * *").len(), 1);
         assert!(
             inverted_offset("Etc/GMT+3").is_some_and(|text| text.contains("3 hours behind"))
                 && inverted_offset("Etc/GMT").is_none()
         );
+    }
+
+    #[test]
+    fn only_a_schedule_that_is_due_far_too_often_is_a_risk() {
+        let is_risk = |schedule| cron_warnings(schedule)[0].code.is_risk();
+        assert_eq!(["* 9 * * MON", "0 */48 * * *", "0 9 1-7 * MON"].map(is_risk), [true; 3]);
+        assert_eq!(["* 9-17 * * *", "0 */24 * * *", "*/25 * * * *"].map(is_risk), [false; 3]);
     }
 
     #[test]
@@ -297,7 +310,7 @@ mod tests {
             ("* * * * MON", "1,440 times a day: for once a day, write `0 0 * * MON`"),
         ] {
             let text = cron_warnings(schedule);
-            assert!(text.len() == 1 && text[0].contains(words), "{schedule}: {text:?}");
+            assert!(text.len() == 1 && text[0].message.contains(words), "{schedule}: {text:?}");
         }
         for fine in [
             "*/5 * * * *",

@@ -18,9 +18,7 @@ const LOCAL_KEYS: [&str; 5] = ["code", "publish", "network", "chains", "registry
 
 pub(super) fn project(network: &Network, written: &Value, code: Option<String>) -> Result<Project, ManifestError> {
     let mut manifest = manifest(network, written.clone())?;
-    if let Some(error) =
-        written::mistyped_addresses(written).into_iter().chain(written::unnamed_results(&manifest)).next()
-    {
+    if let Some(error) = written::mistyped_addresses(written).into_iter().next() {
         return Err(error);
     }
     let declared = project::complete(&mut manifest)?;

@@ -34,6 +34,7 @@ use crate::model::amount::Amount;
 use crate::model::grant::{Grant, MANAGER};
 use crate::model::manifest::{KeyError, ManifestError};
 use crate::model::project::source_of;
+use crate::send::risks::Refusal;
 
 #[derive(Deserialize)]
 struct Request {
@@ -60,6 +61,12 @@ fn describe_error(error: &anyhow::Error) -> Value {
     }
     if let Some(KeyError { key, problem }) = error.downcast_ref() {
         return json!({ "field": key, "message": message(problem) });
+    }
+    if let Some(refusal) = error.downcast_ref::<Refusal>() {
+        let diagnostics = wording::for_dapp(refusal.findings.iter().cloned());
+        let mut sentences = Vec::from_iter(diagnostics.iter().map(wording::sentence));
+        sentences.extend(refusal.acceptable().map(|names| format!("If this is intended, pass `accept: {names:?}`.")));
+        return json!({ "message": sentences.join(" "), "diagnostics": diagnostics });
     }
     let other = || ditto_core::terminal::with_causes(error);
     json!({

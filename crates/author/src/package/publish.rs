@@ -27,12 +27,12 @@ use crate::model::limits::permitted;
 use crate::model::manifest::ManifestError;
 use crate::model::project::Project;
 use crate::model::tokens::Units;
-use crate::model::{bundle, publication, sentence};
+use crate::model::{bundle, publication, sentence, wait};
 use crate::send::checks::{self, Existing};
-use crate::send::gas_limit;
 use crate::send::onchain::Lookup;
 use crate::send::plan::{self, Choices, Inputs, Plan};
 use crate::send::preparation::{AccountState, Review};
+use crate::send::{gas_limit, risks};
 use crate::trial::call_check::{self, RunContext};
 use crate::trial::evaluation::{self, Case, Subject};
 use crate::trial::hazards;
@@ -51,6 +51,9 @@ pub(super) struct Publication {
     /// A preview before the wallet is asked for the grant, without which the steps cannot work.
     #[serde(default)]
     pending_grant: bool,
+    /// The names of the risks that are accepted.
+    #[serde(default)]
+    accept: Vec<String>,
     /// The plan that creates the account.
     after: Option<Planned>,
     /// The deposit that the account is to have.
@@ -74,8 +77,19 @@ struct Findings {
 }
 
 pub(super) async fn plan(network: &Network, description: &Description, asked: Publication) -> anyhow::Result<Planned> {
-    let Publication { manifest: written, code, reset_state, keep_state, end_grants, pending_grant, after, deposit } =
-        asked;
+    let Publication {
+        manifest: written,
+        code,
+        reset_state,
+        keep_state,
+        end_grants,
+        pending_grant,
+        accept,
+        after,
+        deposit,
+    } = asked;
+    let accepted: Result<Vec<Code>, String> = accept.iter().map(|name| risks::parse(name)).collect();
+    let accepted = accepted.map_err(|problem| ManifestError::new("accept", problem))?;
     let Network { rpc, contracts, block, .. } = network;
     let project = super::manifest::project(network, &written, code)?;
     let manifest = &project.manifest;
@@ -102,7 +116,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     // A dapp's users could do nothing about an earlier deployment that their wallet's endpoint does not search.
     let Existing { found, mut warnings, .. } =
         checks::existing(network, manifest, &wanted, creation.is_some(), &decoder).await?;
-    let choices = Choices { reset_state, keep_state, ..Choices::default() };
+    let pays_again = accepted.contains(&Code::EditPaysAgain);
+    let choices = Choices { reset_state, keep_state, pays_again, ..Choices::default() };
     let inputs = Inputs { network, manifest, choices, found: &found, decoder: &decoder, script: None };
     let plan = Plan::make(inputs, wanted).await?;
     warnings.extend(plan.warnings.iter().cloned());
@@ -130,8 +145,11 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let steps = project.declared.as_ref();
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         planned.permits.push(sentence::exact(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &decoder));
-        planned.permits.extend(permitted::sentences(manifest, &decoder.units, plan.enforced.limits())?);
+        planned.permits.extend(permitted::sentences(&plan.manifest, &decoder.units, plan.enforced.limits())?);
+        let waits = wait::in_words(&workflow, manifest.target_chain);
+        planned.permits.extend(waits.iter().map(|wait| format!("Note that {wait}.")));
         planned.permits.push(format!("The first run {}.", review.first_run.text));
+        planned.permits.extend(review.count.map(|count| format!("It has {}.", count.in_words())));
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
         warnings.extend(checks::lacks_gas(inputs, missing));
         let checked = mistakes?;
@@ -149,6 +167,9 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     warnings.extend(review.shared_grant);
     warnings.extend(planned.add_grants(&review.other_grants, end_grants));
     warnings.extend(review.unread_grants);
+    if !plan.is_empty() {
+        risks::check(&warnings, &accepted)?;
+    }
     let mut details = json!({ "firstRun": review.first_run.at });
     if pending_grant {
         details["fees"] = fees(&network.block, found.deposit.saturating_add(missing).saturating_add(found.balance));
@@ -215,7 +236,7 @@ fn after_creation(creation: Planned, plan: &Plan) -> Planned {
     Planned { from, uploads, transactions, permits, ..Planned::unsent(account, &plan.calls) }
 }
 
-/// Looks for mistakes in the project. All of them are warnings, and the dapp decides.
+/// Looks for mistakes in the project.
 async fn mistakes(
     network: &Network,
     description: &Description,
@@ -285,7 +306,7 @@ async fn dry_run(network: &Network, project: &Project, decoder: &mut Decoder) ->
     let checked =
         evaluation::check_calls(manifest, &declared.calls, evaluated.as_ref(), &policy, decoder, &context).await;
     let own = hazards::echo::own_events(manifest, &declared.calls, &checked.events, decoder);
-    warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, decoder)));
+    warnings.extend(hazards::echo::warning(manifest, &own, decoder));
     warnings.extend(call_check::refusal_warning(
         manifest,
         checked.refusal,

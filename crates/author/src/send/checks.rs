@@ -16,11 +16,10 @@ use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::sentence::Payments;
-use crate::model::state::State;
-use crate::model::{due, project, publication, schedule};
+use crate::model::{due, project, publication, schedule, wait};
 use crate::send::onchain::{self, Lookup, OnChain};
 use crate::send::plan::{Inputs, Plan, Target};
-use crate::send::{earlier_deployment, first_run, in_flight, replaced, similar, suspended, twins};
+use crate::send::{earlier_deployment, in_flight, replaced, similar, suspended, twins};
 use crate::trial::hazards;
 
 /// The chain's state for a publication.
@@ -74,16 +73,19 @@ pub(crate) async fn existing(
 pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<Diagnostic>> {
     let Network { rpc, block, .. } = network;
     let now = due::now();
-    let mut messages = Code::Schedule.warnings(schedule::warnings(manifest));
+    let mut messages = schedule::warnings(manifest);
     if hazards::written::expired(manifest, now).is_none() {
         let never = due::not_within_a_year(manifest, &publication::triggers(manifest)?, now);
         messages.extend(Code::NeverDue.warnings(never));
     }
     let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
     let watched = publication::event_filters(manifest).filter(|filter| filter.chain_id == manifest.target_chain);
-    messages
-        .extend(hazards::chain::check_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
-    messages.extend(hazards::old_state::check_manifest(network, manifest).await);
+    let (called, watched) = futures::join!(
+        hazards::chain::check_targets(rpc, block, Code::NoContract, called),
+        hazards::chain::check_targets(rpc, block, Code::InvalidTrigger, watched.map(|filter| filter.emitter))
+    );
+    messages.extend([called, watched].concat());
+    messages.extend(hazards::old_state::check(network, &wait::workflow(manifest)).await);
     let cap = manifest.policy.max_fee_per_gas;
     let needed = Amount(U256::from(cost::least_fee(block)));
     if cap < needed {
@@ -96,12 +98,12 @@ pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Re
     Ok(messages)
 }
 
-/// Compares the plan with the account's other workflows. Returns all warnings, and separately those about duplicates.
-pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> (Vec<Diagnostic>, Vec<Diagnostic>) {
+/// Compares the plan with the account's other workflows.
+pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> Vec<Diagnostic> {
     let Inputs { network, manifest, found, decoder, .. } = inputs;
     let twins = twins::warnings(network, &plan.wanted, &found.others, nearby).await;
-    let (alike, twins): (Vec<u64>, Vec<Diagnostic>) = twins.into_iter().unzip();
-    let mut warnings = twins.clone();
+    let (alike, mut warnings): (Vec<u64>, Vec<Diagnostic>) = twins.into_iter().unzip();
+    warnings.extend(replaced::under_other_names(manifest, &found.earlier));
     let declared = Options { feeds: manifest.feeds.clone(), ..Options::default() };
     let outdated = outdated::warnings(
         &network.rpc,
@@ -114,11 +116,10 @@ pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) ->
     warnings.extend(Code::Outdated.warnings(outdated));
     if plan.publishes.is_some() {
         warnings.extend(similar::warnings(network, &plan.wanted, &found.others, nearby, &alike).await);
-        warnings.extend(Code::Replaces.warnings(replaced::warnings(network, plan, decoder).await));
+        warnings.extend(Code::Replaces.warnings(replaced::warnings(inputs, plan).await));
     }
     warnings.extend(Code::InFlight.warnings(in_flight::warnings(network, plan, decoder).await));
-    warnings.extend(used_up(network, plan, found, decoder).await);
-    (warnings, twins)
+    warnings
 }
 
 /// The account's grants besides the manifest's own, as they are after the plan.
@@ -137,20 +138,6 @@ pub(crate) fn shared_grant(manifest: &Manifest, plan: &Plan, grants: &[OpenGrant
     let other = shared.workflows.iter().find(|id| !is_version(**id))?;
     let message = format!("workflow {other} uses the same grant, and together they can take only {}", shared.text);
     Some(Code::GrantTooSmall.warning(message).remedy(Join::Colon, "request a grant for each workflow"))
-}
-
-/// Reports that it and its earlier versions have already executed `count` times.
-async fn used_up(network: &Network, plan: &Plan, found: &OnChain, decoder: &Decoder) -> Option<Diagnostic> {
-    // `FirstRun::estimate` reports a failure of the same read.
-    let Ok(status) = first_run::planned_status(network, plan, found, decoder).await else { return None };
-    if status.state != State::Done {
-        return None;
-    }
-    let text = status.hindrances.join(", ");
-    let next = status.counted().saturating_add(1);
-    let done = Code::Done.warning(format!("it will not run: with its earlier versions {text}"));
-    let remedy = format!("For one more execution, set `count = {next}`");
-    Some(done.with("executed", status.counted()).remedy(Join::Sentence, remedy))
 }
 
 /// How far the base fee can rise after the plan, which leaves the account with `own` funds.
@@ -176,7 +163,7 @@ pub(crate) async fn headroom(
 
 /// Reports what would stop runs at a fee that the policy allows.
 pub(crate) fn at_high_fees(manifest: &Manifest, headroom: &Headroom) -> Vec<Diagnostic> {
-    let daily = manifest.policy.max_fees_per_day.and_then(|limit| headroom.daily_limit(limit));
+    let daily = manifest.policy.daily_fees().and_then(|limit| headroom.daily_limit(limit));
     headroom.warnings().into_iter().chain(daily).collect()
 }
 

@@ -2,6 +2,7 @@
 
 pub(crate) mod checks;
 pub(crate) mod closing;
+mod count;
 pub(crate) mod direct;
 pub(crate) mod earlier_deployment;
 pub(crate) mod edit;
@@ -26,6 +27,7 @@ pub(crate) mod preparation;
 mod preview;
 pub(crate) mod replaced;
 mod retries;
+pub(crate) mod risks;
 pub(crate) mod room;
 pub(crate) mod safe;
 pub(crate) mod sessions;

@@ -4,11 +4,13 @@ use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, U256};
 use clap::Args;
+use ditto_core::address::parse_address;
+use ditto_evaluator::Code;
 
 use crate::chain::feeds::FeedFlags;
 use crate::chain::nodes::RpcFlag;
 use crate::model::amount::{Amount, with_unit};
-use crate::model::checksum::checked_address;
+use crate::send::risks;
 
 /// The alternatives to a raw key.
 #[derive(Args, Clone, Debug, Default)]
@@ -46,7 +48,7 @@ pub(crate) struct PublishOptions {
     #[arg(long, value_name = "FILE")]
     pub network: Option<PathBuf>,
     /// Publish for this account instead of the manifest's
-    #[arg(long, value_name = "ADDRESS", value_parser = checked_address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     pub account: Option<Address>,
     /// Endpoint's URL for the target chain
     #[arg(long, value_name = "[CHAIN=]URL")]
@@ -63,23 +65,24 @@ pub(crate) struct PublishOptions {
     /// Clear the saved state, which otherwise stays through edits
     #[arg(long)]
     pub reset_state: bool,
-    /// After `cancel`, continue with the saved state and a crossing that has fired
+    /// After `cancel`, continue with the saved state, the `count` and a crossing that has fired
     #[arg(long, conflicts_with = "reset_state")]
     pub keep_state: bool,
     /// Keep earlier versions of the workflow next to the new one
     #[arg(long)]
     pub keep_earlier: bool,
-    /// Publish it although a workflow under another name does the same, so that both act. `--yes` needs this for
-    /// such a workflow
+    /// Publish although a refusal has named this risk of a wrong payment. Repeatable, or separated by commas
+    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = risks::parse)]
+    pub accept: Vec<Code>,
+    /// The same as `--accept duplicate`
     #[arg(long)]
     pub beside: bool,
     #[command(flatten)]
     pub feeds: FeedFlags,
-    /// Send without asking
+    /// Send without asking. This accepts no risk
     #[arg(long, short)]
     pub yes: bool,
-    /// Refuse a publication that could pay somebody again, or that drops owed payments or most recipients. Without
-    /// this, `--yes` only warns
+    /// Has no effect, because risks are always refused
     #[arg(long)]
     pub strict: bool,
     /// Print the result as JSON; implies --yes
@@ -95,6 +98,11 @@ impl PublishOptions {
     pub(crate) fn settings(&self) -> Vec<(String, String)> {
         let account = self.account.map(|account| ("account".to_owned(), format!("\"{account}\"")));
         self.overrides.iter().cloned().chain(account).collect()
+    }
+
+    /// The risks that the flags accept.
+    pub(crate) fn accepted(&self) -> Vec<Code> {
+        self.accept.iter().copied().chain(self.beside.then_some(Code::Duplicate)).collect()
     }
 
     /// The wei to add to a deposit of `present`.

@@ -31,7 +31,7 @@ use crate::send::edit::Sending;
 use crate::send::onchain::OnChain;
 use crate::send::options::PublishOptions;
 use crate::send::permits::{PermitInputs, Permits};
-use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
+use crate::send::plan::{self, Choices, Count, FirstRun, Inputs, Plan};
 use crate::send::preview::Preview;
 use crate::send::steps::Steps;
 use crate::send::{network_override, operation, owner};
@@ -60,8 +60,6 @@ pub(crate) struct Prepared {
     /// What operators watch while it sleeps.
     pub watching: Vec<String>,
     pub warnings: Vec<Diagnostic>,
-    /// The warnings about workflows that do the same.
-    pub twins: Vec<Diagnostic>,
 }
 
 /// How a plan relates to the account's other workflows and grants, and when it runs first. The command line and the
@@ -69,9 +67,8 @@ pub(crate) struct Prepared {
 pub(crate) struct Review {
     /// The warnings from comparing it with the other workflows.
     pub compared: Vec<Diagnostic>,
-    /// Those of them about workflows that do the same.
-    pub twins: Vec<Diagnostic>,
     pub first_run: FirstRun,
+    pub count: Option<Count>,
     /// A warning that another workflow draws on the manifest's grant.
     pub shared_grant: Option<Diagnostic>,
     /// The open grants besides the manifest's own.
@@ -91,7 +88,9 @@ pub(crate) enum AccountState {
 impl Review {
     pub(crate) async fn read(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby, account: AccountState) -> Self {
         let Inputs { network, manifest, .. } = inputs;
-        let (compared, twins) = checks::compare(inputs, plan, nearby).await;
+        let mut compared = checks::compare(inputs, plan, nearby).await;
+        let count = Count::read(inputs, plan).await;
+        compared.extend(count.and_then(|count| count.warning(plan.starts_fresh(inputs))));
         let first_run = FirstRun::estimate(inputs, plan).await;
         let (grants, unread_grants) = match account {
             AccountState::Deployed => open_grants::or_warning(network, plan.wanted.account).await,
@@ -99,7 +98,7 @@ impl Review {
         };
         let shared_grant = checks::shared_grant(manifest, plan, &grants);
         let other_grants = checks::other_grants(manifest, plan, grants);
-        Self { compared, twins, first_run, shared_grant, other_grants, unread_grants }
+        Self { compared, first_run, count, shared_grant, other_grants, unread_grants }
     }
 }
 
@@ -147,7 +146,15 @@ impl Prepared {
         let Existing { found, warnings: suspended, unsearched } =
             checks::existing(&network, manifest, &wanted, false, &decoder).await?;
         let PublishOptions { reset_state, keep_state, keep_earlier, .. } = *options;
-        let choices = Choices { reset_state, keep_state, keep_earlier, sending: sending(options, &wanted.wallet) };
+        let pays_again = options.accept.contains(&Code::EditPaysAgain);
+        let choices = Choices {
+            reset_state,
+            keep_state,
+            keep_earlier,
+            is_test: false,
+            pays_again,
+            sending: sending(options, &wanted.wallet),
+        };
         let inputs = Inputs {
             network: &network,
             manifest,
@@ -167,6 +174,7 @@ impl Prepared {
         warnings.extend(review.other_grants.iter().map(|other| other.warning(&network.flags)));
         warnings.extend(review.unread_grants);
         plan.first_run = Some(review.first_run);
+        plan.count = review.count;
         if !plan.is_empty() {
             warnings.extend(checks::lacks_gas(inputs, options.added_deposit(found.deposit)));
         }
@@ -178,19 +186,8 @@ impl Prepared {
             let message = "without the owner's key, it cannot be checked whether the account accepts its operation";
             warnings.push(Code::NotTried.warning(message));
         }
-        let mut prepared = Self {
-            project,
-            network,
-            keys,
-            found,
-            plan,
-            steps,
-            decoder,
-            permits: None,
-            watching: Vec::new(),
-            warnings,
-            twins: review.twins,
-        };
+        let mut prepared =
+            Self { project, network, keys, found, plan, steps, decoder, permits: None, watching: Vec::new(), warnings };
         if !prepared.steps.all.is_empty() {
             prepared.try_run(&with_all_chains, options, charges_reverts).await?;
         }
@@ -212,10 +209,10 @@ impl Prepared {
             // The dry run does not see the deposit that this publication adds.
             expected.warnings.retain(|warning| warning.code != Code::NoGasFunds);
         }
-        if let Some(limits) = limits::explicit(&project.manifest)? {
+        if let Some(limits) = limits::explicit(&plan.manifest)? {
             expected.units = rehearsal::units(rpc, block.hash, &limits.tokens()).await;
         }
-        let manifest = &project.manifest;
+        let manifest = &plan.manifest;
         // A missed run is retried, and a reverted run counts as missed.
         let repeats = !manifest.overlap && manifest.late_hours != Some(0);
         let mut permits = Permits::new(PermitInputs {
@@ -305,14 +302,12 @@ async fn connect_target(manifest: &Manifest) -> anyhow::Result<(Arc<Rpc>, Block)
     Ok((rpc, block))
 }
 
-/// When the plan will execute, and whether the owner reads its warnings first.
+/// When the plan will execute.
 fn sending(options: &PublishOptions, wallet: &Wallet) -> Sending {
     if options.dry_run || options.signing.file().is_some() || !wallet.signs_here() {
         Sending::Later
-    } else if options.strict || !(options.yes || options.json) {
-        Sending::Reviewed
     } else {
-        Sending::Regardless
+        Sending::Now
     }
 }
 

@@ -4,18 +4,19 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
+use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::policy;
 use ditto_workflow::registry::declared_calls;
-use ditto_workflow::registry::options::for_script;
+use ditto_workflow::registry::options::{Options, for_script};
 use serde_json::Value;
 
-use crate::chain::network::Network;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
+use crate::model::manifest::Manifest;
 use crate::send::fingerprint::Fingerprint;
 use crate::send::onchain::EarlierVersion;
-use crate::send::plan::Plan;
+use crate::send::plan::{Inputs, Plan};
 use crate::trial::report;
 
 /// Maximum number of differences of a kind that are listed.
@@ -23,8 +24,26 @@ const LISTED: usize = 4;
 /// Maximum number of characters of a value.
 const SHOWN: usize = 60;
 
+/// Reports the session's workflows that have another name, because the manifest's `session_key` is theirs too.
+pub(crate) fn under_other_names(manifest: &Manifest, in_session: &[EarlierVersion]) -> Vec<Diagnostic> {
+    let Some(key) = manifest.session_key else { return Vec::new() };
+    let describe = |EarlierVersion { id, workflow }: &EarlierVersion| {
+        let name = Options::read(std::str::from_utf8(&workflow.args).ok()?).ok()?.name;
+        if name.is_empty() || name == manifest.name {
+            return None;
+        }
+        let message =
+            format!("workflow {id} ({name:?}) has the same `session_key`, {key}, so this one would take its session");
+        let remedy = "If both are to run, remove `session_key` from this one";
+        Some(Code::SessionShared.warning(message).with("workflow", *id).remedy(Join::Sentence, remedy))
+    };
+    in_session.iter().filter_map(describe).collect()
+}
+
 /// Describes each replaced workflow that had another recipient, target or arguments.
-pub(crate) async fn warnings(network: &Network, plan: &Plan, decoder: &Decoder) -> Vec<String> {
+pub(crate) async fn warnings(inputs: Inputs<'_>, plan: &Plan) -> Vec<String> {
+    let Inputs { network, manifest, decoder, .. } = inputs;
+    let key = if manifest.session_key.is_some() { "session_key" } else { "name" };
     let own = policy::read(&plan.wanted.policy).ok();
     let wanted = Fingerprint::new(&plan.wanted.workflow, &plan.wanted.code, own.as_ref());
     let mut messages = Vec::new();
@@ -42,8 +61,8 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, decoder: &Decoder) 
         let differences = differences(&before, &wanted, arguments);
         if !differences.is_empty() {
             messages.push(format!(
-                "workflow {id} ends, because this one has its name, and it had {}. If both are to run, give this one another \
-                 `name`",
+                "workflow {id} ends, because this one has its {key}, and it had {}. If both are to run, give this one another \
+                 `{key}`",
                 differences.join("; ")
             ));
         }

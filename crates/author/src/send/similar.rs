@@ -1,8 +1,7 @@
 //! Finds other workflows of the account that may be an earlier version of the published one: a script that was changed
-//! and given a new name. Without a hint, its author would pay twice.
+//! and given a new name. Its author would pay twice.
 //!
-//! [`super::twins`] finds those that certainly do the same, which `--yes` does not accept without `--beside`. This is
-//! only a hint.
+//! [`super::twins`] finds those that certainly do the same.
 
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::policy;

@@ -8,6 +8,7 @@ use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_evaluator::{Code, Diagnostic, Join, Past, waits_long};
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::options::{Successes, Takeover};
 use ditto_workflow::registry::{Workflow, takeover_of_events};
 
@@ -16,10 +17,13 @@ use crate::chain::history::Chains;
 use crate::chain::network::Network;
 use crate::chain::{inspect, publication_time, published};
 use crate::model::decoder::Decoder;
+use crate::model::due::SHORTEST_DAY;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::send::onchain::EarlierVersion;
 use crate::trial::assessment::{RunScript, Scope, open_run};
+
+const OLDER_LOGS: &str = "Publish it through an endpoint that keeps older logs";
 
 /// The new version's option `takes_over`, and a warning about the run that the old version still owes.
 pub(crate) async fn takeover(
@@ -32,7 +36,7 @@ pub(crate) async fn takeover(
     let id = old.id;
     let Some(pace) = network.pace() else {
         let message = format!("without [network] in the manifest, any run that workflow {id} still owes is dropped");
-        return Ok((None, Some(drops(id, message))));
+        return Ok((None, Some(drops(id, message, "Add that table, or pass `--network FILE`"))));
     };
     let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;
     let status = inspect::at(network, found, 1, decoder).await?;
@@ -40,12 +44,13 @@ pub(crate) async fn takeover(
     let now = network.block.timestamp;
     let mut old = Workflow::new(id, old.workflow.clone(), 0);
     let has_events = old.events().next().is_some() && old.is_serial();
-    let dropped = |why: &str| {
-        has_events.then(|| drops(id, format!("this drops any events that still wait for workflow {id}, because {why}")))
-    };
+    let lost_events = |why: &str| format!("this drops any events that still wait for workflow {id}, because {why}");
+    let dropped = |why: &str| has_events.then(|| drops(id, lost_events(why), "Publish this when they are handled"));
+    // No edit could keep those of a version that has ended.
+    let given_up = |why: &str| has_events.then(|| Code::GivenUp.warning(lost_events(why)).with("workflow", id));
     match status.state {
-        State::Expired => return Ok((None, dropped("it has expired"))),
-        State::Revoked => return Ok((None, dropped("its session was revoked"))),
+        State::Expired => return Ok((None, given_up("it has expired"))),
+        State::Revoked => return Ok((None, given_up("its session was revoked"))),
         State::Cancelled | State::Waiting => return Ok((None, None)),
         _ => {}
     }
@@ -72,13 +77,12 @@ pub(crate) async fn takeover(
         let message = format!(
             "the endpoint has no log of workflow {id}'s publication, so this edit drops any run or event that it still owes"
         );
-        let remedy = "To keep them, publish with an `--rpc` that has older logs";
-        return Ok((takeover, Some(drops(id, message).command(Join::Sentence, remedy))));
+        return Ok((takeover, Some(drops(id, message, OLDER_LOGS))));
     }
     if is_done && takeover.is_none() && status.latest().is_some_and(|last| last.ended == Ended::Unknown) {
         let message =
             format!("the endpoint has no log of workflow {id}'s last run. If that reverted, this edit drops it");
-        return Ok((None, Some(drops(id, message))));
+        return Ok((None, Some(drops(id, message, OLDER_LOGS))));
     }
     if has_events && new.valid_after > now {
         return Ok((takeover, dropped("the new version's `valid_after` is later")));
@@ -97,13 +101,14 @@ pub(crate) async fn takeover(
     }
     let open = match open {
         Err(gap) if takeover.is_none() => {
-            return Ok((takeover, Some(drops(id, format!("this edit may drop a run of workflow {id}: {gap}")))));
+            let message = format!("this edit may drop a run of workflow {id}: {gap}");
+            return Ok((takeover, Some(drops(id, message, "Keep its triggers, or make sure that no run is owed"))));
         }
         open => open.unwrap_or_default(),
     };
     let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
     let warning = match open {
-        Some(due) => Some(open_run_warning(&old, due, takeover)),
+        Some(due) => Some(open_run_warning(&old, due, takeover, &pace)),
         None if takes_events => None,
         None => dropped("the new version cannot take them over"),
     };
@@ -111,19 +116,27 @@ pub(crate) async fn takeover(
 }
 
 /// Says what becomes of the run that was due at this Unix time.
-fn open_run_warning(old: &Workflow, due: u64, takeover: Option<Takeover>) -> Diagnostic {
+fn open_run_warning(old: &Workflow, due: u64, takeover: Option<Takeover>, pace: &Pace) -> Diagnostic {
     let id = old.id;
     let owed = match old.events().next() {
         Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
         None => format!("the open run of workflow {id} (due at {})", date(due)),
     };
-    match takeover {
-        Some(_) => takes_over(id, format!("the new version takes over {owed}, and acts within a few slots")),
-        None => drops(id, format!("this edit drops {owed}, because its triggers differ, or it has `overlap`")).command(
-            Join::Sentence,
-            "Make up for it with `workflow account send`, or with a workflow that has `count = 1`",
-        ),
+    if takeover.is_some() {
+        return takes_over(id, format!("the new version takes over {owed}, and acts within a few slots"));
     }
+    let message = format!("this edit drops {owed}, because its triggers differ, or it has `overlap`");
+    if is_soon_replaced(old, due, pace) {
+        return Code::GivenUp.warning(message).with("workflow", id);
+    }
+    drops(id, message, "Publish this when that run has ended, or keep the triggers until then")
+}
+
+/// Whether the run that was due at this Unix time would have given way to the next one within a day anyway.
+fn is_soon_replaced(old: &Workflow, due: u64, pace: &Pace) -> bool {
+    let first = pace.slot_from(due) + 1;
+    let last = pace.slot_from(due + SHORTEST_DAY).saturating_sub(2);
+    old.is_scheduled() && old.events().next().is_none() && old.next_due_time(first, last, &pace.schedule).is_some()
 }
 
 /// Refuses an edit that could repeat a payment.
@@ -131,11 +144,11 @@ pub(super) fn unknown_history(id: WorkflowId, what: &str) -> Diagnostic {
     Code::EndpointIncomplete
         .error(format!("this edit of workflow {id} depends on {what}, and the endpoint does not serve those logs"))
         .with("workflow", id)
-        .remedy(Join::Sentence, "Publish it through an endpoint that keeps older logs")
+        .remedy(Join::Sentence, OLDER_LOGS)
 }
 
-fn drops(id: WorkflowId, message: String) -> Diagnostic {
-    Code::EditDropsWork.warning(message).with("workflow", id)
+fn drops(id: WorkflowId, message: String, remedy: &str) -> Diagnostic {
+    Code::EditDropsWork.warning(message).with("workflow", id).remedy(Join::Sentence, remedy)
 }
 
 fn takes_over(id: WorkflowId, message: String) -> Diagnostic {

@@ -24,7 +24,8 @@ pub(crate) struct Suspended {
 /// counts as running.
 pub(crate) async fn find(network: &Network, found: &OnChain, wanted: &Target, decoder: &Decoder) -> Vec<Suspended> {
     let mut suspended = Vec::new();
-    for earlier in found.earlier.iter().filter(|earlier| plan::is_same(&earlier.workflow, &wanted.workflow)) {
+    for earlier in found.earlier.iter().filter(|earlier| plan::is_same(&earlier.workflow, &wanted.workflow, found.now))
+    {
         let Ok(found) = published::surrounded(network, earlier.id, earlier.workflow.clone(), false, None).await else {
             continue;
         };

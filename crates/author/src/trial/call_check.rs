@@ -47,7 +47,7 @@ pub(crate) struct CheckedCalls {
     pub events: Vec<EventReport>,
     pub changes: Vec<Change>,
     pub cost: Option<Cost>,
-    /// Approvals that remain, and targets without code.
+    /// Approvals that remain, payments to the submitter, and targets without code.
     pub warnings: Vec<Diagnostic>,
     /// Whether a failed request may hide a problem, or its cause.
     pub is_incomplete: bool,
@@ -126,7 +126,7 @@ pub(crate) async fn check(
             account,
             measured,
         };
-        let operation::Tried { mut trial, code, logs, changes, failed_request } =
+        let operation::Tried { mut trial, code, logs, changes, approvals, failed_request } =
             operation::trial(&at, calls, decoder).await;
         checked.refusal = code;
         let call_gas = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
@@ -151,8 +151,8 @@ pub(crate) async fn check(
         // Without an EntryPoint at its usual address, the cost is unknown too. The report then has none, and is incomplete.
         checked.cost = estimate_cost(manifest, context, account, call_gas, calls).await.ok();
         checked.is_incomplete |= failed_request.is_some() || checked.cost.is_none();
-        let approvals = hazards::approvals::remaining(rpc, block, account, calls).await;
         checked.warnings = Code::ApprovalRemains.warnings(approvals);
+        checked.warnings.extend(hazards::submitter::gain(&checked.events, &decoder.units));
     }
     if checked.trial.gas != measured {
         checked.needed_gas = checked.trial.gas.map(with_margin);
@@ -162,7 +162,7 @@ pub(crate) async fn check(
         checked.refusal = Code::Policy;
     }
     let called = calls.iter().filter(|call| !call.data.is_empty()).map(|call| call.to.into());
-    checked.warnings.extend(hazards::chain::check_targets(rpc, block, called).await);
+    checked.warnings.extend(hazards::chain::check_targets(rpc, block, Code::NoContract, called).await);
     checked
 }
 
@@ -278,7 +278,7 @@ async fn estimate_cost(
 ) -> anyhow::Result<Cost> {
     let named = manifest.paymaster.as_ref();
     let data = ditto_workflow::policy::account::execute(calls);
-    let for_limits = limits::enforced::gas(manifest);
+    let for_limits = limits::new_session::gas(manifest);
     let tipped = cost::tipped(context.block, manifest);
     let run_wei = cost::run_cost(&tipped, gas.saturating_add(for_limits), &data, named);
     let policy = &manifest.policy;

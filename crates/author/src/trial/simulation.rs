@@ -11,7 +11,8 @@ use alloy::primitives::Address;
 use anyhow::bail;
 use clap::Args;
 use ditto_chain::{Rpc, RpcError};
-use ditto_evaluator::{Code, Diagnostic, LONGEST_WAIT_DAYS, List, rendered, waits_long};
+use ditto_core::address::parse_address;
+use ditto_evaluator::{Code, Diagnostic, Item, LONGEST_WAIT_DAYS, List, rendered, waits_long};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
@@ -30,7 +31,7 @@ use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::project::Project;
 use crate::model::tokens::Units;
-use crate::model::{limits, publication};
+use crate::model::{limits, publication, wait};
 use crate::system::compile_module;
 use crate::trial::call_check::RunContext;
 use crate::trial::dry_run::DryRun;
@@ -57,7 +58,7 @@ pub(crate) struct RunOptions {
     #[arg(long)]
     pub slot: Option<u64>,
     /// Run for this account instead of the manifest's
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     pub account: Option<Address>,
     /// Use this JSON object for `ctx.args` instead of the manifest's
     #[arg(long, value_name = "JSON")]
@@ -92,7 +93,7 @@ pub(crate) async fn simulate<R: Runner>(
 ) -> anyhow::Result<DryRun> {
     let manifest = &project.manifest;
     let mut fresh = Box::pin(simulate_with::<R>(project, options, notes, None)).await?;
-    if fresh.keys.is_empty() || options.slot.is_some() || !options.block.is_empty() {
+    if fresh.items.is_empty() || options.slot.is_some() || !options.block.is_empty() {
         return Ok(fresh);
     }
     let block = fresh.report.blocks.iter().find(|pin| pin.chain == manifest.target_chain).map(|pin| pin.block);
@@ -198,7 +199,8 @@ pub(crate) async fn simulate_with<R: Runner>(
     }
     let mut described = describe_run::<R>(project, &recorded, &pinned, &decoder, notes, &limits);
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &decoder).await;
-    described.watching = runner.watching(manifest, &recorded, &blocks).await;
+    described.watching = wait::in_words(&wait::workflow(manifest), manifest.target_chain);
+    described.watching.extend(runner.watching(manifest, &recorded, &blocks).await);
     described.watching.extend(subject.as_ref().and_then(longest_wait));
     described.discards = discards;
     described.state = state;
@@ -212,7 +214,7 @@ pub(crate) async fn simulate_with<R: Runner>(
         refuser = checked.attribute(manifest, calls, block);
         let own = hazards::echo::own_events(manifest, calls, &checked.events, &decoder);
         if !own.is_empty() && (project.declared.is_some() || script.reacts_to(&own, block).await?) {
-            warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &decoder)));
+            warnings.extend(hazards::echo::warning(manifest, &own, &decoder));
         }
         if project.declared.is_none() {
             let unprotected = hazards::swaps::check_calls(calls, &recorded.reads, &decoder);
@@ -232,8 +234,8 @@ pub(crate) async fn simulate_with<R: Runner>(
     let run_wei = described.cost.as_ref().map(|cost| cost.run_wei);
     let gas = evaluated.as_ref().and_then(|evaluated| evaluated.run_gas(block, run_wei));
     let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
-    let keys = item_keys(returned.as_deref());
-    Ok(DryRun { report: described, warnings, refusal, refuser, keys, operation, gas, is_incomplete })
+    let items = list_items(returned.as_deref());
+    Ok(DryRun { report: described, warnings, refusal, refuser, items, operation, gas, is_incomplete })
 }
 
 /// Adds the network's rules to the target chain's block.
@@ -274,17 +276,18 @@ fn compile_failure<R: Runner>(project: &Project, decoder: &Decoder, notes: &Note
         warnings: Vec::new(),
         refusal: Code::ScriptFails,
         refuser: None,
-        keys: Vec::new(),
+        items: Vec::new(),
         operation: None,
         gas: None,
         is_incomplete: false,
     })
 }
 
-/// The keys of a list's items.
-fn item_keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {
-    let items = returned.and_then(List::read).unwrap_or_default().items;
-    items.iter().filter(|item| !item.key.is_opening()).map(|item| item.key.to_string()).collect()
+/// A list's items, without the calls that precede them.
+fn list_items(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<Item> {
+    let mut items = returned.and_then(List::read).unwrap_or_default().items;
+    items.retain(|item| !item.key.is_opening());
+    items
 }
 
 /// The warnings that do not depend on what a run returns.

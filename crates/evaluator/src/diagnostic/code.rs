@@ -1,8 +1,10 @@
 //! The stable codes of diagnostics. `docs/reference/diagnostics.md` is generated from their comments.
 
+use strum::IntoEnumIterator;
+
 /// A code keeps its name and meaning in later releases.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
-#[cfg_attr(test, derive(strum::EnumIter, strum::EnumMessage))]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr, strum::EnumIter)]
+#[cfg_attr(test, derive(strum::EnumMessage))]
 #[strum(serialize_all = "snake_case")]
 pub enum Code {
     /// `account` is no smart account that operators can act for. `workflow account prepare` prepares a wallet or a Safe.
@@ -15,12 +17,16 @@ pub enum Code {
     CallGas,
     /// The account has cancelled or replaced the workflow.
     Cancelled,
+    /// The workflow reads a chain that the network does not follow, so its runs fail or its trigger never fires.
+    ChainNotFollowed,
     /// A check of the script's source has found a probable mistake. The message names the line.
     CodeMistake,
     /// Blocks have too little room, so due runs may wait.
     Congestion,
     /// The curator that the workflow follows has announced or withdrawn a version, or can change it with little notice.
     Curator,
+    /// A curator's version contains the curator's own address, which may then receive what followers pay for.
+    CuratorAddress,
     /// The workflow has executed as often as its `count` allows.
     Done,
     /// Another workflow of the account does the same, or may do so. Both would pay, so cancel one or reuse its name.
@@ -45,6 +51,8 @@ pub enum Code {
     FeeLimit,
     /// A feed has conflicting values, so runs are deferred.
     FeedConflict,
+    /// The script reads only the first of a run's events, so the others are lost. Handle all of `ctx.events`.
+    FirstEventOnly,
     /// Closing cannot return some funds. Close the account again when the cause is gone.
     FundsRemain,
     /// Events, items or due times were given up without a run. The message says which, and whether `retry` can pay them.
@@ -61,9 +69,11 @@ pub enum Code {
     GrantWait,
     /// An operation of an earlier version may still execute once.
     InFlight,
+    /// A publication continues the `count` of a cancelled workflow of the same name. Give a new order another `name`.
+    InheritsCount,
     /// The workflow waits for its `interval`.
     IntervalWait,
-    /// A trigger cannot be read or evaluated, or never matches the contract's events. Correct it.
+    /// A trigger cannot be read or evaluated, has no contract, or never matches the contract's events. Correct it.
     InvalidTrigger,
     /// A run that began with `items` got plain calls from the script. Return `items` until the run ends.
     ItemsExpected,
@@ -83,7 +93,7 @@ pub enum Code {
     NeedsEdition,
     /// The triggers never fire together, or not within a year.
     NeverDue,
-    /// A target or an event's emitter has no code, so calling it does nothing.
+    /// A call's target has no code, so the call succeeds and does nothing.
     NoContract,
     /// No executor is on duty at the vault's `DittoEntryPoint`.
     NoExecutor,
@@ -113,15 +123,19 @@ pub enum Code {
     Overdue,
     /// The owner has paused the workflow.
     Paused,
+    /// An edit moves a run that was already paid, so the new schedule begins with the next one, after the value `left_out`.
+    PaydayMoved,
     /// The paymaster would not pay for the operation.
     PaymasterRefuses,
+    /// The calls pay `tx.origin`, which is the node that submits the run. Call a function that pays the account.
+    PaysSubmitter,
     /// An edit reverts after the time in the value `until`, or if a run advances first. Prepare it again then.
     PlanExpires,
     /// The policy does not allow a call, its value or the paymaster, or cannot be read. Correct it, and publish.
     Policy,
     /// The workflow runs again and again, because a condition or its own events make it due. Set a limit or a filter.
     Repeats,
-    /// Publishing ends a workflow of the same name that had other recipients or arguments.
+    /// Publishing ends an earlier version that had other recipients or arguments.
     Replaces,
     /// A token returns `false` instead of reverting, and moves nothing.
     ReturnsFalse,
@@ -135,6 +149,8 @@ pub enum Code {
     SavedState,
     /// A schedule or an `interval` leaves out times that were probably meant.
     Schedule,
+    /// A schedule is due far more often than it seems to be, by the rules of cron. The message says what to write.
+    ScheduleTooOften,
     /// The script throws, exceeds a limit of the sandbox, or returns something invalid.
     ScriptFails,
     /// This view does not run scripts, so it cannot tell whether a due run acts or fails. `workflow status` does.
@@ -145,6 +161,8 @@ pub enum Code {
     SessionLimits,
     /// A session stays open after its workflow ends, or the account has no room for another one.
     SessionOpen,
+    /// A workflow with another name has the same `session_key`, so publishing would end it or change its limits.
+    SessionShared,
     /// The endpoint's newest block is far from the clock, so the report may be outdated. The value `timestamp` is its time.
     StaleChain,
     /// Several runs in a row have reverted, so the workflow is suspended. Remove the cause, and publish again.
@@ -159,14 +177,24 @@ pub enum Code {
     TooManyItems,
     /// From the base fee in the value `base_fee_wei`, default nodes refuse a run's transaction. Make the run smaller.
     TransactionFeeCap,
+    /// A run emits an event that makes the next run due, and no `count` ends that. Narrow the trigger's `filter`.
+    TriggersItself,
+    /// A token logged nothing for an executed transfer, so it may not have paid. Nothing repeats it: check the balances.
+    Unconfirmed,
+    /// A condition's function has several results, and the first is compared. Select one with `result`.
+    UnnamedResult,
     /// The vault's run would cost its executor more than the fee pays, so executors leave it out.
     Unprofitable,
     /// The account's validation or the EntryPoint refuses the operation.
     Validation,
+    /// A trigger on another chain does not wait, so a reorganisation can repeat a run. Choose a wait, and publish again.
+    WaitNotChosen,
     /// The wallet no longer delegates to code with Ditto's module.
     WalletDetached,
-    /// The network does not follow a chain that the workflow reads, does not serve the account, or has outdated contracts.
+    /// The network does not serve the account, or has outdated contracts.
     WrongNetwork,
+    /// A budget is written in ether for a token with other decimals, or milliseconds are used as a contract's seconds.
+    WrongUnit,
 }
 
 impl Code {
@@ -180,20 +208,35 @@ impl Code {
     pub fn is_risk(self) -> bool {
         matches!(
             self,
-            Self::Duplicate
+            Self::ChainNotFollowed
+                | Self::CuratorAddress
+                | Self::Duplicate
                 | Self::EditDropsRecipients
                 | Self::EditDropsWork
                 | Self::EditPaysAgain
-                | Self::Replaces
+                | Self::FirstEventOnly
+                | Self::InheritsCount
+                | Self::NoContract
+                | Self::PaysSubmitter
+                | Self::RunLimit
+                | Self::ScheduleTooOften
+                | Self::SessionShared
                 | Self::SwapWithoutMinimum
+                | Self::TriggersItself
+                | Self::UnnamedResult
+                | Self::WrongUnit
         )
+    }
+
+    pub fn risks() -> impl Iterator<Item = Self> {
+        Self::iter().filter(|code| code.is_risk())
     }
 }
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use strum::{EnumMessage, IntoEnumIterator};
+    use strum::EnumMessage;
 
     use super::*;
 
@@ -202,7 +245,10 @@ mod tests {
 
     #[test]
     fn the_reference_explains_every_code() {
-        let row = |code: Code| format!("| `{}` | {} |\n", code.name(), code.get_documentation().unwrap());
+        let row = |code: Code| {
+            let mark = if code.is_risk() { "**Risk.** " } else { "" };
+            format!("| `{}` | {mark}{} |\n", code.name(), code.get_documentation().unwrap())
+        };
         let page = std::fs::read_to_string(REFERENCE).unwrap();
         let (introduction, rows) = page.split_once(TABLE).unwrap();
         let expected: String = Code::iter().map(row).collect();

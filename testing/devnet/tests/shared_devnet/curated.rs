@@ -36,7 +36,10 @@ pub fn an_update_reaches_followers_after_their_notice_period(shared: &SharedDevn
 
     let curator = first["curator"].as_str().unwrap();
     let follow = format!("[follow]\ncurator = \"{curator}\"\nname = \"vault\"\nnotice = {NOTICE}");
-    workflow(shared, "follower", &follow, &[]);
+    workflow(shared, "open", &follow, &[]);
+    let refused = super::said(&shared.sh("open", "ditto-operator workflow publish --dry-run"));
+    assert!(refused.contains("the chain would enforce nothing"), "{refused}");
+    super::money::follower(shared, "follower", &follow);
     let (id, output) = shared.publish("follower");
     assert!(output.contains("transfer(address,uint256) of") && output.contains("version 1 of"), "{output}");
     shared.eventually("the first payment", || paid(shared, old).first().copied());
@@ -50,8 +53,8 @@ pub fn an_update_reaches_followers_after_their_notice_period(shared: &SharedDevn
     assert_eq!((&announced["version"], &next["version"]), (&json!(1), &json!(2)), "{announced:#}");
     assert_eq!(next["run"]["works"], true, "the update is tried before it applies: {announced:#}");
     let from = next["from"].as_u64().unwrap();
-    workflow(shared, "newcomer", &follow, &[]);
-    let newcomer = shared.json("newcomer", "ditto-operator workflow publish --dry-run --json");
+    super::money::follower(shared, "newcomer", &follow);
+    let newcomer = shared.json("newcomer", "ditto-operator workflow publish --dry-run --json --accept duplicate");
     assert_eq!(newcomer["follows"]["version"], 2, "a new follower starts at the latest version: {newcomer:#}");
     let payments = shared.eventually("the first payment by the new version", || {
         Some(paid(shared, new)).filter(|payments| !payments.is_empty())

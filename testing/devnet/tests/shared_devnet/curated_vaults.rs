@@ -214,12 +214,14 @@ pub fn a_curated_deposit_pays_each_follower(curator: &SharedDevnet) {
     let steps =
         [(&*curator.token, "approve(address,uint256)", &*approval), (&*target, "deposit(uint256,address)", &*own)];
     workflow(curator, "saver", "", &steps);
-    let first = curate(curator, "saver", "");
+    let refused = curator.sh("saver", &format!("ditto-operator workflow curate --key {} --yes", curator.key()));
+    assert!(!refused.status.success() && super::said(&refused).contains("--accept curator_address"), "{refused:?}");
+    let first = curate(curator, "saver", "--accept curator_address");
     assert!(warned(&first, "`steps[1]` contains your account"), "{first:#}");
 
     let user = another_user(curator);
     let follow = format!("count = 1\n[follow]\ncurator = {}\nname = \"saver\"\nnotice = 86400", first["curator"]);
-    workflow(&user, "saver", &follow, &[]);
+    super::money::follower(&user, "saver", &follow);
     let plan = unwrapped(&user.done("saver", "ditto-operator workflow publish --dry-run"));
     assert!(plan.contains(&format!("{}, which is not this account", curator.account)), "{plan}");
     assert!(plan.contains("this account receives NO token"), "{plan}");
@@ -237,7 +239,7 @@ pub fn a_curated_deposit_pays_each_follower(curator: &SharedDevnet) {
     let unchanged = curate(curator, "saver", "--dry-run");
     assert_eq!(unchanged["followers"][0]["outcome"], "works", "{unchanged:#}");
     curator.edit("saver", "\"1000\"", "\"1001\"");
-    let larger = curate(curator, "saver", "--dry-run");
+    let larger = curate(curator, "saver", "--dry-run --accept curator_address");
     assert!(larger["followers"][0]["problems"][0].as_str().unwrap().contains("its own limits refuse"), "{larger:#}");
     curator.edit("saver", "\"1001\"", "\"1000\"");
 

@@ -42,7 +42,7 @@ pub fn an_edit_keeps_the_open_run_and_the_spent_budget(shared: &SharedDevnet) {
     // The payment came at least ten blocks after the publication.
     let paid = head();
     shared.eventually("the publication to be pruned", || (head() > paid + 7).then_some(()));
-    let edited = publish(&format!("--rpc {}", pruned.url));
+    let edited = publish(&format!("--rpc {} --accept edit_drops_work", pruned.url));
     assert!(warned(&edited, "pruned"), "{edited:#}");
 
     let list = run("list");
@@ -53,7 +53,7 @@ pub fn an_edit_keeps_the_open_run_and_the_spent_budget(shared: &SharedDevnet) {
     assert!(only["failing"] == false || is_due_today, "the budget renews before the next run: {list:#}");
 
     shared.edit("wages", "cron = \"7 9 1 1 *\"", "every = 1");
-    publish("");
+    publish("--accept edit_pays_again");
     for list in [run("list"), run("list --no-run")] {
         let only = &list["workflows"][0];
         let is_spent = only["failing"] == true && only["hindrances"].to_string().contains("used up");

@@ -51,8 +51,8 @@ fn browse(shared: &SharedDevnet, id: u64) {
     // A renamed copy would pay twice, so `--yes` is not enough.
     let refused = shared.sh(directory, &published);
     let printed = super::said(&refused);
-    assert!(!refused.status.success() && printed.contains("`--beside`"), "{printed}");
-    let printed = shared.done(directory, &format!("{published} --beside"));
+    assert!(!refused.status.success() && printed.contains("`--accept duplicate`"), "{printed}");
+    let printed = shared.done(directory, &format!("{published} --accept duplicate"));
     assert!(printed.contains(&format!("workflow {id} (my-workflow) of this account does the same")), "{printed}");
 
     let page = format!("{}/account/{}", shared.page, shared.account);

@@ -22,8 +22,10 @@ mod money;
 mod payments;
 mod published;
 mod registration;
+mod risks;
 mod sponsored;
 mod state;
+mod stopping;
 mod submissions;
 mod verified;
 
@@ -50,7 +52,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 25] = [
+static STORIES: [Story; 29] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -74,6 +76,10 @@ static STORIES: [Story; 25] = [
     ("existing wallets", accounts::existing_wallets_work_from_the_command_line_and_the_page),
     ("own wallet", accounts::a_wallet_publishes_and_cancels_from_files),
     ("corrected", edits::an_edit_keeps_the_open_run_and_the_spent_budget),
+    ("risks", risks::a_risk_is_published_only_if_it_is_accepted_by_name),
+    ("stop: cancelled", stopping::nothing_is_paid_after_a_cancellation_and_no_count_is_inherited_silently),
+    ("stop: unconfirmed", stopping::a_transfer_without_a_log_is_unconfirmed_in_every_view),
+    ("stop: never begun", stopping::a_list_that_never_began_is_reported_and_paid_once),
     ("modelled", modelled::edits_between_backlogs_pay_what_the_model_owes),
     // The network prints its commands for the last account, which the last story gets.
     ("first hour", first_hour::the_printed_commands_lead_to_an_executed_workflow),

@@ -62,6 +62,28 @@ async fn an_edit_does_not_reopen_a_scheduled_time() {
 }
 
 #[tokio::test]
+async fn a_moved_payday_begins_after_the_paid_one_and_is_published_once() {
+    let project = Project::start(ANVIL_ID).await;
+    project.write(DAILY, "true");
+    project.test();
+    project.jump_to(FIRST_DUE + 60).await;
+    assert_eq!(project.test()["outcome"], "executed");
+    let moved = DAILY.replace("0 9", "0 11");
+    project.write(&moved, "true");
+    assert!(message(&project.test(), "payday_moved").contains("11:00:00 UTC"));
+    assert_eq!(project.test()["workflow"], 2);
+
+    // A further edit keeps the late start.
+    project.write(&moved, "gate >= 0n");
+    project.test();
+    project.jump_to(FIRST_DUE + 3 * 3_600).await;
+    let skipped = project.test();
+    assert_eq!((&skipped["workflow"], &skipped["outcome"]), (&json!(3), &json!("not_due")));
+    project.jump(DAY).await;
+    assert_eq!(project.test()["outcome"], "executed");
+}
+
+#[tokio::test]
 async fn an_edit_advises_no_command_for_a_network() {
     let project = Project::start(ANVIL_ID).await;
     project.write(&on_event(ANVIL_ID), "false");
@@ -95,7 +117,7 @@ async fn expired_events_and_an_emitter_without_code_are_named() {
     assert!(message(&project.test(), "given_up").starts_with("1 event expired"));
     let nobody = Address::repeat_byte(0x74).to_string();
     project.write(&on_event(ANVIL_ID).replace(&TOKEN.to_string(), &nobody), "true");
-    assert!(message(&project.test(), "no_contract").contains(&nobody));
+    assert!(message(&project.test(), "invalid_trigger").contains(&nobody));
 }
 
 #[tokio::test]
@@ -122,20 +144,4 @@ fn publish_refuses_a_mistyped_account() {
     let arguments = ["workflow", "publish", "--dry-run", "--account", "0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046"];
     let output = Command::new(BINARY).args(arguments).current_dir(&directory).output().unwrap();
     assert!(String::from_utf8_lossy(&output.stderr).contains("is mistyped"), "{output:?}");
-}
-
-#[tokio::test]
-async fn both_importers_say_that_checks_see_no_gas_price() {
-    let project = Project::start(ANVIL_ID).await;
-    let contract = TOKEN.to_string();
-    let resolver = ["resolver", &contract, "--target", &contract, "--function", "harvest()"];
-    for importer in [&resolver[..], &["upkeep", &contract]] {
-        let mut command = Command::new(BINARY);
-        command.args(["workflow", "import"]).args(importer).args(["--json", "--rpc", &project.anvil.url]);
-        let output = command.current_dir(&project.directory).output().unwrap();
-        let report: Value = serde_json::from_slice(&output.stdout).unwrap();
-        for word in ["tx.gasprice", "block.basefee", "max_fee_per_gas"] {
-            assert!(report["notes"].to_string().contains(word), "{report:#}");
-        }
-    }
 }

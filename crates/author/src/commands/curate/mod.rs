@@ -14,7 +14,9 @@ use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_chain::Rpc;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::Code;
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::{Value, json};
 
@@ -27,7 +29,7 @@ use crate::model::project::Project;
 use crate::model::units::counted;
 use crate::send::options::SigningFlags;
 use crate::send::steps::transaction_gas;
-use crate::send::{owner, preparation};
+use crate::send::{owner, preparation, risks};
 use crate::system::println;
 
 /// A trial takes about a second, and anybody can become a follower.
@@ -47,7 +49,7 @@ pub(crate) struct CurateOptions {
     #[command(flatten)]
     pub signing: SigningFlags,
     /// The curator's address, if no key is given
-    #[arg(long, value_name = "ADDRESS", conflicts_with = "key")]
+    #[arg(long, value_name = "ADDRESS", conflicts_with = "key", value_parser = parse_address)]
     pub curator: Option<Address>,
     /// Withdraw a version instead, by default the last one. Accounts that run it already keep it
     #[arg(long, value_name = "VERSION", num_args = 0..=1, require_equals = true)]
@@ -58,7 +60,10 @@ pub(crate) struct CurateOptions {
     /// Print the steps without sending anything. Needs no key
     #[arg(long)]
     pub dry_run: bool,
-    /// Send without asking
+    /// Announce although a refusal has named this risk of a wrong payment. Repeatable, or separated by commas
+    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = risks::parse)]
+    pub accept: Vec<Code>,
+    /// Send without asking. This accepts no risk
     #[arg(long, short)]
     pub yes: bool,
     /// Print the result as JSON; implies --yes
@@ -118,7 +123,7 @@ pub(crate) async fn run(options: CurateOptions) -> anyhow::Result<()> {
     let curated = Curated { network: &network, curator, name, versions: &versions };
     let Plan { steps, warnings, survey } = match options.withdraw {
         Some(number) => curated.withdrawal(number)?,
-        None => Box::pin(curated.announcement(&project, options.max_trials, options.dry_run)).await?,
+        None => Box::pin(curated.announcement(&project, &options.accept, options.max_trials, options.dry_run)).await?,
     };
     let notes = if options.withdraw.is_none() { vec![warnings::NOT_PUBLISHED] } else { Vec::new() };
     if !options.json {

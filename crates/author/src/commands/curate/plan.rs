@@ -7,6 +7,7 @@ use ditto_chain::bindings::curators::{self, Curators};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{Request, at};
 use ditto_core::terminal::with_causes;
+use ditto_evaluator::{Code, rendered};
 use ditto_tx::sender::Intent;
 use ditto_workflow::policy::Policy;
 use serde_json::json;
@@ -19,6 +20,7 @@ use crate::chain::owners::optional;
 use crate::model::manifest::{Form, Manifest};
 use crate::model::project::Project;
 use crate::model::{curated_steps, publication};
+use crate::send::risks;
 use crate::system::PROGRAM;
 use crate::trial::compile::{Built, build};
 use crate::trial::followers::{Survey, Update};
@@ -65,6 +67,7 @@ impl Curated<'_> {
     pub(super) async fn announcement(
         &self,
         project: &Project,
+        accepted: &[Code],
         max_trials: usize,
         is_dry_run: bool,
     ) -> anyhow::Result<Plan> {
@@ -72,7 +75,8 @@ impl Curated<'_> {
         if let Some(mistake) = mistake {
             bail!("{}\n`{PROGRAM} check` shows where", mistake.problem);
         }
-        let mut warnings = own_addresses(project, self.curator)?;
+        let own = Code::CuratorAddress.warnings(own_addresses(project, self.curator)?);
+        let mut warnings = rendered(&own);
         let built = match curated_steps::script(&project.manifest)? {
             None => build(project)?,
             Some(code) => {
@@ -87,7 +91,8 @@ impl Curated<'_> {
             let block = &self.network.block;
             warnings.extend(pending_versions(self.versions, block.timestamp));
             let expected = expected::estimate::<ScriptRunner>(project, block, Default::default(), false).await;
-            warnings.extend(expected.warnings.iter().map(ToString::to_string));
+            warnings.extend(rendered(&expected.warnings));
+            risks::check(&[own, expected.warnings].concat(), accepted)?;
         }
         let mut survey = None;
         if let Some((curator, first)) = self.curator.zip(self.versions.first())

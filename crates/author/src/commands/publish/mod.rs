@@ -5,17 +5,15 @@
 //! EntryPoint. The chain is read first, so publishing twice changes nothing, and publishing a changed workflow with
 //! the same name replaces the old one.
 
-mod risks;
 mod summary;
 
-use alloy::primitives::B256;
+use alloy::primitives::{B256, U256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolEvent;
 use anyhow::bail;
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::rendered;
 use ditto_tx::sender::Sender;
 
 use crate::chain::block::Block;
@@ -27,10 +25,10 @@ use crate::model::decoder::Decoder;
 use crate::model::project::Project;
 use crate::model::units::grouped;
 use crate::model::{describe, due, publication};
-use crate::send::operation;
 use crate::send::options::{PublishOptions, SigningFlags};
 use crate::send::preparation::{Keys, Prepared};
 use crate::send::steps::{Step, operation_gas, transaction_gas};
+use crate::send::{operation, risks};
 use crate::system::{PROGRAM, println};
 
 /// Publishes the workflow.
@@ -39,19 +37,13 @@ use crate::system::{PROGRAM, println};
 /// When a setting is missing or a step fails. The error gives the fix.
 pub(crate) async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let prepared = Prepared::read(&options).await?;
-    let Prepared { project, network, keys, found, plan, steps, warnings, twins, .. } = &prepared;
+    let Prepared { project, network, keys, found, plan, steps, .. } = &prepared;
     let Keys { owner, sender, payer } = keys;
     let rpc = network.rpc.clone();
     // If the account does not expose its owner, there is no balance to read.
     let balance =
         if sender.is_none() && payer.address() == plan.wanted.account { None } else { Some(payer.balance().await?) };
-    if !options.json {
-        summary::show(&prepared, balance);
-        for warning in warnings {
-            println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 11));
-        }
-    }
-    risks::accept(&options, plan, warnings)?;
+    review(&prepared, &options, balance)?;
     if let Some(balance) = balance
         && (sender.is_some() || options.dry_run)
     {
@@ -85,15 +77,7 @@ pub(crate) async fn run(options: PublishOptions) -> anyhow::Result<()> {
         }
         return Ok(());
     }
-    let asks = !options.yes && !options.json;
-    let adds_workflow = plan.publishes.is_some() && found.earlier.is_empty();
-    if !asks && !options.beside && adds_workflow && !twins.is_empty() {
-        bail!(
-            "{}\nNothing was sent: `--yes` does not stand for a second workflow that does the same. To have both, add `--beside`",
-            rendered(twins).join("\n")
-        );
-    }
-    if asks && sender.is_some() && !confirmed()? {
+    if !options.yes && !options.json && sender.is_some() && !confirmed()? {
         bail!("nothing was sent");
     }
     let outcome = match sender {
@@ -112,6 +96,26 @@ pub(crate) async fn run(options: PublishOptions) -> anyhow::Result<()> {
         print_next_steps(&prepared.project, &options, prepared.network, id).await;
     }
     Ok(())
+}
+
+/// Shows the plan with its warnings, and refuses the risks among them. `balance` is the sender's.
+fn review(prepared: &Prepared, options: &PublishOptions, balance: Option<U256>) -> anyhow::Result<()> {
+    let Prepared { plan, warnings, .. } = prepared;
+    let refusal = if plan.is_empty() { None } else { risks::check(warnings, &options.accepted()).err() };
+    if !options.json {
+        summary::show(prepared, balance);
+        let refused = refusal.as_ref().map_or(&[][..], |refusal| &refusal.findings);
+        for warning in warnings.iter().filter(|warning| !refused.contains(warning)) {
+            println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 11));
+        }
+    }
+    let Some(refusal) = refusal else { return Ok(()) };
+    if options.json {
+        let mut report = summary::report(prepared, &[], None);
+        report["refused"] = serde_json::json!(refusal.findings);
+        println!("{report:#}");
+    }
+    Err(refusal.into())
 }
 
 /// Prints when the workflow is due next, or why it is not, and how to watch and stop it.

@@ -8,7 +8,9 @@ use serde_json::{Value, json};
 
 use crate::chain::feeds;
 use crate::model::amount::Amount;
+use crate::model::limits;
 use crate::model::units::grouped;
+use crate::model::wait;
 use crate::send::preparation::Prepared;
 use crate::send::steps::{Step, Steps};
 use crate::system::println;
@@ -29,8 +31,12 @@ pub(crate) fn show(prepared: &Prepared, balance: Option<U256>) {
     entry("code", &plan.wanted.code_hash.to_string());
     entry("policy", &plan.wanted.policy_hash.to_string());
     entry("session", &plan.wanted.session_key.to_string());
+    let waits = waits(prepared);
+    for line in &waits {
+        entry("wait", line);
+    }
     entry("watching", WATCHING);
-    for line in watching {
+    for line in watching.iter().filter(|line| !waits.contains(line)) {
         entry("", line);
     }
     for feed in feeds::in_words(&project.manifest.feeds) {
@@ -43,6 +49,9 @@ pub(crate) fn show(prepared: &Prepared, balance: Option<U256>) {
         && !plan.is_empty()
     {
         entry("start", &format!("the first run {}", first.text));
+    }
+    if let Some(count) = plan.count {
+        entry("count", &count.in_words());
     }
     if let Some(permits) = permits {
         println!("\n{BOLD}By signing, you permit the network's operators this, for the account:{BOLD:#}");
@@ -80,6 +89,11 @@ pub(crate) fn show(prepared: &Prepared, balance: Option<U256>) {
     if let Some(balance) = balance.filter(|balance| steps.check_balance(*balance).is_err()) {
         println!("  {BAD}{} has only {}{BAD:#}", payer.address(), Amount(balance).rounded());
     }
+}
+
+fn waits(prepared: &Prepared) -> Vec<String> {
+    let manifest = &prepared.project.manifest;
+    wait::in_words(&wait::workflow(manifest), manifest.target_chain)
 }
 
 fn entry(name: &str, text: &str) {
@@ -153,6 +167,8 @@ pub(crate) fn report(prepared: &Prepared, transactions: &[(String, B256)], id: O
         "transactions": transactions,
         "workflow": id,
         "first_run": plan.first_run.as_ref().and_then(|first| first.at),
+        "remaining_runs": plan.count.and_then(|count| count.runs_left()),
+        "waits": waits(prepared),
         "warnings": rendered(warnings),
         "diagnostics": warnings,
     });
@@ -162,8 +178,9 @@ pub(crate) fn report(prepared: &Prepared, transactions: &[(String, B256)], id: O
     if let Some(changes) = &plan.changes {
         output["rows"] = changes.to_json();
     }
-    if !plan.wanted.limits.is_empty() {
-        output["session_limits"] = json!(plan.wanted.limits);
+    // The plan has encoded them, so they are valid.
+    if let Ok(Some(limits)) = limits::explicit(&plan.manifest) {
+        output["session_limits"] = json!(limits.in_words());
     }
     if let Some(permits) = permits {
         permits.add_to(&mut output);

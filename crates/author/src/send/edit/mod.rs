@@ -8,8 +8,11 @@
 //! - change the schedule or `late_hours`, or set a future `valid_after`;
 //! - remove a row, lower its amount, or change its key or the token;
 //! - change the script or arguments of a list that is due at most daily, unless its run has begun.
+//!
+//! An edit that is sent at once gets them only if it moves a payday, or may give somebody another key.
 
 mod changes;
+mod payday;
 mod previous;
 #[cfg(test)]
 mod tests;
@@ -27,6 +30,7 @@ use ditto_workflow::registry::options::{Takeover, for_script};
 use ditto_workflow::registry::triggers::Trigger;
 
 pub(crate) use self::changes::Changes;
+pub(crate) use self::payday::leaves_out_first_run;
 use self::previous::{Previous, Run};
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
@@ -42,10 +46,8 @@ pub(crate) enum Sending {
     /// At any time, as a Safe's file or a wallet's request.
     #[default]
     Later,
-    /// Soon, by an owner who relies on its warnings.
-    Reviewed,
-    /// At once, whatever its warnings.
-    Regardless,
+    /// At once, or after a prompt.
+    Now,
 }
 
 /// A new version of a workflow.
@@ -55,6 +57,8 @@ pub(crate) struct Edit<'a> {
     pub code: &'a [u8],
     /// What its triggers allow it to take over.
     pub takeover: Option<Takeover>,
+    /// Whether a moved schedule is to repeat the run that was paid.
+    pub pays_again: bool,
     pub sending: Sending,
 }
 
@@ -62,6 +66,8 @@ pub(crate) struct Edit<'a> {
 pub(crate) struct Review {
     /// What the new version takes over, without what the replaced version has given up.
     pub takeover: Option<Takeover>,
+    /// The Unix time at which the new version must begin, so that it does not repeat the last run.
+    pub valid_after: Option<u64>,
     /// How the rows differ, if both versions pay a CSV file.
     pub changes: Option<Changes>,
     pub warnings: Vec<Diagnostic>,
@@ -76,7 +82,7 @@ impl Edit<'_> {
         let mut review = Review { takeover: self.takeover, ..Review::default() };
         let Some(chains) = Chains::open(network, &found).await? else { return Ok(review) };
         let old = Previous::read(&chains, &found, now).await;
-        let new = Workflow::new(0, self.workflow.clone(), now);
+        let mut new = Workflow::new(0, self.workflow.clone(), now);
         review.takeover = self.takeover.map(|takeover| old.without_given_up(&new, takeover)).transpose()?;
 
         let code =
@@ -101,16 +107,24 @@ impl Edit<'_> {
         }
 
         // Events have a cursor, and no Safe could sign between the runs of a frequent keeper.
-        let is_rare = old.is_rare();
+        let is_rare = old.is_rare(&old.workflow);
         if old.workflow.events().next().is_some() || !(has_sheet || old.has_parts || is_rare) {
             return Ok(review);
         }
-        review.warnings.extend(old.repeated_run(&new));
+        match old.repeated_run(&new) {
+            Some(repeat) if repeat.is_moved_payday && !self.pays_again => {
+                new.valid_after = repeat.valid_after;
+                review.valid_after = Some(repeat.valid_after);
+                review.warnings.push(repeat.left_out());
+            }
+            repeat => review.warnings.extend(repeat.map(|repeat| repeat.pays_again())),
+        }
         if self.takeover.is_some() {
             review.warnings.extend(old.ended_early(&new));
         }
+        let keeps_schedules = schedules(&found.workflow) == schedules(self.workflow);
         let keeps_times = self.takeover.is_some()
-            && schedules(&found.workflow) == schedules(self.workflow)
+            && keeps_schedules
             && old.open_slots(&new) == old.open_slots(&old.workflow)
             && new.valid_after <= now;
         let keeps_items = match &review.changes {
@@ -118,10 +132,10 @@ impl Edit<'_> {
             None if has_sheet => false,
             None => !is_rare || matches!(old.run, Run::Begun(_)) || !self.may_change_list(&found.workflow, &code),
         };
+        let moves_payday = !keeps_schedules && is_rare && old.is_rare(&new);
         let needs_guards = match self.sending {
             Sending::Later => !(keeps_times && keeps_items),
-            Sending::Reviewed => review.changes.as_ref().is_some_and(Changes::may_rekey),
-            Sending::Regardless => false,
+            Sending::Now => moves_payday || review.changes.as_ref().is_some_and(Changes::may_rekey),
         };
         if needs_guards && !old.has_ended {
             let until = old.unchanged_until(&new);
@@ -135,7 +149,7 @@ impl Edit<'_> {
     /// Whether the old script may return a list, and the new one another.
     fn may_change_list(&self, old: &WorkflowRegistry::Workflow, code: &[u8]) -> bool {
         let args = |version: &WorkflowRegistry::Workflow| for_script(&String::from_utf8_lossy(&version.args));
-        String::from_utf8_lossy(code).contains("items") && (code != self.code || args(old) != args(self.workflow))
+        script::may_return_list(code) && (code != self.code || args(old) != args(self.workflow))
     }
 }
 

@@ -62,7 +62,8 @@ impl Previous {
         // Without logs, the last operation may have succeeded.
         let handled = past.as_ref().map_or(last, |past| past.handled.map(|(last, _)| last.slot));
         let success = past.as_ref().map_or(last, |past| past.success);
-        let expired = at.expired(&workflow, &Past { success, ..Past::default() }, chains.rules.target_chain);
+        let expired_on = |chain| at.expired(&workflow, &Past { success, ..Past::default() }, chain);
+        let expired = workflow.events().map(|(_, event)| expired_on(event.chain_id)).max().unwrap_or_default();
         let mut previous = Self {
             rules: chains.rules.clone(),
             pace: pace(&chains.rules, &pins, &workflow),

@@ -135,6 +135,32 @@ fn a_moved_payday_is_reported_if_it_repeats_the_last_one() {
 }
 
 #[test]
+fn a_paid_run_that_only_moves_is_left_out() {
+    let is_left_out = |old: &Previous, new: &Workflow| old.repeated_run(new).unwrap().is_moved_payday;
+    let paid = at_noon(72, Some(Share::Whole), Run::None);
+    let moved = version("0 14 * * *", 72);
+    assert!(is_left_out(&paid, &moved));
+    assert!(!is_left_out(&paid, &version("0 9,18 * * *", 72)), "it becomes more frequent");
+    assert!(!is_left_out(&paid, &Workflow { valid_after: 13 * HOUR, ..moved.clone() }), "the author has set a start");
+    assert!(!is_left_out(&paid, &Workflow { valid_until: 20 * HOUR, ..moved.clone() }), "no other run would follow");
+    assert!(!is_left_out(&at_noon(1, None, Run::None), &moved), "it was missed");
+    assert!(!is_left_out(&at_noon(72, Some(Share::Part), begun("a15")), &moved), "it is still open");
+
+    let valid_after = paid.repeated_run(&moved).unwrap().valid_after;
+    assert_eq!(paid.next_due_time(&Workflow { valid_after, ..moved.clone() }, paid.slot), Some(38 * HOUR));
+    let later = Workflow { published_at: 13 * HOUR, ..moved };
+    assert!(leaves_out_first_run(&later, valid_after, &paid.pace));
+    assert!(!leaves_out_first_run(&later, 20 * HOUR, &paid.pace), "an author may remove their own start");
+}
+
+#[test]
+fn ending_a_long_wait_repeats_nothing() {
+    let waiting = Workflow { valid_after: 240 * HOUR, ..version("0 9 * * *", 72) };
+    let old = Previous { workflow: waiting.into(), ..at_noon(72, Some(Share::Whole), Run::None) };
+    assert!(old.repeated_run(&version("0 9 * * *", 72)).is_none());
+}
+
+#[test]
 fn a_plan_expires_before_the_next_due_time_or_deadline() {
     let until = |run, cron| at_noon(4, None, run).unchanged_until(&version(cron, 72));
     assert_eq!(until(Run::None, "0 10 * * *"), Some(33 * HOUR - 2));

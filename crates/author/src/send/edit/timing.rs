@@ -5,15 +5,12 @@ use ditto_protocol::clock::Slot;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Takeover;
 
-use crate::model::due::DAY;
-use crate::model::units::date;
+use crate::model::due::{DAY, SHORTEST_DAY};
 use crate::send::edit::previous::{Previous, Run};
 use crate::send::succession::unknown_history;
 
 /// Due times are searched for this long.
-const YEAR: u64 = 366 * DAY;
-/// The length of the day on which clocks go forward.
-const SHORTEST_DAY: u64 = 23 * 3_600;
+pub(super) const YEAR: u64 = 366 * DAY;
 
 impl Previous {
     /// Leaves out what this version has given up, which its owner may have paid by hand. Only a version that waits longer
@@ -59,32 +56,10 @@ impl Previous {
         Some(warning.remedy(Join::Sentence, "Publish this when the run has ended"))
     }
 
-    /// Warns if the new schedule's first run is nearer to the last run than to the one that would have followed.
-    pub(super) fn repeated_run(&self, new: &Workflow) -> Option<Diagnostic> {
-        let old = &self.workflow;
-        let success = self.past.as_ref().and_then(|past| past.success);
-        // A missed run counts too, because the owner may have paid it by hand. If the version has ended and its logs
-        // are known, only its last success counts.
-        let last_due = if self.has_ended && self.past.is_some() { None } else { self.last_due_time(self.slot) };
-        let last = last_due.max(success)?;
-        let usual = self.next_due_time(old, last + 1)?;
-        let rest = new.limit().map_or(0, |limit| limit.interval_seconds) / self.pace.schedule.slot_seconds;
-        let next = self.next_due_time(new, self.slot.max(last + rest.max(1)))?;
-        if next >= last.midpoint(usual) {
-            return None;
-        }
-        let [last_date, next_date, usual_date] = [last, next, usual].map(|slot| date(self.seconds(slot)));
-        let message = format!(
-            "the last run was due at {last_date}, and the new schedule pays again at {next_date}, instead of {usual_date}"
-        );
-        let warning = Code::EditPaysAgain.warning(message).with("workflow", old.id);
-        Some(warning.remedy(Join::Sentence, "To leave that run out, set `valid_after`"))
-    }
-
-    /// Whether it is due at most daily, which leaves a Safe's owners the time to sign between two runs.
-    pub(super) fn is_rare(&self) -> bool {
-        let Some(next) = self.next_due_time(&self.workflow, self.slot) else { return false };
-        let following = self.next_due_time(&self.workflow, next + 1);
+    /// Whether a version is due at most daily, which leaves a Safe's owners the time to sign between two runs.
+    pub(super) fn is_rare(&self, version: &Workflow) -> bool {
+        let Some(next) = self.next_due_time(version, self.slot) else { return false };
+        let following = self.next_due_time(version, next + 1);
         following.is_none_or(|following| self.seconds(following) - self.seconds(next) >= SHORTEST_DAY)
     }
 
@@ -105,7 +80,7 @@ impl Previous {
         }
     }
 
-    fn next_due_time(&self, version: &Workflow, from: Slot) -> Option<Slot> {
+    pub(super) fn next_due_time(&self, version: &Workflow, from: Slot) -> Option<Slot> {
         if !version.is_scheduled() {
             return None;
         }
@@ -114,7 +89,7 @@ impl Previous {
         version.next_due_time(first, first + YEAR / schedule.slot_seconds, schedule)
     }
 
-    fn seconds(&self, slot: Slot) -> u64 {
+    pub(super) fn seconds(&self, slot: Slot) -> u64 {
         self.pace.schedule.start_seconds(slot)
     }
 }

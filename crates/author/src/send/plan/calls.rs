@@ -2,13 +2,14 @@
 
 use std::num::NonZero;
 
-use alloy::primitives::Address;
+use alloy::primitives::{Address, Uint};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{removeLimitsCall, revokeSessionCall};
 use ditto_evaluator::{Code, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
 use crate::chain::session_id::SessionId;
@@ -16,14 +17,14 @@ use crate::chain::{numbering, revision, saved_state};
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::ManifestError;
 use crate::model::publication::{self, Beside};
-use crate::send::edit::Edit;
+use crate::send::edit::{self, Edit};
 use crate::send::onchain::EarlierVersion;
 use crate::send::plan::{Inputs, Plan};
 use crate::send::{opening, room, succession};
 
 impl Plan {
     /// Whether it follows a cancellation, and so begins without state and with an armed crossing.
-    fn starts_fresh(&self, inputs: Inputs<'_>) -> bool {
+    pub(crate) fn starts_fresh(&self, inputs: Inputs<'_>) -> bool {
         self.resumed.is_some() && !inputs.choices.keep_state
     }
 
@@ -100,13 +101,8 @@ impl Plan {
         let found = inputs.found;
         let contracts = &inputs.network.contracts;
         let (mut calls, mut parts) = self.session_calls(inputs).await?;
-        let wanted = &self.wanted;
         let keep_earlier = inputs.choices.keep_earlier;
-        // Only a new version ends a suspension.
         let is_suspended = |old: &EarlierVersion| found.suspended.contains(&old.id);
-        let mut running = found.earlier.iter().rev().filter(|earlier| !is_suspended(earlier));
-        let same = running.find(|earlier| is_same(&earlier.workflow, &wanted.workflow));
-        self.published = same.map(|same| same.id);
         let published = self.published;
         let replaced =
             found.earlier.iter().filter(|old| (!keep_earlier || is_suspended(old)) && Some(old.id) != published);
@@ -212,10 +208,14 @@ impl Plan {
                 workflow: &self.wanted.workflow,
                 code: &self.wanted.code,
                 takeover: options.takes_over.as_deref().copied(),
+                pays_again: inputs.choices.pays_again,
                 sending: inputs.choices.sending,
             };
             let review = Box::pin(edit.review(network)).await?;
             options.takes_over = review.takeover.map(Box::new);
+            if let Some(start) = review.valid_after {
+                self.wanted.workflow.validAfter = Uint::from(start);
+            }
             self.changes = review.changes;
             self.warnings.extend(review.warnings);
             self.calls.extend(review.guards);
@@ -226,6 +226,16 @@ impl Plan {
             ManifestError::new("args", "they leave no room for the references to earlier versions: shorten them")
         })?;
         Ok(WorkflowRegistry::Workflow { args: args.into_bytes().into(), ..self.wanted.workflow.clone() })
+    }
+}
+
+/// Keeps the late start of a moved payday, which the manifest does not contain.
+pub(super) fn keep_start(wanted: &mut WorkflowRegistry::Workflow, inputs: Inputs<'_>) {
+    let Inputs { network, choices, found, .. } = inputs;
+    let Some((old, pace)) = found.earlier.last().zip(network.pace()) else { return };
+    let new = Workflow::new(0, wanted.clone(), found.now);
+    if !choices.pays_again && edit::leaves_out_first_run(&new, old.workflow.validAfter.to(), &pace) {
+        wanted.validAfter = old.workflow.validAfter;
     }
 }
 
@@ -248,8 +258,8 @@ fn read_options(args: &[u8]) -> Options {
 }
 
 /// Whether the same workflow is already published, whatever it continued. Successes in an earlier deployment are
-/// passed on, unless the manifest contains them.
-pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowRegistry::Workflow) -> bool {
+/// passed on, unless the manifest contains them. A later start makes no difference once it has passed.
+pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowRegistry::Workflow, now: u64) -> bool {
     let args = std::str::from_utf8(&published.args).unwrap_or_default();
     let published_options = read_options(&published.args);
     let stated = read_options(&wanted.args).earlier;
@@ -267,7 +277,10 @@ pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowR
         ..published_options
     };
     let args = without_history.write(&for_script(args)).unwrap_or_else(|| args.to_owned());
-    let published = WorkflowRegistry::Workflow { args: wanted.args.clone(), ..published.clone() };
+    let mut published = WorkflowRegistry::Workflow { args: wanted.args.clone(), ..published.clone() };
+    if published.validAfter.to::<u64>() <= now {
+        published.validAfter = published.validAfter.min(wanted.validAfter);
+    }
     published == *wanted && crate::model::same_json::same(&args, &String::from_utf8_lossy(&wanted.args))
 }
 
@@ -277,7 +290,7 @@ fn call_to(to: Address, data: Vec<u8>) -> Call {
 
 #[cfg(test)]
 mod tests {
-    use alloy::primitives::{B256, Uint};
+    use alloy::primitives::B256;
 
     use super::*;
 
@@ -302,7 +315,17 @@ mod tests {
     }
 
     #[test]
+    fn a_start_that_has_passed_needs_no_edit() {
+        let wanted = earlier(0, "{}").workflow;
+        let late = WorkflowRegistry::Workflow { validAfter: Uint::from(100), ..wanted.clone() };
+        assert!(is_same(&late, &wanted, 100) && !is_same(&late, &wanted, 99));
+        assert!(!is_same(&wanted, &late, 200), "a later start drops what is owed");
+    }
+
+    #[test]
     fn an_identical_workflow_is_published_once_regardless_of_its_history() {
+        let is_same =
+            |published: &WorkflowRegistry::Workflow, wanted: &WorkflowRegistry::Workflow| is_same(published, wanted, 0);
         let wanted = |args| earlier(0, args).workflow;
         let of = |args| earlier(9, args).workflow;
         assert!(is_same(&of(r#"{"a":1}"#), &wanted(r#"{"a":1}"#)));

@@ -1,6 +1,7 @@
 //! Plans the transactions by comparing the wanted state with the chain.
 
 mod calls;
+mod daily_limits;
 mod target;
 
 use alloy::primitives::U256;
@@ -27,6 +28,10 @@ pub(crate) struct Choices {
     pub reset_state: bool,
     pub keep_state: bool,
     pub keep_earlier: bool,
+    /// Whether it is published on a test's own chain, where it needs no daily limits.
+    pub is_test: bool,
+    /// Whether a moved schedule is to repeat the run that was paid.
+    pub pays_again: bool,
     pub sending: Sending,
 }
 
@@ -37,6 +42,14 @@ pub(crate) struct FirstRun {
     pub at: Option<u64>,
     /// The rest of a sentence that begins with "the first run".
     pub text: String,
+}
+
+/// A planned workflow's `count`.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Count {
+    pub limit: u64,
+    /// The successes of all its versions; `None` if the endpoint does not show them.
+    pub executed: Option<u64>,
 }
 
 /// The inputs of planning.
@@ -86,10 +99,14 @@ pub(crate) struct Plan {
     pub resets_state: bool,
     /// When the session will end, in Unix seconds; zero if it does not end by itself.
     pub session_until: u64,
+    /// The manifest, with the daily limits that were derived.
+    pub manifest: Manifest,
     /// The session's limits.
     pub enforced: Enforced,
     /// When it runs first, once that is read.
     pub first_run: Option<FirstRun>,
+    /// Its `count`, once that is read.
+    pub count: Option<Count>,
     /// Consequences that the author may not expect.
     pub warnings: Vec<Diagnostic>,
 }
@@ -99,18 +116,25 @@ impl Plan {
     ///
     /// # Errors
     /// When the manifest cannot be published on this network, the edit could repeat a payment, or a read fails.
-    pub(crate) async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
-        let Inputs { manifest, choices, found, .. } = inputs;
-        let enforced = Enforced::decide(manifest, &found.limits)?;
+    pub(crate) async fn make(inputs: Inputs<'_>, mut wanted: Target) -> anyhow::Result<Self> {
+        let Inputs { choices, found, .. } = inputs;
+        calls::keep_start(&mut wanted.workflow, inputs);
+        // Only a new version ends a suspension.
+        let mut running = found.earlier.iter().rev().filter(|earlier| !found.suspended.contains(&earlier.id));
+        let published =
+            running.find(|earlier| is_same(&earlier.workflow, &wanted.workflow, found.now)).map(|same| same.id);
+        let (manifest, unlimited) = daily_limits::complete(inputs, &wanted, published.is_some()).await?;
+        let enforced = Enforced::decide(&manifest, &found.limits)?;
         let mut plan = Self {
             // Versions that stay share the session, and have other steps.
-            enforced: if choices.keep_earlier { enforced } else { enforced.with_steps(manifest) },
-            warnings: Vec::new(),
+            enforced: if choices.keep_earlier { enforced } else { enforced.with_steps(&manifest) },
+            manifest,
+            warnings: Vec::from_iter(unlimited),
             already: Vec::new(),
             uploads: Vec::new(),
             calls: Vec::new(),
             what: String::new(),
-            published: None,
+            published,
             publishes: None,
             replaced: Vec::new(),
             resumed: None,
@@ -118,6 +142,7 @@ impl Plan {
             resets_state: false,
             session_until: 0,
             first_run: None,
+            count: None,
             wanted,
         };
         plan.add_uploads(inputs);

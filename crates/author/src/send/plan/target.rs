@@ -8,7 +8,6 @@ use ditto_workflow::curated::Follow;
 
 use crate::chain::following::Following;
 use crate::chain::wallet::Wallet;
-use crate::model::limits;
 use crate::model::manifest::{Manifest, periods};
 use crate::model::publication::{self, Beside};
 use crate::send::onchain::Lookup;
@@ -26,8 +25,6 @@ pub(crate) struct Target {
     pub policy_hash: B256,
     /// Identifies the session.
     pub session_key: Address,
-    /// The limits that the chain enforces for the session, as text.
-    pub limits: Vec<String>,
     /// The workflow to publish.
     pub workflow: WorkflowRegistry::Workflow,
     /// The curator whose code and policy it follows.
@@ -46,7 +43,6 @@ impl Target {
             policy: Bytes::new(),
             policy_hash,
             session_key,
-            limits: Vec::new(),
             workflow,
             follows: None,
             wallet: Wallet::default(),
@@ -113,7 +109,6 @@ pub(crate) fn wanted(
         policy_hash,
         policy,
         session_key,
-        limits: limits::explicit(manifest)?.map_or_default(|limits| limits.in_words()),
         workflow,
         follows: followed.map(|(_, following)| following),
         wallet,

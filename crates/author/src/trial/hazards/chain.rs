@@ -49,7 +49,7 @@ pub(crate) async fn check_network(
     messages.extend(urgency::warnings(manifest, block.rules.terms.priority_fee_wei));
     messages.extend(Code::FeeLimit.warnings(daily_fees(manifest, block)));
     messages.extend(Code::Schedule.warnings(interval::warning(manifest, block.timestamp)));
-    messages.extend(Code::ManifestMistake.warnings(budget_units(manifest, written, rpc, block).await));
+    messages.extend(Code::WrongUnit.warnings(budget_units(manifest, written, rpc, block).await));
     let list_warnings = payments::check(manifest, rpc, block.hash).await;
     messages.extend(list_warnings.unwrap_or_else(|error| vec![Code::ManifestMistake.warning(format!("{error:#}"))]));
     let Some(announced) = announced.filter(|chains| !chains.is_empty()) else { return messages };
@@ -69,7 +69,8 @@ pub(crate) async fn check_network(
             "chain {chain} is not one that the network follows: its announcement names {followed}. A run that reads it ends with \
              `unsupported_chain`, and a trigger there never fires"
         );
-        Code::WrongNetwork.warning(message).with("chain", chain)
+        let remedy = "Remove that chain from the workflow, or publish on a network that follows it";
+        Code::ChainNotFollowed.warning(message).with("chain", chain).remedy(Join::Sentence, remedy)
     }));
     messages
 }
@@ -77,7 +78,7 @@ pub(crate) async fn check_network(
 /// Reports a daily limit on fees that even the smallest operation exceeds, or that is too low for a day's scheduled
 /// steps. A script may have nothing to do in most of its runs.
 fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
-    let limit = manifest.policy.max_fees_per_day?;
+    let limit = manifest.policy.daily_fees()?;
     let cap = manifest.policy.max_fee_per_gas.0;
     let offered =
         cost::offered(&cost::tipped(block, manifest), cost::LEAST_CALL_GAS, &[], manifest.paymaster.as_ref(), cap);
@@ -120,10 +121,11 @@ fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
     })
 }
 
-/// Finds targets without code: a call to them succeeds and does nothing.
+/// Reports targets without a contract under this `code`: a call to them succeeds and does nothing.
 pub(crate) async fn check_targets(
     rpc: &Rpc,
     block: &Block,
+    code: Code,
     targets: impl IntoIterator<Item = Address>,
 ) -> Vec<Diagnostic> {
     let logs_ether = |target: Address| target == LOGGED_ETHER && block.rules.storage.is_dear();
@@ -134,15 +136,16 @@ pub(crate) async fn check_targets(
     let requests = targets.iter().map(|target| Request::new("eth_getCode", &json!([target, at(block.hash)]))).collect();
     let answers = rpc.ask_all(requests).await;
     let empty = targets.iter().zip(answers).filter(|(_, answer)| {
-        let code = answer.as_ref().ok().and_then(|answer| serde_json::from_str::<Bytes>(answer.get()).ok());
-        code.is_some_and(|code| code.is_empty())
+        let bytecode = answer.as_ref().ok().and_then(|answer| serde_json::from_str::<Bytes>(answer.get()).ok());
+        bytecode.is_some_and(|bytecode| bytecode.is_empty())
     });
     let chain = rpc.chain();
     let messages = empty.map(|(target, _)| {
         let message = format!(
             "there is no contract at {target} on chain {chain}: calling it costs gas and does nothing, and it emits no events"
         );
-        Code::NoContract.warning(message).with("target", target.to_string()).remedy(Join::Sentence, "Is a digit wrong?")
+        let remedy = "Check the address, and that it is the one for this chain";
+        code.warning(message).with("target", target.to_string()).remedy(Join::Sentence, remedy)
     });
     messages.collect()
 }

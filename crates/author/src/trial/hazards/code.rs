@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
+use ditto_core::address::mistyped;
 use oxc::allocator::Allocator;
 use oxc::ast::AstKind;
 use oxc::ast::ast::{Argument, Expression, UnaryOperator};
@@ -12,7 +13,6 @@ use oxc::span::{GetSpan, SourceType, Span};
 
 use ditto_evaluator::Code;
 
-use crate::model::checksum::mistyped;
 use crate::model::foreign_packages;
 use crate::trial::hazards::{Hazard, Severity, first_event, unawaited};
 use crate::trial::location;
@@ -145,7 +145,7 @@ pub(crate) fn find_with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) 
         }
     }
     let first = first_event::find(&semantic);
-    found.extend(first.map(|span| hazard_at(code, span, Severity::Warning, first_event::PROBLEM.to_owned())));
+    found.extend(first.map(|span| risk_at(code, span, Code::FirstEventOnly, first_event::PROBLEM)));
     let unawaited = unawaited::find(&semantic).into_iter();
     found.extend(unawaited.map(|(span, severity, problem)| hazard_at(code, span, severity, problem)));
     found.extend(timestamps_in_milliseconds(code));
@@ -198,7 +198,7 @@ fn timestamps_in_milliseconds(code: &str) -> Vec<Hazard> {
             let span = Span::new(from, from + "BigInt(ctx.timestamp".len() as u32);
             let problem =
                 "`ctx.timestamp` is in milliseconds, but contracts use seconds: write BigInt(ctx.timestamp / 1000)";
-            found.push(hazard_at(code, span, Severity::Warning, problem.to_owned()));
+            found.push(risk_at(code, span, Code::WrongUnit, problem));
         }
         start += line.len() as u32;
     }
@@ -208,6 +208,10 @@ fn timestamps_in_milliseconds(code: &str) -> Vec<Hazard> {
 fn hazard_at(code: &str, span: Span, severity: Severity, problem: String) -> Hazard {
     let (line, columns) = location::line_and_columns(code, span);
     Hazard { severity, code: Code::CodeMistake, problem, line, columns: Some(columns) }
+}
+
+fn risk_at(code: &str, span: Span, risk: Code, problem: &str) -> Hazard {
+    Hazard { code: risk, ..hazard_at(code, span, Severity::Warning, problem.to_owned()) }
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use alloy::dyn_abi::DynSolType;
 use alloy::primitives::Address;
 use alloy::sol_types::{SolCall, SolValue};
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::triggers::EventFilter;
 
@@ -43,9 +44,9 @@ pub(crate) fn own_events(
     found.into_iter().flatten().cloned().collect()
 }
 
-/// The warning for these events of the workflow's own.
+/// The warning for these events of the workflow's own. It is a risk unless a `count` ends the repetition.
 #[must_use]
-pub(crate) fn in_words(manifest: &Manifest, own: &[EventReport], decoder: &Decoder) -> Option<String> {
+pub(crate) fn warning(manifest: &Manifest, own: &[EventReport], decoder: &Decoder) -> Option<Diagnostic> {
     let first = own.first()?;
     let event = first.decoded.clone().unwrap_or_else(|| "an event".to_owned());
     let remedy = receiver(manifest, own, decoder).map_or_else(
@@ -61,11 +62,12 @@ pub(crate) fn in_words(manifest: &Manifest, own: &[EventReport], decoder: &Decod
             )
         },
     );
-    Some(format!(
+    let code = if manifest.count.is_some_and(|count| count > 0) { Code::Repeats } else { Code::TriggersItself };
+    Some(code.warning(format!(
         "it triggers itself: a run emits {event} of {}, and that event makes the next run due. So it pays again and again. \
          {remedy}. `count` limits how often it can happen",
         first.address
-    ))
+    )))
 }
 
 /// The indexed address parameter that equals the account in third-party events but not in the workflow's own, such as a
@@ -111,8 +113,19 @@ mod tests {
         EventReport { address: TOKEN, topics, data: Bytes::from(vec![0; 32]), decoded: Some("Transfer(…)".into()) }
     }
 
+    fn found(manifest: &Manifest, emitted: &[EventReport]) -> Option<Diagnostic> {
+        warning(manifest, &own_events(manifest, &[], emitted, &Decoder::default()), &Decoder::gather(manifest, ""))
+    }
+
     fn warning_for(manifest: &Manifest, emitted: &[EventReport]) -> Option<String> {
-        in_words(manifest, &own_events(manifest, &[], emitted, &Decoder::default()), &Decoder::gather(manifest, ""))
+        found(manifest, emitted).map(|warning| warning.message)
+    }
+
+    #[test]
+    fn only_an_endless_repetition_is_a_risk() {
+        let paid = [transfer(ACCOUNT, Address::repeat_byte(7))];
+        let is_risk = |count| found(&Manifest { count, ..triggered(&on_transfer("")) }, &paid).unwrap().code.is_risk();
+        assert_eq!([None, Some(3)].map(is_risk), [true, false]);
     }
 
     #[test]

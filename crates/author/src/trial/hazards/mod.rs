@@ -3,7 +3,8 @@
 //!
 //! [`written`] and [`code`] check only the files, [`chain`] queries the chain and the network's contracts, and
 //! [`swaps`], [`approvals`] and [`echo`] check a run's calls and their events. A definite mistake is
-//! [`Severity::Error`] and blocks publishing; the rest are warnings.
+//! [`Severity::Error`] and blocks publishing. The rest are warnings, which block it only if their code is a
+//! [risk](Code::is_risk).
 
 pub(crate) mod approvals;
 pub(crate) mod chain;
@@ -17,6 +18,7 @@ pub(crate) mod old_state;
 pub(crate) mod payments;
 mod repeats;
 pub(crate) mod size;
+pub(crate) mod submitter;
 pub(crate) mod swaps;
 mod unawaited;
 pub(crate) mod written;
@@ -30,6 +32,7 @@ use crate::model::bundle::check_nesting;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{AllowTable, periods};
 use crate::model::project::Project;
+use crate::model::wait;
 
 /// One probable mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,6 +73,8 @@ pub(crate) fn find(project: &Project) -> Vec<Hazard> {
 pub(crate) fn find_with_written(project: &Project, written: &serde_json::Value) -> Vec<Hazard> {
     let mut found = written::check(&project.manifest, written);
     found.extend(repeats::check(&project.manifest));
+    let unchosen = wait::not_chosen(&wait::workflow(&project.manifest), project.manifest.target_chain);
+    found.extend(unchosen.map(|problem| Hazard::new(Severity::Error, problem.code, problem.to_string())));
     found.extend(payments::publicity(&project.manifest));
     found.extend(payments::doubtful_rows(&project.manifest));
     let rounded = periods::rounded(&project.manifest).into_iter();

@@ -3,12 +3,12 @@
 use std::path::Path;
 
 use alloy::primitives::{Address, U256, address};
+use ditto_core::address::mistyped;
 use ditto_evaluator::Code;
 use serde_json::Value;
 
 use crate::chain::nodes::DEVNET;
 use crate::model::amount::Amount;
-use crate::model::checksum::mistyped;
 use crate::model::due;
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, shorthands};
 use crate::model::units::date;
@@ -39,7 +39,7 @@ pub(crate) fn mistyped_addresses(written: &Value) -> Vec<ManifestError> {
 }
 
 /// The conditions that compare the first of several results, because they name none.
-pub(crate) fn unnamed_results(manifest: &Manifest) -> impl Iterator<Item = ManifestError> {
+fn unnamed_results(manifest: &Manifest) -> impl Iterator<Item = ManifestError> {
     manifest.triggers.iter().enumerate().filter_map(|(index, trigger)| {
         let problem = crate::model::document::unnamed_result(trigger.onchain.as_ref()?)?;
         Some(ManifestError::new(format!("triggers[{index}].onchain.result"), problem))
@@ -54,7 +54,7 @@ pub(crate) fn check(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
     found.extend(arguments(&Value::Object(manifest.args.clone())));
     found.extend(stand_in(manifest));
     found.extend(
-        unnamed_results(manifest).map(|error| Hazard::new(Severity::Warning, Code::ManifestMistake, error.to_string())),
+        unnamed_results(manifest).map(|error| Hazard::new(Severity::Warning, Code::UnnamedResult, error.to_string())),
     );
     found.extend(expired(manifest, due::now()).map(|problem| Hazard::new(Severity::Warning, Code::Expired, problem)));
     found.extend(grants::check(manifest, due::now()));
