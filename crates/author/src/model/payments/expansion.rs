@@ -7,7 +7,7 @@ use alloy::sol_types::SolCall;
 use serde_json::Value;
 
 use crate::model::amount::Amount;
-use crate::model::attempts;
+use crate::model::daily_runs;
 use crate::model::erc20::transferCall;
 use crate::model::manifest::{AllowTable, BudgetTable, Manifest, function, selector};
 use crate::model::payments::error::{ListError, TotalError};
@@ -78,6 +78,7 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
 }
 
 /// Allows the token's transfers. The author's own entries for them get the recipients and the budget that they lack.
+/// A day's budget is derived later, from the triggers and the network's module.
 fn complete_policy(manifest: &mut Manifest, list: &List, any_recipient: bool) -> Result<(), PaymentsError> {
     let summary = list.summary();
     let is_transfer =
@@ -85,7 +86,9 @@ fn complete_policy(manifest: &mut Manifest, list: &List, any_recipient: bool) ->
     if !manifest.policy.allow.iter().any(is_transfer) {
         manifest.policy.allow.push(bare_entry(summary.token));
     }
-    let is_paced = attempts::is_paced(manifest);
+    // For a long list, the import of 1.0.0-rc.3 wrote a budget with room for the manifest's `attempts`.
+    let attempts =
+        if manifest.attempts.is_some() && daily_runs::most(manifest) == 1 { manifest.attempts } else { None };
     for allow in manifest.policy.allow.iter_mut().filter(|allow| is_transfer(allow)) {
         let [to, amount] = argument_names(allow);
         if !any_recipient && !allow.bounds.contains_key(&to) && !allow.bounds.contains_key("0") {
@@ -95,15 +98,10 @@ fn complete_policy(manifest: &mut Manifest, list: &List, any_recipient: bool) ->
             let recipients: Value = list.payments.rows.iter().map(|row| row.recipient.to_string()).collect();
             allow.bounds.insert(to, recipients);
         }
-        if let Some(budget) = &mut allow.budget {
-            // For a long list, the import of 1.0.0-rc.3 wrote a budget with room for the manifest's `attempts`.
-            if is_paced && let Some(attempts) = manifest.attempts {
-                adopt(budget, attempts.get());
-            }
-        } else {
-            let total = Some(Amount(summary.total));
-            allow.budget =
-                Some(BudgetTable { amount: Some(amount), per_run: total, per_day: total, is_generated: true });
+        let per_run = Some(Amount(summary.total));
+        let budget = allow.budget.get_or_insert(BudgetTable { amount: Some(amount), per_run, per_day: None });
+        if let Some(attempts) = attempts {
+            remove_room(budget, attempts.get());
         }
     }
     Ok(())
@@ -126,11 +124,10 @@ fn argument_names(allow: &mut AllowTable) -> [String; 2] {
     })
 }
 
-/// Treats a written budget as generated, if a day allows exactly this many attempts at a run.
-fn adopt(budget: &mut BudgetTable, attempts: u8) {
-    let Some(run) = budget.per_run else { return };
-    if budget.per_day == Some(Amount(run.0.saturating_mul(U256::from(attempts)))) {
-        budget.per_day = Some(run);
-        budget.is_generated = true;
+/// Leaves `per_day` to be derived, if it allows exactly this many attempts at a run.
+fn remove_room(budget: &mut BudgetTable, attempts: u8) {
+    let with_room = budget.per_run.map(|run| Amount(run.0.saturating_mul(U256::from(attempts))));
+    if budget.per_day == with_room {
+        budget.per_day = None;
     }
 }

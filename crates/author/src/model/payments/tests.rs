@@ -9,9 +9,7 @@ use proptest::prelude::*;
 use super::columns::Choices;
 use super::expansion::MAX_LISTED;
 use super::list::List;
-use crate::model::attempts;
-use crate::model::limits::enforced::Enforced;
-use crate::model::manifest::Manifest;
+use crate::model::limits::{daily, new_session};
 use crate::model::project::{MANIFEST, MAX_UPLOAD, Project};
 use crate::model::{limits, publication};
 
@@ -435,6 +433,8 @@ proptest! {
     }
 }
 
+const MONTHLY: &str = "[[triggers]]\ncron = '0 9 L * *'";
+
 /// Opens a workflow that pays this amount to so many recipients, with further text before its tables and in `[payments]`.
 fn open(recipients: usize, amount: &str, top: &str, end: &str) -> Result<Project, String> {
     let directory = tempfile::tempdir().unwrap();
@@ -450,12 +450,10 @@ fn open(recipients: usize, amount: &str, top: &str, end: &str) -> Result<Project
 
 #[test]
 fn the_chain_limits_the_recipients_and_the_total() {
-    let project = open(MAX_LISTED, "2.50", "", "").unwrap();
+    let project = open(MAX_LISTED, "2.50", "", MONTHLY).unwrap();
     assert!(!project.code.contains("Secret"));
     publication::policy(&project.manifest).unwrap();
-    let none = Limits { rules: Vec::new(), budgets: Vec::new() };
-    let enforced = Enforced::decide(&project.manifest, &none).unwrap();
-    let limits = enforced.limits().unwrap();
+    let limits = new_session::limits(&project.manifest);
     let total = U256::from(MAX_LISTED) * U256::from(2_500_000_000_000_000_000_u64);
     assert_eq!(limits.rules[0].recipients.len(), MAX_LISTED);
     assert_eq!([limits.budgets[0].maxPerOperation, limits.budgets[0].maxPerDay], [total; 2]);
@@ -464,16 +462,22 @@ fn the_chain_limits_the_recipients_and_the_total() {
 
 /// The runs that a day's budget allows: on today's module, and on one that charges reverted runs.
 fn runs_in_a_day(recipients: usize, top: &str, cron: &str, entry: &str) -> [u8; 2] {
-    let runs = |manifest: &Manifest| {
-        let budget = limits::explicit(manifest).unwrap().unwrap().encoded.budgets.remove(0);
+    let end = format!("any_recipient = {}\n[[triggers]]\ncron = '{cron}'\n{entry}", recipients > MAX_LISTED);
+    let written = open(recipients, "1", top, &end).unwrap().manifest;
+    [false, true].map(|charges_reverts| {
+        let mut manifest = written.clone();
+        daily::derive(&mut manifest, charges_reverts, |_, limit| limit).unwrap();
+        let budget = limits::explicit(&manifest).unwrap().unwrap().encoded.budgets.remove(0);
         assert_eq!(budget.maxPerOperation, U256::from(recipients) * U256::from(10_u64.pow(18)));
         (budget.maxPerDay / budget.maxPerOperation).to::<u8>()
-    };
-    let end = format!("any_recipient = {}\n[[triggers]]\ncron = '{cron}'\n{entry}", recipients > MAX_LISTED);
-    let mut manifest = open(recipients, "1", top, &end).unwrap().manifest;
-    let usual = runs(&manifest);
-    attempts::leave_room(&mut manifest);
-    [usual, runs(&manifest)]
+    })
+}
+
+#[test]
+fn the_budget_covers_what_the_schedule_pays() {
+    assert_eq!(runs_in_a_day(3, "", "0 9,17 L * *", ""), [2, 10]);
+    assert_eq!(runs_in_a_day(MAX_LISTED + 1, "", "0 9,17 L * *", ""), [2, 10]);
+    assert_eq!(runs_in_a_day(3, "", "0 9 * * *", ""), [2, 10], "yesterday's run may be late");
 }
 
 #[test]
@@ -481,7 +485,6 @@ fn only_a_module_that_charges_reverts_gets_room_for_retries() {
     assert_eq!(runs_in_a_day(3, "", "@monthly", ""), [1, 5]);
     assert_eq!(runs_in_a_day(3, "attempts = 5", "@monthly", ""), [1, 5]);
     assert_eq!(runs_in_a_day(3, "attempts = 1", "@monthly", ""), [1, 1]);
-    assert_eq!(runs_in_a_day(3, "attempts = 5", "* 9 L * *", ""), [1, 1], "room would pay the list again");
 }
 
 #[test]
@@ -509,8 +512,7 @@ fn own_entry(call: &str, rest: &str) -> String {
 }
 
 fn limits_of(recipients: usize, end: &str) -> Limits {
-    let manifest = open(recipients, "1", "", &format!("{end}\n[[triggers]]\ncron = '@monthly'")).unwrap().manifest;
-    limits::explicit(&manifest).unwrap().unwrap().encoded
+    new_session::limits(&open(recipients, "1", "", &format!("{end}\n{MONTHLY}")).unwrap().manifest)
 }
 
 #[test]
