@@ -4,7 +4,8 @@ use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
 
 use alloy::hex;
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, U256};
+use alloy::sol_types::SolCall;
 use axum::extract::Path;
 use axum::routing::get;
 use axum::{Json, Router};
@@ -17,35 +18,60 @@ use super::harness::{SharedDevnet, bin_dir};
 const TOKEN: &str = "a-secret-of-the-webhook";
 const PRICE: B256 = B256::repeat_byte(0xe7);
 
+alloy::sol!(function transfer(address to, uint256 amount););
+
 pub fn each_message_of_a_webhook_is_paid_once(shared: &SharedDevnet) {
-    let (devnet, payee) = (&shared.devnet, Address::repeat_byte(0xf1));
+    let devnet = &shared.devnet;
+    let account = devnet.account();
+    let other = SharedDevnet::new(devnet.clone(), &account);
+    let payees = [0xf1, 0xf3].map(Address::repeat_byte);
     let tables = format!("[[triggers]]\nfeed = \"order\"\n[feeds.order]\nsigner = \"{}\"", signer(9));
-    project(shared, &tables, payee, "BigInt(JSON.parse(ctx.feed('order').value).amount)");
-    shared.publish("paid");
+    for (user, payee) in [shared, &other].into_iter().zip(payees) {
+        project(user, &tables, payee, "BigInt(JSON.parse(ctx.feed('order').value).amount)");
+        let script = user.dir.path().join("paid/workflow.ts");
+        let code = std::fs::read_to_string(&script).unwrap();
+        std::fs::write(script, code.replace("(ctx) => ", "(ctx) => ctx.feed('order').value === 'ping' ? [] : "))
+            .unwrap();
+        let order = r#"'order={"amount": 1}'"#;
+        user.done("paid", &format!("ditto-operator workflow publish --key {} --yes --feed {order}", user.key()));
+    }
     shared
         .eventually("operators to know the feed", || (status(shared)["feeds"][0]["state"] == "missing").then_some(()));
     assert_eq!(status(shared)["hindrances"], json!([]), "a trigger may wait");
-
-    let mut command = Feeder::start(shared, "order --key feed.key --period 45 --listen 127.0.0.1:0");
-    let mut line = String::new();
-    BufReader::new(command.0.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
-    let url = line.trim().strip_prefix("listening on ").unwrap();
-    let post = |token: &str, body: String| {
-        devnet.wait(async {
-            let request = reqwest::Client::new().post(url).header("Idempotency-Key", body.len().to_string());
-            request.bearer_auth(token).body(body).send().await.unwrap().status().as_u16()
-        })
+    let funds = U256::from(devnet.wait(devnet.tokens(account.address)));
+    let move_funds = |from, to| {
+        devnet.wait(devnet.send(from, shared.token.parse().unwrap(), transferCall { to, amount: funds }.abi_encode()));
     };
-    let order = |amount: u64| json!({ "amount": amount }).to_string();
-    assert_eq!([post("wrong", order(1)), post(TOKEN, "a".repeat(4_001))], [401, 400]);
-    assert_eq!(
-        [7, 7, 8, 1_000].map(|amount| post(TOKEN, order(amount))),
-        [202, 202, 422, 202],
-        "the first three share a key"
-    );
-    let paid = shared
-        .eventually("the second payment", || Some(devnet.wait(devnet.tokens(payee))).filter(|paid| *paid >= 1_000));
-    assert_eq!(paid, 1_007, "the first value applied for many slots");
+    move_funds(account.address, account.recipient);
+
+    let arguments = format!("order --key feed.key --period 10 --listen 127.0.0.1:0 --account {}", account.address);
+    let (listener, url) = Feeder::listen(shared, &arguments);
+    let order = |id: &str, amount: u64| json!({ "id": id, "amount": amount }).to_string();
+    assert_eq!([post(shared, &url, "wrong", order("a", 1)), post(shared, &url, TOKEN, "a".repeat(4_001))], [401, 400]);
+    let messages = [order("a", 7), order("a", 7), order("a", 8), "ping".into(), "ping".into(), "broken".into()];
+    assert_eq!(messages.map(|message| post(shared, &url, TOKEN, message)), [202, 202, 422, 202, 409, 202]);
+    let paid = || payees.map(|payee| devnet.wait(devnet.tokens(payee)));
+    shared.eventually("the funded workflow's payment", || (paid()[0] > 0).then_some(()));
+    shared.eventually("the period's end", || (status(shared)["feeds"][0]["state"] == "missing").then_some(()));
+    assert_eq!(paid(), [7, 0]);
+
+    drop(listener);
+    move_funds(account.recipient, account.address);
+    let (_listener, url) = Feeder::listen(shared, &arguments);
+    assert_eq!([order("a", 7), order("b", 1_000)].map(|message| post(shared, &url, TOKEN, message)), [202, 202]);
+    shared.eventually("the other workflow's payment", || (paid()[1] > 0).then_some(()));
+    shared.eventually("the second order", || paid().iter().all(|paid| *paid >= 1_000).then_some(()));
+    let set_aside = shared.eventually("two messages to be set aside", || {
+        let printed = super::said(&shared.sh("paid", "cat .feed-*.set-aside/*.json"));
+        (printed.matches("\"text\"").count() == 2).then_some(printed)
+    });
+    assert!(set_aside.contains("nothing to do") && set_aside.contains("a run fails"), "{set_aside}");
+    assert_eq!(paid(), [1_007; 2]);
+}
+
+fn post(shared: &SharedDevnet, url: &str, token: &str, body: String) -> u16 {
+    let request = reqwest::Client::new().post(url).bearer_auth(token).body(body);
+    shared.devnet.wait(async { request.send().await.unwrap().status().as_u16() })
 }
 
 pub fn a_run_waits_for_an_api_and_for_pyth(shared: &SharedDevnet) {
@@ -99,6 +125,7 @@ fn project(shared: &SharedDevnet, tables: &str, payee: Address, amount: &str) {
     super::money::workflow(shared, "paid", "", &[(token, call, "")]);
     let steps = format!("[[triggers]]\nevery = 1\n[[steps]]\ntarget = \"{token}\"\nabi = \"{call}\"\nargs = []");
     shared.edit("paid", &steps, tables);
+    super::money::limit_script(shared, "paid");
     let code = format!(
         "import {{ encodeFunctionData, erc20Abi }} from 'viem';
         export default {{ run: (ctx) => [{{
@@ -119,6 +146,14 @@ impl Feeder {
         command.args(["workflow", "feed", "--operator", &shared.page]).args(arguments.split(' '));
         command.current_dir(shared.dir.path().join("paid")).env("FEED_WEBHOOK_TOKEN", TOKEN);
         Self(command.stdout(Stdio::piped()).spawn().unwrap())
+    }
+
+    /// Starts it with `--listen`, and also returns its URL.
+    fn listen(shared: &SharedDevnet, arguments: &str) -> (Self, String) {
+        let mut feeder = Self::start(shared, arguments);
+        let mut line = String::new();
+        BufReader::new(feeder.0.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
+        (feeder, line.trim().strip_prefix("listening on ").unwrap().to_owned())
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::fs::File;
 use std::io::{Seek, Write};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -21,17 +22,12 @@ use crate::system::{eprintln, println};
 
 /// A period begins at least this many seconds after signing, so that all operators have the value by then.
 pub(crate) const LEAD: u64 = 2;
-/// Most periods that a new value waits for its turn. Operators accept as many at once.
-const QUEUE: u64 = 15;
+/// Most periods that a value of `--value` waits for its turn. Operators accept as many at once.
+const PERIODS_AHEAD: u64 = 15;
 /// Operators keep values in memory only, so a running command delivers them again after this time.
 const REPEAT: Duration = Duration::from_secs(10);
 /// How long the other operators may take after one has answered.
 const STRAGGLERS: Duration = Duration::from_millis(500);
-
-/// Earlier values have taken the next periods.
-#[derive(Debug, thiserror::Error)]
-#[error("signed values already cover the time until {}: try again later, and use a shorter `--period`", date(*.0))]
-pub(crate) struct Backlog(u64);
 
 /// Delivers one feed's values.
 pub(crate) struct Courier {
@@ -129,7 +125,7 @@ impl Signer {
 
     /// Signs a text for the next free period. Operators know the periods that another machine has signed, and the file knows
     /// those that operators have missed or lost.
-    pub(crate) async fn sign(&self, courier: &Courier, text: String) -> anyhow::Result<Value> {
+    pub(crate) async fn sign_next(&self, courier: &Courier, text: String) -> anyhow::Result<Value> {
         let covered = courier.covered_until().await?;
         let recorded = self.recorded();
         if recorded > covered.max(now() + LEAD) && courier.open.lock().is_empty() {
@@ -141,16 +137,20 @@ impl Signer {
             ));
         }
         let from = reserve(&self.record, now() + LEAD, covered, self.period);
-        let from = from.with_context(|| format!("cannot record the period in {}", self.record.display()))??;
+        let from = from.with_context(|| format!("cannot record the period in {}", self.record.display()))?;
+        self.sign(courier, text, from..from + self.period)
+    }
+
+    pub(crate) fn sign(&self, courier: &Courier, text: String, period: Range<u64>) -> anyhow::Result<Value> {
         let value =
-            FeedValue { feed: courier.name.clone(), validFrom: from, validUntil: from + self.period, value: text };
+            FeedValue { feed: courier.name.clone(), validFrom: period.start, validUntil: period.end, value: text };
         let signature = self.key.sign_hash_sync(&value.digest(courier.chain_id))?;
         Ok(courier.feed().verify(courier.chain_id, &value.with_signature(&signature.as_bytes()))?)
     }
 }
 
 /// Records the next period before it is signed, and returns its start. Commands that run at once take turns.
-fn reserve(record: &Path, earliest: u64, covered: u64, period: u64) -> anyhow::Result<Result<u64, Backlog>> {
+fn reserve(record: &Path, earliest: u64, covered: u64, period: u64) -> anyhow::Result<u64> {
     let mut file = File::options().read(true).write(true).create(true).truncate(false).open(record)?;
     file.lock()?;
     let recorded = match ditto_core::text::read_from(&file)?.trim() {
@@ -158,17 +158,19 @@ fn reserve(record: &Path, earliest: u64, covered: u64, period: u64) -> anyhow::R
         text => text.parse().ok().context("it is damaged: remove it")?,
     };
     let from = earliest.max(covered).max(recorded);
-    if from - earliest > (QUEUE * period).min(MAX_PERIOD_SECONDS) {
-        return Ok(Err(Backlog(from)));
-    }
+    anyhow::ensure!(
+        from - earliest <= (PERIODS_AHEAD * period).min(MAX_PERIOD_SECONDS),
+        "signed values already cover the time until {}: try again later, and use a shorter `--period`",
+        date(from)
+    );
     file.rewind()?;
     file.write_all(format!("{}\n", from + period).as_bytes())?;
     file.sync_all()?;
-    Ok(Ok(from))
+    Ok(from)
 }
 
 /// Unlike `serde_json::Value::pointer`, this does not round large or long numbers. `null` counts as missing.
-fn select(json: &str, pointer: &str) -> Option<String> {
+pub(super) fn select(json: &str, pointer: &str) -> Option<String> {
     use serde_json::value::RawValue;
     let mut part: &RawValue = serde_json::from_str(json).ok()?;
     for key in pointer.trim_prefix('/').split('/') {
@@ -206,7 +208,7 @@ mod tests {
     #[test]
     fn commands_that_run_at_once_get_different_periods_up_to_a_limit() {
         let dir = tempfile::tempdir().unwrap();
-        let next = |earliest, covered| reserve(&dir.path().join("record"), earliest, covered, 10).unwrap().ok();
+        let next = |earliest, covered| reserve(&dir.path().join("record"), earliest, covered, 10).ok();
         let mut starts: Vec<u64> = std::thread::scope(|scope| {
             let commands: Vec<_> = (0..20).map(|_| scope.spawn(|| next(100, 0))).collect();
             commands.into_iter().filter_map(|command| command.join().unwrap()).collect()

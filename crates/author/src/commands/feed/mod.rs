@@ -2,12 +2,17 @@
 //!
 //! If the API fails, nothing is signed for that period. A number that `--pointer` selects, such as `1.2e-05`, is signed
 //! as a plain decimal. The last signed period is recorded in a file `.feed-…` beside the manifest. While the command
-//! runs, it delivers its values again every ten seconds.
+//! runs, it delivers its values again every ten seconds. A webhook's messages go through a [`queue`].
 
-pub(crate) mod answered;
 mod courier;
-pub(crate) mod webhook;
+mod dispatch;
+mod failure;
+mod progress;
+mod queue;
+mod store;
+mod webhook;
 
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -18,6 +23,7 @@ use alloy::signers::local::PrivateKeySigner;
 use alloy::transports::http::reqwest::header::HeaderMap;
 use anyhow::{Context, bail, ensure};
 use clap::{ArgGroup, Args};
+use ditto_core::address::parse_address;
 use ditto_core::keystore::{KeyKind, SecretSource};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_workflow::feeds::Source;
@@ -25,11 +31,16 @@ use ditto_workflow::feeds::pyth::Pyth;
 use ditto_workflow::feeds::signed::MAX_PERIOD_SECONDS;
 
 use self::courier::{Courier, LEAD, Signer, warn};
+use self::dispatch::Dispatcher;
+use self::progress::Recipients;
+use self::store::Store;
 use crate::chain::feed_client::{Operator, TIMEOUT};
 use crate::chain::feeds::{PERIOD, named, pyth_update, text_of};
 use crate::chain::http::Endpoint;
+use crate::chain::locate::NetworkFlags;
 use crate::model::due::now;
 use crate::model::project::Project;
+use crate::model::publication::feed_triggers;
 
 /// The variable that holds the key when no file is named.
 const KEY_VARIABLE: &str = "FEED_PRIVATE_KEY";
@@ -61,9 +72,15 @@ pub(crate) struct FeedOptions {
     /// A header for --url, such as "Authorization: Bearer …". Other users cannot see a secret in a file. Repeatable
     #[arg(long, value_name = "NAME: VALUE|@FILE", conflicts_with_all = ["value", "listen"])]
     pub header: Vec<String>,
-    /// Sign every message that is posted to this address with the secret in FEED_WEBHOOK_TOKEN
+    /// Queue the messages that are posted to this address with the secret in FEED_WEBHOOK_TOKEN, until each has executed
     #[arg(long, value_name = "IP:PORT")]
     pub listen: Option<SocketAddr>,
+    /// Where a JSON message has its id, by which a repeat is recognised. Default: a header such as Idempotency-Key, or /id
+    #[arg(long, value_name = "POINTER", conflicts_with_all = ["value", "url"])]
+    pub id_pointer: Option<String>,
+    /// An account besides the manifest's, whose workflows must execute each message too. Repeatable
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["value", "url"], value_parser = parse_address)]
+    pub account: Vec<Address>,
     /// Sign only this part of a JSON message, such as /data/0/price
     #[arg(long)]
     pub pointer: Option<String>,
@@ -77,6 +94,8 @@ pub(crate) struct FeedOptions {
     /// File with the keystore's password
     #[arg(long, value_name = "FILE")]
     pub password_file: Option<PathBuf>,
+    #[command(flatten)]
+    pub network: NetworkFlags,
 }
 
 /// Delivers one value, or values until the process is stopped.
@@ -100,11 +119,15 @@ pub(crate) async fn run(options: &FeedOptions) -> anyhow::Result<()> {
     match feed.source {
         Source::Signer(address) => {
             let signer = signer(options, &project, *address)?;
-            match (api, options.listen) {
-                (Some(api), _) => poll(async || sign_answer(&api, &courier, &signer).await).await,
-                (None, Some(listen)) => webhook::serve(listen, courier, signer).await,
-                (None, None) => {
-                    let value = signer.sign(&courier, signer.select(&given)?).await?;
+            if let Some(listen) = options.listen {
+                let dispatcher = dispatcher(options, &project, courier, signer)?;
+                return webhook::serve(listen, dispatcher, options.id_pointer.clone()).await;
+            }
+            let _store = Store::exclude_listeners(&signer.record)?;
+            match api {
+                Some(api) => poll(async || sign_answer(&api, &courier, &signer).await).await,
+                None => {
+                    let value = signer.sign_next(&courier, signer.select(&given)?).await?;
                     courier.deliver(&value).await.context("the value is signed, but no operator has confirmed it")
                 }
             }
@@ -141,6 +164,38 @@ fn signer(options: &FeedOptions, project: &Project, address: Address) -> anyhow:
     Ok(Signer { key, period, record, pointer: options.pointer.clone() })
 }
 
+fn dispatcher(
+    options: &FeedOptions,
+    project: &Project,
+    courier: Arc<Courier>,
+    signer: Signer,
+) -> anyhow::Result<Dispatcher> {
+    let manifest = &project.manifest;
+    let is_trigger = feed_triggers(manifest)?.contains(&options.name);
+    let accounts = BTreeSet::from_iter(options.account.iter().copied().chain(manifest.account));
+    ensure!(
+        !accounts.is_empty() || !is_trigger,
+        "--listen keeps each message until it has executed: name the workflow's account with `--account ADDRESS`"
+    );
+    let mut network = options.network.clone();
+    if manifest.network.is_some() && manifest.contracts().is_some() {
+        network.network.get_or_insert_with(|| project.manifest_path.clone());
+    }
+    ensure!(
+        network.network.is_some() || network.contract_addr.is_some(),
+        "--listen reads from the chain what has executed, and the manifest names no network: give `--network FILE`"
+    );
+    Ok(Dispatcher {
+        store: Store::open(&signer.record)?.into(),
+        courier,
+        signer,
+        network,
+        operators: options.operator.clone(),
+        recipients: Recipients { accounts, is_trigger },
+        arrived: Default::default(),
+    })
+}
+
 /// Repeats a step, which returns the Unix time of the next one.
 async fn poll(step: impl AsyncFn() -> anyhow::Result<u64>) -> anyhow::Result<()> {
     let mut pause = FIRST_RETRY_SECONDS;
@@ -166,7 +221,7 @@ async fn sign_answer(api: &Endpoint, courier: &Courier, signer: &Signer) -> anyh
     if next > now() {
         return Ok(next);
     }
-    let value = signer.sign(courier, signer.select(&get(api).await?)?).await?;
+    let value = signer.sign_next(courier, signer.select(&get(api).await?)?).await?;
     courier.deliver(&value).await.unwrap_or_else(warn);
     Ok(value.until - LEAD - FETCH)
 }

@@ -1,23 +1,22 @@
-//! `workflow feed --listen`: signs the messages that a webhook posts.
+//! `workflow feed --listen`: accepts the messages that a webhook posts.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 
 use alloy::primitives::{B256, keccak256};
 use anyhow::Context;
+use axum::Router;
 use axum::extract::{Request, State};
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderMap, StatusCode, header};
 use axum::routing::post;
-use axum::{Json, Router};
 use ditto_core::serve_http;
-use serde_json::{Value, json};
 use tokio::net::TcpListener;
-use tokio::sync::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use crate::chain::http::MAX_BODY;
-use crate::commands::feed::answered::{Answer, Answered};
-use crate::commands::feed::courier::{Backlog, Courier, Signer, warn};
+use crate::commands::feed::courier::{select, warn};
+use crate::commands::feed::dispatch::Dispatcher;
+use crate::commands::feed::queue::{Receipt, Refusal};
 use crate::system::println;
 
 /// The variable with the secret that senders must know.
@@ -27,63 +26,97 @@ const MIN_TOKEN: usize = 16;
 /// GitHub and Shopify.
 const KEYS: [&str; 5] = ["idempotency-key", "webhook-id", "svix-id", "x-github-delivery", "x-shopify-webhook-id"];
 
+type Rejection = (StatusCode, String);
+
 struct Webhook {
-    courier: Arc<Courier>,
-    signer: Signer,
+    dispatcher: Dispatcher,
     /// Hashes are compared, so that the time of a comparison reveals nothing.
     token: B256,
-    /// Held while a message is signed, so that a retry waits for the first attempt.
-    answered: Mutex<Answered>,
+    id_pointer: Option<String>,
 }
 
-pub(crate) async fn serve(listen: SocketAddr, courier: Arc<Courier>, signer: Signer) -> anyhow::Result<()> {
+pub(super) async fn serve(
+    listen: SocketAddr,
+    dispatcher: Dispatcher,
+    id_pointer: Option<String>,
+) -> anyhow::Result<()> {
     let token = std::env::var(VARIABLE).ok().filter(|token| token.trim().len() >= MIN_TOKEN).with_context(|| {
         format!("--listen: every message gets signed, so senders need a secret: set {VARIABLE} to at least {MIN_TOKEN} characters")
     })?;
-    let answered = Mutex::new(Answered::open(signer.record.with_added_extension("keys"))?);
     let listener = TcpListener::bind(listen).await.with_context(|| format!("--listen: cannot listen on {listen}"))?;
     println!("listening on http://{}", listener.local_addr()?);
-    let webhook = Arc::new(Webhook { courier, signer, token: keccak256(token.trim()), answered });
-    serve_http(listener, Router::new().fallback(post(receive)).with_state(webhook), CancellationToken::new()).await;
-    Ok(())
+    let webhook = Arc::new(Webhook { dispatcher, token: keccak256(token.trim()), id_pointer });
+    let router = Router::new().fallback(post(receive)).with_state(webhook.clone());
+    tokio::spawn(serve_http(listener, router, CancellationToken::new()));
+    webhook.dispatcher.run().await
 }
 
-async fn receive(
-    State(webhook): State<Arc<Webhook>>,
-    request: Request,
-) -> Result<(StatusCode, Json<Value>), (StatusCode, String)> {
-    let Webhook { courier, signer, token, answered } = &*webhook;
-    let bearer =
-        request.headers().get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()?.strip_prefix("Bearer "));
+async fn receive(State(webhook): State<Arc<Webhook>>, request: Request) -> Result<StatusCode, Rejection> {
+    let Webhook { dispatcher, token, id_pointer } = &*webhook;
+    let (head, body) = request.into_parts();
+    let bearer = head.headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()?.strip_prefix("Bearer "));
     // Many services can only be given a URL.
-    if ![bearer, request.uri().path().strip_prefix('/')].into_iter().flatten().any(|given| keccak256(given) == *token) {
+    if ![bearer, head.uri.path().strip_prefix('/')].into_iter().flatten().any(|given| keccak256(given) == *token) {
         return Err((StatusCode::UNAUTHORIZED, "send `Authorization: Bearer TOKEN`, or post to /TOKEN".to_owned()));
     }
-    let key = KEYS.iter().find_map(|name| request.headers().get(*name).filter(|key| !key.is_empty())).map(keccak256);
-    let body = axum::body::to_bytes(request.into_body(), MAX_BODY).await;
+    let body = axum::body::to_bytes(body, MAX_BODY).await;
     let body = body.map_err(|_| (StatusCode::PAYLOAD_TOO_LARGE, format!("a message may have {MAX_BODY} bytes")))?;
-    let text = ditto_core::text::of(&body).context("the message").and_then(|message| signer.select(&message));
-    let text = text.map_err(|error| (StatusCode::BAD_REQUEST, format!("{error:#}")))?;
-    let accepted = |from, until| (StatusCode::ACCEPTED, Json(json!({ "validFrom": from, "validUntil": until })));
-    let mut answered = answered.lock().await;
-    let hash = keccak256(&text);
-    match key.and_then(|key| answered.get(key)) {
-        Some(earlier) if earlier.text == hash => return Ok(accepted(earlier.from, earlier.until)),
-        Some(_) => {
-            return Err((StatusCode::UNPROCESSABLE_ENTITY, "another message had this idempotency key".to_owned()));
+    let invalid = |error: anyhow::Error| (StatusCode::BAD_REQUEST, format!("{error:#}"));
+    let message = ditto_core::text::of(&body).context("the message").map_err(invalid)?;
+    let text = dispatcher.signer.select(&message).map_err(invalid)?;
+    let id = id(&head.headers, &message, id_pointer.as_deref()).map_err(invalid)?;
+    let receipt = Receipt { key: id.unwrap_or_else(|| keccak256(message.trim())), text: keccak256(&text) };
+    match dispatcher.accept(receipt, &text) {
+        Ok(accepted) => answer(accepted, id.is_some()).map_err(|(status, reason)| (status, reason.to_owned())),
+        Err(error) => {
+            warn(error);
+            Err((StatusCode::SERVICE_UNAVAILABLE, "the message cannot be stored: try again later".to_owned()))
         }
-        None => {}
     }
-    let value = signer.sign(courier, text).await.map_err(|error| {
-        let status =
-            if error.is::<Backlog>() { StatusCode::TOO_MANY_REQUESTS } else { StatusCode::SERVICE_UNAVAILABLE };
-        (status, format!("{error:#}"))
-    })?;
-    if let Some(key) = key {
-        answered.add(Answer { key, text: hash, from: value.from, until: value.until }).unwrap_or_else(warn);
+}
+
+/// The hash of a message's id, if it has one. With a pointer it must have one.
+fn id(headers: &HeaderMap, message: &str, pointer: Option<&str>) -> anyhow::Result<Option<B256>> {
+    let in_body = |pointer| select(message, pointer).filter(|id| !id.is_empty()).map(keccak256);
+    if let Some(pointer) = pointer {
+        return in_body(pointer).map(Some).with_context(|| format!("--id-pointer: the message has no id at {pointer}"));
     }
-    drop(answered);
-    // It is signed, and will be delivered again. After an error, the sender's retry would trigger a second run.
-    courier.deliver(&value).await.unwrap_or_else(warn);
-    Ok(accepted(value.from, value.until))
+    let in_header = KEYS.iter().find_map(|name| headers.get(*name).filter(|id| !id.is_empty()));
+    Ok(in_header.map(keccak256).or_else(|| in_body("/id")))
+}
+
+/// A message that may be a new one gets a 2xx status only if it is queued.
+fn answer(accepted: Result<(), Refusal>, has_id: bool) -> Result<StatusCode, (StatusCode, &'static str)> {
+    match accepted {
+        Ok(()) => Ok(StatusCode::ACCEPTED),
+        Err(Refusal::Repeat) if has_id => Ok(StatusCode::ACCEPTED),
+        Err(Refusal::Repeat) => Err((
+            StatusCode::CONFLICT,
+            "the same message was accepted before. If this is a new one, give it an `id` or an `Idempotency-Key` header",
+        )),
+        Err(Refusal::OtherText) => Err((
+            StatusCode::UNPROCESSABLE_ENTITY,
+            "a message with this id and another text was accepted before. If this is a new one, give it an id of its own, \
+             or name the field that has one with `--id-pointer`",
+        )),
+        Err(Refusal::Full) => Err((StatusCode::SERVICE_UNAVAILABLE, "the queue is full: try again later")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_id_is_at_the_pointer_or_in_a_header_or_in_the_body() {
+        let message = r#"{"id": "event", "order": {"number": 12345678901234567890123}}"#;
+        let none = HeaderMap::new();
+        let headers = HeaderMap::from_iter([("svix-id".parse().unwrap(), "header".parse().unwrap())]);
+        let pointed = id(&headers, message, Some("/order/number")).unwrap();
+        assert_eq!(pointed, Some(keccak256("12345678901234567890123")));
+        assert_eq!(id(&headers, message, None).unwrap(), Some(keccak256("header")));
+        assert_eq!(id(&none, message, None).unwrap(), Some(keccak256("event")));
+        assert_eq!(id(&none, "BUY", None).unwrap(), None);
+        assert!(id(&headers, message, Some("/missing")).is_err());
+    }
 }
