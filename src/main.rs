@@ -7,6 +7,7 @@ use anyhow::Context;
 use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
 use ditto_author::AuthorCommand;
+use ditto_core::address::parse_address;
 use ditto_core::console::{self, display_error};
 use ditto_core::hardening::forbid_dumps;
 use ditto_core::telemetry::catalog::{catalog, table};
@@ -147,7 +148,7 @@ enum Command {
         #[command(flatten)]
         source: Source,
         /// The operator to act for, if `--keystore` or `--controller` gives its admin at EigenLayer
-        #[arg(long, global = true, value_name = "ADDRESS")]
+        #[arg(long, global = true, value_name = "ADDRESS", value_parser = parse_address)]
         operator: Option<alloy::primitives::Address>,
         #[command(subcommand)]
         what: stake::StakeCommand,

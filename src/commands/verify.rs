@@ -13,6 +13,7 @@ use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::{Batcher, ChainConfig, Heads, LogFilter, LogPager, Request, Rpc, RpcUrl, first_block, read_head};
+use ditto_core::address::parse_address;
 use ditto_core::onchain_config::Announcement;
 use ditto_core::telemetry::{Metrics, Readiness, TelemetryConfig, serve};
 use ditto_core::terminal::with_causes;
@@ -45,7 +46,7 @@ pub struct VerifyOptions {
     #[arg(long, env = "DITTO_NODE_URL", hide_env_values = true, value_name = "URL")]
     node_url: String,
     /// The network's AttestationCenter. Default: the one that certified the transaction's batch
-    #[arg(long, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS", required_unless_present = "transaction")]
+    #[arg(long, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS", required_unless_present = "transaction", value_parser = parse_address)]
     contract_addr: Option<Address>,
     /// Endpoint of another chain that the network reads. Repeatable
     #[arg(long, value_name = "CHAIN=URL")]
@@ -136,7 +137,8 @@ impl<'a> Session<'a> {
         let contracts = config.contracts().context("the network announces no contracts")?;
         let mut chains = Chains::new();
         for (id, settings) in &config.chains {
-            chains.insert(*id, Batcher::start(Arc::new(Rpc::new(*id, settings)?), settings.batch));
+            let rpc = Arc::new(Rpc::new(*id, settings)?).with_block_proofs(settings).await?;
+            chains.insert(*id, Batcher::start(rpc, settings.batch));
         }
         let rpc = chains[&announcement.chain].rpc().clone();
         let readiness = Readiness::new();

@@ -1,6 +1,6 @@
 //! Code shared by the operator and aggregator binaries: configuration, keys, telemetry and diagnostics.
 //!
-//! - [`config`], [`onchain_config`]: configuration from files, variables and the network's announcement;
+//! - [`address`], [`config`], [`onchain_config`]: configuration from flags, files, variables and the network's announcement;
 //! - [`keystore`], [`secret`], [`exposed`], [`hardening`]: keys, and keeping them out of any output;
 //! - [`telemetry`], [`top`], [`doctor`], [`console`], [`terminal`], [`text`]: metrics, logs, checks and terminal output.
 //!
@@ -10,6 +10,7 @@
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
+pub mod address;
 pub mod config;
 pub mod exposed;
 pub mod keystore;

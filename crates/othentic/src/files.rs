@@ -11,8 +11,8 @@ use ditto_core::exposed::shown;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
+pub(crate) use self::json::FormatError;
 use self::json::{Field, Object};
-pub(crate) use self::json::{FormatError, parse_address};
 use crate::bls::Signature;
 use crate::certificate::PerformerSignature;
 use crate::message::{Deployment, Task, Verdict};

@@ -13,6 +13,7 @@ use clap::Args;
 use ditto_author::simulate;
 use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
+use ditto_core::address::parse_address;
 use ditto_core::keystore::command::PasswordFlags;
 use ditto_core::keystore::{KeyKind, SecretSource};
 use ditto_tx::safe::Batch;
@@ -37,7 +38,7 @@ pub struct ControllerOptions {
     #[command(flatten)]
     password: PasswordFlags,
     /// The controller's address, if its key is elsewhere, such as a Safe's: prints the call to send.
-    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["keystore", "send"])]
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["keystore", "send"], value_parser = parse_address)]
     pub controller: Option<Address>,
     /// Write the transactions to this file, for the Transaction Builder of the Safe that `--controller` names.
     #[arg(long, value_name = "FILE", requires = "controller", conflicts_with_all = ["keystore", "send"])]
@@ -75,7 +76,7 @@ impl ControllerOptions {
 #[derive(Args)]
 pub struct SetSignerOptions {
     /// The delegated signer's address. Default: the address of the configured key (`keys.signer`).
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     pub address: Option<Address>,
     #[command(flatten)]
     pub controller: ControllerOptions,

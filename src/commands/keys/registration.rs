@@ -4,6 +4,7 @@ use alloy::primitives::{Address, Bytes};
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 use clap::Args;
+use ditto_core::address::parse_address;
 use serde_json::json;
 
 use crate::config::OperatorConfig;
@@ -14,7 +15,7 @@ use crate::membership::registration;
 pub struct RegistrationOptions {
     /// The controller's address: of an ECDSA key or a Safe. The proof of possession names it, and OBLS accepts the
     /// call from no other sender.
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     pub controller: Address,
     /// Print JSON.
     #[arg(long)]

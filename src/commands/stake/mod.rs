@@ -7,6 +7,7 @@ mod status;
 use alloy::primitives::Address;
 use anyhow::{Context, ensure};
 use clap::{Args, Subcommand};
+use ditto_core::address::parse_address;
 use ditto_core::terminal::WARNING;
 
 use super::keys::{ControllerOptions, load_controller};
@@ -21,7 +22,7 @@ pub enum StakeCommand {
     /// Show the registration, stake and withdrawals on L1, and the next step
     Status {
         /// The controller. Default: the one that registered the configured consensus key on L1
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
         controller: Option<Address>,
         /// Print JSON
         #[arg(long)]
@@ -73,7 +74,7 @@ pub enum StakeCommand {
 #[derive(Args)]
 pub struct StrategyOptions {
     /// One of the network's strategies, or its token
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     strategy: Option<Address>,
     #[command(flatten)]
     controller: ControllerOptions,

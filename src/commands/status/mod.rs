@@ -11,6 +11,7 @@ use anstream::println;
 use anyhow::anyhow;
 use clap::Args;
 use ditto_chain::{Rpc, Stall, stall};
+use ditto_core::address::parse_address;
 use ditto_core::doctor::ports;
 use ditto_core::exact_ether;
 use ditto_core::telemetry::STARTING;
@@ -32,7 +33,7 @@ const OFFLINE_HINT: &str = "`ditto-operator top` shows a running operator, `ditt
 #[derive(Args)]
 pub struct StatusOptions {
     /// The delegated signer's address. Default: the address of the configured key (`keys.signer`).
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     pub address: Option<Address>,
     /// Print JSON.
     #[arg(long)]

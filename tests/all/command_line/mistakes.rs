@@ -83,6 +83,29 @@ fn no_option_shows_a_key_that_was_typed_into_it() {
 }
 
 #[test]
+fn every_option_that_takes_an_address_checks_its_checksum() {
+    let directory = prepare();
+    let mut all = Vec::new();
+    commands(&[], &mut all);
+    let mut tried = 0;
+    for (path, options) in all {
+        let path: Vec<&str> = path.iter().map(String::as_str).collect();
+        let help = output_text(&run(directory.path(), &[&path[..], &["--help"]].concat()));
+        // The address of `--listen` is a socket's.
+        let takes_address = |option: &&String| {
+            *option == "--account" || (*option != "--listen" && help.contains(&format!("{option} <ADDRESS>")))
+        };
+        for option in options.iter().filter(takes_address) {
+            let typed = [option.as_str(), "0x70997970C51812dc3A010C7d01b50e0d17dc79c8"];
+            let text = output_text(&run(directory.path(), &[&path[..], &typed].concat()));
+            assert!(text.contains("is mistyped"), "{path:?} {option}: {text}");
+            tried += 1;
+        }
+    }
+    assert!(tried > 40, "{tried} options");
+}
+
+#[test]
 fn no_message_shows_a_key_from_the_configuration() {
     let directory = prepare();
     let shown = run(directory.path(), &["config", "show", "--json"]);

@@ -10,6 +10,7 @@ use anyhow::{Context, bail};
 use clap::Args;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{ChainConfig, ContractsConfig, Request, Rpc, RpcUrl};
+use ditto_core::address::parse_address;
 use ditto_core::config::{Layers, OPERATOR_FLAG_VARIABLES};
 use ditto_core::onchain_config::announced_changes;
 use ditto_protocol::clock::SlotSchedule;
@@ -29,7 +30,7 @@ pub(crate) struct NetworkFlags {
     #[arg(long, env = "DITTO_NODE_URL", hide_env_values = true, value_name = "URL")]
     pub node_url: Option<String>,
     /// The network's AttestationCenter, which provides all other settings. Needs `--node-url`
-    #[arg(long, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS", requires = "node_url")]
+    #[arg(long, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS", requires = "node_url", value_parser = parse_address)]
     pub contract_addr: Option<Address>,
     /// Alternatively, a file with the network's settings: a workflow's directory, or a node's configuration.
     /// It overrides `--contract-addr`. Default: the workflow in the current directory

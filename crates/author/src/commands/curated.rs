@@ -5,6 +5,7 @@ use std::str::FromStr;
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{BOLD, DIM, WARNING};
 use ditto_workflow::policy;
 use serde_json::json;
@@ -45,8 +46,9 @@ impl FromStr for Publication {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let parts = text.split_once('/').and_then(|(curator, named)| Some((curator.parse().ok()?, name(named)?)));
+        let parts = text.split_once('/').and_then(|(curator, named)| Some((curator, name(named)?)));
         let (curator, name) = parts.ok_or("write the curator's address, a slash and the name: 0x…/vault")?;
+        let curator = parse_address(curator).map_err(|error| format!("the curator: {error}"))?;
         Ok(Self { curator, name, text: text.to_owned() })
     }
 }

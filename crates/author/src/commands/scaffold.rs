@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{BOLD, GOOD};
 
 use crate::commands::package_copy;
@@ -44,10 +45,10 @@ pub(crate) struct NewOptions {
     #[arg(long, value_name = "FILE")]
     pub network: Option<PathBuf>,
     /// Smart account that the workflow acts for
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     pub account: Option<Address>,
     /// The address that the example tops up
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     pub recipient: Option<Address>,
 }
 

@@ -5,9 +5,12 @@
 //! Both are operations of the account, like publishing. They offer no payment for their gas, because the owner's
 //! own account pays. So an account without a deposit can be stopped too.
 
+use std::time::Duration;
+
 use alloy::primitives::{Address, U256};
 use anyhow::{Context, ensure};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{WARNING, hanging};
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
@@ -17,13 +20,13 @@ use crate::chain::chosen::Chosen;
 use crate::chain::network::Network;
 use crate::chain::residence::Residence;
 use crate::chain::{open_grants, published};
-use crate::commands::pause::show_open_items;
+use crate::commands::pause::{show_open_items, warn};
 use crate::commands::sending::{OwnerCalls, OwnerFlags, can_send, nothing, send};
 use crate::model::amount::Amount;
 use crate::model::units::counted;
-use crate::send::closing::Closing;
+use crate::send::closing::{self, Closing};
 use crate::send::stopping::{self, Revocation};
-use crate::system::{PROGRAM, println};
+use crate::system::{self, PROGRAM, eprintln, println};
 use crate::trial::scheduled;
 
 #[derive(Args)]
@@ -37,13 +40,13 @@ pub(crate) struct CancelOptions {
 #[derive(Args)]
 pub(crate) struct RevokeOptions {
     /// The smart account. Default: the one of the workflow in the current directory
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     pub account: Option<Address>,
     #[command(flatten)]
     pub flags: OwnerFlags,
 }
 
-/// Cancels a workflow.
+/// Cancels a workflow, and returns once nothing can execute for it.
 ///
 /// # Errors
 /// When there is no such workflow, or the transaction cannot be sent.
@@ -55,32 +58,39 @@ pub(crate) async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
     let found = published::read(&network, id).await?;
     let account = found.workflow.account;
     let closing = Closing::of(&network, &found).await;
-    let session = match Residence::read(&network, account).await?.warning() {
-        Some(warning) => format!("Its session stays open, because {warning}."),
-        None => closing.in_words(&network.flags),
+    let stays_open = match Residence::read(&network, account).await?.warning() {
+        Some(warning) => Some(closing::stays_open(&network, warning)),
+        None => closing.stays_open(&network),
     };
     let calls = stopping::cancel(&network, &found, &closing).await?;
     let mut fields = grants_after(&network, flags, account, &|user| user == id).await;
     fields.push(show_open_items(&network, flags, &found, true).await);
-    let closes = matches!(closing, Closing::Ends(..));
-    let (what, next) = match (found.cancelled, closes) {
-        (true, false) => {
-            nothing(flags, &format!("workflow {id} is cancelled already"), account)?;
-            if !flags.json {
-                println!("{session}");
-            }
-            return Ok(());
-        }
-        (true, true) => (format!("close the session of workflow {id}, which is cancelled"), session),
-        (false, _) => {
-            let with = if closes { ", and close its session" } else { "" };
-            let next = format!(
-                "It is not due any more. An operation that is in flight may still execute, for a few slots. {session}"
-            );
-            (format!("cancel workflow {id}{with}"), next)
-        }
-    };
-    send(&network, flags, OwnerCalls { account, what: &what, calls, next: &next, fields: &fields, once: false }).await
+    if let Some(stays_open) = &stays_open {
+        warn(flags, &stays_open.to_string());
+    }
+    if calls.is_empty() {
+        nothing(flags, &format!("workflow {id} is cancelled already"), account)?;
+    } else {
+        let what = match closing {
+            Closing::Ends if found.cancelled => format!("close the session of workflow {id}, which is cancelled"),
+            Closing::Ends => format!("cancel workflow {id}, and close its session"),
+            _ => format!("cancel workflow {id}"),
+        };
+        let next = if stays_open.is_some() {
+            "It is not due any more."
+        } else {
+            "From this block on, nothing executes for it."
+        };
+        send(&network, flags, OwnerCalls { account, what: &what, calls, next, fields: &fields, once: false }).await?;
+    }
+    // An earlier cancellation may be as recent as this one.
+    let is_cancelled = found.cancelled || flags.signing.file().is_none();
+    if stays_open.is_some() && is_cancelled && !flags.dry_run {
+        let seconds = closing::in_flight_seconds(&network);
+        eprintln!("waiting {seconds} seconds, until no operation can be in flight");
+        system::sleep(Duration::from_secs(seconds)).await;
+    }
+    Ok(())
 }
 
 /// Shows the grants that stay open when these workflows end, and returns the JSON's fields about them.

@@ -7,6 +7,7 @@ use alloy::primitives::{Address, U256};
 use anyhow::Context;
 use clap::Args;
 use ditto_chain::{Request, Rpc, at};
+use ditto_core::address::parse_address;
 use ditto_core::terminal::WARNING;
 use serde_json::{Value, json};
 
@@ -24,7 +25,7 @@ use crate::trial::sources;
 #[derive(Args)]
 pub(crate) struct WithdrawOptions {
     /// The smart account. Default: the one of the workflow in the current directory
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     pub account: Option<Address>,
     /// The recipient. Default: the smart account itself
     #[arg(long, value_name = "ADDRESS", value_parser = recipient)]

@@ -1,10 +1,8 @@
 //! Workflows as files and as published bytes: manifest, project, policy, limits and documents. Nothing here uses a network.
 
 pub(crate) mod amount;
-pub(crate) mod attempts;
 pub(crate) mod bundle;
 pub(crate) mod calendar;
-pub(crate) mod checksum;
 pub(crate) mod crossing;
 pub(crate) mod curated_steps;
 pub(crate) mod daily_runs;
@@ -35,3 +33,4 @@ pub(crate) mod tokens;
 pub(crate) mod trouble;
 pub(crate) mod units;
 pub(crate) mod urgency;
+pub(crate) mod wait;

@@ -9,6 +9,7 @@ use alloy::primitives::Address;
 use serde_json::Value;
 
 use super::Origin;
+use crate::address::mistyped;
 
 /// Unix times from this on are taken for milliseconds. In seconds, this is the year 5138; in milliseconds, 1973.
 const MILLISECONDS: u64 = 100_000_000_000;
@@ -78,7 +79,7 @@ pub(super) fn lint(tree: &Value, origins: &BTreeMap<String, Origin>) -> Vec<Lint
                     warn(format!("it is the address of `{other}` as well: two contracts have two addresses"));
                 }
             }
-            if has_typing_error(address) {
+            if mistyped(address).is_some() {
                 warn(format!(
                     "{address} has a typing error: its capitals do not match its digits (EIP-55). Copy it again"
                 ));
@@ -115,14 +116,6 @@ fn addresses(value: &Value) -> Vec<&str> {
         Value::Array(values) => values.iter().flat_map(addresses).collect(),
         _ => Vec::new(),
     }
-}
-
-/// Mixed case in an address is a checksum. An address in lower or upper case has none.
-fn has_typing_error(address: &str) -> bool {
-    let digits = &address[2..];
-    let has_lower_case = digits.chars().any(|c| c.is_ascii_lowercase());
-    let has_upper_case = digits.chars().any(|c| c.is_ascii_uppercase());
-    has_lower_case && has_upper_case && Address::parse_checksummed(address, None).is_err()
 }
 
 #[cfg(test)]

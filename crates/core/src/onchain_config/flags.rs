@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 use super::named::NamedNetwork;
 use super::search::Depth;
 use super::{Announcement, snapshot};
+use crate::address::parse_address;
 use crate::config::show::Shown;
 use crate::config::{ConfigError, Layers};
 use crate::journald::print_warning;
@@ -28,7 +29,7 @@ pub struct ContractFlags {
     pub node_url: Option<RpcUrl>,
     /// The network's AttestationCenter, which provides the rest of the network's configuration. With `ditto-operator
     /// run`, also a DittoEntryPoint.
-    #[arg(long, global = true, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS")]
+    #[arg(long, global = true, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS", value_parser = parse_address)]
     pub contract_addr: Option<Address>,
     /// Read once: a reload does not need a node.
     #[arg(skip)]

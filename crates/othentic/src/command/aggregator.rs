@@ -8,11 +8,12 @@ use alloy::primitives::{Address, Bytes, U256};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::exposed::shown;
 use ditto_tx::sender::{Intent, Sender};
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::options::{PrivateKey, TaskOptions, address};
+use super::options::{PrivateKey, TaskOptions};
 use crate::center::{Center, CenterError};
 use crate::certificate::Certificate;
 use crate::files::{TaskFile, VoteEntry, read_votes};
@@ -36,7 +37,7 @@ pub(super) struct SubmitOptions {
     #[arg(long)]
     verdict: Option<Verdict>,
     /// The sender in the dry run. Default: the address of `--key`, or else an attester's
-    #[arg(long, value_name = "ADDRESS", value_parser = address, conflicts_with = "key")]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address, conflicts_with = "key")]
     from: Option<Address>,
     /// The sender's ECDSA key: a keystore, or 64 hexadecimal digits in a file of mode 600
     #[arg(long, value_name = "FILE")]

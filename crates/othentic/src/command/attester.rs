@@ -5,9 +5,10 @@ use std::path::PathBuf;
 use alloy::primitives::{Address, B256};
 use anyhow::Context;
 use clap::Args;
+use ditto_core::address::parse_address;
 use serde_json::json;
 
-use super::options::{PrivateKey, TaskOptions, address};
+use super::options::{PrivateKey, TaskOptions};
 use crate::bls::SecretKey;
 use crate::certificate::PerformerSignature;
 use crate::files::{TaskFile, vote_json};
@@ -23,7 +24,7 @@ struct Identity {
     #[arg(long, value_name = "FILE")]
     password_file: Option<PathBuf>,
     /// The operator's registered address. Default: the key's address
-    #[arg(long, value_name = "ADDRESS", value_parser = address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     operator: Option<Address>,
 }
 
@@ -46,7 +47,7 @@ pub(super) struct KeyOptions {
     identity: Identity,
     /// The contract that checks the proof: the AvsGovernance for a registration, the AttestationCenter for
     /// `updateBlsKey`
-    #[arg(long, value_name = "ADDRESS", value_parser = address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     contract: Address,
     /// That contract's chain
     #[arg(long, value_name = "ID")]

@@ -7,6 +7,7 @@ use alloy::primitives::Address;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{anyhow, bail};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::exposed::shown;
 use ditto_core::keystore::{KeyKind, SecretSource};
 use zeroize::Zeroizing;
@@ -20,7 +21,7 @@ pub(super) struct TaskOptions {
     #[arg(long, value_name = "FILE")]
     pub task: PathBuf,
     /// The AttestationCenter that receives the task
-    #[arg(long, value_name = "ADDRESS", value_parser = address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     attestation_center: Address,
     /// The AttestationCenter's chain. Default: the task's `targetChainId`
     #[arg(long, value_name = "ID")]
@@ -39,10 +40,6 @@ impl TaskOptions {
         };
         Ok((file, Deployment { chain_id, address: self.attestation_center }))
     }
-}
-
-pub(super) fn address(text: &str) -> Result<Address, String> {
-    files::parse_address(text).map_err(|expected| format!("it must be {expected}"))
 }
 
 /// An ECDSA private key.

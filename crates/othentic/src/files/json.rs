@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
+use ditto_core::address::{AddressError, parse_address};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
@@ -85,7 +86,10 @@ impl<'a> Field<'a> {
     }
 
     pub(super) fn address(&self) -> Result<Address, FormatError> {
-        parse_address(&self.scalar()).map_err(|expected| self.must_be(expected))
+        parse_address(&self.scalar()).map_err(|error| match error {
+            AddressError::Malformed => self.must_be("an address: 0x and 40 hexadecimal digits"),
+            AddressError::Mistyped(_) => self.must_be("an address with a valid checksum: look for a typing error"),
+        })
     }
 
     /// A string's content, or any other value's JSON.
@@ -120,15 +124,4 @@ impl<'a> Object<'a> {
     pub(super) fn required(&self, names: &[&str]) -> Result<Field<'a>, FormatError> {
         self.optional(names)?.ok_or_else(|| FormatError::Missing(format!("{}{}", self.prefix, names[0])))
     }
-}
-
-/// Parses an address. Mixed case must be a valid checksum (EIP-55). The error is the expected form.
-pub(crate) fn parse_address(text: &str) -> Result<Address, &'static str> {
-    let address: Address = text.parse().map_err(|_| "an address: 0x and 40 hexadecimal digits")?;
-    let digits = text.trim_start_matches("0x");
-    let is_mixed = digits.contains(char::is_lowercase) && digits.contains(char::is_uppercase);
-    if is_mixed && !address.to_checksum(None).ends_with(digits) {
-        return Err("an address with a valid checksum: look for a typing error");
-    }
-    Ok(address)
 }

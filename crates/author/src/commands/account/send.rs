@@ -4,6 +4,7 @@ use alloy::primitives::{Address, U256};
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
 use ditto_chain::{Request, at};
+use ditto_core::address::parse_address;
 use serde_json::json;
 
 use crate::chain::network::Network;
@@ -17,7 +18,7 @@ use crate::send::transfer;
 #[derive(Args)]
 pub(crate) struct SendOptions {
     /// The smart account. Default: the one of the workflow in the current directory
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     pub account: Option<Address>,
     /// The recipient
     #[arg(long, value_name = "ADDRESS", value_parser = recipient)]

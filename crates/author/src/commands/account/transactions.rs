@@ -3,6 +3,7 @@
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, ensure};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::{Diagnostic, rendered};
 use ditto_tx::sender::{Intent, Sender};
@@ -18,7 +19,7 @@ use crate::system::println;
 #[derive(Args)]
 pub(super) struct AccountFlags {
     /// The smart account. Default: the one of the workflow in the current directory
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     account: Option<Address>,
     #[command(flatten)]
     pub owner: OwnerFlags,

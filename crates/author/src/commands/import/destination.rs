@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{BOLD, GOOD, WARNING, hanging};
 use serde_json::{Value, json};
 
@@ -13,10 +14,6 @@ use crate::commands::scaffold::{self, Network};
 use crate::model::project::Project;
 use crate::model::publication;
 use crate::system::{self, PROGRAM, println};
-
-/// Other services give a check the gas price, and operators' reads have none.
-pub(super) const NO_GAS_PRICE: &str = "A check sees `tx.gasprice` and `block.basefee` as 0, so a limit on the gas price \
-    in the contract's check has no effect. Write that limit as `policy.max_fee_per_gas` in workflow.toml.";
 
 #[derive(Args)]
 pub(crate) struct Destination {
@@ -28,7 +25,7 @@ pub(crate) struct Destination {
     #[arg(long, value_name = "FILE")]
     pub network: Option<PathBuf>,
     /// Smart account that the workflow acts for
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     pub account: Option<Address>,
     /// Node of the target chain, to read the contracts. Default: the network's
     #[arg(long, value_name = "[CHAIN=]URL")]
@@ -67,7 +64,8 @@ impl Destination {
 
 /// Removes a workflow that was just written if it could not be published, so that the command can be repeated.
 pub(super) fn keep_if_valid(directory: &Path) -> anyhow::Result<()> {
-    let checked = Project::open(directory, &[]).and_then(|project| {
+    let checked = Project::open(directory, &[]).and_then(|mut project| {
+        project.manifest.policy.assume_fee_cap();
         publication::triggers(&project.manifest)?;
         publication::policy(&project.manifest)?;
         Ok(())

@@ -5,6 +5,7 @@
 
 mod destination;
 mod endpoint;
+mod fee_cap;
 mod payroll;
 mod resolver;
 mod table;
@@ -16,6 +17,7 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde::Serialize;
 use serde_json::Value;
@@ -46,7 +48,7 @@ pub(crate) struct ImportOptions {
     #[arg(required = true)]
     pub from: Option<PathBuf>,
     /// With `upkeep`: the contract that has `checkUpkeep` and `performUpkeep`
-    #[arg(value_name = "ADDRESS")]
+    #[arg(value_name = "ADDRESS", value_parser = parse_address)]
     pub contract: Option<Address>,
     #[command(flatten)]
     pub upkeep: upkeep::UpkeepFlags,
@@ -58,7 +60,7 @@ pub(crate) struct ImportOptions {
     #[arg(long, value_name = "FILE")]
     pub network: Option<PathBuf>,
     /// Smart account that the workflows act for
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     pub account: Option<Address>,
     /// Print the imported content as JSON
     #[arg(long)]
@@ -157,7 +159,7 @@ pub(crate) async fn run(options: &ImportOptions) -> anyhow::Result<bool> {
     }
     if options.contract.is_some() || options.upkeep.are_given() {
         bail!(
-            "an address, `--rpc`, `--check-data`, `--log-of` and `--event` belong to `workflow import upkeep ADDRESS`. \
+            "an address, `--rpc`, `--check-data`, `--log-of`, `--event` and `--max-fee-per-gas` belong to `workflow import upkeep ADDRESS`. \
              Importing a document needs no endpoint: pass `--rpc` to `run` and `publish`"
         );
     }

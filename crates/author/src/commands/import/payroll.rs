@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::hanging;
 use serde_json::json;
 
@@ -14,7 +15,6 @@ use crate::commands::import::destination::{Destination, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
-use crate::model::checksum::checked_address;
 use crate::model::payments::columns::Choices;
 use crate::model::payments::list::List;
 use crate::model::tokens::decimal;
@@ -33,7 +33,7 @@ pub(crate) struct PayrollFlags {
     /// CSV file with a column of addresses, and one of amounts in whole tokens
     file: PathBuf,
     /// The ERC-20 token that is paid
-    #[arg(long, value_name = "ADDRESS", value_parser = checked_address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     token: Address,
     /// What one run pays in all, in whole tokens. Take it from your books: a file with another sum is refused
     #[arg(long, value_name = "AMOUNT")]

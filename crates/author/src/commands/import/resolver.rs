@@ -8,14 +8,15 @@ use alloy::json_abi::Function;
 use alloy::primitives::{Address, Bytes, hex};
 use anyhow::{bail, ensure};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::hanging;
 use serde_json::json;
 
-use crate::commands::import::destination::{Destination, NO_GAS_PRICE, keep_if_valid};
+use crate::commands::import::destination::{Destination, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
+use crate::commands::import::fee_cap::FeeCap;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
-use crate::model::checksum::checked_address;
 use crate::model::manifest::function;
 use crate::system::println;
 
@@ -33,7 +34,7 @@ alloy::sol! {
 #[derive(Args)]
 pub(crate) struct ResolverFlags {
     /// The contract whose checker returns `(bool canExec, bytes execPayload)`
-    #[arg(value_parser = checked_address)]
+    #[arg(value_parser = parse_address)]
     resolver: Address,
     /// The resolver's function. Default: "checker()"
     #[arg(long, value_name = "SIGNATURE", value_parser = signature)]
@@ -42,14 +43,16 @@ pub(crate) struct ResolverFlags {
     #[arg(long, value_name = "HEX")]
     checker_data: Option<Bytes>,
     /// The contract that the task calls
-    #[arg(long, value_name = "ADDRESS", value_parser = checked_address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     target: Address,
     /// The target's function that the payload calls, such as "increase(uint256)"
     #[arg(long, value_name = "SIGNATURE", value_parser = signature)]
     function: Function,
     /// Call through this proxy of Gelato's (`dedicatedMsgSender`), which the account must own
-    #[arg(long, value_name = "ADDRESS", value_parser = checked_address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     proxy: Option<Address>,
+    #[command(flatten)]
+    fee_cap: FeeCap,
 }
 
 fn signature(text: &str) -> Result<Function, &'static str> {
@@ -76,6 +79,7 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
         ("CHECKERDATA", checker_data.to_string()),
         ("CALLED", target.to_string()),
         ("PROXY", proxy.map_or_default(|proxy| format!("proxy = \"{proxy}\"\n"))),
+        ("FEECAP", flags.fee_cap.line()),
         ("ENTRY", entry),
     ];
     let script = SCRIPT.replace("\"@FUNCTION@\"", &json!(format!("function {called}")).to_string());
@@ -84,10 +88,11 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
     keep_if_valid(&directory)?;
     let through = proxy.map_or_default(|proxy| format!(" through {proxy}"));
     let does = format!("it asks {resolver}, and calls {called} of {target}{through} when that says so");
-    let fields = json!({ "resolver": resolver, "target": target, "proxy": proxy, "notes": [NO_GAS_PRICE] });
+    let note = flags.fee_cap.note();
+    let fields = json!({ "resolver": resolver, "target": target, "proxy": proxy, "notes": note.as_slice() });
     destination.report(&directory, &does, fields, &warnings);
-    if !destination.json {
-        println!("\n{}", hanging(NO_GAS_PRICE, 0));
+    if let Some(note) = note.filter(|_| !destination.json) {
+        println!("\n{}", hanging(note, 0));
     }
     Ok(())
 }

@@ -6,13 +6,14 @@
 use alloy::primitives::{Address, Bytes, hex};
 use anyhow::{Context, bail};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
 use serde_json::json;
 
 use crate::chain::nodes::RpcFlag;
 use crate::commands::import::ImportOptions;
-use crate::commands::import::destination::NO_GAS_PRICE;
 use crate::commands::import::endpoint::Endpoint;
+use crate::commands::import::fee_cap::FeeCap;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::project::Project;
@@ -35,7 +36,7 @@ pub(crate) struct UpkeepFlags {
     #[arg(long, value_name = "HEX")]
     pub check_data: Option<Bytes>,
     /// With `upkeep` and a log trigger: the contract that emits the logs. Default: the upkeep itself
-    #[arg(long, value_name = "ADDRESS", requires = "event")]
+    #[arg(long, value_name = "ADDRESS", requires = "event", value_parser = parse_address)]
     pub log_of: Option<Address>,
     /// With `upkeep` and a log trigger: the event, such as "Transfer(address indexed from, address indexed to, uint256
     /// value)"
@@ -44,13 +45,19 @@ pub(crate) struct UpkeepFlags {
     /// With `upkeep`: node of the contract's chain, to check the contract
     #[arg(long, value_name = "[CHAIN=]URL")]
     pub rpc: Vec<RpcFlag>,
+    #[command(flatten)]
+    pub fee_cap: FeeCap,
 }
 
 impl UpkeepFlags {
     /// Whether any option is set.
     #[must_use]
     pub(crate) fn are_given(&self) -> bool {
-        self.check_data.is_some() || self.log_of.is_some() || self.event.is_some() || !self.rpc.is_empty()
+        self.check_data.is_some()
+            || self.log_of.is_some()
+            || self.event.is_some()
+            || !self.rpc.is_empty()
+            || self.fee_cap.max_fee_per_gas.is_some()
     }
 }
 
@@ -69,7 +76,7 @@ enum Interface {
 
 /// Creates the workflow, and prints the next steps.
 pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<bool> {
-    let UpkeepFlags { check_data, log_of, event, rpc } = &options.upkeep;
+    let UpkeepFlags { check_data, log_of, event, rpc, fee_cap } = &options.upkeep;
     let network = options.network.as_deref().map(scaffold::network).transpose()?.unwrap_or_else(Network::local);
     let mut warnings = Vec::new();
     match inspect_contract(&network, rpc, contract).await {
@@ -106,6 +113,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
     let directory = if options.out.as_os_str() == "." { name.into() } else { options.out.join(name) };
     let values = [
         ("TRIGGER", trigger),
+        ("FEECAP", fee_cap.line()),
         ("UPKEEP", contract.to_string()),
         ("CHECKDATA", check_data.clone().unwrap_or_default().to_string()),
     ];
@@ -120,7 +128,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
     if options.json {
         let output = json!({
             "directory": directory, "contract": contract, "logs": event.is_some(), "doubts": warnings,
-            "notes": [NO_GAS_PRICE],
+            "notes": fee_cap.note().as_slice(),
         });
         println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(true);
@@ -136,7 +144,9 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
         "{DIM}A contract that lets only Automation's forwarder or registry perform has to authorize your account: {DIM:#}\n\
          {DIM}otherwise `run` shows its revert.{DIM:#}"
     );
-    println!("\n{}", hanging(NO_GAS_PRICE, 0));
+    if let Some(note) = fee_cap.note() {
+        println!("\n{}", hanging(note, 0));
+    }
     Ok(true)
 }
 

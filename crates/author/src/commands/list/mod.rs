@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
@@ -17,7 +18,6 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::pruning;
-use crate::model::checksum::checked_address;
 use crate::model::outcome::WithDiagnostics;
 use crate::model::units::{counted, date};
 use crate::system::{PROGRAM, eprintln, println};
@@ -28,14 +28,14 @@ use crate::trial::sources::Sources;
 #[derive(Args)]
 pub(crate) struct ListOptions {
     /// The smart account. Default: the one of the workflow in the current directory
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     pub account: Option<Address>,
     /// List everything that belongs to this address: the workflows of its accounts, and its vaults with their money
-    #[arg(long, value_name = "ADDRESS", conflicts_with = "account", value_parser = checked_address)]
+    #[arg(long, value_name = "ADDRESS", conflicts_with = "account", value_parser = parse_address)]
     pub owner: Option<Address>,
     /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file.
     /// Or name it as `--contract-addr`, to see vaults only
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     pub entry_point: Option<Address>,
     /// Include workflows that have ended: cancelled, revoked, expired, or executed `count` times. Without it, the last
     /// two are shown for a day

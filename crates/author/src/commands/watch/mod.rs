@@ -17,6 +17,7 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{DIM, WARNING, with_causes};
 use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
@@ -34,7 +35,6 @@ use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::webhook::Webhook;
 use crate::chain::{governance, pruning};
-use crate::model::checksum::checked_address;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Open, WATCHER_KEY, vault_key};
@@ -63,15 +63,15 @@ pub(crate) struct WatchOptions {
     /// The workflows' numbers or names, each with its later versions. Default: all of the account, including later ones
     pub ids: Vec<Chosen>,
     /// Smart account. Default: that of the workflow in the current directory
-    #[arg(long)]
+    #[arg(long, value_parser = parse_address)]
     pub account: Option<Address>,
     /// Watch everything that belongs to this address: the workflows of its accounts, and its vaults. Those that it gets
     /// later are found after a restart
-    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["account", "ids"], value_parser = checked_address)]
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["account", "ids"], value_parser = parse_address)]
     pub owner: Option<Address>,
     /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file.
     /// Or name it as `--contract-addr`, to watch vaults only
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
     pub entry_point: Option<Address>,
     /// Send messages to this http(s) URL as JSON, with the text in `text` and `content`. Default: print them only
     #[arg(long, env = "DITTO_WEBHOOK_URL", hide_env_values = true, value_name = "URL")]
@@ -163,6 +163,26 @@ fn report_revert_pause(status: &WorkflowStatus, name: &str, open: &mut Open) -> 
         open.once(status.found.id, &format!("pause {end}"), Kind::Failed, format!("{name}: {pause}"))
     });
     with_codes(message, &[Code::RevertPause])
+}
+
+/// Asks once for a publication that chooses how long its triggers on another chain wait.
+fn report_missing_wait(status: &WorkflowStatus, name: &str, open: &mut Open) -> Vec<Notification> {
+    let missing = status.diagnostics.iter().find(|found| found.code == Code::WaitNotChosen);
+    let message =
+        missing.and_then(|found| open.once(status.found.id, "wait", Kind::Update, format!("{name}: {found}")));
+    with_codes(message, &[Code::WaitNotChosen])
+}
+
+/// Reports each unconfirmed run once.
+fn report_unconfirmed(status: &WorkflowStatus, name: &str, open: &mut Open) -> Vec<Notification> {
+    // The version that replaced it reports them.
+    if status.state == State::Cancelled {
+        return Vec::new();
+    }
+    let unconfirmed = status.diagnostics.iter().filter(|found| found.code == Code::Unconfirmed);
+    let messages = unconfirmed
+        .filter_map(|found| open.once(status.found.id, &found.message, Kind::Failed, format!("{name}: {found}")));
+    with_codes(messages, &[Code::Unconfirmed])
 }
 
 /// A workflow's losses are searched again when any of these changes.
@@ -371,6 +391,10 @@ impl<'a> Watcher<'a> {
             let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
             let subject = format!("workflow {id}{name}");
             messages.extend(report_revert_pause(status, &subject, open));
+            messages.extend(report_missing_wait(status, &subject, open));
+            let unconfirmed = report_unconfirmed(status, &subject, open);
+            self.is_well &= unconfirmed.is_empty();
+            messages.extend(unconfirmed);
             // A run also stops being overdue when it expires.
             let was_missed = open.has(id, Kind::Missed);
             if was_missed && current.is_empty() {

@@ -4,10 +4,10 @@
 
 use std::collections::BTreeSet;
 
+use ditto_core::address::mistyped;
 use serde_json::{Map, Value};
 
 use super::ManifestError;
-use crate::model::checksum::mistyped;
 
 /// Begins a reference to an argument.
 const REFERENCE: &str = "$args.";
