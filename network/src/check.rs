@@ -9,7 +9,7 @@ use ditto_stake::unlisted_strategies;
 use revm::bytecode::opcode::PUSH32;
 use tokio::runtime::Handle;
 
-use crate::bindings::{AttestationCenter, ChallengeManager, OBLS, Safe, Slasher};
+use crate::bindings::{AttestationCenter, AvsGovernance, ChallengeManager, OBLS, Safe, Slasher};
 use crate::contracts::{Contract, Kind};
 use crate::deployment::{Deployment, LINKS, read_address};
 use crate::error::{Error, Result};
@@ -56,7 +56,7 @@ fn check_code(planner: &mut Planner, deployment: &Deployment, findings: &mut Fin
         } else if let Some(origin @ Origin { earlier: Some(earlier), .. }) = &origin {
             let found = format!("{address} = {} is of release {}", origin.creation(), earlier.release);
             match &earlier.fault {
-                Some(fault) => findings.warn("code", kind.name(), format!("{found}: {}", fault.detail), fault.fix),
+                Some(fault) => findings.warn("code", kind.name(), format!("{}\n{found}", fault.detail), fault.fix),
                 None => findings.ok("code", kind.name(), found),
             }
         } else if !matches_template(&planner.fork(chain)?.code(address)?, &kind.artifact().deployed_bytecode) {
@@ -285,6 +285,15 @@ fn check_delays(
 /// Checks what the contracts assume about EigenLayer, and cannot enforce.
 fn check_eigenlayer(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     let Some(avs) = deployment.get(Kind::Avs) else { return Ok(()) };
+    // `check_code` reports an earlier release's contract, which has no cap.
+    if let Some(cap) = planner.try_read(avs, AvsGovernance::slashCapCall {})? {
+        let percent = cap as f64 / 1e16;
+        findings.ok(
+            EIGENLAYER,
+            "slash cap",
+            format!("slashers can take at most {percent}% of an operator's stake in 18 days"),
+        );
+    }
     if let Some(manager) = read_address(planner, avs, "allocationManager")? {
         let seconds = timing::unbonding(planner, avs.chain, manager)?;
         match timing::short_unbonding(seconds) {

@@ -7,7 +7,7 @@ use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, U256};
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::registration;
-use ditto_core::keystore::{self, KeyKind, SecretSource};
+use ditto_core::keystore::{self, Cost, KeyKind, Password, PasswordSource, SecretSource};
 use ditto_core::secret::Secret;
 use ditto_protocol::bls::SecretKey;
 use serde_json::{Value, json};
@@ -33,25 +33,29 @@ const LOOPBACK: &str = "/ip4/127.0.0.1/tcp/";
 
 /// The keys of the first nodes, and the directory that holds them.
 pub struct FirstNodes {
-    directory: PathBuf,
+    keys: KeyFiles,
     pub submitter: Address,
     signer: Address,
     consensus: SecretKey,
 }
 
 impl FirstNodes {
-    /// Reads the keys in `directory`, and creates the missing ones.
-    pub fn open(directory: &Path) -> Result<Self> {
+    /// Reads the keys in `directory`, and creates the missing ones as keystores. Without a file, it asks for their password.
+    pub fn open(directory: &Path, password_file: Option<&Path>, cost: Cost) -> Result<Self> {
         std::fs::DirBuilder::new().recursive(true).mode(0o700).create(directory).map_err(Error::file(directory))?;
-        let directory = directory.canonicalize().map_err(Error::file(directory))?;
-        let invalid = |name: &str| Error::invalid(directory.join(name).display().to_string(), "it is not a valid key");
-        let address = |name| {
-            let secret = B256::from(*load_or_create_key(&directory.join(name), KeyKind::Ecdsa)?.expose());
+        let absolute = |path: &Path| path.canonicalize().map_err(Error::file(path));
+        let keys =
+            KeyFiles { directory: absolute(directory)?, password_file: password_file.map(absolute).transpose()? };
+        let mut password = None;
+        let mut load = |name, kind| keys.load_or_create(name, kind, &mut password, cost);
+        let invalid = |name| Error::invalid(keys.path(name).display().to_string(), "it is not a valid key");
+        let consensus = load("consensus", KeyKind::Bls)?;
+        let consensus = SecretKey::from_bytes(consensus.expose()).map_err(|_| invalid("consensus"))?;
+        let mut address = |name| {
+            let secret = B256::from(*load(name, KeyKind::Ecdsa)?.expose());
             PrivateKeySigner::from_bytes(&secret).map(|key| key.address()).map_err(|_| invalid(name))
         };
-        let consensus = load_or_create_key(&directory.join("consensus.key"), KeyKind::Bls)?;
-        let consensus = SecretKey::from_bytes(consensus.expose()).map_err(|_| invalid("consensus.key"))?;
-        Ok(Self { submitter: address("submitter.key")?, signer: address("signer.key")?, consensus, directory })
+        Ok(Self { submitter: address("submitter")?, signer: address("signer")?, consensus, keys })
     }
 
     /// Plans the deployment, the operator's registration and power, and `gas_money` for each key that sends.
@@ -59,9 +63,9 @@ impl FirstNodes {
         require!(
             spec.network.aggregator == self.submitter,
             "network.aggregator",
-            "write {}, the address of submitter.key in {}",
+            "write {}, the address of {}",
             self.submitter,
-            self.directory.display()
+            self.keys.path("submitter").display()
         );
         crate::spec_file::check_target(planner, spec)?;
         aggregator_port(spec)?;
@@ -74,7 +78,7 @@ impl FirstNodes {
                 || registered.key[..] == self.consensus.public().to_eip2537() && registered.signer == self.signer,
             "--nodes",
             "the founder's operator is registered with other keys than those in {}; restore them",
-            self.directory.display()
+            self.keys.directory.display()
         );
         // Once there is an operator set, governance manages the operators and their funds.
         if planner.read(obls, OBLS::currentSetIdCall {})? != 0 {
@@ -123,7 +127,7 @@ impl FirstNodes {
         let port = aggregator_port(spec)?;
         let is_local = public.is_none_or(|address| address.starts_with(LOOPBACK));
         let listen = |port: u16| [format!("{}{port}", if is_local { LOOPBACK } else { "/ip4/0.0.0.0/tcp/" })];
-        let file = |name: &str| json!({ "file": self.directory.join(format!("{name}.key")).to_string_lossy() });
+        let file = |name| self.keys.setting(name);
         let aggregator = json!({
             "keys": { "submitter": file("submitter") },
             "p2p": { "listen": listen(port) },
@@ -138,12 +142,12 @@ impl FirstNodes {
     }
 
     fn write(&self, name: &str, mut config: Value, spec: &Spec, node_url: &str) -> Result<()> {
-        let path = self.directory.join(format!("{name}.toml"));
+        let path = self.keys.directory.join(format!("{name}.toml"));
         let chain = spec.network.target_chain.to_string();
         if path.exists() {
             return Ok(());
         }
-        config["state_dir"] = json!(self.directory.join(name).to_string_lossy());
+        config["state_dir"] = json!(self.keys.directory.join(name).to_string_lossy());
         config["p2p"]["allow_loopback_colocation"] = json!(true);
         config["challenges"]["automatic"] = json!(true);
         config["network"] = json!(spec.network);
@@ -178,12 +182,47 @@ fn aggregator_port(spec: &Spec) -> Result<u16> {
     })
 }
 
-fn load_or_create_key(path: &Path, kind: KeyKind) -> Result<Secret> {
-    if path.exists() {
-        return SecretSource::file(path).load_key("--nodes", kind).map_err(|error| Error::invalid("key", error));
+/// The files of the first nodes' keys.
+struct KeyFiles {
+    directory: PathBuf,
+    password_file: Option<PathBuf>,
+}
+
+impl KeyFiles {
+    /// A key's keystore, unless an earlier release has written the key to a plain file.
+    fn path(&self, name: &str) -> PathBuf {
+        let plain = self.directory.join(format!("{name}.key"));
+        if plain.exists() { plain } else { plain.with_extension("json") }
     }
-    let secret = keystore::generate(kind).map_err(|error| Error::invalid("key", error))?;
-    let text = alloy::hex::encode(secret.expose());
-    keystore::write_new(path, text.as_bytes()).map_err(|error| Error::invalid("--nodes", error))?;
-    Ok(secret)
+
+    /// A key's table in a node's configuration.
+    fn setting(&self, name: &str) -> Value {
+        let mut table = json!({ "file": self.path(name).to_string_lossy() });
+        if let Some(file) = &self.password_file {
+            table["password_file"] = json!(file.to_string_lossy());
+        }
+        table
+    }
+
+    /// `chosen` keeps the password of new keystores, so that it is asked for once.
+    fn load_or_create(&self, name: &str, kind: KeyKind, chosen: &mut Option<Password>, cost: Cost) -> Result<Secret> {
+        const FLAG: &str = "--nodes";
+        let path = self.path(name);
+        let file = self.password_file.clone();
+        if path.exists() {
+            let source = SecretSource { password_file: file, ..SecretSource::file(path) };
+            return source.load_key(FLAG, kind).map_err(|error| Error::invalid("key", error));
+        }
+        let password = match chosen {
+            Some(password) => password,
+            None => {
+                let source = PasswordSource { file, named: "`--nodes-password-file FILE`".into() };
+                chosen.insert(source.chosen("the nodes' keys").map_err(|error| Error::invalid(FLAG, error))?)
+            }
+        };
+        let secret = keystore::generate(kind).map_err(|error| Error::invalid(FLAG, error))?;
+        let sealed = keystore::seal(kind, &secret, password, cost).map_err(|error| Error::invalid(FLAG, error))?;
+        keystore::write_new(&path, sealed.as_bytes()).map_err(|error| Error::invalid(FLAG, error))?;
+        Ok(secret)
+    }
 }

@@ -59,7 +59,7 @@ pub use error::{Error, Result};
 pub use founding::FirstNodes;
 pub use income::{Income, Load};
 pub use layout::{ENTRY_POINT, Layout};
-pub use plan::{Plan, Step};
+pub use plan::{Loss, Plan, Step};
 pub use planner::Planner;
 pub use send::Wallet;
 pub use spec::Spec;

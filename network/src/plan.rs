@@ -34,11 +34,41 @@ impl Step {
     }
 }
 
+/// Earnings that operators lose through a plan. It is sent only if the loss is accepted by name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+#[value(rename_all = "snake_case")]
+pub enum Loss {
+    /// What operators have earned in the running epoch
+    RunningEpoch,
+    /// What they have earned in ended epochs that can no longer be certified
+    UncertifiedEpochs,
+}
+
+impl Loss {
+    /// Why the plan is refused, and what to do.
+    #[must_use]
+    pub fn remedy(self) -> &'static str {
+        match self {
+            Self::RunningEpoch => {
+                "operators would lose the running epoch's earnings. Replace Rewards just after an epoch was certified, with \
+                 `apply --accept running_epoch`"
+            }
+            Self::UncertifiedEpochs => {
+                "an ended epoch is not certified in full. Fund the Rewards in force, and wait until operators have certified \
+                 it. Only if a fault prevents that, add `--accept uncertified_epochs` to `apply`, and pay them yourself"
+            }
+        }
+    }
+}
+
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Plan {
     pub steps: Vec<Step>,
     /// Warnings, and work that has to wait.
     pub notes: Vec<String>,
+    /// The notes describe them.
+    #[serde(skip)]
+    pub losses: Vec<Loss>,
 }
 
 impl Plan {

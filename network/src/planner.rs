@@ -18,7 +18,7 @@ use crate::decode;
 use crate::endpoints::{Endpoints, Header};
 use crate::error::{Error, Result, require};
 use crate::fork::{Fork, Message, Outcome};
-use crate::plan::{Plan, Step};
+use crate::plan::{Loss, Plan, Step};
 use crate::units::{DAY, date};
 
 /// Longer than every delay in the contracts.
@@ -88,6 +88,11 @@ impl Planner {
 
     pub(crate) fn drop_note(&mut self, note: &str) {
         self.plan.notes.retain(|other| other != note);
+    }
+
+    pub(crate) fn note_loss(&mut self, loss: Loss, note: String) {
+        self.plan.losses.push(loss);
+        self.note(note);
     }
 
     pub(crate) fn note(&mut self, note: impl Into<String>) {

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use alloy::primitives::Address;
 use ditto_chain::RpcError;
+use ditto_core::address::parse_address;
 use ditto_core::config::Layers;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::{NOTICE_SECONDS, NOTICE_SLOTS, change_settings, needs_notice};
@@ -18,7 +19,7 @@ use crate::error::{Error, Result, require};
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::timing::{Timing, gives_notice, is_for_tests};
-use crate::units::{DAY, parse_address};
+use crate::units::DAY;
 use crate::{announcement, gas_terms, targets};
 
 /// The length of an executor's turn. The DittoEntryPoint needs at least 8 blocks.
@@ -503,7 +504,7 @@ mod tests {
             ("pin_lag_seconds = 1", "pin_lag_seconds = 99", "pin_lag_seconds"),
             ("slot_seconds = 12", "slot_seconds = 0", "slot_seconds"),
             ("deadline_seconds = 18", "deadline_seconds = 12", "aggregator_deadline_seconds"),
-            ("79C8", "79C9", "`founder`: the address has a wrong checksum"),
+            ("79C8", "79C9", "is mistyped: its capitals are a checksum"),
             ("\"example\"", "\"my/net\"", "network.name"),
             ("deadline_seconds = 18", "deadline_seconds = 18000", "use at most 35"),
             ("bootstrap =", "bootstap =", "did you mean"),

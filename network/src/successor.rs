@@ -5,11 +5,12 @@
 
 use alloy::primitives::Address;
 use ditto_core::config::presets::Preset;
-use ditto_core::onchain_config::Announced;
+use ditto_core::onchain_config::{Announced, Announcement};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::edition::{EDITION, EditionStarts};
 use ditto_protocol::network::{Change, Changes, NetworkConfig};
 use serde_json::json;
+use tokio::runtime::Handle;
 
 use crate::bindings::{AttestationCenter, DittoValidatorModule};
 use crate::contracts::Kind;
@@ -95,8 +96,11 @@ pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
 
 fn find(planner: &mut Planner, center: Address) -> Result<(Deployment, Announced)> {
     let deployment = Deployment::find(planner, center)?;
-    let old =
+    let mut old =
         deployment.announced.clone().map_err(|problem| Error::invalid(KEY, format!("its announcement: {problem}")))?;
+    if old.network.editions().get(EDITION).is_some() {
+        followed_editions(planner, center, &old.network)?.configure(&mut old.network);
+    }
     let now = current_slot(planner, &deployment)?;
     let starts = old.network.editions();
     require!(
@@ -107,6 +111,16 @@ fn find(planner: &mut Planner, center: Address) -> Result<(Deployment, Announced
     );
     require!(starts.edition(now) <= EDITION, KEY, "it is in a later edition than this release; use its own release");
     Ok((deployment, old))
+}
+
+/// The editions that nodes follow. They begin a fork later than announced, if its text did not give the notice.
+fn followed_editions(planner: &mut Planner, center: Address, announced: &NetworkConfig) -> Result<EditionStarts> {
+    let remote = planner.fork(announced.target_chain)?.remote();
+    let announcement = Handle::current().block_on(Announcement::at(&remote.rpc, center, remote.head.hash));
+    let mut network = announced.clone();
+    EditionStarts::default().configure(&mut network);
+    announcement.map_err(|error| Error::invalid(KEY, error))?.adopt(&network);
+    Ok(network.editions())
 }
 
 fn current_slot(planner: &mut Planner, deployment: &Deployment) -> Result<Slot> {

@@ -1,7 +1,7 @@
-//! Parses and formats addresses, amounts and times.
+//! Parses and formats amounts and times.
 
+use alloy::primitives::U256;
 use alloy::primitives::utils::{format_ether, parse_ether};
-use alloy::primitives::{Address, U256};
 
 pub(crate) const DAY: u64 = 86_400;
 
@@ -19,17 +19,6 @@ pub fn parse_amount(text: &str) -> Result<U256, String> {
     let is_number = |part: &str| (1..=18).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_digit());
     let amount = if text.splitn(2, '.').all(is_number) { parse_ether(text).ok() } else { None };
     amount.ok_or_else(|| "write an amount of ether with up to 18 decimals, such as 0.5".to_owned())
-}
-
-/// Parses an address. One in mixed case must have a valid EIP-55 checksum.
-pub fn parse_address(text: &str) -> Result<Address, String> {
-    let address: Address = text.parse().map_err(|_| "write 0x and 40 hexadecimal digits")?;
-    let digits = text.trim_start_matches("0x");
-    let mixed_case = digits != digits.to_lowercase() && digits != digits.to_uppercase();
-    if mixed_case && !address.to_string().ends_with(digits) {
-        return Err("the address has a wrong checksum; copy it again".to_owned());
-    }
-    Ok(address)
 }
 
 /// Formats seconds, such as `1 d 12 h`.
@@ -59,13 +48,6 @@ mod tests {
         fn amounts_round_trip(wei in 0..10_u128.pow(30)) {
             prop_assert_eq!(parse_amount(&format_ether(U256::from(wei))), Ok(U256::from(wei)));
         }
-
-        #[test]
-        fn addresses_round_trip(bytes: [u8; 20]) {
-            let address = Address::from(bytes);
-            prop_assert_eq!(parse_address(&address.to_string()), Ok(address));
-            prop_assert_eq!(parse_address(&format!("{address:#x}")), Ok(address));
-        }
     }
 
     #[test]
@@ -73,7 +55,6 @@ mod tests {
         for text in ["", "-1", "1,5", "1e3", "1.2.3", "0.0000000000000000001"] {
             assert!(parse_amount(text).is_err(), "{text}");
         }
-        assert!(parse_address("0x70997970C51812dc3A010C7d01b50e0d17dc79C9").is_err());
     }
 
     #[test]

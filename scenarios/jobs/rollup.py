@@ -30,7 +30,11 @@ class Rollup(JobNetwork):
         self.key("founder")
         bootstrap = f"/ip4/127.0.0.1/tcp/{free_port()}"
         nodes = self.directory / "network"
-        command = ("found", "--node-url", self.chain.url, "--key", "founder", "--bootstrap", bootstrap, "--nodes", nodes)
+        password = self.directory / "nodes.password"
+        password.touch(0o600)
+        password.write_text("the nodes' password")
+        keys = ("--key", "founder", "--nodes", nodes, "--nodes-password-file", password, "--light")
+        command = ("found", "--node-url", self.chain.url, "--bootstrap", bootstrap, *keys)
         # Without a confirmation, it only writes the network file.
         self.try_run("ditto-network", *command)
         file = self.directory / "network.toml"

@@ -128,7 +128,7 @@ impl Reader {
         let last = rpc.call(rewards, &lastCertifiedCall {}, head.hash).await?.epoch;
         if last > certified.standing.epoch {
             let standing = books.standing().await?;
-            certified.complete = books.complete_epoch(&standing, epochs).await?;
+            certified.complete = standing.complete_epoch(books.chain.rpc(), epochs).await?;
             certified.follow(standing, account);
         }
         let settled = rpc.call(rewards, &settledOfCall { account }, head.hash).await?;

@@ -112,6 +112,7 @@ pub(super) fn start_stake(pipeline: &mut Pipeline, wiring: &Wiring, deps: Option
     let own_key = stake::own_key(&public_key);
     let earnings = stake::Earnings::new(wiring.target.clone(), obls, wiring.domain, schedule);
     let reader = stake::Reader {
+        jailings: Default::default(),
         clock: SlotClock::new(config.schedule(), clock),
         config,
         network: NetworkConfig::clone(network),

@@ -41,7 +41,7 @@ pub use ballot::{Ballot, Certificate};
 pub use eigenlayer::{BEACON_ETHER, NOT_AN_OPERATOR, explain_error, explain_revert, unlisted_strategies};
 pub use finalized::{L1Block, finalized_at};
 pub use l1::{L1State, Stake, add_barred, read_registered};
-pub use late_jailing::late_jailings;
+pub use late_jailing::LateJailings;
 pub use message::{Domain, Message};
 pub use plan::{follows, plan, power_for_seat};
 pub use round::{Certified, RemoteMessages, Round};

@@ -5,10 +5,12 @@ use std::path::PathBuf;
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, U256};
 use clap::{Args, Parser, Subcommand};
+use ditto_core::address::parse_address;
 use ditto_core::config::parse_key_value;
 use ditto_core::config::presets::Preset;
-use ditto_network::Load;
-use ditto_network::units::{parse_address, parse_amount};
+use ditto_core::keystore::command::CostFlag;
+use ditto_network::units::parse_amount;
+use ditto_network::{Load, Loss};
 use ditto_protocol::CHAINS;
 
 #[derive(Parser)]
@@ -65,7 +67,7 @@ pub enum Command {
     /// Show the transactions that would make the chain match the file, who pays whom, and an operator's expected income
     Plan(Preview),
     /// Send these transactions. It is safe to interrupt and repeat this
-    Apply(Sending<Prerequisites>),
+    Apply(Sending<Apply>),
     /// Verify a deployment's code, wiring and delays, and list who holds each right. With `--file`, a difference from it fails
     Check,
     /// Print a contract's address, which is known before its deployment
@@ -146,6 +148,9 @@ pub struct Delivery {
     /// Only show the transactions
     #[arg(long)]
     pub dry_run: bool,
+    /// The losses that a plan may cause.
+    #[arg(skip)]
+    pub accepted: Vec<Loss>,
 }
 
 #[derive(Args)]
@@ -166,6 +171,11 @@ pub struct Found {
     /// The directory for the nodes' keys, configuration and state
     #[arg(long, value_name = "DIR", default_value = "nodes")]
     pub nodes: PathBuf,
+    /// File with the password of the nodes' keystores, which their configurations then name. Default: `--password-file`, or ask
+    #[arg(long, value_name = "FILE")]
+    pub nodes_password_file: Option<PathBuf>,
+    #[command(flatten)]
+    pub cost: CostFlag,
     /// The ether that the aggregator and the operator's signer each get for gas. Default: 0.05, and 0.15 for a local chain's aggregator
     #[arg(long, value_name = "ETHER", value_parser = parse_amount)]
     pub gas_money: Option<U256>,
@@ -207,6 +217,15 @@ pub struct Prerequisites {
         default_value = "node_modules/@account-abstraction/contracts/artifacts/EntryPoint.json"
     )]
     pub entry_point_artifact: PathBuf,
+}
+
+#[derive(Args)]
+pub struct Apply {
+    #[command(flatten)]
+    pub prerequisites: Prerequisites,
+    /// Accept a loss of operators' earnings, which replacing Rewards causes. Repeatable
+    #[arg(long, value_name = "LOSS")]
+    pub accept: Vec<Loss>,
 }
 
 #[derive(Args)]
@@ -297,7 +316,7 @@ fn preset(name: &str) -> Result<Preset, String> {
 
 fn power(text: &str) -> Result<(Address, U96), String> {
     let (controller, power) = parse_key_value(text)?;
-    Ok((parse_address(&controller)?, integer(&power)?))
+    Ok((parse_address(&controller).map_err(|error| error.to_string())?, integer(&power)?))
 }
 
 /// alloy alone would read an empty text, such as an unset variable, as zero.

@@ -9,10 +9,11 @@ use std::sync::Arc;
 
 use anyhow::{Context, anyhow, ensure};
 use clap::CommandFactory;
+use ditto_core::address::parse_address;
 use ditto_core::config::presets::Preset;
 use ditto_network::setup::HONEST_PENALTIES;
 use ditto_network::spec_file::{self, Founding};
-use ditto_network::units::{date, parse_address};
+use ditto_network::units::date;
 use ditto_network::{
     Deployment, Error, FirstNodes, Kind, Load, NewTarget, add_target, check, govern, operators, pending, preset_of,
     setup, sources, who_pays_whom,
@@ -44,8 +45,8 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
                 Load { runs_per_day, monthly_cost_wei: monthly_cost.unwrap_or(Load::default().monthly_cost_wei) };
             apply(&common, prerequisites, &Delivery { dry_run: true, ..Delivery::default() }, load).await?
         }
-        Command::Apply(Sending { arguments, delivery }) => {
-            apply(&common, arguments, &delivery, Load::default()).await?
+        Command::Apply(Sending { arguments: args::Apply { prerequisites, accept }, delivery }) => {
+            apply(&common, prerequisites, &Delivery { accepted: accept, ..delivery }, Load::default()).await?
         }
         Command::Check => {
             let mut findings = common.inspect(check::run).await?;
@@ -128,13 +129,15 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
 }
 
 async fn found(common: &Common, arguments: args::Found) -> anyhow::Result<()> {
-    let args::Found { key, password_file, name, bootstrap, nodes: directory, gas_money, prerequisites, yes } =
-        arguments;
+    let nodes_password = arguments.nodes_password_file.clone().or_else(|| arguments.password_file.clone());
+    let args::Found {
+        key, password_file, name, bootstrap, nodes: directory, cost, gas_money, prerequisites, yes, ..
+    } = arguments;
     let delivery = Delivery { key: Some(key), password_file, yes, ..Delivery::default() };
     let key = session::load_key(&delivery)?;
     let founder = key.as_ref().map_or_default(|key| key.address());
     let url = common.node_url()?;
-    let nodes = Arc::new(FirstNodes::open(&directory)?);
+    let nodes = Arc::new(FirstNodes::open(&directory, nodes_password.as_deref(), cost.cost())?);
     if !common.file().exists() {
         let preset = common.read(|planner| Ok(preset_of(planner))).await?;
         ensure!(
@@ -175,7 +178,7 @@ async fn found(common: &Common, arguments: args::Found) -> anyhow::Result<()> {
     nodes.configure(&spec, url)?;
     let directory = directory.display();
     eprintln!(
-        "The network's address, for `--contract-addr`: {}\nBack up the unencrypted keys in {directory}. Next, run:\n  \
+        "The network's address, for `--contract-addr`: {}\nBack up the keys in {directory}, and their password. Next, run:\n  \
          ditto-aggregator run --config {directory}/aggregator.toml\n  \
          ditto-operator run --config {directory}/operator.toml --new-journal",
         spec.layout().address(Kind::Center)

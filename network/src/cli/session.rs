@@ -138,6 +138,9 @@ impl Common {
         let mut hashes = Vec::new();
         let mut files = Vec::new();
         if !delivery.dry_run {
+            if let Some(loss) = plan.losses.iter().find(|loss| !delivery.accepted.contains(loss)) {
+                bail!("nothing was sent: {}", loss.remedy());
+            }
             let (own, others) = match address {
                 Some(address) => plan.split(address),
                 None => (Vec::new(), plan.steps.clone()),

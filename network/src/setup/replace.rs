@@ -1,10 +1,15 @@
 //! Checks the `[revisions]` table against the chain, and says what a replacement changes.
 
+use ditto_stake::rewards::{Epochs, RewardsState};
+use tokio::runtime::Handle;
+
 use super::deploy::Setup;
-use crate::bindings::OBLS;
+use crate::bindings::{OBLS, Rewards};
 use crate::contracts::{Contract, Kind};
 use crate::deployment::read_address;
 use crate::error::{Result, require};
+use crate::plan::Loss;
+use crate::units::{date, duration};
 
 pub fn check(setup: &mut Setup) -> Result<()> {
     let spec = setup.spec;
@@ -30,6 +35,11 @@ pub fn check(setup: &mut Setup) -> Result<()> {
             key,
             "revision {newest} is the newest on the chain; write {newest} to keep it, or {next} to replace it"
         );
+        if kind == Kind::Rewards
+            && let Some(&replaced) = deployed.iter().take(usize::from(number) - 1).next_back()
+        {
+            note_lost_earnings(setup, replaced)?;
+        }
         let Some(&last) = deployed.last() else { continue };
         if usize::from(number) == next {
             explain(setup, last)?;
@@ -38,6 +48,39 @@ pub fn check(setup: &mut Setup) -> Result<()> {
             require!(is_current, key, "this {} works only with the earlier handler; write {next}", kind.name());
         }
     }
+    Ok(())
+}
+
+/// Operators certify earnings only for the Rewards that the handler names, so the uncertified ones end with it.
+fn note_lost_earnings(setup: &mut Setup, old: Contract) -> Result<()> {
+    let planner = &mut *setup.planner;
+    let named = read_address(planner, setup.layout.contract(Kind::Handler), "rewards")?;
+    if named == Some(setup.layout.address(Kind::Rewards)) {
+        return Ok(());
+    }
+    let begin = planner.read(old, Rewards::epochEndCall { epoch: 0 })?;
+    let epochs = Epochs { begin, seconds: planner.read(old, Rewards::epochSecondsCall {})?.into() };
+    let last = planner.read(old, Rewards::lastCertifiedCall {})?;
+    let certified = RewardsState { epoch: last.epoch, last_block: last.lastBlock, ..RewardsState::default() };
+    let remote = planner.fork(old.chain)?.remote();
+    let complete = Handle::current().block_on(certified.complete_epoch(&remote.rpc, epochs))?;
+    let now = remote.head.timestamp;
+    let running = epochs.at(now);
+    let began = epochs.end(running.saturating_sub(1));
+    if complete + 1 < running {
+        let note = format!(
+            "operators lose what is not certified of their earnings from {} to {}",
+            date(epochs.end(complete)),
+            date(began)
+        );
+        planner.note_loss(Loss::UncertifiedEpochs, note);
+    }
+    let note = format!(
+        "operators lose all that they earn in the running epoch {running} until this is mined: so far, the work of {} since {}",
+        duration(now.saturating_sub(began)),
+        date(began)
+    );
+    planner.note_loss(Loss::RunningEpoch, note);
     Ok(())
 }
 

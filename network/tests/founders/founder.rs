@@ -32,6 +32,7 @@ impl Founder {
         };
         symlink(format!("{REPOSITORY}/node_modules"), founder.path("node_modules")).unwrap();
         founder.address = founder.key("founder.json");
+        founder.write_secret("nodes.password", "the nodes' password");
         founder
     }
 
@@ -39,11 +40,15 @@ impl Founder {
         self.dir.path().join(name)
     }
 
+    pub fn write_secret(&self, name: &str, text: &str) {
+        fs::write(self.path(name), text).unwrap();
+        fs::set_permissions(self.path(name), fs::Permissions::from_mode(0o600)).unwrap();
+    }
+
     /// Writes a funded key, which is also valid for BLS.
     pub fn key(&self, name: &str) -> Address {
         let secret = secret(name);
-        fs::write(self.path(name), secret.to_string()).unwrap();
-        fs::set_permissions(self.path(name), fs::Permissions::from_mode(0o600)).unwrap();
+        self.write_secret(name, &secret.to_string());
         let address = PrivateKeySigner::from_bytes(&secret).unwrap().address();
         self.chain.fund(address);
         address

@@ -5,6 +5,7 @@ use std::process::{Command, Stdio};
 use alloy::primitives::utils::parse_ether;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_core::keystore::{KeyKind, SecretSource, SecretStorage};
 use ditto_network::spec_file;
 use serde_json::{Value, json};
 
@@ -134,7 +135,7 @@ fn test_networks_are_founded() {
 #[test]
 fn a_rehearsal_on_a_test_chain_has_no_notice_and_no_low_balance() {
     let founder = Founder::new(11_155_111);
-    founder.send("found");
+    founder.send("found --nodes-password-file nodes.password --light");
     founder.send(&format!("power {}=100", founder.register(1)));
     assert_eq!(column(&founder.run("operators"), "power"), ["100", "100"]);
     founder.run("check --file network.toml");
@@ -144,6 +145,25 @@ fn a_rehearsal_on_a_test_chain_has_no_notice_and_no_low_balance() {
     let threshold = parse_ether(expression.rsplit_once("< ").unwrap().1).unwrap();
     let aggregator = spec_file::load(&founder.path("network.toml")).unwrap().network.aggregator;
     assert!(founder.chain.request::<U256>("eth_getBalance", json!([aggregator, "latest"])) > threshold);
+}
+
+#[test]
+fn found_writes_only_keystores_and_keeps_an_earlier_releases_keys() {
+    let founder = Founder::new(31_337);
+    founder.refused("found --key founder.json --yes", "`--nodes-password-file FILE`");
+    let submitter = founder.key("nodes/submitter.key");
+    let found = "found --password-file nodes.password --light";
+    founder.send(found);
+    assert_eq!(spec_file::load(&founder.path("network.toml")).unwrap().network.aggregator, submitter);
+
+    let config: toml::Table = std::fs::read_to_string(founder.path("nodes/operator.toml")).unwrap().parse().unwrap();
+    for (name, kind) in [("signer", KeyKind::Ecdsa), ("consensus", KeyKind::Bls)] {
+        let source: SecretSource = config["keys"][name].clone().try_into().unwrap();
+        assert_eq!(source.kept(), Some(SecretStorage::Keystore));
+        source.load_key(name, kind).unwrap();
+    }
+    assert_eq!(std::fs::read_dir(founder.path("nodes")).unwrap().count(), 5, "three keys and two configurations");
+    assert_eq!(column(&founder.send(found)["steps"], "what"), [""; 0]);
 }
 
 #[test]

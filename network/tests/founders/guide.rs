@@ -298,7 +298,8 @@ fn execute_in_six_commands(founder: &Founder, settling_seconds: u64) -> (Transac
         // The first set is committed in the past, because mining the preset's blocks would take minutes.
         founder.chain.control("evm_setTime", json!([now() - 2 * settling_seconds]));
         founder.chain.control("evm_mine", json!([]));
-        founder.refused(&format!("found --key founder.json --bootstrap {bootstrap}"), "add `--yes`");
+        let unconfirmed = found.trim_prefix("ditto-network ").replace("$BOOTSTRAP", &bootstrap);
+        founder.refused(&unconfirmed, "add `--yes`");
         founder.edit("edition_2_from", &format!("set_settles_seconds = {settling_seconds}\nedition_2_from"));
     }
     shell.run(found);

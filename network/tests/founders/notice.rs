@@ -273,6 +273,26 @@ fn a_fork_gets_seven_days_of_notice_and_names_its_timer() {
 }
 
 #[test]
+fn a_successor_inherits_the_notice_that_a_fork_was_announced_without() {
+    let network = Network::with_operator(without_fork());
+    let founder = &network.founder;
+    let announced: String = fork(100).lines().map(|line| format!("#: network.{line}\n")).collect();
+    network.announce(&format!("{}{announced}", network.text));
+    founder.chain.skip_days(1);
+    assert!(founder.pending().contains(&"AttestationCenter.edition".to_owned()));
+
+    std::fs::remove_file(founder.path("network.toml")).unwrap();
+    founder.run(&format!(
+        "init --succeeds {} --name next --founder {1} --aggregator {1}",
+        network.center, founder.address
+    ));
+    let written = ditto_network::spec_file::load(&founder.path("network.toml")).unwrap();
+    let begins = written.network.editions().get(EDITION).unwrap();
+    assert!(begins >= DAY, "it begins with the successor, and not in slot {begins}");
+    founder.send("apply");
+}
+
+#[test]
 fn a_fork_needs_no_seven_days_on_a_network_without_notice() {
     let founder = without_fork();
     founder.refuses_edit(&last_line(), &with_lines(&fork(0)), "slots of notice");

@@ -1,11 +1,13 @@
 //! Replaces single contracts, and reports what governance names in their place.
 
 use alloy::primitives::aliases::U96;
-use alloy::primitives::{Address, B256, Bytes};
+use alloy::primitives::{Address, B256, Bytes, U64};
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{ChainConfig, Rpc};
 use ditto_core::onchain_config::UsedPowers;
+use ditto_stake::bindings::treasury::Rewards::certifyCall;
+use ditto_stake::rewards::Tree;
 use serde_json::{Value, json};
 
 use crate::chain::read_json;
@@ -81,16 +83,18 @@ fn a_slasher_and_a_manager_with_other_terms_wait_and_are_reported() {
 fn a_handler_is_replaced_with_the_contracts_that_name_it() {
     let founder = staked();
     let old_rewards = founder.contract("Rewards");
+    assert!(founder.run("check").to_string().contains("at most 20% of an operator's stake"));
     founder.refuses_edit("handler = 1", "handler = 2", "`revisions.rewards`");
     founder.edit("challenge_manager = 1\nrewards = 1\nhandler = 1", "challenge_manager = 2\nrewards = 2\nhandler = 2");
-    founder.send("apply");
+    founder.refused("apply --key founder.json --yes", "`apply --accept running_epoch`");
+    founder.send("apply --accept running_epoch");
     founder.assert_converged();
     founder.run("check");
     let handler = founder.contract("InternalTaskHandler");
     assert_eq!(founder.chain.read(handler, challengesCall {}), founder.contract("ChallengeManager"));
 
     founder.edit("rewards = 2", "rewards = 3");
-    founder.send("apply");
+    founder.send("apply --accept running_epoch");
     assert_eq!(founder.chain.read(handler, rewardsCall {}), founder.contract("Rewards"));
     founder.chain.fund(old_rewards);
     let steps = founder.send(&format!("call {old_rewards}.announceWithdrawal 5"))["steps"].take();
@@ -99,6 +103,39 @@ fn a_handler_is_replaced_with_the_contracts_that_name_it() {
     founder.send(&format!("handover --to {} --safe-file accept.json", safe.address));
     safe.execute(founder.path("accept.json"));
     assert_eq!(founder.chain.read(old_rewards, ownerCall {}), safe.address, "it still holds operators' earnings");
+}
+
+#[test]
+fn rewards_are_replaced_only_once_the_ended_epochs_are_certified() {
+    let founder = staked();
+    let [rewards, handler] = ["Rewards", "InternalTaskHandler"].map(|name| founder.contract(name));
+    let chain = &founder.chain;
+    let block = || chain.request::<U64>("eth_blockNumber", json!([])).to::<u64>();
+    let certify = |epoch, last_block| {
+        chain.fund(handler);
+        let root = Tree::new(&[]).root();
+        chain.send(handler, rewards, certifyCall { epoch, lastBlock: last_block, root, earned: Vec::new() });
+    };
+    let apply = "apply --key founder.json --yes --accept running_epoch";
+    let early = block();
+    chain.control("evm_mine", json!([]));
+    chain.skip_days(1);
+    founder.edit("rewards = 1", "rewards = 2");
+    founder.refused(apply, "an ended epoch is not certified");
+    certify(1, early);
+    founder.refused(apply, "not certified in full");
+
+    let last = block();
+    chain.skip_days(1);
+    certify(2, last);
+    founder.refused("apply --key founder.json --yes", "the running epoch 3");
+    founder.run(apply);
+    assert_ne!(chain.read(handler, rewardsCall {}), rewards);
+
+    chain.skip_days(1);
+    founder.edit("rewards = 2", "rewards = 3");
+    founder.run(&format!("{apply} --accept uncertified_epochs"));
+    assert_eq!(chain.read(handler, rewardsCall {}), founder.contract("Rewards"));
 }
 
 /// Deploys an artifact through the network's deployer.

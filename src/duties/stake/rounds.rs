@@ -13,7 +13,7 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
 use ditto_stake::{
-    Backing, ChainState, Domain, L1Block, ReadError, add_barred, finalized_at, follows, jailable_keys, late_jailings,
+    Backing, ChainState, Domain, L1Block, LateJailings, ReadError, add_barred, finalized_at, follows, jailable_keys,
     read_registered,
 };
 use parking_lot::Mutex;
@@ -50,6 +50,7 @@ pub struct Reader {
     pub sets: SetReader,
     pub earnings: Earnings,
     pub convictions: Convictions,
+    pub jailings: LateJailings,
     pub stakers: Stakers,
     /// `None` if this operator does not run vaults' workflows.
     pub verdicts: Option<Verdicts>,
@@ -185,9 +186,9 @@ impl Reader {
             OnL1::default()
         });
         let OnL1 { messages: on_l1, ready } = on_l1;
-        let jailings = late_jailings(&self.target, domain, self.obls, &chain, (pin.hash, pin.timestamp)).await;
+        let jailings = self.jailings.due(&self.target, domain, self.obls, &chain, (pin.hash, pin.timestamp)).await;
         let jailings = jailings.unwrap_or_else(|why| {
-            tracing::debug!(round, %why, "convicted operators are jailed in a later round");
+            tracing::warn!(round, %why, "cannot check for convicted operators that are not jailed; a later round does");
             Vec::new()
         });
         let ready = proofs.into_iter().chain(ready).chain(jailings).collect();

@@ -2,6 +2,7 @@
 //! an operator needs.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::eips::eip7825::MAX_TX_GAS_LIMIT_OSAKA;
@@ -154,7 +155,24 @@ async fn check_endpoint(
         check_own_calls(&mut findings, &rpc, &what, &head, chain.evm.calls).await;
     }
     limits::state_depth(&mut findings, &rpc, &what, head.number).await;
+    check_block_proof(&mut findings, rpc, &what, chain).await;
     EndpointReport { label: what, findings, head: Some(head), stalled: stall.is_some() }
+}
+
+/// Reads state as operators do, with the proof of its block.
+async fn check_block_proof(findings: &mut Findings, rpc: Rpc, what: &str, chain: &ChainConfig) {
+    let rpc = match Arc::new(rpc).with_block_proofs(chain).await {
+        Ok(rpc) => rpc,
+        Err(error) => {
+            return findings.fail(SECTION, what, error.to_string(), "Operators do not start without one of these.");
+        }
+    };
+    let reading = async { rpc.ask(Request::call(UNUSED_ADDRESS, &[], read_head(&rpc).await?.hash)).await };
+    if let Err(error) = reading.await {
+        let fix =
+            "Operators take state only with that proof: use a current node that takes state overrides in eth_call.";
+        findings.fail(SECTION, what, format!("the proof of an answer's block: {error}"), fix);
+    }
 }
 
 /// Advice for an endpoint that does not answer.

@@ -8,9 +8,6 @@ use serde_json::json;
 use super::{Finding, Status};
 use crate::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
-/// Most characters of a warning's line in the summary. A failure's line is not cut, because it ends with the cause.
-const SUMMARY_WIDTH: usize = 110;
-
 /// Prints the findings as JSON, or as text that ends with a summary. Returns whether nothing failed.
 #[must_use]
 pub fn show(findings: &[Finding], as_json: bool) -> bool {
@@ -61,13 +58,7 @@ fn summary(findings: &[Finding]) -> Vec<String> {
     let mut lines = vec![verdict];
     for finding in with_status(findings, Status::Fail).chain(with_status(findings, Status::Warn)) {
         let detail = finding.detail.lines().next().unwrap_or_default();
-        let mut text = format!("{}, {}: {detail}", finding.section, finding.what);
-        if finding.status == Status::Warn
-            && let Some((end, _)) = text.char_indices().nth(SUMMARY_WIDTH)
-        {
-            text.replace_range(end.., "…");
-        }
-        lines.push(format!("  {}  {text}", label(finding.status)));
+        lines.push(format!("  {}  {}, {}: {detail}", label(finding.status), finding.section, finding.what));
     }
     lines
 }
@@ -94,7 +85,7 @@ mod tests {
     #[test]
     fn each_section_appears_once_and_the_summary_has_only_the_problems() {
         let mut findings = Findings::default();
-        findings.warn("clock", "synchronisation", "x".repeat(200), "Run a time service.");
+        findings.warn("clock", "synchronisation", format!("{}\nmore", "x".repeat(200)), "Run a time service.");
         findings.fail("chains", "node 0", "y".repeat(200), "Start it.");
         findings.ok("clock", "slot", "it is slot 7 now");
         let findings = findings.list();
@@ -105,7 +96,7 @@ mod tests {
         let expected = [
             "1 to fix before it can run well".to_owned(),
             format!("  fail  chains, node 0: {}", "y".repeat(200)),
-            format!("  warn  clock, synchronisation: {}…", "x".repeat(86)),
+            format!("  warn  clock, synchronisation: {}", "x".repeat(200)),
         ];
         assert_eq!(plain(&summary(&findings)), expected);
         assert_eq!(plain(&summary(&findings[2..])), ["all is well"]);

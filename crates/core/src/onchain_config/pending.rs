@@ -22,8 +22,9 @@ alloy::sol! {
 }
 
 /// The values of [`Noticed::kind`].
-pub const NOTICED_KINDS: [&str; 11] = [
+pub const NOTICED_KINDS: [&str; 12] = [
     "registry",
+    "edition",
     "fees",
     "pin_lag",
     "stake",
@@ -243,7 +244,7 @@ impl Announcement {
             let from = editions.first_slot(edition).map(|slot| self.schedule.start_seconds(slot));
             if let Some(from) = from.filter(|from| *from > now) {
                 let detail = format!("edition {edition} of the protocol sets the rules and prices of all workflows");
-                all.push(Noticed { kind: "fees", detail, from });
+                all.push(Noticed { kind: "edition", detail, from });
             }
         }
         let present = self.slot_at(now);

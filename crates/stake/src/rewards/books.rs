@@ -5,7 +5,7 @@ use std::sync::Arc;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, U64};
 use alloy::sol_types::SolEvent;
-use ditto_chain::{Batcher, LogEntry, LogFilter, Request, RpcError, SetReader};
+use ditto_chain::{Batcher, LogEntry, LogFilter, Request, Rpc, RpcError, SetReader};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::SigningDomain;
 use serde::Deserialize;
@@ -26,6 +26,20 @@ pub struct RewardsState {
     pub epoch: u64,
     pub last_block: u64,
     pub sums: Sums,
+}
+
+impl RewardsState {
+    /// The last epoch whose earnings are certified in full. It is before the root's own epoch while pay is owed.
+    ///
+    /// # Errors
+    /// When there is no answer.
+    pub async fn complete_epoch(&self, rpc: &Rpc, epochs: Epochs) -> Result<u64, RpcError> {
+        if self.epoch == 0 {
+            return Ok(0);
+        }
+        let first_open = L1Block::read(rpc, self.last_block + 1).await?;
+        Ok(self.epoch.min(epochs.at(first_open.timestamp).saturating_sub(1)))
+    }
 }
 
 /// The next root to certify: all earnings up to an epoch's end.
@@ -101,18 +115,6 @@ impl RewardsReader {
             return Err(ReadError::Earnings { epoch: last.epoch });
         }
         Ok(RewardsState { epoch: last.epoch, last_block: last.lastBlock, sums: earned.into_iter().collect() })
-    }
-
-    /// The last epoch whose earnings are certified in full. It is before the root's own epoch while pay is owed.
-    ///
-    /// # Errors
-    /// When there is no answer.
-    pub async fn complete_epoch(&self, certified: &RewardsState, epochs: Epochs) -> Result<u64, RpcError> {
-        if certified.epoch == 0 {
-            return Ok(0);
-        }
-        let first_open = L1Block::read(self.chain.rpc(), certified.last_block + 1).await?;
-        Ok(certified.epoch.min(epochs.at(first_open.timestamp).saturating_sub(1)))
     }
 
     /// When the contract's epochs begin and end.

@@ -142,7 +142,7 @@ impl RewardsReader {
         if due <= certified.epoch {
             return Ok(roots);
         }
-        let complete = self.complete_epoch(&certified, epochs).await?;
+        let complete = certified.complete_epoch(self.chain.rpc(), epochs).await?;
         let mut last_block = certified.last_block;
         for epoch in complete + 1..=due.min(complete + MAX_EPOCHS) {
             let end = finalized_at(self.chain.rpc(), epochs.last_second(epoch)).await?;

@@ -16,7 +16,7 @@ use ditto_stake::bindings::handler::InternalTaskHandler::setChallengesCall;
 use ditto_stake::bindings::slasher::Slasher::oblsCall;
 use ditto_stake::convictions::{Conviction, L1Contracts, Step, convictions, message_id};
 use ditto_stake::proofs::{ProofReader, VerifiedFault};
-use ditto_stake::{ChainState, Message, RemoteMessages, finalized_at, late_jailings, read_registered};
+use ditto_stake::{ChainState, LateJailings, Message, RemoteMessages, finalized_at, read_registered};
 use serde_json::json;
 
 use crate::network::{Network, OWNER};
@@ -257,10 +257,11 @@ async fn a_conviction_under_notice_jails_once_the_notice_ends() {
     let (network, target) = (&fixture.network, &fixture.network.target);
     let block = finalized_at(&network.l1.rpc, network.finalize().await).await.unwrap();
     let l1 = read_registered(&network.l1.rpc, network.governance, block).await.unwrap();
+    let jailings = LateJailings::default();
     let due = async || {
         let (hash, timestamp) = target.latest().await;
         let chain = ChainState::read(&target.rpc, network.handler, &l1, hash, timestamp).await.unwrap();
-        late_jailings(&target.rpc, network.domain(), network.obls, &chain, (hash, timestamp)).await.unwrap()
+        jailings.due(&target.rpc, network.domain(), network.obls, &chain, (hash, timestamp)).await.unwrap()
     };
     network.reappoint_handler().await;
     target.send(OWNER, fixture.manager, fixture.challenge(GUILTY, [1, 2]).await).await;

@@ -282,7 +282,8 @@ async fn an_underfunded_contract_pays_the_oldest_earnings_and_owes_the_rest() {
     assert_eq!(paid.claim_all(&part).await.iter().sum::<u128>(), u128::from(2 * OPERATION_WEI));
     assert_eq!(target.ask("eth_getBalance", json!([paid.rewards, "latest"])).await, "0x7");
     let books = paid.books();
-    let complete = books.complete_epoch(&books.standing().await.unwrap(), books.epochs().await.unwrap()).await.unwrap();
+    let complete =
+        books.standing().await.unwrap().complete_epoch(books.chain.rpc(), books.epochs().await.unwrap()).await.unwrap();
     assert_eq!((part.root.epoch, complete), (3, 2));
 
     paid.certify(1_500, 0b1111, 1, AGGREGATOR, false).await;

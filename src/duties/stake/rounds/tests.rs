@@ -105,6 +105,7 @@ async fn an_operator_that_cannot_read_a_round_reports_why() {
         sets: SetReader::new(target, Address::repeat_byte(7), 0),
         key: SecretKey::derive(&[1; 32]).unwrap().public(),
         report: Report::default(),
+        jailings: Default::default(),
         certified: Mutex::default(),
     };
     let why = async |round| reader.read(round).await.unwrap_err().label();
