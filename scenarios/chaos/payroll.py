@@ -36,9 +36,11 @@ class Payroll:
             [policy]
             max_call_gas = 1000000
             max_fee_per_gas = "100 gwei"
+            max_fees_per_day = "unlimited"
             [[policy.allow]]
             target = "{workload.token}"
             call = "transfer(address to, uint256 amount)"
+            budget.per_day = "unlimited"
             where.to = {employees}
             """
         workload.publish_one("payroll", "payroll.ts", manifest)

@@ -95,6 +95,7 @@ class Workload:
                 [policy]
                 max_call_gas = 1000000
                 max_fee_per_gas = "100 gwei"
+                max_fees_per_day = "unlimited"
                 [[policy.allow]]
                 target = "{self.token}"
                 call = "mint(address to, uint256 amount)"

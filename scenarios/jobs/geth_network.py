@@ -55,7 +55,11 @@ class GethNetwork(JobNetwork):
             is_enough = int(limit[0]) * GWEI > self.base_fee * (1 + FEE_TOLERANCE)
             return limit[0] if is_enough else str(2 * self.base_fee // GWEI)
 
-        manifest.write_text(re.sub(r'(?<=max_fee_per_gas = ")\d+(?= gwei")', raised, manifest.read_text()))
+        def scaled(limit: re.Match[str]) -> str:
+            return str(int(limit[0]) * max(1, self.base_fee // GWEI))
+
+        text = re.sub(r'(?<=max_fee_per_gas = ")\d+(?= gwei")', raised, manifest.read_text())
+        manifest.write_text(re.sub(r'(?<=max_fees_per_day = ")\d+(?= ether")', scaled, text))
 
     def set_conditions(self, due: datetime) -> None:
         self.chain.reach_base_fee(self.base_fee)

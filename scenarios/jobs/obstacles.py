@@ -54,6 +54,7 @@ every = 1
 
 [policy]
 max_fee_per_gas = "100 gwei"
+max_fees_per_day = "unlimited"
 max_call_gas = 5000000
 
 [[policy.allow]]

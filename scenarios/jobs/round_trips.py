@@ -76,10 +76,12 @@ args = {{ chainId = {CHAIN_ID}, token = "{token}", to = "{self.payees[cause]}", 
 
 [policy]
 max_fee_per_gas = "100 gwei"
+max_fees_per_day = "unlimited"
 
 [[policy.allow]]
 target = "{token}"
 call = "transfer(address to, uint256 amount)"
+budget.per_day = "unlimited"
 """)
         self.publish_project(owner, project)
         return owner.account

@@ -55,10 +55,12 @@ args = {{ chainId = {self.chain_id}, token = "{self.token.address}", to = "{paye
 
 [policy]
 max_fee_per_gas = "100 gwei"
+max_fees_per_day = "unlimited"
 
 [[policy.allow]]
 target = "{self.token.address}"
 call = "transfer(address to, uint256 amount)"
+budget.per_day = "unlimited"
 """)
         self.job.publish_project(owner, project)
         return owner.account

@@ -122,7 +122,8 @@ class Move:
         net.open_account()
         budget = f'budget = {{ amount = "amount", per_run = {PAYMENT}, per_day = {2 * PAYMENT} }}'
         rule = f'call = "transfer(address to, uint256 amount)", {budget}'
-        net.publish("rent", net.on_transfers_to(INBOX), f'() => [pay("{PAYEE}", {PAYMENT})]', rule=rule)
+        settings = f'{net.on_transfers_to(INBOX)}\npolicy.max_fees_per_day = "1 ether"'
+        net.publish("rent", settings, f'() => [pay("{PAYEE}", {PAYMENT})]', rule=rule)
         net.mint(INBOX, 1)
         net.expect("this release pays on the earlier contracts", lambda: net.paid(PAYEE) == PAYMENT)
 

@@ -151,7 +151,8 @@ class Move:
         net = self.net
         net.connect()
         settings = 'count = 1\ntriggers = [{ every = 1 }]\npolicy.max_fees_per_day = "1 ether"'
-        net.publish("rent", settings, f'() => [pay("{LANDLORD}", 1)]')
+        rule = 'call = "transfer(address to, uint256 amount)", budget = { amount = "amount", per_day = 1 }'
+        net.publish("rent", settings, f'() => [pay("{LANDLORD}", 1)]', rule=rule)
         net.expect("a new workflow with a daily budget runs", lambda: net.paid(LANDLORD) == 1)
 
 

@@ -244,7 +244,8 @@ def publish(net: Client) -> None:
             late_hours = {LATE_HOURS}
             {steps}
             policy.max_fee_per_gas = "100 gwei"
-            policy.allow = [{{ target = "{net.token}", call = "transfer(address,uint256)" }}]
+            policy.max_fees_per_day = "1000 ether"
+            policy.allow = [{{ target = "{net.token}", call = "transfer(address,uint256)", budget.per_day = "unlimited" }}]
             [[triggers]]
             {triggers[name]}
             {heading}{chains}

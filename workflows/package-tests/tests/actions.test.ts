@@ -7,6 +7,7 @@ import { createWalletClient, custom, hexToString, parseAbi, toFunctionSelector, 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { directory, workflow, workflowJson } from "./support/commands";
 import { type Devnet, type User, connect, copyChain, keyOf } from "./support/devnet";
+import { unlimited } from "./support/limits";
 
 const [payee, other, token, second] = ["2", "3", "4", "5"].map((digit) => `0x${digit.repeat(40)}` as const);
 const script = "export default { run() {} };\n";
@@ -41,14 +42,14 @@ beforeAll(async () => {
 afterAll(chain.stop);
 
 const manifestOf = (fields: object) =>
-  ({
+  unlimited({
     name: "test",
     account: user.account,
     triggers: [{ cron: "0 9 * * *" }],
     ...policy([transfer]),
     ...fields,
     ...devnet.tables,
-  }) as actions.Manifest;
+  });
 
 async function expectSame(plan: actions.Plan, dir: string, ...command: string[]) {
   const file = `${directory({ unsigned: '{ "transactions": [] }' })}/unsigned`;
@@ -194,6 +195,7 @@ test.each(
     confirmations: { confirmation_seconds: 24, triggers: [{ event }] },
     "too many rules for the chain": policy(
       Array.from({ length: 33 }, (_, index) => ({ target: token, call: `f${index}()` })),
+      { enforce_on_chain: false },
     ),
     "state and paymaster": { state: true, paymaster: { address: second, verification_gas: 60_000, data: "0xAB" } },
     "state without limits": { state: true, ...policy([transfer], { enforce_on_chain: false }) },
@@ -556,6 +558,16 @@ test.each([
   await expect(
     workflow(directory({ "workflow.toml": stringify(manifest), "workflow.ts": script }), "publish", "--dry-run"),
   ).rejects.toThrow(field.replace("manifest.", "").split(/\W/)[0]);
+});
+
+test("both refuse a script without daily limits", async () => {
+  const manifest = { ...manifestOf({ name: "open" }), ...policy([transfer]) } as actions.Manifest;
+  await expect(actions.preparePublish(user.client, { network, manifest, code: script, accept })).rejects.toMatchObject({
+    field: "policy",
+    message: expect.stringMatching(/max_fees_per_day.*per_day/s),
+  });
+  const files = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
+  await expect(workflow(files, "publish", "--dry-run")).rejects.toThrow("max_fees_per_day");
 });
 
 test("both refuse an empty script", async () => {

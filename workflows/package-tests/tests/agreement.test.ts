@@ -6,6 +6,7 @@ import { type Address, maxUint256, parseEther } from "viem";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { directory, root, workflow, workflowJson } from "./support/commands";
 import { type Client, type Devnet, type User, connect, copyChain } from "./support/devnet";
+import { unlimited } from "./support/limits";
 
 const [payee, other, token, sixDecimals] = ["2", "3", "4", "6"].map((digit) => `0x${digit.repeat(40)}` as const);
 const TRANSFER = "transfer(address to, uint256 amount)";
@@ -70,7 +71,7 @@ beforeAll(async () => {
 afterAll(chain.stop);
 
 const manifestOf = (fields: object) =>
-  ({
+  unlimited({
     name: "test",
     account: user.account,
     ...cron("0 9 * * *"),
@@ -78,7 +79,7 @@ const manifestOf = (fields: object) =>
     ...policy(),
     ...fields,
     ...devnet.tables,
-  }) as actions.Manifest;
+  });
 
 /** Each mistake, with the words that report it. */
 const MISTAKES = {
@@ -441,7 +442,7 @@ test("a plan names the arguments that the chain fixes", async () => {
     (await actions.preparePublish(user.client, { network: devnet.network, manifest })).permits.slice(0, 2),
   ).toEqual([
     "Pays 4 of token 0x4444…4444 to 0x2222…2222 from 0x3333…3333 every day, 09:00 UTC.",
-    `Operators may send tokens (${token}) from ${other} to ${payee}: at most 4 of token 0x4444…4444 at a time.`,
+    `Operators may send tokens (${token}) from ${other} to ${payee}: at most 4 of token 0x4444…4444 at a time, and 4 of token 0x4444…4444 a run, and 8 of token 0x4444…4444 a day.`,
   ]);
   const steps = [
     [payee, 4n],

@@ -20,6 +20,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Endpoint } from "../node_modules/@ditto/workflow/engine/endpoint.js";
 import { directory, removeBuiltEngine, workflow } from "./support/commands";
 import { type Devnet, type User, connect, copyChain } from "./support/devnet";
+import { unlimited } from "./support/limits";
 
 const [payee, token] = ["2", "4"].map((digit) => `0x${digit.repeat(40)}` as const);
 const TRANSFER = "transfer(address to, uint256 amount)";
@@ -38,7 +39,7 @@ beforeAll(async () => {
 afterAll(chain.stop);
 
 const manifestOf = (fields: object = {}) =>
-  ({
+  unlimited({
     name: "test",
     account: user.account,
     triggers: [{ cron: "@daily" }],
@@ -55,7 +56,7 @@ const manifestOf = (fields: object = {}) =>
       ],
     },
     ...fields,
-  }) as actions.Manifest;
+  });
 /** The tests share an account, and their endpoints hide what its workflows still owe. */
 const accept = ["duplicate", "edit_drops_work", "schedule_too_often", "triggers_itself"];
 const prepare = (fields: object, client: Parameters<typeof actions.preparePublish>[0] = user.client) =>

@@ -18,6 +18,7 @@ import {
 import { afterAll, expect, test } from "vitest";
 import { directory, root, workflow, workflowJson } from "./support/commands";
 import { connect, copyChain, keyOf } from "./support/devnet";
+import { unlimited } from "./support/limits";
 import { deployMetaMask, manager, metaMask } from "./support/metamask";
 
 const DAY = 86_400;
@@ -76,7 +77,7 @@ async function newUser(name: string) {
 }
 
 const paying = (account: Address, more = {}) =>
-  ({
+  unlimited({
     name: "rent",
     account,
     triggers: [{ cron: "0 9 * * *" }],
@@ -84,7 +85,7 @@ const paying = (account: Address, more = {}) =>
     policy: { max_fee_per_gas: "100 gwei", allow: [{ target: token, call: TRANSFER, where: { to: payee } }] },
     ...more,
     ...devnet.tables,
-  }) as actions.Manifest;
+  });
 
 /** Makes a call as a run would, and returns whether it worked. */
 async function asAccount(account: Address, call) {

@@ -7,6 +7,7 @@ import { type Address, createWalletClient, custom, encodeFunctionData, parseAbi,
 import { beforeAll, expect, inject, test } from "vitest";
 import { directory, root, workflow, workflowJson } from "./support/commands";
 import { type Client, connect } from "./support/devnet";
+import { unlimited } from "./support/limits";
 import { at, deployMetaMask, manager, metaMask } from "./support/metamask";
 
 const devnet = await connect();
@@ -54,7 +55,7 @@ async function newUser(name: string, ignored?: string[]) {
 }
 
 const paying = (account: Address, to: Address, grant: object, more = {}) =>
-  ({
+  unlimited({
     name: "rent",
     account,
     triggers: [{ every: 1 }],
@@ -65,7 +66,7 @@ const paying = (account: Address, to: Address, grant: object, more = {}) =>
     grant,
     ...more,
     ...devnet.tables,
-  }) as actions.Manifest;
+  });
 
 test("every view shows what is left of a grant, and that it was revoked", async () => {
   const [{ key, client, after, account }, to] = [await newUser("views"), toHex(0xd3 * 2 ** 32, { size: 20 })];
@@ -87,9 +88,9 @@ test("every view shows what is left of a grant, and that it was revoked", async 
     "You deposit 1 ether for the account's gas. Its owner can withdraw what is left.",
     "Pays 4 USD to … as soon as possible, at most every day, 2 times in all.",
     "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day, until 2096-10-02 07:06:40 UTC.",
-    "Operators may send USD (…) to …: at most 4 USD at a time.",
+    "Operators may send USD (…) to …: at most 4 USD at a time, and 4 USD a run, and 8 USD a day.",
     "The workflow ends after 2 runs.",
-    "The account pays for the gas: at most 100 gwei a unit.",
+    "The account pays for the gas: at most 100 gwei a unit, and at most 1.5 ether a day.",
     "This holds until you cancel the workflow.",
     "The first run is due at ….",
   ]);

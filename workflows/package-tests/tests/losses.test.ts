@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, inject, onTestFinished, test } from "vites
 import { directory, root, workflow, workflowJson } from "./support/commands";
 import { connect, copyChain } from "./support/devnet";
 import { failingEndpoint } from "./support/failures";
+import { unlimited } from "./support/limits";
 
 const live = await connect();
 const bank = await live.wallet("losses");
@@ -55,7 +56,7 @@ async function publish(name: string, funds: bigint, fields: object, files = {}) 
   });
   const policy = { max_fee_per_gas: "100 gwei", max_call_gas: 5_000_000, allow: [{ target: token, call: TRANSFER }] };
   const dir = directory({
-    "workflow.toml": stringify({ name, account, late_hours: 1, policy, ...fields, ...live.tables }),
+    "workflow.toml": stringify(unlimited({ name, account, late_hours: 1, policy, ...fields, ...live.tables })),
     ...files,
   });
   const published = await workflowJson(dir, "publish", "--key", key, "--yes");

@@ -6,6 +6,7 @@ import { afterAll, expect, test } from "vitest";
 import * as released from "../released/9e081520/actions/index.js";
 import { directory, workflowJson } from "./support/commands";
 import { connect, copyChain, forThirdRelease } from "./support/devnet";
+import { unlimited } from "./support/limits";
 
 const chain = await copyChain();
 afterAll(chain.stop);
@@ -157,20 +158,21 @@ const titled = (all: object[]) =>
       ] as const,
   );
 
-function parametersOf(fields: object) {
-  const manifest = { name: "test", account, ...cron("0 9 * * *"), ...policy(), ...fields } as actions.Manifest;
+function parametersOf(fields: object, complete = unlimited) {
+  const manifest = complete({ name: "test", account, ...cron("0 9 * * *"), ...policy(), ...fields });
   return { network, manifest, code: manifest.steps?.length ? undefined : "export default { run() {} };" };
 }
 
-const onReleased = (parameters: ReturnType<typeof parametersOf>) => ({
-  ...parameters,
+/** The package of 0.3 does not know "unlimited". */
+const onReleased = (fields: object) => ({
+  ...parametersOf(fields, (manifest) => manifest as actions.Manifest),
   network: forThirdRelease(network),
 });
 
 test.for(titled(SAME))("the same workflow: %s", async ([, fields], { onTestFinished }) => {
   const snapshot = await client.snapshot();
   onTestFinished(() => client.revert({ id: snapshot }));
-  const { id } = await released.publishWorkflow(client, onReleased(parametersOf(fields)));
+  const { id } = await released.publishWorkflow(client, onReleased(fields));
   const accept = ["chain_not_followed", "schedule_too_often"];
   const plan = await actions.preparePublish(client, { ...parametersOf(fields), accept });
   expect([plan.id, plan.uploads.length]).toEqual([id, 0]);
@@ -181,16 +183,17 @@ test("shorthands publish the same workflow as the manifest that is written out",
   onTestFinished(() => client.revert({ id: snapshot }));
   const args = { token };
   const signature = "Sent(address indexed from)";
-  const long = parametersOf({
+  const fields = {
     args,
     triggers: [{ every: 30 }, { event: { signature, contractAddress: token, chainId: 31337 } }],
     ...allow({}),
-  });
-  const { id } = await released.publishWorkflow(client, onReleased(long));
+  };
+  const long = parametersOf(fields);
+  const { id } = await released.publishWorkflow(client, onReleased(fields));
   const manifest: actions.ShortManifest = {
     ...long.manifest,
     triggers: [{ every: `${30 * network.slotSeconds}s` }, { event: { signature, contractAddress: "$args.token" } }],
-    policy: { ...long.manifest.policy, allow: [{ target: "$args.token", call: TRANSFER }] },
+    policy: { ...long.manifest.policy, allow: [{ ...long.manifest.policy.allow[0], target: "$args.token" }] },
   };
   const plan = await actions.preparePublish(client, { ...long, manifest });
   expect([plan.id, plan.uploads.length]).toEqual([id, 0]);
@@ -202,7 +205,7 @@ test("`run` and `publish` take the network and the account from flags, and a dur
   const snapshot = await client.snapshot();
   onTestFinished(() => client.revert({ id: snapshot }));
   const long = parametersOf({ triggers: [{ every: 3600 / network.slotSeconds }] });
-  const short = { name: "test", target_chain: network.chainId, triggers: [{ every: "1h" }], ...policy() };
+  const short = unlimited({ name: "test", target_chain: network.chainId, triggers: [{ every: "1h" }], ...policy() });
   const dir = directory({ "workflow.toml": stringify(short), "workflow.ts": `${long.code}` });
   const flags = ["--network", chain.file, "--account", account];
   expect((await workflowJson(dir, "run", ...flags)).outcome).toBe("nothing_to_do");
@@ -218,7 +221,7 @@ test("`run` and `publish` take the network and the account from flags, and a dur
 });
 
 test.for(titled(CORRECTED))("a corrected workflow: %s", async ([, fields]) => {
-  expect((await released.preparePublish(client, onReleased(parametersOf(fields)))).calls).not.toEqual([]);
+  expect((await released.preparePublish(client, onReleased(fields))).calls).not.toEqual([]);
   expect((await actions.preparePublish(client, parametersOf(fields))).calls).not.toEqual([]);
 });
 

@@ -18,6 +18,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import * as released from "../released/9e081520/actions/index.js";
 import { directory, root, workflowJson } from "./support/commands";
 import { type Devnet, type User, connect, copyChain, forThirdRelease } from "./support/devnet";
+import { unlimited } from "./support/limits";
 
 const [SEEDS, DECISIONS, NEVER] = [3, 12, 2 ** 48 - 1];
 const script = "export default { run() {} };\n";
@@ -101,13 +102,19 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
       return [];
     }
     const planned: Record<string, () => Promise<actions.Plan>> = {
-      publish: () => actions.preparePublish(client, { network, manifest, code: script, accept: ["no_contract"] }),
+      publish: () =>
+        actions.preparePublish(client, {
+          network,
+          manifest: unlimited(manifest),
+          code: script,
+          accept: ["no_contract"],
+        }),
       pause: () => actions.preparePause(client, { network, id, until }),
       resume: () => actions.prepareResume(client, { network, id }),
       cancel: () => actions.prepareCancel(client, { network, id }),
       revoke: () => actions.prepareRevoke(client, { network, account }),
     };
-    const dir = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
+    const dir = directory({ "workflow.toml": stringify(unlimited(manifest)), "workflow.ts": script });
     const words: Record<string, string[]> = {
       publish: ["publish", "--accept", "no_contract"],
       revoke: ["revoke"],

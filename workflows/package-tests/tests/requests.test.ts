@@ -72,7 +72,14 @@ test.each(
     "another payment": (of, client, network) => of.preparePublish(client, { ...paying(0xe2), network }),
     "a script": (of, client, network) =>
       of.preparePublish(client, {
-        ...paying(0xe3, { steps: undefined }),
+        ...paying(0xe3, {
+          steps: undefined,
+          policy: {
+            max_fee_per_gas: "100 gwei",
+            max_fees_per_day: "1 ether",
+            allow: [{ target: toHex(0xe3 * 2 ** 32, { size: 20 }) }],
+          },
+        }),
         network,
         code: "export default { run() {} };",
       }),

@@ -4,6 +4,7 @@ import * as actions from "@ditto/workflow/actions";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { root } from "./support/commands";
 import { connect, copyChain } from "./support/devnet";
+import { unlimited } from "./support/limits";
 import { deployMetaMask, metaMask } from "./support/metamask";
 import { buildSite } from "./support/site";
 
@@ -119,7 +120,7 @@ test.each([
       },
     ],
   ],
-  ["a script", [{ ...inEther, steps: undefined, code: "export default { run() {} };" }]],
+  ["a script", [unlimited({ ...inEther, steps: undefined, code: "export default { run() {} };" })]],
 ])("a page downloads only the module to publish %s", async (name, manifests) => {
   const { downloads, publish, engineFiles } = await visitor(name);
   expect(engineFiles()).toEqual([]);

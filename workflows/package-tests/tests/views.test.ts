@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { anvil, directory, outcome, serve, stop, workflowJson } from "./support/commands";
 import { connect } from "./support/devnet";
 import { type Request, failingEndpoint } from "./support/failures";
+import { unlimited } from "./support/limits";
 
 type Job = { id: string; account: Address };
 type Node = { command: string[]; authors?: string };
@@ -118,7 +119,7 @@ async function publish(name: string, { fields, files, tokens = 100n }: Case) {
   const { account, key } = await devnet.user(`views ${name}`);
   await mint(account, tokens);
   const dir = directory({
-    "workflow.toml": stringify({ name, account, policy, ...fields, ...devnet.tables }),
+    "workflow.toml": stringify(unlimited({ name, account, policy, ...fields, ...devnet.tables })),
     ...files,
   });
   jobs[name] = { id: `${(await workflowJson(dir, "publish", "--key", key, "--yes")).workflow}`, account };

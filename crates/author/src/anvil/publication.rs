@@ -57,6 +57,7 @@ impl Installed {
         manifest.chains.insert(target, chain);
         manifest.set_network(Some(deployed.schedule));
         manifest.registry_first_block = deployed.first_block;
+        manifest.policy.assume_fee_cap();
         let account = manifest.account.unwrap_or(TEST_ACCOUNT);
         project.set_account(account)?;
         Ok(Self { anvil, project, account })
@@ -122,7 +123,8 @@ impl Installed {
         let wallet = Wallet::read(&network.rpc, self.account, network.block.hash).await?;
         let wanted = plan::wanted(manifest, build(&self.project)?.code, None, wallet)?;
         let found = onchain::read(network, &wanted.lookup()).await?;
-        let inputs = Inputs { network, manifest, choices: Choices::default(), found: &found, decoder, script: None };
+        let choices = Choices { is_test: true, ..Choices::default() };
+        let inputs = Inputs { network, manifest, choices, found: &found, decoder, script: None };
         Box::pin(Plan::make(inputs, wanted)).await
     }
 }

@@ -191,10 +191,7 @@ pub(crate) async fn fill(
     let followed = policies(rpc, registry, &follow, version, block).await?;
     if project.manifest.policy.allow.is_empty() {
         project.manifest.policy.allow = crate::model::restored::policy(&followed.in_force()).allow;
-        // Limits on the chain would block every update that needs another call.
-        if project.manifest.policy.max_fees_per_day.is_none() {
-            project.manifest.policy.enforce_on_chain.get_or_insert(false);
-        }
+        project.manifest.policy.is_curators = true;
     }
     project.manifest.followed_policy = Some(followed);
     Ok(Some((follow, following)))

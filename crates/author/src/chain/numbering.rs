@@ -14,6 +14,7 @@ use crate::chain::block::Block;
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
 use crate::chain::session_id::SessionId;
+use crate::model::limits::daily::Spending;
 use crate::model::limits::encoded::MAX_BUDGETS;
 
 const DAY: u64 = 86_400;
@@ -65,6 +66,34 @@ pub(crate) async fn keep(
     if (0..MAX_BUDGETS).all(|index| subject(wanted, index).is_none()) {
         return Ok(None);
     }
+    let (counters, _) = read_counters(network, session, current).await?;
+    let is_exact = renumber(wanted, &counters);
+    Ok((!is_exact).then(|| {
+        "today's spending cannot be matched with the budgets: until 00:00 UTC, a new budget may count another one's"
+            .to_owned()
+    }))
+}
+
+/// What a session that has the limits `current` has spent today, for each daily budget that it has or had.
+pub(crate) async fn spending(
+    network: &Network,
+    session: SessionId,
+    current: &Limits,
+) -> Result<Vec<(Spending, U256)>, RpcError> {
+    let (counters, spent) = read_counters(network, session, current).await?;
+    let named = |(counter, spent): (&Counter, U256)| {
+        let (target, selector, argument) = counter.subject?.call;
+        Some((Spending::of(target, selector, argument), spent))
+    };
+    Ok(counters.iter().zip(spent).filter_map(named).collect())
+}
+
+/// The state of each budget number, and today's spending under it.
+async fn read_counters(
+    network: &Network,
+    session: SessionId,
+    current: &Limits,
+) -> Result<([Counter; MAX_BUDGETS], Vec<U256>), RpcError> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let spent = spent_today(rpc, contracts.validator_module, block, session, MAX_BUDGETS).await?;
     let mut counters: [Counter; MAX_BUDGETS] =
@@ -83,11 +112,7 @@ pub(crate) async fn keep(
             }
         }
     }
-    let is_exact = renumber(wanted, &counters);
-    Ok((!is_exact).then(|| {
-        "today's spending cannot be matched with the budgets: until 00:00 UTC, a new budget may count another one's"
-            .to_owned()
-    }))
+    Ok((counters, spent))
 }
 
 /// The subject of a daily budget. Other budgets record nothing, so their numbers do not matter.

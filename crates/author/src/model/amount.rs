@@ -73,6 +73,15 @@ impl fmt::Display for Amount {
 }
 
 impl Amount {
+    /// A daily limit that is written as `"unlimited"`.
+    pub(crate) const UNLIMITED: Self = Self(U256::MAX);
+
+    /// `None` for [`Self::UNLIMITED`].
+    #[must_use]
+    pub(crate) fn bounded(self) -> Option<Self> {
+        (self != Self::UNLIMITED).then_some(self)
+    }
+
     /// Rounds up to four digits, for sums that are estimates anyway.
     #[must_use]
     pub fn rounded(self) -> Self {

@@ -36,8 +36,7 @@ pub(crate) fn policy(policy: &Policy) -> PolicyTable {
         max_value: Amount(policy.maxValuePerOp),
         max_call_gas: u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX),
         max_fee_per_gas: Amount(U256::from(policy.maxFeePerGas)),
-        max_fees_per_day: None,
-        enforce_on_chain: None,
         allow: allow.collect(),
+        ..PolicyTable::default()
     }
 }

@@ -34,7 +34,7 @@ pub(crate) fn options(manifest: &Manifest) -> Result<Options, ManifestError> {
         return Err(ManifestError::new("spare_call_gas", "write an amount of gas, such as 150000, or leave it out"));
     }
     let pause_after_reverts = manifest.after_reverts == AfterReverts::Pause;
-    if pause_after_reverts && manifest.policy.max_fees_per_day.is_none() {
+    if pause_after_reverts && manifest.policy.daily_fees().is_none() {
         let problem = "a workflow that pauses keeps paying for reverts, so it needs `max_fees_per_day` in [policy]";
         return Err(ManifestError::new("after_reverts", problem));
     }
@@ -55,8 +55,9 @@ fn check_draining(manifest: &Manifest) -> Result<(), &'static str> {
     if manifest.triggers.iter().all(|trigger| trigger.event.is_none()) {
         return Err("it needs an event trigger: leave it out");
     }
-    let budgets = Vec::from_iter(manifest.policy.allow.iter().filter_map(|allow| allow.budget.as_ref()));
-    let has_daily_limits = !budgets.is_empty() && budgets.iter().all(|budget| budget.per_day.is_some());
+    let budgets = Vec::from_iter(manifest.policy.allow.iter().filter_map(|allow| allow.limiting_budget()));
+    let has_daily_limits =
+        !budgets.is_empty() && budgets.iter().all(|budget| budget.per_day.and_then(Amount::bounded).is_some());
     if !has_daily_limits && manifest.interval.unwrap_or_default() == 0 {
         return Err("runs then follow each other without a pause, so set `interval`, or `per_day` in every budget");
     }

@@ -86,7 +86,7 @@ pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, lookup:
     reads.push(calls(network, module, &sessions));
     reads.extend([contracts.registry, module, contracts.entry_point].map(|at| read(wallet::code(rpc, at, block.hash))));
     reads.extend(manifest.store().map(|store| read(saved_state::read(rpc, block.hash, account, store))));
-    if manifest.policy.max_fees_per_day.is_some() || manifest.policy.allow.iter().any(|allow| allow.budget.is_some()) {
+    if manifest.policy.enforce_on_chain != Some(false) {
         reads.push(read(numbering::spent_today(rpc, module, block, SessionId { account, session_key }, MAX_BUDGETS)));
     }
     if lookup.is_new {

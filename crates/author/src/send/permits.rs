@@ -155,7 +155,7 @@ impl Permits {
             headroom: None,
             preview: None,
             in_a_day: due::in_a_day(manifest, block.timestamp).filter(|runs| *runs > 0),
-            fees_in_a_day: manifest.policy.max_fees_per_day,
+            fees_in_a_day: manifest.policy.daily_fees(),
             deposit: found.deposit,
             balance: found.balance,
             paymaster: paymaster.map(|paymaster| (paymaster.address, sponsored)),

@@ -22,10 +22,10 @@ use crate::chain::open_grants::{self, OpenGrant};
 use crate::chain::wallet::{self, Wallet};
 use crate::chain::{daily_budgets, following, pruning, rehearsal, support};
 use crate::model::decoder::Decoder;
+use crate::model::limits;
 use crate::model::manifest::{Form, Manifest};
 use crate::model::project::Project;
 use crate::model::tokens::Units;
-use crate::model::{attempts, limits};
 use crate::send::checks::{self, Existing};
 use crate::send::edit::Sending;
 use crate::send::onchain::OnChain;
@@ -117,9 +117,6 @@ impl Prepared {
         support::require(&network).await?;
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
         let charges_reverts = daily_budgets::contract(&rpc, contracts.validator_module, block.hash).await?.is_none();
-        if charges_reverts {
-            attempts::leave_room(&mut project.manifest);
-        }
         let with_all_chains = project.clone();
         let first_block =
             ditto_chain::first_block(&rpc, &contracts, network.first_block, (block.number, block.hash).into());

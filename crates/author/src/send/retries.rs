@@ -5,7 +5,7 @@ use ditto_evaluator::MOST_REVERTS;
 use ditto_workflow::registry::REVERTS;
 
 use crate::model::amount::Amount;
-use crate::model::attempts::is_paced;
+use crate::model::daily_runs;
 use crate::model::limits::SessionLimits;
 use crate::model::manifest::{AfterReverts, Manifest};
 
@@ -32,7 +32,7 @@ impl Retries {
         most_wei: U256,
     ) -> Self {
         let pausing_within =
-            if manifest.after_reverts == AfterReverts::Pause { manifest.policy.max_fees_per_day } else { None };
+            if manifest.after_reverts == AfterReverts::Pause { manifest.policy.daily_fees() } else { None };
         let attempts = if !repeats {
             1
         } else if pausing_within.is_some() {
@@ -40,7 +40,7 @@ impl Retries {
         } else {
             REVERTS
         };
-        let in_budget = limits.and_then(SessionLimits::runs_in_a_day).filter(|_| charges_reverts);
+        let in_budget = if charges_reverts { limits.and_then(SessionLimits::runs_in_a_day) } else { None };
         let budgets = limits.map_or_default(|limits| budgets_in_words(manifest, limits, charges_reverts));
         Self { attempts, most_wei: most_wei.saturating_mul(U256::from(attempts)), in_budget, budgets, pausing_within }
     }
@@ -69,7 +69,9 @@ fn budgets_in_words(manifest: &Manifest, limits: &SessionLimits, charges_reverts
     let consequence = match runs {
         _ if !charges_reverts => "a revert does not spend the budget; it renews at 00:00 UTC",
         1 => "on this network a revert spends the budget too, so ONE revert can stop the workflow until 00:00 UTC",
-        _ if is_paced(manifest) => "on this network a revert spends the budget too; it renews at 00:00 UTC",
+        _ if daily_runs::most(manifest) == 1 => {
+            "on this network a revert spends the budget too; it renews at 00:00 UTC"
+        }
         _ => "on this network reverts and successful runs share the budget; it renews at 00:00 UTC",
     };
     lines.push(consequence.to_owned());

@@ -11,6 +11,7 @@ mod chain;
 mod container;
 mod curated;
 mod curated_vaults;
+mod daily_limits;
 mod edits;
 mod feeds;
 mod first_hour;
@@ -52,7 +53,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 29] = [
+static STORIES: [Story; 30] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -76,6 +77,7 @@ static STORIES: [Story; 29] = [
     ("existing wallets", accounts::existing_wallets_work_from_the_command_line_and_the_page),
     ("own wallet", accounts::a_wallet_publishes_and_cancels_from_files),
     ("corrected", edits::an_edit_keeps_the_open_run_and_the_spent_budget),
+    ("daily limits", daily_limits::every_new_workflow_s_day_is_limited),
     ("risks", risks::a_risk_is_published_only_if_it_is_accepted_by_name),
     ("stop: cancelled", stopping::nothing_is_paid_after_a_cancellation_and_no_count_is_inherited_silently),
     ("stop: unconfirmed", stopping::a_transfer_without_a_log_is_unconfirmed_in_every_view),

@@ -110,7 +110,7 @@ impl<'a> Author<'a> {
         let manifest = format!(
             "{head}late_hours = 0\n{top}[[triggers]]\nevent.signature = \"{ORDER}\"\nevent.contractAddress = \"{shops}\"\n\
              event.chainId = {CHAIN_ID}\nevent.filter = {{ shop = {names:?} }}\n[policy]\nmax_fee_per_gas = \"100 gwei\"\n\
-             [[policy.allow]]\ntarget = \"{shops}\"\ncall = \"pay(bytes)\"\n{tail}"
+             max_fees_per_day = \"100 ether\"\n[[policy.allow]]\ntarget = \"{shops}\"\ncall = \"pay(bytes)\"\n{tail}"
         );
         std::fs::write(self.shared.dir.path().join("orders/workflow.toml"), manifest).unwrap();
         let (prepared, (id, _)) = (SystemClock.now_ms() / 1_000, self.shared.publish("orders"));

@@ -27,6 +27,18 @@ pub fn workflow(shared: &SharedDevnet, name: &str, top: &str, steps: &[(&str, &s
     std::fs::write(&path, format!("{}{middle}{}", &text[..from], &text[to..])).unwrap();
 }
 
+/// Adds the daily limits that a [`workflow`] needs once a script replaces its transfer.
+pub fn limit_script(shared: &SharedDevnet, name: &str) {
+    shared.edit(name, "[policy]", "[policy]\nmax_fees_per_day = \"10 ether\"");
+    shared.edit(name, "[[policy.allow]]", "[[policy.allow]]\nbudget = { amount = 1, per_day = \"1 ether\" }");
+}
+
+/// Creates a workflow that leaves its calls to the curator in `follow`.
+pub fn follower(shared: &SharedDevnet, name: &str, follow: &str) {
+    workflow(shared, name, follow, &[]);
+    shared.edit(name, "[policy]", "[policy]\nenforce_on_chain = false");
+}
+
 fn wei(value: &Value) -> u128 {
     value.as_str().unwrap().parse().unwrap()
 }
@@ -67,7 +79,8 @@ pub fn an_owner_knows_what_is_signed_and_can_end_all_of_it(shared: &SharedDevnet
     let open = || shared.json("once", "ditto-operator workflow list --json")["sessions_left_open"].clone();
     assert_eq!(open(), json!([id]));
     let output = shared.done("once", &format!("ditto-operator workflow cancel {id} --key {key} --yes"));
-    assert!(output.contains("Its session ends by itself"), "{output}");
+    let cancelled = shared.json("once", &format!("ditto-operator workflow status {id} --json --no-run"));
+    assert_eq!(cancelled["session_open"], false, "{output}");
     assert_eq!(open(), json!([]));
 
     let output = shared.done("once", &format!("ditto-operator workflow revoke --key {key} --yes"));

@@ -38,6 +38,12 @@ fn only(target: Address, call: &str) -> String {
     )
 }
 
+/// As [`only`], with the daily limits that a script needs.
+fn for_script(target: Address, call: &str) -> String {
+    only(target, call).replace("[policy]", "[policy]\nmax_fees_per_day = \"10 ether\"")
+        + "budget.per_day = \"unlimited\"\n"
+}
+
 /// Declared calls and their policy: this many tokens for an address.
 fn pay(token: Address, to: Address, amount: u64) -> String {
     let policy = only(token, "transfer(address to, uint256 amount)");
@@ -138,7 +144,7 @@ pub fn due_payments_are_made_once(shared: &SharedDevnet) {
         demo.signal,
         payee(seller),
         held - 250,
-        only(token, "transfer(address to, uint256 amount)")
+        for_script(token, "transfer(address to, uint256 amount)")
     );
     seller.publish("limit-order", &sells, Some(LIMIT_ORDER));
     // Forwards half of each deposit.
@@ -148,14 +154,14 @@ pub fn due_payments_are_made_once(shared: &SharedDevnet) {
          [args]\nchainId = {CHAIN_ID}\ntoken = \"{token}\"\nto = \"{}\"\nshareBps = 5000\n{}",
         partner.account.address,
         payee(partner),
-        only(token, "transfer(address to, uint256 amount)")
+        for_script(token, "transfer(address to, uint256 amount)")
     );
     partner.publish("share", &shares, Some(SPLIT_DEPOSITS));
     // Trades once, at a pool that refuses it at first.
     let trades = format!(
         "count = 1\n[[triggers]]\nevery = 1\n[args]\nchainId = {CHAIN_ID}\npool = \"{}\"\n{}",
         demo.pool,
-        only(demo.pool, "trade(uint256 quotedAt)")
+        for_script(demo.pool, "trade(uint256 quotedAt)")
     );
     borrower.publish("trade", &trades, Some(TRADE));
     // This must come first: after five reverts in a row the workflow would be suspended.

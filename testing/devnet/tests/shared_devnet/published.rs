@@ -85,8 +85,12 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
     let fix = report["policy"]["fix"].as_str().unwrap();
     assert!(fix.contains("transfer(address,uint256)"), "{fix}");
 
-    // Adding the lines that it proposes is enough.
+    // The lines that it proposes allow the call.
     shared.edit(directory, "# The chains it reads", &format!("{fix}\n\n# The chains it reads"));
+    let refused = super::said(&shared.sh(directory, "ditto-operator workflow publish --dry-run"));
+    assert!(refused.contains("`budget = { amount = \"1\", per_day = … }`"), "a script needs a daily budget: {refused}");
+    let transfer = "call = \"transfer(address,uint256)\"";
+    shared.edit(directory, transfer, &format!("{transfer}\nbudget = {{ amount = \"1\", per_day = 100000 }}"));
     let report = shared.tried(directory, "");
     assert_eq!(report["policy"]["allowed"], true, "{report:#}");
     assert!(report["trial"]["gas"].as_u64().unwrap() > 20_000);
@@ -128,7 +132,6 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
 
     // Limits are sent to the module, and only once.
     assert_eq!(chain.limits(found.sessionKey).into_iter().max(), Some(0), "default rules bound no argument");
-    let transfer = "call = \"transfer(address,uint256)\"";
     shared.edit(directory, transfer, &format!("{transfer}\nwhere.1.max = 5000"));
     let limited = shared.done(directory, &format!("{publish} --yes"));
     assert!(limited.contains("give the session its new limits"), "{limited}");

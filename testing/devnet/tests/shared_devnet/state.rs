@@ -67,6 +67,7 @@ pub fn a_trailing_stop_remembers_its_high_and_sells_once(shared: &SharedDevnet) 
     let order = Order::new(shared, "state = true\ncount = 1");
     let (token, Order { oracle, payee, .. }) = (&shared.token, &order);
     std::fs::write(shared.dir.path().join(NAME).join("workflow.ts"), TRAILING_STOP).unwrap();
+    super::money::limit_script(shared, NAME);
     shared.edit(
         NAME,
         &format!("[[steps]]\ntarget = \"{token}\"\nabi = \"transfer(address,uint256)\"\nargs = [\"{payee}\", \"1\"]"),

@@ -40,6 +40,7 @@ chainId = ${chainId}, onchainCondition = { condition = "GREATER_THAN", value = "
     payee,
     write(result, trigger = hasDollars) {
       const tables = `[[triggers]]\n${trigger}\n[policy]\nmax_fee_per_gas = "100 gwei"\nmax_value = "0.1 ether"
+max_value_per_day = "1 ether"\nmax_fees_per_day = "10 ether"
 [[policy.allow]]\ntarget = "${token}"\ncall = "transfer(address to, uint256 amount)"\nwhere.to = "${payee}"
 budget = { amount = "amount", per_day = 5_000_000 }
 [[policy.allow]]\ntarget = "${payee}"\nmax_value = "0.1 ether"\n`;

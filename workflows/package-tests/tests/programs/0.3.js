@@ -1,4 +1,4 @@
-// A dapp for the package of 0.3. It does not change.
+// A dapp for the package of 0.3. It changes only by the changelog's upgrade steps.
 import {
   FieldError,
   cancelWorkflow,
@@ -16,7 +16,8 @@ export async function run(client, network, account) {
   const manifest = { name: "rent", account, triggers: [{ cron: "0 9 1 * *", time_zone: "Asia/Tokyo" }], policy };
   const script = await preparePublish(client, {
     network,
-    manifest: { ...manifest, args: { rate: 0.1 } },
+    // Since 1.0.0-rc.4, a script needs daily limits.
+    manifest: { ...manifest, args: { rate: 0.1 }, policy: { ...policy, enforce_on_chain: false } },
     code: "export default { run(ctx: unknown) {} };",
   });
   const mistake = await preparePublish(client, { network, manifest }).catch(

@@ -10,7 +10,7 @@ use crate::model::limits::{Allowed, Argument, Bound, Budget, Entry, SessionLimit
 use crate::model::units::counted;
 
 impl SessionLimits {
-    /// One line for each call with a limit, and one for gas; none if everything that the policy allows is possible.
+    /// One line for each call with a limit, and one each for ether and gas; none if everything that the policy allows is possible.
     #[must_use]
     pub(crate) fn in_words(&self) -> Vec<String> {
         let limited = self.entries.iter().filter(|entry| !entry.bounds.is_empty() || entry.budget.is_some());
@@ -20,7 +20,8 @@ impl SessionLimits {
             format!("{}: {}", entry.called(), parts.join("; "))
         };
         let fees = self.fees.map(|most| format!("gas: in all {} a day, by the operations' gas limits", Amount(most)));
-        limited.map(words).chain(fees).collect()
+        let ether = self.ether.map(|most| format!("ether: in all {} a day", Amount(most)));
+        limited.map(words).chain(ether).chain(fees).collect()
     }
 
     /// How often the daily budgets allow a run that spends all of `per_run`; `None` without such a budget.
@@ -99,7 +100,7 @@ impl Budget {
 }
 
 impl Entry {
-    fn called(&self) -> String {
+    pub(super) fn called(&self) -> String {
         match &self.name {
             Some(name) => format!("{name} on {}", self.target),
             None => format!("a transfer to {}", self.target),
@@ -109,6 +110,10 @@ impl Entry {
     fn is_for(&self, call: &Call) -> bool {
         let selector = call.data.first_chunk::<4>().copied().unwrap_or_default();
         Address::from(call.to) == self.target && selector == self.selector.0
+    }
+
+    pub(super) fn allows(&self, call: &Call) -> bool {
+        self.is_for(call) && self.bounds.iter().all(|bound| bound.fits(call))
     }
 
     pub(super) fn allowed(&self, bound: &Bound) -> String {
@@ -182,7 +187,7 @@ impl Argument {
 }
 
 /// The word with this index after the selector.
-fn word(call: &Call, number: u16) -> Option<U256> {
+pub(super) fn word(call: &Call, number: u16) -> Option<U256> {
     let at = 4 + 32 * usize::from(number);
     call.data.get(at..at + 32).map(U256::from_be_slice)
 }

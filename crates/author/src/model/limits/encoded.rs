@@ -17,14 +17,14 @@ pub(crate) const MAX_BUDGETS: usize = 8;
 pub(crate) const MAX_BYTES: usize = 24_575;
 
 /// Encodes the limits: one rule for each call, or several when an argument may have one of several values; and one for
-/// the `fees` of a day.
-pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, ManifestError> {
+/// the `fees` of a day. The calls that send ether and have no budget share the one for `ether`.
+pub(crate) fn encode(entries: &[Entry], fees: Option<U256>, ether: Option<Budget>) -> Result<Limits, ManifestError> {
     let mut rules = Vec::new();
     let mut budgets = Vec::new();
     let too_many = || {
         let problem = format!(
             "the contract takes {MAX_RULES} rules. Each entry is one, and one more for each further \
-             value of a list, except for one list of addresses: allow fewer calls or values"
+             value of a list, except for one list of addresses: allow fewer calls or values, or split the workflow"
         );
         ManifestError::new("policy.allow", problem)
     };
@@ -49,7 +49,10 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
             budgets.push(Budget { maxPerOperation: most, maxPerDay: day });
         }
         if budgets.len() > MAX_BUDGETS {
-            let problem = format!("there are more than {MAX_BUDGETS} budgets, and the contract takes no more");
+            let problem = format!(
+                "there are more than {MAX_BUDGETS} budgets, and the contract takes no more: split the workflow, or write \
+                 `budget.per_day = \"unlimited\"` in some entries"
+            );
             return Err(ManifestError::new("policy.allow", problem));
         }
         let list = list_index.and_then(|at| entry.bounds.get(at));
@@ -63,24 +66,34 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
             recipients: list.map_or_default(addresses),
             // Budgets are numbered from 1 to 8.
             budget: budget.map_or(0, |_| budgets.len() as u8),
-            amountArgument: budget.map_or(0, |budget| budget.amount.as_ref().map_or(ETHER, |argument| argument.word)),
+            amountArgument: budget.map_or(0, |budget| budget.word()),
         }));
         if rules.len() > MAX_RULES {
             return Err(too_many());
         }
     }
-    if let Some(most) = fees {
-        if rules.len() >= MAX_RULES || budgets.len() >= MAX_BUDGETS {
-            let problem = format!(
-                "it takes a rule and a budget of its own, and the contract takes {MAX_RULES} rules and {MAX_BUDGETS} budgets: allow fewer calls"
-            );
-            return Err(ManifestError::new("policy.max_fees_per_day", problem));
+    let mut limits = Limits { rules, budgets };
+    let no_room = |key: &str| {
+        let problem = format!(
+            "the contract takes {MAX_RULES} rules and {MAX_BUDGETS} budgets, and has no room for this daily limit: allow \
+             fewer calls, or write \"unlimited\""
+        );
+        ManifestError::new(key, problem)
+    };
+    if let Some(budget) = ether {
+        limit_ether(&mut limits, budget);
+        if limits.budgets.len() > MAX_BUDGETS {
+            return Err(no_room("policy.max_value_per_day"));
         }
-        budgets.push(Budget { maxPerOperation: most, maxPerDay: most });
-        // There are at most 8 budgets, so the cast is exact.
-        rules.push(fee_rule(most, budgets.len() as u8));
     }
-    let limits = Limits { rules, budgets };
+    if let Some(most) = fees {
+        if limits.rules.len() >= MAX_RULES || limits.budgets.len() >= MAX_BUDGETS {
+            return Err(no_room("policy.max_fees_per_day"));
+        }
+        limits.budgets.push(Budget { maxPerOperation: most, maxPerDay: most });
+        // There are at most 8 budgets, so the cast is exact.
+        limits.rules.push(fee_rule(most, limits.budgets.len() as u8));
+    }
     let size = limits.abi_encode().len();
     if size > MAX_BYTES {
         let problem = format!(
@@ -89,6 +102,20 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
         return Err(ManifestError::new("policy.allow", problem));
     }
     Ok(limits)
+}
+
+/// Makes the calls that send ether and have no budget share this one.
+pub(super) fn limit_ether(limits: &mut Limits, budget: Budget) {
+    let is_open = |rule: &CallRule| rule.budget == 0 && !rule.maxValue.is_zero();
+    if !limits.rules.iter().any(is_open) {
+        return;
+    }
+    limits.budgets.push(budget);
+    for rule in limits.rules.iter_mut().filter(|rule| is_open(rule)) {
+        // There are at most 9 budgets, so the cast is exact.
+        rule.budget = limits.budgets.len() as u8;
+        rule.amountArgument = ETHER;
+    }
 }
 
 /// The rule for an operation's fee. No call can have its target.

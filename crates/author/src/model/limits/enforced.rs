@@ -6,8 +6,7 @@ use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Budget, Limits};
 use ditto_protocol::terms::DataPrice;
 
-use crate::model::limits::ETHER;
-use crate::model::limits::encoded::{GAS_WITHOUT_LIMITS, MAX_BUDGETS, MAX_BYTES, MAX_RULES, fee_rule, validation_gas};
+use crate::model::limits::encoded::{MAX_BUDGETS, MAX_BYTES, MAX_RULES, fee_rule, limit_ether};
 use crate::model::manifest::{Manifest, ManifestError};
 
 /// Gas that the fee limit allows besides the calls. A session outlives forks and changes of the network's terms, so
@@ -20,30 +19,46 @@ const DATA_FEE: u64 = 500_000_000_000_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Enforced {
     Limited(Limits),
-    /// Holds the reason, as a sentence for the warning.
-    Unlimited(&'static str),
+    Unlimited(Reason),
+}
+
+/// Why a session has no limits. The text is a sentence without its full stop.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum Reason {
+    #[error("`policy.enforce_on_chain` is false")]
+    Requested,
+    #[error("A follower gets limits by listing the calls in [[policy.allow]]")]
+    CuratorDecides,
+    #[error("The policy has more entries than the {MAX_RULES} that the validator module takes, so split the workflow")]
+    TooLarge,
 }
 
 impl Enforced {
     /// Decides a session's limits. `current` are those that it has.
     ///
-    /// Default limits are dropped where they would stop a workflow. The author's own limits never are, and a session
-    /// loses its limits only on request.
+    /// Default limits are dropped if the module cannot hold them, which `daily::require` refuses for a new publication. The
+    /// author's own limits never are, and a session loses its limits only on request.
     pub(crate) fn decide(manifest: &Manifest, current: &Limits) -> Result<Self, ManifestError> {
         let requested =
             crate::model::limits::explicit(manifest)?.is_some() || manifest.policy.enforce_on_chain == Some(true);
         if manifest.policy.enforce_on_chain == Some(false) {
-            return Ok(Self::Unlimited(match manifest.follow {
-                Some(_) => "A follower gets limits by listing the calls in [[policy.allow]]",
-                None => "`policy.enforce_on_chain` is false",
-            }));
+            return Ok(Self::Unlimited(Reason::Requested));
+        }
+        // Limits on the chain would block every update that needs another call.
+        if manifest.policy.is_curators && !requested {
+            return Ok(Self::Unlimited(Reason::CuratorDecides));
         }
         let required = requested || !current.rules.is_empty();
         match crate::model::limits::from_policy(manifest).map(|limits| with_defaults(limits.encoded, manifest)) {
             Ok(limits) => Ok(Self::Limited(limits)),
             Err(error) if required => Err(error),
-            Err(_) => Ok(Self::Unlimited("The policy has more entries than the validator module takes")),
+            Err(_) => Ok(Self::Unlimited(Reason::TooLarge)),
         }
+    }
+
+    /// Decides the limits of a session that has none yet.
+    pub(crate) fn for_new_session(manifest: &Manifest) -> Result<Self, ManifestError> {
+        Self::decide(manifest, &Limits { rules: Vec::new(), budgets: Vec::new() })
     }
 
     /// Also requires the arguments of the manifest's `[[steps]]`.
@@ -56,10 +71,10 @@ impl Enforced {
 
     /// Warns about a session that the chain does not limit.
     pub(crate) fn warning(&self) -> Option<String> {
-        let Self::Unlimited(advice) = self else { return None };
+        let Self::Unlimited(reason) = self else { return None };
         Some(format!(
             "the session has no limits on the chain. Only operators check the policy: more than two thirds of their power \
-             together could take everything that the account has, until the session ends. {advice}"
+             together could take everything that the account has, until the session ends. {reason}"
         ))
     }
 
@@ -71,36 +86,13 @@ impl Enforced {
     }
 }
 
-/// Gas that a new session's limits add to each operation.
-pub(crate) fn gas(manifest: &Manifest) -> u64 {
-    let limits = for_new_session(manifest);
-    if limits.rules.is_empty() { 0 } else { validation_gas(&limits).saturating_sub(GAS_WITHOUT_LIMITS) }
-}
-
-/// The limits of a new session; without rules if it gets none.
-pub(crate) fn for_new_session(manifest: &Manifest) -> Limits {
-    let none = Limits { rules: Vec::new(), budgets: Vec::new() };
-    match Enforced::decide(manifest, &none).map(|enforced| enforced.with_steps(manifest)) {
-        Ok(Enforced::Limited(limits)) => limits,
-        _ => none,
-    }
-}
-
 /// Adds the limits on an operation's fee and ether, as far as the module has room for them.
 fn with_defaults(own: Limits, manifest: &Manifest) -> Limits {
     let mut limits = own.clone();
     if limits.budgets.len() < MAX_BUDGETS {
-        // There are at most 8 budgets, so the cast is exact.
-        let number = limits.budgets.len() as u8 + 1;
-        for rule in limits.rules.iter_mut().filter(|rule| rule.budget == 0 && !rule.maxValue.is_zero()) {
-            rule.budget = number;
-            rule.amountArgument = ETHER;
-        }
-        if limits != own {
-            limits.budgets.push(Budget { maxPerOperation: manifest.policy.max_value.0, maxPerDay: U256::ZERO });
-        }
+        limit_ether(&mut limits, Budget { maxPerOperation: manifest.policy.max_value.0, maxPerDay: U256::ZERO });
     }
-    if manifest.policy.max_fees_per_day.is_none() && limits.rules.len() < MAX_RULES {
+    if manifest.policy.daily_fees().is_none() && limits.rules.len() < MAX_RULES {
         limits.rules.push(fee_rule(fee_limit(manifest), 0));
     }
     if limits.abi_encode().len() > MAX_BYTES { own } else { limits }
@@ -108,7 +100,7 @@ fn with_defaults(own: Limits, manifest: &Manifest) -> Limits {
 
 /// The default limit on an operation's fee. It depends only on the manifest, so that publishing it again
 /// changes nothing.
-fn fee_limit(manifest: &Manifest) -> U256 {
+pub(super) fn fee_limit(manifest: &Manifest) -> U256 {
     let paymaster = manifest
         .paymaster
         .as_ref()

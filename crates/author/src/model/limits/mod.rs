@@ -5,10 +5,12 @@
 //! single words of a call's data, so it cannot bound an argument without a fixed position. The exception is the
 //! function that a `bytes` argument calls.
 
+pub(crate) mod daily;
 mod describe;
 pub(crate) mod encoded;
 pub(crate) mod enforced;
 pub(crate) mod inner_call;
+pub(crate) mod new_session;
 pub(crate) mod onchain;
 pub(crate) mod permitted;
 pub(crate) mod phrase;
@@ -19,9 +21,10 @@ use std::collections::BTreeMap;
 use alloy::dyn_abi::DynSolType;
 use alloy::json_abi::Param;
 use alloy::primitives::{Address, FixedBytes, U256};
-use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{self, Limits};
 use serde_json::Value;
 
+use crate::model::amount::Amount;
 use crate::model::document;
 use crate::model::limits::inner_call::InnerCall;
 use crate::model::manifest::{AllowTable, BudgetTable, Manifest, ManifestError};
@@ -29,6 +32,8 @@ use crate::model::tokens::{Unit, counts_token};
 
 /// The argument index that stands for the ether that a call sends.
 pub(crate) const ETHER: u16 = u16::MAX;
+/// The module counts a day's spending in so many bits.
+const DAY_BITS: usize = 224;
 
 /// The limits of a workflow's session.
 #[derive(Clone, Debug)]
@@ -37,6 +42,8 @@ pub(crate) struct SessionLimits {
     pub encoded: Limits,
     /// The daily limit on gas fees.
     fees: Option<U256>,
+    /// The daily limit on the ether of the calls without a budget.
+    ether: Option<U256>,
     entries: Vec<Entry>,
 }
 
@@ -110,6 +117,13 @@ impl SessionLimits {
     }
 }
 
+impl Budget {
+    /// The module's `amountArgument`.
+    fn word(&self) -> u16 {
+        self.amount.as_ref().map_or(ETHER, |argument| argument.word)
+    }
+}
+
 impl Allowed {
     fn fits(&self, word: U256) -> bool {
         match self {
@@ -136,17 +150,18 @@ impl Entry {
     }
 }
 
-/// The limits that the manifest's policy sets; `None` when it has neither `where` nor `budget` nor `max_fees_per_day`.
+/// The limits that the manifest's policy sets; `None` when it has neither `where` nor `budget` nor a daily limit.
 ///
 /// # Errors
 /// Names the key that the contract cannot express.
 pub(crate) fn explicit(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestError> {
-    let limited = manifest.policy.allow.iter().any(|allow| !allow.bounds.is_empty() || allow.budget.is_some());
-    if !limited && manifest.policy.max_fees_per_day.is_none() {
+    let policy = &manifest.policy;
+    let limited = policy.allow.iter().any(|allow| !allow.bounds.is_empty() || allow.limiting_budget().is_some());
+    if !limited && policy.daily_fees().is_none() && policy.daily_value().is_none() {
         return Ok(None);
     }
-    if manifest.policy.enforce_on_chain == Some(false) {
-        let problem = "only the chain enforces `where`, `budget` and `max_fees_per_day`: remove them, or this key";
+    if policy.enforce_on_chain == Some(false) {
+        let problem = "only the chain enforces `where`, `budget` and the daily limits: remove them, or this key";
         return Err(ManifestError::new("policy.enforce_on_chain", problem));
     }
     from_policy(manifest).map(Some)
@@ -158,8 +173,18 @@ pub(crate) fn explicit(manifest: &Manifest) -> Result<Option<SessionLimits>, Man
 /// As [`explicit`].
 pub(crate) fn from_policy(manifest: &Manifest) -> Result<SessionLimits, ManifestError> {
     let entries = entries(&manifest.allowed())?;
-    let fees = manifest.policy.max_fees_per_day.map(|most| most.0);
-    Ok(SessionLimits { encoded: encoded::encode(&entries, fees)?, fees, entries })
+    let policy = &manifest.policy;
+    let fees = policy.daily_fees().map(|most| most.0);
+    let ether = policy.daily_value().map(|most| most.0);
+    if ether.is_some_and(|most| most.is_zero()) {
+        return Err(ManifestError::new(
+            "policy.max_value_per_day",
+            "no ether could be sent: remove it and `max_value`",
+        ));
+    }
+    let budget =
+        ether.map(|day| DittoValidatorModule::Budget { maxPerOperation: day.min(policy.max_value.0), maxPerDay: day });
+    Ok(SessionLimits { encoded: encoded::encode(&entries, fees, budget)?, fees, ether, entries })
 }
 
 /// Refuses two entries that one call can match, because only the first would count.
@@ -199,7 +224,7 @@ fn entry(key: &str, allow: &AllowTable) -> Result<Entry, ManifestError> {
     }
     // The same limits must give the same bytes, in whatever order they are written.
     bounds.sort_by_key(|bound: &Bound| bound.argument.word);
-    let budget = allow.budget.as_ref().map(|table| budget(allow, inputs, table)).transpose();
+    let budget = allow.limiting_budget().map(|table| budget(allow, inputs, table)).transpose();
     let budget = budget.map_err(|(at, problem)| wrong(&format!("budget{at}"), problem))?;
     let name = function.map(|function| function.name).or_else(|| allow.call.clone());
     Ok(Entry { target: allow.target, selector, name, max_value: allow.max_value.0, bounds, budget, unit: None })
@@ -352,17 +377,17 @@ fn budget(allow: &AllowTable, inputs: Option<&[Param]>, table: &BudgetTable) -> 
         }
     };
     let per_run = table.per_run.map(|amount| amount.0);
-    let per_day = table.per_day.map(|amount| amount.0);
+    let per_day = table.per_day.and_then(Amount::bounded).map(|amount| amount.0);
     match (per_run, per_day) {
         (None, None) => return Err((".per_run", "write `per_run`, `per_day` or both".into())),
         // The contract treats a daily budget of zero as no budget.
         (_, Some(day)) if day.is_zero() => {
             return Err((".per_day", "nothing could be spent: leave the call out of the policy".into()));
         }
-        (_, Some(day)) if day.bit_len() > 224 => {
+        (_, Some(day)) if day.bit_len() > DAY_BITS => {
             return Err((
                 ".per_day",
-                "the contract counts up to 2^224 a day: leave it out where there is no bound".into(),
+                "the contract counts up to 2^224 a day: write \"unlimited\" where there is no bound".into(),
             ));
         }
         (Some(run), Some(day)) if run > day => {

@@ -36,7 +36,8 @@ pub(crate) fn sentences(
     });
     let entries = entries(&manifest.allowed_by_author())?;
     let own = entries.iter().filter(|entry| grant.is_none() || entry.target != MANAGER);
-    let daily = policy.max_fees_per_day.map_or_default(|most| format!(", and at most {most} a day"));
+    let daily = policy.daily_fees().map_or_default(|most| format!(", and at most {most} a day"));
+    let ether = policy.daily_value().map(|most| format!("Operators may send at most {most} a day."));
     let tip = manifest.tip.map_or_default(|tip| format!(" That includes a tip of {tip} in every run."));
     let gas = match manifest.paymaster {
         Some(_) => "A paymaster pays for the gas.".to_owned(),
@@ -48,7 +49,8 @@ pub(crate) fn sentences(
         .map(|count| format!("The workflow ends after {}.", counted(count as usize, "run")));
     let end = manifest.valid_until.filter(|end| end.0 != 0).map(|end| format!("{}, or until ", date(end.0)));
     let end = format!("This holds until {}you cancel the workflow.", end.unwrap_or_default());
-    Ok(granted.chain(own.map(|entry| allowed(entry, units, enforced))).chain(count).chain([gas, end]).collect())
+    let calls = own.map(|entry| allowed(entry, units, enforced));
+    Ok(granted.chain(calls).chain(ether).chain(count).chain([gas, end]).collect())
 }
 
 /// A token's author chooses its symbol, so the name has the address too.

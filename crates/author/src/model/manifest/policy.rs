@@ -1,7 +1,7 @@
 //! The manifest's `[policy]` table, and the functions that it names.
 
 use alloy::json_abi::Function;
-use alloy::primitives::{Address, FixedBytes};
+use alloy::primitives::{Address, FixedBytes, U256};
 use serde::{Deserialize, Serialize};
 
 use crate::model::amount::Amount;
@@ -20,15 +20,23 @@ pub struct PolicyTable {
     /// Highest price of a unit of gas, such as `100 gwei`. Needed to publish.
     #[serde(default)]
     pub max_fee_per_gas: Amount,
-    /// Maximum ether that operations may offer for gas in a day (UTC). The chain itself enforces it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// Maximum ether that operations may offer for gas in a day (UTC), or `"unlimited"`. The chain enforces it. A script
+    /// needs it; for steps and payrolls it is derived from the triggers.
+    #[serde(default, deserialize_with = "daily_limit", skip_serializing_if = "Option::is_none")]
     pub max_fees_per_day: Option<Amount>,
-    /// Whether the chain enforces the policy, besides the operators. Default: wherever it can.
+    /// Maximum ether that the calls without a `budget` may send in a day (UTC), or `"unlimited"`. The chain enforces it. A
+    /// script that sends ether needs it; for steps it is derived from the triggers.
+    #[serde(default, deserialize_with = "daily_limit", skip_serializing_if = "Option::is_none")]
+    pub max_value_per_day: Option<Amount>,
+    /// Whether the chain enforces the policy, besides the operators. Default: true.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enforce_on_chain: Option<bool>,
     /// The calls that are allowed.
     #[serde(default)]
     pub allow: Vec<AllowTable>,
+    /// Whether `allow` is that of a curator's present version, because its follower lists no calls.
+    #[serde(skip)]
+    pub(crate) is_curators: bool,
 }
 
 /// A `[[policy.allow]]` table.
@@ -56,7 +64,7 @@ pub struct AllowTable {
 }
 
 /// The `budget` of an allowed call, in the smallest unit of its token.
-#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct BudgetTable {
     /// The argument with the amount, by name or index. A plain transfer needs none, because it spends the ether
@@ -67,12 +75,19 @@ pub struct BudgetTable {
     /// Maximum amount that one run may spend.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_run: Option<Amount>,
-    /// Maximum amount that the runs of one day (UTC) may spend.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// Maximum amount that the runs of one day (UTC) may spend, or `"unlimited"`. A script needs it in every budget, and for a
+    /// token's `transfer`, `transferFrom` and `approve`; for steps and payrolls it is derived from the triggers.
+    #[serde(default, deserialize_with = "daily_limit", skip_serializing_if = "Option::is_none")]
     pub per_day: Option<Amount>,
-    /// Whether it belongs to `[payments]`, and `per_day` follows from `per_run`.
-    #[serde(skip)]
-    pub(crate) is_generated: bool,
+}
+
+/// An amount, or `"unlimited"`.
+fn daily_limit<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Amount>, D::Error> {
+    let written = serde_json::Value::deserialize(deserializer)?;
+    if written == "unlimited" {
+        return Ok(Some(Amount::UNLIMITED));
+    }
+    Option::deserialize(written).map_err(serde::de::Error::custom)
 }
 
 /// The name of an argument, or its index as a number.
@@ -105,6 +120,31 @@ impl PolicyTable {
     fn default_call_gas() -> u64 {
         500_000
     }
+
+    /// Fills in a missing fee cap where nothing is published on a network.
+    pub(crate) fn assume_fee_cap(&mut self) {
+        const ASSUMED_WEI: u64 = 100_000_000_000;
+        if self.max_fee_per_gas.0.is_zero() {
+            self.max_fee_per_gas = Amount(U256::from(ASSUMED_WEI));
+        }
+    }
+
+    /// The daily limit on fees, unless it is missing or unlimited.
+    pub(crate) fn daily_fees(&self) -> Option<Amount> {
+        self.max_fees_per_day?.bounded()
+    }
+
+    /// The daily limit on ether, unless it is missing or unlimited.
+    pub(crate) fn daily_value(&self) -> Option<Amount> {
+        self.max_value_per_day?.bounded()
+    }
+}
+
+impl AllowTable {
+    /// Its budget, unless that only says that a day is unlimited.
+    pub(crate) fn limiting_budget(&self) -> Option<&BudgetTable> {
+        self.budget.as_ref().filter(|budget| budget.per_run.is_some() || budget.per_day != Some(Amount::UNLIMITED))
+    }
 }
 
 impl Default for PolicyTable {
@@ -117,8 +157,10 @@ impl Default for PolicyTable {
             max_call_gas,
             max_fee_per_gas,
             max_fees_per_day: None,
+            max_value_per_day: None,
             enforce_on_chain: None,
             allow: Vec::new(),
+            is_curators: false,
         }
     }
 }

@@ -32,7 +32,7 @@ use crate::chain::cost;
 use crate::chain::run_gas::RunGas;
 use crate::chain::session_id::SessionId;
 use crate::chain::simulator::{self, Assumed};
-use crate::model::limits::enforced;
+use crate::model::limits::new_session;
 use crate::model::manifest::Manifest;
 use crate::model::publication::{self, Beside};
 use crate::trial::call_check::RunContext;
@@ -63,7 +63,7 @@ impl Subject {
             validAfter: Default::default(),
             validUntil: Default::default(),
         };
-        let limits = enforced::for_new_session(manifest);
+        let limits = new_session::limits(manifest);
         Some(Self { workflow: Arc::new(Workflow::new(id, published, block.timestamp)), limits, owed: Owed::default() })
     }
 
