@@ -48,6 +48,7 @@ mod edits;
 mod executed;
 mod feeds;
 mod indexes;
+mod mixed_blocks;
 mod old_chain;
 mod old_state;
 mod serial;

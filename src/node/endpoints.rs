@@ -31,6 +31,7 @@ impl Endpoints {
         let started = started.collect::<Result<Vec<_>, RpcConfigError>>()?;
         clients.watch(readiness.check("endpoints"), stop.clone()).await?;
         for (id, chain, rpc) in started {
+            let rpc = rpc.with_block_proofs(chain).await?;
             heads.insert(*id, ditto_chain::subscribe_heads(rpc.clone(), chain, stop.clone()));
             chains.insert(*id, Batcher::start(rpc, chain.batch));
         }

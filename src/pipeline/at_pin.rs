@@ -86,12 +86,7 @@ pub(crate) async fn terms_at(
 
 impl Simulator for AtPin<'_> {
     async fn standing(&self, account: Address, session_key: Address, lane: u32) -> Result<Standing, RpcError> {
-        let is_early = self.context.is_early();
-        let standing = self.dry_runs.session_state(account, session_key, lane, self.block(), is_early).await?;
-        if self.context.nonces.is_ahead(account, lane, standing.nonce) {
-            return Err(RpcError::shape(self.node.rpc().chain(), "two nonces for one block"));
-        }
-        Ok(standing)
+        self.dry_runs.session_state(account, session_key, lane, self.block(), self.context.is_early()).await
     }
 
     async fn policy(&self, hash: B256) -> Result<Result<Arc<Policy>, Breach>, RpcError> {
@@ -115,8 +110,13 @@ impl Simulator for AtPin<'_> {
         account: Address,
         call: &ItemMeter::tryItemsCall,
     ) -> Result<Vec<ItemMeter::Outcome>, RpcError> {
-        let gas = format!("{:#x}", self.storage_price().await?.trial_gas());
-        self.node.call_with(account, call, self.block(), Some(&ItemMeter::DEPLOYED_BYTECODE), &gas).await
+        let gas = self.storage_price().await?.trial_gas();
+        self.node.call_with(account, call, self.block(), &[(account, &ItemMeter::DEPLOYED_BYTECODE)], gas).await
+    }
+
+    async fn is_known_to_work(&self, account: Address, item: ItemMeter::executeItemCall) -> bool {
+        // The trial that follows reports an error.
+        self.dry_runs.item_works(account, item, self.block()).await.unwrap_or(false)
     }
 
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {

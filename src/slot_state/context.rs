@@ -22,12 +22,12 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-use super::checked_nonces::CheckedNonces;
 use super::delay::Delay;
 use super::derived::DerivedCell;
 use super::gate::Gate;
 use super::hints::Hints;
 use super::in_flight::InFlight;
+use super::loaded_nonces::LoadedNonces;
 use super::unexecuted::SlotView;
 use crate::load::byte_limit::SlotBytes;
 use crate::load::room::Room;
@@ -89,7 +89,7 @@ pub struct SlotContext {
     /// What the operator has derived from the chain that ends in its pin. Set when its plan begins.
     pub derived: DerivedCell,
     /// The nonces with which its runs were decided.
-    pub nonces: CheckedNonces,
+    pub nonces: LoadedNonces,
     /// Findings for the scheduler.
     pub hints: Arc<Hints>,
     /// The paymasters' consent, as far as this operator knows it.
@@ -175,7 +175,7 @@ impl SlotContext {
             gate: Arc::default(),
             bytes: OnceLock::new(),
             derived: DerivedCell::default(),
-            nonces: CheckedNonces::default(),
+            nonces: LoadedNonces::default(),
             hints: Arc::default(),
             sponsors: Arc::default(),
             unplanned: None,

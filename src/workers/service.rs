@@ -60,7 +60,8 @@ pub async fn serve(
     let contracts = config.contracts().context("the target chain names no contracts")?;
     let mut chains = Chains::new();
     for (id, settings) in &config.chains {
-        chains.insert(*id, Batcher::start(clients.start(*id, settings)?, settings.batch));
+        let rpc = clients.start(*id, settings)?.with_block_proofs(settings).await?;
+        chains.insert(*id, Batcher::start(rpc, settings.batch));
     }
     clients.watch(readiness.check("endpoints"), stop.clone()).await?;
     let target = chains[&config.network.target_chain].clone();

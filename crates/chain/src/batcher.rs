@@ -13,6 +13,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes, U64};
 use alloy::sol_types::SolCall;
 use ditto_evm::GasProfile;
+use serde_json::json;
 use tokio::sync::mpsc;
 
 use self::searches::Searches;
@@ -66,8 +67,7 @@ impl Batcher {
     }
 
     /// Calls a contract at a block, with a fixed sender and gas, so that providers' defaults do not matter;
-    /// optionally with other code at `to` (`eth_call`'s state override). Such a call is sent alone: it tries many
-    /// operations at once, and takes as long as a batch.
+    /// optionally with other code at `to`, as in [`Self::call_with`].
     ///
     /// # Errors
     /// As [`Rpc::call`].
@@ -78,10 +78,14 @@ impl Batcher {
         block: B256,
         code_at_to: Option<&Bytes>,
     ) -> Result<C::Return, RpcError> {
-        self.call_with(to, call, block, code_at_to, CALL_GAS).await
+        match code_at_to {
+            Some(code) => self.call_with(to, call, block, &[(to, code)], CALL_GAS.to()).await,
+            None => self.decode::<C>(to, self.ask(request(to, &call.abi_encode(), block, &[], CALL_GAS.to())).await),
+        }
     }
 
-    /// Like [`Self::call`], with another gas limit, for calls that measure gas ([`StoragePrice::trial_gas`]).
+    /// Calls a contract with other code at some addresses (`eth_call`'s state override), and with a gas limit, such as
+    /// [`StoragePrice::trial_gas`]. Such a call is sent alone: it tries many operations at once, and takes as long as a batch.
     ///
     /// # Errors
     /// As [`Rpc::call`].
@@ -90,11 +94,10 @@ impl Batcher {
         to: Address,
         call: &C,
         block: B256,
-        code_at_to: Option<&Bytes>,
-        gas: &str,
+        codes: &[(Address, &Bytes)],
+        gas: u64,
     ) -> Result<C::Return, RpcError> {
-        let request = request(to, &call.abi_encode(), block, code_at_to, gas);
-        self.decode::<C>(to, if code_at_to.is_some() { self.rpc.ask(request).await } else { self.ask(request).await })
+        self.decode::<C>(to, self.rpc.ask(request(to, &call.abi_encode(), block, codes, gas)).await)
     }
 
     /// Like [`Self::call`], but never in this process. That is faster for state that no other call reads.
@@ -102,15 +105,14 @@ impl Batcher {
     /// # Errors
     /// As [`Rpc::call`].
     pub async fn call_at_node<C: SolCall>(&self, to: Address, call: &C, block: B256) -> Result<C::Return, RpcError> {
-        self.decode::<C>(to, self.ask_node(request(to, &call.abi_encode(), block, None, CALL_GAS)).await)
+        self.decode::<C>(to, self.ask_node(request(to, &call.abi_encode(), block, &[], CALL_GAS.to())).await)
     }
 
     /// Whether a call from one address to another runs out of this much gas at the node. `false` if the node does not answer.
     pub async fn lacks_gas(&self, from_to: (Address, Address), data: &Bytes, block: B256, gas: u64) -> bool {
         let (from, to) = from_to;
-        let call =
-            serde_json::json!([{ "from": from, "to": to, "data": data, "gas": U64::from(gas) }, super::at(block)]);
-        let answer = self.ask_node(Request::new("eth_call", &call).anchored(Anchor::Hash(block))).await;
+        let call = json!([{ "from": from, "to": to, "data": data, "gas": U64::from(gas) }, super::at(block)]);
+        let answer = self.ask_node(Request::new("eth_call", &call).anchored(Anchor::Hash(block)).verbatim()).await;
         answer.is_err_and(|error| is_out_of_gas(&error.to_string()))
     }
 
@@ -138,7 +140,7 @@ impl Batcher {
     ) -> Vec<Option<(C::Return, GasProfile)>> {
         let (to, code) = contract;
         let data = calls.iter().map(|call| call.abi_encode().into()).collect();
-        let alone = |data: &[u8]| request(to, data, block, Some(code), &format!("{gas:#x}"));
+        let alone = |data: &[u8]| request(to, data, block, &[(to, code)], gas);
         let returned = self.rpc.run_each(to, code, data, block, gas, alone).await;
         let decode = |result: Option<(Bytes, GasProfile)>| {
             let (output, gas_profile) = result?;
@@ -167,15 +169,13 @@ pub async fn in_shared_requests<F: Future>(node: &Batcher, future: F) -> F::Outp
     .await
 }
 
-/// The `eth_call` of a contract, optionally with a state override of its code, as in a dry run.
-fn request(to: Address, data: &[u8], block: B256, code_at_to: Option<&Bytes>, gas: &str) -> Request {
-    let from = if code_at_to.is_some() { DRY_RUN_ORIGIN } else { Address::ZERO };
-    let mut params = serde_json::json!([
-        { "from": from, "to": to, "data": alloy::hex::encode_prefixed(data), "gas": gas },
-        super::at(block),
-    ]);
-    if let (Some(code), Some(list)) = (code_at_to, params.as_array_mut()) {
-        list.push(serde_json::json!({ to.to_string(): { "code": alloy::hex::encode_prefixed(code) } }));
+/// The `eth_call` of a contract. With overrides of code, it is a dry run.
+fn request(to: Address, data: &[u8], block: B256, codes: &[(Address, &Bytes)], gas: u64) -> Request {
+    let from = if codes.is_empty() { Address::ZERO } else { DRY_RUN_ORIGIN };
+    let call = json!({ "from": from, "to": to, "data": alloy::hex::encode_prefixed(data), "gas": U64::from(gas) });
+    let mut params = vec![call, super::at(block)];
+    if !codes.is_empty() {
+        params.push(codes.iter().map(|(address, code)| (address.to_string(), json!({ "code": code }))).collect());
     }
-    Request::new("eth_call", &params).anchored(Anchor::Hash(block))
+    Request::new("eth_call", &params.into()).anchored(Anchor::Hash(block))
 }

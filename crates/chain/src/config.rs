@@ -41,6 +41,10 @@ pub struct ChainConfig {
     /// Where calls at pins run: locally or at the node.
     #[serde(default)]
     pub evm: EvmConfig,
+    /// Accepts state without the proof that it belongs to the requested block, for a chain that lacks EIP-2935. An
+    /// endpoint that mixes blocks can then make this operator approve a payment again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unproved_state: bool,
     /// Ditto's contracts, on a chain where workflows execute. Workflows can only read a chain without them.
     #[serde(default)]
     pub contracts: Option<ContractsConfig>,
@@ -71,6 +75,7 @@ impl ChainConfig {
             batch: Self::default_batch(),
             limits: RpcLimits::default(),
             evm: EvmConfig::default(),
+            unproved_state: false,
             contracts: None,
         }
     }
@@ -189,6 +194,12 @@ pub enum RpcConfigError {
         /// The endpoint's chain.
         found: u64,
     },
+    /// The chain lacks the history contract.
+    #[error(
+        "chain {chain} lacks the history contract of EIP-2935, so its endpoints cannot prove which block an answer is about. \
+         To rely on them without that proof, set `chains.{chain}.unproved_state = true`"
+    )]
+    NoBlockProof { chain: u64 },
     /// No endpoint reports its chain id.
     #[error("`chains.{chain}.rpc`: none of its nodes answers ({cause})")]
     NoAnswer {

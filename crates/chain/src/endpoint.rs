@@ -5,6 +5,7 @@ mod kept_logs;
 mod merging;
 mod pace;
 mod pacer;
+mod proving;
 mod quoting;
 mod round_trips;
 mod selection;
@@ -28,6 +29,7 @@ use self::pacer::Pacer;
 use self::quoting::{quote, without_credentials};
 use self::round_trips::RoundTrips;
 pub(super) use self::selection::{batches, next};
+use super::block_proof::BlockProofs;
 use super::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
 use super::health::{Aside, Health, PauseReason};
 use super::jsonrpc::{self, Refusal, Reply};
@@ -81,6 +83,7 @@ pub(super) struct EndpointSettings<'a> {
     /// Most requests in a batch.
     pub batch: usize,
     pub mock_transport: Option<&'a Arc<dyn MockTransport>>,
+    pub block_proofs: &'a Arc<BlockProofs>,
 }
 
 /// The connection to an endpoint.
@@ -96,6 +99,7 @@ pub(super) struct Endpoint {
     pub(super) name: String,
     pub(super) url: reqwest::Url,
     transport: Transport,
+    block_proofs: Arc<BlockProofs>,
     limits: RpcLimits,
     permits: Semaphore,
     /// One permit fewer, for requests about a block: untrusted calls may be slow, and must not delay head requests.
@@ -144,7 +148,7 @@ impl Endpoint {
 
     /// The endpoint at `url`, which has this index among `all` URLs of the chain.
     fn new(index: usize, url: &RpcUrl, all: &[RpcUrl], settings: EndpointSettings<'_>) -> Result<Self, RpcConfigError> {
-        let EndpointSettings { chain, timeout, limits, batch, mock_transport } = settings;
+        let EndpointSettings { chain, timeout, limits, batch, mock_transport, block_proofs } = settings;
         let wrong = |cause: String| RpcConfigError::Url { chain, index, cause };
         if !url.expose().contains("://") {
             return Err(wrong("write http:// or https:// before it".into()));
@@ -177,6 +181,7 @@ impl Endpoint {
             name,
             url,
             transport,
+            block_proofs: block_proofs.clone(),
             limits: *limits,
             permits: Semaphore::new(limits.concurrency),
             block_permits: Semaphore::new(limits.concurrency.saturating_sub(1).max(1)),
@@ -287,7 +292,7 @@ impl Endpoint {
 
     /// Sends a batch once.
     async fn attempt(&self, requests: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
-        let chain_id = Request { method: "eth_chainId", params: "[]".into(), anchor: Default::default() };
+        let chain_id = Request::new("eth_chainId", &serde_json::json!([]));
         let mut asked = requests.to_vec();
         let is_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
         // A request for the chain's id is checked by its caller.
@@ -348,9 +353,9 @@ impl Endpoint {
     /// is never cancelled, but is then remembered as slow.
     async fn answers(&self, asked: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
         let block = if yields { asked.iter().find_map(|request| request.anchor.hash()) } else { None };
-        let Some(block) = block else { return self.exchange(asked).await };
+        let Some(block) = block else { return self.exchange_with_proofs(asked).await };
         let alone = sole_anchored(asked);
-        let exchange = self.exchange(asked);
+        let exchange = self.exchange_with_proofs(asked);
         tokio::pin!(exchange);
         tokio::select! {
             biased;
@@ -427,7 +432,7 @@ impl Endpoint {
 
     /// The id of the endpoint's chain.
     pub(super) async fn chain_id(&self) -> Result<u64, Fault> {
-        let request = Request { method: "eth_chainId", params: "[]".into(), anchor: Default::default() };
+        let request = Request::new("eth_chainId", &serde_json::json!([]));
         match self.exchange(&[&request]).await?.pop() {
             Some(Reply::Result(id)) => serde_json::from_str::<U64>(id.get())
                 .map(|id| id.to())

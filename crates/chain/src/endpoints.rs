@@ -106,6 +106,7 @@ impl Rpc {
             limits: self.limits(),
             batch: self.batch(),
             mock_transport: self.mock_transport.as_ref(),
+            block_proofs: &self.block_proofs,
         };
         let endpoints = Endpoint::all(urls, settings)?;
         let silent = silent(chain, &endpoints).await?;

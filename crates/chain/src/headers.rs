@@ -25,6 +25,7 @@ const CAPACITY: usize = 1_024;
 /// A block's header.
 #[derive(Debug)]
 pub(super) struct CachedHeader {
+    pub hash: B256,
     pub number: u64,
     pub parent: B256,
     pub state_root: B256,
@@ -60,6 +61,7 @@ impl CachedHeader {
         let has_full_blooms = ditto_protocol::Chain::by_id(chain).is_some_and(|chain| chain.has_full_blooms);
         let is_exact = has_full_blooms && (inner.gas_used == 0 || !inner.logs_bloom.is_zero());
         let header = Self {
+            hash,
             number: inner.number,
             parent: inner.parent_hash,
             state_root: inner.state_root,
@@ -121,6 +123,11 @@ impl Headers {
 
     /// Answers a request for a block without transactions, by hash or as an ancestor of a known block.
     pub(crate) fn answer(&self, request: &Request) -> Option<Box<RawValue>> {
+        Some(self.find(request)?.json.clone())
+    }
+
+    /// The header that such a request asks for.
+    pub(crate) fn find(&self, request: &Request) -> Option<Arc<CachedHeader>> {
         #[derive(Deserialize)]
         struct Number(#[serde(with = "alloy::serde::quantity")] u64);
         let header = match request.method {
@@ -135,7 +142,7 @@ impl Headers {
             }
             _ => return None,
         };
-        Some(header.json.clone())
+        Some(header)
     }
 
     /// Whether a block is an ancestor of another one; `None` if that is not known.

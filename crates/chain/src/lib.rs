@@ -3,7 +3,8 @@
 //! Everything that operators must agree on is read at a *pin*: the last block at or before a slot's start minus a
 //! lag, which every node computes for itself ([`Heads::pin`]). Reads are sent to endpoints in JSON-RPC batches
 //! ([`Batcher`], [`Rpc`]). A call that reverts returns its revert data, never a client's error text. With several
-//! endpoints per chain, all answers of a slot are about the block that most endpoints have ([`Rpc::agree`]).
+//! endpoints per chain, all answers of a slot are about the block that most endpoints have ([`Rpc::agree`]). Where answers
+//! decide runs, each proves that it comes from that block's state ([`Rpc::with_block_proofs`]).
 
 #![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
@@ -71,6 +72,7 @@ cfg_select! {
         mod arrivals;
         mod batcher;
         mod behind;
+        mod block_proof;
         mod cadence;
         mod call_sequence;
         mod chain_id_check;
@@ -101,6 +103,7 @@ cfg_select! {
         mod sets;
         mod slow;
         mod stall;
+        mod state_calls;
         mod subscription;
 
         pub use ditto_protocol::operators::Settling;

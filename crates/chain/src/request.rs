@@ -5,14 +5,14 @@
 //! of errors that count as data is fixed; a client with other messages makes its operator abstain, never disagree.
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, Bytes, address};
+use alloy::primitives::{Address, B256, Bytes, U64, address};
 use serde_json::Value;
 use serde_json::value::RawValue;
 
 use crate::node_error::{Kind, NodeError, is_pruned};
 
 /// The gas limit of every call: one block's worth, below the limit of common nodes.
-pub const CALL_GAS: &str = "0x1c9c380";
+pub const CALL_GAS: U64 = U64::from_limbs([30_000_000]);
 
 /// `tx.origin` while a run's calls are tried. On the chain, that is whoever submits them. Nobody has its key, and it is not
 /// zero, because many tokens refuse to pay that address.
@@ -57,13 +57,15 @@ pub struct Request {
     pub params: String,
     /// The block that the answer depends on.
     pub anchor: Anchor,
+    /// Whether it tests the node's EVM, and so must reach it unchanged, without a proof of its block.
+    pub is_verbatim: bool,
 }
 
 impl Request {
     /// A request with these parameters, about no particular block.
     #[must_use]
     pub fn new(method: &'static str, params: &Value) -> Self {
-        Self { method, params: params.to_string(), anchor: Anchor::None }
+        Self { method, params: params.to_string(), anchor: Anchor::None, is_verbatim: false }
     }
 
     /// An `eth_call` by block hash.
@@ -89,6 +91,12 @@ impl Request {
     #[must_use]
     pub fn anchored(self, anchor: Anchor) -> Self {
         Self { anchor, ..self }
+    }
+
+    /// The same request, to be sent unchanged. Its answer must not decide a run.
+    #[must_use]
+    pub fn verbatim(self) -> Self {
+        Self { is_verbatim: true, ..self }
     }
 }
 
@@ -216,8 +224,7 @@ mod tests {
             let message = format!("transaction gas limit ({gas}) is greater than the cap (16777216)");
             error(json!({ "code": -32000, "message": message })).to_string()
         };
-        let call_gas = u64::from_str_radix(CALL_GAS.trim_start_matches("0x"), 16).unwrap();
-        assert!(refusal(call_gas).contains("transactionGasCap: false"));
+        assert!(refusal(CALL_GAS.to()).contains("transactionGasCap: false"));
         assert!(refusal(20_000_000).ends_with("(16777216)"), "a transaction above the cap needs another remedy");
     }
 

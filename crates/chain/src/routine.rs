@@ -16,9 +16,9 @@ use serde_json::{Map, json};
 use tokio::sync::oneshot;
 
 use crate::endpoint::Endpoint;
-use crate::evm::call_with_overrides;
 use crate::reading::{ContractCall, Reading};
 use crate::request::decode;
+use crate::state_calls::call_with_overrides;
 use crate::{Answer, Request, Rpc, RpcError};
 
 alloy::sol!(CallEach, "../../abi/CallEach.json");

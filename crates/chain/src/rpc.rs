@@ -21,6 +21,7 @@ use serde_json::value::RawValue;
 use self::pin_agreement::Agreed;
 use crate::arrivals::Arrivals;
 use crate::behind::{is_behind, lag_pauses};
+use crate::block_proof::{BlockProofs, HISTORY};
 use crate::endpoint::{Endpoint, EndpointSettings, Fault, Sending, batches, excluded, guards, next};
 use crate::evm::mirror::Mirror;
 use crate::evm::{Evm, OwnCalls};
@@ -48,6 +49,7 @@ pub struct Rpc {
     agreed: tokio::sync::Mutex<Agreed>,
     pub(super) mock_transport: Option<Arc<dyn MockTransport>>,
     pub(super) headers: Arc<Headers>,
+    pub(super) block_proofs: Arc<BlockProofs>,
     pub(super) block_logs: BlockLogs,
     /// The routine reads that wait for others.
     pub(super) readings: Arrivals<Reading>,
@@ -157,8 +159,15 @@ impl Rpc {
         let batch = config.batch.min(pace);
         let headers = Arc::new(Headers::new(chain));
         let mirrored = Evm::new(chain, config.evm, limits.batch_bytes, headers.clone());
-        let settings =
-            EndpointSettings { chain, timeout, limits: &limits, batch, mock_transport: mock_transport.as_ref() };
+        let block_proofs = Arc::new(BlockProofs::new(chain, headers.clone()));
+        let settings = EndpointSettings {
+            chain,
+            timeout,
+            limits: &limits,
+            batch,
+            mock_transport: mock_transport.as_ref(),
+            block_proofs: &block_proofs,
+        };
         let endpoints = Endpoint::all(&config.rpc, settings)?;
         Ok(Self {
             chain,
@@ -171,11 +180,29 @@ impl Rpc {
             mirrored,
             mock_transport,
             headers,
+            block_proofs,
             testing_logs: Default::default(),
             block_logs: BlockLogs::default(),
             readings: Arrivals::default(),
             head_in_doubt: Default::default(),
         })
+    }
+
+    /// The same client for answers that decide runs. Those about a block's state must prove that block, unless the
+    /// configuration opts out.
+    ///
+    /// # Errors
+    /// When the chain offers no proof. If no endpoint answers now, each request reports that later.
+    pub async fn with_block_proofs(self: Arc<Self>, config: &ChainConfig) -> Result<Arc<Self>, RpcConfigError> {
+        if config.unproved_state {
+            return Ok(self);
+        }
+        self.block_proofs.require();
+        let history = Request::new("eth_getCode", &serde_json::json!([HISTORY, "latest"]));
+        if self.ask_for::<Bytes>(history).await.is_ok_and(|code| code.is_empty()) {
+            return Err(RpcConfigError::NoBlockProof { chain: self.chain });
+        }
+        Ok(self)
     }
 
     /// The chain's EIP-155 id, as configured.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
+use ditto_protocol::userop::Sequences;
 use ditto_sandbox_api::Event;
 
 use crate::cursor::Cursor;
@@ -64,6 +65,8 @@ pub struct Progress {
     pub reverted_items: Vec<Key>,
     /// Whether the run's last success handled no item, and only started the count of reverts again.
     pub follows_restart: bool,
+    /// The sequence numbers that follow the executions on which the run was decided.
+    pub sequences: Option<Sequences>,
 }
 
 impl Progress {

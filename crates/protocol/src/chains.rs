@@ -34,6 +34,8 @@ pub struct Chain {
     /// The default tip of operations.
     pub priority_fee_wei: u64,
     pub data_price: Option<DataPrice>,
+    /// How many block hashes its history contract (EIP-2935) keeps.
+    pub history_window: u64,
     /// Whether a block's bloom covers all its logs.
     pub has_full_blooms: bool,
     /// The first second of Osaka's rules, if calls can run in the operator's process.
@@ -88,6 +90,7 @@ const ANVIL: Chain = Chain {
     pre_verification_gas: 80_000,
     priority_fee_wei: 1_000_000,
     data_price: None,
+    history_window: 8_191,
     has_full_blooms: true,
     osaka_from: None,
     pyth: None,
@@ -159,6 +162,8 @@ const ARBITRUM: Chain = Chain {
     data_price: Some(DataPrice::Arbitrum),
     // Nitro's `max-tx-data-size`.
     transaction_bytes: Some(95_000),
+    // Since ArbOS 40.
+    history_window: 393_168,
     has_full_blooms: false,
     ..ANVIL
 };

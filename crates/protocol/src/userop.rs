@@ -182,6 +182,9 @@ pub fn nonce_keys(module: Address, lane: u32) -> [U256; 3] {
     [lane_key(module, lane), nexus_key, kernel_key(module, lane)]
 }
 
+/// The next sequence number under each of a lane's [keys](nonce_keys).
+pub type Sequences = [u64; 3];
+
 /// The storage slot in which EntryPoint v0.7 counts the operations of a nonce key. Its table of nonces is in slot 1.
 #[must_use]
 pub fn nonce_slot(account: Address, key: U256) -> U256 {

@@ -4,6 +4,7 @@ use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
 use ditto_protocol::userop::{nonce_key, nonce_slot};
+use ditto_support::prover::ProvedCall;
 
 use super::*;
 
@@ -48,7 +49,11 @@ pub struct Chain {
     /// The endpoint silently leaves out the `BatchCertified` logs of these blocks.
     pub hidden: Vec<u64>,
     /// The endpoint answers from so many blocks later than it is asked: for nonces, and for the bitmap.
-    pub ahead: (u64, u64),
+    pub ahead: (i64, i64),
+    /// The nonce key of the operations, if it is not the usual one, and the number of another workflow's operations there.
+    pub key: Option<(U256, u64)>,
+    /// The module of the network that this one succeeds.
+    pub predecessor: Address,
     /// The number of bitmap words, of blocks searched for batches, and of searches for trigger events.
     pub words_read: u64,
     pub blocks_searched: u64,
@@ -82,7 +87,8 @@ impl Chain {
 
     fn block(&self, number: u64) -> Value {
         json!({
-            "number": format!("{number:#x}"), "hash": self.hash(number), "parentHash": B256::ZERO,
+            "number": format!("{number:#x}"), "hash": self.hash(number),
+            "parentHash": number.checked_sub(1).map_or(B256::ZERO, |parent| self.hash(parent)),
             "timestamp": format!("{:#x}", GENESIS + number * BLOCK_SECONDS), "gasLimit": "0x1", "gasUsed": "0x1",
             "baseFeePerGas": "0x1", "miner": Address::ZERO, "mixHash": B256::ZERO,
         })
@@ -123,7 +129,13 @@ impl Chain {
             "eth_call" if params[0]["to"] == json!(ORACLE) && number(&params[0]["gas"]) < self.oracle_gas => {
                 return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": "out of gas" } });
             }
-            // This node ignores state overrides.
+            "eth_call" if let Some(proved) = ProvedCall::read(params) => {
+                let (call, block) = (&proved.params[0], numbered(&params[1]["blockHash"]).unwrap());
+                let returned = if proved.params[2].is_object() { json!("0x") } else { self.call(call, block) };
+                let returned = Ok(serde_json::from_value(returned).unwrap());
+                json!(proved.output(self.answering_block(call, block), |number| self.hash(number), returned))
+            }
+            // Otherwise this node ignores state overrides.
             "eth_call" if params[2].is_object() => json!("0x"),
             "eth_getStorageAt" => {
                 let block = numbered(&params[2]["blockHash"]).unwrap();
@@ -241,6 +253,16 @@ impl Chain {
         })
     }
 
+    /// The block from which the endpoint answers a call about this one.
+    fn answering_block(&self, call: &Value, block: u64) -> u64 {
+        let data: Bytes = serde_json::from_value(call["data"].clone()).unwrap();
+        block.saturating_add_signed(match data.first_chunk().copied().unwrap_or_default() {
+            getNonceCall::SELECTOR => self.ahead.0,
+            DittoValidatorModule::spentCall::SELECTOR | DittoValidatorModule::spentWordsCall::SELECTOR => self.ahead.1,
+            _ => 0,
+        })
+    }
+
     fn call(&mut self, call: &Value, block: u64) -> Value {
         let to: Address = serde_json::from_value(call["to"].clone()).unwrap();
         let data: Bytes = serde_json::from_value(call["data"].clone()).unwrap();
@@ -249,7 +271,7 @@ impl Chain {
             return json!(Bytes::from((asked.sessionKey, self.paused_until, valid_until, B256::ZERO).abi_encode()));
         }
         if DittoValidatorModule::predecessorCall::abi_decode(&data).is_ok() {
-            return json!(B256::ZERO);
+            return json!(if to == MODULE { self.predecessor.into_word() } else { B256::ZERO });
         }
         if balanceOfCall::abi_decode(&data).is_ok() {
             return json!(Bytes::from((u64::MAX * u64::from(block >= self.deposit_from)).abi_encode()));
@@ -260,12 +282,12 @@ impl Chain {
                 self.oracle.iter().rev().find(|(from, _)| *from <= block).map_or(0, |(_, oracle_value)| *oracle_value);
             return json!(Bytes::from(U256::from(oracle_value).abi_encode()));
         }
-        let ahead = if data.starts_with(&getNonceCall::SELECTOR) { self.ahead.0 } else { self.ahead.1 };
-        let executed =
-            self.executed.iter().filter(|(_, executed, _)| *executed <= block + ahead).map(|(slot, ..)| slot);
+        let block = self.answering_block(call, block);
+        let executed = self.executed.iter().filter(|(_, executed, _)| *executed <= block).map(|(slot, ..)| slot);
         if let Ok(asked) = getNonceCall::abi_decode(&data) {
             let key = U256::from(asked.key);
-            let sequence = if key == lane_key(MODULE, ID as u32) { executed.count() } else { 0 };
+            let (own_key, others) = self.key.unwrap_or((lane_key(MODULE, ID as u32), 0));
+            let sequence = if key == own_key { others + executed.count() as u64 } else { 0 };
             return json!(Bytes::from(((key << 64_usize) | U256::from(sequence)).abi_encode()));
         }
         let spent: Vec<U256> = self.spent.iter().chain(executed).map(|slot| self.session_nonce(*slot)).collect();

@@ -1,7 +1,5 @@
 //! Conditions that wait longer than the endpoint keeps state.
 
-use std::num::NonZero;
-
 use super::*;
 
 const SLOTS: std::ops::Range<Slot> = 300..310;
@@ -10,7 +8,7 @@ const SLOTS: std::ops::Range<Slot> = 300..310;
 async fn readiness(bench: &Bench) -> String {
     let operator = bench.operator();
     bench.chain().oracle = vec![(0, 5)];
-    let options = Options { confirmation_seconds: NonZero::new(400), ..Options::default() };
+    let options = Options { confirmation_seconds: Some(400), ..Options::default() };
     let waiting = |id| Arc::new(Workflow { id, options: Ok(options.clone()), ..workflow(vec![above(1)]) });
     let workflows = [ID, ID + 1].map(waiting);
     for slot in SLOTS {

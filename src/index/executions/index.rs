@@ -29,10 +29,6 @@ impl Change {
 
     fn apply(&self, record: &mut Record) {
         match self {
-            // A seed is wrong if the endpoint answered one of its reads from a later block. It is then read again.
-            Self::Operation(sequence, execution) if *sequence < record.next || record.has(execution) => {
-                *record = Record::default();
-            }
             // After a gap the record stays behind the lane's nonce, so it is not used.
             Self::Operation(sequence, _) if *sequence != record.next => {}
             Self::Operation(_, execution) => {
@@ -90,17 +86,6 @@ impl Index {
         record
     }
 
-    /// Whether a lane's record rests on a seed that is not yet confirmed for this pin.
-    ///
-    /// A seed's nonce may be from the next block, while its executions are not. At a later pin that nonce is the right one, so
-    /// the record would look complete, and the run would be paid again. The next block's logs reveal such a seed.
-    pub(super) fn awaits_confirmation(&self, key: Key, pin: u64) -> bool {
-        let Some((seeded_at, Change::Seed(_))) = self.recent.get(&key).and_then(|changes| changes.last()) else {
-            return false;
-        };
-        *seeded_at < pin && self.tip().is_some_and(|tip| tip.number == *seeded_at)
-    }
-
     pub(super) fn add(&mut self, key: Key, block: u64, change: Change) {
         if change.has_part() {
             self.with_parts.insert(key.0);
@@ -108,15 +93,9 @@ impl Index {
         self.recent.entry(key).or_default().push((block, change));
     }
 
-    /// Replaces a lane's record by the nonce and the bitmap at a block, if that is the tip. Returns whether it did.
-    ///
-    /// A higher nonce must come with a further execution. Otherwise it may be from the next block, and the record would
-    /// hide that block's execution, so that the run is paid again.
+    /// Replaces a lane's record by the bitmap at a block, if that is the tip. Returns whether it did.
     pub(super) fn seed(&mut self, key: Key, block: BlockNumHash, seed: Record) -> bool {
-        let current = self.record(key);
-        let is_explained =
-            seed.next <= current.next || !seed.executed.recent.iter().all(|execution| current.has(execution));
-        let is_taken = is_explained && self.tip() == Some(block);
+        let is_taken = self.tip() == Some(block);
         if is_taken {
             self.add(key, block.number, Change::Seed(seed));
         }
@@ -150,39 +129,5 @@ impl Index {
             self.gaps += 1;
         }
         *self = Self { gaps: self.gaps, ..Self::new(self.records.clone(), self.settled) };
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use alloy::primitives::{Address, B256};
-
-    use super::*;
-    use crate::index::executions::records::Source;
-
-    const KEY: Key = (1, Address::ZERO, Source::Lane);
-
-    fn block(number: u64) -> BlockNumHash {
-        BlockNumHash::new(number, B256::with_last_byte(number as u8))
-    }
-
-    fn execution(slot: u64) -> Execution {
-        Execution { slot, share: Share::Whole, success: Some(true) }
-    }
-
-    #[test]
-    fn a_seed_with_the_next_block_s_nonce_never_serves_a_later_pin() {
-        let mut index = Index::new(Arc::default(), Some(block(10)));
-        // The second execution is in block 11, so only the nonce shows it.
-        let mut seed = Record { next: 2, is_seeded: true, ..Record::default() };
-        seed.executed.push(execution(5));
-        assert!(index.seed(KEY, block(10), seed));
-        assert!(!index.awaits_confirmation(KEY, 10));
-        assert!(index.awaits_confirmation(KEY, 11));
-
-        index.add(KEY, 11, Change::Operation(1, execution(9)));
-        index.reached(block(11), 0);
-        assert!(!index.awaits_confirmation(KEY, 11));
-        assert_eq!(index.record(KEY).next, 0, "the log has refuted the seed");
     }
 }

@@ -5,9 +5,9 @@
 //! a workflow's lane, the module's [`Bitmap`] gives the same result, at a cost that grows with the workflow's age. It also
 //! has the executions in the network that this one succeeds. An old workflow reads only the end of the bitmap (`tail`).
 //!
-//! A node that is importing a block may answer from that block's state. So the operator abstains if the nonce changes
-//! while it counts the spent occurrences. A nonce that has grown without a further spent occurrence is also suspect,
-//! so that count is not stored. A stored count is dropped if a later log contradicts it.
+//! The next operation's sequence number is the number of executions in the record, and not the nonce that was read. So the
+//! chain refuses an operation that was decided on an incomplete history. Where the executions cannot be counted, it is the
+//! nonce that was read with them, from the same proved block.
 
 mod bitmap;
 mod early_nonces;
@@ -30,7 +30,7 @@ use ditto_chain::{Batcher, ContractsConfig, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Region, WorkflowId};
-use ditto_protocol::userop::{nonce_keys, nonce_slot};
+use ditto_protocol::userop::{Sequences, nonce_keys, nonce_slot};
 use ditto_runtime::store::Writer;
 use ditto_workflow::registry::{Publication, Workflow};
 use tokio::sync::{OnceCell, watch};
@@ -226,38 +226,52 @@ impl Executions {
     ) -> Result<Executed, Unknown> {
         // Before lanes, every operation had a nonce of its own. So a lane at 0 does not show that an older workflow never ran.
         let lanes_since = self.network.editions().lanes_since();
-        let published = self.network.schedule().slot_at_ms(publication.published_at.saturating_mul(1_000));
-        let was_always_serial = published.unwrap_or_default() >= lanes_since;
+        let was_always_serial = self.slot_of(publication) >= lanes_since;
         // Such operations stay valid for some slots after lanes have begun.
         let stays_in_lane = was_always_serial || self.network.first_retried_from(context.slot) >= lanes_since;
         if publication.overlap || publication.id >= LANES {
             return self.scan(publication, context).await;
         }
-        if !stays_in_lane {
-            return self.scan_with_nonce(publication, context).await;
-        }
+        let sequences = self.sequences(self.contracts.validator_module, publication, context);
+        let mut is_in_lane = stays_in_lane;
         for module in self.predecessors(context).await? {
-            if !was_always_serial || self.sequence(*module, publication, context).await? != 0 {
-                return self.scan_with_nonce(publication, context).await;
-            }
+            is_in_lane =
+                is_in_lane && was_always_serial && self.sequences(*module, publication, context).await? == [0; 3];
         }
-        let next = self.sequence(self.contracts.validator_module, publication, context).await?;
-        context.nonces.record(publication.account, publication.id as u32, next);
+        if !is_in_lane {
+            let (executed, sequences) = tokio::join!(self.scan(publication, context), sequences);
+            return Ok(Executed { sequences: Some(sequences?), ..executed? });
+        }
+        let sequences = sequences.await?;
+        let record = self.lane_record(publication, was_always_serial, sequences, needs, context).await?;
+        Ok(Executed { sequences: Some(following(record.next, sequences)), ..record.executed })
+    }
+
+    /// The record of a publication whose executions continue in its lane, which has these sequence numbers at the pin.
+    async fn lane_record<F: Future<Output = Result<bool, Unknown>>>(
+        &self,
+        publication: Publication,
+        was_always_serial: bool,
+        sequences: Sequences,
+        needs: Needs<impl Fn(Slot) -> F>,
+        context: &SlotContext,
+    ) -> Result<Record, Unknown> {
+        let next = sequences.into_iter().fold(0, u64::saturating_add);
         if next == 0 && was_always_serial {
-            return Ok(Executed::default());
+            return Ok(Record::default());
         }
         let key = (publication.id, publication.account, Source::Lane);
         let is_complete = |record: &Record| {
             record.next == next && (was_always_serial || record.is_seeded) && !(record.is_partial && needs.count)
         };
         if let Some(record) = self.wait_for_record(key, is_complete, context).await {
-            return Ok(record.executed);
+            return Ok(record);
         }
         let word_start = |slot: Slot| slot - slot % WORD_SLOTS;
         let lane = Lane {
             workflow: publication.id,
             account: publication.account,
-            first: word_start(published.unwrap_or_default()),
+            first: word_start(self.slot_of(publication)),
         };
         let settled = word_start(context.slot.saturating_sub(SETTLED_SECONDS / self.network.slot_seconds + 1));
         let mut tail = None;
@@ -280,16 +294,15 @@ impl Executions {
             tail = Box::pin(self.tails.record(lane, next, settled, Needs { count: needs.count, succeeded }, context))
                 .await?;
         }
-        let record = match tail {
+        let mut record = match tail {
             Some(record) => record,
             None => {
-                Record { next, is_seeded: true, is_partial: false, executed: self.scan(publication, context).await? }
+                let executed = self.scan(publication, context).await?;
+                Record { next: executed.operations().unwrap_or(next), is_seeded: true, is_partial: false, executed }
             }
         };
-        // A node that is importing a block may answer from its state. With that nonce, a run would be paid again.
-        if self.sequence_at_node(self.contracts.validator_module, publication, context).await? != next {
-            self.failures.explain("cannot read a workflow's nonce", &"the endpoint gave two answers for one block");
-            return Err(Unknown);
+        if !(was_always_serial && is_own_lane(sequences)) {
+            record.next = next;
         }
         self.index.send_if_modified(|index| {
             if index.seed(key, pin(context), record.clone()) {
@@ -298,7 +311,11 @@ impl Executions {
             // No other check waits for this record.
             false
         });
-        Ok(record.executed)
+        Ok(record)
+    }
+
+    fn slot_of(&self, publication: Publication) -> Slot {
+        self.network.schedule().slot_at_ms(publication.published_at.saturating_mul(1_000)).unwrap_or_default()
     }
 
     /// Waits for the index to have a complete record. `None` if it finishes with the slot's pin without one, or takes too long.
@@ -328,52 +345,43 @@ impl Executions {
         let rpc = self.node.rpc();
         let is_on_chain =
             rpc.descends(anchor, pin(context)) == Some(true) || rpc.descends(pin(context), anchor) == Some(true);
-        let is_usable = is_on_chain && !index.awaits_confirmation(key, context.head.number);
-        is_usable.then(|| index.record(key))
+        is_on_chain.then(|| index.record(key))
     }
 
-    /// For a serial workflow with executions outside its lane. The lane's nonce still limits that of its next operation.
-    async fn scan_with_nonce(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
-        let sequence = self.sequence_at_node(self.contracts.validator_module, publication, context);
-        let (executed, next) = tokio::join!(self.scan(publication, context), sequence);
-        context.nonces.record(publication.account, publication.id as u32, next?);
-        executed
-    }
-
-    /// The number of operations in a publication's lane of a module.
-    async fn sequence(&self, module: Address, publication: Publication, context: &SlotContext) -> Result<u64, Unknown> {
-        // An account may change its layout.
-        let keys = nonce_keys(module, publication.id as u32);
-        if let Some(nonces) = self.early_nonces.get(publication.account, &keys, context.head.hash) {
-            return Ok(sum_of_sequences(&nonces));
-        }
-        let slots = keys.map(|key| nonce_slot(publication.account, key));
-        if let Some(nonces) = context.nonces.loaded(&slots).await {
-            return Ok(sum_of_sequences(&nonces));
-        }
-        match self.node.rpc().stored(self.contracts.entry_point, &slots, context.head.hash).await {
-            Some(nonces) => Ok(sum_of_sequences(&nonces)),
-            None => self.sequence_at_node(module, publication, context).await,
-        }
-    }
-
-    /// Like [`Self::sequence`], but always asks the node.
-    async fn sequence_at_node(
+    /// The sequence numbers of a publication's lane of a module, as the EntryPoint has them.
+    async fn sequences(
         &self,
         module: Address,
         publication: Publication,
         context: &SlotContext,
-    ) -> Result<u64, Unknown> {
-        let ask = |key: U256| async move {
-            let call = getNonceCall { sender: publication.account, key: key.wrapping_to() };
-            self.node.call_at_node(self.contracts.entry_point, &call, context.head.hash).await
-        };
-        let asking = nonce_keys(module, publication.id as u32).map(ask);
-        let nonces = futures::future::try_join_all(asking).await.map_err(|error| {
+    ) -> Result<Sequences, Unknown> {
+        // An account may change its layout.
+        let keys = nonce_keys(module, publication.id as u32);
+        let nonces = self.nonces(publication.account, keys, context).await.map_err(|error| {
             self.failures.explain("cannot read a workflow's nonce", &error);
             Unknown
         })?;
-        Ok(sum_of_sequences(&nonces))
+        Ok(std::array::from_fn(|layout| nonces[layout].wrapping_to()))
+    }
+
+    /// An account's nonces, one for each key, from the cheapest source that has them.
+    async fn nonces(&self, account: Address, keys: [U256; 3], context: &SlotContext) -> Result<Vec<U256>, RpcError> {
+        let pin = context.head.hash;
+        if let Some(nonces) = self.early_nonces.get(account, &keys, pin) {
+            return Ok(nonces);
+        }
+        let slots = keys.map(|key| nonce_slot(account, key));
+        if let Some(nonces) = context.nonces.loaded(&slots).await {
+            return Ok(nonces);
+        }
+        if let Some(nonces) = self.node.rpc().stored(self.contracts.entry_point, &slots, pin).await {
+            return Ok(nonces);
+        }
+        let ask = |key: U256| async move {
+            let call = getNonceCall { sender: account, key: key.wrapping_to() };
+            self.node.call_at_node(self.contracts.entry_point, &call, pin).await
+        };
+        futures::future::try_join_all(keys.map(ask)).await
     }
 
     /// Reads a publication's executions from all regions of the bitmap that can have some.
@@ -393,7 +401,7 @@ impl Executions {
         let mut all = Executed::default();
         // A read that fails does not cancel the others, which save their progress.
         for executed in futures::future::join_all(reads).await {
-            let Executed { count, recent } = executed?;
+            let Executed { count, recent, .. } = executed?;
             all.count += count;
             all.recent.extend(recent);
         }
@@ -401,8 +409,15 @@ impl Executions {
     }
 }
 
-fn sum_of_sequences(nonces: &[U256]) -> u64 {
-    nonces.iter().map(U256::wrapping_to::<u64>).fold(0, u64::saturating_add)
+/// Whether a lane with these sequence numbers counts only one publication's operations, and all under one key. Kernel cuts a
+/// lane's number, so two workflows may share one.
+fn is_own_lane(sequences: Sequences) -> bool {
+    matches!(sequences, [_, 0, 0] | [0, _, 0])
+}
+
+/// The sequence numbers that follow so many operations. Those that were `read` show under which key they were made.
+fn following(operations: u64, read: Sequences) -> Sequences {
+    if is_own_lane(read) { read.map(|sequence| if sequence == 0 { 0 } else { operations }) } else { read }
 }
 
 fn pin(context: &SlotContext) -> BlockNumHash {

@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 
 use ditto_runtime::eviction::keep_most;
 
-/// Most records. One takes 100 bytes, and 16 for each recent execution.
+/// Most records. One takes 130 bytes, and 16 for each recent execution.
 const MAX_RECORDS: usize = 1 << 20;
 
 /// Workflow, account, and the index in [`SOURCES`].
@@ -51,13 +51,6 @@ pub(super) struct Record {
     /// Whether it lacks the lane's oldest executions, so that its count is too low.
     pub is_partial: bool,
     pub executed: Executed,
-}
-
-impl Record {
-    /// Whether this is one of its latest executions, with any result.
-    pub(super) fn has(&self, execution: &Execution) -> bool {
-        self.executed.recent.iter().any(|recent| recent.slot == execution.slot && recent.share == execution.share)
-    }
 }
 
 #[derive(Default)]
@@ -163,7 +156,7 @@ fn decode(key: StoredKey, stored: StoredRecord) -> Option<(Key, Record)> {
         let (slot, share) = Share::read(code);
         Execution { slot, share, success }
     };
-    let executed = Executed { count, recent: recent.into_iter().map(execution).collect() };
+    let executed = Executed { count, recent: recent.into_iter().map(execution).collect(), sequences: None };
     let is_partial = source == PARTIAL_LANE;
     let source = if is_partial { Source::Lane } else { *SOURCES.get(usize::from(source))? };
     Some(((workflow, account.into(), source), Record { next, is_seeded, is_partial, executed }))

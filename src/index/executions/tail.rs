@@ -133,6 +133,7 @@ impl Tails {
             let has_last_run =
                 if reads_results { add_results(&mut executions, &needs.succeeded).await } else { Ok(false) };
             if is_whole || has_last_run == Ok(true) {
+                let next = if is_whole { executions.len() as u64 } else { next };
                 let mut executed = Executed::default();
                 for execution in executions.into_iter().rev() {
                     executed.push(execution);

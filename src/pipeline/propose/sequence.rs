@@ -141,8 +141,8 @@ impl Sequencer {
 
     async fn run(&self, steps: Vec<Step>, pin: B256, gas: u64) -> Result<Vec<StepResult>, RpcError> {
         let call = CallSequence::runCall { steps, untilSuccess: false };
-        let code = Some(&CallSequence::DEPLOYED_BYTECODE);
-        let returned = self.node.call_with(self.entry_point, &call, pin, code, &format!("{gas:#x}")).await?;
+        let codes = [(self.entry_point, &CallSequence::DEPLOYED_BYTECODE)];
+        let returned = self.node.call_with(self.entry_point, &call, pin, &codes, gas).await?;
         Ok(StepResult::read(&returned))
     }
 }

@@ -39,8 +39,11 @@ impl Anvil {
 
     /// A chain with this id, whose first block is of this time.
     pub async fn start_on(chain: u64, time: u64, rules: &str) -> Self {
-        let process =
-            anvil::Anvil::start(&format!("--chain-id {chain} --timestamp {time} --hardfork {rules} --accounts 1"));
+        Self::of(anvil::Anvil::start(&format!("--chain-id {chain} --timestamp {time} --hardfork {rules} --accounts 1")))
+    }
+
+    #[must_use]
+    pub fn of(process: anvil::Anvil) -> Self {
         let http = reqwest::Client::builder().timeout(Duration::from_secs(30)).build().unwrap();
         Self { url: process.url.clone(), http, _process: process }
     }
@@ -121,6 +124,8 @@ pub enum Mischief {
     Padded(usize),
     /// An error for logs of more blocks than this.
     ShortRanges(u64),
+    /// Answers reads of state from the block with this number, whichever hash they name.
+    StateOf(u64),
     /// Reports this chain id.
     ChainId(u64),
     /// Answers only after [`Proxy::release`].
@@ -256,6 +261,7 @@ async fn answer(shared: &Shared, upstream: &Upstream, body: Bytes) -> Response {
         }
         _ => {}
     }
+    let body = if let Mischief::StateOf(number) = mischief { at_block(asked.clone(), number) } else { body };
     let Ok(reply) = upstream.forward(body).await else { return StatusCode::BAD_GATEWAY.into_response() };
     let reply: Vec<Value> = serde_json::from_slice(&reply).expect("anvil answers a batch with an array");
     let error = |id: &Value, code: i64, message: &str| json!({ "jsonrpc": "2.0", "id": id, "error": { "code": code, "message": message } });
@@ -303,4 +309,13 @@ async fn answer(shared: &Shared, upstream: &Upstream, body: Bytes) -> Response {
         text.extend(std::iter::repeat_n(' ', bytes));
     }
     text.into_response()
+}
+
+/// The same requests, with this number in place of each block's hash.
+fn at_block(mut requests: Vec<Value>, number: u64) -> Bytes {
+    let parameters = requests.iter_mut().filter_map(|request| request["params"].as_array_mut()).flatten();
+    for parameter in parameters.filter(|parameter| parameter.get("blockHash").is_some()) {
+        *parameter = json!(format!("{number:#x}"));
+    }
+    Value::Array(requests).to_string().into()
 }

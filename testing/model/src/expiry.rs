@@ -17,6 +17,7 @@ impl History {
     /// An event is late only once a run could have taken it.
     pub(crate) fn expired(&self, version: &Version, ledger: &Ledger, chain: u64, slot: u64) -> u64 {
         let late = self.too_late(version, chain, slot);
+        let wait = self.wait(version, chain);
         let needs_several_events = version.filters.len() > 1 && !version.any_event;
         let has_known_turn = version.condition.is_none() && !version.follows_feed && !needs_several_events;
         let missed = match (version.schedule, version.interval) {
@@ -25,13 +26,13 @@ impl History {
             (None, interval) if ledger.paid_for.is_some_and(|last| last + interval > late) => 0,
             (None, _) => late,
             (Some(schedule), 0) => {
-                let last_missed = self.first_showing_on(chain, late + version.finality).checked_sub(1);
+                let last_missed = self.first_showing_on(chain, late + wait).checked_sub(1);
                 let due = last_missed.and_then(|last| self.last_due(schedule, last));
-                due.map_or(0, |due| self.pin_time_on(chain, due) - version.finality)
+                due.map_or(0, |due| self.pin_time_on(chain, due) - wait)
             }
             (Some(_), _) => 0,
         };
-        let longest = (self.pin_time_on(chain, slot) - LONGEST_WAIT - version.finality) / DAY * DAY;
+        let longest = (self.pin_time_on(chain, slot) - LONGEST_WAIT - wait) / DAY * DAY;
         missed.max(longest).min(late)
     }
 
@@ -43,6 +44,6 @@ impl History {
     /// Work that could have been done up to this time is too late in a slot. It moves in steps of a minute.
     fn too_late(&self, version: &Version, chain: u64, slot: u64) -> u64 {
         let grace = if version.schedule.is_some() { SCHEDULED_GRACE } else { GRACE };
-        (self.pin_time_on(chain, slot) - version.late_hours * HOUR - grace - version.finality) / 60 * 60
+        (self.pin_time_on(chain, slot) - version.late_hours * HOUR - grace - self.wait(version, chain)) / 60 * 60
     }
 }

@@ -20,6 +20,8 @@ pub struct History {
     pub period: u64,
     /// The seconds after which a block is final.
     pub finality: u64,
+    /// For each chain but the target, the age from which triggers see a final block, if their author has chosen no wait.
+    pub default_waits: BTreeMap<u64, u64>,
     /// Whether daily budgets count payments that revert, as the module of release 1.0.0-rc.3 does.
     pub charges_reverts: bool,
     pub curator: Curator,
@@ -149,6 +151,8 @@ pub struct Version {
     pub finality: u64,
     /// Whether the block must also be final.
     pub waits_for_finality: bool,
+    /// Whether its author has chosen no wait, not even 0.
+    pub has_default_wait: bool,
     pub valid_after: u64,
     pub valid_until: u64,
     /// Payments of earlier slots do not disarm its crossing.

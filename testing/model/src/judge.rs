@@ -124,7 +124,7 @@ impl History {
         let Run { due, ref version, .. } = *run;
         let is_replaced = version.schedule.is_some_and(|schedule| self.last_due(schedule, slot) == Some(slot));
         // An unfinished run and a feed's value outlast a due time. Finality may take longer than one.
-        if !is_replaced || run.open.is_some() || version.follows_feed || version.waits_for_finality {
+        if !is_replaced || run.open.is_some() || version.follows_feed || self.waits_for_finality(version) {
             return false;
         }
         if !workflow.needs_no_retry {
@@ -198,7 +198,9 @@ impl History {
         }
         // A reorganisation can move an operation to a block whose time precedes the votes.
         let decided = execution.time.max(self.start(slot + 2));
-        match taken.iter().find(|event| run.version.waits_for_finality && event.time + self.finality > decided) {
+        let is_early =
+            |event: &&&Waiting| self.needs_final(&run.version, event.chain) && event.time + self.finality > decided;
+        match taken.iter().find(is_early) {
             Some(event) => Err(Violation::NotFinal { slot, event: event.id }),
             None => Ok(!left.is_empty()),
         }

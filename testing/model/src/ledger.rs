@@ -56,9 +56,8 @@ impl History {
         let consumed = run.consumed_by(execution);
         let left: Vec<&Waiting> = run.events.iter().filter(|event| !consumed.contains(&event.id)).collect();
         for &chain in self.chains.keys() {
-            let seen = run.horizon.get(&chain).copied();
-            let seen =
-                seen.unwrap_or_else(|| self.events_until(chain, self.pin_time_on(chain, slot) - run.version.finality));
+            let newest = self.pin_time_on(chain, slot) - self.wait(&run.version, chain);
+            let seen = run.horizon.get(&chain).copied().unwrap_or_else(|| self.events_until(chain, newest));
             let seen = seen.max(ledger.cursor.get(&chain).copied().unwrap_or(0));
             ledger.cursor.insert(chain, left.iter().find(|event| event.chain == chain).map_or(seen, |it| it.position));
         }

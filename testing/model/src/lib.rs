@@ -23,6 +23,7 @@ mod payments;
 mod price;
 mod run;
 mod violation;
+mod wait;
 
 pub use batch::{Batch, Operation, Pin, Receipt, Shape};
 pub use history::{

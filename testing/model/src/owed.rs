@@ -65,7 +65,7 @@ impl History {
         require(running.version.is_valid_at(self.start(slot)), Reason::NotValid)?;
         let pause = self.pause(running.version.urgency, ledger.reverts_of(running.id)).ok_or(Reason::Suspended)?;
         require(pause == 0 || ledger.reverted_in + pause <= slot, Reason::PausedByReverts)?;
-        let delayed = execution.filter(|_| running.version.waits_for_finality);
+        let delayed = execution.filter(|_| self.waits_for_finality(running.version));
         let moment = Moment { history: self, standing: &standing, running, ledger, slot, delayed };
         let run = match moment.continuation() {
             Some(run) if moment.condition_is(true) => run,
@@ -169,7 +169,7 @@ impl Moment<'_> {
         if version.schedule.is_none() && !self.has_backlog() {
             due = events
                 .iter()
-                .map(|event| history.first_showing_on(event.chain, event.time + version.finality))
+                .map(|event| history.first_showing_on(event.chain, event.time + history.wait(version, event.chain)))
                 .max()
                 .unwrap_or(due);
         }
@@ -275,9 +275,10 @@ impl Moment<'_> {
         let Some(condition) = version.condition else { return result };
         let has_result = |value: u64| (value >= condition.at_least) == result;
         let values = |age| self.history.blocks(condition.chain, self.slot, age).map(|block| block.value);
+        let wait = self.history.wait(version, condition.chain);
         let is_confirmed = match self.delayed {
-            Some(_) => values(version.finality).any(has_result),
-            None => has_result(values(version.finality).last().unwrap_or(0)),
+            Some(_) => values(wait).any(has_result),
+            None => has_result(values(wait).last().unwrap_or(0)),
         };
         is_confirmed && has_result(values(0).last().unwrap_or(0))
     }
@@ -286,7 +287,8 @@ impl Moment<'_> {
     fn horizon(&self, delayed: Option<&Execution>) -> Positions {
         let version = self.running.version;
         let end = |filter: &Filter| {
-            let newest = self.history.pin_time_on(filter.chain, self.slot) - version.finality;
+            let newest = self.history.pin_time_on(filter.chain, self.slot) - self.history.wait(version, filter.chain);
+            let delayed = delayed.filter(|_| self.history.needs_final(version, filter.chain));
             let older = delayed.and_then(|execution| execution.part.horizon.get(&filter.chain));
             (filter.chain, self.history.events_until(filter.chain, older.map_or(newest, |older| newest.min(*older))))
         };

@@ -29,7 +29,7 @@ impl History {
     /// a condition holds or a block is final, and a run in several operations has its own pace.
     pub(crate) fn is_retried_early(&self, workflow: &Workflow, run: &Run, ledger: &Ledger, slot: u64) -> bool {
         let version = &run.version;
-        let is_polled = version.schedule.is_none() && (version.condition.is_some() || version.waits_for_finality);
+        let is_polled = version.schedule.is_none() && (version.condition.is_some() || self.waits_for_finality(version));
         let has_parts = ledger.busy_until.is_some() || run.events.len() > SCRIPT_EVENTS;
         let has_own_pace = is_polled || version.follows_feed || run.rearms || has_parts;
         if has_own_pace {

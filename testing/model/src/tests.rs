@@ -60,6 +60,34 @@ fn steps_execute_once_for_all_confirmed_events() {
 }
 
 #[test]
+fn an_event_on_another_chain_is_owed_once_it_is_final() {
+    let block = |slot| Block {
+        time: GENESIS + slot,
+        events: (slot == 2).then_some(Event { id: 2, topic: 0 }).into_iter().collect(),
+        value: 0,
+    };
+    let paid_in = |slot, finality| {
+        let chains = [(1, (0..60).map(block).collect())].into();
+        let default_waits = [(1, 10)].into();
+        let history = History {
+            genesis: GENESIS,
+            slot_seconds: 1,
+            period: PERIOD,
+            chains,
+            finality,
+            default_waits,
+            ..History::default()
+        };
+        let actions = vec![publish(1, 1, Version { has_default_wait: true, ..on(&[]) })];
+        let workflow = Workflow { actions, executions: vec![paid(1, slot, &[2])], ..Workflow::default() };
+        history.judge(&workflow, &Patience { healthy: 0..60, slots: 8, max_age: 100 })
+    };
+    assert_eq!(paid_in(12, 10), Ok(()));
+    assert_eq!(paid_in(11, 5), Err(Violation::NotOwed { slot: 11, reason: Reason::NoEvents }));
+    assert_eq!(paid_in(12, 15), Err(Violation::NotFinal { slot: 12, event: 2 }));
+}
+
+#[test]
 fn events_before_the_start_are_not_owed() {
     let again = [publish(1, 1, on(&[])), (GENESIS + 2, Action::Cancel), publish(4, 2, on(&[]))];
     let later = [publish(1, 2, Version { valid_after: GENESIS + 5, ..on(&[]) })];

@@ -13,7 +13,7 @@ use ditto_sandbox::Outcome;
 
 use crate::chain::{Chain, Executed, SOURCE, TARGET, token};
 use crate::os::{BEGINNING, SECOND};
-use crate::workflows::Script;
+use crate::workflows::{Script, Spec};
 use crate::world::World;
 
 impl World {
@@ -69,7 +69,9 @@ impl World {
         let pinned = source.pin_time(executed.slot);
         let is_replaced =
             source.replaced.iter().any(|(at, block)| block.time <= pinned && pinned <= BEGINNING + at / SECOND + 1);
-        !is_replaced || self.authors.get(executed.workflow()).is_none_or(|(_, spec)| !spec.reads(SOURCE))
+        // Only an author who chooses a wait accepts that risk.
+        let is_exposed = |spec: &Spec| spec.reads(SOURCE) && !spec.version.has_default_wait;
+        !is_replaced || self.authors.get(executed.workflow()).is_none_or(|(_, spec)| !is_exposed(spec))
     }
 
     fn is_at_pin(&self, executed: &Executed) -> bool {

@@ -6,9 +6,6 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, keccak256};
 use alloy::signers::local::PrivateKeySigner;
-use alloy::sol_types::SolCall;
-use ditto_chain::bindings::EntryPoint::getNonceCall;
-use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{CallsAt, ChainConfig, ContractsConfig};
 use ditto_operator::config::OperatorConfig;
 use ditto_p2p::{Keypair, PeerId, Role};
@@ -128,8 +125,6 @@ pub struct Fixture {
     abstainer: Option<(usize, Address)>,
     /// Whether some operators mirror the watched state.
     mirrors: bool,
-    /// As [`Terms::early_calls`].
-    early_calls: &'static [[u8; 4]],
     has_earlier_module: bool,
     /// The keys by node. The aggregator's consensus key is not used.
     keys: Vec<(SecretKey, PrivateKeySigner)>,
@@ -177,7 +172,7 @@ impl Fixture {
         };
         let chain: ChainConfig = serde_json::from_value(json!({
             "rpc": ["http://node.simulated:8545"], "contracts": contracts, "poll_ms": poll_ms,
-            "pin_lag_seconds": setting.pin_lag,
+            "pin_lag_seconds": setting.pin_lag, "unproved_state": setting.unproved_state,
             "limits": { "requests_per_second": setting.burst.and_then(|burst| burst.rate).unwrap_or_default() },
         }))?;
         let domain = SigningDomain {
@@ -205,7 +200,6 @@ impl Fixture {
             source_pin_lag: setting.source_pin_lag(),
             abstainer: setting.abstainer.map(|(at, name)| (at, workflows::account(name))),
             mirrors: !setting.is_under_load() && !setting.counts_round_trips,
-            early_calls: early_calls(setting),
             has_earlier_module: setting.has_earlier_module,
             keys,
         })
@@ -322,7 +316,6 @@ impl Fixture {
             seats,
             pin_lag,
             finality,
-            early_calls: self.early_calls,
             has_earlier_module: self.has_earlier_module,
         };
         let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
@@ -500,16 +493,6 @@ fn machine(at: usize, setting: &Setting) -> Option<Machine> {
     }
     let speed = if setting.burst.is_some() { Speed::FAST } else { Speed::SLOW };
     setting.slower.get(index).map(|slower| Machine::new(speed, *slower))
-}
-
-/// Some seeds get a nonce from the next block: in the plan, or in the build stage and its dry run.
-fn early_calls(setting: &Setting) -> &'static [[u8; 4]] {
-    match setting.seed % 8 {
-        _ if setting.is_under_load() || setting.counts_round_trips => &[],
-        3 | 7 => &[getNonceCall::SELECTOR],
-        5 => &[DryRun::standingCall::SELECTOR, DryRun::dryRunCall::SELECTOR],
-        _ => &[],
-    }
 }
 
 /// Adopts an announcement that adds the second chain in slot `from`, if there is one.

@@ -152,6 +152,9 @@ struct Options {
     /// Run one workflow behind remote endpoints, and print the consecutive round trips that each of its batches took.
     #[arg(long, requires = "seed", conflicts_with_all = ["workflows", "scenario", "shrink"])]
     count_round_trips: Option<round_trips::Cause>,
+    /// Let operators accept answers without the proof of their block, to see what that proof prevents.
+    #[arg(long, requires = "network", conflicts_with = "shrink")]
+    unproved_state: bool,
     /// Print the events of the seed.
     #[arg(long, requires = "network")]
     log: bool,
@@ -238,7 +241,7 @@ fn main() -> anyhow::Result<ExitCode> {
             .with_env_filter(EnvFilter::from_default_env())
             .init();
     }
-    let setting = setting.without(&options.omit);
+    let setting = plan::Setting { unproved_state: options.unproved_state, ..setting.without(&options.omit) };
     os::seed(setting.seed);
     ditto_runtime::threads::do_without();
     // Hash tables are ordered by random numbers that each thread draws at its start, so the whole simulation runs

@@ -97,7 +97,7 @@ pub fn prepare(directory: &Path, config: &OperatorConfig, key: &SecretKey, slot:
 }
 
 /// Each chain's client and heads.
-fn connect(
+async fn connect(
     node: usize,
     config: &OperatorConfig,
     stop: &CancellationToken,
@@ -106,6 +106,7 @@ fn connect(
     let mut heads = BTreeMap::new();
     for (id, chain) in &config.chains {
         let rpc = Arc::new(Rpc::with_transport(*id, chain, Arc::new(Endpoint { node, chain: *id }))?);
+        let rpc = rpc.with_block_proofs(chain).await?;
         heads.insert(*id, Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop.clone()));
         chains.insert(*id, Batcher::start(rpc, chain.batch));
     }
@@ -130,7 +131,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
     let target = network.target_chain;
     let (stop, line) = (CancellationToken::new(), Arc::new(Connection { node }));
     let clock = SlotClock::new(config.network.schedule(), Arc::new(SystemClock));
-    let (chains, heads) = connect(node, &config, &stop)?;
+    let (chains, heads) = connect(node, &config, &stop).await?;
     let identity = Journal::identity(&config.network.name, target, &consensus.public());
     let journal = Journal::open(&config.state_dir, &identity, &config.journal, clock.current().unwrap_or_default())?;
     let journal_failed = journal.failed();

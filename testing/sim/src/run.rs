@@ -388,6 +388,7 @@ impl World {
                 self.nodes[at].misled |= view.lies;
             }
             FaultEvent::Logs(logs) => self.nodes.iter_mut().skip(1).for_each(|node| node.view.logs = logs),
+            FaultEvent::Mixes(mixing) => self.nodes.iter_mut().skip(1).for_each(|node| node.view.mixes = mixing),
             FaultEvent::Reorganised(depth, lost) => {
                 self.chain.reorganise(depth, lost);
                 let block = self.chain.latest().clone();

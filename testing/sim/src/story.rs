@@ -299,6 +299,7 @@ fn describe(Spec { version, paymaster, script, .. }: &Spec) -> Vec<String> {
     let flags = [
         ("any_event", version.any_event),
         ("overlap", version.overlap),
+        ("the default wait", version.has_default_wait),
         ("a grant", version.has_grant),
         ("a feed", version.follows_feed),
         ("state", version.keeps_state),

@@ -8,7 +8,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::network::added_chains;
 use ditto_sandbox::Outcome;
 
-use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SPONSOR, TARGET};
+use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SOURCE_WAIT, SPONSOR, TARGET};
 use crate::executions::describe;
 use crate::invariants::Ran;
 use crate::plan::{FaultEvent, PATIENCE_SLOTS, Setting};
@@ -169,6 +169,7 @@ impl World {
             added: added_chains(network),
             period: network.attempt_every(),
             finality: self.chain.terms.finality,
+            default_waits: [(SOURCE, SOURCE_WAIT)].into(),
             charges_reverts: self.chain.terms.has_earlier_module,
             curator: Curator {
                 chain: TARGET,

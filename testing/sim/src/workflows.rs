@@ -185,7 +185,7 @@ impl Spec {
         let condition = (0..).zip(&triggers).find(|(_, trigger)| trigger.kind == KIND_CONDITION);
         let crossing = condition.filter(|_| version.condition.is_some_and(|of| of.once_per_crossing));
         let paymaster = |address| Paymaster { address, verification_gas: 60_000, post_op_gas: 0, data: Bytes::new() };
-        let age = u16::try_from(version.finality).ok().and_then(std::num::NonZero::new);
+        let age = u16::try_from(version.finality).ok().filter(|_| !version.has_default_wait);
         let Urgency { tip, spare_gas, pauses, drains } = version.urgency;
         let options = Options {
             overlap: version.overlap,

@@ -4,5 +4,6 @@
 
 pub mod anvil;
 pub mod builder;
+pub mod prover;
 pub mod proxy;
 pub mod wait;

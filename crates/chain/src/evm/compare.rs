@@ -145,7 +145,7 @@ impl Evm {
     /// The call's result at an endpoint. `None` if the endpoint itself fails: it records its own faults, and there is nothing
     /// to compare.
     async fn run_at(&self, endpoint: &Endpoint, request: &Request) -> Option<Returned> {
-        match endpoint.send(&[request], Sending::PATIENT).await.ok()?.pop()? {
+        match endpoint.send(&[&request.clone().verbatim()], Sending::PATIENT).await.ok()?.pop()? {
             Reply::Result(result) => serde_json::from_str::<Bytes>(result.get()).ok().map(Ok),
             Reply::Error(error) => match RpcError::from_node_error(self.chain, &error) {
                 RpcError::Reverted(data) => Some(Err(data)),

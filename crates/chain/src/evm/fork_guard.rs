@@ -60,7 +60,8 @@ impl ForkGuard {
         // Since Amsterdam, clients differ in what they do with more gas.
         let call =
             json!({ "from": Address::ZERO, "to": PROBE, "data": "0x", "gas": U64::from(MAX_TX_GAS_LIMIT_OSAKA) });
-        Request::new("eth_call", &json!([call, at(block), { PROBE.to_string(): code }])).anchored(Anchor::Hash(block))
+        let params = json!([call, at(block), { PROBE.to_string(): code }]);
+        Request::new("eth_call", &params).anchored(Anchor::Hash(block)).verbatim()
     }
 
     /// Whether the block has these rules, by the probe's result there.

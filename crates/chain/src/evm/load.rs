@@ -6,29 +6,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::hex;
 use alloy::primitives::map::HashMap;
 use alloy::primitives::{Address, B256, Bytes, KECCAK256_EMPTY, U256, address};
 use ditto_evm::{Account, Code, StateKey};
 use parking_lot::Mutex;
 use serde_json::value::RawValue;
-use serde_json::{Map, Value, json};
 
 use super::source::{LoadError, Source};
-use crate::{Anchor, CALL_GAS, Request, at};
+use crate::Request;
+use crate::state_calls::{READ_ACCOUNTS, READ_CODES, accounts_request, slots_request, split_codes};
 
 /// An unused address for the code that reads. Calls place code at others, whose storage may have to be read.
 pub(super) const READER: Address = address!("d177000000000000000000000000000000000003");
-/// Returns the contents of the slots in the call data: `for i in 0..CALLDATASIZE step 32 { MSTORE(i, SLOAD(CALLDATALOAD(i))) }`.
-const READ_SLOTS: &str = "0x60005b8036111560155780355481526020016002565b366000f3";
-/// Calls contracts, and returns what they return in one piece. The call data has an address, a length and so many bytes
-/// for each. Halts if a contract returns another length.
-const COLLECT: &str = "0x600060005b368110156035578060200135808260400184378083818185355afa3d8214161560335780920191016040016004565bfe5b506000f3";
-/// Returns `BALANCE` and `EXTCODEHASH` of the addresses in the call data.
-pub(super) const READ_ACCOUNTS: &str = "0x60005b3681101560205780358031828001523f818001602001526020016002565b80016000f3";
-/// Returns `EXTCODESIZE` and the code of the addresses in the call data.
-pub(super) const READ_CODES: &str =
-    "0x600060005b36811015602b578035803b80845280600085602001843c9050602001820191506020016004565b506000f3";
 /// Most state entries per request. Under Glamsterdam, the call data of more slots in separate contracts exceeds the gas cap.
 pub(super) const ENTRIES_PER_REQUEST: usize = 2_500;
 /// Most codes in one request: at 24 kB each, 1.5 MB of memory.
@@ -180,35 +169,6 @@ async fn load_codes(source: &Source, block: B256, addresses: &[Address]) -> Resu
     codes.ok_or(LoadError::Malformed)
 }
 
-/// A call with state overrides.
-pub(crate) fn call(to: Address, data: &[u8], overrides: Map<String, Value>, block: B256) -> Request {
-    let call = json!({ "from": Address::ZERO, "to": to, "data": hex::encode_prefixed(data), "gas": CALL_GAS });
-    Request::new("eth_call", &json!([call, at(block), overrides])).anchored(Anchor::Hash(block))
-}
-
-/// The call that places `code` at the unused address `reader`, and passes it these addresses.
-pub(super) fn accounts_request(reader: Address, code: &str, addresses: &[Address], block: B256) -> Request {
-    let data: Vec<u8> = addresses.iter().flat_map(|address| address.into_word().0).collect();
-    let overrides = Map::from_iter([(reader.to_string(), json!({ "code": code }))]);
-    call(reader, &data, overrides, block)
-}
-
-/// The call that reads these slots, through code at the unused address `reader`.
-pub(super) fn slots_request(reader: Address, slots: &[(Address, U256)], block: B256) -> Request {
-    let mut data = Vec::with_capacity(40 * slots.len());
-    let mut overrides = Map::new();
-    for contract_slots in slots.chunk_by(|one, next| one.0 == next.0) {
-        let Some((address, _)) = contract_slots.first() else { continue };
-        data.extend(address.into_word());
-        data.extend(U256::from(32 * contract_slots.len()).to_be_bytes::<32>());
-        data.extend(contract_slots.iter().flat_map(|(_, slot)| slot.to_be_bytes::<32>()));
-        // Without a checksum, which would take a hash for each.
-        overrides.insert(hex::encode_prefixed(address), json!({ "code": READ_SLOTS }));
-    }
-    overrides.insert(reader.to_string(), json!({ "code": COLLECT }));
-    call(reader, &data, overrides, block)
-}
-
 fn returned(result: &RawValue) -> Option<Bytes> {
     serde_json::from_str(result.get()).ok()
 }
@@ -218,17 +178,4 @@ fn words(result: &RawValue, count: usize) -> Option<Vec<U256>> {
     let bytes = returned(result)?;
     (bytes.len() == 32 * count)
         .then(|| bytes.as_chunks::<32>().0.iter().map(|word| U256::from_be_bytes(*word)).collect())
-}
-
-/// Splits the output of [`READ_CODES`].
-pub(super) fn split_codes(returned: &[u8]) -> Option<Vec<Code>> {
-    let mut codes = Vec::new();
-    let mut rest = returned;
-    while let Some((length, after)) = rest.split_at_checked(32) {
-        let length = usize::try_from(U256::from_be_slice(length)).ok()?;
-        let (code, after) = after.split_at_checked(length)?;
-        codes.push(Code::new(Bytes::copy_from_slice(code)));
-        rest = after;
-    }
-    rest.is_empty().then_some(codes)
 }

@@ -23,7 +23,6 @@ pub mod mirror;
 mod pinned;
 mod processors;
 mod proofs;
-mod reads;
 mod recent;
 mod rounds;
 mod source;
@@ -52,17 +51,16 @@ use self::load::{Codes, load};
 use self::pinned::{Base, Pinned};
 use self::processors::Processors;
 use self::proofs::{Claim, Proof, ProofTarget};
-use self::reads::as_call;
 use self::rounds::{Answered, Ended, Rounds};
 use self::source::{LoadError, Source};
 use super::endpoint::Endpoint;
 use super::headers::Headers;
 use super::slow::Slow;
+use super::state_calls::as_call;
 use super::{Anchor, Answer, Request, RpcError};
 
 use crate::config::{CallsAt, EvmConfig};
 pub use layouts::Sender;
-pub(crate) use load::call as call_with_overrides;
 pub use support::OwnCalls;
 
 /// Pins whose state is kept: those of the slots in progress, and of operations that are still valid.

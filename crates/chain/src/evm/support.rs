@@ -8,10 +8,11 @@ use serde_json::json;
 
 use super::Evm;
 use super::client::{Client, detect_client};
-use super::load::{ENTRIES_PER_REQUEST, READER, slots_request};
+use super::load::{ENTRIES_PER_REQUEST, READER};
 use super::proofs::Proof;
 use crate::endpoint::Endpoint;
 use crate::request::decode;
+use crate::state_calls::slots_request;
 use crate::{Anchor, Answer, Request, RpcError, at};
 
 /// A node's support for local execution.

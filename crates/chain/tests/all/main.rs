@@ -3,6 +3,7 @@
 
 mod agree;
 mod answers;
+mod block_proof;
 mod clients;
 mod eth_call;
 mod evm;

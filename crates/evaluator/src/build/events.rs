@@ -7,7 +7,8 @@ use alloy::primitives::B256;
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
 
-use super::failures::{Blame, Fault, estimated_limit, leaves_untried, returning_false, up_to_last_token};
+use super::failures::{Blame, Fault, estimated_limit};
+use super::false_returns::up_to_last_token;
 use super::items::reduced_count;
 use super::part::Work;
 use super::session::Session;
@@ -263,40 +264,39 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let is_divisible = count > 1;
         let work = Work { calls: calls.to_vec(), events, skipped, spent, is_divisible, reads, ..self.empty_work() };
         let may_divide = count > 1 || self.skips_failures();
-        let tokens = up_to_last_token(own);
-        let needs_trials = may_divide || !tokens.is_empty();
-        let each: Vec<&[Call]> = if needs_trials { own.chunks(1).collect() } else { Vec::new() };
-        // If the operation works, the trials only have to find a token's `false`. So a swap after its approval is not repeated.
-        let first = if may_divide { &each } else { &tokens };
-        let (built, outcomes) = futures::join!(self.build(session, work), self.try_items(session, first));
-        let mut outcomes = outcomes?;
-        let may_blame_call = matches!(&built, Err(Failed::Refused(refusal)) if refusal.depends_on_calls());
-        if may_blame_call && first.len() < each.len() {
-            outcomes = self.try_items(session, &each).await?;
+        let trying =
+            async { if may_divide { self.try_each(session, own).await } else { self.try_tokens(session, own).await } };
+        let (built, trials) = futures::join!(self.build(session, work), trying);
+        let mut trials = trials?;
+        let refusal = match built {
+            // `ItemMeter` lacks the account's own code, so the real dry run decides about a revert.
+            Ok(built) => {
+                return Ok(match trials.returning_false(own, session.gas)? {
+                    Some((fault, index)) => Err((fault, Some(index))),
+                    None => Ok(built),
+                });
+            }
+            Err(Failed::Refused(refusal)) => refusal,
+            Err(failed) => return Err(failed),
+        };
+        if !refusal.depends_on_calls() || (!may_divide && up_to_last_token(own).is_empty()) {
+            return Ok(Err((Fault::blocking_run(refusal), None)));
         }
+        if !may_divide {
+            trials = self.try_each(session, own).await?;
+        }
+        let outcomes = trials.outcomes;
         let mut gas = 0;
         let mut fitting = 0;
         for outcome in outcomes.iter().take_while(|outcome| outcome.ok) {
             gas += outcome.gasUsed.saturating_to::<u64>();
             fitting += usize::from(estimated_limit(gas, fitting + 1) <= session.gas);
         }
-        let failed = outcomes.iter().position(|outcome| !outcome.ok);
-        let fault_at = |index: usize| Fault::from_outcome(&outcomes[index], each[index], session.gas);
-        Ok(match (built, failed) {
-            (Ok(_), _) if let Some(index) = returning_false(&outcomes) => Err((fault_at(index), Some(index))),
-            (Ok(_), _) if leaves_untried(&outcomes, &tokens) => return Err(Failed::Trouble("read_failed")),
-            // `ItemMeter` lacks the account's own code, so the real dry run decides about a revert.
-            (Ok(built), _) => Ok(built),
-            (Err(Failed::Refused(refusal)), _) if !refusal.depends_on_calls() => {
-                Err((Fault::blocking_run(refusal), None))
-            }
-            (Err(Failed::Refused(_)), Some(index)) if index == fitting => Err((fault_at(index), Some(index))),
-            (Err(Failed::Refused(refusal)), _) if fitting < each.len() => {
-                Err((Fault::unproven(refusal, Failure::TooLarge), Some(fitting)))
-            }
-            (Err(Failed::Refused(refusal)), _) => Err((Fault::blocking_run(refusal), None)),
-            (Err(failed), _) => return Err(failed),
-        })
+        Ok(Err(match outcomes.get(fitting).filter(|outcome| !outcome.ok) {
+            Some(outcome) => (Fault::from_outcome(outcome, &own[fitting..=fitting], session.gas), Some(fitting)),
+            None if fitting < own.len() => (Fault::unproven(refusal, Failure::TooLarge), Some(fitting)),
+            None => (Fault::blocking_run(refusal), None),
+        }))
     }
 }
 

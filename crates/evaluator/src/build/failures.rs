@@ -13,7 +13,7 @@ use ditto_workflow::{Trial, with_margin};
 
 use super::Evaluator;
 use super::session::Session;
-use super::simulator::{Script, Simulator, may_return_false, payer_of, redeems_grant};
+use super::simulator::{Script, Simulator, payer_of, redeems_grant};
 use crate::limits::totals_after;
 use crate::list::Key;
 use crate::refusal::Refusal;
@@ -34,22 +34,6 @@ const RECORDED_CALL_BYTES: usize = 2_048;
 #[must_use]
 pub fn lacks_funds(outcome: &Outcome) -> bool {
     outcome.cause == FUNDS
-}
-
-/// The calls that must be tried to notice a token's `false`, each as an item. An account's `execute` hides what they return.
-pub(super) fn up_to_last_token(calls: &[Call]) -> Vec<&[Call]> {
-    let count = calls.iter().rposition(may_return_false).map_or(0, |last| last + 1);
-    calls[..count].chunks(1).collect()
-}
-
-/// The first of such calls that fails, if it returns `false`. After another failure, the later outcomes prove nothing.
-pub(super) fn returning_false(outcomes: &[Outcome]) -> Option<usize> {
-    outcomes.iter().position(|outcome| !outcome.ok).filter(|index| outcomes[*index].returnedFalse)
-}
-
-/// Whether the endpoint's gas ended before all `tokens` were tried, so that a `false` could go unnoticed.
-pub(super) fn leaves_untried(outcomes: &[Outcome], tokens: &[&[Call]]) -> bool {
-    outcomes.len() < tokens.len() && outcomes.iter().all(|outcome| outcome.ok)
 }
 
 /// Why calls cannot execute.

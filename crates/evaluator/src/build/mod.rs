@@ -13,6 +13,7 @@
 //! The other modules support these three:
 //!
 //! - `failures` finds the calls that fail, and whose fault that is.
+//! - `false_returns` finds a token that returns `false`.
 //! - `trials` tries a list's first items.
 //! - `witness` searches for the proof that a failure may be skipped.
 //! - `narrowing` isolates a failure that dry runs do not show.
@@ -21,6 +22,7 @@
 
 mod events;
 pub(crate) mod failures;
+mod false_returns;
 pub(crate) mod fee_cap;
 mod items;
 mod narrowing;
@@ -43,7 +45,7 @@ use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::registry::{Workflow, declared_calls};
 use ditto_workflow::state::Store;
 
-use self::failures::{Fault, leaves_untried, returning_false, up_to_last_token};
+use self::false_returns::up_to_last_token;
 use self::part::Work;
 use self::simulator::{Script, Simulator};
 use crate::list::List;
@@ -227,14 +229,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The operation with all of these calls, for all events, unless a token returns `false` for one.
     async fn atomic(&self, calls: Vec<Call>, reads: B256) -> Result<Built, Failed> {
         let session = self.session(false).await?;
-        let tokens = up_to_last_token(&calls);
-        let work = Work { calls: calls.clone(), events: self.run.owed.logs.len(), reads, ..self.empty_work() };
-        let (built, outcomes) = futures::join!(self.build(&session, work), self.try_items(&session, &tokens));
+        let tokens = up_to_last_token(&calls).to_vec();
+        let work = Work { calls, events: self.run.owed.logs.len(), reads, ..self.empty_work() };
+        let (built, trials) = futures::join!(self.build(&session, work), self.try_tokens(&session, &tokens));
         let built = built?;
-        let outcomes = outcomes?;
-        match returning_false(&outcomes) {
-            Some(index) => Err(Fault::from_outcome(&outcomes[index], tokens[index], session.gas).refusal.into()),
-            None if leaves_untried(&outcomes, &tokens) => Err(Failed::Trouble("read_failed")),
+        match trials?.returning_false(&tokens, session.gas)? {
+            Some((fault, _)) => Err(fault.refusal.into()),
             None => Ok(built),
         }
     }

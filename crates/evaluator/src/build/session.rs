@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
-use ditto_chain::bindings::item_meter::ItemMeter::tryItemsCall;
+use ditto_chain::bindings::item_meter::ItemMeter::{executeItemCall, tryItemsCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{RpcError, StoragePrice};
-use ditto_protocol::userop::kernel_key;
+use ditto_protocol::userop::{kernel_key, nonce_keys};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 
@@ -37,6 +37,12 @@ impl Session {
     /// The call that tries these items with `gas` for all of them, or with as much as `ItemMeter` can give them.
     pub(super) fn item_trial(&self, items: &[&[Call]], gas: u64) -> tryItemsCall {
         item_meter_call(items, self.storage.most_item_gas(gas), self.payers.common())
+    }
+
+    /// The call that tries these calls as one item.
+    pub(super) fn whole_trial(&self, calls: &[Call]) -> executeItemCall {
+        let tryItemsCall { items, gasCap, payer } = self.item_trial(&[calls], self.gas);
+        executeItemCall { calls: items.into_iter().flatten().collect(), gasCap, payer }
     }
 }
 
@@ -97,12 +103,22 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
             charge_target: Some(standing.chargeTarget).filter(|target| !target.is_zero()),
             gas,
             payers: Payers::Unknown,
-            nonce: standing.nonce,
+            nonce: self.nonce(lane, standing.nonce),
             is_kernel,
             storage,
             tip,
             spare_call_gas,
         })
+    }
+
+    /// The nonce that follows the executions on which the run was decided. Only its key comes from the account's `current` one.
+    fn nonce(&self, lane: u32, current: U256) -> U256 {
+        let Some(sequences) = self.run.owed.progress.as_ref().and_then(|progress| progress.sequences) else {
+            return current;
+        };
+        let mut keys = nonce_keys(self.contracts.validator_module, lane).into_iter().zip(sequences);
+        keys.find(|(key, _)| *key == current >> 64)
+            .map_or(current, |(key, sequence)| (key << 64) | U256::from(sequence))
     }
 
     /// As much of the offered tip as the policy's fee cap allows, and at least the network's.

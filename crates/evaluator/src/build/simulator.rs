@@ -48,6 +48,12 @@ pub trait Simulator {
         call: &ItemMeter::tryItemsCall,
     ) -> Result<Vec<ItemMeter::Outcome>, RpcError>;
 
+    /// Whether this call of `ItemMeter` is known to succeed, in a way that is cheaper than [`Self::try_items`]. It never
+    /// changes the result.
+    async fn is_known_to_work(&self, _account: Address, _item: ItemMeter::executeItemCall) -> bool {
+        false
+    }
+
     /// Passes the operation to the EntryPoint as if it had its certificate.
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError>;
 

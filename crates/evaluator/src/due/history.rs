@@ -8,7 +8,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::network::PinTimes;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
-use ditto_protocol::userop::nonce_keys;
+use ditto_protocol::userop::{Sequences, nonce_keys};
 use ditto_sandbox_api::Event;
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
 use ditto_workflow::registry::{Publication, Workflow};
@@ -42,9 +42,19 @@ pub struct Executed {
     pub count: u64,
     /// The latest ones. Those of one share are in order.
     pub recent: Vec<Execution>,
+    /// The sequence numbers that follow these executions in the publication's lane. `None` if the caller builds no operation
+    /// for the chain, or the publication has no lane.
+    pub sequences: Option<Sequences>,
 }
 
 impl Executed {
+    /// The number of all executions, also those without calls. `None` if there are more of those than it keeps.
+    #[must_use]
+    pub fn operations(&self) -> Option<u64> {
+        let without_calls = self.recent.iter().filter(|execution| !execution.share.makes_calls()).count();
+        (without_calls < RECENT).then_some(self.count + without_calls as u64)
+    }
+
     /// Adds a later execution. Each share has its own capacity, so a long run does not push out its first operation.
     pub fn push(&mut self, execution: Execution) {
         self.count += u64::from(execution.share.makes_calls());

@@ -5,9 +5,10 @@
 //! the workflow succeeds or has nothing to do, or until it is too old. A run that one operation cannot finish goes before
 //! any new one.
 //!
-//! Everything here is a function of the published triggers and of the chains at the slot's pins. All operations of a
-//! workflow have an EntryPoint nonce that is read at the pin. So of the operations decided on the same state the chain
-//! accepts only one, whatever the operators remember: after a restart, with dishonest operators, and in a reorganisation.
+//! Everything here is a function of the published triggers and of the chains at the slot's pins. An operation's
+//! EntryPoint nonce counts the executions on which it was decided. So the chain accepts only one of the operations decided
+//! on the same history, and none decided on an incomplete one, whatever the operators remember: after a restart, with
+//! dishonest operators, and in a reorganisation.
 
 pub(crate) mod attempts;
 mod conditions;
@@ -230,7 +231,12 @@ impl<H: History> AtSlot<'_, H> {
 
     /// The state of a run before its first operation.
     fn initial_progress(&self, past: &Past, due_slot: Slot) -> Progress {
-        Progress { due: due_slot.min(self.slot), reverts: past.reverted, ..Progress::default() }
+        Progress {
+            due: due_slot.min(self.slot),
+            reverts: past.reverted,
+            sequences: past.sequences,
+            ..Progress::default()
+        }
     }
 
     /// Adds a run's state, with the items that are handled.

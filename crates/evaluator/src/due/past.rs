@@ -7,6 +7,7 @@ use std::sync::Arc;
 use alloy::primitives::Address;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
+use ditto_protocol::userop::Sequences;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::{Publication, Workflow};
 
@@ -36,6 +37,18 @@ pub struct Past {
     pub reverted: usize,
     /// Number of successes that count: exact up to the limit's count, and at least that many above it.
     pub successes: u64,
+    /// The sequence numbers that follow this publication's own executions.
+    pub sequences: Option<Sequences>,
+}
+
+/// The executions of all versions of a workflow.
+#[derive(Default)]
+struct AllVersions {
+    /// The recent ones, in order.
+    executed: Vec<(Occurrence, Execution)>,
+    /// The number of those that count.
+    total: u64,
+    sequences: Option<Sequences>,
 }
 
 impl Past {
@@ -77,11 +90,11 @@ impl<H: History> AtSlot<'_, H> {
     /// # Errors
     /// When an endpoint does not answer.
     pub async fn past(&self, workflow: &Workflow) -> Result<Past, Unknown> {
-        let (executed, total) = self.executions(workflow).await?;
+        let AllVersions { executed, total, sequences } = self.executions(workflow).await?;
         let count = workflow.limit().map_or(0, |limit| limit.count);
         let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.count);
         let last = executed.last().map(|(occurrence, _)| occurrence.slot);
-        let mut past = Past { last, successes: total.saturating_add(earlier), ..Past::default() };
+        let mut past = Past { last, successes: total.saturating_add(earlier), sequences, ..Past::default() };
         let has_parts = executed.iter().any(|(_, execution)| execution.share.leaves_events());
         // Whether the success before the last one left something; `None` until that is known.
         let mut follows_part = if has_parts { None } else { Some(false) };
@@ -121,8 +134,7 @@ impl<H: History> AtSlot<'_, H> {
         Ok(past)
     }
 
-    /// The recent executions of all versions in order, and the number of those that count.
-    async fn executions(&self, workflow: &Workflow) -> Result<(Vec<(Occurrence, Execution)>, u64), Unknown> {
+    async fn executions(&self, workflow: &Workflow) -> Result<AllVersions, Unknown> {
         let predecessor = |id: &WorkflowId| {
             // If the predecessor's publication is unknown, its whole bitmap is read.
             let fallback = Publication { id: *id, published_at: 0, overlap: true, ..workflow.publication() };
@@ -132,21 +144,19 @@ impl<H: History> AtSlot<'_, H> {
         let reads = versions.map(|version| async move {
             self.history.executions(version).await.map(|executed| (version.id, executed))
         });
-        let mut all = Vec::new();
-        let mut total = 0;
+        let mut all = AllVersions::default();
         // A failed read does not cancel the others, which keep their progress.
         for read in futures::future::join_all(reads).await {
             let (id, executed) = read?;
-            total += executed.count;
-            all.extend(
-                executed
-                    .recent
-                    .into_iter()
-                    .map(|execution| (Occurrence { workflow: id, slot: execution.slot }, execution)),
-            );
+            all.total += executed.count;
+            if id == workflow.id {
+                all.sequences = executed.sequences;
+            }
+            let dated = |execution: Execution| (Occurrence { workflow: id, slot: execution.slot }, execution);
+            all.executed.extend(executed.recent.into_iter().map(dated));
         }
-        all.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
-        Ok((all, total))
+        all.executed.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
+        Ok(all)
     }
 
     /// The trailer of the last success, if that was made under rules that record parts.

@@ -30,6 +30,10 @@ impl Confirm {
     /// because two of them would schedule each other until their tasks end.
     pub(super) fn release_and_resume_twins(&mut self, failed: &Certified) -> Result<(), LedgerError> {
         self.claims.release(failed);
+        self.resume_twins(failed)
+    }
+
+    fn resume_twins(&mut self, failed: &Certified) -> Result<(), LedgerError> {
         let in_flight_ids: HashSet<PartId> =
             self.watched.flights.iter().filter_map(|flight| flight.in_flight.batch()).collect();
         for id in self.ledger.twins(&failed.batch) {
@@ -118,7 +122,7 @@ impl Confirm {
                 if let Some(replacement) = replacement {
                     self.resume(replacement, &certified);
                 }
-                return Ok(self.release_and_resume_twins(&certified)?);
+                return Ok(self.resume_twins(&certified)?);
             }
         };
         let done = cause.is_done();

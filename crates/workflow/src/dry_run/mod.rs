@@ -6,6 +6,7 @@
 //! real EntryPoint. Every operation is tried as if it were alone.
 
 mod coalesce;
+mod items;
 mod prices;
 mod sessions;
 
@@ -16,6 +17,7 @@ use alloy::primitives::{Address, B256, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolStruct};
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
+use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
 use ditto_chain::{Batcher, ContractsConfig, Gathering, RpcError, StoragePrice};
 use ditto_evm::GasProfile;
@@ -83,6 +85,7 @@ pub struct DryRuns {
     standings: Coalescer<DryRun::Question, Answered<DryRun::Standing>>,
     early_standings: Coalescer<DryRun::Question, Answered<DryRun::Standing>>,
     executions: Coalescer<CallMeter::Execution, Answered<CallMeter::Tried>>,
+    items: Coalescer<CallMeter::Execution, bool>,
     operations: Coalescer<DryRun::Certified, Answered<DryRun::Tried>>,
     prices: Arc<Prices>,
     sessions: Sessions,
@@ -97,6 +100,7 @@ impl DryRuns {
         let chain = node.rpc().chain();
         let prices = Arc::new(Prices::new(node.clone()));
         let meter_prices = prices.clone();
+        let item_prices = prices.clone();
         let dry_run_prices = prices.clone();
         let dry_run_code = CodeOverride { address: hook, code: &DryRun::DEPLOYED_BYTECODE };
         let meter_code = CodeOverride { address: entry_point, code: &CallMeter::DEPLOYED_BYTECODE };
@@ -114,6 +118,9 @@ impl DryRuns {
             executions: Coalescer::start(chain, BATCH, move |block, executions| {
                 let call = |executions| CallMeter::meterCall { executions };
                 Box::pin(try_all(meter_prices.clone(), meter_code, block, executions, call))
+            }),
+            items: Coalescer::start(chain, BATCH, move |block, executions| {
+                Box::pin(items::try_together(item_prices.clone(), block, executions))
             }),
             operations: Coalescer::start(chain, BATCH, move |block, operations| {
                 let call =
@@ -206,6 +213,26 @@ impl DryRuns {
         })
     }
 
+    /// Whether this call succeeds with the code of `ItemMeter` in place of the account's. `false` proves nothing.
+    ///
+    /// # Errors
+    /// When the endpoint does not answer.
+    pub async fn item_works(
+        &self,
+        account: Address,
+        item: ItemMeter::executeItemCall,
+        block: B256,
+    ) -> Result<bool, RpcError> {
+        let node = &self.prices.node;
+        if node.runs_calls() {
+            let gas = self.prices.at(block).await?.trial_gas();
+            let outputs = node.call_each((account, &ItemMeter::DEPLOYED_BYTECODE), &[item], block, gas).await;
+            return Ok(matches!(outputs[..], [Some(_)]));
+        }
+        let execution = CallMeter::Execution { account, callData: item.abi_encode().into(), gasCap: item.gasCap };
+        self.items.ask(block, execution).await
+    }
+
     /// Passes the operation to the EntryPoint as if it had its certificate.
     ///
     /// # Errors
@@ -240,9 +267,8 @@ async fn call_with_code<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
     call: impl Fn(Vec<Q>) -> C,
 ) -> Result<Vec<Answered<A>>, RpcError> {
     let CodeOverride { address: to, code } = contract;
-    let gas_limit = format!("{gas:#x}");
     if !node.runs_calls() {
-        let output = node.call_with(to, &call(questions), block, Some(code), &gas_limit).await?;
+        let output = node.call_with(to, &call(questions), block, &[(to, code)], gas).await?;
         return Ok(output.into_iter().map(|output| (output, None)).collect());
     }
     let calls: Vec<C> = questions.iter().map(|question| call(vec![question.clone()])).collect();
@@ -263,7 +289,7 @@ async fn call_with_code<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
         .map(|(question, _)| question.clone())
         .collect();
     if !unanswered.is_empty() {
-        let outputs = node.call_with(to, &call(unanswered), block, Some(code), &gas_limit).await?;
+        let outputs = node.call_with(to, &call(unanswered), block, &[(to, code)], gas).await?;
         for (answer, output) in answers.iter_mut().filter(|answer| answer.is_none()).zip(outputs) {
             *answer = Some((output, None));
         }

@@ -294,6 +294,12 @@ impl Chain {
             CallMeter::meterCall::SELECTOR => {
                 let call = decoded::<CallMeter::meterCall>(data)?;
                 let tried = |execution: &CallMeter::Execution| {
+                    if let Ok(item) = ItemMeter::executeItemCall::abi_decode(&execution.callData) {
+                        let items = item.calls.into_iter().map(|call| vec![call]).collect();
+                        let each = ItemMeter::tryItemsCall { items, gasCap: item.gasCap, payer: item.payer };
+                        let ok = state.payer(execution.account).try_items(&each).iter().all(|outcome| outcome.ok);
+                        return CallMeter::Tried { ok, gasUsed: U256::ZERO, reason: Bytes::new() };
+                    }
                     let calls = operation::read(&execution.callData).calls;
                     let is_starved = exchange::is_starved(&calls, execution.gasCap.saturating_to());
                     let gas = U256::from(token::call_gas(&calls) / if is_starved { 2 } else { 1 });

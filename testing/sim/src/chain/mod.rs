@@ -9,6 +9,7 @@ mod calls;
 mod electorate;
 pub mod exchange;
 mod market;
+mod mixing;
 mod node;
 mod operation;
 mod pool;
@@ -32,6 +33,7 @@ use ditto_protocol::network::NetworkConfig;
 
 pub use announcement::{Announcement, Postponement, TipChange};
 pub use market::{Demand, Market};
+pub use mixing::{Mixing, Reads};
 pub use node::{LogFaults, View};
 pub use pool::Key;
 pub use state::{Executed, State};
@@ -42,8 +44,10 @@ pub use watched::{BELL, GAUGE, SELECTIVE, SPONSOR, SPONSORS, rings};
 pub const FINALITY: u64 = 4;
 /// The chain on which workflows execute.
 pub const TARGET: u64 = 31_337;
-/// Another chain, which workflows can only read.
-pub const SOURCE: u64 = 31_338;
+/// Another chain, which workflows can only read. Polygon's id gives it the shortest default wait.
+pub const SOURCE: u64 = 137;
+/// That wait, in seconds.
+pub const SOURCE_WAIT: u64 = 30;
 /// The address of the workflows' registry.
 pub const REGISTRY: Address = Address::repeat_byte(0x4e);
 /// The least balance of an account, in wei.
@@ -73,8 +77,6 @@ pub struct Terms {
     pub pin_lag: u64,
     /// The age in seconds from which an endpoint reports a block as finalized.
     pub finality: u64,
-    /// The functions that endpoints answer from the block after the requested one, as a node may while it imports that.
-    pub early_calls: &'static [[u8; 4]],
     /// Whether the module is that of release 1.0.0-rc.3, which has no `DailyBudgets`.
     pub has_earlier_module: bool,
 }

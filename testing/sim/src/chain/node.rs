@@ -8,12 +8,13 @@ use alloy::eips::eip2718::Decodable2718;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::submitCall;
+use ditto_support::prover::ProvedCall;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use super::storage::Storage;
-use super::{Block, Chain, Log, Receipt, State, Transaction, market};
+use super::{Block, Chain, Log, Mixing, Reads, Receipt, State, Transaction, market};
 
 /// An endpoint's view of the chain.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -25,6 +26,8 @@ pub struct View {
     pub lies: bool,
     /// The logs that it leaves out.
     pub logs: LogFaults,
+    /// The reads that it answers from another block.
+    pub mixes: Option<Mixing>,
 }
 
 /// The blocks whose logs an endpoint leaves out, without an error.
@@ -93,7 +96,7 @@ impl Chain {
             let (named, _): (Value, bool) = serde_json::from_str(params).unwrap_or_default();
             return self.block(view, &named).map_or_else(|| "\"result\":null".into(), |block| block.header.clone());
         }
-        let block = pinned(params).filter(|hash| !view.lies && self.has(view, *hash));
+        let block = pinned(params).filter(|hash| !view.lies && view.mixes.is_none() && self.has(view, *hash));
         if let Some(known) = block.and_then(|_| self.answers.get(method)?.get(params)) {
             return known.clone();
         }
@@ -151,7 +154,8 @@ impl Chain {
             }
             "eth_getBalance" => {
                 let address = read(&params[0])?;
-                let storage = self.storage(view, &params[1]).ok_or_else(missing)?;
+                let block = self.answering_block(view, &params[1], Reads::State).ok_or_else(missing)?;
+                let storage = Storage { terms: &self.terms, block, lies: view.lies };
                 json!(self.key_of(address).balance().unwrap_or_else(|| storage.balance(address)))
             }
             "eth_getCode" => {
@@ -185,31 +189,47 @@ impl Chain {
             "eth_sendRawTransaction" => json!(self.take(&read::<Bytes>(&params[0])?)?),
             "eth_getLogs" => self.search(view, &params[0])?,
             "eth_call" => {
-                let mut block = self.block(view, &params[1]).ok_or_else(missing)?.clone();
-                if params[1] == "pending" {
-                    block = self.with_pool(&block);
+                let proved = ProvedCall::read(params);
+                let params = proved.as_ref().map_or(params, |proved| &proved.params);
+                let data: Bytes = read(&params[0]["data"])?;
+                let block = self.answering_block(view, &params[1], Reads::of(&data)).ok_or_else(missing)?.clone();
+                let block = if params[1] == "pending" { self.with_pool(&block) } else { block };
+                let called = self.run_call(view, &block, &data, params)?;
+                match (proved.as_ref(), called) {
+                    (Some(proved), called) => {
+                        json!(proved.output(block.number, |number| self.blocks[number as usize].hash, called))
+                    }
+                    (None, Ok(returned)) => json!(returned),
+                    (None, Err(data)) => return Err(Refusal { data: Some(data), ..refusal(3, "execution reverted") }),
                 }
-                let (to, data): (Address, Bytes) = (read(&params[0]["to"])?, read(&params[0]["data"])?);
-                if let Some(loaded) = (Storage { terms: &self.terms, block: &block, lies: view.lies }).load(to, params)
-                {
-                    return Ok(json!(loaded));
-                }
-                let from = serde_json::from_value(params[0]["from"].clone()).unwrap_or_default();
-                let is_early = self.terms.early_calls.iter().any(|selector| data.starts_with(selector));
-                // Not across an owner's pause or its end: if every node showed that early, no operator could know.
-                let may_show = |next: &&Block| next.parent == block.hash && next.state.paused == block.state.paused;
-                let next = self.blocks.get(block.number as usize + 1).filter(|next| is_early && may_show(next));
-                let block = next.cloned().unwrap_or(block);
-                let called = self.call(&block, (from, to), &data, params.get(2));
-                let returned = called.map_err(|data| Refusal {
-                    code: 3,
-                    message: "execution reverted".to_owned(),
-                    data: Some(data),
-                })?;
-                json!(alloy::hex::encode_prefixed(returned))
             }
             _ => return Err(refusal(-32_601, "the method does not exist")),
         })
+    }
+
+    /// The block from which an endpoint answers a read about the named one.
+    fn answering_block(&self, view: View, named: &Value, read: Reads) -> Option<&Block> {
+        let block = self.block(view, named)?;
+        let Some(mixing) = view.mixes.filter(|mixing| mixing.affects(read) && named.is_object()) else {
+            return Some(block);
+        };
+        self.blocks.get(block.number.saturating_add_signed(mixing.blocks).min(self.latest().number) as usize)
+    }
+
+    /// A call's return data, or its revert data.
+    fn run_call(
+        &mut self,
+        view: View,
+        block: &Block,
+        data: &[u8],
+        params: &Value,
+    ) -> Result<Result<Bytes, Bytes>, Refusal> {
+        let to = read(&params[0]["to"])?;
+        if let Some(loaded) = (Storage { terms: &self.terms, block, lies: view.lies }).load(to, params) {
+            return Ok(Ok(loaded));
+        }
+        let from = serde_json::from_value(params[0]["from"].clone()).unwrap_or_default();
+        Ok(self.call(block, (from, to), data, params.get(2)))
     }
 
     /// A block with the state that it would have after the pool's submissions.

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
+use alloy::eips::eip2935::HISTORY_STORAGE_ADDRESS;
 use alloy::primitives::{Address, B256, Bytes, U256, address, hex, keccak256};
 use ditto_chain::bindings::curators;
 use ditto_evm::{Account, Call, Code, Fork, Limits, Outcome, Rules};
@@ -24,6 +25,7 @@ const MODULE_CODE: &[u8] = &hex!("6024355f52" "60043554602052" "6024351954606052
 const REGISTRY_CODE: &[u8] = &hex!("600243034000");
 /// The addresses at which operators place their loader, and their probe of the EVM's rules.
 const LOADER: Address = address!("d177000000000000000000000000000000000003");
+const READER: Address = address!("d177000000000000000000000000000000000004");
 const PROBE: Address = address!("d177000000000000000000000000000000000005");
 
 /// A block's state at an endpoint.
@@ -35,7 +37,7 @@ pub(super) struct Storage<'a> {
 }
 
 impl Storage<'_> {
-    fn codes(&self) -> [(Address, &'static [u8]); 6] {
+    fn codes(&self) -> [(Address, &'static [u8]); 7] {
         let contracts = self.terms.contracts;
         [
             (GAUGE, GAUGE_CODE),
@@ -44,6 +46,7 @@ impl Storage<'_> {
             (contracts.registry, REGISTRY_CODE),
             (TOKEN, REGISTRY_CODE),
             (curators::ADDRESS, REGISTRY_CODE),
+            (HISTORY_STORAGE_ADDRESS, REGISTRY_CODE),
         ]
     }
 
@@ -58,11 +61,11 @@ impl Storage<'_> {
         Chain::balance(self.block, account) + if self.lies { super::LIE } else { U256::ZERO }
     }
 
-    /// Runs an `eth_call` if it is a loader's or a probe's.
+    /// Runs an `eth_call` if it is a loader's, a plain read's or a probe's.
     pub(super) fn load(&self, to: Address, params: &Value) -> Option<Bytes> {
         // The probe takes long, and its result depends on nothing but the rules.
         static PROBED: OnceLock<Option<Bytes>> = OnceLock::new();
-        let call = [LOADER, PROBE].contains(&to).then(|| Call::read(&params.to_string()))?.ok()?;
+        let call = [LOADER, READER, PROBE].contains(&to).then(|| Call::read(&params.to_string()))?.ok()?;
         if to == PROBE { PROBED.get_or_init(|| self.run(&call)).clone() } else { self.run(&call) }
     }
 
@@ -99,7 +102,7 @@ impl Storage<'_> {
 impl ditto_evm::State for Storage<'_> {
     fn account(&self, address: Address) -> Option<Account> {
         // The probe's result depends on which accounts exist.
-        if [LOADER, PROBE].contains(&address) || address.starts_with(&[0; 18]) {
+        if [LOADER, READER, PROBE].contains(&address) || address.starts_with(&[0; 18]) {
             return Some(Account::default());
         }
         let code = self.code_at(address).unwrap_or_default();

@@ -5,6 +5,7 @@ mod catching_up;
 mod competition;
 mod faults;
 mod jobs;
+mod never_twice;
 mod options;
 mod owed;
 mod speeds;
@@ -15,7 +16,7 @@ use ditto_support::proxy::provider::Provider;
 use serde::Deserialize;
 
 use crate::age::{Age, FIRST_SLOT};
-use crate::chain::{Demand, FINALITY, Key, LogFaults, Postponement, TipChange, View};
+use crate::chain::{Demand, FINALITY, Key, LogFaults, Mixing, Postponement, TipChange, View};
 use crate::editions::EditionSpan;
 use crate::liar::Lie;
 use crate::link::{Distance, LinkQuality};
@@ -49,6 +50,8 @@ pub enum FaultEvent {
     Sees(usize, View),
     /// Changes the logs of all operators' endpoints, as when they share a provider.
     Logs(LogFaults),
+    /// Lets all operators' endpoints answer some reads from another block.
+    Mixes(Option<Mixing>),
     /// Replaces this many of the last blocks; their transactions may be lost.
     Reorganised(usize, bool),
     /// Changes the base fee, in wei per gas.
@@ -83,6 +86,7 @@ impl FaultEvent {
             Self::Start(_)
             | Self::Parts(0)
             | Self::Crowd(None)
+            | Self::Mixes(None)
             | Self::DataLimit(None)
             | Self::AggregatorKey(Key::Usual)
             | Self::SourceOutage(0)
@@ -186,6 +190,8 @@ pub struct Setting {
     pub pin_lag: u64,
     /// Seconds after which endpoints report a block as finalized.
     pub finality: u64,
+    /// Whether operators opt out of the proof of their answers' blocks. No seed does that.
+    pub unproved_state: bool,
     /// Whether its faults are so mild that no run may be lost, from the start.
     pub is_healthy: bool,
     /// How many times slower each operator's machine is than the fastest. Empty: unlimited capacity.
@@ -262,6 +268,8 @@ impl Setting {
         setting.add_speeds(&mut Random::new(seed, 70));
         setting.add_owed_work(&mut Random::new(seed, 71));
         setting.add_postponement(&mut Random::new(seed, 61));
+        setting.add_bridge(&mut Random::new(seed, 90));
+        setting.add_mixing(&mut Random::new(seed, 91));
         setting.has_earlier_module = Random::new(seed, 80).happens(250);
         setting
     }
@@ -366,6 +374,7 @@ impl Setting {
             block_seconds: 1,
             pin_lag: PIN_LAG,
             finality: FINALITY,
+            unproved_state: false,
             is_healthy: false,
             slower: vec![1; 4],
             speeds: Vec::new(),
@@ -481,6 +490,10 @@ mod tests {
     use crate::story::Act;
     use crate::workflows::{Script, Spec};
 
+    fn mixes(setting: &Setting, has: fn(i64) -> bool) -> bool {
+        setting.happenings.iter().any(|(_, what)| matches!(what, FaultEvent::Mixes(Some(mixing)) if has(mixing.blocks)))
+    }
+
     #[test]
     fn the_seeds_of_a_test_have_each_of_the_choices() {
         let all: Vec<Setting> = (1..=200).map(Setting::of).collect();
@@ -540,6 +553,9 @@ mod tests {
                     |spec| matches!(spec.version.schedule, Some(Schedule::Daily { offset, .. }) if offset == crate::workflows::DECLARED_ZONE.1),
                 ),
             ),
+            ("the default wait", publishes(|spec| spec.version.has_default_wait)),
+            ("answers from earlier blocks", some(|setting| mixes(setting, |blocks| blocks < 0))),
+            ("answers from later blocks", some(|setting| mixes(setting, |blocks| blocks > 0))),
             ("late logs", logs(|logs| logs.late > 0)),
             ("pruned logs", logs(|logs| logs.pruned > 0)),
             ("committees", some(|setting| setting.seats > 0)),

@@ -11,7 +11,7 @@ use super::super::load::Layer;
 use super::super::pinned::Base;
 
 /// [`CALL_GAS`](crate::CALL_GAS) as a number.
-pub const FULL_GAS: u64 = 30_000_000;
+pub const FULL_GAS: u64 = crate::CALL_GAS.as_limbs()[0];
 /// The gas at which a query that is not a call is counted: about that of the cheapest call.
 const READ_GAS: u64 = 23_000;
 /// Contracts whose storage changes outside transactions, where traces do not show it.
@@ -137,13 +137,5 @@ impl State for Recorder<'_> {
 
     fn read_volatile(&self) {
         self.is_volatile.set(true);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn full_gas_is_the_gas_of_a_read() {
-        assert_eq!(format!("{:#x}", super::FULL_GAS), crate::CALL_GAS);
     }
 }

@@ -7,7 +7,7 @@ use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::daily_budgets::DailyBudgets::chargeBudgetsCall;
 use ditto_evaluator::Refusal;
-use ditto_protocol::userop::kernel_key;
+use ditto_protocol::userop::{kernel_key, nonce_keys};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::{Breach, Rule, account, rule_of_paymaster};
 use serde_json::json;
@@ -28,6 +28,16 @@ fn an_operation_has_the_accounts_nonce_and_is_valid_from_the_pin_for_validity_sl
     assert_eq!((task.op.sender, task.op.nonce), (ACCOUNT, U256::from(41)));
     assert_eq!(task.op.call_data, account::execute(&payments(0..1)));
     assert_eq!((task.terms.session_key, task.terms.valid_after, task.terms.valid_until), (SESSION_KEY, 90, 120));
+}
+
+#[test]
+fn the_sequence_number_follows_the_history_under_the_accounts_key() {
+    let mut run = payment();
+    run.progress.sequences = Some([3, 4, 5]);
+    for (key, sequence) in nonce_keys(MODULE, run.workflow.id as u32).into_iter().zip(3..) {
+        run.ledger.standing.nonce = (key << 64) | U256::from(41);
+        assert_eq!(run.built().task.op.nonce, (key << 64) | U256::from(sequence));
+    }
 }
 
 #[test]

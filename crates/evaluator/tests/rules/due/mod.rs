@@ -3,6 +3,7 @@
 mod attempts;
 mod conditions;
 mod continuing;
+mod default_wait;
 mod events;
 mod executions;
 mod expiry;

@@ -104,7 +104,7 @@ fn a_request_names_the_pin_and_nothing_of_the_workflows_choosing_beside_it() {
         assert!(by_number || request.params.contains(&PIN.hash.to_string()), "{request:?}");
     }
     let [call, ..] = reads();
-    assert!(request(&call, anchor()).params.contains(CALL_GAS));
+    assert!(request(&call, anchor()).params.contains(&format!("{CALL_GAS:#x}")));
 }
 
 proptest! {

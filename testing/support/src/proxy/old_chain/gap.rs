@@ -5,7 +5,8 @@
 
 use std::ops::Range;
 
-use alloy::primitives::B256;
+use alloy::eips::eip2935::{HISTORY_SERVE_WINDOW, HISTORY_STORAGE_ADDRESS};
+use alloy::primitives::{B256, U256};
 use alloy::rpc::types::Header;
 use serde_json::{Value, json};
 
@@ -14,7 +15,8 @@ use crate::proxy::blocks::{self, quantity};
 
 /// A skipped block's hash is this, followed by its number.
 const HASH_PREFIX: &[u8; 24] = b"a block that was skipped";
-/// The position of `eth_call`'s block overrides.
+/// The positions of `eth_call`'s overrides.
+const STATE_OVERRIDES: usize = 2;
 const BLOCK_OVERRIDES: usize = 3;
 
 #[derive(Clone)]
@@ -50,10 +52,19 @@ impl Gap {
         self.before.timestamp + passed as u64
     }
 
+    /// The parent's hash of `before`, or of a block in the gap.
+    fn parent_of(&self, number: u64) -> B256 {
+        match number - self.before.number {
+            0 => self.before.parent_hash,
+            1 => self.before.hash,
+            _ => hash_of(number - 1),
+        }
+    }
+
     pub fn block(&self, number: u64) -> Value {
         let mut header = self.after.clone();
         header.hash = hash_of(number);
-        header.parent_hash = if number == self.blocks().start { self.before.hash } else { hash_of(number - 1) };
+        header.parent_hash = self.parent_of(number);
         header.number = number;
         header.timestamp = self.time_of(number);
         header.logs_bloom = self.traffic.bloom;
@@ -84,6 +95,10 @@ impl Gap {
             overrides.entry("number").or_insert(quantity(number));
             overrides.entry("time").or_insert(quantity(self.time_of(number)));
             parameters[BLOCK_OVERRIDES] = overrides.into();
+            // The history contract has missed the gap.
+            let entry = B256::from(U256::from((number - 1) % HISTORY_SERVE_WINDOW as u64));
+            let history = &mut parameters[STATE_OVERRIDES][alloy::hex::encode_prefixed(HISTORY_STORAGE_ADDRESS)];
+            history["stateDiff"][entry.to_string()] = json!(self.parent_of(number));
         }
     }
 }
