@@ -6,7 +6,7 @@ use std::process::Command;
 
 use super::BINARY;
 
-const SHEET: &str = "id;address;amount;Pay?\n\
+const SHEET: &str = "id;address;amount;Incl.\n\
                      101.0;0x4444444444444444444444444444444444444444;4200;yes\n\
                      102;0x3333333333333333333333333333333333333333;950.50;yes\n\
                      103;0x5555555555555555555555555555555555555555;3900;no\n";
@@ -31,7 +31,7 @@ fn import(directory: &Path, flags: &str) -> (bool, String) {
     workflow(directory, &Vec::from_iter(line.split(' ')))
 }
 
-const EXPLAINED: &str = "--total 5150.50 --pay-if Pay?=yes";
+const EXPLAINED: &str = "--total 5150.50 --pay-if Incl.=yes";
 
 #[test]
 fn the_import_shows_the_rows_and_names_the_doubtful_ones() {
@@ -51,15 +51,15 @@ fn the_import_shows_the_rows_and_names_the_doubtful_ones() {
 fn the_import_needs_the_total_and_the_meaning_of_a_status() {
     let directory = tempfile::tempdir().unwrap();
     for (flags, refusal) in [
-        ("--pay-if Pay?=yes", "--total <AMOUNT>"),
-        ("--total 9050.50", r#"line 4: the column "Pay?" has "no" here"#),
-        ("--total 5150.50 --ignore-column Pay?", "add up to 9050.5, and the expected total is 5150.5"),
+        ("--pay-if Incl.=yes", "--total <AMOUNT>"),
+        ("--total 9050.50", r#"line 4: the column "Incl." has "no" here"#),
+        ("--total 5150.50 --ignore-column Incl.", "add up to 9050.5, and the expected total is 5150.5"),
     ] {
         let (is_made, text) = import(directory.path(), flags);
         assert!(!is_made && text.contains(refusal), "{flags}: {text}");
         assert!(!directory.path().join("payroll").exists());
     }
-    assert!(import(directory.path(), "--total 9050.50 --ignore-column Pay?").0);
+    assert!(import(directory.path(), "--total 9050.50 --ignore-column Incl.").0);
 }
 
 #[test]

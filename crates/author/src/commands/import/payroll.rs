@@ -1,6 +1,5 @@
 //! `workflow import payroll FILE`: creates a workflow that pays the list in a CSV file on a schedule.
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use alloy::primitives::Address;
@@ -55,24 +54,14 @@ pub(crate) struct PayrollFlags {
     #[arg(long, value_name = "COLUMN")]
     id_column: Option<String>,
     /// Pay only the rows that have this value in this column, such as Active=yes. Repeat it for further values or columns
-    #[arg(long, value_name = "COLUMN=VALUE", value_parser = column_and_value)]
-    pay_if: Vec<(String, String)>,
+    #[arg(long, value_name = "COLUMN=VALUE")]
+    pay_if: Vec<String>,
     /// A column that seems to mark rows as paid or inactive, but does not decide who is paid. Can be repeated
     #[arg(long, value_name = "COLUMN")]
     ignore_column: Vec<String>,
     /// Let the chain limit only the total, and not who gets it. Needed above 735 recipients
     #[arg(long)]
     any_recipient: bool,
-}
-
-impl PayrollFlags {
-    fn choices(&self) -> Choices {
-        let mut pay_if = BTreeMap::<String, Vec<String>>::new();
-        for (column, value) in &self.pay_if {
-            pay_if.entry(column.clone()).or_default().push(value.clone());
-        }
-        Choices { id: self.id_column.clone(), pay_if, ignored: self.ignore_column.clone() }
-    }
 }
 
 pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyhow::Result<()> {
@@ -84,7 +73,8 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
             format!("cannot read the token's decimals (check the endpoint, or pass `--decimals`): {error:#}")
         })?,
     };
-    let choices = flags.choices();
+    let choices =
+        Choices { id: flags.id_column.clone(), pay_if: flags.pay_if.clone(), ignored: flags.ignore_column.clone() };
     let list = List::read(&flags.file, flags.token, decimals, &choices)?;
     list.check_total(&flags.total).context("--total")?;
     let summary = list.summary();
@@ -171,11 +161,6 @@ async fn read_token(token: Address, network: &Network, destination: &Destination
     let Endpoint(rpc) = Endpoint::new(network, &destination.rpc)?;
     let block = nodes::block(&rpc, At::Latest).await?;
     Ok(Token::read(&rpc, token, block.hash).await?)
-}
-
-fn column_and_value(text: &str) -> Result<(String, String), &'static str> {
-    let (column, value) = text.split_once('=').ok_or("write a column's name and a value, such as Active=yes")?;
-    Ok((column.trim().to_owned(), value.trim().to_owned()))
 }
 
 fn plain_name(text: &str) -> Result<String, &'static str> {

@@ -62,8 +62,8 @@ const TEXT_WORDS: [&str; 8] = ["name", "note", "notes", "memo", "comment", "comm
 pub(crate) struct Choices {
     /// The column with the rows' keys.
     pub id: Option<String>,
-    /// A row is paid only if each of these columns has one of its values.
-    pub pay_if: BTreeMap<String, Vec<String>>,
+    /// Each is `COLUMN=VALUE`. A row is paid only if each of these columns has one of its values.
+    pub pay_if: Vec<String>,
     /// Columns that do not decide who is paid, although they may seem to.
     pub ignored: Vec<String>,
 }
@@ -79,7 +79,7 @@ pub(super) struct Layout<'a> {
     /// The columns that say what is paid.
     pub checked: BTreeMap<usize, Role>,
     /// The columns that say who is paid, with the values to pay.
-    pub pay_if: BTreeMap<usize, &'a [String]>,
+    pub pay_if: BTreeMap<usize, Vec<&'a str>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -120,8 +120,11 @@ impl<'a> Layout<'a> {
             None => Self::without_header(records, id)?,
         };
         layout.checked = layout.others().filter_map(|at| Some((at, layout.role(at)?))).collect();
-        for (name, values) in &choices.pay_if {
-            layout.pay_if.insert(layout.status_column(name)?, values);
+        for condition in &choices.pay_if {
+            let (name, value) =
+                condition.split_once('=').ok_or_else(|| Cause::NotACondition(condition.as_str().into()))?;
+            let column = layout.status_column(name)?;
+            layout.pay_if.entry(column).or_default().push(value);
         }
         Ok(layout)
     }

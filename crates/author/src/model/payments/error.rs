@@ -72,6 +72,8 @@ pub(super) enum Cause {
     Empty,
     #[error("`pay_if` selects no row with an amount: compare its values with the file's")]
     NothingSelected,
+    #[error("`pay_if` has {0}: write a column's name and a value, such as Active=yes")]
+    NotACondition(Cell),
     #[error("`pay_if` needs one column that is called {0}. Besides the address, the amount and the id, there are: {1}")]
     NoStatusColumn(Cell, Cells),
     #[error(

@@ -29,7 +29,6 @@ mod status;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use alloy::primitives::{Address, U256};
@@ -52,9 +51,9 @@ pub struct PaymentsTable {
     /// Default: a row's address identifies it.
     #[serde(default)]
     pub(crate) id_column: Option<String>,
-    /// The rows to pay, by the values in their columns, such as `{ Active = ["yes"] }`. Needs `total`. Default: all rows.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) pay_if: BTreeMap<String, Vec<String>>,
+    /// The rows to pay, by the values in their columns, such as `["Active=yes"]`. Needs `total`. Default: all rows.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) pay_if: Vec<String>,
     /// Columns that seem to mark rows as paid or inactive, but do not decide who is paid.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) ignore_columns: Vec<String>,

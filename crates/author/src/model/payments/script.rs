@@ -109,3 +109,8 @@ fn packed_row(recipient: Address, amount: U256) -> String {
     let number = U512::from_be_slice(&[&amount.to_be_bytes::<32>(), recipient.as_slice()].concat());
     number.to_base_be(DIGITS.len() as u64).map(|digit| char::from(DIGITS.as_bytes()[digit as usize])).collect()
 }
+
+/// Whether any script's code may return a list. Only a run would tell for certain.
+pub(crate) fn may_return_list(code: &[u8]) -> bool {
+    String::from_utf8_lossy(code).contains("items")
+}

@@ -55,11 +55,13 @@ const NO: [&str; 10] = ["", "-", "no", "n", "false", "0", "nein", "falsch", "non
 /// Values of a status that ask for the payment.
 const DUE: [&str; 8] = ["active", "due", "open", "pending", "unpaid", "approved", "aktiv", "offen"];
 
-/// Whether the author's `pay_if` selects a row.
+/// Whether the author's `pay_if` selects a row. One without an address and a status is not left out, because it may state
+/// a unit for the others.
 pub(super) fn is_selected(row: &Record, layout: &Layout<'_>) -> Result<bool, Cause> {
     for (column, values) in &layout.pay_if {
         let cell = row.needed(*column)?;
-        if !values.iter().any(|value| is_same(cell, value)) {
+        let is_person = !cell.is_empty() || !row.cell(layout.address).is_empty();
+        if is_person && !is_one_of(cell, values) {
             return Ok(false);
         }
     }

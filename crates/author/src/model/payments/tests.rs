@@ -128,8 +128,7 @@ fn with_ids(text: &str) -> List {
 }
 
 fn pay_if(column: &str, values: &[&str]) -> Choices {
-    let values = values.iter().copied().map(str::to_owned).collect();
-    Choices { pay_if: [(column.to_owned(), values)].into(), ..Choices::default() }
+    Choices { pay_if: values.iter().map(|value| format!("{column}={value}")).collect(), ..Choices::default() }
 }
 
 /// A sheet in which Ann and Bob have these values in a third column.
@@ -191,6 +190,10 @@ fn only_the_selected_rows_are_paid() {
     assert_eq!((list.summary().total, list.review.left_out), (U256::from(1_200), vec![2, 4]));
     assert!(read_with(text.as_bytes(), &pay_if("Status", &["open"])).unwrap_err().contains("selects no row"));
     assert!(read_with(text.as_bytes(), &pay_if("State", &["due"])).unwrap_err().contains("there are: \"Status\""));
+    let units = file("to,amount,Status\n,€,\n@A,5,due");
+    assert!(read_with(units.as_bytes(), &pay_if("Status", &["due"])).unwrap_err().starts_with("2: the row \"€\""));
+    let no_value = Choices { pay_if: vec!["Status".to_owned()], ..Choices::default() };
+    assert!(read_with(text.as_bytes(), &no_value).unwrap_err().contains("such as Active=yes"));
     let two = file("to,amount,Status,Active\n@A,5,due,yes\n@B,7,due,no");
     assert!(
         read_with(two.as_bytes(), &pay_if("Status", &["due"])).unwrap_err().starts_with("3: the column \"Active\"")
@@ -542,7 +545,7 @@ fn a_longer_list_must_give_up_the_limit_on_recipients_by_name() {
 
 #[test]
 fn a_selection_needs_the_total() {
-    let selection = "pay_if = { name = ['Secret'] }";
+    let selection = "pay_if = ['name=Secret']";
     assert!(open(2, "1", "", selection).unwrap_err().contains("`payments.total` is missing"));
     open(2, "1", "", &format!("{selection}\ntotal = '2'")).unwrap();
 }
