@@ -19,7 +19,8 @@ class Resolver(Job):
         resolver = self.sender.deploy("Resolver", self.rewards)
         self.token.mint([self.rewards], FUNDS)
         task = ("--checker", "checker()", "--target", self.rewards, "--function", "increase(uint256)", "--proxy", proxy)
-        self.publish_project(owner, self.import_project(owner.account, "resolver", resolver, *task))
+        project = self.import_project(owner.account, "resolver", resolver, *task, "--max-fee-per-gas", "100 gwei")
+        self.publish_project(owner, project)
 
     def run(self) -> None:
         for _ in range(self.size.of(3, small=2)):

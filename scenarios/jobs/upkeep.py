@@ -21,7 +21,8 @@ class Upkeep(Job):
         self.token.mint([self.contract], FUNDS)
         self.expected = {self.contract: FUNDS}
         event = "Requested(address indexed holder, uint256 amount)"
-        project = self.import_project(self.owner.account, "upkeep", self.contract, "--event", event)
+        flags = ("--event", event, "--max-fee-per-gas", "100 gwei")
+        project = self.import_project(self.owner.account, "upkeep", self.contract, *flags)
         self.publish_project(self.owner, project)
 
     def run(self) -> None:

@@ -184,6 +184,8 @@ impl Services<'_> {
         let event =
             json!({ "chainId": anvil::CHAIN_ID, "contractAddress": self.network.demo.oracle, "signature": signature });
         manifest["triggers"] = json!([{ "event": event }]);
+        // Finality would take a minute, and the first chain does not reorganise.
+        manifest["confirmation_seconds"] = json!(0);
         std::fs::write(&path, toml::to_string(&manifest)?)?;
         self.workflow(&format!("publish second {key}")).map(drop)
     }

@@ -10,7 +10,7 @@ use anyhow::{Context, ensure};
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::curators::DEPLOYER as CREATE2_PROXY;
-use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::bindings::hook::DittoHook::{self, handoverCall};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_protocol::clock::SlotSchedule;
@@ -38,6 +38,8 @@ const PROXY: [&[u8]; 2] = [&hex!("363d3d373d3d3d363d73"), &hex!("5af43d82803e903
 /// Behaves as the deterministic deployment proxy: `CREATE2` with the call data's first word as the salt, and the rest as the
 /// code. It returns the address's 20 bytes, or reverts.
 const CREATE2_PROXY_CODE: &[u8] = &hex!("602036038060205f375f35905f34f5806016575f5ffd5b5f526014600cf3");
+/// Holds the attestation center's code, once [`relay_code`] has replaced it.
+const CENTER_CODE: Address = address!("00000000000000000000000000000000000d1771");
 
 /// In the order of their creation.
 #[derive(Clone, Copy, Debug)]
@@ -88,6 +90,12 @@ pub(super) async fn deploy_contracts(anvil: &Anvil, dir: &Path) -> anyhow::Resul
         first_block = U256::from(anvil.mine().await?.number);
         anvil.tell("anvil_setStorageAt", json!([DEPLOYER, U256::ZERO, B256::from(first_block)])).await?;
     }
+    if !anvil.has_code(CENTER_CODE).await? {
+        let center = Contract::Center.address();
+        let code: Bytes = anvil.ask("eth_getCode", json!([center, "latest"])).await?;
+        anvil.tell("anvil_setCode", json!([CENTER_CODE, code])).await?;
+        anvil.tell("anvil_setCode", json!([center, relay_code()])).await?;
+    }
     let contracts = ContractsConfig {
         attestation_center: Contract::Center.address(),
         obls: Address::ZERO,
@@ -101,6 +109,26 @@ pub(super) async fn deploy_contracts(anvil: &Anvil, dir: &Path) -> anyhow::Resul
     let genesis: U256 = anvil.ask("eth_call", json!([genesis, "latest"])).await?;
     let schedule = SlotSchedule { genesis_seconds: genesis.try_into()?, slot_seconds: SLOT_SECONDS };
     Ok(Deployment { contracts, schedule, first_block: first_block.try_into()? })
+}
+
+/// Lets the attestation center pass a `handover` on to the hook, without a certificate. So a run's transaction can have the
+/// origin of dry runs. Every other call runs the center's own code.
+fn relay_code() -> Bytes {
+    let parts: [&[u8]; 8] = [
+        // Copies the call data, and compares its selector with this one.
+        &hex!("365f5f375f5f365f5f3560e01c63"),
+        &handoverCall::SELECTOR,
+        // If they differ, it delegates to this address.
+        &hex!("1460305773"),
+        CENTER_CODE.as_slice(),
+        // Otherwise it calls this one.
+        &hex!("5af46049565b5f73"),
+        &Contract::Hook.address().into_array(),
+        &hex!("5af1"),
+        // Reverts or returns with the answer.
+        &hex!("5b3d5f5f3e6054573d5ffd5b3d5ff3"),
+    ];
+    parts.concat().into()
 }
 
 async fn deploy(anvil: &Anvil, dir: &Path) -> anyhow::Result<()> {

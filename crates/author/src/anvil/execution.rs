@@ -7,7 +7,7 @@ use alloy::sol_types::{SolCall, SolStruct, SolValue};
 use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::hook::DittoHook::handoverCall;
-use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder};
+use ditto_chain::{ContractsConfig, DRY_RUN_ORIGIN, OperationFailure, OutcomeDecoder};
 use ditto_evaluator::{Built, Code, Decided, Diagnostic, Evaluation, MAX_ITEMS, Owed, Stop, Unknown};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
@@ -23,13 +23,16 @@ use crate::chain::history::Chains;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published;
+use crate::chain::rehearsal::Rehearsal;
 use crate::model::decoder::Decoder;
 use crate::model::project::Project;
+use crate::model::tokens::Units;
 use crate::model::units::digits;
+use crate::model::wait;
 use crate::system;
 use crate::trial::ScriptRunner;
 use crate::trial::first_attempt::{Attempts, FirstAttempt, Version, closed_note, closes_due_time, first_attempt};
-use crate::trial::hazards::size;
+use crate::trial::hazards::{size, submitter};
 use crate::trial::notes::Notes;
 use crate::trial::report::{self, CallReport};
 use crate::trial::simulation::actual::{DueRun, skip_warning};
@@ -171,7 +174,7 @@ impl Test<'_> {
         self.report.logs.extend_from_slice(&evaluated.run.report.logs);
         match &evaluated.evaluation {
             Evaluation::Operation(built) => {
-                self.add_size_warning(network.rpc.chain(), built);
+                self.add_warnings(&network, built).await?;
                 self.report.outcome = self.execute(&network, built).await?;
                 return Ok(self.report.outcome == Outcome::Executed && built.task.terms.share.leaves_events());
             }
@@ -227,6 +230,8 @@ impl Test<'_> {
         report.diagnostics.extend(idle::missed_due_time(version, last_empty));
         report.diagnostics.extend(idle::expired_events(version).await?);
         report.diagnostics.push(idle::not_due(version, stop, report.next_time));
+        let waits = wait::in_words(workflow, chains.rules.target_chain);
+        report.diagnostics.extend(waits.into_iter().map(|wait| Code::NotDue.note(wait)));
         if let Stop::NotDue(why) = stop
             && closes_due_time(workflow, why)
             && let Some(due_slot) = chains.open_due_time().filter(|due_slot| last_empty < Some(*due_slot))
@@ -236,17 +241,32 @@ impl Test<'_> {
         Ok(None)
     }
 
-    /// Reports an operation that a real chain's sequencer would refuse, once. anvil has none.
-    fn add_size_warning(&mut self, chain: u64, built: &Built) {
-        let Some(warning) = size::above_limit(chain, &built.task.op.call_data) else { return };
-        if self.report.diagnostics.iter().all(|reported| reported.code != warning.code) {
-            self.report.diagnostics.push(warning);
+    /// Reports once what goes wrong only on a network: a sequencer refuses the operation, or its submitter is paid.
+    async fn add_warnings(&mut self, network: &Network, built: &Built) -> anyhow::Result<()> {
+        let Network { rpc, block, contracts, .. } = network;
+        let rehearsal = Rehearsal {
+            rpc,
+            block: block.hash,
+            account: self.report.account,
+            entry_point: Some(contracts.entry_point),
+            calls: &built.calls,
+        };
+        // A receipt does not show transfers of ether. The execution itself reports a failure.
+        let logs = rehearsal.at(self.report.time.max(block.timestamp + 1)).await?.map_or_default(|done| done.logs);
+        let mut units = Units::on(rpc.chain());
+        units.learn(rpc, block.hash, logs.iter().map(|log| log.address)).await;
+        let too_large = size::above_limit(rpc.chain(), &built.task.op.call_data);
+        for warning in too_large.into_iter().chain(submitter::gain(&report::events(&logs, &self.decoder), &units)) {
+            if self.report.diagnostics.iter().all(|reported| reported.code != warning.code) {
+                self.report.diagnostics.push(warning);
+            }
         }
+        Ok(())
     }
 
     /// Hands an operation to the hook at the start of its slot, as a batch of its own.
     async fn execute(&mut self, network: &Network, built: &Built) -> anyhow::Result<Outcome> {
-        let ContractsConfig { attestation_center, entry_point, hook, .. } = network.contracts;
+        let ContractsConfig { attestation_center, entry_point, .. } = network.contracts;
         let mut task = built.task.clone();
         task.op.pre_verification_gas += built.certificate.surcharge(1);
         let domain = SigningDomain { chain_id: network.rpc.chain(), attestation_center, entry_point };
@@ -255,7 +275,7 @@ impl Test<'_> {
         let handover = [&handoverCall::SELECTOR[..], &arguments.abi_encode_params()].concat();
         let anvil = &self.installed.anvil;
         anvil.advance_to(self.report.time).await?;
-        let receipt = anvil.send(Transaction::call(attestation_center, hook, handover)).await?;
+        let receipt = anvil.send(Transaction::call(DRY_RUN_ORIGIN, attestation_center, handover)).await?;
         let transaction = receipt.transaction_hash;
         let mut decoder = OutcomeDecoder::default();
         let mut logs = receipt.logs.iter().filter(|log| log.address == entry_point);

@@ -15,7 +15,7 @@ use crate::trial::summary::Summary;
 
 pub(crate) fn needs_attention(found: &Diagnostic, state: State) -> bool {
     match (found.code, found.severity) {
-        (Code::GivenUp | Code::ItemsSkipped, _) => !is_uncertain(found),
+        (Code::GivenUp | Code::ItemsSkipped | Code::Unconfirmed, _) => !is_uncertain(found),
         (Code::EndpointIncomplete, _) => !state.is_over(),
         (_, Severity::Note) => false,
         // The owner has paused or ended any other workflow on purpose.
@@ -61,6 +61,11 @@ pub(crate) fn sentence(found: &Diagnostic) -> String {
         Code::IntervalWait => format!("It runs again from {} on.", date(number("until"))),
         Code::NotBegun => format!("It begins at {}.", date(number("valid_after"))),
         Code::ItemsSkipped => format!("It skipped {} in the run of {}.", count("item"), date(number("due"))),
+        Code::Unconfirmed => format!(
+            "Its run of {} is unconfirmed: the token does not show {}. Check the balances.",
+            date(number("due")),
+            count("transfer")
+        ),
         Code::GivenUp => {
             let from = date(number("from"));
             match (found.values.get("what").and_then(Value::as_str), is_uncertain(found)) {
@@ -118,6 +123,9 @@ fn generic_sentence(code: Code) -> &'static str {
         Code::StaleChain => "The chain's newest block is far from the present time, so this page may be outdated.",
         Code::Suspended => "Several runs in a row have failed, so it is stopped until you set it up again.",
         Code::Validation | Code::AccountUnusable | Code::WalletDetached => "The account does not accept its runs.",
+        Code::WaitNotChosen => {
+            "It acts on another chain's blocks before they are final, so it may pay twice. Set it up again."
+        }
         _ => "It may not run as intended.",
     }
 }

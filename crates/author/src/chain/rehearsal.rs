@@ -1,14 +1,15 @@
 //! Simulates a run's calls together in a future block: the logs they emit, and what the account gains and loses.
 //!
-//! `eth_simulateV1` executes the calls in order, each on the state that the previous one left, and sends nothing.
-//! So a swap finds the allowance that an earlier call approved.
+//! `eth_simulateV1` executes transactions in order, each on the state that the previous one left, and sends nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256, Bytes, I256, U64, U256, b256};
-use alloy::sol_types::SolCall;
-use ditto_chain::{Request, Rpc, RpcError, StoragePrice, at};
+use alloy::sol_types::{SolCall, SolValue};
+use ditto_chain::bindings::item_meter::ItemMeter;
+use ditto_chain::{DRY_RUN_ORIGIN, Request, Rpc, RpcError, at};
 use ditto_sandbox_api::Call;
+use ditto_workflow::policy::account;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -21,6 +22,42 @@ use crate::model::units::digits;
 const TOKENS: usize = 24;
 /// `Transfer(address,address,uint256)`, which endpoints also use for transfers of ether.
 pub(crate) const TRANSFER: B256 = b256!("ddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef");
+
+/// A run's calls as one transaction of [`DRY_RUN_ORIGIN`], as operators try them. `ItemMeter` makes the calls.
+pub(crate) struct Rehearsal<'a> {
+    pub rpc: &'a Rpc,
+    /// The block whose state is used.
+    pub block: B256,
+    pub account: Address,
+    /// The meter takes the EntryPoint's place, and calls the account. Without one, it takes the account's place, so that
+    /// an account that does not exist yet can be tried.
+    pub entry_point: Option<Address>,
+    pub calls: &'a [Call],
+}
+
+/// What a run's calls have done.
+pub(crate) struct Success {
+    pub gas: u64,
+    pub logs: Vec<Log>,
+}
+
+/// Why a run's calls have failed.
+#[derive(Default)]
+pub(crate) struct Failure {
+    /// The call's index. An account does not tell it.
+    pub call: Option<usize>,
+    /// Whether a token has returned `false` instead of reverting.
+    pub returned_false: bool,
+    /// The revert data.
+    pub reason: Bytes,
+}
+
+/// The result of a run's calls, with the answers to reads before and after them.
+pub(crate) struct Rehearsed {
+    pub before: Vec<Simulated>,
+    pub result: Result<Success, Failure>,
+    pub after: Vec<Simulated>,
+}
 
 /// A call and its sender.
 #[derive(Clone, Debug)]
@@ -37,7 +74,6 @@ pub(crate) struct Simulated {
     /// Return data or revert data.
     #[serde(default)]
     pub return_data: Bytes,
-    gas_used: U64,
     /// Emitted logs.
     #[serde(default)]
     pub logs: Vec<Log>,
@@ -87,19 +123,16 @@ impl Simulated {
         self.status == U64::from(1)
     }
 
+    /// The result of a successful call of this function.
+    fn returned<C: SolCall>(&self) -> Option<C::Return> {
+        C::abi_decode_returns(&self.return_data).ok().filter(|_| self.works())
+    }
+
     /// The revert data. Some endpoints return it only inside the error.
     #[must_use]
     pub(crate) fn reason(&self) -> Bytes {
         let text = self.error.as_ref().and_then(|error| error.get("data")?.as_str()?.parse::<Bytes>().ok());
         if self.return_data.is_empty() { text.unwrap_or_default() } else { self.return_data.clone() }
-    }
-
-    /// The call's gas, without the intrinsic gas of a transaction.
-    #[must_use]
-    pub(crate) fn gas(&self, storage: StoragePrice) -> u64 {
-        // Glamsterdam lowers it (EIP-2780).
-        let intrinsic = if storage.is_dear() { 12_000 } else { 21_000 };
-        self.gas_used.to::<u64>().saturating_sub(intrinsic)
     }
 }
 
@@ -128,6 +161,16 @@ pub(crate) async fn simulate(
     seconds: u64,
     calls: &[SentCall],
 ) -> Result<Vec<Simulated>, RpcError> {
+    simulate_with_overrides(rpc, block, seconds, calls, json!({})).await
+}
+
+async fn simulate_with_overrides(
+    rpc: &Rpc,
+    block: B256,
+    seconds: u64,
+    calls: &[SentCall],
+    overrides: Value,
+) -> Result<Vec<Simulated>, RpcError> {
     #[derive(Deserialize)]
     struct Block {
         calls: Vec<Simulated>,
@@ -139,7 +182,7 @@ pub(crate) async fn simulate(
     };
     let calls: Vec<Value> = calls.iter().map(call).collect();
     let count = calls.len();
-    let step = json!({ "blockOverrides": { "time": format!("0x{seconds:x}") }, "calls": calls });
+    let step = json!({ "blockOverrides": { "time": U64::from(seconds) }, "stateOverrides": overrides, "calls": calls });
     let asked = json!([{ "blockStateCalls": [step], "traceTransfers": true, "validation": false }, at(block)]);
     let blocks: Vec<Block> = rpc.ask_for(Request::new("eth_simulateV1", &asked)).await?;
     let results = blocks.into_iter().next().map_or_default(|block| block.calls);
@@ -149,63 +192,98 @@ pub(crate) async fn simulate(
     Err(RpcError::shape(rpc.chain(), format!("eth_simulateV1 gave {} results for {count} calls", results.len())))
 }
 
-/// The account's balance changes from calls that emitted these logs. Queries the balance before and after for every
-/// token that emitted a transfer.
-///
-/// # Errors
-/// When the endpoint does not respond.
-pub(crate) async fn changes(
-    rpc: &Rpc,
-    block: B256,
-    seconds: u64,
-    account: Address,
-    calls: &[SentCall],
-    logs: &[Log],
-) -> Result<Vec<Change>, RpcError> {
-    let mut changes = Vec::new();
-    let ether = ether_change(logs, account);
-    if !ether.is_zero() {
-        changes.push(Change { token: None, symbol: None, decimals: 18, change: ether });
+impl Rehearsal<'_> {
+    /// Simulates the calls in the next block, with the time `seconds`.
+    ///
+    /// # Errors
+    /// When the endpoint does not support this.
+    pub(crate) async fn at(&self, seconds: u64) -> Result<Result<Success, Failure>, RpcError> {
+        Ok(self.between(seconds, &[], &[]).await?.result)
     }
-    let mut tokens: Vec<Address> = logs.iter().map(|log| log.address).filter(|address| !is_ether(*address)).collect();
-    tokens.sort_unstable();
-    tokens.dedup();
-    tokens.truncate(TOKENS);
-    if tokens.is_empty() {
-        return Ok(changes);
+
+    /// As [`Self::at`], with reads before and after the calls.
+    pub(crate) async fn between(&self, seconds: u64, before: &[Call], after: &[Call]) -> Result<Rehearsed, RpcError> {
+        let meter = self.entry_point.unwrap_or(self.account);
+        let execution = Call { to: meter.into(), value: [0; 32], data: self.execution().abi_encode() };
+        let sent = |call: &Call| SentCall { from: DRY_RUN_ORIGIN, call: call.clone() };
+        let all = Vec::from_iter(before.iter().chain([&execution]).chain(after).map(sent));
+        let overrides = json!({ meter.to_string(): { "code": ItemMeter::DEPLOYED_BYTECODE } });
+        let mut results = simulate_with_overrides(self.rpc, self.block, seconds, &all, overrides).await?;
+        let after = results.split_off(before.len() + 1);
+        let executed = results.remove(before.len());
+        let result = if executed.works() {
+            let gas = ItemMeter::executeItemCall::abi_decode_returns(&executed.return_data)
+                .map_err(|error| RpcError::shape(self.rpc.chain(), error.to_string()))?;
+            Ok(Success { gas: gas.saturating_to(), logs: executed.logs })
+        } else {
+            Err(self.failure(&executed.reason()))
+        };
+        Ok(Rehearsed { before: results, result, after })
     }
-    let ask = |token: &Address, data: Vec<u8>| SentCall {
-        from: Address::ZERO,
-        call: Call { to: (*token).into(), value: [0; 32], data },
-    };
-    let balance = |token: &Address| ask(token, balanceOfCall { account }.abi_encode());
-    let about = |token: &Address| [ask(token, decimalsCall {}.abi_encode()), ask(token, symbolCall {}.abi_encode())];
-    let before = tokens.iter().map(balance).chain(tokens.iter().flat_map(about));
-    let all: Vec<SentCall> = before.chain(calls.iter().cloned()).chain(tokens.iter().map(balance)).collect();
-    let results = simulate(rpc, block, seconds, &all).await?;
-    let amount = |at: usize| {
-        let result = results.get(at).filter(|result| result.works())?;
-        balanceOfCall::abi_decode_returns(&result.return_data).ok()
-    };
-    let after = 3 * tokens.len() + calls.len();
-    for (index, token) in tokens.iter().enumerate() {
-        let (Some(before), Some(after)) = (amount(index), amount(after + index)) else { continue };
-        let change = I256::from_raw(after.wrapping_sub(before));
-        if change.is_zero() {
-            continue;
+
+    fn execution(&self) -> ItemMeter::executeItemCall {
+        let direct = |call: &Call| ItemMeter::Call {
+            target: call.to.into(),
+            value: U256::from_be_bytes(call.value),
+            data: call.data.clone().into(),
+        };
+        let calls = if self.entry_point.is_some() {
+            vec![ItemMeter::Call { target: self.account, value: U256::ZERO, data: account::execute(self.calls) }]
+        } else {
+            self.calls.iter().map(direct).collect()
+        };
+        ItemMeter::executeItemCall { calls, gasCap: U256::from(u64::MAX), payer: Address::ZERO }
+    }
+
+    /// Reads the meter's revert data. It has none if the gas has run out.
+    fn failure(&self, data: &[u8]) -> Failure {
+        ItemMeter::Outcome::abi_decode(data).map_or_default(|outcome| Failure {
+            call: self.entry_point.is_none().then(|| outcome.call.saturating_to()),
+            returned_false: outcome.returnedFalse,
+            reason: outcome.reason,
+        })
+    }
+
+    /// The account's balance changes, if the calls emit these logs. Reads the balance before and after at every
+    /// contract that has emitted one.
+    ///
+    /// # Errors
+    /// When the endpoint does not respond.
+    pub(crate) async fn changes(&self, seconds: u64, logs: &[Log]) -> Result<Vec<Change>, RpcError> {
+        let account = self.account;
+        let mut changes = Vec::new();
+        let ether = ether_change(logs, account);
+        if !ether.is_zero() {
+            changes.push(Change { token: None, symbol: None, decimals: 18, change: ether });
         }
-        let result_of =
-            |position: usize| results.get(tokens.len() + 2 * index + position).filter(|result| result.works());
-        let decimals = result_of(0).and_then(|result| decimalsCall::abi_decode_returns(&result.return_data).ok());
-        let symbol = result_of(1).and_then(|result| symbolCall::abi_decode_returns(&result.return_data).ok());
-        changes.push(Change {
-            token: Some(*token),
-            symbol: symbol.and_then(|text| plain(&text)),
-            decimals: decimals.unwrap_or_default(),
-            change,
-        });
+        let emitters = BTreeSet::from_iter(logs.iter().map(|log| log.address));
+        let tokens = Vec::from_iter(emitters.into_iter().filter(|emitter| !is_ether(*emitter)).take(TOKENS));
+        if tokens.is_empty() {
+            return Ok(changes);
+        }
+        let read = |token: &Address, data: Vec<u8>| Call { to: (*token).into(), value: [0; 32], data };
+        let balance = |token: &Address| read(token, balanceOfCall { account }.abi_encode());
+        let balance_and_unit = |token: &Address| {
+            [balance(token), read(token, decimalsCall {}.abi_encode()), read(token, symbolCall {}.abi_encode())]
+        };
+        let before = Vec::from_iter(tokens.iter().flat_map(balance_and_unit));
+        let after = Vec::from_iter(tokens.iter().map(balance));
+        let Rehearsed { before, after, .. } = self.between(seconds, &before, &after).await?;
+        for ((token, [old, decimals, symbol]), new) in tokens.into_iter().zip(before.as_chunks::<3>().0).zip(&after) {
+            if let Some(old) = old.returned::<balanceOfCall>()
+                && let Some(new) = new.returned::<balanceOfCall>()
+                && new != old
+            {
+                changes.push(Change {
+                    token: Some(token),
+                    symbol: symbol.returned::<symbolCall>().and_then(|text| plain(&text)),
+                    decimals: decimals.returned::<decimalsCall>().unwrap_or_default(),
+                    change: I256::from_raw(new.wrapping_sub(old)),
+                });
+            }
+        }
+        Ok(changes)
     }
-    Ok(changes)
 }
 
 /// Under Glamsterdam, geth reports only the chain's own logs. A client that also traces them must not count twice.

@@ -172,7 +172,10 @@ pub(crate) fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
     }
     let max_fee = u128::try_from(table.max_fee_per_gas.0).ok().filter(|fee| *fee > 0);
     let max_fee = max_fee.ok_or_else(|| {
-        ManifestError::new("policy.max_fee_per_gas", "write what a unit of gas may cost, such as \"100 gwei\"")
+        ManifestError::new(
+            "policy.max_fee_per_gas",
+            "write the highest gas price at which a run is worth its cost, such as \"20 gwei\"",
+        )
     })?;
     let policy = Policy {
         rules,
@@ -190,13 +193,13 @@ pub(crate) fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
     Ok(policy)
 }
 
-/// The policy as far as it is written. A run without a policy, or without rules, reports what it needs.
+/// The policy as far as it is written. A run without rules, or without a fee cap, reports what it needs.
 ///
 /// # Errors
 /// As [`policy`], for the parts that are written and wrong.
 pub(crate) fn policy_so_far(manifest: &Manifest) -> Result<Policy, ManifestError> {
     let table = &manifest.policy;
-    if table.allow.is_empty() {
+    if table.allow.is_empty() || table.max_fee_per_gas.0.is_zero() {
         let rule = |allow: &AllowTable| {
             Some(Rule { target: allow.target, selector: selector(allow).ok()?, maxValue: allow.max_value.0 })
         };
@@ -307,7 +310,7 @@ pub(crate) fn published_args(manifest: &Manifest, beside: Beside) -> Result<Stri
         return Err(ManifestError::new("overlap", problem));
     }
     if overlap && let Some(key) = manifest.waiting_key() {
-        return Err(ManifestError::new(key, "it cannot be combined with `overlap`: leave one of them out"));
+        return Err(ManifestError::new(key, "triggers cannot wait with `overlap`: write 0, or remove `overlap`"));
     }
     let skip_failures = manifest.on_failure == OnFailure::Skip;
     if overlap && (skip_failures || manifest.payments.is_some()) {

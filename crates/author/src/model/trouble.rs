@@ -20,7 +20,7 @@ pub(crate) enum Kind {
     Low,
     /// The chain could not be read for a while.
     Blind,
-    /// The curator that it follows announced an update, or withdrew the version that it runs.
+    /// Its curator has announced an update or withdrawn its version, or it needs a new publication.
     Update,
     /// Governance is changing who can approve operations.
     Governance,

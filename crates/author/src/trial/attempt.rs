@@ -115,15 +115,15 @@ pub(super) async fn dry_run_with_policy(
     let published = Some(Published { subject, is_owed, at: At::Hash(network.block.hash) });
     let run = simulate_with::<ScriptRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
-    let DryRun { mut report, mut warnings, keys, operation, gas, mut is_incomplete, .. } = run;
+    let DryRun { mut report, mut warnings, items, operation, gas, mut is_incomplete, .. } = run;
     if report.outcome == Outcome::ReadFailed.kind()
         && let Some(failed) = &report.problem
     {
         problems = vec![Code::NotTried.error(plain(&failed.message)).remedy(Join::Sentence, plain(&failed.advice))];
         is_incomplete = true;
     }
-    // The assessment reports that once for the workflow.
-    warnings.retain(|warning| warning.code != Code::NeedsEdition);
+    // The assessment reports these once for the workflow.
+    warnings.retain(|warning| !matches!(warning.code, Code::NeedsEdition | Code::WaitNotChosen));
     let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));
     problems.extend(stops.map(|stop| stop.with_severity(Severity::Error)));
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < named_chains {
@@ -144,7 +144,7 @@ pub(super) async fn dry_run_with_policy(
         }
     }
     // The session's limits apply to single operations, so they do not explain the refusal of a list.
-    let is_refused_list = !keys.is_empty() && operation.is_none() && !problems.is_empty();
+    let is_refused_list = !items.is_empty() && operation.is_none() && !problems.is_empty();
     let refused = if is_refused_list {
         Refusal::default()
     } else {
@@ -169,7 +169,19 @@ pub(super) async fn dry_run_with_policy(
     let run_wei = report.cost.map(|cost| cost.run_wei);
     let drops_events = has_events && (report.discards || has_more_events);
     let is_empty = report.outcome == Outcome::NothingToDo.kind() && !drops_events;
-    Ok(Attempted { attempt, problems, warnings, renews, spent, keys, has_begun, run_wei, gas, is_incomplete, is_empty })
+    Ok(Attempted {
+        attempt,
+        problems,
+        warnings,
+        renews,
+        spent,
+        items,
+        has_begun,
+        run_wei,
+        gas,
+        is_incomplete,
+        is_empty,
+    })
 }
 
 /// The published terms of a workflow that follows a curator, as a manifest's table.

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::call_meter::CallMeter;
-use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, StoragePrice, at};
-use ditto_evaluator::{Code, may_return_false};
+use ditto_chain::{Anchor, ContractsConfig, DRY_RUN_ORIGIN, Request, Rpc, RpcError, StoragePrice, at};
+use ditto_evaluator::{Code, Refusal};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
 use serde_json::json;
 
-use crate::chain::rehearsal::{self, Change, Log, SentCall};
+use crate::chain::rehearsal::{self, Change, Failure, Log, Rehearsal, Success};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::{allowanceCall, approveCall};
@@ -20,6 +20,7 @@ use crate::model::grant::Grant;
 use crate::model::units::grouped;
 use crate::system;
 use crate::trial::failure::{call_path, cause};
+use crate::trial::hazards::approvals;
 use crate::trial::report::Trial;
 
 /// Maximum gas that calls are tried with: a transaction has little more (EIP-7825).
@@ -29,6 +30,7 @@ const METER_GAS: u64 = 150_000;
 const METER_GAS_PER_BYTE: u64 = 32 + 16;
 
 /// The context of a dry run.
+#[derive(Clone, Copy)]
 pub(crate) struct TrialContext<'a> {
     pub rpc: &'a Arc<Rpc>,
     /// The block whose state is used.
@@ -57,13 +59,22 @@ pub(crate) struct Tried {
     pub logs: Vec<Log>,
     /// The account's balance changes.
     pub changes: Vec<Change>,
+    /// The approvals that outlive the run, in words.
+    pub approvals: Vec<String>,
     /// A failed request that may hide a problem, or its cause.
     pub failed_request: Option<RpcError>,
 }
 
 impl Tried {
     fn new(trial: Trial) -> Self {
-        Self { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new(), failed_request: None }
+        Self {
+            trial,
+            code: Code::Reverts,
+            logs: Vec::new(),
+            changes: Vec::new(),
+            approvals: Vec::new(),
+            failed_request: None,
+        }
     }
 
     fn without_effects(works: Option<bool>, gas: Option<u64>, explanation: impl Into<String>) -> Self {
@@ -85,7 +96,11 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], decoder: &
     match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([account, at(*block)]))).await {
         Ok(has) if has < sum => {
             let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
-            Tried { code: Code::LacksFunds, ..Tried::without_effects(Some(false), None, explanation) }
+            Tried {
+                code: Code::LacksFunds,
+                approvals: tried.approvals,
+                ..Tried::without_effects(Some(false), None, explanation)
+            }
         }
         Ok(_) => tried,
         Err(error) => Tried { failed_request: Some(error), ..tried },
@@ -96,27 +111,28 @@ async fn execute(context: &TrialContext<'_>, calls: &[Call], decoder: &Decoder) 
     let TrialContext { rpc, block, account, .. } = context;
     let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
     // An account that does not exist yet accepts any call, so the evaluator's result says nothing about these.
-    if code.as_ref().is_ok_and(|code| code.is_empty()) {
-        return simulate_in_order(&TrialContext { measured: None, ..*context }, calls, decoder, None).await;
-    }
-    if let Some(gas) = context.measured {
-        return simulate_in_order(context, calls, decoder, Some(success(gas))).await;
-    }
-    let metered = match context.contracts {
-        Some(contracts) if code.is_ok() => Some(meter(context, contracts, calls, decoder).await),
-        _ => None,
+    let context = &match code {
+        Ok(code) if code.is_empty() => TrialContext { measured: None, contracts: None, ..*context },
+        Ok(_) => *context,
+        Err(_) => TrialContext { contracts: None, ..*context },
     };
-    if let (Some(refused), Some(contracts)) = (&metered, context.contracts)
-        && refused.works == Some(false)
-    {
-        let mut tried = Tried::without_effects(refused.works, refused.gas, refused.explanation.clone());
-        if system::IS_NATIVE {
-            locate_failure(context, contracts, calls, decoder, &mut tried.trial).await;
-        }
-        tried.trial.explanation += &approval_hint(context, calls).await.unwrap_or_default();
-        return tried;
-    }
-    simulate_in_order(context, calls, decoder, metered).await
+    let entry_point = context.contracts.map(|contracts| contracts.entry_point);
+    let rehearsal = Rehearsal { rpc, block: *block, account: *account, entry_point, calls };
+    let tried = match (context.measured, context.contracts) {
+        (Some(gas), _) => rehearse(context, &rehearsal, decoder, Some(success(gas))).await,
+        (None, None) => rehearse(context, &rehearsal, decoder, None).await,
+        (None, Some(contracts)) => match meter(context, contracts, calls, decoder).await {
+            mut refused if refused.works == Some(false) => {
+                if system::IS_NATIVE {
+                    locate_failure(context, contracts, calls, decoder, &mut refused).await;
+                }
+                refused.explanation += &approval_hint(context, calls).await.unwrap_or_default();
+                Tried::new(refused)
+            }
+            metered => rehearse(context, &rehearsal, decoder, Some(metered)).await,
+        },
+    };
+    Tried { approvals: approvals::remaining(&rehearsal, context.time + 1).await, ..tried }
 }
 
 fn success(gas: u64) -> Trial {
@@ -163,7 +179,7 @@ async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[
     let execution = CallMeter::Execution { account, callData: call_data, gasCap: U256::from(cap) };
     let to = contracts.entry_point;
     let data = Bytes::from(CallMeter::meterCall { executions: vec![execution] }.abi_encode());
-    let call = json!({ "from": Address::ZERO, "to": to, "data": data, "gas": U64::from(storage.trial_gas()) });
+    let call = json!({ "from": DRY_RUN_ORIGIN, "to": to, "data": data, "gas": U64::from(storage.trial_gas()) });
     let params = json!([call, at(block), { to.to_string(): { "code": CallMeter::DEPLOYED_BYTECODE } }]);
     let answer = rpc.ask_for::<Bytes>(Request::new("eth_call", &params).anchored(Anchor::Hash(block))).await;
     let metered = answer.and_then(|answer| {
@@ -178,56 +194,63 @@ async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[
     Trial { works, gas: None, explanation, failure: Vec::new() }
 }
 
-/// Tries the calls in order, each on the state that the previous one left.
-async fn simulate_in_order(
+/// Finds the calls' effects. `metered` is the result of the account's own execution, if that was tried.
+async fn rehearse(
     context: &TrialContext<'_>,
-    calls: &[Call],
+    rehearsal: &Rehearsal<'_>,
     decoder: &Decoder,
     metered: Option<Trial>,
 ) -> Tried {
-    let made: Vec<SentCall> = calls.iter().map(|call| SentCall { from: context.account, call: call.clone() }).collect();
+    let metered = metered.filter(|trial| trial.works.is_some());
     let latest = context.latest.max(context.time + 1);
-    let late = match rehearsal::simulate(context.rpc, context.block, latest, &made).await {
-        Ok(results) => results,
+    let Success { gas, logs } = match rehearsal.at(latest).await {
+        Ok(Ok(success)) => success,
+        Ok(Err(failure)) => return explain_failure(context, rehearsal, decoder, &failure).await,
         Err(error) => {
             let is_outage = is_outage(context, &error).await;
-            let tried = without_simulation(context, calls, decoder, metered, &error).await;
+            let tried = match metered {
+                Some(trial) => Tried::new(trial),
+                None => without_simulation(context, rehearsal.calls, decoder, &error).await,
+            };
             return Tried { failed_request: is_outage.then_some(error), ..tried };
         }
     };
-    if let Some((index, failed)) = late.iter().enumerate().find(|(_, result)| !result.works()) {
-        let reason = decoder.revert(&failed.reason());
-        let early = rehearsal::simulate(context.rpc, context.block, context.time + 1, &made).await;
-        let works_early = early.as_ref().is_ok_and(|results| results.iter().all(rehearsal::Simulated::works));
-        let explanation = if works_early {
-            format!(
-                "call {index} reverts when its block comes {} s after the one that the run saw, as it may: {reason}. Does it have \
-                 a deadline? Leave it some minutes",
-                latest - context.time
-            )
-        } else if let Some(gas) = context.measured {
-            // Separate transactions can fail where one operation works.
-            return Tried { failed_request: early.err(), ..Tried::new(success(gas)) };
-        } else {
-            let hint = approval_hint(context, calls).await.unwrap_or_default();
-            format!("call {index} reverts from {}: {reason}{hint}", context.account)
-        };
-        return Tried::without_effects(Some(false), None, explanation);
-    }
-    if let Some(index) = calls.iter().zip(&late).position(|(call, result)| returns_false(call, &result.return_data)) {
-        return returned_false(index, &calls[index]);
-    }
-    let logs: Vec<Log> = late.iter().flat_map(|result| result.logs.clone()).collect();
     // The balance changes only illustrate the result, so it stands without them.
-    let changes =
-        rehearsal::changes(context.rpc, context.block, latest, context.account, &made, &logs).await.unwrap_or_default();
-    let trial = metered.filter(|trial| trial.works.is_some()).unwrap_or_else(|| {
-        let gas = late.iter().map(|result| result.gas(context.storage)).sum();
-        let explanation =
-            format!("the calls work one after the other, sent from the account, with {} gas", grouped(gas));
-        Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
+    let changes = rehearsal.changes(latest, &logs).await.unwrap_or_default();
+    let trial = metered.unwrap_or_else(|| Trial {
+        explanation: format!("the calls work one after the other, sent from the account, with {} gas", grouped(gas)),
+        ..success(gas)
     });
     Tried { logs, changes, ..Tried::new(trial) }
+}
+
+/// Explains calls that fail at the latest permitted time.
+async fn explain_failure(
+    context: &TrialContext<'_>,
+    rehearsal: &Rehearsal<'_>,
+    decoder: &Decoder,
+    failure: &Failure,
+) -> Tried {
+    if let Some(call) = failure.call.and_then(|index| rehearsal.calls.get(index)).filter(|_| failure.returned_false) {
+        let refusal = Refusal::ReturnsFalse { token: call.to.into() };
+        return Tried { code: refusal.code(), ..Tried::without_effects(Some(false), None, refusal.to_string()) };
+    }
+    let call = failure.call.map_or_else(|| "a call".to_owned(), |index| format!("call {index}"));
+    let reason = decoder.revert(&failure.reason);
+    let explanation = match (rehearsal.at(context.time + 1).await, context.measured) {
+        (Ok(Ok(_)), _) => format!(
+            "{call} reverts when its block comes {} s after the one that the run saw, as it may: {reason}. Does it have a \
+             deadline? Leave it some minutes",
+            context.latest.saturating_sub(context.time)
+        ),
+        // Operators accept the calls, and an endpoint's simulation may have less gas than theirs.
+        (early, Some(gas)) => return Tried { failed_request: early.err(), ..Tried::new(success(gas)) },
+        (_, None) => {
+            let hint = approval_hint(context, rehearsal.calls).await.unwrap_or_default();
+            format!("{call} reverts from {}: {reason}{hint}", context.account)
+        }
+    };
+    Tried::without_effects(Some(false), None, explanation)
 }
 
 /// Whether a simulation has failed at an endpoint that offers them. Providers word a refusal in many ways, so an empty
@@ -239,36 +262,8 @@ async fn is_outage(context: &TrialContext<'_>, error: &RpcError) -> bool {
         && rehearsal::simulate(context.rpc, context.block, context.time + 1, &[]).await.is_ok()
 }
 
-/// Whether a token reports a failure by returning `false`, which ERC-20 allows in place of a revert.
-fn returns_false(call: &Call, returned: &[u8]) -> bool {
-    returned == [0; 32] && may_return_false(call)
-}
-
-fn returned_false(index: usize, call: &Call) -> Tried {
-    let explanation = format!(
-        "call {index} returns false, so token {} does nothing. Operators send nothing until that changes. \
-         Check the account's balance and allowance",
-        Address::from(call.to)
-    );
-    Tried { code: Code::ReturnsFalse, ..Tried::without_effects(Some(false), None, explanation) }
-}
-
 /// For endpoints that cannot simulate several calls: a later call is tried without the effects of the earlier ones.
-async fn without_simulation(
-    context: &TrialContext<'_>,
-    calls: &[Call],
-    decoder: &Decoder,
-    metered: Option<Trial>,
-    why: &RpcError,
-) -> Tried {
-    if let Some(first) = calls.first()
-        && call_alone(context, first).await.is_ok_and(|returned| returns_false(first, &returned))
-    {
-        return returned_false(0, first);
-    }
-    if let Some(trial) = metered.filter(|trial| trial.works.is_some()) {
-        return Tried::new(trial);
-    }
+async fn without_simulation(context: &TrialContext<'_>, calls: &[Call], decoder: &Decoder, why: &RpcError) -> Tried {
     for (index, call) in calls.iter().enumerate() {
         match call_alone(context, call).await {
             Ok(_) => {}
@@ -328,7 +323,6 @@ async fn approval_hint(context: &TrialContext<'_>, calls: &[Call]) -> Option<Str
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::erc20::transferCall;
 
     #[test]
     fn the_meter_has_the_gas_that_it_demands() {
@@ -340,16 +334,5 @@ mod tests {
             assert_eq!(metered_gas(StoragePrice::CHEAP, bytes as usize), GAS);
         }
         assert_eq!(metered_gas(glamsterdam, 200), glamsterdam.most_call_gas(GAS));
-    }
-
-    #[test]
-    fn only_false_from_a_token_s_function_is_a_failure() {
-        let call = |selector: [u8; 4]| Call { to: [1; 20], value: [0; 32], data: selector.to_vec() };
-        let transfer = call(transferCall::SELECTOR);
-        let yes = B256::with_last_byte(1);
-        assert!(returns_false(&transfer, &[0; 32]) && returns_false(&call(approveCall::SELECTOR), &[0; 32]));
-        assert!(!returns_false(&transfer, yes.as_slice()));
-        assert!(!returns_false(&transfer, &[]), "some tokens return nothing");
-        assert!(!returns_false(&call([1, 2, 3, 4]), &[0; 32]), "other functions may return zero");
     }
 }

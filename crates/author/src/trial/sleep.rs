@@ -11,7 +11,7 @@ use ditto_workflow::watching::{LIGHT_GAS, MAX_READS, WATCH_SLOTS, are_few, query
 use crate::chain::block::Block;
 use crate::model::manifest::Manifest;
 use crate::model::units::grouped;
-use crate::model::{due, publication};
+use crate::model::{due, publication, wait};
 use crate::trial::recorder::RecordedRun;
 
 const SCRIPT_SLEEPS: &str =
@@ -31,13 +31,8 @@ pub(crate) async fn in_words(
     let next = due::next(manifest, &published, now, 2);
     let is_rare = matches!(next.as_deref(), Some([first, second]) if second.0 - first.0 > WATCH_SLOTS);
     let has_events = triggers.iter().any(|trigger| matches!(trigger, Trigger::Event(_)));
-    if let Some(seconds) = manifest.finality_seconds {
-        lines.push(format!(
-            "its triggers wait {seconds} seconds, and until their blocks are finalized; this run did not"
-        ));
-    } else if let Some(seconds) = manifest.confirmation_seconds {
-        lines.push(format!("its triggers wait {seconds} seconds; this run did not"));
-    } else if triggers.iter().any(Trigger::reads_a_chain) {
+    let waits = wait::workflow(manifest).waits(manifest.target_chain).any(|wait| wait.seconds > 0);
+    if !waits && triggers.iter().any(Trigger::reads_a_chain) {
         lines.push("between runs, it sleeps until its triggers fire; operators record nothing meanwhile".to_owned());
     }
     if is_rare {

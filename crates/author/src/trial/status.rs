@@ -149,6 +149,8 @@ pub(crate) struct FullStatus {
     pub grant: Option<GrantStatus>,
     pub dates: DueDates,
     pub losses: Losses,
+    /// Whether its overdue run has expired, so that `losses` reports it.
+    pub is_missed_for_good: bool,
     /// The further operations of its latest runs, by the slot of their first.
     pub continued: BTreeMap<Slot, Vec<Execution>>,
     /// Whether the dry run fails only because of a budget that renews before the next run.
@@ -181,6 +183,7 @@ impl FullStatus {
         let saved = read_saved_state(network, &found).await;
         let mut follows = Following::of_workflow(network, &found).await;
         let mut status = inspect::at(network, found, last.max(REPEATED), &decoder).await?;
+        status.confirm_transfers(network).await;
         let saved = match saved {
             Err(error) if error.is::<RpcError>() => return Err(error),
             saved => saved,
@@ -211,12 +214,14 @@ impl FullStatus {
         if let (Some(progress), Some(Ok(tried))) = (&mut losses.progress, &tried)
             && tried.has_begun
         {
-            progress.item_keys.clone_from(&tried.keys);
+            progress.item_keys = tried.keys();
         }
         let (feeds, mut warnings) = check_outside_data(network, &status).await;
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
         status.diagnostics.extend(warnings.iter().cloned());
-        warnings.extend(status.diagnostics.iter().filter(|found| found.code == Code::OldState).cloned());
+        let is_shown =
+            |found: &&Diagnostic| matches!(found.code, Code::OldState | Code::WaitNotChosen | Code::Unconfirmed);
+        warnings.extend(status.diagnostics.iter().filter(is_shown).cloned());
         verdict.include(&status.diagnostics);
         let script_summary = summary.as_ref().filter(|summary| !summary.is_certain);
         warnings.extend(Code::LacksFunds.warnings(script_summary.and_then(|summary| summary.shortfall.clone())));
@@ -239,6 +244,7 @@ impl FullStatus {
         if let Some(Err(error)) = &attempt {
             diagnostics.push(Code::NotTried.note(format!("a dry run was not possible: {error:#}")));
         }
+        let is_missed_for_good = missed.as_ref().is_some_and(|missed| losses.has_missed(network, missed.since));
         let continued = std::mem::take(&mut status.continued);
         let grant = status.grant.take();
         let unknown_result = status.unknown_result.take();
@@ -262,6 +268,7 @@ impl FullStatus {
             grant,
             dates,
             losses,
+            is_missed_for_good,
             continued,
             budget_renews,
             summary,
@@ -325,7 +332,7 @@ async fn example_run(
         && assessment.failed_read.is_none()
         && status.last_success().is_some();
     // Its failures and a list's funds would be those of events that are handled.
-    anyhow::ensure!(!is_replay || (works && tried.keys.is_empty()), "no new event is due since its last execution");
+    anyhow::ensure!(!is_replay || (works && tried.items.is_empty()), "no new event is due since its last execution");
     let confirms_refusal = !tried.attempt.has_failed_read() && matches!(assessment.verdict, Verdict::Refused { .. });
     tried.attempt.tells = assessment.is_expected && (works || confirms_refusal);
     Ok(tried)

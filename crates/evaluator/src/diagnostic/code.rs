@@ -157,7 +157,7 @@ pub enum Code {
     ScriptNotRun,
     /// The session is paused, or ends before an operation would.
     SessionClosed,
-    /// The chain enforces no limits for the session, or cannot enforce them as written.
+    /// The chain enforces no limits or no daily limits for the session, or cannot enforce them as written.
     SessionLimits,
     /// A session stays open after its workflow ends, or the account has no room for another one.
     SessionOpen,

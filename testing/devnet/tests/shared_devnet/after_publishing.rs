@@ -151,7 +151,9 @@ pub fn an_automation_compatible_contract_works_unchanged(shared: &SharedDevnet) 
     let (network, account, rpc) = (shared.network(), &shared.account, &shared.rpc);
     let artifact: Value = serde_json::from_str(include_str!("../../../../abi/DemoUpkeep.json")).unwrap();
     let contract = chain::deploy(rpc, artifact["bytecode"].as_str().unwrap());
-    let asked = format!("ditto-operator workflow import upkeep {contract} --network {network} --account {account}");
+    let asked = format!(
+        "ditto-operator workflow import upkeep {contract} --network {network} --account {account} --max-fee-per-gas 100gwei"
+    );
     let made = shared.done("", &asked);
     assert!(!made.contains("warning"), "{made}");
     let dir = format!("upkeep-{}", contract[2..10].to_lowercase());

@@ -3,13 +3,14 @@
 //
 // args (in workflow.toml): chainId, upkeep, checkData (hex)
 import { type Event, defineWorkflow } from "@ditto/workflow";
-import { encodeFunctionData, parseAbi } from "viem";
+import { type ContractFunctionExecutionError, encodeFunctionData, parseAbi, toFunctionSelector } from "viem";
 
 const abi = parseAbi([
   "struct Log { uint256 index; uint256 timestamp; bytes32 txHash; uint256 blockNumber; bytes32 blockHash; address source; bytes32[] topics; bytes data; }",
   "function checkLog(Log log, bytes checkData) returns (bool upkeepNeeded, bytes performData)",
   "function performUpkeep(bytes performData)",
 ]);
+const STREAMS_LOOKUP = toFunctionSelector("StreamsLookup(string,string[],string,uint256,bytes)");
 
 interface Args {
   chainId: number;
@@ -48,8 +49,12 @@ export default defineWorkflow<Args>({
       })),
     });
     const items = answers.flatMap((answer, index) => {
-      // A log on which `checkLog` reverts needs no upkeep.
       if (answer.status === "failure") {
+        // This revert asks for a report, so the log still needs its upkeep. Throwing leaves it waiting.
+        if ((answer.error as ContractFunctionExecutionError).data?.startsWith(STREAMS_LOOKUP)) {
+          throw new Error("checkLog asks for a report of Data Streams (StreamsLookup), which operators cannot fetch");
+        }
+        // After any other revert, the log needs no upkeep.
         ctx.log(`checkLog: ${answer.error.message}`);
         return [];
       }

@@ -92,10 +92,12 @@ pub struct Manifest {
     /// Whether one of the event triggers is enough. Default: all triggers must be due.
     #[serde(default)]
     pub any_event: bool,
-    /// Its events and conditions count only in finalized blocks that are at least this many seconds old.
+    /// Its events and conditions count only in finalized blocks that are at least this many seconds old. Default:
+    /// no wait on the target chain, and each other chain's time to finality. With 0, no trigger waits.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "finality")]
     pub finality_seconds: Option<u16>,
     /// Its events and conditions count only in blocks that are at least this many seconds old, finalized or not.
+    /// With 0, no trigger waits, unless `finality_seconds` says so.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "finality")]
     pub confirmation_seconds: Option<u16>,
     /// Whether runs can save a value that later runs read as `ctx.state`.
@@ -108,8 +110,8 @@ pub struct Manifest {
     #[serde(default, skip_serializing_if = "OnFailure::is_default")]
     pub on_failure: OnFailure,
     /// Only for a network whose validator module is from 1.0.0-rc.3 or earlier, where a revert spends the daily budget too:
-    /// how many totals a day the budget of `[payments]` allows there. Default: 5. On a later module, it lowers a written
-    /// `per_day` of exactly that many totals to one, so lower that `per_day` before you remove this key.
+    /// how many attempts at each run a derived budget allows there. Default: 5. On a later module, it lowers a payroll's
+    /// written `per_day` of exactly that many totals to one, so lower that `per_day` before you remove this key.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "attempts")]
     pub attempts: Option<std::num::NonZero<u8>>,
     /// The tip for each unit of gas, such as `3 gwei`. Every run of a new publication pays it. Default: the network's.
@@ -397,9 +399,9 @@ impl Manifest {
 
     /// The key that makes its triggers wait for older blocks, if it has one.
     pub(crate) fn waiting_key(&self) -> Option<&'static str> {
-        if self.finality_seconds.is_some() {
+        if self.finality_seconds > Some(0) {
             Some("finality_seconds")
-        } else if self.confirmation_seconds.is_some() {
+        } else if self.confirmation_seconds > Some(0) {
             Some("confirmation_seconds")
         } else {
             None

@@ -20,7 +20,7 @@ pub(super) struct Facts {
     pub stale_head: Option<FailedRead>,
     /// Set if the result or the progress of the last run is unknown.
     pub unknown_past: Option<FailedRead>,
-    /// A revert of the last execution, and conditions that need old state.
+    /// A revert of the last execution, and triggers that wait too long or not at all.
     pub background: Vec<Diagnostic>,
     pub due: Option<Due>,
     /// Why it is unknown whether a run is due.

@@ -18,6 +18,7 @@ use crate::chain::read_error::rpc_cause;
 use crate::chain::reverts::SpentLimit;
 use crate::chain::support::Unsupported;
 use crate::model::state::State;
+use crate::model::wait;
 use crate::trial::first_attempt::closed_note;
 use crate::trial::hazards::old_state;
 use crate::trial::summary::Summary;
@@ -54,7 +55,12 @@ impl<'a> Loader<'a> {
         if unsupported == Some(Unsupported::Contracts) {
             return Ok(());
         }
-        self.facts.background.extend(old_state::check_published(network, &status.found).await);
+        let workflow = status.found.for_operators();
+        self.facts.background.extend(old_state::check(network, &workflow).await);
+        if !status.state.is_over() {
+            let unchosen = wait::not_chosen(&workflow, network.rpc.chain());
+            self.facts.background.extend(unchosen.map(|found| found.prefixed("publish it again, because ")));
+        }
 
         // The other checks are still useful if it is unknown whether a run is due.
         let due = self.read_due_run().await.unwrap_or_else(|failed| {

@@ -45,7 +45,8 @@ pub(crate) async fn check_calls(
         }
     };
     let accepted = evaluated.and_then(Evaluated::operation).filter(|built| built.calls == tried);
-    let measured = accepted.map(|built| built.call_gas_used);
+    // The measurement includes the cost of calling the account, which does not count against the limit.
+    let measured = accepted.map(|built| built.call_gas_used.min(built.task.op.call_gas));
     let mut checked = match tried {
         [] => CheckedCalls::without_calls(),
         tried => call_check::check(manifest, tried, measured, policy, decoder, context).await,

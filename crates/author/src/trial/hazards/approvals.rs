@@ -6,11 +6,9 @@
 use alloy::primitives::{Address, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
-use ditto_chain::Rpc;
 use ditto_sandbox_api::Call;
 
-use crate::chain::block::Block;
-use crate::chain::rehearsal::{self, SentCall, Simulated};
+use crate::chain::rehearsal::{Rehearsal, Simulated};
 use crate::model::erc20;
 
 sol! {
@@ -94,7 +92,7 @@ fn read(index: usize, call: &Call) -> Option<Approval> {
 
 impl Approval {
     /// The call that returns the remaining allowance.
-    fn allowance_query(&self, account: Address) -> Option<SentCall> {
+    fn allowance_query(&self, account: Address) -> Option<Call> {
         let (to, data) = match self.kept_by? {
             AllowanceSource::Token => {
                 (self.token, erc20::allowanceCall { owner: account, spender: self.spender }.abi_encode())
@@ -105,7 +103,7 @@ impl Approval {
                 (permit2, Permit2::allowanceCall { owner: account, token, spender }.abi_encode())
             }
         };
-        Some(SentCall { from: account, call: Call { to: to.into(), value: [0; 32], data } })
+        Some(Call { to: to.into(), value: [0; 32], data })
     }
 
     /// Decodes the remaining allowance.
@@ -148,20 +146,18 @@ pub(crate) fn unlimited(calls: &[Call]) -> Vec<String> {
     approvals.filter(Approval::is_unlimited).map(|approval| approval.in_words(approval.amount)).collect()
 }
 
-/// Finds the approvals that remain after these calls of the account at a block.
-pub(crate) async fn remaining(rpc: &Rpc, block: &Block, account: Address, calls: &[Call]) -> Vec<String> {
-    let approvals: Vec<Approval> = calls.iter().enumerate().filter_map(|(index, call)| read(index, call)).collect();
+/// Finds the approvals that remain after a run's calls, in a block with the time `seconds`.
+pub(crate) async fn remaining(rehearsal: &Rehearsal<'_>, seconds: u64) -> Vec<String> {
+    let approvals = Vec::from_iter(rehearsal.calls.iter().enumerate().filter_map(|(index, call)| read(index, call)));
     if approvals.is_empty() {
         return Vec::new();
     }
-    let made = calls.iter().map(|call| SentCall { from: account, call: call.clone() });
-    let queries = approvals.iter().filter_map(|approval| approval.allowance_query(account));
-    let all: Vec<SentCall> = made.chain(queries).collect();
-    // If the endpoint cannot simulate them, only unlimited approvals are reported.
-    let results = rehearsal::simulate(rpc, block.hash, block.timestamp + 1, &all).await.unwrap_or_default();
-    // A reverting call approves nothing in the dry run, but may succeed later.
-    let works = results.len() == all.len() && results.iter().take(calls.len()).all(Simulated::works);
-    let allowances = if works { &results[calls.len()..] } else { &[] };
+    let queries = Vec::from_iter(approvals.iter().filter_map(|approval| approval.allowance_query(rehearsal.account)));
+    let allowances = match rehearsal.between(seconds, &[], &queries).await {
+        Ok(rehearsed) if rehearsed.result.is_ok() => rehearsed.after,
+        // The calls may succeed later, or the endpoint cannot simulate them. Only unlimited approvals are certain to remain.
+        _ => Vec::new(),
+    };
     let mut answers = allowances.iter();
     let mut messages = Vec::new();
     for approval in &approvals {

@@ -1,6 +1,6 @@
 //! Finds conditions that wait longer than full nodes keep state.
 //!
-//! With `confirmation_seconds` or `finality_seconds`, operators call a condition at a block of that age. Those whose node
+//! If triggers wait, operators call a condition at a block of that age. Those whose node
 //! has dropped the block's state abstain.
 //!
 //! A default geth keeps the state of 128 blocks, and Arbitrum's nodes keep 30 minutes. The limit allows for the pin
@@ -8,19 +8,15 @@
 //! manifest cannot be checked.
 
 use std::collections::BTreeMap;
-use std::num::NonZero;
 
 use alloy::primitives::Address;
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::Chain;
-use ditto_workflow::registry::triggers::Trigger;
+use ditto_workflow::registry::{Wait, Workflow};
 
 use crate::chain::block::timestamp;
 use crate::chain::network::Network;
 use crate::chain::nodes;
-use crate::chain::published::Found;
-use crate::model::manifest::Manifest;
-use crate::model::publication;
 
 /// A default geth serves state 128 blocks behind its head. The block of a given age may be one block older than that age.
 const USABLE_BLOCKS: u64 = 127;
@@ -30,47 +26,16 @@ const NITRO_SECONDS: u64 = 1_800;
 /// An operator may call a condition this long after its slot began, and the head moves on meanwhile.
 const READING_SECONDS: u64 = 12;
 
-/// How long a workflow's triggers wait.
-#[derive(Clone, Copy)]
-struct Wait {
-    confirmation: Option<NonZero<u16>>,
-    finality: Option<NonZero<u16>>,
-}
-
-/// The warnings for a workflow that is about to be published.
-pub(crate) async fn check_manifest(network: &Network, manifest: &Manifest) -> Vec<Diagnostic> {
-    let triggers = publication::triggers(manifest).unwrap_or_default();
-    let targets = triggers.iter().filter_map(|trigger| match Trigger::parse(trigger.kind, &trigger.data).ok()? {
-        Trigger::Condition(condition) => Some((condition.chain_id, condition.target)),
-        _ => None,
-    });
-    let targets = targets.collect();
-    let wait = Wait {
-        confirmation: manifest.confirmation_seconds.and_then(NonZero::new),
-        finality: manifest.finality_seconds.and_then(NonZero::new),
-    };
-    warnings(network, wait, targets).await
-}
-
-/// The warnings for a published workflow.
-pub(crate) async fn check_published(network: &Network, found: &Found) -> Vec<Diagnostic> {
-    let options = found.options();
-    let workflow = found.for_operators();
-    let targets = workflow.conditions().map(|(_, condition)| (condition.chain_id, condition.target)).collect();
-    let wait = Wait {
-        confirmation: options.confirmation_seconds.and_then(NonZero::new),
-        finality: options.finality_seconds.and_then(NonZero::new),
-    };
-    warnings(network, wait, targets).await
-}
-
-/// `targets` has the contract of one condition for each chain.
-async fn warnings(network: &Network, wait: Wait, targets: BTreeMap<u64, Address>) -> Vec<Diagnostic> {
+/// A warning for each chain on which the workflow's conditions wait too long.
+pub(crate) async fn check(network: &Network, workflow: &Workflow) -> Vec<Diagnostic> {
+    let targets =
+        BTreeMap::from_iter(workflow.conditions().map(|(_, condition)| (condition.chain_id, condition.target)));
     let mut found = Vec::new();
-    if wait.confirmation.or(wait.finality).is_none() {
-        return found;
-    }
     for (chain, target) in targets {
+        let wait = workflow.wait(network.rpc.chain(), chain);
+        if wait.seconds == 0 {
+            continue;
+        }
         let measured_ms = Box::pin(block_ms(network, chain)).await;
         let longest = longest_wait(chain, measured_ms, pin_lag(network, chain));
         found.extend(longest.and_then(|longest| warning(wait, chain, target, longest)));
@@ -109,16 +74,14 @@ fn longest_wait(chain: u64, measured_ms: Option<u64>, pin_lag: u64) -> Option<u6
 }
 
 fn warning(wait: Wait, chain: u64, target: Address, longest: u64) -> Option<Diagnostic> {
-    let written = u64::from(wait.finality.max(wait.confirmation)?.get());
     // A rollup's block is never final before its batch is, whatever the manifest says.
-    let rollup = Chain::by_id(chain).filter(|profile| wait.finality.is_some() && profile.data_price.is_some());
+    let rollup = Chain::by_id(chain).filter(|profile| wait.needs_finality && profile.data_price.is_some());
     let until_final = rollup.map_or(0, |profile| profile.final_seconds);
-    let seconds = written.max(until_final);
+    let seconds = wait.seconds.max(until_final);
     if seconds <= longest {
         return None;
     }
-    let is_for_finality = wait.finality >= wait.confirmation || until_final > longest;
-    let key = if is_for_finality { "finality_seconds" } else { "confirmation_seconds" };
+    let key = if wait.needs_finality { "finality_seconds" } else { "confirmation_seconds" };
     let message = format!(
         "`{key}`: the condition on {target} waits {seconds} seconds, so it needs old state that full nodes may have dropped. \
          It runs only if a quorum of operators has that state, as archive nodes do. The longest wait that works on chain \
@@ -157,8 +120,8 @@ mod tests {
 
     #[test]
     fn only_a_longer_wait_is_reported_and_a_rollups_finality_counts_in_full() {
-        let confirmed = |seconds| Wait { confirmation: NonZero::new(seconds), finality: None };
-        let finalized = |seconds| Wait { confirmation: None, finality: NonZero::new(seconds) };
+        let confirmed = |seconds| Wait { seconds, needs_finality: false };
+        let finalized = |seconds| Wait { seconds, needs_finality: true };
         let on_optimism = |wait| warning(wait, 10, Address::ZERO, 241);
         assert!(on_optimism(confirmed(241)).is_none());
         assert_eq!(on_optimism(confirmed(242)).unwrap().values["longest_seconds"], 241);
