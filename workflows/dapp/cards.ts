@@ -42,6 +42,7 @@ function problems(workflow: Listed): string[] {
 function pastRun({ at, outcome, payments }: PastRun) {
   const results = {
     succeeded: element("span.good", payments.length > 0 ? `Paid ${amounts(payments)}` : "Done"),
+    unconfirmed: element("span.bad", "Unconfirmed"),
     reverted: element("span.bad", "Failed"),
     unknown: element("span", "Result unknown"),
   };

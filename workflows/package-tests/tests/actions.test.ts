@@ -253,7 +253,7 @@ test("edits keep budgets and pauses, and take over the same runs", async () => {
 });
 
 test("a cancellation ends the session, and a new order does not inherit a count silently", async () => {
-  const order = { name: "order", count: 5, earlier: { count: 3, last: 1_700_000_000 } };
+  const order = { name: "order", count: 5, earlier: { count: 3, last: "2026-01-01T00:00:00Z" } };
   const { id } = await publish(order);
   expect(await actions.prepareCancel(user.client, { network, id })).toMatchObject({ waitSeconds: 0 });
   await change("cancel", id);

@@ -175,8 +175,8 @@ test("a run in progress counts all of its events, and every view has its skipped
 
 test("rows whose transfers the token does not log are unconfirmed, and `retry` does not repeat them", async () => {
   const silent = slice(keccak256(toHex("silent token")), 12);
-  // Every call returns 10^9, which is a balance and no `false`.
-  await bank.setCode({ address: silent, bytecode: "0x633b9aca005f5260205ff3" });
+  // Every call returns 18, which serves as its decimals, and is no `false`.
+  await bank.setCode({ address: silent, bytecode: "0x60125f5260205ff3" });
   const job = await publish(
     "silent",
     0n,
@@ -184,7 +184,7 @@ test("rows whose transfers the token does not log are unconfirmed, and `retry` d
       triggers: [{ every: 1 }],
       count: 1,
       policy: { max_fee_per_gas: "100 gwei", max_call_gas: 500_000 },
-      payments: { file: "staff.csv", token: silent, decimals: 2 },
+      payments: { file: "staff.csv", token: silent, decimals: 18 },
     },
     { "staff.csv": payroll(staff.slice(40, 42)) },
   );

@@ -56,7 +56,11 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     let decoder = full.decoder.clone();
     let summary = match full.summary.take() {
         Some(summary) => summary,
-        None => Summary::read(network, &inspect::at(network, found.clone(), REPEATED, &decoder).await?, &decoder).await,
+        None => {
+            let mut status = inspect::at(network, found.clone(), REPEATED, &decoder).await?;
+            status.confirm_transfers(network).await;
+            Summary::read(network, &status, &decoder).await
+        }
     };
     let mut allowed = Allowed::read(network, session, decoder).await?;
     full.diagnostics.extend(findings::spent_budget(&full.diagnostics, &summary, &allowed.permissions));
@@ -274,6 +278,9 @@ fn render_result(execution: &Execution, moved: Option<&Moved>, decoder: &Decoder
             html! { span.good { "succeeded" } " " b { (Text(changes)) } }
         }
         (Ended::Succeeded, None) => html! { span.good { "succeeded" } "; its transfers are not known" },
+        (Ended::Unconfirmed, _) => {
+            html! { span.bad { "unconfirmed" } ": " (Text(execution.reason.as_deref().unwrap_or_default())) }
+        }
         (Ended::Reverted, _) => {
             html! { span.bad { "failed" } " " details.inline { summary { "Why" } (Text(execution.reason.as_deref().unwrap_or_default())) } }
         }

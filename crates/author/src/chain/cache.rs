@@ -9,7 +9,7 @@ use std::sync::{Arc, Weak};
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::Rpc;
-use ditto_protocol::task::WorkflowId;
+use ditto_protocol::task::{Occurrence, WorkflowId};
 use parking_lot::Mutex;
 
 use crate::chain::network::Network;
@@ -27,6 +27,7 @@ pub(super) enum Key {
     HasLists,
     HasPruned,
     Inputs,
+    Moved(Occurrence),
     Published(WorkflowId),
     Publications(Address),
     Spent { account: Address, workflow: WorkflowId },

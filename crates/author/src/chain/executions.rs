@@ -8,12 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::rpc::types::Log;
-use alloy::sol_types::{SolError, SolEvent};
+use alloy::sol_types::{SolCall, SolError, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::{OperationFailure, OperationOutcome, OutcomeDecoder, Request, RpcError};
+use ditto_evaluator::read_call_data;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{ConsentTerms, Occurrence, Share, WorkflowId};
 use ditto_protocol::userop::lane_of;
+use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -23,6 +25,7 @@ use crate::chain::read_error::ReadError;
 use crate::chain::session_id::SessionId;
 use crate::chain::{block_search, logs, operation_logs};
 use crate::model::decoder::Decoder;
+use crate::model::erc20::{transferCall, transferFromCall};
 use crate::model::units::{grouped, maybe_digits};
 
 /// Maximum number of transactions that are examined.
@@ -43,6 +46,8 @@ alloy::sol! {
 pub(crate) enum Ended {
     /// Its calls succeeded.
     Succeeded,
+    /// Its calls did not revert, but a token logged nothing for one of their transfers.
+    Unconfirmed,
     /// Its calls reverted, and the account paid for the gas.
     Reverted,
     /// The endpoint did not return its event or its transaction.
@@ -58,7 +63,7 @@ pub(crate) struct Execution {
     /// Start of that slot, in Unix seconds.
     pub due: u64,
     pub ended: Ended,
-    /// Why it reverted.
+    /// Why it reverted, or is unconfirmed.
     pub reason: Option<String>,
     /// The transaction that contained it.
     pub transaction: Option<B256>,
@@ -67,6 +72,9 @@ pub(crate) struct Execution {
     /// The account's gas payment, in wei.
     #[serde(serialize_with = "maybe_digits")]
     pub cost_wei: Option<U256>,
+    /// Whether its calls transfer tokens. Only the receipt then shows whether they paid.
+    #[serde(skip)]
+    pub has_transfers: bool,
 }
 
 /// Reads the EntryPoint's events of an account's operations.
@@ -153,7 +161,7 @@ impl Operations {
         session_key: Address,
     ) -> Option<bool> {
         match self.ending(schedule, occurrence, session_key, &Decoder::default()).ended {
-            Ended::Succeeded => Some(true),
+            Ended::Succeeded | Ended::Unconfirmed => Some(true),
             Ended::Reverted => Some(false),
             Ended::Unknown => self.has_all_reverts.then_some(true),
         }
@@ -182,6 +190,7 @@ impl Operations {
             transaction: None,
             at: None,
             cost_wei: None,
+            has_transfers: false,
         };
         if let Some((log, outcome)) = found {
             execution.ended = if outcome.failure.is_none() { Ended::Succeeded } else { Ended::Reverted };
@@ -189,6 +198,8 @@ impl Operations {
             execution.at = log.block_timestamp;
             execution.cost_wei = Some(outcome.gas_cost);
             let input = log.transaction_hash.and_then(|hash| self.inputs.get(&hash));
+            let calls = input.and_then(|input| calls(input.get(start(input, self.account, outcome)?..)?));
+            execution.has_transfers = calls.iter().flatten().any(is_transfer);
             execution.reason = match input.and_then(|input| exhausted_limit(input, log, outcome)) {
                 Some(limit) => Some(format!(
                     "it probably ran out of gas: its calls had {} gas, and gave no reason (`spare_call_gas` adds more)",
@@ -229,6 +240,19 @@ pub(crate) fn locate(input: &[u8], logs: Vec<Log>, session: SessionId, occurrenc
 /// The offset of an operation in its transaction's input. It begins with its sender and nonce.
 fn start(input: &[u8], account: Address, outcome: &OperationOutcome) -> Option<usize> {
     find(input, &[account.into_word().as_slice(), &outcome.nonce.to_be_bytes::<32>()].concat())
+}
+
+/// The calls of the ABI-encoded operation with which these bytes begin.
+pub(super) fn calls(operation: &[u8]) -> Option<Vec<Call>> {
+    let number = |bytes: &[u8]| usize::try_from(U256::from_be_bytes(*bytes.first_chunk::<32>()?)).ok();
+    // The fourth field is the offset of the call data.
+    let field = operation.get(number(operation.get(96..)?)?..)?;
+    let (calls, _) = read_call_data(field.get(32..)?.get(..number(field)?)?)?;
+    Some(calls)
+}
+
+fn is_transfer(call: &Call) -> bool {
+    call.data.starts_with(&transferCall::SELECTOR) || call.data.starts_with(&transferFromCall::SELECTOR)
 }
 
 /// The outcomes in the EntryPoint's logs, each with the log that ended its operation.
@@ -287,6 +311,17 @@ async fn inputs(network: &Network, mut hashes: Vec<B256>) -> (BTreeMap<B256, Byt
     }
     let inputs = hashes.into_iter().filter_map(|hash| Some((hash, cached.get(&hash)?.clone()))).collect();
     (inputs, failure.or(omitted))
+}
+
+/// A transaction's input. It needs no request if the command has read its executions.
+pub(super) async fn input(network: &Network, hash: B256) -> Result<Bytes, ReadError> {
+    let cached = cache::shared::<BTreeMap<B256, Bytes>>(network, Key::Inputs).lock().await.get(&hash).cloned();
+    if let Some(input) = cached {
+        return Ok(input);
+    }
+    let answers = network.rpc.ask_all(vec![Request::new("eth_getTransactionByHash", &json!([hash]))]).await;
+    let answer = answers.into_iter().next().ok_or(ReadError::MissingTransaction(hash))??;
+    parse_input(network.rpc.chain(), hash, answer.get())
 }
 
 /// The input in an answer to `eth_getTransactionByHash`.

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::{Code, Diagnostic, Past as EvaluatedPast, last_chance, rendered, suspending_reverts};
+use ditto_evaluator::{Code, Diagnostic, Join, Past as EvaluatedPast, last_chance, rendered, suspending_reverts};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
@@ -23,11 +23,13 @@ use crate::chain::published::{self, Found, Past};
 use crate::chain::read_error::ReadError;
 use crate::chain::reverts::{self, Reverts};
 use crate::chain::run_gas::RunGas;
-use crate::chain::{cost, recent, spent, wallet};
+use crate::chain::session_id::SessionId;
+use crate::chain::{cost, moved, recent, spent, wallet};
 use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::manifest::Demand;
 use crate::model::state::State;
+use crate::model::units::{counted, date};
 
 /// The number of consecutive reverted operations after which a workflow is suspended.
 const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
@@ -112,6 +114,33 @@ impl WorkflowStatus {
         for problem in problems {
             self.hindrances.push(problem.to_string());
             self.diagnostics.push(problem);
+        }
+    }
+
+    /// Checks the token transfers of its listed executions against their receipts. Views do that before they show a success.
+    pub(crate) async fn confirm_transfers(&mut self, network: &Network) {
+        let session = SessionId::from(&self.found.workflow);
+        let all = self.executions.iter_mut().chain(&mut self.earlier);
+        let runs = Vec::from_iter(all.filter(|run| run.ended == Ended::Succeeded && run.has_transfers));
+        let reads = Vec::from_iter(runs.iter().map(|run| moved::read_run(network, session, run, &self.continued)));
+        let results = futures::future::join_all(reads).await;
+        for (run, moved) in runs.into_iter().zip(results) {
+            match moved.map(|moved| moved.unconfirmed.len()) {
+                Ok(0) => {}
+                Ok(count) => {
+                    let reason = format!("the token logged nothing for {}", counted(count, "transfer"));
+                    let message = format!("its run of {} is unconfirmed: {reason}", date(run.due));
+                    let warning = Code::Unconfirmed.warning(message).with("due", run.due).with("count", count);
+                    let remedy = "Nothing repeats that, so check the balances, and pay by hand what is missing";
+                    self.diagnostics.push(warning.remedy(Join::Sentence, remedy));
+                    run.ended = Ended::Unconfirmed;
+                    run.reason = Some(reason);
+                }
+                Err(cause) => {
+                    run.ended = Ended::Unknown;
+                    self.unknown_result.get_or_insert(cause);
+                }
+            }
         }
     }
 
@@ -278,11 +307,12 @@ pub(crate) async fn all(
     for (found, history) in loaded {
         statuses.push(evaluate(network, found, history, &operations, last, decoder));
     }
+    futures::future::join_all(statuses.iter_mut().map(|status| status.confirm_transfers(network))).await;
     add_account_problems(network, account, &mut statuses).await?;
     Ok(statuses)
 }
 
-/// A workflow's successes in its whole history. Its status reads the results of the latest executions only.
+/// A workflow's executions that did not revert, in its whole history. Its status reads the results of the latest ones only.
 pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> anyhow::Result<u64> {
     let ExecutionHistory { occurrences, elsewhere, .. } = ExecutionHistory::read(network, &status.found).await?;
     let schedule = match network.schedule {
@@ -466,6 +496,7 @@ fn evaluate(
         for further in history.continued.get(&first.slot).into_iter().flatten().filter_map(ending) {
             run.cost_wei = [run.cost_wei, further.cost_wei].into_iter().flatten().reduce(U256::saturating_add);
             run.at = further.at.or(run.at);
+            run.has_transfers |= further.has_transfers;
             continued.entry(first.slot).or_default().push(further);
         }
         Some(run)

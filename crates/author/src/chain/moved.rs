@@ -3,19 +3,19 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::{Address, B256, Bytes, I256, U256};
+use alloy::primitives::{Address, B256, I256, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_evaluator::read_call_data;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Call;
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::chain::executions::{Ended, Execution, locate};
+use crate::chain::cache::{self, Key};
+use crate::chain::executions::{self, Ended, Execution, calls, locate};
 use crate::chain::network::Network;
 use crate::chain::read_error::ReadError;
 use crate::chain::session_id::SessionId;
@@ -32,7 +32,7 @@ alloy::sol! {
 }
 
 /// Changes of an account's balances by token; `None` is ether.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Changes(pub BTreeMap<Option<Address>, I256>);
 
 impl Changes {
@@ -79,14 +79,30 @@ impl Payment {
         let amount = U256::from_be_bytes(call.value);
         (!amount.is_zero()).then_some(Self { token: None, from: account, to: call.to.into(), amount })
     }
+
+    /// Whether both move the same token between the same addresses.
+    pub(crate) fn has_parties_of(&self, other: &Self) -> bool {
+        (self.token, self.from, self.to) == (other.token, other.from, other.to)
+    }
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Moved {
     pub calls: Vec<Call>,
     /// The transfers of tokens in order, and then the ether that the calls sent.
     pub payments: Vec<Payment>,
     pub changes: Changes,
+    /// The calls' transfers for which the token logged nothing.
+    pub unconfirmed: Vec<Payment>,
+}
+
+impl Moved {
+    /// The calls without the unconfirmed transfers.
+    pub(crate) fn confirmed_calls(mut self, account: Address) -> Vec<Call> {
+        self.calls
+            .retain(|call| Payment::from_call(account, call).is_none_or(|paid| !self.unconfirmed.contains(&paid)));
+        self.calls
+    }
 }
 
 /// Adds up the successful operations of a run. Fails if its first one has reverted, or the result of one is unknown.
@@ -100,7 +116,8 @@ pub(crate) async fn read_run(
     let reads = Vec::from_iter([first].into_iter().chain(further).map(|operation| read(network, session, operation)));
     let mut run = Moved::default();
     for moved in futures::future::join_all(reads).await {
-        let Moved { calls, payments, changes } = moved?;
+        let Moved { calls, payments, changes, unconfirmed } = moved?;
+        run.unconfirmed.extend(unconfirmed);
         run.payments.extend(payments);
         run.calls.extend(calls);
         for (token, change) in changes.0 {
@@ -113,12 +130,13 @@ pub(crate) async fn read_run(
 /// Reads a successful execution from its transaction.
 async fn read(network: &Network, session: SessionId, execution: &Execution) -> Result<Moved, ReadError> {
     let hash = match execution.transaction {
-        Some(hash) if execution.ended == Ended::Succeeded => hash,
+        Some(hash) if matches!(execution.ended, Ended::Succeeded | Ended::Unconfirmed) => hash,
         _ => return Err(ReadError::NoSuccess),
     };
     in_transaction(network, session, Occurrence { workflow: execution.workflow, slot: execution.slot }, hash).await
 }
 
+/// Reads a successful operation, once per command.
 pub(super) async fn in_transaction(
     network: &Network,
     session: SessionId,
@@ -126,17 +144,16 @@ pub(super) async fn in_transaction(
     hash: B256,
 ) -> Result<Moved, ReadError> {
     #[derive(Deserialize)]
-    struct Transaction {
-        input: Bytes,
-    }
-    #[derive(Deserialize)]
     struct Receipt {
         logs: Vec<Log>,
     }
-    let params = json!([hash]);
-    let Transaction { input } = network.rpc.ask_for(Request::new("eth_getTransactionByHash", &params)).await?;
-    let Receipt { logs } = network.rpc.ask_for(Request::new("eth_getTransactionReceipt", &params)).await?;
-    decode(network.contracts.entry_point, session, occurrence, &input, &logs).ok_or(ReadError::MissingOperation(hash))
+    let read = async {
+        let receipt = network.rpc.ask_for::<Receipt>(Request::new("eth_getTransactionReceipt", &json!([hash])));
+        let (input, receipt) = futures::join!(executions::input(network, hash), receipt);
+        decode(network.contracts.entry_point, session, occurrence, &input?, &receipt?.logs)
+            .ok_or(ReadError::MissingOperation(hash))
+    };
+    cache::once(network, Key::Moved(occurrence), Box::pin(read)).await
 }
 
 /// Finds an occurrence's operation in its transaction's input and logs.
@@ -158,6 +175,7 @@ fn decode(
     Some(Moved {
         changes: changes(session.account, &calls, own),
         payments: payments(session.account, &calls, own),
+        unconfirmed: unconfirmed(session.account, &calls, own),
         calls,
     })
 }
@@ -171,13 +189,21 @@ fn payments(account: Address, calls: &[Call], logs: &[Log]) -> Vec<Payment> {
     of_tokens.chain(of_calls.filter(|payment| payment.token.is_none())).collect()
 }
 
-/// The calls of the ABI-encoded operation with which these bytes begin.
-fn calls(operation: &[u8]) -> Option<Vec<Call>> {
-    let number = |bytes: &[u8]| usize::try_from(U256::from_be_bytes(*bytes.first_chunk::<32>()?)).ok();
-    // The fourth field is the offset of the call data.
-    let field = operation.get(number(operation.get(96..)?)?..)?;
-    let (calls, _) = read_call_data(field.get(32..)?.get(..number(field)?)?)?;
-    Some(calls)
+/// The calls' token transfers that have no log. A token may return `false` instead of reverting, and accounts ignore that.
+///
+/// A token's fee changes the logged amount, so only the parties are compared. If several transfers have the same parties
+/// and a log is missing, all of them are unconfirmed.
+fn unconfirmed(account: Address, calls: &[Call], logs: &[Log]) -> Vec<Payment> {
+    let mut transfers = Vec::from_iter(calls.iter().filter_map(|call| Payment::from_call(account, call)));
+    transfers.retain(|payment| payment.token.is_some() && !payment.amount.is_zero());
+    let is_unconfirmed = |payment: &&Payment| {
+        // An NFT's log has a fourth topic.
+        let topics = [Transfer::SIGNATURE_HASH, payment.from.into_word(), payment.to.into_word()];
+        let logged =
+            logs.iter().filter(|log| Some(log.address()) == payment.token && log.topics().starts_with(&topics));
+        logged.count() < transfers.iter().filter(|other| other.has_parties_of(payment)).count()
+    };
+    transfers.iter().filter(is_unconfirmed).copied().collect()
 }
 
 fn changes(account: Address, calls: &[Call], logs: &[Log]) -> Changes {
@@ -216,6 +242,7 @@ fn changes(account: Address, calls: &[Call], logs: &[Log]) -> Changes {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use alloy::primitives::Bytes;
     use alloy::sol_types::SolValue;
     use ditto_workflow::policy::account;
 
@@ -242,6 +269,28 @@ mod tests {
         let pays = Call { to: other.into(), value: U256::from(9).to_be_bytes(), data: Vec::new() };
         let found = changes(account, &[pays], &[transfer(account, other, 9), transfer(other, account, 2)]).0;
         assert_eq!(found.into_iter().map(|(of, sum)| (of, sum.as_i64())).collect::<Vec<_>>(), [(None, -7)]);
+    }
+
+    #[test]
+    fn a_transfer_is_confirmed_by_its_own_tokens_log_whatever_the_amount() {
+        let [account, alice, bob, token, other_token] = [1, 2, 3, 4, 5].map(Address::repeat_byte);
+        let pays = |to, amount: u8| Call {
+            to: token.into(),
+            value: [0; 32],
+            data: transferCall { to, amount: U256::from(amount) }.abi_encode(),
+        };
+        let log = |address, to| {
+            let data = Transfer { from: account, to, value: U256::from(9) }.encode_log_data();
+            Log { inner: alloy::primitives::Log { address, data }, ..Log::default() }
+        };
+        let unpaid =
+            |calls: &[Call], logs: &[Log]| Vec::from_iter(unconfirmed(account, calls, logs).iter().map(|one| one.to));
+        let both = [pays(alice, 10), pays(bob, 10)];
+        assert!(unpaid(&both, &[log(token, alice), log(token, bob)]).is_empty());
+        assert_eq!(unpaid(&both, &[log(token, alice), log(other_token, bob)]), [bob]);
+        assert_eq!(unpaid(&[pays(bob, 10), pays(bob, 20)], &[log(token, bob)]), [bob, bob]);
+        let ether = Call { to: bob.into(), value: [1; 32], data: Vec::new() };
+        assert!(unpaid(&[pays(alice, 0), ether], &[]).is_empty());
     }
 
     proptest::proptest! {

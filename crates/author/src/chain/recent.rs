@@ -3,8 +3,7 @@
 
 use alloy::primitives::{B256, U256};
 use alloy::rpc::types::Log;
-use ditto_chain::bindings::registry::WorkflowRegistry::isCancelledCall;
-use ditto_chain::{Rpc, call_at};
+use ditto_chain::Rpc;
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
@@ -33,12 +32,6 @@ pub(super) async fn time_of_log(rpc: &Rpc, log: &Log) -> Result<u64, ReadError> 
         Some(time) if time != 0 => Ok(time),
         _ => timestamp(rpc, log.block_number.ok_or(ReadError::MissingLog)?).await,
     }
-}
-
-/// Whether old state shows that a workflow was cancelled before the recent blocks. False if it cannot be read.
-pub(crate) async fn was_cancelled_earlier(network: &Network, id: WorkflowId) -> bool {
-    let blocks = [network.block.number.saturating_sub(BLOCKS)];
-    call_at(&network.rpc, network.contracts.registry, &isCancelledCall { id }, &blocks).await == Ok(vec![Some(true)])
 }
 
 /// The time of a block, in Unix seconds. `None` if it is not recent, or cannot be read.

@@ -106,37 +106,22 @@ pub(crate) fn supersede(network: &Network, key: Address) -> Call {
     call(network.contracts.entry_point, &incrementNonceCall { key: lane(key) })
 }
 
-/// A limit on a session's validity, in Unix seconds.
-#[derive(Clone, Copy)]
-pub(crate) enum Restriction {
-    PauseUntil(u64),
-    EndAt(u64),
-}
-
-/// The calls that pause or end a session.
-pub(crate) async fn restrict(
+/// The calls that pause a session until a Unix time, unless it is paused for longer.
+pub(crate) async fn pause_until(
     network: &Network,
     account: Address,
     session: &Session,
-    restriction: Restriction,
+    time: u64,
 ) -> Result<Vec<Call>, RpcError> {
     let key = session.sessionKey;
-    // Zero keeps a time.
-    let (before, after) = match restriction {
-        Restriction::PauseUntil(time) => (U48::from(time), U48::ZERO),
-        Restriction::EndAt(time) => (U48::ZERO, U48::from(time)),
-    };
-    if read(network, account, key).await?.is_some() {
-        let restrict = restrictSessionCall { sessionKey: key, notBefore: before, notAfter: after };
-        return Ok(vec![call(network.contracts.validator_module, &restrict)]);
+    let time = U48::from(time);
+    if read(network, account, key).await?.is_none() {
+        return replace(network, account, Session { validAfter: time.max(session.validAfter), ..session.clone() })
+            .await;
     }
-    let valid_until = if after.is_zero() { session.validUntil } else { after };
-    replace(
-        network,
-        account,
-        Session { validAfter: before.max(session.validAfter), validUntil: valid_until, ..session.clone() },
-    )
-    .await
+    // Zero keeps its end.
+    let restrict = restrictSessionCall { sessionKey: key, notBefore: time, notAfter: U48::ZERO };
+    Ok(vec![call(network.contracts.validator_module, &restrict)])
 }
 
 /// The calls that let a paused session begin earlier.

@@ -163,10 +163,11 @@ impl Export<'_> {
 
     async fn add_operation(&mut self, run: &Run, operation: &Operation) {
         let is_own = |item: &&Item| item.operation.is_some_and(|own| own.occurrence == operation.occurrence);
-        let executed = Vec::from_iter(run.with(Outcome::Executed).filter(is_own));
+        let executed = Vec::from_iter(run.items.iter().filter(|item| item.is_executed()).filter(is_own));
         let mut paid = receipts::Attributed::default();
         if executed.iter().any(|item| item.calls.is_empty()) {
-            let keys = Vec::from_iter(executed.iter().map(|item| &item.key));
+            let confirmed = executed.iter().filter(|item| item.outcome == Outcome::Executed);
+            let keys = Vec::from_iter(confirmed.map(|item| &item.key));
             match receipts::operation_payments(self.network, self.ledger.nonces, operation, &keys).await {
                 Ok(found) => paid = found,
                 // The file is still useful without them, and says what it lacks.

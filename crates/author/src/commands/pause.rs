@@ -117,7 +117,7 @@ pub(super) async fn show_open_items(
     ("open_items", json!(notice.keys))
 }
 
-fn warn(flags: &OwnerFlags, warning: &str) {
+pub(super) fn warn(flags: &OwnerFlags, warning: &str) {
     if flags.json {
         eprintln!("warning: {warning}");
     } else {

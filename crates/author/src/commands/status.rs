@@ -228,7 +228,9 @@ fn show(network: &Network, full: &FullStatus) {
         };
         entry("crossing", text);
     }
-    if let Some(missed) = &status.missed {
+    if let Some(missed) = &status.missed
+        && !full.is_missed_for_good
+    {
         entry("missed", &format!("{BAD}{missed}{BAD:#}"));
     }
     if let Some(congestion) = &status.congestion {
@@ -245,9 +247,8 @@ fn show(network: &Network, full: &FullStatus) {
         entry("grant", &grant.in_words);
     }
     let end = status.session_until;
-    let now = network.block.timestamp;
     let session = if status.session_open {
-        session::in_words(status.state, end, now, (status.workflow, &network.flags))
+        session::in_words(status.state, end, (status.workflow, &network.flags))
     } else {
         "closed: operators cannot act under it".into()
     };
@@ -318,7 +319,7 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
         }
     }
     for loss in &losses.given_up {
-        entry("given up", &format!("{BAD}{}{BAD:#}", loss.text));
+        entry(if loss.due_times.is_empty() { "given up" } else { "missed" }, &format!("{BAD}{}{BAD:#}", loss.text));
         show_keys("items", &loss.items);
         show_keys("events", &loss.events);
     }
@@ -483,6 +484,9 @@ fn describe_execution(execution: &Execution, unknown_result: Option<&ReadError>)
     let suffix = execution.transaction.map_or_else(String::new, |hash| format!(" {DIM}{hash}{DIM:#}"));
     match execution.ended {
         Ended::Succeeded => format!("{due} {GOOD}succeeded{GOOD:#}{paid}{suffix}"),
+        Ended::Unconfirmed => {
+            format!("{due} {BAD}unconfirmed{BAD:#}: {}{paid}{suffix}", execution.reason.as_deref().unwrap_or_default())
+        }
         Ended::Reverted => {
             let reason = execution.reason.as_deref().unwrap_or("without saying why");
             format!("{due} {BAD}reverted{BAD:#}: {reason}{paid}{suffix}")
@@ -519,6 +523,7 @@ mod tests {
             transaction: None,
             at: None,
             cost_wei: None,
+            has_transfers: false,
         };
         let failed = ReadError::from(RpcError::Node { chain: 1, code: -32_603, message: "internal error".into() });
         let text = describe_execution(&execution, Some(&failed));

@@ -59,17 +59,11 @@ impl Opening {
 
 /// Until when operators may act under a workflow's session, and which command ends that earlier.
 #[must_use]
-pub(crate) fn in_words(state: State, end: Option<u64>, now: u64, (id, flags): (WorkflowId, &str)) -> String {
+pub(crate) fn in_words(state: State, end: Option<u64>, (id, flags): (WorkflowId, &str)) -> String {
     let close = format!("`{PROGRAM} cancel {id}{flags}` closes it");
     match (state.is_over(), end) {
         (true, None) => format!(
             "{WARNING}still open without an end, although the workflow has ended{WARNING:#}: {close}, unless another workflow uses it"
-        ),
-        // `cancel` has given it this end, and does nothing more.
-        (true, Some(end)) if state == State::Cancelled && end <= now.saturating_add(ENDS_SOON) => format!(
-            "open until {}, for operations that are in flight. `{PROGRAM} revoke{flags}` ends it at once, with all \
-             sessions of the account",
-            date(end)
         ),
         (true, Some(end)) => format!("open until {}; {close} earlier, unless another workflow uses it", date(end)),
         (false, None) => format!("open without an end; {close} with the workflow"),
@@ -101,13 +95,8 @@ mod tests {
 
     #[test]
     fn the_suggested_command_closes_the_session() {
-        let result_of = |state, end| in_words(state, end, 1_000, (5, " --network x"));
-        let soon = Some(1_700);
-        let late = Some(1_001 + ENDS_SOON);
-        assert!(result_of(State::Cancelled, soon).contains("`ditto-operator workflow revoke --network x`"));
-        for (state, end) in
-            [(State::Cancelled, late), (State::Done, soon), (State::Active, soon), (State::Expired, None)]
-        {
+        let result_of = |state, end| in_words(state, end, (5, " --network x"));
+        for (state, end) in [(State::Cancelled, Some(1_700)), (State::Active, Some(1_700)), (State::Expired, None)] {
             assert!(
                 result_of(state, end).contains("`ditto-operator workflow cancel 5 --network x`"),
                 "{state:?} {end:?}"

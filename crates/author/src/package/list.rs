@@ -8,6 +8,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::wording::{for_dapp, sentence};
+use crate::chain::cache::Cache;
 use crate::chain::executions::Ended;
 use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::WorkflowStatus;
@@ -34,6 +35,7 @@ pub(super) struct Listing {
 
 pub(super) async fn workflows(network: &Network, Listing { account, all }: Listing) -> anyhow::Result<Vec<Value>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
+    let _cache = Cache::open(network);
     let decoder = Decoder::standard();
     let mut published = index::published(rpc, contracts.registry, block, *first_block, account).await?;
     published.retain(|publication| all || !publication.cancelled);
@@ -50,6 +52,7 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
         let is_hindrance =
             |found: &&Diagnostic| found.severity != Severity::Warning && found.code != Code::ScriptNotRun;
         let hindrances: Vec<String> = diagnostics.iter().filter(is_hindrance).map(sentence).collect();
+        let unconfirmed = diagnostics.iter().filter(|found| found.code == Code::Unconfirmed).count() as u64;
         let found = &status.found;
         let state = status.state;
         let args = serde_json::from_str(&for_script(&String::from_utf8_lossy(&found.workflow.args)));
@@ -57,7 +60,7 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
             "id": found.id,
             "name": Some(found.options().name).filter(|name| !name.is_empty()),
             "state": state,
-            "successes": inspect::successes(network, &status).await?,
+            "successes": inspect::successes(network, &status).await?.saturating_sub(unconfirmed),
             "args": args.ok().filter(Value::is_object).unwrap_or_else(|| json!({})),
             "codeHash": found.workflow.codeHash,
             "sessionKey": found.workflow.sessionKey,
@@ -94,7 +97,10 @@ async fn history(network: &Network, status: &WorkflowStatus, summary: &mut Summa
     let reads = runs.iter().map(async |run| match (&run.ended, steps) {
         (Ended::Succeeded, Some(steps)) if run.workflow == status.found.id => steps.clone(),
         // A run whose calls cannot be read is listed without payments.
-        _ => moved::read_run(network, session, run, &status.continued).await.unwrap_or_default().calls,
+        _ => moved::read_run(network, session, run, &status.continued)
+            .await
+            .unwrap_or_default()
+            .confirmed_calls(session.account),
     });
     let calls = futures::future::join_all(reads).await;
     let tokens = Vec::from_iter(

@@ -144,23 +144,13 @@ pub(super) async fn resume(network: &Network, parameters: WorkflowParameters) ->
 pub(super) async fn cancel(network: &Network, parameters: WorkflowParameters) -> anyhow::Result<Planned> {
     let WorkflowParameters { id, end_grants, .. } = parameters;
     let found = find(network, id, true).await?;
-    let closing = closing_of(network, &found).await;
+    let closing = Closing::with_editions(network, &found, network.clone().with_announced_editions()).await;
     let calls = stopping::cancel(network, &found, &closing).await?;
-    let permit = format!("Workflow {id} ends. A run that has begun may still execute.");
-    let plan = Planned::for_calls(network, found.workflow.account, &calls, permit).await?;
-    Ok(with_grants(network, plan, Some(id), end_grants, closing.stays_open("")).await)
-}
-
-/// What becomes of a cancelled workflow's session. That depends on the past of any others that share it, and their past on the
-/// editions. The workflow is cancelled even if those cannot be read.
-async fn closing_of(network: &Network, found: &Found) -> Closing {
-    if !closing::sharing(network, found).await.is_ok_and(|others| !others.is_empty()) {
-        return Closing::of(network, found).await;
-    }
-    match network.clone().with_announced_editions().await {
-        Ok(network) => Closing::of(&network, found).await,
-        Err(error) => Closing::Unknown(format!("{error:#}")),
-    }
+    let plan = Planned::for_calls(network, found.workflow.account, &calls, format!("Workflow {id} ends.")).await?;
+    let stays_open = closing.stays_open(network);
+    let wait_seconds = if stays_open.is_some() { closing::in_flight_seconds(network) } else { 0 };
+    let plan = Planned { details: serde_json::json!({ "waitSeconds": wait_seconds }), ..plan };
+    Ok(with_grants(network, plan, Some(id), end_grants, stays_open).await)
 }
 
 /// Reads a workflow for a plan. `ends`: the plan cancels it. Any error but the endpoint's blames the key `id`.

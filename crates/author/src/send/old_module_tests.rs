@@ -171,7 +171,7 @@ async fn an_owner_pauses_and_cancels_on_an_old_network() {
         assert_eq!(paused.session, Session { validAfter: Uint::from(5_000), ..session(KEYS[0]) });
 
         let [end, _] = revoke_each(MODULE);
-        let calls = stopping::cancel(&network, &found, &Closing::Ends(end.clone(), None)).await.unwrap();
+        let calls = stopping::cancel(&network, &found, &Closing::Ends).await.unwrap();
         assert!(is_guarded(&calls[0], &sessionOfCall { account: ACCOUNT, sessionKey: KEYS[0] }));
         assert_eq!(Vec::from_iter(calls.iter().filter(|call| Address::from(call.to) == MODULE)), [&end]);
     }

@@ -57,7 +57,7 @@ pub(crate) async fn pause(network: &Network, found: &Found, until: Option<u64>) 
     let calls = if begin < current {
         revision::start_at(network, account, session, begin).await?
     } else {
-        revision::restrict(network, account, session, revision::Restriction::PauseUntil(begin)).await?
+        revision::pause_until(network, account, session, begin).await?
     };
     Ok(Pause { calls, until: (begin != NEVER).then_some(begin), is_unchanged: begin == current })
 }
@@ -87,14 +87,13 @@ async fn session<'a>(network: &Network, found: &'a Found) -> anyhow::Result<&'a 
 /// No calls if it is cancelled, and its session needs no closing.
 pub(crate) async fn cancel(network: &Network, found: &Found, closing: &Closing) -> anyhow::Result<Vec<Call>> {
     let cancels = (!found.cancelled).then(|| revision::call(network.contracts.registry, &cancelCall { id: found.id }));
-    let closes = match closing {
-        Closing::Ends(call, _) => Some(call.clone()),
-        _ if found.cancelled => return Ok(Vec::new()),
-        _ => None,
-    };
     let account = found.workflow.account;
     let key = found.workflow.sessionKey;
-    // Otherwise an older file could still open the session. On an earlier module, closing writes the whole session.
+    let closes = matches!(closing, Closing::Ends).then(|| revoke_session(network, key));
+    if found.cancelled && closes.is_none() {
+        return Ok(Vec::new());
+    }
+    // Otherwise an older file could still open the session. An earlier module has no revision that closing advances.
     let needs_guard = closes.is_none() || revision::read(network, account, key).await?.is_none();
     let guard = if needs_guard { revision::guard(network, account, key).await? } else { Vec::new() };
     Ok(guard.into_iter().chain(cancels).chain(closes).collect())

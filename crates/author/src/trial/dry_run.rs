@@ -1,6 +1,6 @@
 //! A dry run's report, with its diagnostics.
 
-use ditto_evaluator::{Built, Code, Diagnostic, Join};
+use ditto_evaluator::{Built, Code, Diagnostic, Item, Join};
 
 use crate::chain::run_gas::RunGas;
 use crate::model::manifest::Refuser;
@@ -14,8 +14,8 @@ pub(crate) struct DryRun {
     pub refusal: Code,
     /// Whose policy refuses a follower's run.
     pub refuser: Option<Refuser>,
-    /// The keys of the open items, if the script returned a list.
-    pub keys: Vec<String>,
+    /// The open items, if the script returned a list.
+    pub items: Vec<Item>,
     /// The run's next operation, if the evaluator has built one.
     pub operation: Option<Box<Built>>,
     pub gas: Option<RunGas>,

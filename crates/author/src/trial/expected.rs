@@ -77,7 +77,7 @@ pub(crate) async fn estimate<R: Runner>(
     let mut watching = Vec::new();
     let mut effects = Effects::default();
     let (cost, changes, warnings) = match simulate::<R>(project, &options, &Notes::default()).await {
-        Ok(DryRun { report, mut warnings, refusal, keys, gas: measured, operation, .. }) => {
+        Ok(DryRun { report, mut warnings, refusal, items, gas: measured, operation, .. }) => {
             gas = measured;
             watching = report.watching;
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
@@ -88,7 +88,7 @@ pub(crate) async fn estimate<R: Runner>(
                 refusal,
                 problem,
                 checked,
-                !keys.is_empty(),
+                !items.is_empty(),
             ));
             let is_partial = operation.is_some_and(|built| built.calls.len() < report.calls.len());
             effects = Effects { calls: report.calls, received: recipients::net_gains(&report.events), is_partial };

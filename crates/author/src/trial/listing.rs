@@ -93,9 +93,11 @@ impl Entry {
         self.line.state == State::Active && !self.verdict.passes()
     }
 
-    /// What it has skipped or given up.
+    /// What it has skipped, given up, or may not have paid.
     pub(crate) fn losses(&self) -> impl Iterator<Item = &Diagnostic> {
-        self.diagnostics.iter().filter(|found| matches!(found.code, Code::ItemsSkipped | Code::GivenUp))
+        self.diagnostics
+            .iter()
+            .filter(|found| matches!(found.code, Code::ItemsSkipped | Code::GivenUp | Code::Unconfirmed))
     }
 
     pub(crate) fn has_recent_losses(&self, now: u64) -> bool {

@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
-use crate::chain::items::{Ledger, Outcome, Run, Stage, beginnings};
+use crate::chain::items::{Ledger, Outcome, Run, Stage, beginnings, receipts};
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published;
@@ -19,7 +19,7 @@ use crate::model::state::State;
 use crate::model::units::{counted, date, timestamp};
 use crate::trial::assessment::ScriptRun;
 use crate::trial::attempt;
-use crate::trial::open_items::{self, Naming, OpenList};
+use crate::trial::open_items::{self, Missed, Naming, OpenList};
 use crate::trial::overdue::patience;
 
 /// A report usually covers the time since this many runs ago.
@@ -34,7 +34,7 @@ pub(crate) struct Search<'a> {
     pub runs: usize,
     /// With endpoints the script runs, and expired events are reported only if it acts on them.
     pub nodes: Option<&'a [RpcFlag]>,
-    /// Whether the script also runs to name the items that were given up.
+    /// Whether the view shows single items. The script then names the unhandled ones, and receipts confirm the others.
     pub names_items: bool,
     /// Whether the script is known to have had work at its latest due time.
     pub is_overdue: bool,
@@ -67,6 +67,7 @@ pub(crate) struct RunSummary {
     pub finished: bool,
     pub operations: usize,
     pub executed: usize,
+    pub unconfirmed: usize,
     pub skipped: usize,
     pub paid_later: usize,
     pub settled: usize,
@@ -125,8 +126,8 @@ pub(crate) fn retry_advice(items: &[SkippedItem], command: &str) -> String {
         return format!("`{command}` pays them");
     }
     format!(
-        "a later run has executed {repeated} of these keys, so they may no longer be owed. `{command}` would pay them a \
-         second time; with `--settled` it pays nothing, and removes them from this report"
+        "a later run has executed {repeated} of these keys, so they may no longer be owed. `{command}` pays those only \
+         if `--item` names them; with `--settled` it pays nothing, and removes them from this report"
     )
 }
 
@@ -180,14 +181,18 @@ impl Loss {
         let is_missed = |run: &&Run| run.rest() == Outcome::Missed && (run.is_bare() || run.unpaid() > 0);
         let missed = Vec::from_iter(runs.iter().filter(is_missed));
         let first = missed.first()?;
+        // A script's latest list is the one that is named.
+        let advised = missed.iter().rfind(|run| run.needs_script).unwrap_or(first);
         let times = counted(missed.len(), "due time");
-        let text = format!("{times} passed without a run, the first at {}{}", date(first.due), advice(first));
+        let text = format!("{times} passed without a run, the first at {}{}", date(first.due), advice(advised));
+        let named = advised.with(Outcome::Missed).filter(|_| advised.needs_script);
         let due_times = missed.iter().map(|run| run.due).collect();
         Some(Self {
             code: "due_times",
             count: missed.len() as u64,
             from: first.due,
             text,
+            items: named.map(|item| item.key.to_string()).collect(),
             due_times,
             ..Self::default()
         })
@@ -196,7 +201,9 @@ impl Loss {
 
 fn advice(run: &Run) -> String {
     let retry = format!("workflow retry {} --due {}", run.version, timestamp(run.due));
-    if run.is_bare() {
+    if run.needs_script {
+        format!(". `{retry}` pays the items of that due time, and with `--settled` records a payment by hand")
+    } else if run.is_bare() {
         String::new()
     } else if run.is_sheet {
         format!(". `{retry}` pays its unpaid rows, and with `--settled` records a payment by hand")
@@ -240,12 +247,18 @@ impl Losses {
         let code = published::code(network, found).await?;
         let mut ledger = Ledger::read(network, found, search.runs).await?;
         let is_running = matches!(status.state, State::Active | State::Resting);
+        let default_due = ledger.latest(found.id).map(|run| run.due).max(ledger.last_missed_list());
+        let had_items = Box::pin(name_missed_lists(network, &mut ledger, search)).await?;
+        let returns_lists = had_items.unwrap_or_else(|| ledger.runs.iter().any(|run| run.first.is_some()));
         // Any other script may have had nothing to do.
-        let always_acts = declared_calls(&code).is_some() || ledger.runs.iter().any(|run| run.first.is_some());
+        let always_acts = declared_calls(&code).is_some() || returns_lists;
         let last = chains.operations.last().map_or(0, |(last, _)| chains.rules.schedule().start_seconds(last.slot));
         ledger.runs.retain(|run| {
-            let had_work = if run.due <= last { always_acts } else { is_running && (always_acts || search.is_overdue) };
-            run.first.is_some() || run.is_sheet || (had_work && had_time(network, &chains, run.due))
+            // A list is owed even if the workflow has stopped since.
+            let may_be_owed = run.due <= last || is_running || run.needs_script;
+            let had_work = (may_be_owed && always_acts) || (run.due > last && is_running && search.is_overdue);
+            let is_presumed = run.is_sheet || (had_work && had_time(network, &chains, run.due));
+            !run.is_bare() || run.hides_settled || (is_presumed && !run.is_conditional)
         });
         for run in &mut ledger.runs {
             // The next attempt names the items of a run that continues.
@@ -261,8 +274,11 @@ impl Losses {
             self.given_up
                 .extend(Loss::unhandled_items(run).map(|loss| Loss { text: format!("{}{note}", loss.text), ..loss }));
         }
+        if search.names_items {
+            receipts::confirm(network, &mut ledger).await;
+        }
         self.is_incomplete = ledger.is_incomplete;
-        self.add_runs(status, &ledger, decoder);
+        self.add_runs(status, &ledger, default_due, decoder);
         self.ledger = ledger;
         if chains.workflow.events().next().is_some() {
             self.add_events(network, status, chains, &code, search).await;
@@ -306,7 +322,7 @@ impl Losses {
             let Some(list) = &loss.list else { continue };
             let named = list.items(network, &chains, nodes).await;
             loss.text += &naming_note(&named);
-            loss.items = named.map_or_default(|open| open.keys);
+            loss.items = named.map_or_default(|open| open.list.iter().map(|item| item.key.to_string()).collect());
         }
     }
 
@@ -380,6 +396,12 @@ impl Losses {
         progress.open += progress.open_events;
     }
 
+    /// Whether it reports the due time in the slot of this Unix time as missed.
+    pub(crate) fn has_missed(&self, network: &Network, time: u64) -> bool {
+        let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
+        self.given_up.iter().flat_map(|loss| &loss.due_times).any(|due| due.abs_diff(time) < slot_seconds)
+    }
+
     /// Whether open items are given up by this Unix time, unless an operation succeeds.
     pub(crate) fn has_deadline_by(&self, time: u64) -> bool {
         self.ledger.runs.iter().any(|run| matches!(run.stage, Stage::Open { until } if until <= time))
@@ -417,9 +439,9 @@ impl Losses {
         skipped.chain(self.given_up.iter().map(given_up)).chain(unknown).collect()
     }
 
-    fn add_runs(&mut self, status: &WorkflowStatus, ledger: &Ledger, decoder: &Decoder) {
+    /// `default_due` is the latest due time that a plain `workflow retry` may select.
+    fn add_runs(&mut self, status: &WorkflowStatus, ledger: &Ledger, default_due: Option<u64>, decoder: &Decoder) {
         let has_events = status.found.for_operators().events().next().is_some();
-        let latest = ledger.latest(status.found.id).map(|run| run.due);
         for run in &ledger.runs {
             let skipped_in_run = run.items.iter().filter(|item| item.skipped.is_some()).count();
             for item in run.with(Outcome::Skipped) {
@@ -430,7 +452,7 @@ impl Losses {
                     code: skipped.failure.code(),
                     reason: item.reason(decoder),
                     due_flag: if has_events { String::new() } else { format!(" --due {}", timestamp(run.due)) },
-                    is_of_latest_run: latest == Some(run.due),
+                    is_of_latest_run: default_due == Some(run.due),
                     skipped_in_run,
                     is_executed_later: !has_events && !run.is_sheet && ledger.is_executed_later(run, item),
                 });
@@ -448,6 +470,7 @@ impl Losses {
             finished: !run.is_open() && !has_waiting_events,
             operations: run.operations.len(),
             executed: run.count(Outcome::Executed),
+            unconfirmed: run.count(Outcome::Unconfirmed),
             skipped: run.count(Outcome::Skipped),
             paid_later: run.count(Outcome::PaidLater),
             settled: run.count(Outcome::Settled),
@@ -464,6 +487,7 @@ impl RunSummary {
         let state = if self.finished { "took" } else { "is in progress, after" };
         let counts = [
             (self.executed as u64, "executed"),
+            (self.unconfirmed as u64, "unconfirmed"),
             (self.skipped as u64, "skipped"),
             (self.paid_later as u64, "paid later"),
             (self.settled as u64, "settled"),
@@ -484,6 +508,27 @@ impl RunSummary {
         }
         text
     }
+}
+
+/// Has the script name the items of its latest missed due time, and of those that the owner has paid. Returns whether it had
+/// any at the latest one, if that is known.
+async fn name_missed_lists(network: &Network, ledger: &mut Ledger, search: Search<'_>) -> anyhow::Result<Option<bool>> {
+    let Some(nodes) = search.nodes else { return Ok(None) };
+    let latest = ledger.last_missed_list();
+    let is_wanted = |run: &Run| Some(run.due) == latest || (search.names_items && run.hides_settled);
+    let mut had_items = None;
+    for run in ledger.runs.iter_mut().filter(|run| run.is_missed_list() && is_wanted(run)) {
+        had_items = match Missed::at_due_time(network, run, nodes).await {
+            Ok(Missed::List(list)) => {
+                run.name(network, ledger.nonces, list).await?;
+                Some(true)
+            }
+            Ok(Missed::Nothing) => Some(false),
+            // Most endpoints keep no old state. The due time is then reported without its items.
+            Ok(Missed::NoList) | Err(_) => None,
+        };
+    }
+    Ok(had_items)
 }
 
 #[derive(Default)]
@@ -546,7 +591,7 @@ mod tests {
         assert_eq!(retry_advice(&[skipped(false)], "retry 4"), "`retry 4` pays them");
         let advice = retry_advice(&[skipped(false), skipped(true)], "retry 4");
         assert!(advice.starts_with("a later run has executed 1 of these keys"), "{advice}");
-        assert!(advice.contains("a second time") && advice.contains("--settled"), "{advice}");
+        assert!(advice.contains("--item") && advice.contains("--settled"), "{advice}");
     }
 
     #[test]

@@ -1,13 +1,15 @@
 //! Names the items that a run left open. The chain has only their number, so the script makes its list again.
 //!
 //! The script runs on the state at the time of the run, or else on the present state. If it returns a different number
-//! of items, or with `--no-run`, only their number is known.
+//! of items, or with `--no-run`, only their number is known. Of a run that never began, the chain has no trace at all.
 
 use std::ops::ControlFlow;
 use std::time::Duration;
 
+use anyhow::Context;
 use ditto_core::terminal::with_causes;
-use ditto_evaluator::{Owed, Progress, Unknown, walk_run};
+use ditto_evaluator::{Item, Owed, Progress, Unknown, walk_run};
+use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;
 use ditto_workflow::registry::declared_calls;
@@ -23,7 +25,7 @@ use crate::chain::read_error::brief_cause;
 use crate::chain::versions;
 use crate::model::units::{counted, date};
 use crate::system;
-use crate::trial::assessment::ScriptRun;
+use crate::trial::assessment::{Attempted, ScriptRun};
 use crate::trial::attempt;
 use crate::trial::dry_run::plain;
 
@@ -43,7 +45,7 @@ pub(super) struct OpenList {
 }
 
 pub(crate) struct OpenItems {
-    pub keys: Vec<String>,
+    pub list: Vec<Item>,
     /// Whether the script read the present state, because the endpoint lacks that of the run.
     pub is_from_present: bool,
 }
@@ -60,11 +62,11 @@ pub(crate) enum Unnamed {
 /// The result of an attempt to name open items. A report goes on without the names.
 pub(crate) type Naming = Result<OpenItems, Unnamed>;
 
-/// The keys of a script's open items. Fails if the script did not get an answer to a read.
-async fn returned_keys(run: ScriptRun<'_>) -> anyhow::Result<Vec<String>> {
+/// A script's dry run. Fails if the script did not get an answer to a read.
+async fn complete_run(run: ScriptRun<'_>) -> anyhow::Result<Attempted> {
     let tried = attempt::dry_run(run).await?;
     anyhow::ensure!(!tried.attempt.has_failed_read(), "{}", tried.attempt.problems.join("; "));
-    Ok(tried.keys)
+    Ok(tried)
 }
 
 /// The keys with which the workflow's current version would begin a run now. Fails if its script cannot run.
@@ -76,7 +78,7 @@ pub(crate) async fn present_keys(network: &Network, found: &Found) -> anyhow::Re
     let tried = attempt::dry_run(run).await?;
     let outcome = tried.attempt.outcome;
     anyhow::ensure!(matches!(outcome, "calls" | "nothing_to_do"), "its dry run ended with `{outcome}`");
-    Ok(tried.keys)
+    Ok(tried.keys())
 }
 
 /// Names the unhandled items of a script's run without events.
@@ -95,9 +97,50 @@ pub(crate) async fn name(
     let list = OpenList { last, events: Vec::new(), open: run.unnamed };
     let named = Box::pin(list.items(network, &chains, nodes)).await;
     if let Ok(named) = &named {
-        run.name(network, nonces, &named.keys).await?;
+        run.name(network, nonces, named.list.clone()).await?;
     }
     Ok(named)
+}
+
+/// What a script had to do at a due time whose run never began.
+pub(crate) enum Missed {
+    /// Its conditions did not hold, or it had nothing to do.
+    Nothing,
+    /// It failed, or returned plain calls.
+    NoList,
+    List(Vec<Item>),
+}
+
+impl Missed {
+    /// Repeats the run on the state of its due time. Fails if the endpoint has pruned that.
+    pub(crate) async fn at_due_time(network: &Network, run: &Run, nodes: &[RpcFlag]) -> anyhow::Result<Self> {
+        let pace = network.pace().context("the network's slots are unknown")?;
+        let tried = Self::dry_run(network, run, nodes, Some(pace.slot_from(run.due))).await?;
+        Ok(if tried.attempt.tells { Self::from(tried) } else { Self::Nothing })
+    }
+
+    /// What the run's script would do now, whatever its conditions say.
+    pub(crate) async fn at_present(network: &Network, run: &Run, nodes: &[RpcFlag]) -> anyhow::Result<Self> {
+        Self::dry_run(network, run, nodes, None).await.map(Self::from)
+    }
+
+    async fn dry_run(network: &Network, run: &Run, nodes: &[RpcFlag], slot: Option<Slot>) -> anyhow::Result<Attempted> {
+        let version = published::read(network, run.version).await?;
+        let code = published::code(network, &version).await?;
+        Box::pin(complete_run(ScriptRun { network, nodes, found: &version, code: &code, slot, owed: None })).await
+    }
+}
+
+impl From<Attempted> for Missed {
+    fn from(tried: Attempted) -> Self {
+        if !tried.items.is_empty() {
+            Self::List(tried.items)
+        } else if tried.is_empty {
+            Self::Nothing
+        } else {
+            Self::NoList
+        }
+    }
 }
 
 /// Describes the items of a run that operators can still execute, if it has any.
@@ -174,8 +217,8 @@ async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<OpenRuns>
                 failure = Some(failed);
             }
         } else {
-            match keys_for_owed_events(network, found).await {
-                Ok(Some(keys)) => run.name(network, nonces, &keys).await?,
+            match items_for_owed_events(network, found).await {
+                Ok(Some(list)) => run.name(network, nonces, list).await?,
                 Ok(None) => {}
                 Err(error) => failure = Some(Unnamed::from(error)),
             }
@@ -184,14 +227,14 @@ async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<OpenRuns>
     Ok(OpenRuns { runs, failure })
 }
 
-/// The keys that the script returns for the events that are owed now, if there are any.
-async fn keys_for_owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<Vec<String>>> {
+/// The items that the script returns for the events that are owed now, if there are any.
+async fn items_for_owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<Vec<Item>>> {
     let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
     let chains = chains.with_sources(&[]).await?;
     let Some(owed) = chains.owed().await? else { return Ok(None) };
     let code = published::code(network, found).await?;
     let script = ScriptRun { network, nodes: &[], found, code: &code, slot: None, owed: Some(owed) };
-    returned_keys(script).await.map(Some)
+    Ok(Some(complete_run(script).await?.items))
 }
 
 impl OpenList {
@@ -205,9 +248,9 @@ impl OpenList {
         let mut unnamed = Unnamed::NotReturned;
         for slot in [Some(self.last.slot), None] {
             let run = ScriptRun { network, nodes, found: &version, code: &code, slot, owed: Some(owed.clone()) };
-            match returned_keys(run).await {
-                Ok(keys) if keys.len() as u64 == self.open => {
-                    return Ok(OpenItems { keys, is_from_present: slot.is_none() });
+            match complete_run(run).await {
+                Ok(tried) if tried.items.len() as u64 == self.open => {
+                    return Ok(OpenItems { list: tried.items, is_from_present: slot.is_none() });
                 }
                 Ok(_) => unnamed = Unnamed::NotReturned,
                 // A run at the earlier slot fails if the endpoint has pruned its state, and the present one may still match.

@@ -8,6 +8,8 @@ use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 
+use crate::model::due::interval_end;
+
 pub(super) struct Version {
     /// Its time of publication is zero if that is unknown.
     pub workflow: Workflow,
@@ -15,6 +17,8 @@ pub(super) struct Version {
     pub end: Result<Option<u64>, Unknown>,
     /// The last slot in which a new run can be owed, if its `count` or its session has ended.
     pub owes_until: Slot,
+    /// Whether its due times without a run are reported.
+    pub has_due_times: bool,
 }
 
 /// The last slot in which operators can build an operation for a run, and the version for which they would.
@@ -76,7 +80,7 @@ impl Timeline {
         deadline.ok_or(Unknown)
     }
 
-    /// A version's due times from `first` to `last`, newest first. It has none unless the clock alone decides.
+    /// A version's due times from `first` to `last`, newest first.
     pub(super) fn due_times(
         &self,
         version: &Version,
@@ -85,7 +89,7 @@ impl Timeline {
         most: usize,
     ) -> Result<Vec<Slot>, Unknown> {
         let workflow = &version.workflow;
-        if !is_due_by_clock(workflow) {
+        if !version.has_due_times {
             return Ok(Vec::new());
         }
         let first = first.max(self.first_slot(version)?);
@@ -107,20 +111,51 @@ impl Timeline {
     }
 }
 
-/// Whether the schedule alone decides when a serial workflow is due.
-pub(super) fn is_due_by_clock(workflow: &Workflow) -> bool {
+/// Whether a serial workflow has a schedule, and waits for no events or values of feeds.
+fn has_own_due_times(workflow: &Workflow) -> bool {
     workflow.is_scheduled()
         && !workflow.publication().overlap
-        && workflow.chains().next().is_none()
+        && workflow.events().next().is_none()
         && workflow.feed_triggers().next().is_none()
+}
+
+/// Whether the schedule alone decides when a serial workflow is due.
+pub(super) fn is_due_by_clock(workflow: &Workflow) -> bool {
+    has_own_due_times(workflow)
+        && workflow.chains().next().is_none()
         && workflow.limit().is_none_or(|limit| limit.interval_seconds == 0)
+}
+
+/// Whether the owner may pay the items of a due time at which no run began.
+///
+/// Such a due time uses up no `count`, saves no state and disarms no crossing. With one of those, a later run makes up for it,
+/// and the owner's payment would be the second. Past values of feeds are not kept, so their list cannot be made again.
+pub(super) fn leaves_items_to_owner(workflow: &Workflow) -> bool {
+    has_own_due_times(workflow)
+        && workflow.limit().is_none_or(|limit| limit.count == 0)
+        && workflow.options.as_ref().is_ok_and(|options| !options.state)
+        && !workflow.has_crossing()
+        && !workflow.uses_feeds()
+}
+
+/// Whether `interval` lets a due time have a run of its own: the `last` operation is long enough ago, and the next due time
+/// would not make up for it.
+pub(super) fn stands_alone(workflow: &Workflow, pace: &Pace, slot: Slot, last: Option<Slot>) -> bool {
+    let Pace { schedule, attempt_every, .. } = pace;
+    let due = schedule.start_seconds(slot);
+    let rested = pace.slot_from(interval_end(workflow, Some(due)));
+    // A schedule that is faster than an operation passes due times on a healthy network too.
+    let until = (slot + attempt_every).max(rested.saturating_sub(1));
+    interval_end(workflow, last.map(|last| schedule.start_seconds(last))) <= due
+        && workflow.next_due_time(slot + 1, until, schedule).is_none()
 }
 
 #[cfg(test)]
 mod tests {
+    use alloy::sol_types::SolValue;
     use ditto_protocol::clock::SlotSchedule;
     use ditto_workflow::registry::options::{Options, Takeover};
-    use ditto_workflow::registry::triggers::{KIND_CRON, Trigger};
+    use ditto_workflow::registry::triggers::{KIND_CRON, KIND_LIMIT, Trigger};
 
     use super::*;
     use crate::chain::block::Rules;
@@ -140,7 +175,12 @@ mod tests {
                 options: Ok(Options { late_hours: 2, takes_over, ..Options::default() }),
                 ..Workflow::bare(index as u64 + 1)
             };
-            Version { workflow, end: Ok(hours.get(index + 1).map(|hour| hour * HOUR)), owes_until: Slot::MAX }
+            Version {
+                workflow,
+                end: Ok(hours.get(index + 1).map(|hour| hour * HOUR)),
+                owes_until: Slot::MAX,
+                has_due_times: true,
+            }
         };
         Timeline {
             rules: Rules::without_terms(1).network(schedule).unwrap(),
@@ -177,6 +217,29 @@ mod tests {
         let behind =
             |until| edited(&[1]).due_time_deadline(NINE, Some(Preceding { last_success: 0, until })).unwrap().slot;
         assert_eq!([8 * HOUR, 20 * HOUR, 70 * HOUR].map(behind), [11 * HOUR, 20 * HOUR, 33 * HOUR - 1]);
+    }
+
+    #[test]
+    fn a_later_run_makes_up_for_a_due_time_with_a_count_a_state_or_a_longer_interval() {
+        let Timeline { pace, mut versions, .. } = edited(&[1]);
+        let daily = versions.remove(0).workflow;
+        let limited = |count: u64, interval: u64| {
+            let limit = (count, interval).abi_encode();
+            let triggers = Trigger::parse_all([(KIND_CRON, b"0 9 * * *".as_slice()), (KIND_LIMIT, &limit)]);
+            Workflow { triggers, ..daily.clone() }
+        };
+        assert!(leaves_items_to_owner(&daily) && leaves_items_to_owner(&limited(0, HOUR)));
+        assert!(!leaves_items_to_owner(&limited(3, 0)));
+        assert!(!leaves_items_to_owner(&Workflow {
+            options: Ok(Options { state: true, ..Options::default() }),
+            ..daily.clone()
+        }));
+
+        let second = 33 * HOUR;
+        assert!(stands_alone(&daily, &pace, second, Some(second - 1)));
+        assert!(stands_alone(&limited(0, 20 * HOUR), &pace, second, Some(NINE.slot)));
+        assert!(!stands_alone(&limited(0, 20 * HOUR), &pace, second, Some(20 * HOUR)));
+        assert!(!stands_alone(&limited(0, 48 * HOUR), &pace, second, None));
     }
 
     #[test]

@@ -11,7 +11,7 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_sandbox_api::Call;
 
-use super::deadlines::{Deadline, Preceding, Timeline};
+use super::deadlines::{Deadline, Preceding, Timeline, stands_alone};
 use super::lineage::{Lineage, Sheet, beginnings};
 use super::nonces::Nonces;
 use super::operations::{self, Logged};
@@ -62,7 +62,7 @@ impl Ledger {
         let before = ledger.lineage.operations.iter().map(|(one, _)| *one).rfind(|one| one.slot < from);
         let oldest = before.map_or(0, |before| before.workflow);
         let oldest = logged.iter().map(|one| one.occurrence.workflow).fold(oldest, WorkflowId::min);
-        ledger.sheets = ledger.lineage.sheets(network, oldest).await?;
+        ledger.sheets = ledger.lineage.read_lists(network, oldest).await?;
         let due_times = logged.iter().filter_map(|one| Some(one.part.as_ref()?.due));
         let mut first_due = due_times.fold(before.map_or(0, |before| before.slot + 1), Slot::min);
         // Runs up to the last operation without logs cannot be judged, and are left out.
@@ -108,10 +108,30 @@ impl Ledger {
         (listed != item.amount(account)?.to).then_some(listed)
     }
 
+    /// The latest due time at which no run began, if its script may have had items.
+    pub(crate) fn last_missed_list(&self) -> Option<u64> {
+        self.runs.iter().rfind(|run| run.is_missed_list()).map(|run| run.due)
+    }
+
+    /// The version that operators execute, unless the workflow is cancelled.
+    pub(crate) fn current(&self) -> Option<WorkflowId> {
+        self.lineage.current
+    }
+
     /// Whether a later run has executed an item with this item's key.
     pub(crate) fn is_executed_later(&self, run: &Run, item: &Item) -> bool {
         let later = self.runs.iter().filter(|other| other.due > run.due);
-        later.flat_map(|other| other.with(Outcome::Executed)).any(|other| other.key == item.key)
+        later
+            .flat_map(|other| &other.items)
+            .any(|other| other.key == item.key && matches!(other.outcome, Outcome::Executed | Outcome::Unconfirmed))
+    }
+
+    /// Whether the owner may have paid or settled an item with this item's key in another run.
+    pub(crate) fn may_be_paid_elsewhere(&self, run: &Run, item: &Item) -> bool {
+        let is_paid =
+            |other: &Item| other.key == item.key && matches!(other.outcome, Outcome::PaidLater | Outcome::Settled);
+        let mut others = self.runs.iter().filter(|other| other.due != run.due);
+        others.any(|other| other.hides_settled || other.items.iter().any(is_paid))
     }
 
     /// Reads the logs of the operations that [`Self::with_trailers`] returns.
@@ -224,12 +244,11 @@ impl Ledger {
         for (&slot, workflow) in &due_times {
             let due = pace.schedule.start_seconds(slot);
             let next = due_times.range(slot + 1..).next().map_or(Slot::MAX, |(next, _)| *next);
-            // A schedule that is faster than an operation passes due times on a healthy network too.
-            let is_fast = workflow.next_due_time(slot + 1, slot + pace.attempt_every, &pace.schedule).is_some();
-            if is_fast || served.contains(&due) || beginnings.range(slot..next).next().is_some() {
+            let last = self.lineage.operations.iter().map(|(one, _)| one.slot).rfind(|last| *last < slot);
+            let is_served = served.contains(&due) || beginnings.range(slot..next).next().is_some();
+            if is_served || !stands_alone(workflow, pace, slot, last) {
                 continue;
             }
-            self.is_incomplete |= due_times.len() >= most && self.sheets.contains_key(&workflow.id);
             let preceding = begun.range(..slot).next_back().map(|(_, run)| *run);
             let mut run = Run { due, version: workflow.id, ..Run::default() };
             run.end_at(
@@ -237,6 +256,10 @@ impl Ledger {
                 timeline.due_time_deadline(Occurrence { workflow: workflow.id, slot }, preceding),
                 now,
             );
+            let has_sheet = self.sheets.contains_key(&run.version);
+            run.is_conditional = self.lineage.versions[&run.version].conditions().next().is_some();
+            run.needs_script = self.lineage.with_lists.contains(&run.version) && (run.is_conditional || !has_sheet);
+            self.is_incomplete |= due_times.len() >= most && has_sheet && !run.is_conditional;
             self.runs.push(run);
         }
     }
@@ -249,7 +272,11 @@ impl Ledger {
             // With a `count`, operators make up for a missed due time at a later one.
             let has_count = self.lineage.versions[&run.version].limit().is_some_and(|limit| limit.count != 0);
             let is_postponed = has_count && run.rest() == Outcome::Missed;
-            if matches!(run.stage, Stage::Handled | Stage::Unknown) || is_postponed || sheet.len() > room {
+            if matches!(run.stage, Stage::Handled | Stage::Unknown)
+                || is_postponed
+                || run.is_conditional
+                || sheet.len() > room
+            {
                 continue;
             }
             room -= sheet.len();
@@ -259,9 +286,17 @@ impl Ledger {
 }
 
 impl Run {
-    /// Adds the keys that a script returns for the unhandled items. Its calls are not trusted to be those of the run.
-    pub(crate) async fn name(&mut self, network: &Network, nonces: Nonces, keys: &[String]) -> Result<(), RpcError> {
-        self.add_unhandled(nonces, keys.iter().map(|key| (Key::new(key), Vec::new())));
+    /// Adds the unhandled items that a script returns.
+    pub(crate) async fn name(
+        &mut self,
+        network: &Network,
+        nonces: Nonces,
+        list: Vec<ditto_evaluator::Item>,
+    ) -> Result<(), RpcError> {
+        // The calls of a run that has begun may have depended on its earlier operations.
+        let has_begun = self.first.is_some();
+        let list = list.into_iter().map(|item| (item.key, if has_begun { Vec::new() } else { item.calls }));
+        self.add_unhandled(nonces, list);
         nonces.read(network, std::slice::from_mut(self)).await
     }
 
@@ -305,6 +340,13 @@ mod tests {
         Sheet::from([(row.key.clone(), vec![row.call(Address::repeat_byte(0x77))])])
     }
 
+    fn run(due: u64, outcome: Outcome) -> Run {
+        let mut run = Run { due, ..Run::default() };
+        run.add_unhandled(Nonces::default(), sheet(1));
+        run.items[0].outcome = outcome;
+        run
+    }
+
     /// The new address of the row that the first of these sheets has left unpaid.
     fn new_address(addresses: &[u8]) -> Option<Address> {
         let sheets = (1..).zip(addresses.iter().copied().map(sheet)).collect();
@@ -334,16 +376,20 @@ mod tests {
 
     #[test]
     fn only_a_later_execution_of_the_same_key_counts() {
-        let run = |due, outcome| {
-            let mut run = Run { due, ..Run::default() };
-            run.add_unhandled(Nonces::default(), sheet(1));
-            run.items[0].outcome = outcome;
-            run
-        };
         let runs = vec![run(1, Outcome::Skipped), run(2, Outcome::Executed), run(3, Outcome::Skipped)];
         let ledger = Ledger { runs, ..Ledger::default() };
         let later = Vec::from_iter(ledger.runs.iter().map(|run| ledger.is_executed_later(run, &run.items[0])));
         assert_eq!(later, [true, false, false]);
+    }
+
+    #[test]
+    fn the_owners_payment_of_a_key_counts_for_all_other_runs() {
+        let beside = |other: Run| {
+            let ledger = Ledger { runs: vec![other, run(2, Outcome::Missed)], ..Ledger::default() };
+            ledger.may_be_paid_elsewhere(&ledger.runs[1], &ledger.runs[1].items[0])
+        };
+        assert!(beside(run(1, Outcome::PaidLater)) && beside(Run { hides_settled: true, ..Run::default() }));
+        assert!(!beside(run(1, Outcome::Skipped)) && !beside(run(1, Outcome::Executed)));
     }
 
     #[test]

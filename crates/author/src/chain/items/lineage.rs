@@ -11,11 +11,12 @@ use ditto_evaluator::{Key, Unknown};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_sandbox_api::Call;
+use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use serde_json::json;
 
-use super::deadlines::{Version, is_due_by_clock};
+use super::deadlines::{Version, is_due_by_clock, leaves_items_to_owner};
 use crate::chain::following::content;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
@@ -39,6 +40,8 @@ pub(super) struct Lineage {
     pub current: Option<WorkflowId>,
     /// Oldest first.
     pub operations: Vec<(Occurrence, Share)>,
+    /// The versions that may return a list, and whose missed due times only the owner can pay. [`Self::read_lists`] finds them.
+    pub with_lists: BTreeSet<WorkflowId>,
 }
 
 impl Lineage {
@@ -103,23 +106,29 @@ impl Lineage {
                 continue;
             }
             let mut owes_until = Slot::MAX;
-            if is_due_by_clock(workflow) && self.current == Some(id) {
+            let has_due_times = is_due_by_clock(workflow) || self.with_lists.contains(&id);
+            if has_due_times && self.current == Some(id) {
                 owes_until = session_end(network, found).await?.map_or(Slot::MAX, |end| pace.slot_from(end));
             }
-            if is_due_by_clock(workflow) && workflow.limit().is_some_and(|limit| limit.count != 0) {
+            if has_due_times && workflow.limit().is_some_and(|limit| limit.count != 0) {
                 owes_until = owes_until.min(last_counted(network, id).await?);
             }
             // A time that cannot be read gives the affected runs `Stage::Unknown`.
             let published_at = publication_time::exact(network, id).await.unwrap_or_default();
             let end = self.end(network, id).await.or(Err(Unknown));
-            versions.push(Version { workflow: Workflow { published_at, ..workflow.clone() }, end, owes_until });
+            versions.push(Version {
+                workflow: Workflow { published_at, ..workflow.clone() },
+                end,
+                owes_until,
+                has_due_times,
+            });
         }
         Ok(versions)
     }
 
-    /// The sheets of those versions from `oldest` on that pay one.
-    pub(super) async fn sheets(
-        &self,
+    /// Reads the code of the versions from `oldest` on, and returns the sheets of those that pay one.
+    pub(super) async fn read_lists(
+        &mut self,
         network: &Network,
         oldest: WorkflowId,
     ) -> anyhow::Result<BTreeMap<WorkflowId, Sheet>> {
@@ -127,6 +136,9 @@ impl Lineage {
         for (id, version) in self.versions.range(oldest..) {
             let code = content(&network.rpc, network.contracts.registry, &network.block, version.code_hash).await?;
             sheets.extend(sheet(&code).map(|sheet| (*id, sheet)));
+            if leaves_items_to_owner(version) && (script::may_return_list(&code) || Follow::read(&code).is_some()) {
+                self.with_lists.insert(*id);
+            }
         }
         Ok(sheets)
     }

@@ -47,6 +47,12 @@ pub(crate) struct Run {
     pub stage: Stage,
     /// Whether its version pays a sheet, and so has work at every due time.
     pub is_sheet: bool,
+    /// For a due time at which no run began: whether only its script can tell what it owed, and operators do not make up for it.
+    pub needs_script: bool,
+    /// Whether it owed anything only if a condition held.
+    pub is_conditional: bool,
+    /// Whether its items are those of the script's present list, because the endpoint lacks the state of its due time.
+    pub is_from_present: bool,
 }
 
 /// Whether operators can still execute a run's unhandled items. Times are in Unix seconds.
@@ -77,7 +83,7 @@ pub(crate) struct Operation {
 pub(crate) struct Item {
     pub key: Key,
     pub outcome: Outcome,
-    /// Empty unless a skip has recorded them, or the item is a sheet's row.
+    /// Empty unless a skip has recorded them, the item is a sheet's row, or its run never began.
     pub calls: Vec<Call>,
     /// The operation that executed or skipped it.
     pub operation: Option<Operation>,
@@ -89,6 +95,8 @@ pub(crate) struct Item {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
     Executed,
+    /// It was executed, but the token logged nothing for its transfer.
+    Unconfirmed,
     Open,
     Skipped,
     /// It was open when its run ended.
@@ -106,6 +114,7 @@ impl Outcome {
     pub(crate) fn code(self) -> &'static str {
         match self {
             Self::Executed => "executed",
+            Self::Unconfirmed => "unconfirmed",
             Self::Open => "open",
             Self::Skipped => "skipped",
             Self::GivenUp => "given_up",
@@ -151,6 +160,11 @@ impl Run {
         self.count(Outcome::Skipped) + self.count(Outcome::GivenUp) + self.count(Outcome::Missed)
     }
 
+    /// Whether operators have passed over its due time for good, and its script may have had items then.
+    pub(crate) fn is_missed_list(&self) -> bool {
+        self.needs_script && matches!(self.stage, Stage::Closed { .. })
+    }
+
     /// Whether it is a due time at which no run began, and whose items are unknown.
     pub(crate) fn is_bare(&self) -> bool {
         self.first.is_none() && self.items.is_empty()
@@ -158,8 +172,16 @@ impl Run {
 }
 
 impl Item {
-    /// Why it was skipped; empty if it was not.
+    /// Whether operators have made its calls, whether or not a token confirms them.
+    pub(crate) fn is_executed(&self) -> bool {
+        self.operation.is_some() && self.skipped.is_none()
+    }
+
+    /// Why it was skipped or is unconfirmed; empty otherwise.
     pub(crate) fn reason(&self, decoder: &Decoder) -> String {
+        if self.outcome == Outcome::Unconfirmed {
+            return "the token logged nothing for its transfer".to_owned();
+        }
         self.skipped.as_ref().map_or_default(|skipped| reason(skipped, decoder))
     }
 }

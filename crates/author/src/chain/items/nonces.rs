@@ -39,9 +39,15 @@ impl Nonces {
         Address::from_word(keccak256((self.session_key, due).abi_encode()))
     }
 
+    /// Whether the owner has paid or settled any unhandled item of the run that was due at this Unix time.
+    pub(crate) async fn has_record(self, network: &Network, due: u64) -> Result<bool, RpcError> {
+        Ok(!revision::raised(network, self.account, &[self.run_key(due)]).await?.is_empty())
+    }
+
     /// Marks the items that the owner has paid or settled.
     pub(super) async fn read(self, network: &Network, runs: &mut [Run]) -> Result<(), RpcError> {
-        let has_unhandled = |run: &&Run| run.stage != Stage::Handled && (run.is_sheet || run.first.is_some());
+        let has_unhandled =
+            |run: &&Run| run.stage != Stage::Handled && (run.is_sheet || run.needs_script || run.first.is_some());
         let run_keys = Vec::from_iter(runs.iter().filter(has_unhandled).map(|run| self.run_key(run.due)));
         let raised_runs = revision::raised(network, self.account, &run_keys).await?;
         let mut items = Vec::new();

@@ -1,4 +1,4 @@
-//! Reads the amounts for the accounting export: each item's payment, and the owner's transactions.
+//! Reads what receipts show about items: whether each was paid, its amount, and the owner's transactions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,6 +9,7 @@ use anyhow::{Context, bail};
 use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_evaluator::Key;
+use futures::{StreamExt, stream};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -16,8 +17,9 @@ use super::ledger::Ledger;
 use super::nonces::Nonces;
 use super::{Item, Operation, Outcome};
 use crate::chain::index::MAX_REQUESTS;
-use crate::chain::moved::{self, Payment, Transfer};
+use crate::chain::moved::{self, Moved, Payment, Transfer};
 use crate::chain::network::Network;
+use crate::chain::read_error::ReadError;
 use crate::chain::session_id::SessionId;
 use crate::chain::{block_search, logs};
 
@@ -25,6 +27,8 @@ use crate::chain::{block_search, logs};
 const MAX_TRANSACTIONS: usize = 10_000;
 /// Nodes accept 1,000 alternatives for an address or a topic.
 const MAX_ALTERNATIVES: usize = 1_000;
+/// The number of a run's operations that are read at the same time.
+const CONCURRENCY: usize = 16;
 
 alloy::sol! {
     /// A Safe's transaction.
@@ -51,8 +55,7 @@ impl Item {
 fn sum(mut payments: impl Iterator<Item = Payment>) -> Option<Payment> {
     let first = payments.next()?;
     payments.try_fold(first, |sum, next| {
-        let is_alike = Payment { amount: sum.amount, ..next } == sum;
-        is_alike.then(|| Payment { amount: sum.amount.saturating_add(next.amount), ..sum })
+        next.has_parties_of(&sum).then(|| Payment { amount: sum.amount.saturating_add(next.amount), ..sum })
     })
 }
 
@@ -71,11 +74,54 @@ pub(crate) async fn operation_payments(
     operation: &Operation,
     keys: &[&Key],
 ) -> anyhow::Result<Attributed> {
-    let hash = operation.transaction;
-    let session = SessionId { account: nonces.account, session_key: nonces.session_key };
-    let moved = moved::in_transaction(network, session, operation.occurrence, hash).await;
-    let moved = moved.with_context(|| format!("the endpoint does not return transaction {hash}"))?;
+    let moved = read_moved(network, nonces, *operation).await;
+    let moved = moved.with_context(|| format!("the endpoint does not return transaction {}", operation.transaction))?;
     Ok(attributed(keys, moved.payments))
+}
+
+async fn read_moved(network: &Network, nonces: Nonces, operation: Operation) -> Result<Moved, ReadError> {
+    let session = SessionId { account: nonces.account, session_key: nonces.session_key };
+    moved::in_transaction(network, session, operation.occurrence, operation.transaction).await
+}
+
+/// Checks the executed items against their operations' receipts. Without a receipt, their outcome is unknown.
+pub(crate) async fn confirm(network: &Network, ledger: &mut Ledger) {
+    let nonces = ledger.nonces;
+    for run in &mut ledger.runs {
+        let reads = Vec::from_iter(run.operations.iter().map(|operation| read_moved(network, nonces, *operation)));
+        let results: Vec<_> = stream::iter(reads).buffered(CONCURRENCY).collect().await;
+        for (operation, moved) in run.operations.iter().zip(results) {
+            let is_own = |item: &Item| item.operation.is_some_and(|own| own.occurrence == operation.occurrence);
+            let items = Vec::from_iter(run.items.iter_mut().filter(|item| item.is_executed() && is_own(item)));
+            match moved {
+                Ok(moved) => mark_unconfirmed(nonces.account, items, &moved),
+                Err(_) => {
+                    ledger.is_incomplete |= !items.is_empty();
+                    for item in items {
+                        item.outcome = Outcome::Unknown;
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Marks those of an operation's executed items that have an unconfirmed transfer. One that belongs to no single item of a
+/// script may belong to any.
+fn mark_unconfirmed(account: Address, items: Vec<&mut Item>, moved: &Moved) {
+    let is_unconfirmed = |payment: &Payment| moved.unconfirmed.iter().any(|other| other.has_parties_of(payment));
+    let called = moved.calls.iter().filter_map(|call| Payment::from_call(account, call)).collect();
+    let called = attributed(&Vec::from_iter(items.iter().map(|item| &item.key)), called);
+    let concerns_all = called.others.iter().any(is_unconfirmed);
+    for item in items {
+        let is_affected = match item.amount(account) {
+            Some(payment) => is_unconfirmed(&payment),
+            None => concerns_all || called.by_key.get(&item.key).is_some_and(is_unconfirmed),
+        };
+        if is_affected {
+            item.outcome = Outcome::Unconfirmed;
+        }
+    }
 }
 
 /// The chain does not record which calls belong to an item. A key that is an address gets that address's transfers.
@@ -179,6 +225,7 @@ async fn candidates(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::model::payments::rows::Row;
 
     fn to(recipient: u8, amount: u64) -> Payment {
         Payment { token: None, from: Address::ZERO, to: Address::repeat_byte(recipient), amount: U256::from(amount) }
@@ -189,6 +236,27 @@ mod tests {
         let [one, two] = [1, 2].map(|byte| Key::new(&Address::repeat_byte(byte).to_string()));
         let found = attributed(&[&one, &two], vec![to(2, 5), to(9, 1), to(2, 6)]);
         assert_eq!(found, Attributed { by_key: [(two, to(2, 11))].into(), others: vec![to(9, 1)] });
+    }
+
+    #[test]
+    fn an_unconfirmed_transfer_marks_its_item_or_else_all_that_may_have_it() {
+        let row = |recipient| Row::new(None, Address::repeat_byte(recipient), U256::ONE).call(Address::repeat_byte(7));
+        let outcomes = |keys: &[&str]| {
+            let unconfirmed = Vec::from_iter(Payment::from_call(Address::ZERO, &row(2)));
+            let moved = Moved { calls: vec![row(1), row(2), row(3)], unconfirmed, ..Moved::default() };
+            let mut items = Vec::from_iter(keys.iter().map(|key| Item {
+                key: Key::new(key),
+                outcome: Outcome::Executed,
+                calls: Vec::new(),
+                operation: None,
+                skipped: None,
+                payment: Address::ZERO,
+            }));
+            mark_unconfirmed(Address::ZERO, items.iter_mut().collect(), &moved);
+            Vec::from_iter(items.iter().map(|item| item.outcome))
+        };
+        assert_eq!(outcomes(&["a", "b", "c"]), [Outcome::Executed, Outcome::Unconfirmed, Outcome::Executed]);
+        assert_eq!(outcomes(&["a", "b"]), [Outcome::Unconfirmed; 2]);
     }
 
     #[test]

@@ -77,6 +77,14 @@ impl<'a> Choice<'a> {
         });
     }
 
+    /// Leaves out the items that may not be owed any more, or never were. `listed` has the keys of the workflow's present list,
+    /// unless its script could not run.
+    pub(super) fn keep_certainly_owed(&mut self, ledger: &Ledger, listed: Option<&[String]>) {
+        self.refuse(|run, item| {
+            Some(format!("{}. To pay it anyway, name it with `--item`", doubt(ledger, listed, run, item)?))
+        });
+    }
+
     /// Keeps as many items as one transaction can settle.
     pub(super) async fn keep_fitting(&mut self, network: &Network, account: Address) {
         let gas = self.chosen.iter().take(MAX_ITEMS).map(|_| ITEM_GAS + network.block.rules.storage.0);
@@ -136,6 +144,26 @@ impl<'a> Choice<'a> {
                 None => self.chosen.push((run, item)),
             }
         }
+    }
+}
+
+/// Why an unpaid item may not be owed. A script may return one debt in every run until it is paid, as for a top-up, or a new
+/// one under the same key, as in billing. Only its owner knows which. A sheet's row is owed for each payday.
+fn doubt(ledger: &Ledger, listed: Option<&[String]>, run: &Run, item: &Item) -> Option<&'static str> {
+    let is_listed = listed.map(|keys| keys.contains(&item.key.to_string()));
+    let has_open_run = ledger.runs.iter().any(Run::is_open);
+    if run.is_from_present {
+        Some("the endpoint lacks the state of its due time, so it is from the script's present list")
+    } else if run.is_sheet {
+        None
+    } else if ledger.is_executed_later(run, item) {
+        Some("a later run has executed this key")
+    } else if is_listed != Some(false) && has_open_run {
+        Some("operators may pay this key in the run that is due now")
+    } else if is_listed != Some(true) && (run.first.is_none() || ledger.may_be_paid_elsewhere(run, item)) {
+        Some("the script no longer returns this key, so it may have been paid otherwise")
+    } else {
+        None
     }
 }
 
@@ -214,6 +242,32 @@ mod tests {
     fn a_high_fee_leaves_items_for_another_transaction() {
         let count = |gas_limit| count_fitting([250_000; MAX_ITEMS].into_iter(), gas_limit);
         assert_eq!([u64::MAX, 9_000_000, 0].map(count), [MAX_ITEMS, 24, 1]);
+    }
+
+    #[test]
+    fn a_scripts_item_is_paid_unnamed_only_if_nothing_else_can_have_paid_it() {
+        let run = |due, first, outcome| {
+            let (key, calls) = (Key::new("a"), Vec::new());
+            let item = Item { key, outcome, calls, operation: None, skipped: None, payment: Address::ZERO };
+            Run { due, first, items: vec![item], ..Run::default() }
+        };
+        let skipped = || run(1, Some(1), Outcome::Skipped);
+        let missed = || run(1, None, Outcome::Missed);
+        let open = || Run { due: 2, stage: Stage::Open { until: 9 }, ..Run::default() };
+        let is_paid = |runs: Vec<Run>, is_listed: bool| {
+            let mut ledger = Ledger::default();
+            ledger.runs = runs;
+            let listed = Vec::from_iter(is_listed.then(|| "a".to_owned()));
+            doubt(&ledger, Some(&listed), &ledger.runs[0], &ledger.runs[0].items[0]).is_none()
+        };
+        assert!(is_paid(vec![skipped()], false) && is_paid(vec![missed()], true));
+        assert!(!is_paid(vec![missed()], false));
+        assert!(!is_paid(vec![Run { is_from_present: true, ..missed() }], true));
+        assert!(!is_paid(vec![skipped(), run(2, Some(2), Outcome::Executed)], true));
+        assert!(is_paid(vec![Run { is_sheet: true, ..skipped() }, run(2, Some(2), Outcome::Executed)], true));
+        assert!(!is_paid(vec![missed(), open()], true) && is_paid(vec![skipped(), open()], false));
+        assert!(!is_paid(vec![skipped(), run(2, Some(2), Outcome::PaidLater)], false));
+        assert!(is_paid(vec![skipped(), run(2, Some(2), Outcome::PaidLater)], true));
     }
 
     #[test]

@@ -1,17 +1,18 @@
 //! `workflow retry`: the owner pays unpaid items, or records that they are settled.
 //!
-//! By default, the command selects the latest run or missed payday, and names the others that have unpaid items. With
+//! By default, the command selects the latest run or missed due time, and names the others that have unpaid items. With
 //! an earlier version's number, it selects that version's latest run. For a workflow with events, it selects all runs.
 
 mod choice;
 
 use std::collections::BTreeSet;
 
-use anyhow::ensure;
+use anyhow::{Context, ensure};
 use chrono::{DateTime, Utc};
 use clap::Args;
 use ditto_core::terminal::{DIM, WARNING};
 use ditto_evaluator::Key;
+use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
 use self::choice::Choice;
@@ -21,12 +22,13 @@ use crate::chain::chosen::Chosen;
 use crate::chain::items::{Item, Ledger, Outcome, Run, Stage};
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
+use crate::chain::revision;
 use crate::commands::sending::{OwnerCalls, OwnerFlags, nothing, send};
 use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, timestamp};
 use crate::system::{eprintln, println};
-use crate::trial::open_items::{self, Unnamed};
+use crate::trial::open_items::{self, Missed, Unnamed};
 use crate::trial::report;
 
 /// Most other runs that are named: a year of monthly ones.
@@ -36,7 +38,7 @@ const NAMED_RUNS: usize = 12;
 pub(crate) struct RetryOptions {
     /// The workflow's number, or its name
     id: Chosen,
-    /// Only the item with this key, even if the sheet has replaced its address. Repeatable
+    /// Only the item with this key, even if it may have been paid otherwise, or has a new address. Repeatable
     #[arg(long = "item", value_name = "KEY", allow_hyphen_values = true)]
     items: Vec<String>,
     /// The items of the run with this due time, as `status --csv` writes it. Default: the latest run with items, or all
@@ -75,9 +77,11 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     }
     let mut ledger = Ledger::read(&network, &found, usize::MAX).await?;
     let has_events = found.for_operators().events().next().is_some();
+    let asked = options.due.map(|due| slot_start(&network, due.timestamp().unsigned_abs()));
+    Box::pin(name_missed_list(&network, &mut ledger, found.id, asked)).await?;
     // A later run of a list may have paid what an earlier one left, so only its owner can choose an earlier run.
     let latest = if has_events { None } else { ledger.latest(found.id).map(|run| run.due) };
-    let due = options.due.map(|due| slot_start(&network, due.timestamp().unsigned_abs())).or(latest);
+    let due = asked.or(latest);
     let is_chosen = |run: &Run| due.map_or(has_events, |due| run.due == due) && !run.is_bare();
     for run in ledger.runs.iter_mut().filter(|run| is_chosen(run) && matches!(run.stage, Stage::Closed { .. })) {
         if let Err(failed @ Unnamed::Failed(_)) = open_items::name(&network, &found, ledger.nonces, run, &[]).await? {
@@ -98,6 +102,11 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     items.retain(|(run, item)| !is_withheld(run, item.outcome));
     let selects_all = options.items.is_empty() && !runs.iter().any(|run| is_withheld(run, Outcome::GivenUp));
     let mut choice = Choice::finalized(&network, account, items).await?;
+    let pays_list = !has_events && !options.settled && !choice.chosen.is_empty();
+    let listed = if pays_list { Box::pin(present_keys(&network, &found, &ledger)).await } else { None };
+    if pays_list && options.items.is_empty() {
+        choice.keep_certainly_owed(&ledger, listed.as_deref());
+    }
     if options.settled {
         choice.keep_fitting(&network, account).await;
     } else {
@@ -128,11 +137,19 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
         ensure!(!ledger.is_incomplete || options.due.is_some(), unknown);
         return nothing(flags, "no selected item is left for the owner to pay", account);
     }
-    if !has_events && !options.settled {
-        warn_of_later_runs(&choice, &ledger);
-        Box::pin(warn_of_removed_items(&network, &found, &ledger, &choice)).await;
+    if let Some(listed) = &listed {
+        warn_of_removed_items(&choice, listed);
     }
-    let calls = ledger.nonces.spend(&network, &choice.chosen, options.settled).await?;
+    let mut calls = Vec::new();
+    // A file may execute after the network's next run, which may pay the same keys.
+    if pays_list
+        && options.items.is_empty()
+        && choice.chosen.iter().any(|(run, _)| !run.is_sheet)
+        && let Some(current) = ledger.current()
+    {
+        calls.push(revision::without_further_operation(&network, account, current).await?);
+    }
+    calls.extend(ledger.nonces.spend(&network, &choice.chosen, options.settled).await?);
     let what = format!("{verb} {} of workflow {}", counted(choice.chosen.len(), "unpaid item"), found.id);
     let next = match unpaid {
         0 => "No unpaid item of this run is left.".to_owned(),
@@ -143,6 +160,34 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let left = choice.left.iter().map(|(item, reason)| json!({ "key": item.key.to_string(), "reason": reason }));
     let fields = [(done, json!(keys)), ("left", left.collect())];
     send(&network, flags, OwnerCalls { account, what: &what, calls, next: &next, fields: &fields, once: false }).await
+}
+
+/// Has the script name the items of the due time that was `asked` for, or else of the latest one, if its run never began.
+async fn name_missed_list(
+    network: &Network,
+    ledger: &mut Ledger,
+    id: WorkflowId,
+    asked: Option<u64>,
+) -> anyhow::Result<()> {
+    let recorded = ledger.latest(id).map(|run| (run.due, run.unpaid()));
+    let due = asked.or(ledger.last_missed_list().filter(|missed| recorded.is_none_or(|(due, _)| due < *missed)));
+    let Some(run) = ledger.runs.iter_mut().find(|run| run.is_missed_list() && Some(run.due) == due) else {
+        return Ok(());
+    };
+    let missed = match Missed::at_due_time(network, run, &[]).await {
+        Ok(missed) => missed,
+        // The present list is a guess, which must not take the place of recorded items.
+        Err(_) if asked.is_none() && recorded.is_some_and(|(_, unpaid)| unpaid > 0) => return Ok(()),
+        Err(_) => {
+            run.is_from_present = true;
+            let unknown = format!("the script cannot name the items that were due at {}", timestamp(run.due));
+            Missed::at_present(network, run, &[]).await.context(unknown)?
+        }
+    };
+    if let Missed::List(list) = missed {
+        run.name(network, ledger.nonces, list).await?;
+    }
+    Ok(())
 }
 
 /// A run's due time is the start of the slot that contains its schedule's time.
@@ -188,16 +233,6 @@ fn warn_of_other_runs(ledger: &Ledger, others: &[&Run]) {
     }
 }
 
-/// Only the owner knows whether a later run's item with the same key was another payment, as in a payroll.
-fn warn_of_later_runs(choice: &Choice<'_>, ledger: &Ledger) {
-    let mut repeated = choice.chosen.iter().filter(|(run, item)| ledger.is_executed_later(run, item));
-    if let Some((_, first)) = repeated.next() {
-        let count = repeated.count() + 1;
-        let key = first.key.to_string();
-        warn(&format!("a later run executed {count} of these keys, such as {key:?}. This pays them in addition"));
-    }
-}
-
 /// Such rows are chosen only if `--item` names them.
 fn warn_of_old_addresses(choice: &Choice<'_>, ledger: &Ledger) {
     for (run, item) in &choice.chosen {
@@ -211,18 +246,18 @@ fn warn_of_old_addresses(choice: &Choice<'_>, ledger: &Ledger) {
     }
 }
 
+/// The keys of the workflow's present list; `None` if its script cannot run.
+async fn present_keys(network: &Network, found: &Found, ledger: &Ledger) -> Option<Vec<String>> {
+    if let Some(sheet) = ledger.latest_sheet() {
+        return Some(sheet.keys().map(Key::to_string).collect());
+    }
+    let keys = open_items::present_keys(network, found).await;
+    keys.inspect_err(|error| warn(&format!("the script could not run, so its present list is unknown ({error:#})")))
+        .ok()
+}
+
 /// An edit may have replaced an unpaid item by one with another key.
-async fn warn_of_removed_items(network: &Network, found: &Found, ledger: &Ledger, choice: &Choice<'_>) {
-    let listed = match ledger.latest_sheet() {
-        Some(sheet) => Ok(sheet.keys().map(Key::to_string).collect()),
-        None => open_items::present_keys(network, found).await,
-    };
-    let listed: Vec<String> = match listed {
-        Ok(listed) => listed,
-        Err(error) => {
-            return warn(&format!("the script could not run, so these items may have left its list ({error:#})"));
-        }
-    };
+fn warn_of_removed_items(choice: &Choice<'_>, listed: &[String]) {
     for (_, item) in &choice.chosen {
         let key = item.key.to_string();
         if !listed.contains(&key) {

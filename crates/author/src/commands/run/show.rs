@@ -82,7 +82,7 @@ pub(crate) fn run(project: &Project, run: &DryRun) {
     }
     println!();
     if !report.blocks.is_empty() {
-        show_usage(report, !run.keys.is_empty());
+        show_usage(report, !run.items.is_empty());
     }
     for words in &report.session_limits {
         entry("limits", &hanging(words, INDENT));

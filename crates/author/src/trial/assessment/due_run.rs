@@ -10,6 +10,7 @@ use super::Scope;
 use super::failed_read::FailedRead;
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
+use crate::chain::items::nonces::Nonces;
 use crate::chain::nodes;
 use crate::chain::published::{self, Found};
 use crate::chain::read_error::rpc_cause;
@@ -67,6 +68,11 @@ impl<'a> DueRun<'a> {
             return Err(FailedRead::Events(failed_request(&chains)));
         }
         let Some(mut due) = due else { return Ok(None) };
+        // What is left of an expired run that its owner has taken over is reported with the losses.
+        let nonces = Nonces { account: found.workflow.account, session_key: found.workflow.sessionKey };
+        if !due.is_open && nonces.has_record(network, chains.rules.schedule().start_seconds(due.slot)).await? {
+            return Ok(None);
+        }
         let expires = due.since.saturating_add(found.options().late_hours * HOUR);
         let renewal = status.grant.as_ref().and_then(|grant| grant.awaited_renewal(due.since, network.block.timestamp));
         due.renewal = renewal.filter(|renewal| latest < *renewal && *renewal < expires);

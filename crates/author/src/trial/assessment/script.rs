@@ -1,7 +1,7 @@
 //! Runs a published script for an assessment. Most due runs have nothing to do, and leave no trace on the chain.
 
 use alloy::primitives::U256;
-use ditto_evaluator::{Diagnostic, Owed};
+use ditto_evaluator::{Diagnostic, Item, Owed};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::outcome::Outcome;
@@ -44,8 +44,8 @@ pub(crate) struct Attempted {
     pub renews: bool,
     /// The daily limit that one of the problems reports.
     pub spent: Option<SpentLimit>,
-    /// The keys of the open items, if the script returned a list.
-    pub keys: Vec<String>,
+    /// The open items, if the script returned a list.
+    pub items: Vec<Item>,
     /// Whether it continues a run in progress.
     pub has_begun: bool,
     /// The run's cost, if it has calls.
@@ -69,6 +69,10 @@ pub(super) enum Work {
 }
 
 impl Attempted {
+    pub(crate) fn keys(&self) -> Vec<String> {
+        self.items.iter().map(|item| item.key.to_string()).collect()
+    }
+
     /// Whether the script makes calls or fails, as opposed to having nothing to do.
     pub(super) fn acts(&self) -> bool {
         self.attempt.outcome != Outcome::NothingToDo.kind()

@@ -139,7 +139,7 @@ mod tests {
             warnings: Vec::new(),
             renews: false,
             spent: None,
-            keys: Vec::new(),
+            items: Vec::new(),
             has_begun: false,
             run_wei: None,
             gas: None,
