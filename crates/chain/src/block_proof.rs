@@ -135,7 +135,8 @@ impl BlockProofs {
         let header = match request.anchor {
             Anchor::Chain(_) => {
                 let params: Vec<&RawValue> = serde_json::from_str(&request.params).ok()?;
-                Request::block(serde_json::from_str::<U64>(params.last()?.get()).ok()?.to())
+                let number = params.get(if form == Form::Word { 2 } else { 1 })?;
+                Request::block(serde_json::from_str::<U64>(number.get()).ok()?.to())
             }
             anchor => Request::new("eth_getBlockByHash", &json!([anchor.hash(), false])),
         };

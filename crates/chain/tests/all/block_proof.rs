@@ -14,7 +14,7 @@ use crate::proxy::{Anvil, Mischief};
 
 /// Returns its sender and the transaction's origin.
 const SENDER: Address = Address::repeat_byte(0xb1);
-/// Calls its sender with 2,300 gas, and returns what that returns.
+/// Calls its sender with 4,000 gas, which is too little for a cold account besides, and returns what that returns.
 const CALLS_BACK: Address = Address::repeat_byte(0xb2);
 /// Returns its first storage slot, which is 7.
 const ACCOUNT: Address = Address::repeat_byte(0xb3);
@@ -28,7 +28,7 @@ async fn chain(first_block: u64) -> (Anvil, BlockNumHash) {
     let anvil = Anvil::of(anvil::Anvil::start(&flags));
     for (address, code) in [
         (SENDER, "0x335f523260205260405ff3"),
-        (CALLS_BACK, "0x60205f5f5f5f336108fcf15060205ff3"),
+        (CALLS_BACK, "0x60205f5f5f5f33610fa0f15060205ff3"),
         (ACCOUNT, "0x5f545f5260205ff3"),
         (REVERTS, "0x365f5f37365ffd"),
         (INVALID, "0xfe"),

@@ -35,7 +35,7 @@ impl Setting {
     /// Replaces a few networks by one that pays for deposits on the second chain, with default settings. That chain includes them
     /// again in other blocks, after a workflow that did not wait would have paid.
     pub(super) fn add_bridge(&mut self, random: &mut Random) {
-        if !random.happens(70) {
+        if !random.happens(90) {
             return;
         }
         let mut spec = Spec { script: random.pick(&[Script::EachEvent, Script::Pays]), ..Spec::new(FIRST_NAME) };
