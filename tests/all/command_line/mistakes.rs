@@ -95,8 +95,11 @@ fn every_option_that_takes_an_address_checks_its_checksum() {
         let takes_address = |option: &&String| {
             *option == "--account" || (*option != "--listen" && help.contains(&format!("{option} <ADDRESS>")))
         };
-        for option in options.iter().filter(takes_address) {
-            let typed = [option.as_str(), "0x70997970C51812dc3A010C7d01b50e0d17dc79c8"];
+        // These subcommands inherit it from their parent, which is tried too.
+        let is_inherited = |option: &str| option == "--contract-addr" && path.len() > 1 && path[0] != "workflow";
+        for option in options.iter().filter(takes_address).filter(|option| !is_inherited(option)) {
+            // Without a further option, missing arguments would be reported first.
+            let typed = [option.as_str(), "0x70997970C51812dc3A010C7d01b50e0d17dc79c8", "--help"];
             let text = output_text(&run(directory.path(), &[&path[..], &typed].concat()));
             assert!(text.contains("is mistyped"), "{path:?} {option}: {text}");
             tried += 1;
