@@ -106,9 +106,7 @@ impl Occurrences {
     /// Checks whether a serial workflow is due.
     pub(super) async fn serial(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, Stop> {
         self.due(check, context).await.map_err(|stop| match stop {
-            Stop::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)
-                if self.follows_values(&check.workflow, check.due_slot()) =>
-            {
+            Stop::NotDue(why) if why.has_not_fired() && self.follows_values(&check.workflow, check.due_slot()) => {
                 NotDue::ValuesWait.into()
             }
             stop => stop,

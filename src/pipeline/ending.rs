@@ -197,9 +197,7 @@ pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Endi
     }
     match ending {
         // Without a schedule, the next slot is another due time.
-        Ending::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)
-            if is_serial && workflow.is_scheduled() =>
-        {
+        Ending::NotDue(why) if why.has_not_fired() && is_serial && workflow.is_scheduled() => {
             close(in_flight, vec![(workflow.id, *due_slot)], context).await;
         }
         // A later attempt would use a state that the occurrence was not about.

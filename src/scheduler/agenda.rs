@@ -145,9 +145,8 @@ impl Agenda {
         let Some(entry) = self.entries.get_mut(&workflow.id) else { return };
         // A follower runs as a copy with its curator's code, which may change.
         let is_own = Arc::ptr_eq(&entry.workflow, workflow);
-        // A workflow that waits for finality must not sleep, because nothing wakes it when a block becomes final.
-        let waits = workflow.waits(self.target.id).any(|wait| wait.seconds > 0);
-        let may_sleep = is_current && is_own && now.rules.is_continuous(workflow) && !waits;
+        let may_sleep =
+            is_current && is_own && now.rules.is_continuous(workflow) && !workflow.has_waiting_crossing(self.target.id);
         let is_soon = || now.rules.next_check(workflow, now.slot).is_some_and(|next| next <= now.slot + WATCH_SLOTS);
         match hint {
             Hint::NoEvents if now.rules.follows_events(workflow) => {

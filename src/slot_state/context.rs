@@ -88,7 +88,7 @@ pub struct SlotContext {
     pub gate: Arc<Gate>,
     /// What the operator has derived from the chain that ends in its pin. Set when its plan begins.
     pub derived: DerivedCell,
-    /// The nonces with which its runs were decided.
+    /// The nonces that its checks read together.
     pub nonces: LoadedNonces,
     /// Findings for the scheduler.
     pub hints: Arc<Hints>,

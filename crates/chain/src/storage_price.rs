@@ -22,8 +22,8 @@ const GAS_WITHOUT_RESERVOIR: u64 = 1 << 24;
 const FULL_TRIAL_GAS: u64 = 30_000_000;
 /// The most gas for an operation's calls if the dry run has [`GAS_WITHOUT_RESERVOIR`] gas.
 const MOST_CALL_GAS: u64 = 14_000_000;
-/// The same for the items of `ItemMeter`, which keeps back more for itself. With 14 million, it cannot begin a long list.
-const MOST_ITEM_GAS: u64 = 12_000_000;
+/// The same for a workflow's run, whose meters and long call data need more of that gas.
+const MOST_RUN_GAS: u64 = 12_000_000;
 
 /// The cost of a new storage slot, in gas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,10 +64,10 @@ impl StoragePrice {
         if self.is_dear() { allowed.min(MOST_CALL_GAS) } else { allowed }
     }
 
-    /// As [`Self::most_call_gas`], for a trial of items.
+    /// As [`Self::most_call_gas`], for a workflow's run.
     #[must_use]
-    pub fn most_item_gas(self, allowed: u64) -> u64 {
-        if self.is_dear() { allowed.min(MOST_ITEM_GAS) } else { allowed }
+    pub fn most_run_gas(self, allowed: u64) -> u64 {
+        if self.is_dear() { allowed.min(MOST_RUN_GAS) } else { allowed }
     }
 }
 

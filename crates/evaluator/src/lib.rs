@@ -40,7 +40,7 @@ pub use diagnostic::{Code, Diagnostic, Join, Severity, rendered};
 pub use due::attempts::{
     MAX_BACKOFF_PERIODS, is_attempt, is_attempt_after, is_continued, last_chance, last_prompt_slot, open_slots,
 };
-pub use due::expiry::{LONGEST_WAIT_DAYS, waits_long};
+pub use due::expiry::{LONGEST_WAIT_DAYS, lateness, waits_long};
 pub use due::history::{Executed, Execution, History, Unknown, outcome_in};
 pub use due::lineage::predecessors;
 pub use due::overlap::{Window, Windows, overlapping_attempts};

@@ -178,6 +178,12 @@ impl EditionStarts {
         self.first_slot_or_never(6)
     }
 
+    /// Since this slot, triggers on other chains wait for finality by default.
+    #[must_use]
+    pub fn default_waits_since(self) -> Slot {
+        self.first_slot_or_never(8)
+    }
+
     fn first_slot_or_never(self, edition: u32) -> Slot {
         self.first_slot(edition).unwrap_or(Slot::MAX)
     }

@@ -409,15 +409,15 @@ impl Executions {
     }
 }
 
-/// Whether a lane with these sequence numbers counts only one publication's operations, and all under one key. Kernel cuts a
-/// lane's number, so two workflows may share one.
-fn is_own_lane(sequences: Sequences) -> bool {
-    matches!(sequences, [_, 0, 0] | [0, _, 0])
+/// The sequence numbers that follow so many operations in a lane of its own, or else those that were `read`.
+fn following(operations: u64, read: Sequences) -> Sequences {
+    if is_own_lane(read) { [operations, 0, 0] } else { read }
 }
 
-/// The sequence numbers that follow so many operations. Those that were `read` show under which key they were made.
-fn following(operations: u64, read: Sequences) -> Sequences {
-    if is_own_lane(read) { read.map(|sequence| if sequence == 0 { 0 } else { operations }) } else { read }
+/// Whether a lane with these sequence numbers counts only one publication's operations. Nexus and Kernel cut a lane's number,
+/// so two workflows may share one.
+fn is_own_lane(sequences: Sequences) -> bool {
+    matches!(sequences, [_, 0, 0])
 }
 
 fn pin(context: &SlotContext) -> BlockNumHash {

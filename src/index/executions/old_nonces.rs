@@ -1,10 +1,13 @@
 //! Finds the time of an old operation by bisecting its lane's nonce over historical state. The empty words of the bitmap
 //! after that time then need not be read.
 
-use alloy::primitives::{Address, U256};
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, Bytes, U64, U256};
+use alloy::sol_types::SolCall;
 use ditto_chain::bindings::EntryPoint::getNonceCall;
-use ditto_chain::{DatedBlock, Request, Rpc, RpcError, call_at};
+use ditto_chain::{Anchor, DatedBlock, Request, Rpc, RpcError, call_at};
 use futures::future::try_join_all;
+use serde_json::json;
 
 /// Each round trip divides the blocks into this many parts.
 const PARTS: u64 = 4;
@@ -22,7 +25,8 @@ pub(super) struct OldNonces<'a> {
 
 impl OldNonces<'_> {
     /// A Unix time shortly after the lane's nonce reached this number. `None` if the endpoint's state does not show one.
-    pub(super) async fn time_of(mut self, nonce: u64, head: u64) -> Result<Option<u64>, RpcError> {
+    pub(super) async fn time_of(mut self, nonce: u64, pin: BlockNumHash) -> Result<Option<u64>, RpcError> {
+        let head = pin.number;
         // Keys that were never used need no further requests.
         let mut at_head = self.read(&[head]).await?.into_iter();
         self.keys.retain(|_| at_head.next() != Some(vec![Some(0)]));
@@ -48,10 +52,25 @@ impl OldNonces<'_> {
                 break;
             }
         }
-        if !has_lower {
+        // The search's answers have no proof of their block, and too early a result would hide an execution.
+        if !has_lower || self.proved_sum(after, pin).await? < Some(nonce) {
             return Ok(None);
         }
         Ok(Some(self.rpc.ask_for::<DatedBlock>(Request::block(after)).await?.timestamp))
+    }
+
+    /// The number of operations up to an ancestor of the pin. `None` if the endpoint does not answer from that block's state.
+    async fn proved_sum(&self, block: u64, pin: BlockNumHash) -> Result<Option<u64>, RpcError> {
+        let read_key = |key: U256| async move {
+            let data = Bytes::from(getNonceCall { sender: self.account, key: key.wrapping_to() }.abi_encode());
+            let params = json!([{ "to": self.entry_point, "data": data }, U64::from(block)]);
+            self.rpc.ask_for::<U256>(Request::new("eth_call", &params).anchored(Anchor::Chain(pin))).await
+        };
+        match try_join_all(self.keys.iter().copied().map(read_key)).await {
+            Ok(nonces) => Ok(Some(nonces.iter().map(U256::wrapping_to::<u64>).fold(0, u64::saturating_add))),
+            Err(RpcError::Node { .. }) => Ok(None),
+            Err(error) => Err(error),
+        }
     }
 
     /// Each key's sequence number at each block.

@@ -228,7 +228,7 @@ impl Tails {
         let ContractsConfig { entry_point, validator_module, .. } = self.contracts;
         let keys = nonce_keys(validator_module, lane.workflow as u32).into();
         let nonces = OldNonces { rpc: self.node.rpc(), entry_point, account: lane.account, keys };
-        let time = nonces.time_of(nonce, pin.number).await?;
+        let time = nonces.time_of(nonce, pin).await?;
         let slot = time.and_then(|time| self.schedule.slot_at_ms(time.saturating_mul(1_000)));
         // A further word covers an operation that executed just before its slot.
         Ok(slot.filter(|slot| *slot >= lane.first).map(|slot| (slot + WORD_SLOTS).next_multiple_of(WORD_SLOTS)))

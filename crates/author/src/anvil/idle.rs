@@ -31,6 +31,7 @@ pub(super) fn not_due(version: Version<'_>, stop: Stop, next_time: Option<u64>) 
         NotDue::NoEvents | NotDue::EventsIgnored => {
             Code::NotDue.note("an event trigger has no waiting event. Only events after the publication count")
         }
+        NotDue::EventsTooYoung => Code::NotDue.note("its events wait until their blocks are old enough"),
         NotDue::Idle | NotDue::ValuesWait => Code::NotDue.note("a condition does not hold"),
         NotDue::NoCrossing => Code::NotDue.note("its condition has not crossed its threshold (`once_per_crossing`)"),
         NotDue::Served | NotDue::BetweenAttempts => match next_time {

@@ -12,11 +12,12 @@ use crate::model::manifest::Manifest;
 use crate::model::publication;
 use crate::model::units::grouped;
 
-/// A workflow with only those parts of a manifest that decide its waits. Invalid triggers are reported elsewhere.
+/// A workflow with only those parts of a manifest that decide its waits, and whether it sleeps meanwhile. Invalid triggers are reported elsewhere.
 pub(crate) fn workflow(manifest: &Manifest) -> Workflow {
     let Manifest { overlap, finality_seconds, confirmation_seconds, .. } = *manifest;
     let triggers = publication::triggers(manifest).unwrap_or_default();
-    let options = Options { overlap, finality_seconds, confirmation_seconds, ..Options::default() };
+    let crossing = publication::crossing_option(manifest).unwrap_or_default().map(Box::new);
+    let options = Options { overlap, finality_seconds, confirmation_seconds, crossing, ..Options::default() };
     Workflow { options: Ok(options), ..due::unpublished(&triggers, Validity::default()) }
 }
 

@@ -64,7 +64,7 @@ pub(crate) trait Attempts {
 /// Whether this reason closes a schedule's due time.
 #[must_use]
 pub(crate) fn closes_due_time(workflow: &Workflow, why: NotDue) -> bool {
-    workflow.is_scheduled() && matches!(why, NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)
+    workflow.is_scheduled() && why.has_not_fired()
 }
 
 /// Says why nothing is owed for the due time with this Unix time.

@@ -31,8 +31,9 @@ pub(crate) async fn in_words(
     let next = due::next(manifest, &published, now, 2);
     let is_rare = matches!(next.as_deref(), Some([first, second]) if second.0 - first.0 > WATCH_SLOTS);
     let has_events = triggers.iter().any(|trigger| matches!(trigger, Trigger::Event(_)));
-    let waits = wait::workflow(manifest).waits(manifest.target_chain).any(|wait| wait.seconds > 0);
-    if !waits && triggers.iter().any(Trigger::reads_a_chain) {
+    if !wait::workflow(manifest).has_waiting_crossing(manifest.target_chain)
+        && triggers.iter().any(Trigger::reads_a_chain)
+    {
         lines.push("between runs, it sleeps until its triggers fire; operators record nothing meanwhile".to_owned());
     }
     if is_rare {

@@ -34,9 +34,9 @@ pub(super) struct Session {
 }
 
 impl Session {
-    /// The call that tries these items with `gas` for all of them, or with as much as `ItemMeter` can give them.
+    /// The call that tries these items with `gas` for all of them.
     pub(super) fn item_trial(&self, items: &[&[Call]], gas: u64) -> tryItemsCall {
-        item_meter_call(items, self.storage.most_item_gas(gas), self.payers.common())
+        item_meter_call(items, gas, self.payers.common())
     }
 
     /// The call that tries these calls as one item.
@@ -94,7 +94,7 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
         }
         let storage = self.chain.storage_price().await?;
         let allowed = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX);
-        let gas = storage.most_call_gas(allowed.min(self.network.at(pricing.slot).batch_gas));
+        let gas = storage.most_run_gas(allowed.min(self.network.at(pricing.slot).batch_gas));
         let tip = self.tip(policy.maxFeePerGas);
         let spare_call_gas = workflow.spare_call_gas().unwrap_or_default();
         Ok(Session {

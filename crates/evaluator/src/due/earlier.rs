@@ -57,7 +57,7 @@ impl<H: History> AtSlot<'_, H> {
         };
         let start = self.starts(workflow, from).await?;
         let end = Cursor::after(workflow, self.pins);
-        let mut later = self.logs(workflow, &start, &end, parts.len() + 1, false).await?;
+        let (mut later, _) = self.logs(workflow, &start, &end, parts.len() + 1, false).await?;
         let mut part = 0;
         let mut in_range = Vec::new();
         while !later.is_empty()

@@ -44,6 +44,8 @@ pub(super) struct Waiting {
     /// The end of the blocks that its triggers see.
     pub end: Cursor,
     pub follows_backlog: bool,
+    /// Whether there are events after those blocks.
+    pub has_younger: bool,
 }
 
 /// Where a workflow's waiting events begin.
@@ -115,9 +117,9 @@ impl<H: History> AtSlot<'_, H> {
         let is_own_backlog = follows_backlog && past.handled.is_some_and(|(last, _)| last.workflow == workflow.id);
         let has_fired = is_continuing || (is_own_backlog && past.part().is_none());
         let end = Cursor::after(workflow, &self.horizons(workflow, draw).await?);
-        let logs = self.logs(workflow, &start, &end, runs, has_fired).await?;
+        let (logs, has_younger) = self.logs(workflow, &start, &end, runs, has_fired).await?;
         let end = end.not_before(&start);
-        Ok(Waiting { logs, behind: Vec::new(), start, end, follows_backlog })
+        Ok(Waiting { logs, behind: Vec::new(), start, end, follows_backlog, has_younger })
     }
 
     /// The first of the events that wait for a workflow's other triggers, or for an operation.
@@ -142,7 +144,7 @@ impl<H: History> AtSlot<'_, H> {
         }
         let unhandled = self.start(workflow, past, |_| 0).await?.first;
         let waiting = self.start(workflow, past, expired).await?.first;
-        self.logs(workflow, &unhandled, &waiting, 1, true).await
+        Ok(self.logs(workflow, &unhandled, &waiting, 1, true).await?.0)
     }
 
     /// Where the waiting events begin, if those up to the time `expired` on each chain have expired.
@@ -211,7 +213,7 @@ impl<H: History> AtSlot<'_, H> {
     }
 
     /// The matching logs between two cursors, by chain, block and index: all of them, or more than `runs` runs can take.
-    /// Empty if some trigger has no log, unless one trigger suffices.
+    /// Empty if some trigger has no log, unless one trigger suffices. The flag says whether any log follows the end.
     pub(super) async fn logs(
         &self,
         workflow: &Arc<Workflow>,
@@ -219,20 +221,22 @@ impl<H: History> AtSlot<'_, H> {
         end: &Cursor,
         runs: usize,
         one_suffices: bool,
-    ) -> Result<Vec<Event>, Unknown> {
+    ) -> Result<(Vec<Event>, bool), Unknown> {
         let triggers = workflow.events().map(|(trigger, event)| async move {
             let range = start.on(event.chain_id).zip(self.pin(event.chain_id)).ok_or(Unknown)?;
-            let mut logs = self.history.logs(workflow, (trigger, event), range, runs).await?;
-            logs.retain(|log| end.has_passed(log));
-            Ok(logs)
+            self.history.logs(workflow, (trigger, event), range, runs).await
         });
-        let waiting = futures::future::try_join_all(triggers).await?;
+        let mut waiting = futures::future::try_join_all(triggers).await?;
+        let has_later = waiting.iter().flatten().any(|log| !end.has_passed(log));
+        for logs in &mut waiting {
+            logs.retain(|log| end.has_passed(log));
+        }
         let one_suffices = one_suffices || workflow.options.as_ref().is_ok_and(|options| options.any_event);
         let mut logs = if one_suffices || !waiting.iter().any(Vec::is_empty) { waiting.concat() } else { Vec::new() };
         logs.sort_by_key(log_order);
         // Two triggers may match the same log.
         logs.dedup_by_key(|log| log_order(log));
-        Ok(logs)
+        Ok((logs, has_later))
     }
 
     /// The slot whose window contains the last of these events; without any, the present slot. An event counts as

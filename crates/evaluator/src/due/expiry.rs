@@ -37,6 +37,14 @@ fn interval(workflow: &Workflow) -> u64 {
     workflow.limit().map_or(0, |limit| limit.interval_seconds)
 }
 
+/// The seconds for which an event may wait until a run takes it, including the trigger's own `wait`.
+#[must_use]
+pub fn lateness(workflow: &Workflow, wait: u64) -> u64 {
+    let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
+    let grace = if workflow.is_scheduled() { SCHEDULED_GRACE_SECONDS } else { GRACE_SECONDS };
+    late + grace + wait
+}
+
 impl<H: History> AtSlot<'_, H> {
     /// The Unix time up to which a chain's events have expired, unless the last success is later.
     #[must_use]
@@ -46,12 +54,24 @@ impl<H: History> AtSlot<'_, H> {
 
     /// Like [`Self::expired`], in any slot, given the last success before it.
     pub(super) fn expired_in(&self, slot: Slot, workflow: &Workflow, success: Option<Slot>, chain: u64) -> u64 {
+        let wait = self.wait(workflow, chain).seconds;
+        let expired = self.expired_with(wait, slot, workflow, success, chain);
+        let since = self.network.editions().default_waits_since();
+        if wait == 0 || since == 0 || workflow.chosen_wait().is_some() {
+            return expired;
+        }
+        // What had expired before the default wait began stays expired.
+        expired.max(self.expired_with(0, slot.min(since), workflow, success, chain))
+    }
+
+    /// Like [`Self::expired_in`], if the trigger waits this many seconds.
+    fn expired_with(&self, wait: u64, slot: Slot, workflow: &Workflow, success: Option<Slot>, chain: u64) -> u64 {
         let pins = self.history.pin_times(chain);
-        let late = self.expired_by_lateness(workflow, chain, slot);
+        let lateness = lateness(workflow, wait);
+        let late = self.expired_by_lateness(lateness, chain, slot);
         if slot < self.network.editions().long_waits_since() || !waits_long(workflow) {
             return late;
         }
-        let wait = self.wait(workflow, chain).seconds;
         let longest = pins.at(slot).saturating_sub(LONGEST_WAIT_DAYS * DAY + wait) / DAY * DAY;
         let schedule = self.network.schedule();
         let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.last);
@@ -68,28 +88,21 @@ impl<H: History> AtSlot<'_, H> {
         } else {
             late
         };
-        missed.max(longest).max(self.expired_before_upgrade(workflow, chain)).min(late)
-    }
-
-    /// The seconds for which a chain's event may wait until a run takes it.
-    fn lateness(&self, workflow: &Workflow, chain: u64) -> u64 {
-        let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
-        let grace = if workflow.is_scheduled() { SCHEDULED_GRACE_SECONDS } else { GRACE_SECONDS };
-        late + grace + self.wait(workflow, chain).seconds
+        missed.max(longest).max(self.expired_before_upgrade(workflow, lateness, chain)).min(late)
     }
 
     /// The expiry time if waiting counts from the event itself.
-    fn expired_by_lateness(&self, workflow: &Workflow, chain: u64, slot: u64) -> u64 {
-        let time = self.history.pin_times(chain).at(slot).saturating_sub(self.lateness(workflow, chain));
+    fn expired_by_lateness(&self, lateness: u64, chain: u64, slot: u64) -> u64 {
+        let time = self.history.pin_times(chain).at(slot).saturating_sub(lateness);
         time / EXPIRY_STEP_SECONDS * EXPIRY_STEP_SECONDS
     }
 
     /// What had expired before long waits began or before this version stays expired, because its owner may have paid it
     /// by hand.
-    fn expired_before_upgrade(&self, workflow: &Workflow, chain: u64) -> u64 {
+    fn expired_before_upgrade(&self, workflow: &Workflow, lateness: u64, chain: u64) -> u64 {
         let since = self.network.editions().long_waits_since();
-        let before_edition = if since == 0 { 0 } else { self.expired_by_lateness(workflow, chain, since) };
-        let before_version = workflow.published_at.saturating_sub(self.lateness(workflow, chain));
+        let before_edition = if since == 0 { 0 } else { self.expired_by_lateness(lateness, chain, since) };
+        let before_version = workflow.published_at.saturating_sub(lateness);
         let stated = workflow.unexpired_since().unwrap_or(u64::MAX);
         before_edition.max(before_version.min(stated))
     }

@@ -56,6 +56,8 @@ pub enum NotDue {
     Idle,
     /// No event waits, and only a new log can change that.
     NoEvents,
+    /// Its events are in blocks that are not old enough yet.
+    EventsTooYoung,
     /// Its crossing can neither fire nor be re-armed.
     NoCrossing,
     /// A success has served the due time, or the feeds' values.
@@ -86,6 +88,14 @@ pub enum Stop {
     Unknown,
 }
 
+impl NotDue {
+    /// Whether the triggers were checked and did not fire, which ends a schedule's due time.
+    #[must_use]
+    pub fn has_not_fired(self) -> bool {
+        matches!(self, Self::Idle | Self::NoEvents | Self::EventsTooYoung | Self::NoCrossing)
+    }
+}
+
 impl From<NotDue> for Stop {
     fn from(why: NotDue) -> Self {
         Self::NotDue(why)
@@ -106,6 +116,16 @@ pub struct Decided {
     /// The observations that triggered it.
     pub evidence: Vec<Observation>,
     pub owed: Owed,
+}
+
+/// The events of a new run.
+#[derive(Default)]
+struct FirstEvents {
+    owed: Owed,
+    /// The end of an unfinished list that they belong to.
+    listed_until: Cursor,
+    /// Whether further events are in blocks that are not old enough yet.
+    has_younger: bool,
 }
 
 /// The network's timing at a workflow's publication, so that a later change does not move its first slots. `pins` are the
@@ -150,7 +170,7 @@ impl<H: History> AtSlot<'_, H> {
         let draw = self.age_draw(workflow, due_slot);
         match self.check_triggers(workflow, past, due_slot, delayed.is_some(), draw).await {
             // An older block says nothing about the due time.
-            Err(Stop::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)) if draw != AgeDraw::USUAL => {
+            Err(Stop::NotDue(why)) if why.has_not_fired() && draw != AgeDraw::USUAL => {
                 Err(NotDue::BetweenAttempts.into())
             }
             decided => decided,
@@ -185,18 +205,16 @@ impl<H: History> AtSlot<'_, H> {
             return Err(NotDue::Limited(self.interval_ends(workflow, past).map(|end| end.saturating_sub(every))).into());
         }
         let has_events = workflow.events().next().is_some();
-        let (owed, listed_until) = if has_events {
-            Box::pin(self.first_events(workflow, past, draw)).await?
-        } else {
-            (Owed::default(), Cursor::default())
-        };
-        require(!has_events || !owed.logs.is_empty(), NotDue::NoEvents)?;
+        let FirstEvents { owed, listed_until, has_younger } =
+            if has_events { Box::pin(self.first_events(workflow, past, draw)).await? } else { FirstEvents::default() };
+        let without_events = if has_younger { NotDue::EventsTooYoung } else { NotDue::NoEvents };
+        require(!has_events || !owed.logs.is_empty(), without_events)?;
         // Leftover events are old and need not wait.
         let is_due_by_events = !(workflow.is_scheduled() || owed.part || owed.follows_backlog);
         let due_slot = if is_due_by_events { self.last_event_slot(workflow, &owed.logs).await? } else { due_slot };
         let could_act = if is_delayed { self.slot } else { self.could_act(workflow, past, due_slot) };
         if !self.history.is_attempted(workflow, due_slot, could_act, past.last) {
-            let is_over = is_due_by_events && self.history.had_nothing_to_do(workflow.id, due_slot);
+            let is_over = is_due_by_events && !has_younger && self.history.had_nothing_to_do(workflow.id, due_slot);
             return Err(if is_over { NotDue::EventsIgnored } else { NotDue::BetweenAttempts }.into());
         }
         let evidence = self.confirm_triggers(workflow, &owed, draw).await?.ok_or(NotDue::Idle)?;
@@ -204,19 +222,14 @@ impl<H: History> AtSlot<'_, H> {
         Ok(Decided { due_slot, evidence, owed: self.with_progress(workflow, past, owed, progress).await? })
     }
 
-    /// The events of a new run, and the end of an unfinished list that they belong to.
-    async fn first_events(
-        &self,
-        workflow: &Arc<Workflow>,
-        past: &Past,
-        draw: AgeDraw,
-    ) -> Result<(Owed, Cursor), Unknown> {
+    async fn first_events(&self, workflow: &Arc<Workflow>, past: &Past, draw: AgeDraw) -> Result<FirstEvents, Unknown> {
         let keeps_later = workflow.skips_failures();
         let runs = if keeps_later { events::SEARCHED_RUNS } else { 1 };
         let waiting = self.waiting(workflow, past, EventQuery { draw, runs, is_continuing: false }).await?;
         let listed_until = past.part().map(|part| &part.listed_until).filter(|until| waiting.is_listed(until));
         let listed_until = listed_until.cloned().unwrap_or_default();
-        Ok((waiting.next(&listed_until, keeps_later), listed_until))
+        let has_younger = waiting.has_younger;
+        Ok(FirstEvents { owed: waiting.next(&listed_until, keeps_later), listed_until, has_younger })
     }
 
     /// The evidence for a run with these events, if its conditions hold.

@@ -34,6 +34,12 @@ impl Workflow {
         self.chains().map(move |chain| self.wait(target, chain))
     }
 
+    /// Whether it has a crossing and a wait. It cannot sleep, because nothing changes when a block becomes old enough.
+    #[must_use]
+    pub fn has_waiting_crossing(&self, target: u64) -> bool {
+        self.has_crossing() && self.waits(target).any(|wait| wait.seconds > 0)
+    }
+
     /// The other chains on which its triggers do not wait, because no default can work and its author has chosen nothing.
     #[must_use]
     pub fn chains_without_default(&self, target: u64) -> BTreeSet<u64> {
@@ -44,7 +50,8 @@ impl Workflow {
     }
 
     /// The wait in its options, which holds for all chains.
-    fn chosen_wait(&self) -> Option<Wait> {
+    #[must_use]
+    pub fn chosen_wait(&self) -> Option<Wait> {
         let options = self.options.as_ref().ok()?;
         let seconds = options.finality_seconds.max(options.confirmation_seconds)?;
         Some(Wait { seconds: seconds.into(), needs_finality: options.finality_seconds > Some(0) })

@@ -120,7 +120,7 @@ impl Edit<'_> {
             repeat => review.warnings.extend(repeat.map(|repeat| repeat.pays_again())),
         }
         if self.takeover.is_some() {
-            review.warnings.extend(old.ended_early(&new));
+            review.warnings.extend(old.ended_early(&new).or_else(|| old.expires_waiting_events(&new)));
         }
         let keeps_schedules = schedules(&found.workflow) == schedules(self.workflow);
         let keeps_times = self.takeover.is_some()

@@ -7,7 +7,7 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::options::Options;
-use ditto_workflow::registry::triggers::KIND_CRON;
+use ditto_workflow::registry::triggers::{EventFilter, KIND_CRON, Trigger};
 use serde_json::json;
 
 use super::previous::Begun;
@@ -125,6 +125,19 @@ fn an_earlier_deadline_is_reported_if_it_ends_the_open_run() {
         assert_eq!([2, 4].map(|hours| old.ended_early(&version("0 9 * * *", hours)).is_some()), [true, false]);
         assert!(old.ended_early(&Workflow { valid_after: 20 * HOUR, ..version("0 9 * * *", 72) }).is_some());
     }
+}
+
+#[test]
+fn a_shorter_wait_is_reported_if_it_expires_waiting_events() {
+    let on_events = |finality_seconds, late_hours| {
+        let filter =
+            EventFilter { chain_id: 137, emitter: Address::ZERO, signature: Default::default(), topics: Vec::new() };
+        let options = Options { finality_seconds: Some(finality_seconds), late_hours, ..Options::default() };
+        Workflow { triggers: Ok(vec![Trigger::Event(Box::new(filter))]), options: Ok(options), ..Workflow::bare(1) }
+    };
+    let old = Previous { workflow: on_events(1_200, 0).into(), ..at_noon(0, None, Run::None) };
+    let expires = |(seconds, hours)| old.expires_waiting_events(&on_events(seconds, hours)).is_some();
+    assert_eq!([(0, 0), (900, 0), (0, 1)].map(expires), [true, false, false]);
 }
 
 #[test]

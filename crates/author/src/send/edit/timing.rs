@@ -1,6 +1,6 @@
 //! What an edit does to due times and deadlines.
 
-use ditto_evaluator::{Code, Diagnostic, Join, last_chance};
+use ditto_evaluator::{Code, Diagnostic, Join, last_chance, lateness, waits_long};
 use ditto_protocol::clock::Slot;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Takeover;
@@ -54,6 +54,20 @@ impl Previous {
         let message = format!("the new version's {cause} gives up the run that workflow {id} still owes");
         let warning = Code::EditDropsWork.warning(message).with("workflow", id);
         Some(warning.remedy(Join::Sentence, "Publish this when the run has ended"))
+    }
+
+    /// Warns if events that are still too young for this version would be too old for the new one.
+    pub(super) fn expires_waiting_events(&self, new: &Workflow) -> Option<Diagnostic> {
+        let wait = |version: &Workflow, chain| version.wait(self.rules.target_chain, chain).seconds;
+        let mut chains = self.workflow.events().map(|(_, event)| event.chain_id);
+        if waits_long(new) || !chains.any(|chain| wait(&self.workflow, chain) > lateness(new, wait(new, chain))) {
+            return None;
+        }
+        let id = self.workflow.id;
+        let message =
+            format!("the new version's `late_hours` gives up the events for whose blocks workflow {id} still waits");
+        let warning = Code::EditDropsWork.warning(message).with("workflow", id);
+        Some(warning.remedy(Join::Sentence, "Raise `late_hours` above the old version's wait"))
     }
 
     /// Whether a version is due at most daily, which leaves a Safe's owners the time to sign between two runs.

@@ -33,19 +33,8 @@ fn the_call_gas_is_the_measured_gas_with_a_margin_and_at_most_max_call_gas() {
 }
 
 #[test]
-fn items_are_tried_with_at_most_12_million_where_storage_is_dear() {
+fn calls_get_at_most_batch_gas_and_12_million_where_storage_is_dear() {
     for (storage, gas) in [(StoragePrice::CHEAP, 16_000_000), (StoragePrice(110_028), 12_000_000)] {
-        let mut run = Run::of_items(vec![vec![work(13_000_000)]]);
-        run.ledger.policy.maxCallGas = u128::MAX;
-        run.ledger.storage = storage;
-        assert_eq!(run.built().calls, [work(13_000_000)], "a larger item still executes alone");
-        assert_eq!(run.ledger.item_gas.take(), gas);
-    }
-}
-
-#[test]
-fn calls_get_at_most_batch_gas_and_14_million_where_storage_is_dear() {
-    for (storage, gas) in [(StoragePrice::CHEAP, 16_000_000), (StoragePrice(110_028), 14_000_000)] {
         let mut run = Run::of_calls(vec![work(20_000_000)]);
         run.ledger.policy.maxCallGas = u128::MAX;
         run.ledger.storage = storage;

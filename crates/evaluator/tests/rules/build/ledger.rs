@@ -97,8 +97,6 @@ pub struct Ledger {
     pub dry_runs: RefCell<Vec<UserOperation>>,
     /// The number of items in each call of `ItemMeter`.
     pub item_trials: RefCell<Vec<usize>>,
-    /// The gas for the items of its last call.
-    pub item_gas: RefCell<u64>,
 }
 
 pub fn person(index: u64) -> Address {
@@ -196,7 +194,6 @@ impl Default for Ledger {
             refusal: Box::new(|_| None),
             enough_gas: None,
             item_trials: RefCell::default(),
-            item_gas: RefCell::default(),
             expected_call_gas: None,
             most_outcomes: usize::MAX,
             answers_dry_runs: true,
@@ -352,7 +349,6 @@ impl Simulator for Ledger {
         self.item_trials.borrow_mut().push(asked.items.len());
         let mut funds = self.funds();
         let mut left: u64 = asked.gasCap.to();
-        self.item_gas.replace(left);
         let mut outcomes = Vec::new();
         for item in asked.items.iter().take(self.most_outcomes) {
             if left == 0 {

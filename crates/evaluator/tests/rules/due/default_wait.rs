@@ -1,6 +1,7 @@
 //! The wait of triggers on other chains, if the author has chosen none.
 
-use ditto_evaluator::{NotDue, Stop};
+use ditto_evaluator::{NotDue, Past, Stop};
+use ditto_protocol::edition::EditionStarts;
 use ditto_workflow::registry::Trigger;
 use serde_json::{Value, json};
 
@@ -21,10 +22,21 @@ fn with_deposit(triggers: &[Trigger], options: Value) -> Scenario {
 #[test]
 fn an_event_waits_until_its_block_is_old_enough_and_finalized() {
     let mut scenario = with_deposit(&[on(POLYGON, ORDER)], json!({}));
-    assert!((101..104).all(|slot| scenario.due(slot).is_err()));
+    assert!((101..104).all(|slot| scenario.due(slot).is_err_and(|stop| stop != NotDue::NoEvents.into())));
     assert_eq!(scenario.due(200), Ok(104));
     scenario.finalized = [(POLYGON, 1_009)].into();
     assert_eq!(scenario.due(200), Err(Stop::NotFinal));
+}
+
+#[test]
+fn what_had_expired_before_the_default_began_stays_expired() {
+    let mut scenario = with_deposit(&[on(POLYGON, ORDER)], json!({ "late_hours": 0 }));
+    let expiry = |scenario: &Scenario, slot| {
+        scenario.at(slot, |rules, workflow| rules.expired(workflow, &Past::default(), POLYGON))
+    };
+    assert_eq!([600, 606].map(|slot| expiry(&scenario, slot)), [5_640, 5_700]);
+    EditionStarts::from_fn(|edition| Some(if edition == 8 { 600 } else { 0 })).configure(&mut scenario.network);
+    assert_eq!([594, 600, 606, 612].map(|slot| expiry(&scenario, slot)), [5_640, 5_700, 5_700, 5_760]);
 }
 
 #[test]

@@ -30,7 +30,7 @@ fn an_event_counts_once_its_block_is_old_enough() {
     let mut scenario = Scenario::new(&[orders()], json!({ "confirmation_seconds": 30 }));
     scenario.emit(1_010, 1);
     scenario.emit(1_011, 1);
-    assert_eq!(scenario.due(103), not_due(NotDue::NoEvents));
+    assert_eq!(scenario.due(103), not_due(NotDue::EventsTooYoung));
     assert_eq!(scenario.blocks(104), [1_010]);
     assert_eq!(scenario.due(120), Ok(105));
 }
