@@ -136,10 +136,12 @@ args = ["{payee}", "1"]
 
 [policy]
 max_fee_per_gas = "100 gwei"
+max_fees_per_day = "unlimited"
 
 [[policy.allow]]
 target = "{self.token.address}"
 call = "transfer(address to, uint256 amount)"
+budget.per_day = "unlimited"
 """)
         report = self.json_command("publish", project, "--key", owner.key)
         self.workflows[owner.account] = int(report["workflow"])

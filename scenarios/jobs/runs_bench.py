@@ -111,6 +111,7 @@ class Steps(Measured):
             args = ["{self.recipients[index]}", "{AMOUNT}"]
             [policy]
             max_fee_per_gas = "100 gwei"
+            max_fees_per_day = "unlimited"
             [[policy.allow]]
             target = "{self.token.address}"
             call = "transfer(address to, uint256 amount)"
@@ -126,7 +127,7 @@ class Steps(Measured):
 
 
 class Swaps(Measured):
-    """The example `dca`, with a smaller amount."""
+    """The example `dca`, with a smaller amount and no daily limit on fees."""
 
     name = "dca"
 
@@ -147,7 +148,8 @@ class Swaps(Measured):
     def project(self, index: int) -> Path:
         venue = {WETH: self.market.weth, USDC: self.market.usdc, ETHER_FEED: self.market.feed, ROUTER: self.router}
         amounts = {'amount = "100000000"': f'amount = "{AMOUNT}"', '.min = "10000000000000000"': '.min = "1"'}
-        return self.copy_example(self.owners[index], {**venue, **amounts, DCA_TRIGGER: self.trigger()})
+        fees = {'max_fees_per_day = "1 ether"': 'max_fees_per_day = "unlimited"'}
+        return self.copy_example(self.owners[index], {**venue, **amounts, **fees, DCA_TRIGGER: self.trigger()})
 
     def operator_ms(self) -> float:
         # The script refuses the price of the day on which it was published.

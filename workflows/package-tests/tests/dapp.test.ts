@@ -1,7 +1,19 @@
 // The example dapp in Chromium, with MetaMask's contracts and a network of real processes. `SCREENSHOTS=DIRECTORY` saves what it shows.
 import { readFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
-import { type Address, type Hex, getAddress, isAddress, keccak256, parseEther, slice, toHex, zeroAddress } from "viem";
+import {
+  type Address,
+  type Hex,
+  getAddress,
+  isAddress,
+  keccak256,
+  parseEther,
+  parseEventLogs,
+  slice,
+  toHex,
+  zeroAddress,
+} from "viem";
+import { entryPoint07Abi } from "viem/account-abstraction";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { Refusal, parseAmount, parseRecipient } from "../dapp/input";
 import { DESKTOP, PHONE, launch, newTab, serveDapp } from "./support/screens";
@@ -125,8 +137,13 @@ test.concurrent("on a phone, a user starts two payments to one recipient, tops u
   ]);
   const quoted = Number(summary.match(/about (\S+) ETH for each payment/)?.[1]);
   const charged = 0.01 - Number(await balanceOf(network.entryPoint, account)) / 1e18;
-  expect(Math.abs(quoted / charged - 1), `quoted ${quoted}, charged ${charged}`).toBeLessThan(0.3);
   const [rent, weekly] = await listed();
+  const { logs } = await bank.getTransactionReceipt({ hash: weekly.history[0].transaction as Hex });
+  const batch = parseEventLogs({ abi: entryPoint07Abi, eventName: "UserOperationEvent", logs });
+  const compared = `quoted ${quoted}, charged ${charged} in a batch of ${batch.length}`;
+  expect(quoted / charged, compared).toBeGreaterThan(0.7);
+  // The quote is for a lone run. One that shares a batch with another test's run costs less.
+  if (batch.length === 1) expect(quoted / charged, compared).toBeLessThan(1.3);
   const payments = [{ token: tokens.USDC, to, amount: parseEther("9.99"), text: "9.99 USDC" }];
   expect([rent, weekly]).toMatchObject([
     { failing: false, history: [] },

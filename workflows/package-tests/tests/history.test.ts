@@ -3,6 +3,7 @@ import * as actions from "@ditto/workflow/actions";
 import { concat, createWalletClient, custom, keccak256, stringToHex, toHex } from "viem";
 import { afterAll, expect, test, vi } from "vitest";
 import { connect, copyChain } from "./support/devnet";
+import { unlimited } from "./support/limits";
 
 const DAY = 86_400;
 const chain = await copyChain();
@@ -16,7 +17,7 @@ async function published(name: string, triggers: object[]) {
   const { account, client } = await devnet.user(name);
   const target = `0x${"e5".repeat(20)}`;
   const policy = { max_fee_per_gas: "100 gwei", max_value: 9, allow: [{ target, max_value: 9 }] };
-  const manifest = { name, account, triggers, steps: [{ target, abi: "", value: 5 }], policy };
+  const manifest = unlimited({ name, account, triggers, steps: [{ target, abi: "", value: 5 }], policy });
   const { id } = await actions.publishWorkflow(client, { network, manifest });
 
   /** A client that counts what it reads, and refuses some requests. */

@@ -89,6 +89,7 @@ test.each([
     [
       {
         ...inTokens,
+        interval: 3600,
         triggers: [
           {
             event: {

@@ -2,7 +2,8 @@
 
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::bindings::EntryPoint;
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+use ditto_chain::{Request, Rpc, RpcError, StoragePrice, at};
 use ditto_evaluator::{Built, Code, Diagnostic, Join};
 use ditto_protocol::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
@@ -13,6 +14,7 @@ use serde_json::json;
 
 use crate::chain::block::{Block, Rules};
 use crate::model::amount::Amount;
+use crate::model::limits::encoded::{added_gas, daily_budgets};
 use crate::model::manifest::Manifest;
 
 /// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for
@@ -57,6 +59,12 @@ pub(crate) fn granted_transfer_gas(block: &Block, is_first: bool) -> u64 {
     // Each run writes the account's balance. The first also writes the recipient's, and the grant's five counters.
     let new_slots = if is_first { 7 } else { 1 };
     GRANTED_TRANSFER_GAS.saturating_add(block.rules.storage.0.saturating_mul(new_slots))
+}
+
+/// Estimates the gas that a session's limits add to its first run, which writes a new slot for each daily budget.
+pub(crate) fn first_limits_gas(block: &Block, limits: &Limits) -> u64 {
+    let dearer_by = block.rules.storage.0.saturating_sub(StoragePrice::CHEAP.0);
+    added_gas(limits).saturating_add(dearer_by.saturating_mul(daily_budgets(limits)))
 }
 
 /// The minimum fee per unit of gas that an operation must offer.

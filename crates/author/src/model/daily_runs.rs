@@ -24,9 +24,9 @@ struct Frequency {
     gap: u64,
 }
 
-/// The most runs that can execute in one day. It is at least 1.
+/// The most runs that can execute in one day. It is at least 1, and `None` without a schedule, `interval` or `count`.
 #[must_use]
-pub(crate) fn most(manifest: &Manifest) -> u64 {
+pub(crate) fn most(manifest: &Manifest) -> Option<u64> {
     // Invalid triggers are refused elsewhere.
     let triggers = publication::triggers(manifest).unwrap_or_default();
     let crons = triggers.iter().filter(|trigger| trigger.kind == KIND_CRON);
@@ -35,7 +35,8 @@ pub(crate) fn most(manifest: &Manifest) -> u64 {
     let periods = periods.map(|slots| slots.saturating_mul(slot_seconds(manifest))).chain(manifest.interval);
     let frequencies = crons.chain(periods.filter(|seconds| *seconds > 0).map(Frequency::of_period));
     let count = manifest.count.filter(|count| *count > 0);
-    frequencies.map(|frequency| frequency.runs(manifest)).chain(count).fold(most_operations(manifest), u64::min)
+    let runs = frequencies.map(|frequency| frequency.runs(manifest)).chain(count).min()?;
+    Some(runs.min(most_operations(manifest)))
 }
 
 /// The most operations that can execute in one day, because a workflow has one for each slot.
@@ -116,7 +117,7 @@ mod tests {
             ("interval = 86400", "every = 1", 2),
             ("count = 3\ninterval = 0", "every = 1", 3),
         ] {
-            assert_eq!(most(&manifest(top, trigger)), expected, "{top} {trigger}");
+            assert_eq!(most(&manifest(top, trigger)), Some(expected), "{top} {trigger}");
         }
     }
 
@@ -129,6 +130,6 @@ mod tests {
         for (_, time) in times {
             *by_day.entry(time.date_naive()).or_default() += 1;
         }
-        assert_eq!((by_day.into_values().max(), most(&manifest)), (Some(6), 6));
+        assert_eq!((by_day.into_values().max(), most(&manifest)), (Some(6), Some(6)));
     }
 }

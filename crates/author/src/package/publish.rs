@@ -172,7 +172,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     }
     let mut details = json!({ "firstRun": review.first_run.at });
     if pending_grant {
-        details["fees"] = fees(&network.block, found.deposit.saturating_add(missing).saturating_add(found.balance));
+        details["fees"] =
+            fees(&network.block, &plan, found.deposit.saturating_add(missing).saturating_add(found.balance));
     }
     Ok(Planned { id: plan.published, details, ..planned }.with_warnings(warnings))
 }
@@ -186,10 +187,11 @@ async fn supported(network: Network) -> anyhow::Result<Network> {
 }
 
 /// `Fees` in `workflows/sdk/actions/index.d.ts`. The first run costs most.
-fn fees(block: &Block, funds: U256) -> Value {
+fn fees(block: &Block, plan: &Plan, funds: U256) -> Value {
     let gas = cost::granted_transfer_gas(block, true);
     let data = [0; cost::GRANTED_TRANSFER_DATA];
-    let per_run = cost::run_cost(block, gas, &data, None);
+    let for_limits = plan.enforced.limits().map_or(0, |limits| cost::first_limits_gas(block, limits));
+    let per_run = cost::run_cost(block, gas.saturating_add(for_limits), &data, None);
     let runs = cost::runs(funds, per_run, cost::prefund(block, gas, &data, None));
     json!({ "perRun": Amount(per_run), "runsLeft": runs.saturating_to::<u32>() })
 }

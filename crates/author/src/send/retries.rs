@@ -69,7 +69,7 @@ fn budgets_in_words(manifest: &Manifest, limits: &SessionLimits, charges_reverts
     let consequence = match runs {
         _ if !charges_reverts => "a revert does not spend the budget; it renews at 00:00 UTC",
         1 => "on this network a revert spends the budget too, so ONE revert can stop the workflow until 00:00 UTC",
-        _ if daily_runs::most(manifest) == 1 => {
+        _ if daily_runs::most(manifest) == Some(1) => {
             "on this network a revert spends the budget too; it renews at 00:00 UTC"
         }
         _ => "on this network reverts and successful runs share the budget; it renews at 00:00 UTC",

@@ -21,6 +21,7 @@ pub fn an_edit_keeps_the_open_run_and_the_spent_budget(shared: &SharedDevnet) {
     workflow(shared, "wages", "", &[(&shared.token, "transfer(address,uint256)", &format!("\"{payee}\", \"10000\""))]);
     let event = format!("event = {{ signature = \"Due()\", contractAddress = \"{source}\", chainId = 31337 }}");
     shared.edit("wages", "[[policy.allow]]", "[[policy.allow]]\nbudget = { amount = 1, per_day = 100 }");
+    shared.edit("wages", "[policy]", "[policy]\nmax_fees_per_day = \"unlimited\"");
     shared.edit("wages", "every = 1", &event);
     publish("");
     sent(&shared.rpc, json!({ "to": source }));

@@ -38,10 +38,14 @@ fn only(target: Address, call: &str) -> String {
     )
 }
 
+/// Adds daily limits to tables that end with those of [`only`].
+fn with_daily_limits(tables: &str) -> String {
+    tables.replace("[policy]", "[policy]\nmax_fees_per_day = \"10 ether\"") + "budget.per_day = \"unlimited\"\n"
+}
+
 /// As [`only`], with the daily limits that a script needs.
 fn for_script(target: Address, call: &str) -> String {
-    only(target, call).replace("[policy]", "[policy]\nmax_fees_per_day = \"10 ether\"")
-        + "budget.per_day = \"unlimited\"\n"
+    with_daily_limits(&only(target, call))
 }
 
 /// Declared calls and their policy: this many tokens for an address.
@@ -134,7 +138,7 @@ pub fn due_payments_are_made_once(shared: &SharedDevnet) {
         "[[triggers]]\nonchain = {{ target = \"{token}\", abi = \"balanceOf(address) view returns (uint256)\", \
          args = [\"{}\"], chainId = {CHAIN_ID}, onchainCondition = {{ condition = \"LESS_THAN\", value = \"100\" }} }}\n{}",
         payee(wallet),
-        pay(token, payee(wallet), 1_000)
+        with_daily_limits(&pay(token, payee(wallet), 1_000))
     );
     wallet.publish("hot-wallet", &runs_low, None);
     // Sells 250 once the price is above the limit; checks in every fifth slot.

@@ -1,6 +1,7 @@
 //! The limits on a day's fees, ether and tokens, which every new publication needs.
 //!
-//! What steps and payrolls spend in a run is known, so their limits are derived from the triggers. A script's author writes them.
+//! What steps and payrolls spend in a run is known, so their limits are derived if a schedule, `interval` or `count` bounds
+//! the runs. Otherwise the author writes them.
 
 use alloy::primitives::{Address, FixedBytes, U256};
 use ditto_evaluator::MOST_REVERTS;
@@ -90,7 +91,8 @@ impl Work {
     }
 }
 
-/// Adds the daily limits that the manifest lacks, if it has steps or a payroll and the chain enforces its policy.
+/// Adds the daily limits that the manifest lacks, if it has steps or a payroll, a day's runs are bounded, and the chain
+/// enforces its policy.
 ///
 /// `charges_reverts`: whether a revert spends the budgets on this network. `raise` may return a higher limit than the derived one.
 pub(crate) fn derive(
@@ -99,10 +101,10 @@ pub(crate) fn derive(
     raise: impl Fn(Spending, U256) -> U256,
 ) -> Result<(), ManifestError> {
     let Some(work) = Work::of(manifest) else { return Ok(()) };
+    let Some(runs) = daily_runs::most(manifest) else { return Ok(()) };
     if matches!(Enforced::for_new_session(manifest)?, Enforced::Unlimited(_)) {
         return Ok(());
     }
-    let runs = daily_runs::most(manifest);
     let attempts = if manifest.after_reverts == AfterReverts::Pause { MOST_REVERTS } else { REVERTS } as u64;
     let charged_attempts = manifest.attempts.map_or(attempts, |stated| stated.get().into());
     let charged_runs = if charges_reverts { runs.saturating_mul(charged_attempts) } else { runs };
@@ -178,9 +180,15 @@ pub(crate) fn require(manifest: &Manifest) -> Result<(), ManifestError> {
     if missing.is_empty() {
         return Ok(());
     }
+    let alternative = if Work::of(manifest).is_some() && daily_runs::most(manifest).is_none() {
+        "\nOr limit its runs at the top of the manifest, and these are derived: `interval = 3600` allows one an hour, and \
+         `count = 10` ten in all"
+    } else {
+        ""
+    };
     let problem = format!(
         "the chain must limit what the workflow spends in a day, or repeated runs could empty the account. Write an amount, \
-         or \"unlimited\", for:\n- {}",
+         or \"unlimited\", for:\n- {}{alternative}",
         missing.join("\n- ")
     );
     Err(ManifestError::new("policy", problem))

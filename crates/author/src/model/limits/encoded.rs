@@ -155,13 +155,22 @@ fn ranges(bound: &Bound) -> Vec<Vec<ArgumentRule>> {
 }
 
 /// Gas for validating an operation without limits.
-pub(crate) const GAS_WITHOUT_LIMITS: u64 = 68_000;
+const GAS_WITHOUT_LIMITS: u64 = 68_000;
 
 /// Estimates the gas that validating an operation takes with these limits, for the first operation of a day:
 /// measured with DittoAccount, by number of rules, arguments and listed addresses.
 pub(crate) fn validation_gas(limits: &Limits) -> u64 {
     let sum = |count: fn(&CallRule) -> usize| limits.rules.iter().map(count).sum::<usize>() as u64;
-    let daily_budgets = limits.budgets.iter().filter(|budget| !budget.maxPerDay.is_zero()).count() as u64;
     let entries_gas = 800 * sum(|rule| rule.arguments.len()) + 300 * sum(|rule| rule.recipients.len());
-    78_000 + 2_100 * limits.rules.len() as u64 + entries_gas + 25_000 * daily_budgets
+    78_000 + 2_100 * limits.rules.len() as u64 + entries_gas + 25_000 * daily_budgets(limits)
+}
+
+/// Gas that these limits add to an operation.
+pub(crate) fn added_gas(limits: &Limits) -> u64 {
+    if limits.rules.is_empty() { 0 } else { validation_gas(limits).saturating_sub(GAS_WITHOUT_LIMITS) }
+}
+
+/// The number of budgets that record a day's spending, each in a storage slot.
+pub(crate) fn daily_budgets(limits: &Limits) -> u64 {
+    limits.budgets.iter().filter(|budget| !budget.maxPerDay.is_zero()).count() as u64
 }

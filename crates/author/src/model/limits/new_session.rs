@@ -3,7 +3,7 @@
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 
 use crate::model::limits::daily;
-use crate::model::limits::encoded::{GAS_WITHOUT_LIMITS, validation_gas};
+use crate::model::limits::encoded::added_gas;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::Manifest;
 
@@ -21,6 +21,5 @@ pub(crate) fn limits(manifest: &Manifest) -> Limits {
 
 /// Gas that a new session's limits add to each operation.
 pub(crate) fn gas(manifest: &Manifest) -> u64 {
-    let limits = limits(manifest);
-    if limits.rules.is_empty() { 0 } else { validation_gas(&limits).saturating_sub(GAS_WITHOUT_LIMITS) }
+    added_gas(&limits(manifest))
 }

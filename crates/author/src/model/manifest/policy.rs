@@ -21,11 +21,11 @@ pub struct PolicyTable {
     #[serde(default)]
     pub max_fee_per_gas: Amount,
     /// Maximum ether that operations may offer for gas in a day (UTC), or `"unlimited"`. The chain enforces it. A script
-    /// needs it; for steps and payrolls it is derived from the triggers.
+    /// needs it; for steps and payrolls a schedule, `interval` or `count` gives it.
     #[serde(default, deserialize_with = "daily_limit", skip_serializing_if = "Option::is_none")]
     pub max_fees_per_day: Option<Amount>,
     /// Maximum ether that the calls without a `budget` may send in a day (UTC), or `"unlimited"`. The chain enforces it. A
-    /// script that sends ether needs it; for steps it is derived from the triggers.
+    /// script that sends ether needs it; for steps a schedule, `interval` or `count` gives it.
     #[serde(default, deserialize_with = "daily_limit", skip_serializing_if = "Option::is_none")]
     pub max_value_per_day: Option<Amount>,
     /// Whether the chain enforces the policy, besides the operators. Default: true.
@@ -76,7 +76,7 @@ pub struct BudgetTable {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_run: Option<Amount>,
     /// Maximum amount that the runs of one day (UTC) may spend, or `"unlimited"`. A script needs it in every budget, and for a
-    /// token's `transfer`, `transferFrom` and `approve`; for steps and payrolls it is derived from the triggers.
+    /// token's `transfer`, `transferFrom` and `approve`; for steps and payrolls a schedule, `interval` or `count` gives it.
     #[serde(default, deserialize_with = "daily_limit", skip_serializing_if = "Option::is_none")]
     pub per_day: Option<Amount>,
 }

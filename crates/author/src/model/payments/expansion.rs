@@ -88,7 +88,7 @@ fn complete_policy(manifest: &mut Manifest, list: &List, any_recipient: bool) ->
     }
     // For a long list, the import of 1.0.0-rc.3 wrote a budget with room for the manifest's `attempts`.
     let attempts =
-        if manifest.attempts.is_some() && daily_runs::most(manifest) == 1 { manifest.attempts } else { None };
+        if manifest.attempts.is_some() && daily_runs::most(manifest) == Some(1) { manifest.attempts } else { None };
     for allow in manifest.policy.allow.iter_mut().filter(|allow| is_transfer(allow)) {
         let [to, amount] = argument_names(allow);
         if !any_recipient && !allow.bounds.contains_key(&to) && !allow.bounds.contains_key("0") {

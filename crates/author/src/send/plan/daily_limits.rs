@@ -77,7 +77,7 @@ impl Session {
             is_unchanged: is_published && has_policy,
             is_shared: choices.keep_earlier && found.earlier.len() > usize::from(is_published),
             charges_reverts,
-            would_repeat: is_edit && !choices.pays_again && !charges_reverts && daily_runs::most(manifest) == 1,
+            would_repeat: is_edit && !choices.pays_again && !charges_reverts && daily_runs::most(manifest) == Some(1),
             limits: daily_limits(&found.limits),
             spent_today,
         })

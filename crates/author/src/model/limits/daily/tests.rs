@@ -112,6 +112,32 @@ fn a_script_is_told_every_missing_limit() {
 }
 
 #[test]
+fn steps_without_a_schedule_need_written_limits_or_a_bound_on_their_runs() {
+    let event = format!("event = {{ signature = 'Due()', contractAddress = '{TOKEN}', chainId = 31337 }}");
+    let on_event =
+        |policy: &str, entry| Manifest { triggers: vec![toml::from_str(&event).unwrap()], ..steps(policy, entry) };
+
+    let mut unbounded = on_event("", "");
+    derive(&mut unbounded, false, |_, limit| limit).unwrap();
+    let problem = require(&unbounded).unwrap_err().problem;
+    for key in ["`max_fees_per_day`", "`max_value_per_day`", "`budget = ", "`interval = ", "`count = "] {
+        assert!(problem.contains(key), "{problem}");
+    }
+    assert!(
+        !require(&script("", "")).unwrap_err().problem.contains("`interval"),
+        "a script's limits are never derived"
+    );
+
+    for (manifest, expected) in [
+        (Manifest { interval: Some(3_600), ..on_event("", "") }, [Some(125), Some(250)]),
+        (Manifest { count: Some(3), ..on_event("", "") }, [Some(15), Some(30)]),
+        (on_event(&format!("{FEES}\nmax_value_per_day = 6"), "budget.per_day = 'unlimited'"), [Some(6), None]),
+    ] {
+        assert_eq!(amounts(&derived(manifest, false)), expected);
+    }
+}
+
+#[test]
 fn unlimited_gives_the_limits_of_a_manifest_without_the_keys() {
     let manifest =
         script("max_fees_per_day = 'unlimited'\nmax_value_per_day = 'unlimited'", "budget.per_day = 'unlimited'");
