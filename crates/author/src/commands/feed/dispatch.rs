@@ -82,7 +82,10 @@ impl Dispatcher {
         let network = self.network.open().await?;
         let _cache = Cache::open(&network);
         let since = self.store.lock().queue().periods().map(Period::beginning).min().unwrap_or(u64::MAX);
-        let (progress, statuses) = self.recipients.read(&network, self.courier.feed(), since).await?;
+        let (mut progress, statuses) = self.recipients.read(&network, self.courier.feed(), since).await?;
+        if self.store.lock().queue().settles_unexecuted(&progress) {
+            progress.unnamed = self.recipients.read_unnamed(&network, self.courier.feed(), since).await?;
+        }
         if progress.is_trigger && progress.workflows.is_empty() {
             warn(anyhow!("messages wait, because the feed triggers no workflow of the account: publish one"));
         }
@@ -103,16 +106,16 @@ impl Dispatcher {
         let mut queue = store.queue().clone();
         for (workflow, failure) in failures {
             if let Failure::Fails(reason) = &failure {
-                warn(anyhow!("workflow {workflow} fails on a message, so the next one goes first: {reason}"));
+                warn(anyhow!("workflow {workflow} fails on a message, which is not signed again for it: {reason}"));
             }
             queue.give_up(workflow, failure);
         }
         queue.skip_to(covered);
         let set_aside = queue.advance(progress, now() + LEAD, self.signer.period);
         for (path, message) in store.save(queue, &set_aside)?.iter().zip(&set_aside) {
-            for (workflow, reason) in &message.not_executed {
-                warn(anyhow!("a message is set aside in {}. Workflow {workflow}: {reason}", path.display()));
-            }
+            let reasons =
+                message.not_executed.iter().map(|(workflow, reason)| format!(". Workflow {workflow}: {reason}"));
+            warn(anyhow!("a message is set aside in {}{}", path.display(), String::from_iter(reasons)));
         }
         Ok(())
     }

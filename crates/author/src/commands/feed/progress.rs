@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use alloy::primitives::Address;
 use anyhow::Context;
+use ditto_chain::bindings::registry::WorkflowRegistry::countCall;
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::task::{Region, WorkflowId};
 use ditto_workflow::feeds::Feed;
@@ -15,6 +16,9 @@ use crate::chain::network::Network;
 use crate::chain::{block, index, nodes, spent};
 use crate::commands::feed::queue::{Progress, Triggered};
 use crate::model::decoder::Decoder;
+
+/// Publications that are read from the registry together.
+const BATCH: usize = 128;
 
 /// The workflows that a listener waits for. Anybody can publish one with its feed, so only named accounts count.
 pub(super) struct Recipients {
@@ -57,7 +61,7 @@ impl Recipients {
             for publication in index::from_state(network, account).await? {
                 progress.newest = progress.newest.max(publication.id);
                 let workflow = Workflow::new(publication.id, publication.workflow, 0);
-                if !workflow.feed_triggers().any(|trigger| trigger.id() == feed.id()) {
+                if !is_triggered(&workflow, feed) {
                     continue;
                 }
                 if !publication.cancelled {
@@ -77,6 +81,28 @@ impl Recipients {
         }
         Ok((progress, statuses))
     }
+
+    /// The successes since a Unix time of all other accounts' workflows on the feed. This reads the whole registry.
+    pub(super) async fn read_unnamed(&self, network: &Network, feed: Feed<'_>, since: u64) -> anyhow::Result<Vec<u64>> {
+        let Network { rpc, contracts, block, .. } = network;
+        let schedule = network.pace().context("the slots are unknown")?.schedule;
+        let count =
+            rpc.call(contracts.registry, &countCall {}, block.hash).await.context("the registry does not answer")?;
+        let mut successes = Vec::new();
+        for ids in Vec::from_iter(1..=count).chunks(BATCH) {
+            for (&id, published) in ids.iter().zip(index::workflows(rpc, contracts.registry, block, ids).await?) {
+                let workflow = Workflow::new(id, published, 0);
+                if !self.accounts.contains(&workflow.account) && is_triggered(&workflow, feed) {
+                    successes.extend(read_successes(network, schedule, &workflow, since).await?);
+                }
+            }
+        }
+        Ok(successes.iter().map(|success| success.time).collect())
+    }
+}
+
+fn is_triggered(workflow: &Workflow, feed: Feed<'_>) -> bool {
+    workflow.feed_triggers().any(|trigger| trigger.id() == feed.id())
 }
 
 /// `versions` are the account's publications that the feed triggers, each with whether it is cancelled.

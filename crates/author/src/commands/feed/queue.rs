@@ -9,8 +9,8 @@
 //! - An extension is safe whatever this process has seen: the protocol's rule decides, on the chain that counts. That
 //!   covers a late operation, a revert, a reorganisation and several workflows. It covers an edit too, because the successes
 //!   of replaced versions count. Nothing is extended once a workflow has been published again without its past.
-//! - A message gets a *new* beginning only if no version of any workflow has succeeded in its period, and a finalized block
-//!   has passed the expiry of all operations for that period. None can appear later.
+//! - A message gets a *new* beginning only if no workflow of any account has succeeded in its period, and a finalized block
+//!   has passed the expiry of all operations for that period. None can appear later. One that fails gets none.
 //! - The next message waits while a run has several operations that are not final, because the rest of that run would
 //!   read the next message.
 //! - A period is stored before it is signed, so after a restart the same value is signed again.
@@ -45,8 +45,6 @@ pub(super) struct Queue {
     receipts: VecDeque<Receipt>,
     /// The end of the last period that anybody has signed.
     signed_until: u64,
-    /// The start of the last slot in which a message has executed.
-    last_success: u64,
 }
 
 /// The hashes of an accepted message's id, and of its text.
@@ -60,8 +58,6 @@ pub(super) struct Receipt {
 struct Message {
     text: String,
     period: Option<Period>,
-    /// The end of the first period in which it failed.
-    first_failed: Option<u64>,
 }
 
 /// The time for which a message is signed.
@@ -73,8 +69,6 @@ pub(super) struct Period {
     pin_lag: u64,
     /// The newest publication when it began. Later workflows are not owed the message.
     newest: WorkflowId,
-    /// Whether the message has failed before, and another one has executed since.
-    is_last_attempt: bool,
     failures: BTreeMap<WorkflowId, Failure>,
 }
 
@@ -95,6 +89,8 @@ pub(super) struct Progress {
     pub workflows: Vec<Triggered>,
     /// The successes of these, and of the ended ones.
     pub successes: Vec<u64>,
+    /// The successes of other accounts' workflows on the feed. Read only if [`Queue::settles_unexecuted`].
+    pub unnamed: Vec<u64>,
     /// The successes that did not finish their runs.
     pub parts: Vec<u64>,
     /// The newest publication of the accounts.
@@ -164,13 +160,20 @@ impl Queue {
             self.receipts.pop_front();
         }
         self.receipts.push_back(receipt);
-        self.messages.push_back(Message { text: text.to_owned(), period: None, first_failed: None });
+        self.messages.push_back(Message { text: text.to_owned(), period: None });
         Ok(())
     }
 
     /// The periods that are not settled.
     pub(super) fn periods(&self) -> impl Iterator<Item = &Period> {
         self.messages.iter().filter_map(|message| message.period.as_ref())
+    }
+
+    /// Whether a period may become final without a success of the named accounts, so that its message could begin again.
+    pub(super) fn settles_unexecuted(&self, progress: &Progress) -> bool {
+        let is_unexecuted =
+            |period: &Period| period.until <= progress.settled && !period.contains_any(&progress.successes);
+        progress.is_trigger && self.periods().any(is_unexecuted)
     }
 
     /// The text and the period that were signed last, unless they are settled.
@@ -199,7 +202,6 @@ impl Queue {
     /// Settles the final periods, and then extends or begins one, to last from `start` for this many seconds.
     pub(super) fn advance(&mut self, progress: &Progress, start: u64, seconds: u64) -> Vec<SetAside> {
         let until = start.saturating_add(seconds);
-        self.last_success = progress.successes.iter().copied().fold(self.last_success, u64::max);
         let set_aside = self.settle(progress, until);
         if start < self.signed_until {
             return set_aside;
@@ -223,7 +225,6 @@ impl Queue {
                 && !(period.until == signed_until && period.needs_extension(progress, until))
         };
         let mut set_aside = Vec::new();
-        let mut failed = Vec::new();
         for mut message in std::mem::take(&mut self.messages) {
             let Some(period) = message.period.take_if(is_final) else {
                 self.messages.push_back(message);
@@ -232,14 +233,9 @@ impl Queue {
             match period.outcome(progress) {
                 Outcome::Done => {}
                 Outcome::Waits => self.messages.push_back(message),
-                Outcome::Failed => {
-                    message.first_failed.get_or_insert(period.end());
-                    failed.push(message);
-                }
                 Outcome::SetAside => set_aside.push(period.set_aside(message.text, progress)),
             }
         }
-        self.messages.extend(failed);
         set_aside
     }
 
@@ -251,14 +247,8 @@ impl Queue {
 
     fn begin(&mut self, progress: &Progress, from: u64, until: u64) {
         let Some(message) = self.messages.iter_mut().find(|message| message.period.is_none()) else { return };
-        message.period = Some(Period {
-            from,
-            until,
-            pin_lag: progress.pin_lag,
-            newest: progress.newest,
-            is_last_attempt: message.first_failed.is_some_and(|failed| failed <= self.last_success),
-            failures: BTreeMap::new(),
-        });
+        message.period =
+            Some(Period { from, until, pin_lag: progress.pin_lag, newest: progress.newest, failures: BTreeMap::new() });
         self.signed_until = until;
     }
 }
@@ -268,8 +258,6 @@ enum Outcome {
     Done,
     /// Nothing has executed the message, and it keeps its place.
     Waits,
-    /// It goes to the back. The cause may be one that all messages share, such as a lack of funds that only shows as a revert.
-    Failed,
     SetAside,
 }
 
@@ -285,6 +273,10 @@ impl Period {
 
     fn contains_any(&self, operations: &[u64]) -> bool {
         operations.iter().any(|start| (self.beginning()..self.end()).contains(start))
+    }
+
+    fn is_executed_by_any(&self, progress: &Progress) -> bool {
+        self.contains_any(&progress.successes) || self.contains_any(&progress.unnamed)
     }
 
     /// The workflows that are owed the message, and have not executed it.
@@ -315,13 +307,10 @@ impl Period {
 
     fn outcome(&self, progress: &Progress) -> Outcome {
         let is_complete = self.is_complete(progress);
-        let has_failed = self.failures.values().any(|failure| *failure != Failure::NothingToDo);
         if is_complete && self.missing(progress).next().is_none() {
             Outcome::Done
-        } else if self.contains_any(&progress.successes) || (is_complete && (!has_failed || self.is_last_attempt)) {
+        } else if is_complete || self.is_executed_by_any(progress) {
             Outcome::SetAside
-        } else if has_failed {
-            Outcome::Failed
         } else {
             Outcome::Waits
         }
@@ -336,7 +325,7 @@ impl Period {
         SetAside {
             text,
             valid_from: self.from,
-            executed_by_others: self.contains_any(&progress.successes),
+            executed_by_others: self.is_executed_by_any(progress),
             not_executed: self.missing(progress).map(|workflow| (workflow.id, reason(workflow))).collect(),
         }
     }

@@ -1,5 +1,6 @@
 //! `workflow feed --listen`: accepts the messages that a webhook posts.
 
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
@@ -10,6 +11,7 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::routing::post;
 use ditto_core::serve_http;
+use serde_json::value::RawValue;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
@@ -64,10 +66,9 @@ async fn receive(State(webhook): State<Arc<Webhook>>, request: Request) -> Resul
     let invalid = |error: anyhow::Error| (StatusCode::BAD_REQUEST, format!("{error:#}"));
     let message = ditto_core::text::of(&body).context("the message").map_err(invalid)?;
     let text = dispatcher.signer.select(&message).map_err(invalid)?;
-    let id = id(&head.headers, &message, id_pointer.as_deref()).map_err(invalid)?;
-    let receipt = Receipt { key: id.unwrap_or_else(|| keccak256(message.trim())), text: keccak256(&text) };
+    let (receipt, has_id) = receipt(&head.headers, &message, &text, id_pointer.as_deref()).map_err(invalid)?;
     match dispatcher.accept(receipt, &text) {
-        Ok(accepted) => answer(accepted, id.is_some()).map_err(|(status, reason)| (status, reason.to_owned())),
+        Ok(accepted) => answer(accepted, has_id).map_err(|(status, reason)| (status, reason.to_owned())),
         Err(error) => {
             warn(error);
             Err((StatusCode::SERVICE_UNAVAILABLE, "the message cannot be stored: try again later".to_owned()))
@@ -75,14 +76,31 @@ async fn receive(State(webhook): State<Arc<Webhook>>, request: Request) -> Resul
     }
 }
 
-/// The hash of a message's id, if it has one. With a pointer it must have one.
-fn id(headers: &HeaderMap, message: &str, pointer: Option<&str>) -> anyhow::Result<Option<B256>> {
+/// The receipt of a message whose selected part is `text`, and whether it has an id. With a pointer it must have one.
+fn receipt(headers: &HeaderMap, message: &str, text: &str, pointer: Option<&str>) -> anyhow::Result<(Receipt, bool)> {
     let in_body = |pointer| select(message, pointer).filter(|id| !id.is_empty()).map(keccak256);
-    if let Some(pointer) = pointer {
-        return in_body(pointer).map(Some).with_context(|| format!("--id-pointer: the message has no id at {pointer}"));
+    let declared = match pointer {
+        Some(pointer) => {
+            Some(in_body(pointer).with_context(|| format!("--id-pointer: the message has no id at {pointer}"))?)
+        }
+        None => KEYS.iter().find_map(|name| headers.get(*name).filter(|id| !id.is_empty())).map(keccak256),
+    };
+    Ok(match (declared, in_body("/id")) {
+        (Some(key), _) => (Receipt { key, text: content_hash(text)? }, true),
+        // This may be the id of a subscription or a customer, so only the same body is a repeat.
+        (None, Some(key)) => (Receipt { key, text: content_hash(message.trim())? }, true),
+        (None, None) => (Receipt { key: keccak256(message.trim()), text: keccak256(text) }, false),
+    })
+}
+
+/// Leaves out `pending_webhooks`, which Stripe changes between the deliveries of one event.
+fn content_hash(text: &str) -> serde_json::Result<B256> {
+    if let Ok(mut fields) = serde_json::from_str::<BTreeMap<String, &RawValue>>(text)
+        && fields.remove("pending_webhooks").is_some()
+    {
+        return serde_json::to_vec(&fields).map(keccak256);
     }
-    let in_header = KEYS.iter().find_map(|name| headers.get(*name).filter(|id| !id.is_empty()));
-    Ok(in_header.map(keccak256).or_else(|| in_body("/id")))
+    Ok(keccak256(text))
 }
 
 /// A message that may be a new one gets a 2xx status only if it is queued.
@@ -110,6 +128,9 @@ mod tests {
     #[test]
     fn the_id_is_at_the_pointer_or_in_a_header_or_in_the_body() {
         let message = r#"{"id": "event", "order": {"number": 12345678901234567890123}}"#;
+        let id = |headers: &HeaderMap, message: &str, pointer: Option<&str>| {
+            receipt(headers, message, message, pointer).map(|(receipt, has_id)| has_id.then_some(receipt.key))
+        };
         let none = HeaderMap::new();
         let headers = HeaderMap::from_iter([("svix-id".parse().unwrap(), "header".parse().unwrap())]);
         let pointed = id(&headers, message, Some("/order/number")).unwrap();
@@ -118,5 +139,16 @@ mod tests {
         assert_eq!(id(&none, message, None).unwrap(), Some(keccak256("event")));
         assert_eq!(id(&none, "BUY", None).unwrap(), None);
         assert!(id(&headers, message, Some("/missing")).is_err());
+    }
+
+    #[test]
+    fn with_the_default_id_only_the_same_body_is_a_repeat() {
+        let of = |month: u8, pending: u8, pointer| {
+            let message = format!(r#"{{"id":"sub_1","month":{month},"amount":100,"pending_webhooks":{pending}}}"#);
+            receipt(&HeaderMap::new(), &message, "100", pointer).unwrap().0
+        };
+        assert_eq!(of(1, 2, None), of(1, 1, None));
+        assert_ne!(of(1, 1, None).text, of(2, 1, None).text);
+        assert_eq!(of(1, 1, Some("/id")), of(2, 1, Some("/id")));
     }
 }

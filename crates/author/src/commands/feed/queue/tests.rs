@@ -70,6 +70,8 @@ struct World {
     values: Vec<(u64, u64, String)>,
     pending: Vec<Operation>,
     chain: Vec<Operation>,
+    /// How many of the last workflows belong to accounts that the listener does not follow.
+    unnamed: usize,
     is_down: bool,
     feed_returns: u64,
     accepted: Vec<String>,
@@ -187,8 +189,9 @@ impl World {
             served: self.served(index),
             is_running: false,
         };
-        let workflows = Vec::from_iter(self.workflows.iter().enumerate().map(triggered));
-        Progress {
+        let mut workflows = Vec::from_iter(self.workflows.iter().enumerate().map(triggered));
+        let unnamed = workflows.split_off(workflows.len() - self.unnamed);
+        let mut progress = Progress {
             is_trigger: true,
             successes: workflows.iter().flat_map(|workflow| workflow.successes.clone()).collect(),
             workflows,
@@ -196,7 +199,11 @@ impl World {
             expired: self.now - VALIDITY,
             settled: self.now - VALIDITY - FINALITY,
             ..Progress::default()
+        };
+        if self.queue.settles_unexecuted(&progress) {
+            progress.unnamed = unnamed.into_iter().flat_map(|workflow| workflow.successes).collect();
         }
+        progress
     }
 
     fn run_feed(&mut self) {
@@ -224,7 +231,7 @@ impl World {
         self.values.retain(|(_, until, _)| *until > self.now);
     }
 
-    /// Removes all obstacles, and lets the queue work. A last order proves that broken messages fail on their own.
+    /// Removes all obstacles, and lets the queue work.
     fn recover(&mut self) {
         self.is_down = false;
         for workflow in &mut self.workflows {
@@ -317,9 +324,20 @@ fn ignored_and_broken_messages_take_one_period_each() {
 }
 
 #[test]
-fn a_failure_that_all_messages_share_sets_none_aside() {
-    let world = World::play(1, &[Event::Post(Kind::Broken), Event::Post(Kind::Broken), pass(DAY_SLOTS)]);
-    assert_eq!((world.queue.len(), world.set_aside), (2, Vec::new()));
+fn a_lone_failing_message_is_set_aside() {
+    let world = World::play(1, &[Event::Post(Kind::Broken), pass(15)]);
+    assert_eq!((world.queue.len(), world.set_aside.len()), (0, 1));
+}
+
+#[test]
+fn a_waiting_message_does_not_begin_again_after_an_unnamed_account_has_executed_it() {
+    let mut world = World { unnamed: 1, ..World::new(2) };
+    for event in [Event::Fund(0, false), ORDER, pass(3 * DAY_SLOTS)] {
+        world.apply(&event);
+    }
+    assert_eq!(world.paid(1), ["Order 0"]);
+    let [aside] = &world.set_aside[..] else { panic!("{:?}", world.set_aside) };
+    assert!(aside.executed_by_others && aside.not_executed.keys().eq(&[1]));
 }
 
 #[test]
