@@ -10,6 +10,7 @@ use crate::model::payments::amounts::{is_digits, is_number};
 use crate::model::payments::currency;
 use crate::model::payments::error::{Cause, Cells, Column, Mistake};
 use crate::model::payments::records::{Record, resembles_address};
+use crate::model::payments::status::may_be_status;
 
 const ADDRESS_WORDS: [&str; 10] =
     ["address", "addr", "wallet", "recipient", "to", "payee", "receiver", "beneficiary", "account", "adresse"];
@@ -202,6 +203,8 @@ impl<'a> Layout<'a> {
             "chainid" => Role::Chain,
             _ if cells.iter().all(|cell| is_number(cell)) => return None,
             "unit" | "paidin" => Role::Currency,
+            // A column such as "Paid on-chain" is left to the check of statuses.
+            _ if may_be_status(name) => return None,
             _ if has_word(name, &["chain", "network", "blockchain"]) => Role::Chain,
             _ if has_word(name, &CURRENCY_WORDS) || 2 * currencies >= cells.len() => Role::Currency,
             "" if column == self.amount + 1 && cells.iter().all(|cell| is_symbol(cell)) => Role::Currency,

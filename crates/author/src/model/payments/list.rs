@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use alloy::primitives::Address;
+use ditto_core::address::{AddressError, parse_address};
 
 use crate::model::payments::amounts::{self, Written, is_digits};
 use crate::model::payments::columns::{Choices, Columns, Layout};
@@ -147,12 +148,10 @@ fn address(cell: &str) -> Result<Address, Cause> {
     let wrong = || Cause::NotAnAddress(cell.into());
     let digits = cell.strip_prefix("0x").or_else(|| cell.strip_prefix("0X"));
     let digits = digits.filter(|digits| digits.len() == 40).ok_or_else(wrong)?;
-    let address: Address = digits.parse().map_err(|_| wrong())?;
-    let has_checksum = digits.contains(char::is_lowercase) && digits.contains(char::is_uppercase);
-    if has_checksum && address.to_checksum(None)[2..] != *digits {
-        return Err(Cause::Checksum(cell.into()));
-    }
-    Ok(address)
+    parse_address(digits).map_err(|error| match error {
+        AddressError::Malformed => wrong(),
+        AddressError::Mistyped(_) => Cause::Checksum(cell.into()),
+    })
 }
 
 fn check_addresses(payments: &[Payment<'_>]) -> Result<(), Mistake> {

@@ -55,6 +55,11 @@ const NO: [&str; 10] = ["", "-", "no", "n", "false", "0", "nein", "falsch", "non
 /// Values of a status that ask for the payment.
 const DUE: [&str; 8] = ["active", "due", "open", "pending", "unpaid", "approved", "aktiv", "offen"];
 
+/// Whether a column with this name may say who is paid.
+pub(super) fn may_be_status(name: &str) -> bool {
+    [AGAINST, &RECEIPTS, &STATUSES, &ENDS].into_iter().any(|words| has_word(name, words))
+}
+
 /// Whether the author's `pay_if` selects a row. One without an address and a status is not left out, because it may state
 /// a unit for the others.
 pub(super) fn is_selected(row: &Record, layout: &Layout<'_>) -> Result<bool, Cause> {
