@@ -98,6 +98,16 @@ impl Timeline {
         Ok(std::iter::successors(latest(last), |due| latest(due.checked_sub(1)?)).take(most).collect())
     }
 
+    /// Whether a version can begin a run that no reported due time announces: it has none, or its schedule is too fast.
+    pub(super) fn runs_unannounced(&self, version: &Version, present: Slot) -> Result<bool, Unknown> {
+        if self.last_slot(version)?.min(version.owes_until) < present {
+            return Ok(false);
+        }
+        let latest = self.due_times(version, 0, present, 1)?;
+        Ok(!version.has_due_times
+            || latest.iter().any(|slot| !stands_alone(&version.workflow, &self.pace, *slot, None)))
+    }
+
     fn first_slot(&self, version: &Version) -> Result<Slot, Unknown> {
         let Workflow { published_at, valid_after, .. } = version.workflow;
         let first = self.pace.slot_from((published_at + self.pace.pin_lag).max(valid_after));

@@ -35,6 +35,8 @@ pub(crate) struct Ledger {
     pub reverts: Vec<Operation>,
     /// Whether runs may be missing, or have an unknown stage.
     pub is_incomplete: bool,
+    /// Whether the running version may be due although `runs` has no open one.
+    pub may_be_due: bool,
     pub nonces: Nonces,
     pub(super) lineage: Lineage,
     sheets: BTreeMap<WorkflowId, Sheet>,
@@ -80,6 +82,10 @@ impl Ledger {
         let now = network.block.timestamp;
         let begun = ledger.add_runs(&timeline, &logged, now);
         ledger.add_due_times(&timeline, &logged, &begun, first_due, now);
+        let running = timeline.versions.iter().find(|version| ledger.current() == Some(version.workflow.id));
+        ledger.may_be_due = running.is_some_and(|version| {
+            timeline.runs_unannounced(version, pace.slot_from(now + 1).saturating_sub(1)).unwrap_or(true)
+        });
         ledger.runs.sort_by_key(|run| run.first.unwrap_or(pace.slot_from(run.due)));
         ledger.add_rows(runs.saturating_mul(MAX_ITEMS).min(MAX_ROWS));
         ledger.is_incomplete |= ledger.runs.iter().any(|run| run.stage == Stage::Unknown);

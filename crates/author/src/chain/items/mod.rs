@@ -51,7 +51,7 @@ pub(crate) struct Run {
     pub needs_script: bool,
     /// Whether it owed anything only if a condition held.
     pub is_conditional: bool,
-    /// Whether its items are those of the script's present list, because the endpoint lacks the state of its due time.
+    /// Whether its items are those of the script's present list, because it could not run on the state of its due time.
     pub is_from_present: bool,
 }
 

@@ -151,17 +151,19 @@ impl<'a> Choice<'a> {
 /// one under the same key, as in billing. Only its owner knows which. A sheet's row is owed for each payday.
 fn doubt(ledger: &Ledger, listed: Option<&[String]>, run: &Run, item: &Item) -> Option<&'static str> {
     let is_listed = listed.map(|keys| keys.contains(&item.key.to_string()));
-    let has_open_run = ledger.runs.iter().any(Run::is_open);
+    let has_open_run = ledger.may_be_due || ledger.runs.iter().any(Run::is_open);
     if run.is_from_present {
-        Some("the endpoint lacks the state of its due time, so it is from the script's present list")
+        Some("the script could not run on the state of its due time, so it is from the present list")
     } else if run.is_sheet {
         None
     } else if ledger.is_executed_later(run, item) {
         Some("a later run has executed this key")
     } else if is_listed != Some(false) && has_open_run {
-        Some("operators may pay this key in the run that is due now")
-    } else if is_listed != Some(true) && (run.first.is_none() || ledger.may_be_paid_elsewhere(run, item)) {
+        Some("operators may pay this key in a run that is due now")
+    } else if is_listed != Some(true) && run.first.is_none() {
         Some("the script no longer returns this key, so it may have been paid otherwise")
+    } else if ledger.may_be_paid_elsewhere(run, item) {
+        Some("you may have paid or settled this key in another run")
     } else {
         None
     }
@@ -267,7 +269,13 @@ mod tests {
         assert!(is_paid(vec![Run { is_sheet: true, ..skipped() }, run(2, Some(2), Outcome::Executed)], true));
         assert!(!is_paid(vec![missed(), open()], true) && is_paid(vec![skipped(), open()], false));
         assert!(!is_paid(vec![skipped(), run(2, Some(2), Outcome::PaidLater)], false));
-        assert!(is_paid(vec![skipped(), run(2, Some(2), Outcome::PaidLater)], true));
+        assert!(!is_paid(vec![missed(), run(2, None, Outcome::PaidLater)], true));
+
+        let mut unannounced = Ledger::default();
+        unannounced.may_be_due = true;
+        let run = skipped();
+        assert!(doubt(&unannounced, Some(&["a".to_owned()]), &run, &run.items[0]).is_some());
+        assert!(doubt(&unannounced, Some(&[]), &run, &run.items[0]).is_none());
     }
 
     #[test]

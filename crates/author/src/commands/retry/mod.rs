@@ -176,9 +176,12 @@ async fn name_missed_list(
     };
     let missed = match Missed::at_due_time(network, run, &[]).await {
         Ok(missed) => missed,
-        // The present list is a guess, which must not take the place of recorded items.
-        Err(_) if asked.is_none() && recorded.is_some_and(|(_, unpaid)| unpaid > 0) => return Ok(()),
-        Err(_) => {
+        Err(error) => {
+            warn(&format!("the script could not run on the state at {} ({error:#})", timestamp(run.due)));
+            // The present list is a guess, which must not take the place of recorded items.
+            if asked.is_none() && recorded.is_some_and(|(_, unpaid)| unpaid > 0) {
+                return Ok(());
+            }
             run.is_from_present = true;
             let unknown = format!("the script cannot name the items that were due at {}", timestamp(run.due));
             Missed::at_present(network, run, &[]).await.context(unknown)?
