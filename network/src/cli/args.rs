@@ -223,8 +223,8 @@ pub struct Prerequisites {
 pub struct Apply {
     #[command(flatten)]
     pub prerequisites: Prerequisites,
-    /// Accept a loss of operators' earnings, which replacing Rewards causes. Repeatable
-    #[arg(long, value_name = "LOSS")]
+    /// Accept a loss of operators' earnings, which replacing Rewards causes. Repeatable, or separated by commas
+    #[arg(long, value_name = "LOSS", value_delimiter = ',')]
     pub accept: Vec<Loss>,
 }
 

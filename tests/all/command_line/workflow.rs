@@ -92,7 +92,7 @@ fn a_network_is_taken_over_from_a_node_s_configuration() {
     "#;
     fs::write(&config, text).unwrap();
     let path = directory.path().join("flow");
-    let account = "0x00000000000000000000000000000000000000Aa";
+    let account = "0x00000000000000000000000000000000000000aa";
     let arguments = ["new", path.to_str().unwrap(), "--network", config.to_str().unwrap(), "--account", account];
     let made = workflow(&arguments);
     assert!(made.status.success(), "{}", output_text(&made));
