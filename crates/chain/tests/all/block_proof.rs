@@ -96,31 +96,43 @@ async fn a_proved_answer_is_that_of_the_node() {
     }
 }
 
+/// Asserts that no read at the pin, or at its parent, takes an earlier or a later state.
+async fn assert_refuses_other_blocks(rpc: &Arc<Rpc>, proxy: &Proxy, pin: BlockNumHash) {
+    for other in [pin.number + 1, pin.number - 2] {
+        proxy.be(Mischief::StateOf(other));
+        let mut answers = rpc.ask_all(reads(pin)).await;
+        answers.push(routine_read(rpc, (ACCOUNT, Bytes::new()), pin.hash).await);
+        for answer in answers {
+            assert!(answer.as_ref().is_err_and(|error| error.to_string().contains("another block")), "{answer:?}");
+        }
+        assert_eq!(rpc.load_slots(ACCOUNT, &[U256::ZERO], pin.hash).await, None);
+    }
+}
+
 #[tokio::test]
-async fn no_read_takes_an_earlier_or_a_later_state() {
+async fn no_call_at_the_node_takes_another_blocks_state() {
     for first_block in [0, 20_000] {
         let (anvil, pin) = chain(first_block).await;
         let proxy = Proxy::start(&anvil).await;
-        for (calls, other) in
-            [(CallsAt::Node, pin.number + 1), (CallsAt::Auto, pin.number + 1), (CallsAt::Auto, pin.number - 2)]
-        {
-            proxy.be(Mischief::StateOf(other));
-            let mut config = config(&[&proxy]);
-            config.evm.calls = calls;
-            let rpc = proving(&config).await;
-            // Calls at a pin run in this process, on loaded state.
-            let stop = CancellationToken::new();
-            let heads = Heads::follow(rpc.clone(), Duration::from_millis(20), stop.clone());
-            assert_eq!(heads.pin(proxy::GENESIS + 30).await.unwrap().hash, pin.hash);
-            let mut answers = rpc.ask_all(reads(pin)).await;
-            answers.push(routine_read(&rpc, (ACCOUNT, Bytes::new()), pin.hash).await);
-            for answer in answers {
-                assert!(answer.as_ref().is_err_and(|error| error.to_string().contains("another block")), "{answer:?}");
-            }
-            assert_eq!(rpc.load_slots(ACCOUNT, &[U256::ZERO], pin.hash).await, None);
-            stop.cancel();
-        }
+        assert_refuses_other_blocks(&proving(&config(&[&proxy])).await, &proxy, pin).await;
     }
+}
+
+#[tokio::test]
+async fn no_local_call_takes_another_blocks_state() {
+    let (anvil, pin) = chain(0).await;
+    let proxy = Proxy::start(&anvil).await;
+    let mut config = config(&[&proxy]);
+    config.evm.calls = CallsAt::Auto;
+    let rpc = proving(&config).await;
+    proxy.be(Mischief::StateOf(pin.number + 1));
+    // Calls run locally only at a pin.
+    let stop = CancellationToken::new();
+    let heads = Heads::follow(rpc.clone(), Duration::from_millis(20), stop.clone());
+    let pinned = tokio::time::timeout(LONG, heads.pin(proxy::GENESIS + 30)).await.unwrap().unwrap();
+    assert_eq!(pinned.hash, pin.hash);
+    assert_refuses_other_blocks(&rpc, &proxy, pin).await;
+    stop.cancel();
 }
 
 #[tokio::test]
