@@ -98,7 +98,7 @@ async function review(connection: Connection, payment: Payment, amount: string, 
     ditto.listWorkflows(client, { network, account }),
     Promise.all((plan.grants ?? []).map((grant) => describeGrant(connection, grant))),
   ]);
-  const deposit = plan.transactions.reduce((sum, { value }) => sum + value, 0n);
+  const deposit = plan.fees?.deposit ?? 0n;
   const setupFee = SETUP_GAS * gasPrice;
   const lacksEther = `Setting this up needs about ${ether(deposit + setupFee)}, and your wallet has ${ether(funds)}.`;
   if (funds <= deposit) throw new Refusal(lacksEther);

@@ -137,12 +137,24 @@ test.each([
   "export default 1 +* 2;",
   'import { a } from "./a"; export default a;',
   `export default ${"[".repeat(30_000)}${"]".repeat(30_000)};`,
-])("code that cannot run gets a warning (%#)", async (code) => {
-  expect(
-    (
-      await actions.preparePublish(user.client, { network, manifest: manifestOf({ steps: undefined }), code })
-    ).warnings.join(),
-  ).toContain("cannot run the code");
+])("code that cannot run is refused (%#)", async (code) => {
+  await expect(
+    actions.preparePublish(user.client, { network, manifest: manifestOf({ steps: undefined }), code }),
+  ).rejects.toMatchObject({ diagnostics: expect.arrayContaining([expect.objectContaining({ code: "script_fails" })]) });
+});
+
+test("a plan says that its script was not run", async () => {
+  const parameters = { network, manifest: manifestOf({ steps: undefined }), code: "export default { run() {} };" };
+  const { warnings } = await actions.preparePublish(user.client, { ...parameters, accept: ["duplicate"] });
+  expect(warnings.join()).toContain("The script was not run");
+});
+
+test("a preview cannot be sent", async () => {
+  const parameters = { network, manifest: manifestOf({ name: "preview" }), pendingGrant: true, accept: ["duplicate"] };
+  const plan = await actions.preparePublish(user.client, parameters);
+  expect(plan).toMatchObject({ uploads: [], calls: [], transactions: [] });
+  await expect(actions.sendPlan(user.client, { network, plan })).rejects.toMatchObject({ field: "pendingGrant" });
+  await expect(actions.publishWorkflow(user.client, parameters)).rejects.toMatchObject({ field: "pendingGrant" });
 });
 
 test("whichever call an endpoint fails, the plan is the same, or there is none", async () => {

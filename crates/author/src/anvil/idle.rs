@@ -98,7 +98,7 @@ pub(super) async fn missing_contracts(chains: &Chains<'_>) -> anyhow::Result<Vec
         let rpc = chains.endpoint(on_chain[0].0)?;
         let block = nodes::block(rpc, At::Latest).await?;
         let addresses = on_chain.iter().map(|(_, address)| *address);
-        warnings.extend(hazards::chain::check_targets(rpc, &block, Code::InvalidTrigger, addresses).await);
+        warnings.extend(hazards::chain::check_targets(rpc, &block, Code::InvalidTrigger, addresses).await?);
     }
     Ok(warnings)
 }

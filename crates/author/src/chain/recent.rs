@@ -18,13 +18,14 @@ const BLOCKS: u64 = 2_000;
 const MAX_REQUESTS: usize = 16;
 
 /// The time of a workflow's last event of this kind in the registry, in Unix seconds. `None` if it is not
-/// recent, or cannot be read.
-pub(crate) async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option<u64> {
+/// recent.
+pub(crate) async fn event(network: &Network, signature: B256, id: WorkflowId) -> anyhow::Result<Option<u64>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let from = block.number.saturating_sub(BLOCKS).max(*first_block).min(block.number);
     let filter = json!({ "address": contracts.registry, "topics": [signature, B256::from(U256::from(id))] });
-    let found = logs::cached(network, &filter, from..=block.number, MAX_REQUESTS).await.ok()?;
-    time_of_log(rpc, found.logs.last()?).await.ok()
+    let found = logs::cached(network, &filter, from..=block.number, MAX_REQUESTS).await?;
+    let Some(log) = found.logs.last() else { return Ok(None) };
+    Ok(Some(time_of_log(rpc, log).await?))
 }
 
 pub(super) async fn time_of_log(rpc: &Rpc, log: &Log) -> Result<u64, ReadError> {

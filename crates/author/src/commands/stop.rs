@@ -57,11 +57,8 @@ pub(crate) async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
     let id = options.id.id(&network).await?;
     let found = published::read(&network, id).await?;
     let account = found.workflow.account;
-    let closing = Closing::of(&network, &found).await;
-    let stays_open = match Residence::read(&network, account).await?.warning() {
-        Some(warning) => Some(closing::stays_open(&network, warning)),
-        None => closing.stays_open(&network),
-    };
+    let closing = Closing::of(&network, &found).await?;
+    let stays_open = closing.stays_open(&network);
     let calls = stopping::cancel(&network, &found, &closing).await?;
     let mut fields = grants_after(&network, flags, account, &|user| user == id).await;
     fields.push(show_open_items(&network, flags, &found, true).await);

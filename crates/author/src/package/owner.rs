@@ -144,7 +144,7 @@ pub(super) async fn resume(network: &Network, parameters: WorkflowParameters) ->
 pub(super) async fn cancel(network: &Network, parameters: WorkflowParameters) -> anyhow::Result<Planned> {
     let WorkflowParameters { id, end_grants, .. } = parameters;
     let found = find(network, id, true).await?;
-    let closing = Closing::with_editions(network, &found, network.clone().with_announced_editions()).await;
+    let closing = Closing::with_editions(network, &found, network.clone().with_announced_editions()).await?;
     let calls = stopping::cancel(network, &found, &closing).await?;
     let plan = Planned::for_calls(network, found.workflow.account, &calls, format!("Workflow {id} ends.")).await?;
     let stays_open = closing.stays_open(network);

@@ -8,8 +8,8 @@ use alloy::sol_types::SolCall;
 use ditto_chain::Request;
 use ditto_chain::bindings::registry::WorkflowRegistry::{codeOfCall, isCancelledCall, policyOfCall, workflowOfCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
-    MAX_SESSIONSCall, dailyBudgetsCall, isInitializedCall, limitsOfCall, revisionOfCall, sessionKeysOfCall,
-    sessionOfCall,
+    MAX_SESSIONSCall, dailyBudgetsCall, isInitializedCall, limitsOfCall, predecessorCall, revisionOfCall,
+    sessionKeysOfCall, sessionOfCall,
 };
 use ditto_protocol::task::WorkflowId;
 use futures::FutureExt;
@@ -17,6 +17,7 @@ use futures::future::{LocalBoxFuture, join_all};
 
 use crate::chain::index::{self, Publication};
 use crate::chain::network::Network;
+use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{self, Wallet};
 use crate::chain::{cost, inspect, numbering, open_grants, owners, published, saved_state};
@@ -57,12 +58,20 @@ pub(super) async fn workflow(network: &Network, id: WorkflowId, ends: bool) {
     let Network { rpc, contracts, block, .. } = network;
     let request = workflowOfCall { id };
     let cancelled = calls(network, contracts.registry, &[isCancelledCall { id }.abi_encode()]);
-    let (Ok(workflow), ()) = futures::join!(rpc.call(contracts.registry, &request, block.hash), cancelled) else {
+    let predecessor = async {
+        if ends {
+            calls(network, contracts.validator_module, &[predecessorCall {}.abi_encode()]).await;
+        }
+    };
+    let (Ok(workflow), (), ()) =
+        futures::join!(rpc.call(contracts.registry, &request, block.hash), cancelled, predecessor)
+    else {
         return;
     };
     let mut reads = session_reads(network, workflow.account, workflow.sessionKey);
     if ends {
         reads.push(read(open_grants::or_warning(network, workflow.account)));
+        reads.push(read(Residence::read(network, workflow.account)));
     }
     join_all(reads).await;
 }

@@ -49,6 +49,7 @@ pub(super) struct Publication {
     #[serde(default)]
     end_grants: bool,
     /// A preview before the wallet is asked for the grant, without which the steps cannot work.
+    /// They are not tried, so the plan has no transactions.
     #[serde(default)]
     pending_grant: bool,
     /// The names of the risks that are accepted.
@@ -172,8 +173,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     }
     let mut details = json!({ "firstRun": review.first_run.at });
     if pending_grant {
-        details["fees"] =
-            fees(&network.block, &plan, found.deposit.saturating_add(missing).saturating_add(found.balance));
+        details["fees"] = fees(&network.block, &plan, found.deposit.saturating_add(found.balance), missing);
+        planned = Planned { uploads: Vec::new(), calls: Vec::new(), transactions: Vec::new(), ..planned };
     }
     Ok(Planned { id: plan.published, details, ..planned }.with_warnings(warnings))
 }
@@ -187,13 +188,13 @@ async fn supported(network: Network) -> anyhow::Result<Network> {
 }
 
 /// `Fees` in `workflows/sdk/actions/index.d.ts`. The first run costs most.
-fn fees(block: &Block, plan: &Plan, funds: U256) -> Value {
+fn fees(block: &Block, plan: &Plan, funds: U256, deposit: U256) -> Value {
     let gas = cost::granted_transfer_gas(block, true);
     let data = [0; cost::GRANTED_TRANSFER_DATA];
     let for_limits = plan.enforced.limits().map_or(0, |limits| cost::first_limits_gas(block, limits));
     let per_run = cost::run_cost(block, gas.saturating_add(for_limits), &data, None);
-    let runs = cost::runs(funds, per_run, cost::prefund(block, gas, &data, None));
-    json!({ "perRun": Amount(per_run), "runsLeft": runs.saturating_to::<u32>() })
+    let runs = cost::runs(funds.saturating_add(deposit), per_run, cost::prefund(block, gas, &data, None));
+    json!({ "perRun": Amount(per_run), "runsLeft": runs.saturating_to::<u32>(), "deposit": Amount(deposit) })
 }
 
 /// Reads prices and units, and looks for mistakes, while the plan's own reads are [under way](prefetch).
@@ -250,7 +251,7 @@ async fn mistakes(
     let manifest = &project.manifest;
     let broken = bundle::check_built(&project.code_path, &project.code).err();
     let mut warnings =
-        Code::ScriptFails.warnings(broken.map(|error| format!("operators cannot run the code: {error}")));
+        Vec::from_iter(broken.map(|error| Code::ScriptFails.error(format!("operators cannot run the code: {error}"))));
     warnings.extend(hazards::find_with_written(project, written).iter().map(|hazard| hazard.diagnostic(project)));
     let mut for_triggers = decoder.clone();
     let (doubts, of_network, of_triggers, tried) = futures::join!(
@@ -282,7 +283,10 @@ async fn dry_run(network: &Network, project: &Project, decoder: &mut Decoder) ->
     let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
     let mut warnings = Vec::new();
-    let Some(declared) = &project.declared else { return Ok(Findings::default()) };
+    let Some(declared) = &project.declared else {
+        let message = "the script was not run, so its calls are not checked for risks";
+        return Ok(Findings { warnings: vec![Code::NotTried.note(message)], gas: None });
+    };
     let context = RunContext { rpc, block, seconds: block.timestamp.saturating_add(block.rules.pin_lag) };
     let policy = publication::policy(manifest)?;
     let evaluated = match Subject::unpublished(manifest, 1, block) {
@@ -316,6 +320,7 @@ async fn dry_run(network: &Network, project: &Project, decoder: &mut Decoder) ->
         Some((&checked.policy, &checked.trial)),
         false,
     ));
+    warnings.extend(checked.failed_check.as_deref().map(call_check::failed_check));
     let gas = evaluated.and_then(|evaluated| evaluated.run_gas(block, None));
     Ok(Findings { warnings: [warnings, checked.warnings].concat(), gas })
 }

@@ -84,7 +84,7 @@ pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Re
         hazards::chain::check_targets(rpc, block, Code::NoContract, called),
         hazards::chain::check_targets(rpc, block, Code::InvalidTrigger, watched.map(|filter| filter.emitter))
     );
-    messages.extend([called, watched].concat());
+    messages.extend([called?, watched?].concat());
     messages.extend(hazards::old_state::check(network, &wait::workflow(manifest)).await);
     let cap = manifest.policy.max_fee_per_gas;
     let needed = Amount(U256::from(cost::least_fee(block)));
@@ -100,7 +100,7 @@ pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Re
 
 /// Compares the plan with the account's other workflows.
 pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> Vec<Diagnostic> {
-    let Inputs { network, manifest, found, decoder, .. } = inputs;
+    let Inputs { network, manifest, found, .. } = inputs;
     let twins = twins::warnings(network, &plan.wanted, &found.others, nearby).await;
     let (alike, mut warnings): (Vec<u64>, Vec<Diagnostic>) = twins.into_iter().unzip();
     warnings.extend(replaced::under_other_names(manifest, &found.earlier));
@@ -118,7 +118,7 @@ pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) ->
         warnings.extend(similar::warnings(network, &plan.wanted, &found.others, nearby, &alike).await);
         warnings.extend(Code::Replaces.warnings(replaced::warnings(inputs, plan).await));
     }
-    warnings.extend(Code::InFlight.warnings(in_flight::warnings(network, plan, decoder).await));
+    warnings.extend(Code::InFlight.warnings(in_flight::warnings(inputs, plan).await));
     warnings
 }
 

@@ -3,6 +3,7 @@
 //! That also stops an operation that is in flight. The session stays open while another workflow of the account uses it,
 //! and the owner then has to wait until such an operation has expired.
 
+use ditto_chain::RpcError;
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::task::WorkflowId;
 
@@ -10,6 +11,7 @@ use crate::chain::index::{self, Publication};
 use crate::chain::inspect;
 use crate::chain::network::Network;
 use crate::chain::published::Found;
+use crate::chain::residence::Residence;
 use crate::model::session::Opening;
 use crate::system::PROGRAM;
 
@@ -27,11 +29,13 @@ pub(crate) enum Closing {
     Unknown(String),
     /// It ends with the cancellation.
     Ends,
+    /// The account's workflows may run on another network, whose session stays open. `ends`: the one here ends.
+    Elsewhere { why: &'static str, ends: bool },
 }
 
 impl Closing {
     /// Decides what to do with the session of a workflow that is or will be cancelled.
-    pub(crate) async fn of(network: &Network, found: &Found) -> Self {
+    pub(crate) async fn of(network: &Network, found: &Found) -> Result<Self, RpcError> {
         Self::with_editions(network, found, async { Ok(network.clone()) }).await
     }
 
@@ -41,7 +45,21 @@ impl Closing {
         network: &Network,
         found: &Found,
         complete: impl Future<Output = anyhow::Result<Network>>,
-    ) -> Self {
+    ) -> Result<Self, RpcError> {
+        let residence = Residence::read(network, found.workflow.account).await?;
+        let here = Self::here(network, found, complete).await;
+        Ok(match residence.warning() {
+            Some(why) => Self::Elsewhere { why, ends: here.ends() },
+            None => here,
+        })
+    }
+
+    /// Whether the cancellation ends the session on this network.
+    pub(crate) fn ends(&self) -> bool {
+        matches!(self, Self::Ends | Self::Elsewhere { ends: true, .. })
+    }
+
+    async fn here(network: &Network, found: &Found, complete: impl Future<Output = anyhow::Result<Network>>) -> Self {
         if !found.opening(network.block.timestamp).is_some_and(Opening::goes_on) {
             return Self::Closed;
         }
@@ -57,6 +75,7 @@ impl Closing {
         match self {
             Self::Closed | Self::Ends => None,
             Self::Used(others) => Some(stays_open(network, &format!("{} it, too", using(others)))),
+            Self::Elsewhere { why, .. } => Some(stays_open(network, why)),
             Self::Unknown(why) => {
                 let remedy = format!("`{PROGRAM} revoke{}` ends all sessions of the account", network.flags);
                 let why = format!("it is unknown whether another workflow uses it ({why})");
@@ -72,7 +91,7 @@ pub(crate) fn in_flight_seconds(network: &Network) -> u64 {
 }
 
 /// Warns that a cancelled workflow's session stays open for this reason.
-pub(crate) fn stays_open(network: &Network, why: &str) -> Diagnostic {
+fn stays_open(network: &Network, why: &str) -> Diagnostic {
     Code::SessionOpen.warning(format!(
         "Its session stays open, because {why}. So an operation that is in flight can execute for {} seconds after the \
          cancellation",

@@ -3,17 +3,19 @@
 
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
+use ditto_protocol::task::WorkflowId;
 
 use crate::chain::network::Network;
 use crate::chain::{inspect, published, recent};
-use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::send::onchain::EarlierVersion;
-use crate::send::plan::Plan;
+use crate::send::plan::{Inputs, Plan};
+use crate::send::{closing, opening};
 
 /// Reports the earlier versions that may act once more.
-pub(crate) async fn warnings(network: &Network, plan: &Plan, decoder: &Decoder) -> Vec<String> {
+pub(crate) async fn warnings(inputs: Inputs<'_>, plan: &Plan) -> Vec<String> {
+    let Inputs { network, decoder, .. } = inputs;
     let mut messages = Vec::new();
     for EarlierVersion { id, workflow } in &plan.replaced {
         let found = published::surrounded(network, *id, workflow.clone(), false, None).await;
@@ -31,15 +33,30 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, decoder: &Decoder) 
         }
     }
     if let Some(EarlierVersion { id, .. }) = &plan.resumed
-        && let Some(seconds) = network.under_way_seconds()
+        && opening::open_session(inputs.found).is_some()
+        && let Some(until) = expiry(network, *id).await
     {
-        let cancelled = recent::event(network, WorkflowCancelled::SIGNATURE_HASH, *id).await;
-        let until = cancelled.map(|cancelled| cancelled.saturating_add(seconds));
-        if let Some(until) = until.filter(|until| *until > network.block.timestamp) {
-            messages.push(describe(*id, &format!("until {}", date(until))));
-        }
+        messages.push(describe(*id, &format!("until {}", date(until))));
     }
     messages
+}
+
+/// When a session that a cancellation has closed may begin again, if that is in the future. Opening it earlier would let
+/// an operation of the cancelled workflow execute.
+pub(crate) async fn earliest_reopening(inputs: Inputs<'_>) -> Option<u64> {
+    let Inputs { network, found, choices, .. } = inputs;
+    if choices.is_test || opening::open_session(found).is_some() {
+        return None;
+    }
+    expiry(network, found.cancelled.as_ref()?.id).await
+}
+
+/// The Unix time by which a cancelled workflow's operations have expired, unless it has passed.
+async fn expiry(network: &Network, id: WorkflowId) -> Option<u64> {
+    let now = network.block.timestamp;
+    // If the time of the cancellation cannot be read, it may be now.
+    let cancelled = recent::event(network, WorkflowCancelled::SIGNATURE_HASH, id).await.unwrap_or(Some(now))?;
+    Some(cancelled.saturating_add(closing::in_flight_seconds(network))).filter(|until| *until > now)
 }
 
 fn describe(id: u64, until: &str) -> String {

@@ -36,16 +36,23 @@ fn begin(session: &Session, now: u64, until: u64) -> u64 {
     }
 }
 
+/// The existing session, unless it has ended. It may be paused.
+pub(crate) fn open_session(found: &OnChain) -> Option<&Session> {
+    found.session.as_ref().filter(|session| Opening::of(session, found.now).goes_on())
+}
+
 /// The account's call to its module, and its purpose; `None` if the session is already as wanted, with its end at
 /// `until`. Enabling a session again keeps its limits, so the caller removes them first if it [`loses_limits`].
+/// A session that is not open begins at `earliest`, or else at once.
 pub(crate) fn opening(
     limits: Option<&Limits>,
     found: &OnChain,
     wanted: &Target,
     until: u64,
+    earliest: Option<u64>,
 ) -> Option<(Vec<u8>, &'static str)> {
     // An ended session is opened again. A paused one stays paused.
-    let open = found.session.as_ref().filter(|session| Opening::of(session, found.now).goes_on());
+    let open = open_session(found);
     let has_end = open.is_some_and(|session| session.validUntil.to::<u64>() == until);
     let has_policy = found.session.as_ref().is_some_and(|session| session.policyHash == wanted.policy_hash);
     let has_limits = limits == Some(&found.limits).filter(|limits| !limits.rules.is_empty());
@@ -64,7 +71,7 @@ pub(crate) fn opening(
     };
     let session = Session {
         sessionKey: wanted.session_key,
-        validAfter: open.map_or(Uint::ZERO, |session| Uint::from(begin(session, found.now, until))),
+        validAfter: Uint::from(open.map_or(earliest.unwrap_or_default(), |session| begin(session, found.now, until))),
         validUntil: Uint::from(until),
         policyHash: wanted.policy_hash,
     };
@@ -140,10 +147,10 @@ mod tests {
 
     #[test]
     fn without_limits_nothing_is_new() {
-        let (data, what) = opening(None, &chain(None, none()), &target(), 0).unwrap();
+        let (data, what) = opening(None, &chain(None, none()), &target(), 0, None).unwrap();
         assert_eq!((data.get(..4).unwrap(), what), (&enableSessionCall::SELECTOR[..], "open the session"));
-        assert_eq!(opening(None, &chain(Some(POLICY), none()), &target(), 0), None);
-        let (_, what) = opening(None, &chain(Some(B256::ZERO), none()), &target(), 0).unwrap();
+        assert_eq!(opening(None, &chain(Some(POLICY), none()), &target(), 0, None), None);
+        let (_, what) = opening(None, &chain(Some(B256::ZERO), none()), &target(), 0, None).unwrap();
         assert_eq!(what, "give the session its new policy");
     }
 
@@ -154,7 +161,7 @@ mod tests {
             let session = found.session.as_mut().unwrap();
             session.validAfter = Uint::from(after);
             session.validUntil = Uint::from(until);
-            opening(None, &found, &target(), wanted).map(|(data, what)| {
+            opening(None, &found, &target(), wanted, None).map(|(data, what)| {
                 let sent = enableSessionCall::abi_decode(&data).unwrap().session;
                 (sent.validAfter.to::<u64>(), sent.validUntil.to::<u64>(), what)
             })
@@ -170,6 +177,12 @@ mod tests {
     }
 
     #[test]
+    fn a_closed_session_begins_again_after_the_operations_in_flight() {
+        let (data, _) = opening(None, &chain(None, none()), &target(), 0, Some(1_014)).unwrap();
+        assert_eq!(enableSessionCall::abi_decode(&data).unwrap().session.validAfter.to::<u64>(), 1_014);
+    }
+
+    #[test]
     fn a_session_ends_after_the_last_of_its_workflows() {
         let end = |until: &[u64]| end(until.iter().copied());
         assert_eq!([end(&[]), end(&[0]), end(&[500, 0])], [0; 3]);
@@ -182,21 +195,21 @@ mod tests {
         let bounded = encode(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]"));
         let plain = encode(GOOD);
 
-        let (data, what) = opening(Some(&bounded), &chain(None, none()), &target(), 0).unwrap();
+        let (data, what) = opening(Some(&bounded), &chain(None, none()), &target(), 0, None).unwrap();
         assert_eq!(what, "open the session, with its limits");
         let sent = enableSessionWithLimitsCall::abi_decode(&data).unwrap();
         assert_eq!((sent.session.policyHash, sent.limits.rules.len()), (POLICY, 2));
         let there = chain(Some(POLICY), sent.limits.clone());
-        assert_eq!(opening(Some(&bounded), &there, &target(), 0), None, "equal limits need no change");
-        let (_, what) = opening(Some(&bounded), &chain(Some(POLICY), none()), &target(), 0).unwrap();
+        assert_eq!(opening(Some(&bounded), &there, &target(), 0, None), None, "equal limits need no change");
+        let (_, what) = opening(Some(&bounded), &chain(Some(POLICY), none()), &target(), 0, None).unwrap();
         assert_eq!(what, "give the session its new limits");
 
-        assert!(loses_limits(None, &there) && opening(None, &there, &target(), 0).is_some());
+        assert!(loses_limits(None, &there) && opening(None, &there, &target(), 0, None).is_some());
         // Limits that were removed from the manifest are also removed from the chain.
-        let (data, what) = opening(Some(&plain), &there, &target(), 0).unwrap();
+        let (data, what) = opening(Some(&plain), &there, &target(), 0, None).unwrap();
         assert_eq!(what, "give the session its new limits");
         let relaxed = enableSessionWithLimitsCall::abi_decode(&data).unwrap().limits;
         assert!(relaxed.rules.iter().all(|rule| rule.arguments.is_empty() && rule.budget == 0));
-        assert_eq!(opening(Some(&plain), &chain(Some(POLICY), relaxed), &target(), 0), None);
+        assert_eq!(opening(Some(&plain), &chain(Some(POLICY), relaxed), &target(), 0, None), None);
     }
 }

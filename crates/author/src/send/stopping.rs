@@ -89,7 +89,7 @@ pub(crate) async fn cancel(network: &Network, found: &Found, closing: &Closing) 
     let cancels = (!found.cancelled).then(|| revision::call(network.contracts.registry, &cancelCall { id: found.id }));
     let account = found.workflow.account;
     let key = found.workflow.sessionKey;
-    let closes = matches!(closing, Closing::Ends).then(|| revoke_session(network, key));
+    let closes = closing.ends().then(|| revoke_session(network, key));
     if found.cancelled && closes.is_none() {
         return Ok(Vec::new());
     }

@@ -51,6 +51,8 @@ pub(crate) struct CheckedCalls {
     pub warnings: Vec<Diagnostic>,
     /// Whether a failed request may hide a problem, or its cause.
     pub is_incomplete: bool,
+    /// The error that has prevented a check for risks.
+    pub failed_check: Option<String>,
 }
 
 impl CheckedCalls {
@@ -88,6 +90,7 @@ impl CheckedCalls {
             cost: None,
             warnings: Vec::new(),
             is_incomplete: false,
+            failed_check: None,
         }
     }
 }
@@ -114,6 +117,7 @@ pub(crate) async fn check(
         cost: None,
         warnings: Vec::new(),
         is_incomplete: false,
+        failed_check: None,
     };
     if let Some(account) = manifest.account {
         let at = operation::TrialContext {
@@ -151,6 +155,7 @@ pub(crate) async fn check(
         // Without an EntryPoint at its usual address, the cost is unknown too. The report then has none, and is incomplete.
         checked.cost = estimate_cost(manifest, context, account, call_gas, calls).await.ok();
         checked.is_incomplete |= failed_request.is_some() || checked.cost.is_none();
+        checked.failed_check = failed_request.map(|error| error.to_string());
         checked.warnings = Code::ApprovalRemains.warnings(approvals);
         checked.warnings.extend(hazards::submitter::gain(&checked.events, &decoder.units));
     }
@@ -162,8 +167,20 @@ pub(crate) async fn check(
         checked.refusal = Code::Policy;
     }
     let called = calls.iter().filter(|call| !call.data.is_empty()).map(|call| call.to.into());
-    checked.warnings.extend(hazards::chain::check_targets(rpc, block, Code::NoContract, called).await);
+    match hazards::chain::check_targets(rpc, block, Code::NoContract, called).await {
+        Ok(warnings) => checked.warnings.extend(warnings),
+        Err(error) => {
+            checked.is_incomplete = true;
+            checked.failed_check = Some(error.to_string());
+        }
+    }
     checked
+}
+
+/// The risk of publishing although this error has prevented the checks for other risks.
+pub(crate) fn failed_check(error: &str) -> Diagnostic {
+    let message = format!("the dry run could not check for risks of a wrong payment: {error}");
+    Code::CheckFailed.warning(message).remedy(Join::Sentence, "Try again, or use another endpoint")
 }
 
 /// Why operators would not execute the run, as a warning before publishing.
@@ -325,6 +342,12 @@ fn entry_point(manifest: &Manifest) -> Address {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_failed_check_is_refused_unless_it_is_accepted() {
+        let is_refused = |accepted| crate::send::risks::check(&[failed_check("no answer")], accepted).is_err();
+        assert!(is_refused(&[]) && !is_refused(&[Code::CheckFailed]));
+    }
 
     #[test]
     fn an_operation_is_valid_for_as_long_as_the_networks_rules_say() {

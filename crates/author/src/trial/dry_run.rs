@@ -21,6 +21,8 @@ pub(crate) struct DryRun {
     pub gas: Option<RunGas>,
     /// Whether the machine or an endpoint has left a part of the result unknown.
     pub is_incomplete: bool,
+    /// The error that has prevented a check for risks.
+    pub failed_check: Option<String>,
 }
 
 impl DryRun {

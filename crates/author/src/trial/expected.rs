@@ -77,7 +77,8 @@ pub(crate) async fn estimate<R: Runner>(
     let mut watching = Vec::new();
     let mut effects = Effects::default();
     let (cost, changes, warnings) = match simulate::<R>(project, &options, &Notes::default()).await {
-        Ok(DryRun { report, mut warnings, refusal, items, gas: measured, operation, .. }) => {
+        Ok(DryRun { report, mut warnings, refusal, items, gas: measured, operation, failed_check, .. }) => {
+            warnings.extend(failed_check.as_deref().map(call_check::failed_check));
             gas = measured;
             watching = report.watching;
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
@@ -95,10 +96,14 @@ pub(crate) async fn estimate<R: Runner>(
             (report.cost, report.changes, warnings)
         }
         Err(error) => {
-            let mut warnings = vec![Code::NotTried.warning(format!(
-                "the result of a run is unknown, because no dry run was possible: {}",
-                with_causes(&error)
-            ))];
+            let cause = with_causes(&error);
+            // Without a feed's value there is nothing to try.
+            let mut warnings = vec![if options.feeds.lacks_value(&project.manifest) {
+                Code::NotTried
+                    .warning(format!("the result of a run is unknown, because no dry run was possible: {cause}"))
+            } else {
+                call_check::failed_check(&cause)
+            }];
             let declared = project.declared.as_ref().map(|declared| hazards::approvals::unlimited(&declared.calls));
             warnings.extend(Code::ApprovalRemains.warnings(declared.unwrap_or_default()));
             (None, Vec::new(), warnings)

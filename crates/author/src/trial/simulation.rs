@@ -138,9 +138,8 @@ pub(crate) async fn simulate_with<R: Runner>(
     let manifest = &project.manifest;
     let mut decoder = Decoder::gather(manifest, &project.code);
     let policy = publication::policy_in_force(manifest)?;
-    let limits = Limits::default();
 
-    if let Some(failed) = compile_failure::<R>(project, &decoder, notes, &limits) {
+    if let Some(failed) = compile_failure::<R>(project, &decoder, notes, &Limits::default()) {
         return Ok(failed);
     }
     let mut chains = nodes::connect(manifest).await?;
@@ -174,15 +173,16 @@ pub(crate) async fn simulate_with<R: Runner>(
                 policy: &policy,
                 context: &context,
             };
-            let evaluated = match &project.declared {
+            match &project.declared {
                 Some(declared) => case.evaluate_steps(&declared.calls).await,
                 None => case.evaluate_script(&script, recorded.report.outcome.clone()).await,
-            };
-            // `check_calls` warns that the operation is unchecked, and the dry run counts as incomplete.
-            evaluated.unwrap_or_default()
+            }
         }
-        _ => None,
+        _ => Ok(None),
     };
+    let mut failed_check = failed_check(&recorded.report.outcome, evaluated.as_ref().err());
+    // `check_calls` warns that the operation is unchecked, and the dry run counts as incomplete.
+    let evaluated = evaluated.unwrap_or_default();
     let needs_no_operation =
         matches!(recorded.report.outcome, Outcome::NothingToDo | Outcome::TimedOut | Outcome::OutOfMemory);
     let mut is_incomplete = (evaluated.is_none() || block.rules.lacks_prices) && !needs_no_operation;
@@ -197,7 +197,7 @@ pub(crate) async fn simulate_with<R: Runner>(
         decoder.units = Units::on(manifest.target_chain);
         learn_units(manifest, &mut decoder.units, &recorded, &chains, &blocks).await;
     }
-    let mut described = describe_run::<R>(project, &recorded, &pinned, &decoder, notes, &limits);
+    let mut described = describe_run::<R>(project, &recorded, &pinned, &decoder, notes, &Limits::default());
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &decoder).await;
     described.watching = wait::in_words(&wait::workflow(manifest), manifest.target_chain);
     described.watching.extend(runner.watching(manifest, &recorded, &blocks).await);
@@ -223,6 +223,7 @@ pub(crate) async fn simulate_with<R: Runner>(
         warnings.extend(checked.warnings);
         refusal = checked.refusal;
         is_incomplete |= checked.is_incomplete;
+        failed_check = failed_check.or(checked.failed_check);
         described.policy = Some(checked.policy);
         described.trial = Some(checked.trial);
         described.cost = checked.cost;
@@ -235,7 +236,17 @@ pub(crate) async fn simulate_with<R: Runner>(
     let gas = evaluated.as_ref().and_then(|evaluated| evaluated.run_gas(block, run_wei));
     let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
     let items = list_items(returned.as_deref());
-    Ok(DryRun { report: described, warnings, refusal, refuser, items, operation, gas, is_incomplete })
+    Ok(DryRun { report: described, warnings, refusal, refuser, items, operation, gas, is_incomplete, failed_check })
+}
+
+/// The error that hides the risks of a run with this outcome. `unevaluated` is the evaluator's.
+fn failed_check(outcome: &Outcome, unevaluated: Option<&anyhow::Error>) -> Option<String> {
+    match outcome {
+        Outcome::ReadFailed => Some("a read of the script failed".to_owned()),
+        // Only the evaluator's result shows whether a list stays within the run's limits.
+        Outcome::Calls(calls) if List::is_list(calls) => unevaluated.map(|error| format!("{error:#}")),
+        _ => None,
+    }
 }
 
 /// Adds the network's rules to the target chain's block.
@@ -280,6 +291,7 @@ fn compile_failure<R: Runner>(project: &Project, decoder: &Decoder, notes: &Note
         operation: None,
         gas: None,
         is_incomplete: false,
+        failed_check: None,
     })
 }
 

@@ -19,6 +19,8 @@ pub enum Code {
     Cancelled,
     /// The workflow reads a chain that the network does not follow, so its runs fail or its trigger never fires.
     ChainNotFollowed,
+    /// An error, usually an endpoint's, has prevented the checks for other risks. Try again, or use another endpoint.
+    CheckFailed,
     /// A check of the script's source has found a probable mistake. The message names the line.
     CodeMistake,
     /// Blocks have too little room, so due runs may wait.
@@ -209,6 +211,7 @@ impl Code {
         matches!(
             self,
             Self::ChainNotFollowed
+                | Self::CheckFailed
                 | Self::CuratorAddress
                 | Self::Duplicate
                 | Self::EditDropsRecipients

@@ -63,6 +63,12 @@ impl FeedFlags {
         }
         Ok((!values.is_empty()).then(|| (feeds::JOB_KEY.to_owned(), values.into())))
     }
+
+    /// Whether one of the manifest's feeds gets no value, without which its script cannot run.
+    pub(crate) fn lacks_value(&self, manifest: &Manifest) -> bool {
+        let is_given = |name: &String| self.values.iter().any(|(given, _)| given == name);
+        self.operator.is_none() && !manifest.feeds.keys().all(is_given)
+    }
 }
 
 /// The value of `--feed`. Only a Pyth update has signatures.

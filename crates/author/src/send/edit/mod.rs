@@ -92,7 +92,8 @@ impl Edit<'_> {
         let new_rows = script::read(self.code);
         let has_sheet = old_rows.is_some() || new_rows.is_some();
         let recipients = Fingerprint::new(&found.workflow, &code, found.policy.as_ref()).parties;
-        let removed = &recipients - &Fingerprint::new(self.workflow, self.code, None).parties;
+        let new_parties = Fingerprint::new(self.workflow, self.code, None).parties;
+        let removed = &recipients - &new_parties;
         if has_sheet && !old.has_ended {
             review.warnings.extend(drops_most(found.id, &recipients, &removed));
         }
@@ -111,8 +112,10 @@ impl Edit<'_> {
         if old.workflow.events().next().is_some() || !(has_sheet || old.has_parts || is_rare) {
             return Ok(review);
         }
+        // A new recipient was not paid by the last run, so leaving a run out could drop their first payment.
+        let keeps_recipients = Fingerprint::new(&found.workflow, &code, None).parties == new_parties;
         match old.repeated_run(&new) {
-            Some(repeat) if repeat.is_moved_payday && !self.pays_again => {
+            Some(repeat) if repeat.is_moved_payday && keeps_recipients && !self.pays_again => {
                 new.valid_after = repeat.valid_after;
                 review.valid_after = Some(repeat.valid_after);
                 review.warnings.push(repeat.left_out());

@@ -20,7 +20,8 @@ pub(super) struct Repeat {
     usual: u64,
     /// The earliest start that leaves it out.
     pub valid_after: u64,
-    /// Whether leaving it out is clearly right: the last run was paid, and the runs stay as frequent as they were.
+    /// Whether leaving it out is clearly right: the last run was paid, the new schedule no longer has its time, and the
+    /// runs stay as frequent as they were.
     pub is_moved_payday: bool,
 }
 
@@ -69,8 +70,19 @@ impl Previous {
             next: self.seconds(next),
             usual: self.seconds(usual),
             valid_after: self.seconds(next + 1),
-            is_moved_payday: is_as_frequent && !has_chosen_start && self.has_paid(last_due),
+            is_moved_payday: is_as_frequent
+                && !has_chosen_start
+                && !self.keeps_time(new, last)
+                && self.has_paid(last_due),
         })
+    }
+
+    /// Whether the new schedule still has this one's last time up to the slot. Its other times are then additional runs.
+    fn keeps_time(&self, new: &Workflow, slot: Slot) -> bool {
+        let schedule = &self.pace.schedule;
+        let from = slot.saturating_sub(YEAR / schedule.slot_seconds);
+        let time = self.workflow.last_due_time(from, slot, schedule);
+        time.is_some_and(|time| new.last_due_time(from, time, schedule) == Some(time))
     }
 
     /// Whether it has paid all that was due up to this time, and would have gone on.

@@ -154,6 +154,7 @@ fn a_paid_run_that_only_moves_is_left_out() {
     let moved = version("0 14 * * *", 72);
     assert!(is_left_out(&paid, &moved));
     assert!(!is_left_out(&paid, &version("0 9,18 * * *", 72)), "it becomes more frequent");
+    assert!(!is_left_out(&paid, &version("0 9,13 * * *", 72)), "the old time stays");
     assert!(!is_left_out(&paid, &Workflow { valid_after: 13 * HOUR, ..moved.clone() }), "the author has set a start");
     assert!(!is_left_out(&paid, &Workflow { valid_until: 20 * HOUR, ..moved.clone() }), "no other run would follow");
     assert!(!is_left_out(&at_noon(1, None, Run::None), &moved), "it was missed");

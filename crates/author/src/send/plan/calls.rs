@@ -17,10 +17,11 @@ use crate::chain::{numbering, revision, saved_state};
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::ManifestError;
 use crate::model::publication::{self, Beside};
+use crate::model::units::date;
 use crate::send::edit::{self, Edit};
 use crate::send::onchain::EarlierVersion;
 use crate::send::plan::{Inputs, Plan};
-use crate::send::{opening, room, succession};
+use crate::send::{in_flight, opening, room, succession};
 
 impl Plan {
     /// Whether it follows a cancellation, and so begins without state and with an armed crossing.
@@ -86,11 +87,15 @@ impl Plan {
             .chain([&wanted.workflow])
             .map(|workflow| workflow.validUntil.to::<u64>());
         self.session_until = opening::end(all);
-        match opening::opening(self.enforced.limits(), found, wanted, self.session_until) {
+        let earliest = in_flight::earliest_reopening(inputs).await;
+        match opening::opening(self.enforced.limits(), found, wanted, self.session_until, earliest) {
             None => self.already.push("the session".into()),
             Some((call, what)) => {
                 calls.push(call_to(module, call));
                 parts.push(what.to_owned());
+                parts.extend(earliest.map(|time| {
+                    format!("pause it until the cancelled workflow's operations have expired at {}", date(time))
+                }));
             }
         }
         Ok((calls, parts))

@@ -95,7 +95,7 @@ impl Session {
     fn with_room(&self, spending: Spending, limit: U256) -> U256 {
         let raised = limit.saturating_add(amounts_of(&self.spent_today, spending).max().unwrap_or_default());
         if self.is_unchanged {
-            // The room that an edit has added stays for the rest of its day.
+            // The room that an edit has added stays until the next publication, which removes it on a later day.
             let current = amounts_of(&self.limits, spending).filter(|current| *current >= limit).min();
             current.map_or(limit, |current| current.min(raised))
         } else if self.would_repeat && spending != Spending::Fees {

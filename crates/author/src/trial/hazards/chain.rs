@@ -3,7 +3,7 @@
 
 use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, Bytes, U256};
-use ditto_chain::{Request, Rpc, at};
+use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::registry::triggers::Trigger;
 use serde_json::{Value, json};
@@ -127,7 +127,7 @@ pub(crate) async fn check_targets(
     block: &Block,
     code: Code,
     targets: impl IntoIterator<Item = Address>,
-) -> Vec<Diagnostic> {
+) -> Result<Vec<Diagnostic>, RpcError> {
     let logs_ether = |target: Address| target == LOGGED_ETHER && block.rules.storage.is_dear();
     let needs_code = |target: &Address| !is_precompiled(*target) && !logs_ether(*target);
     let mut targets: Vec<Address> = targets.into_iter().filter(needs_code).collect();
@@ -135,19 +135,23 @@ pub(crate) async fn check_targets(
     targets.dedup();
     let requests = targets.iter().map(|target| Request::new("eth_getCode", &json!([target, at(block.hash)]))).collect();
     let answers = rpc.ask_all(requests).await;
-    let empty = targets.iter().zip(answers).filter(|(_, answer)| {
-        let bytecode = answer.as_ref().ok().and_then(|answer| serde_json::from_str::<Bytes>(answer.get()).ok());
-        bytecode.is_some_and(|bytecode| bytecode.is_empty())
-    });
     let chain = rpc.chain();
-    let messages = empty.map(|(target, _)| {
+    let mut empty = Vec::new();
+    for (target, answer) in targets.iter().zip(answers) {
+        let bytecode: Bytes = serde_json::from_str(answer?.get())
+            .map_err(|error| RpcError::shape(chain, format!("the code of {target} is invalid: {error}")))?;
+        if bytecode.is_empty() {
+            empty.push(target);
+        }
+    }
+    let messages = empty.into_iter().map(|target| {
         let message = format!(
             "there is no contract at {target} on chain {chain}: calling it costs gas and does nothing, and it emits no events"
         );
         let remedy = "Check the address, and that it is the one for this chain";
         code.warning(message).with("target", target.to_string()).remedy(Join::Sentence, remedy)
     });
-    messages.collect()
+    Ok(messages.collect())
 }
 
 /// Warns unless the account is a smart account: only a contract can act for its owner.
