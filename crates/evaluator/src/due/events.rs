@@ -118,7 +118,8 @@ impl<H: History> AtSlot<'_, H> {
         let has_fired = is_continuing || (is_own_backlog && past.part().is_none());
         let end = Cursor::after(workflow, &self.horizons(workflow, draw).await?);
         let (logs, has_younger) = self.logs(workflow, &start, &end, runs, has_fired).await?;
-        let end = end.not_before(&start);
+        // A chain that is younger than the wait has no end yet, and keeps its start.
+        let end = start.clone().not_before(&end);
         Ok(Waiting { logs, behind: Vec::new(), start, end, follows_backlog, has_younger })
     }
 

@@ -1,6 +1,6 @@
 //! The wait of triggers on other chains, if the author has chosen none.
 
-use ditto_evaluator::{NotDue, Past, Stop};
+use ditto_evaluator::{NotDue, Past, Position, Stop};
 use ditto_protocol::edition::EditionStarts;
 use ditto_workflow::registry::Trigger;
 use serde_json::{Value, json};
@@ -37,6 +37,14 @@ fn what_had_expired_before_the_default_began_stays_expired() {
     assert_eq!([600, 606].map(|slot| expiry(&scenario, slot)), [5_640, 5_700]);
     EditionStarts::from_fn(|edition| Some(if edition == 8 { 600 } else { 0 })).configure(&mut scenario.network);
     assert_eq!([594, 600, 606, 612].map(|slot| expiry(&scenario, slot)), [5_640, 5_700, 5_700, 5_760]);
+}
+
+#[test]
+fn a_run_keeps_its_place_on_a_chain_that_is_younger_than_the_wait() {
+    let mut scenario = with_deposit(&[on(POLYGON, ORDER), orders()], json!({ "any_event": true }));
+    scenario.workflow.published_at = 0;
+    scenario.emit(10, 1);
+    assert_eq!(scenario.decide(2).unwrap().owed.cursor.on(POLYGON), Some(Position::after(0)));
 }
 
 #[test]
