@@ -269,7 +269,7 @@ impl History for &Scenario {
     }
 
     async fn block_at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
-        Ok(Some(block(pin.chain_id, seconds.min(pin.number))))
+        Ok((seconds > 0).then(|| block(pin.chain_id, seconds.min(pin.number))))
     }
 
     async fn block_time(&self, pin: Pin, number: u64) -> Result<u64, Unknown> {
