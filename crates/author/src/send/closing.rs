@@ -3,15 +3,17 @@
 //! That also stops an operation that is in flight. The session stays open while another workflow of the account uses it,
 //! and the owner then has to wait until such an operation has expired.
 
+use alloy::sol_types::SolEvent;
 use ditto_chain::RpcError;
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_protocol::task::WorkflowId;
 
 use crate::chain::index::{self, Publication};
-use crate::chain::inspect;
 use crate::chain::network::Network;
 use crate::chain::published::Found;
 use crate::chain::residence::Residence;
+use crate::chain::{inspect, recent};
 use crate::model::session::Opening;
 use crate::system::PROGRAM;
 
@@ -88,6 +90,14 @@ impl Closing {
 /// For how many seconds after a cancellation an operation can still execute, if its session stays open.
 pub(crate) fn in_flight_seconds(network: &Network) -> u64 {
     network.under_way_seconds().unwrap_or(IN_FLIGHT_SECONDS)
+}
+
+/// The Unix time by which a cancelled workflow's operations have expired, unless it has passed.
+pub(crate) async fn in_flight_until(network: &Network, id: WorkflowId) -> Option<u64> {
+    let now = network.block.timestamp;
+    // If the time of the cancellation cannot be read, it may be now.
+    let cancelled = recent::event(network, WorkflowCancelled::SIGNATURE_HASH, id).await.unwrap_or(Some(now))?;
+    Some(cancelled.saturating_add(in_flight_seconds(network))).filter(|until| *until > now)
 }
 
 /// Warns that a cancelled workflow's session stays open for this reason.

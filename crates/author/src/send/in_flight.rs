@@ -1,12 +1,7 @@
 //! Finds the earlier versions that may still act once after an edit, because an operation of theirs is in flight.
 //! Without a warning, an author who corrects an amount would be surprised by a payment of the old one.
 
-use alloy::sol_types::SolEvent;
-use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
-use ditto_protocol::task::WorkflowId;
-
-use crate::chain::network::Network;
-use crate::chain::{inspect, published, recent};
+use crate::chain::{inspect, published};
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::send::onchain::EarlierVersion;
@@ -34,29 +29,11 @@ pub(crate) async fn warnings(inputs: Inputs<'_>, plan: &Plan) -> Vec<String> {
     }
     if let Some(EarlierVersion { id, .. }) = &plan.resumed
         && opening::open_session(inputs.found).is_some()
-        && let Some(until) = expiry(network, *id).await
+        && let Some(until) = closing::in_flight_until(network, *id).await
     {
         messages.push(describe(*id, &format!("until {}", date(until))));
     }
     messages
-}
-
-/// When a session that a cancellation has closed may begin again, if that is in the future. Opening it earlier would let
-/// an operation of the cancelled workflow execute.
-pub(crate) async fn earliest_reopening(inputs: Inputs<'_>) -> Option<u64> {
-    let Inputs { network, found, choices, .. } = inputs;
-    if choices.is_test || opening::open_session(found).is_some() {
-        return None;
-    }
-    expiry(network, found.cancelled.as_ref()?.id).await
-}
-
-/// The Unix time by which a cancelled workflow's operations have expired, unless it has passed.
-async fn expiry(network: &Network, id: WorkflowId) -> Option<u64> {
-    let now = network.block.timestamp;
-    // If the time of the cancellation cannot be read, it may be now.
-    let cancelled = recent::event(network, WorkflowCancelled::SIGNATURE_HASH, id).await.unwrap_or(Some(now))?;
-    Some(cancelled.saturating_add(closing::in_flight_seconds(network))).filter(|until| *until > now)
 }
 
 fn describe(id: u64, until: &str) -> String {

@@ -3,14 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use ditto_core::text::UNDECODED;
 use serde::Serialize;
 
 use crate::model::payments::amounts::{is_digits, is_number};
 use crate::model::payments::currency;
 use crate::model::payments::error::{Cause, Cells, Column, Mistake};
+use crate::model::payments::names::{has_word, is_same, may_be_status, words};
 use crate::model::payments::records::{Record, resembles_address};
-use crate::model::payments::status::may_be_status;
 
 const ADDRESS_WORDS: [&str; 10] =
     ["address", "addr", "wallet", "recipient", "to", "payee", "receiver", "beneficiary", "account", "adresse"];
@@ -336,36 +335,4 @@ fn columns_with(rows: &[Record], fits: fn(&str) -> bool) -> BTreeSet<usize> {
         }
     }
     found
-}
-
-pub(super) fn has_word(name: &str, wanted: &[&str]) -> bool {
-    words(name).iter().any(|word| wanted.iter().any(|wanted| is_same(word, wanted)))
-}
-
-/// Whether text from the file is this name, in any case. A character that did not decode may be any accented letter.
-pub(super) fn is_same(text: &str, name: &str) -> bool {
-    let mut found = text.chars().flat_map(char::to_lowercase);
-    let mut wanted = name.trim().chars().flat_map(char::to_lowercase);
-    let matches = |found: char, wanted: char| found == wanted || (found == UNDECODED && !wanted.is_ascii());
-    wanted.all(|wanted| found.next().is_some_and(|found| matches(found, wanted))) && found.next().is_none()
-}
-
-/// The words of a name such as `Wallet address`, `wallet_address` or `walletAddress`, in lower case.
-pub(super) fn words(name: &str) -> Vec<String> {
-    let is_separator = |c: char| !c.is_alphanumeric() && c != UNDECODED;
-    spaced(name).split(is_separator).filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
-}
-
-/// Separates the words of a name such as `walletAddress`.
-pub(super) fn spaced(name: &str) -> String {
-    let mut spaced = String::new();
-    let mut follows_lower_case = false;
-    for c in name.chars() {
-        if follows_lower_case && c.is_uppercase() {
-            spaced.push(' ');
-        }
-        spaced.push(c);
-        follows_lower_case = c.is_lowercase();
-    }
-    spaced
 }

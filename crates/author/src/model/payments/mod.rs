@@ -20,6 +20,7 @@ mod currency;
 mod error;
 pub(crate) mod expansion;
 pub(crate) mod list;
+mod names;
 mod records;
 pub(crate) mod review;
 pub(crate) mod rows;

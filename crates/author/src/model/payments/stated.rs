@@ -4,9 +4,10 @@ use std::path::Path;
 
 use alloy::primitives::Address;
 
-use crate::model::payments::columns::{Layout, Role, has_word, spaced, words};
+use crate::model::payments::columns::{Layout, Role};
 use crate::model::payments::currency::{self, is_paid_by};
 use crate::model::payments::error::{Cause, Cell, ListError, Mistake};
+use crate::model::payments::names::{has_word, spaced, words};
 use crate::model::payments::records::{Record, resembles_address};
 
 /// Prefixes of chains' names, with the chain ids.

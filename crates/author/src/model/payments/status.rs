@@ -4,61 +4,15 @@
 use std::collections::BTreeSet;
 
 use crate::model::payments::amounts::is_digits;
-use crate::model::payments::columns::{Layout, has_word, is_same};
+use crate::model::payments::columns::Layout;
 use crate::model::payments::error::{Cause, Mistake};
+use crate::model::payments::names::{AGAINST, ENDS, RECEIPTS, STATUSES, has_word, is_same};
 use crate::model::payments::records::Record;
 
-/// Words against a payment, in a cell or in a column's name.
-const AGAINST: &[&str] = &[
-    "paid",
-    "settled",
-    "sent",
-    "transferred",
-    "done",
-    "completed",
-    "inactive",
-    "terminated",
-    "resigned",
-    "left",
-    "leaver",
-    "former",
-    "suspended",
-    "paused",
-    "hold",
-    "cancelled",
-    "canceled",
-    "void",
-    "skip",
-    "exclude",
-    "excluded",
-    "bezahlt",
-    "ausgezahlt",
-    "überwiesen",
-    "erledigt",
-    "inaktiv",
-    "ausgeschieden",
-    "payé",
-    "réglé",
-    "inactif",
-    "pagado",
-    "inactivo",
-];
-/// The names of columns that are filled in after a payment.
-const RECEIPTS: [&str; 4] = ["tx", "txid", "txhash", "hash"];
-/// The names of columns that may say anything about a payment.
-const STATUSES: [&str; 11] =
-    ["status", "active", "enabled", "include", "approved", "eligible", "aktiv", "statut", "actif", "estado", "activo"];
-/// The names of columns that say when somebody leaves.
-const ENDS: [&str; 5] = ["end", "exit", "termination", "leaving", "austritt"];
 const YES: [&str; 13] = ["yes", "y", "true", "1", "x", "✓", "✔", "✅", "ja", "wahr", "oui", "vrai", "sí"];
 const NO: [&str; 10] = ["", "-", "no", "n", "false", "0", "nein", "falsch", "non", "faux"];
 /// Values of a status that ask for the payment.
 const DUE: [&str; 8] = ["active", "due", "open", "pending", "unpaid", "approved", "aktiv", "offen"];
-
-/// Whether a column with this name may say who is paid.
-pub(super) fn may_be_status(name: &str) -> bool {
-    [AGAINST, &RECEIPTS, &STATUSES, &ENDS].into_iter().any(|words| has_word(name, words))
-}
 
 /// Whether the author's `pay_if` selects a row. One without an address and a status is not left out, because it may state
 /// a unit for the others.

@@ -21,7 +21,7 @@ use crate::model::units::date;
 use crate::send::edit::{self, Edit};
 use crate::send::onchain::EarlierVersion;
 use crate::send::plan::{Inputs, Plan};
-use crate::send::{in_flight, opening, room, succession};
+use crate::send::{closing, opening, room, succession};
 
 impl Plan {
     /// Whether it follows a cancellation, and so begins without state and with an armed crossing.
@@ -87,7 +87,7 @@ impl Plan {
             .chain([&wanted.workflow])
             .map(|workflow| workflow.validUntil.to::<u64>());
         self.session_until = opening::end(all);
-        let earliest = in_flight::earliest_reopening(inputs).await;
+        let earliest = earliest_reopening(inputs).await;
         match opening::opening(self.enforced.limits(), found, wanted, self.session_until, earliest) {
             None => self.already.push("the session".into()),
             Some((call, what)) => {
@@ -255,6 +255,16 @@ fn continued<'a>(replaced: impl DoubleEndedIterator<Item = &'a EarlierVersion> +
         }
     }
     ids
+}
+
+/// When a session that a cancellation has closed may begin again, if that is in the future. Opening it earlier would let
+/// an operation of the cancelled workflow execute.
+async fn earliest_reopening(inputs: Inputs<'_>) -> Option<u64> {
+    let Inputs { network, found, choices, .. } = inputs;
+    if choices.is_test || opening::open_session(found).is_some() {
+        return None;
+    }
+    closing::in_flight_until(network, found.cancelled.as_ref()?.id).await
 }
 
 /// The operators' options in published arguments. Invalid ones have nothing that could be continued.
