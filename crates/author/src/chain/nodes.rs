@@ -193,7 +193,7 @@ pub(crate) async fn connect(manifest: &Manifest) -> anyhow::Result<BTreeMap<u64,
 }
 
 /// The block at which each chain is read: the one in the flags; otherwise `target` for the target chain, and for
-/// the others the last block that is not newer than the target's.
+/// the others the last block that is not newer than the target's, or the first of a chain that began later.
 ///
 /// # Errors
 /// When an endpoint does not have the block.
@@ -211,7 +211,14 @@ pub(crate) async fn blocks(
     let first = block(rpc, flag(target_chain).unwrap_or(target)).await?;
     let mut found = BTreeMap::from([(target_chain, first)]);
     for (id, rpc) in nodes.iter().filter(|(id, _)| **id != target_chain) {
-        found.insert(*id, block(rpc, flag(*id).unwrap_or(At::Time(first.timestamp))).await?);
+        let other = match flag(*id) {
+            Some(at) => block(rpc, at).await?,
+            None => match at_time(rpc, first.timestamp).await? {
+                Some(last) => last,
+                None => block(rpc, At::Number(0)).await?,
+            },
+        };
+        found.insert(*id, other);
     }
     Ok(found)
 }
@@ -222,21 +229,22 @@ pub(crate) async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
         At::Latest => ("eth_getBlockByNumber", json!("latest"), "a newest block".to_owned()),
         At::Number(number) => ("eth_getBlockByNumber", json!(format!("0x{number:x}")), format!("block {number}")),
         At::Hash(hash) => ("eth_getBlockByHash", json!(hash), format!("block {hash}")),
-        At::Time(seconds) => return at_time(rpc, seconds).await,
+        At::Time(seconds) => {
+            return at_time(rpc, seconds).await?.with_context(|| format!("chain {chain} began later than that"));
+        }
     };
     let found: Option<Block> = rpc.ask_for(Request::new(method, &json!([which, false]))).await?;
     found.with_context(|| format!("the endpoint of chain {chain} does not have {named}"))
 }
 
-/// The last block at or before `seconds`.
-async fn at_time(rpc: &Rpc, seconds: u64) -> anyhow::Result<Block> {
-    let by_number = async |number: u64| Box::pin(block(rpc, At::Number(number))).await;
+/// The last block at or before `seconds`, unless the chain began later.
+async fn at_time(rpc: &Rpc, seconds: u64) -> anyhow::Result<Option<Block>> {
     let newest = Box::pin(block(rpc, At::Latest)).await?;
     if newest.timestamp <= seconds {
-        return Ok(newest);
+        return Ok(Some(newest));
     }
-    let last = block_at(rpc, newest.number, seconds).await?;
-    by_number(last.with_context(|| format!("chain {} began later than that", rpc.chain()))?).await
+    let Some(last) = block_at(rpc, newest.number, seconds).await? else { return Ok(None) };
+    Box::pin(block(rpc, At::Number(last))).await.map(Some)
 }
 
 #[cfg(test)]
